@@ -47,7 +47,9 @@ def figures() -> list[Figure]:
     return [
         Figure("the leader's zone down -> a new leader / the same by hand", *zip(*leaders, strict=True), 1.1),
         Figure(
-            "a manager terminated -> its replacement promoted / by hand", *zip(*replacements, strict=True), 2
+            "a manager terminated -> its replacement promoted / by hand",
+            *zip(*replacements, strict=True),
+            1.4,
         ),
         idle,
     ]
@@ -97,7 +99,7 @@ def _idle(lab: Lab) -> Figure:
     used, passed = _cpu_seconds(leader) - before, time.perf_counter() - start
     minute = 60 * (_calls(lab, leader) - calls) / passed
     name = f"CPU of the steward on an idle leader / one core; it makes {minute:.0f} AWS calls a minute"
-    return Figure(name, (used,), (passed,), 0.01)
+    return Figure(name, (used,), (passed,), 0.005)
 
 
 def _cpu_seconds(host: HostState) -> float:

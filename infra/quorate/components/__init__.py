@@ -3,11 +3,11 @@
 stack_settings.py    the stack's settings and region, before anything is declared
 living_stack.py      how the stack stands, for what may be changed of it
 program_end.py       how a program ends that is refused or interrupted
-aws_answers.py       questions to AWS before anything is declared
+invokes.py           questions to AWS before anything is declared
 cluster.py           the whole cluster, part by part
 network.py           VPC, subnets, routes, gateway endpoints
 endpoints.py         interface endpoints
-firewall.py          security groups and every rule
+firewall_rules.py    security groups and every rule
 roles_and_keys.py    IAM roles and profiles, KMS keys
 policies.py          policy documents of roles and keys
 table_and_token.py   the coordination table, the plan in it, the worker token

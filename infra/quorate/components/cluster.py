@@ -12,7 +12,7 @@ import pulumi
 from quorate.components import policies
 from quorate.components.destroy_commands import destroy_commands
 from quorate.components.endpoints import InterfaceEndpoints
-from quorate.components.firewall import Firewall
+from quorate.components.firewall_rules import Firewall
 from quorate.components.groups import GroupDependencies
 from quorate.components.managers import Managers
 from quorate.components.naming import Naming, child

@@ -16,7 +16,7 @@ import pulumi
 from pulumi_aws import autoscaling, ec2
 
 from quorate.components import documents
-from quorate.components.firewall import Firewall
+from quorate.components.firewall_rules import Firewall
 from quorate.components.naming import Naming, named_child
 from quorate.components.network import DEPARTURE_SECONDS, Network
 from quorate.components.roles_and_keys import Identity

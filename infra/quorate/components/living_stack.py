@@ -10,7 +10,7 @@ from typing import Any
 import pulumi
 import pulumi_aws as aws
 
-from quorate.components.aws_answers import ask_aws, is_absent
+from quorate.components.invokes import ask_aws, is_absent
 from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.items import DOCUMENT, ITEM_KEY, PLAN_ITEM, REPORT_ITEM
 from quorate.contract.plan import Plan, read_plan

@@ -8,7 +8,7 @@ import pulumi
 import pulumi_aws as aws
 from pulumi.runtime.config import CONFIG, get_config_env
 
-from quorate.components.aws_answers import ask_aws, is_absent
+from quorate.components.invokes import ask_aws, is_absent
 from quorate.components.living_stack import read_living_stack
 from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.zone_types import ZoneId, ZoneName

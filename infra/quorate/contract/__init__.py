@@ -11,7 +11,7 @@ node_reports.py    why a node did not become a member, in its own words
 requests.py        what operators ask of the steward through the table, and its answers
 forecasts.py       what a drain would do, asked and answered through the table
 reports.py         how the leader finds its cluster, for operators without a shell on a node
-ports.py           Swarm's ports
+port_numbers.py    Swarm's ports
 zone_types.py      a zone's id and a zone's name, which are not the same
 
 A configuration key that is to reach the nodes touches `settings/keys.py`, `user_data.py` or `plan.py` here,

@@ -9,5 +9,6 @@ services.py          services and their tasks, and what a drain does to them
 start_first.py       the specs by which a service leaves nodes, each new task first
 occupancy.py         the engine's lists as what placement works with: room, demand, tasks
 aws.py               AWS through botocore
+aws_failures.py      what becomes of a call that AWS refuses, answers in part or does not answer
 coordination.py      the table's items: plan, claim, epoch
 """

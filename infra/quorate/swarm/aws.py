@@ -1,8 +1,5 @@
 """The gateway to AWS through botocore: the few calls that a node makes, each failure as one of our errors.
 
-An answer that does not come, or not completely, is Unknown: `quorate.agent.steward.observe` leaves it out of
-the snapshot, and `decide` then changes nothing that depends on it.
-
 A client is made when it is first needed: EC2's model alone costs a tenth of a second to read.
 """
 
@@ -18,7 +15,8 @@ from botocore.exceptions import BotoCoreError, ClientError, NoCredentialsError
 from quorate.contract.cluster_names import TAG_CLUSTER
 from quorate.contract.items import ITEM_KEY
 from quorate.contract.zone_types import ZoneId, ZoneName
-from quorate.errors import Failed, Unknown
+from quorate.errors import Unknown
+from quorate.swarm.aws_failures import Denied, failure_of, require_field
 from quorate.swarm.snapshot import Group, GroupInstance, Instance
 
 FILTER_VALUES = 200  # EC2 takes at most this many values in one filter
@@ -31,34 +29,6 @@ NO_ACTION = "No active Lifecycle Action"  # how Auto Scaling says that a hook is
 ACCOUNTED = {"ReturnConsumedCapacity": "TOTAL"}
 """Has DynamoDB answer with the capacity used: nothing else in the answer shows that a write was made, or that
 an item is absent."""
-
-
-class ConditionFailed(Failed):
-    """A conditional write found something else than it expected; nothing was written."""
-
-
-class Denied(Unknown):
-    """AWS refused the call; in a node's first seconds its role may not have reached every endpoint yet."""
-
-
-class Absent(Unknown):
-    """The parameter or table that was asked for does not exist, or does not exist yet."""
-
-
-DENIALS = frozenset(
-    {
-        "AccessDenied",
-        "AccessDeniedException",
-        "AuthFailure",
-        "ExpiredToken",
-        "ExpiredTokenException",
-        "InvalidClientTokenId",
-        "KMSAccessDeniedException",
-        "UnauthorizedOperation",
-        "UnrecognizedClientException",
-    }
-)
-ABSENCES = frozenset({"ParameterNotFound", "ResourceNotFoundException"})
 
 
 class Aws:
@@ -98,18 +68,8 @@ class Aws:
             raise Denied(
                 f"{what}: the metadata service gave no credentials of this instance's role"
             ) from error
-        except ClientError as error:
-            code = error.response.get("Error", {}).get("Code", "")
-            said = f"{what}: AWS said {code}: {error.response.get('Error', {}).get('Message', '')}".strip()
-            if code == "ConditionalCheckFailedException":
-                raise ConditionFailed(f"{what}: somebody else wrote first") from error
-            if code in DENIALS:
-                raise Denied(said) from error
-            if code in ABSENCES:
-                raise Absent(said) from error
-            raise Unknown(said) from error
-        except BotoCoreError as error:
-            raise Unknown(f"{what}: AWS did not answer ({error})") from error
+        except (ClientError, BotoCoreError) as error:
+            raise failure_of(what, error) from error
 
     # The table
 
@@ -123,7 +83,7 @@ class Aws:
             ConsistentRead=True,
             **ACCOUNTED,
         )
-        _require(answer, "ConsumedCapacity", "dynamodb get_item")
+        require_field(answer, "ConsumedCapacity", "dynamodb get_item")
         item: dict[str, Any] | None = answer.get("Item")
         return item
 
@@ -132,8 +92,8 @@ class Aws:
         what = "dynamodb batch_get_item"
         asked = {"Keys": [{ITEM_KEY: {"S": key}} for key in keys], "ConsistentRead": True}
         answer = self._call("dynamodb", "batch_get_item", RequestItems={table: asked}, **ACCOUNTED)
-        _require(answer, "ConsumedCapacity", what)
-        found = _require(answer, "Responses", what).get(table, [])
+        require_field(answer, "ConsumedCapacity", what)
+        found = require_field(answer, "Responses", what).get(table, [])
         if answer.get("UnprocessedKeys"):
             # DynamoDB was short of capacity. Which items it left out cannot be told from which are absent.
             raise Unknown(f"{what}: AWS read {len(found)} items and left others unread: it is not complete")
@@ -161,21 +121,21 @@ class Aws:
             **more,
             **ACCOUNTED,
         )
-        _require(answer, "ConsumedCapacity", "dynamodb put_item")
+        require_field(answer, "ConsumedCapacity", "dynamodb put_item")
 
     # The worker token
 
     def get_parameter(self, name: str) -> str:
         """Return the decrypted value; Absent if there is no such parameter."""
         answer = self._call("ssm", "get_parameter", Name=name, WithDecryption=True)
-        return str(_require(answer, "Parameter", "ssm get_parameter")["Value"])
+        return str(require_field(answer, "Parameter", "ssm get_parameter")["Value"])
 
     def put_parameter(self, name: str, value: str, key: str) -> None:
         """Write a SecureString; the key is always named: without it SSM takes the account's default key."""
         answer = self._call(
             "ssm", "put_parameter", Name=name, Value=value, Type="SecureString", KeyId=key, Overwrite=True
         )
-        _require(answer, "Version", "ssm put_parameter")
+        require_field(answer, "Version", "ssm put_parameter")
 
     # Auto Scaling
 
@@ -195,7 +155,7 @@ class Aws:
         return {
             raw["AutoScalingGroupName"]: read_group(raw)
             for answer in self._pages("autoscaling", "describe_auto_scaling_groups", arguments)
-            for raw in _require(answer, "AutoScalingGroups", "autoscaling describe_auto_scaling_groups")
+            for raw in require_field(answer, "AutoScalingGroups", "autoscaling describe_auto_scaling_groups")
         }
 
     def complete(self, hook: str, group: str, instance: str, result: str) -> bool:
@@ -243,7 +203,7 @@ class Aws:
             InstanceId=instance,
             ShouldDecrementDesiredCapacity=False,
         )
-        _require(answer, "Activity", "autoscaling terminate_instance_in_auto_scaling_group")
+        require_field(answer, "Activity", "autoscaling terminate_instance_in_auto_scaling_group")
 
     # EC2
 
@@ -274,7 +234,7 @@ class Aws:
             filters = [{"Name": name, "Values": [own, *batch]}, *within]
             arguments = {"Filters": filters, "MaxResults": 1000}
             for answer in self._pages("ec2", "describe_instances", arguments):
-                for reservation in _require(answer, "Reservations", "ec2 describe_instances"):
+                for reservation in require_field(answer, "Reservations", "ec2 describe_instances"):
                     part |= {raw["InstanceId"]: read_instance(raw) for raw in reservation["Instances"]}
             if asker not in part:
                 raise Unknown(
@@ -292,7 +252,7 @@ class Aws:
         for batch in _batches(sorted(set(ids)), FILTER_VALUES):
             arguments = {"Filters": [{"Name": "instance-id", "Values": list(batch)}], "MaxResults": 1000}
             for answer in self._pages("ec2", "describe_spot_instance_requests", arguments):
-                for request in _require(answer, "SpotInstanceRequests", what):
+                for request in require_field(answer, "SpotInstanceRequests", what):
                     if request["Status"]["Code"].startswith(ENDING_REQUESTS):
                         found.add(request["InstanceId"])
         return frozenset(found)
@@ -300,7 +260,7 @@ class Aws:
     def zone_ids(self) -> dict[ZoneName, ZoneId]:
         """Return zone ids by zone name. The names are this account's own, the ids everybody's."""
         answer = self._call("ec2", "describe_availability_zones")
-        zones = _require(answer, "AvailabilityZones", "ec2 describe_availability_zones")
+        zones = require_field(answer, "AvailabilityZones", "ec2 describe_availability_zones")
         return {ZoneName(zone["ZoneName"]): ZoneId(zone["ZoneId"]) for zone in zones}
 
     def _pages(self, service: str, operation: str, arguments: Mapping[str, Any]) -> Iterable[Any]:
@@ -311,13 +271,6 @@ class Aws:
             if not answer.get("NextToken"):
                 return
             more = {"NextToken": answer["NextToken"]}
-
-
-def _require(answer: Any, member: str, what: str) -> Any:
-    """Return a member that every complete answer has; Unknown without it: that is neither a yes nor a no."""
-    if not isinstance(answer, Mapping) or member not in answer:
-        raise Unknown(f"{what}: AWS's answer lacks {member}: it is not complete")
-    return answer[member]
 
 
 def _batches(values: Sequence[str], size: int) -> list[Sequence[str]]:

@@ -33,7 +33,8 @@ from quorate.contract.plan import Plan, read_plan
 from quorate.contract.reports import Report
 from quorate.contract.requests import StewardAnswer, read_answer, read_request
 from quorate.errors import Failed, Unknown
-from quorate.swarm.aws import Absent, Aws, ConditionFailed
+from quorate.swarm.aws import Aws
+from quorate.swarm.aws_failures import Absent, ConditionFailed
 from quorate.swarm.snapshot import Claim, Requests
 
 RECOVERY_HINT = "run `pulumi up --refresh`, which creates it again"

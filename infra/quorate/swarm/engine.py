@@ -16,7 +16,7 @@ import requests
 from docker.api.client import APIClient
 from docker.errors import APIError, DockerException, create_api_error_from_http_exception
 
-from quorate.contract.ports import MANAGER_PORT
+from quorate.contract.port_numbers import MANAGER_PORT
 from quorate.errors import Failed, Unknown
 from quorate.placement import Occupancy
 from quorate.swarm.occupancy import read_occupancy

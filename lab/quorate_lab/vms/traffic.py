@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 
-from quorate.contract.ports import GOSSIP_PORT, MANAGER_PORT, OVERLAY_PORT
+from quorate.contract.port_numbers import GOSSIP_PORT, MANAGER_PORT, OVERLAY_PORT
 from quorate_lab.hosts.fabric import AWS_ADDRESS, METADATA_ADDRESS, Plug
 from quorate_lab.hosts.namespaces import inside
 from quorate_lab.vms.vm_fabric import TIME_ADDRESS

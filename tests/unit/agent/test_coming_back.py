@@ -13,7 +13,7 @@ import pytest
 
 from quorate.agent.join import boot as boot_module
 from quorate.agent.join.boot import Boot
-from quorate.agent.join.certificate import NodeCertificate
+from quorate.agent.join.cluster_id_check import NodeCertificate
 from quorate.agent.join.context import JoinContext
 from quorate.agent.journal import Journal
 from quorate.agent.metadata import InstanceIdentity

@@ -12,7 +12,7 @@ import pytest
 
 from quorate.agent.environment import Environment
 from quorate.agent.join import __main__ as join_main
-from quorate.agent.join.certificate import NodeCertificate
+from quorate.agent.join.cluster_id_check import NodeCertificate
 from quorate.agent.journal import Journal
 from quorate.contract.node_reports import NodeReport
 from quorate.errors import NOT_KNOWN, Failed, Unknown

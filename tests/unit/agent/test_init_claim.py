@@ -15,7 +15,7 @@ from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, precondition, rule
 
 from quorate.agent.join.boot import Boot
-from quorate.agent.join.certificate import NodeCertificate
+from quorate.agent.join.cluster_id_check import NodeCertificate
 from quorate.agent.join.context import JoinContext
 from quorate.agent.join.init_claim import CLAIM_SECONDS
 from quorate.agent.journal import Journal

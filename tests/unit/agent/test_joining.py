@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from quorate.agent.join.certificate import NodeCertificate
+from quorate.agent.join.cluster_id_check import NodeCertificate
 from quorate.agent.join.context import JoinContext
 from quorate.agent.join.joining import Joining
 from quorate.errors import Failed, Unknown

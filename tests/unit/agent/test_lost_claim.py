@@ -10,13 +10,13 @@ from typing import Any
 import pytest
 
 from quorate.agent.join.boot import Boot
-from quorate.agent.join.certificate import NodeCertificate
+from quorate.agent.join.cluster_id_check import NodeCertificate
 from quorate.agent.join.context import JoinContext
 from quorate.agent.journal import Journal
 from quorate.agent.metadata import InstanceIdentity
 from quorate.contract.plan import PlannedSlot
 from quorate.errors import Failed, Unknown
-from quorate.swarm.aws import Absent
+from quorate.swarm.aws_failures import Absent
 from quorate.swarm.snapshot import Claim, Group, GroupInstance
 
 from .scenes import plan_of, whole

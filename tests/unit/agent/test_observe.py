@@ -16,7 +16,8 @@ from quorate.contract.items import REQUEST_ITEM
 from quorate.contract.requests import Request
 from quorate.contract.user_data import read_user_data
 from quorate.errors import Unknown
-from quorate.swarm.aws import Absent, Aws
+from quorate.swarm.aws import Aws
+from quorate.swarm.aws_failures import Absent
 from quorate.swarm.snapshot import Claim, Node, Snapshot
 
 from .model.cloud import ZONES

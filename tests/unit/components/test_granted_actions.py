@@ -107,5 +107,6 @@ def test_nodes_call_aws_through_the_gateway_alone() -> None:
         for path in files
         for node in ast.walk(ast.parse(path.read_text()))
         if isinstance(node, ast.Import | ast.ImportFrom) and "boto" in ast.unparse(node)
+        if getattr(node, "module", "") != "botocore.exceptions"  # by which nobody makes a call
     }
     assert using == {GATEWAY}

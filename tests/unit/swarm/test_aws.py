@@ -14,7 +14,8 @@ from moto import mock_aws
 
 from quorate.contract.plan import read_plan
 from quorate.errors import Failed, Unknown
-from quorate.swarm.aws import Absent, Aws, ConditionFailed, Denied, read_group, read_instance
+from quorate.swarm.aws import Aws, read_group, read_instance
+from quorate.swarm.aws_failures import Absent, ConditionFailed, Denied
 from quorate.swarm.coordination import CoordinationTable
 from quorate.swarm.snapshot import Claim
 

@@ -12,7 +12,7 @@ from pathlib import Path
 from quorate.agent.dissolve_without_leader import release_hook
 from quorate.agent.environment import Environment, read_environment
 from quorate.agent.join.boot import Boot
-from quorate.agent.join.certificate import read_certificate
+from quorate.agent.join.cluster_id_check import read_certificate
 from quorate.agent.join.context import JoinContext
 from quorate.agent.join.launch_hook import LaunchHook, ServiceRecord
 from quorate.agent.join.warming import pull_images, stands_by

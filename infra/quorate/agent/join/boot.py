@@ -7,7 +7,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import assert_never
 
-from quorate.agent.join.certificate import NodeCertificate
+from quorate.agent.join.cluster_id_check import NodeCertificate
 from quorate.agent.join.context import JoinContext
 from quorate.agent.join.evidence import evidence_of_swarm
 from quorate.agent.join.founding import Founding
@@ -15,7 +15,7 @@ from quorate.agent.join.init_claim import ClaimAction, ClaimWatch, OwnerState, n
 from quorate.agent.join.joining import Joining, OutOfReach
 from quorate.agent.join.launch_hook import LaunchHook
 from quorate.contract.plan import Plan
-from quorate.contract.ports import MANAGER_PORT
+from quorate.contract.port_numbers import MANAGER_PORT
 from quorate.errors import Failed, QuorateError, Unknown
 from quorate.swarm.backoff import Backoff, Deadline
 from quorate.swarm.engine import EngineRefused, Membership

@@ -12,7 +12,7 @@ from collections.abc import Mapping
 from quorate.agent.join.context import JoinContext
 from quorate.agent.join.joining import PUBLISHED_FORM
 from quorate.contract.plan import Plan
-from quorate.swarm.aws import Absent
+from quorate.swarm.aws_failures import Absent
 from quorate.swarm.snapshot import Group
 
 

@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 
 from quorate.agent.join.context import JoinContext
 from quorate.agent.join.init_claim import new_claim
-from quorate.contract.ports import MANAGER_PORT
+from quorate.contract.port_numbers import MANAGER_PORT
 from quorate.errors import Failed
 from quorate.swarm.snapshot import Claim
 

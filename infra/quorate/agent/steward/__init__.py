@@ -22,7 +22,7 @@ replace_silent.py       instances in service without a node that answers
 remove_gone.py          nodes whose instance has ended
 actions.py              actions, notes and the memory between two looks, as values
 handover.py             when a leader that cannot act gives up the lead
-aws_answer.py           whether AWS answers this manager, for a leader that it does not answer
+handover_witness.py     whether AWS answers this manager, for a leader that it does not answer
 apply.py                carries actions out; proves leadership before it changes anything outside the swarm
 report.py               how the leader finds the cluster, written for operators into the table
 status_file.py          what the last pass saw and did, on tmpfs

@@ -101,12 +101,12 @@ class Follower:
         if self.clock() - self._looked_at_aws < ANSWER_SECONDS:
             return
         self._looked_at_aws = self.clock()
-        from quorate.agent.steward import aws_answer  # noqa: PLC0415 - heavy
+        from quorate.agent.steward import handover_witness  # noqa: PLC0415 - heavy
 
         about = "the leader has no answer from AWS and asks for this node's"
         try:
-            aws_answer.require_aws(self.user_data, self.identity, self.metadata.endpoint)
-            aws_answer.write_answer(self.docker, local.node_id, nonce)
+            handover_witness.require_aws(self.user_data, self.identity, self.metadata.endpoint)
+            handover_witness.write_answer(self.docker, local.node_id, nonce)
             self.journal.say(f"{about}: AWS answers here")
         except QuorateError as error:
             self.journal.say_once("answer", f"{about}: {error}")

@@ -21,11 +21,12 @@ from quorate.agent.steward.view import labelled_assignments
 from quorate.contract.items import PLAN_ITEM
 from quorate.contract.labels import LABEL_DRAIN_UNTIL, LABEL_MOVING, LABEL_ZONE
 from quorate.contract.plan import Plan
-from quorate.contract.ports import GOSSIP_PORT
+from quorate.contract.port_numbers import GOSSIP_PORT
 from quorate.contract.user_data import UserData
 from quorate.contract.zone_types import NO_ZONE_ID, ZoneId, ZoneName
 from quorate.errors import Failed, Unknown
-from quorate.swarm.aws import Absent, Aws
+from quorate.swarm.aws import Aws
+from quorate.swarm.aws_failures import Absent
 from quorate.swarm.coordination import RECOVERY_HINT, CoordinationTable, TableItems
 from quorate.swarm.engine import Engine
 from quorate.swarm.local import powered

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from quorate.agent.steward.actions import Draft, PublishAddresses, PublishToken
 from quorate.agent.steward.view import ClusterView
-from quorate.contract.ports import MANAGER_PORT
+from quorate.contract.port_numbers import MANAGER_PORT
 from quorate.swarm.snapshot import Node, Snapshot
 
 

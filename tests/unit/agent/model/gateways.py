@@ -13,12 +13,13 @@ from unittest.mock import patch
 from quorate.agent import dissolve_without_leader
 from quorate.agent.join import __main__ as join_main
 from quorate.agent.join import boot, init_claim, joining, launch_hook
-from quorate.agent.join.certificate import NodeCertificate
+from quorate.agent.join.cluster_id_check import NodeCertificate
 from quorate.agent.join.context import JoinContext
-from quorate.agent.steward import aws_answer, follower, leader, observe, promote_and_demote
+from quorate.agent.steward import follower, handover_witness, leader, observe, promote_and_demote
 from quorate.agent.steward.observe import Observer
 from quorate.errors import Unknown
-from quorate.swarm.aws import DENIALS, NO_ACTION, Absent, Aws, ConditionFailed, Denied
+from quorate.swarm.aws import NO_ACTION, Aws
+from quorate.swarm.aws_failures import DENIALS, Absent, ConditionFailed, Denied
 from quorate.swarm.backoff import Backoff, Deadline
 from quorate.swarm.engine import Engine, EngineRefused
 from quorate.swarm.snapshot import Snapshot
@@ -253,7 +254,7 @@ def installed(world: World) -> ExitStack:
         use(observe, powered=partial(_powered, world))
         use(init_claim, secrets=SimpleNamespace(token_hex=nonce))
         use(dissolve_without_leader, Aws=aws)
-        use(aws_answer, Aws=aws, Engine=engine)
+        use(handover_witness, Aws=aws, Engine=engine)
         use(
             leader,
             Aws=aws,

@@ -14,7 +14,7 @@ from pulumi_aws import ec2, vpc
 
 from quorate.components.naming import Naming, child, named_child
 from quorate.components.network import ANYWHERE, Network
-from quorate.contract.ports import GOSSIP_PORT, MANAGER_PORT, OVERLAY_PORT
+from quorate.contract.port_numbers import GOSSIP_PORT, MANAGER_PORT, OVERLAY_PORT
 from quorate.settings import Egress, Settings
 
 HTTPS = 443

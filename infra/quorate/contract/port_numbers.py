@@ -1,4 +1,4 @@
-"""Swarm's ports between nodes; `quorate.components.firewall` opens them.
+"""Swarm's ports between nodes; `quorate.components.firewall_rules` opens them.
 
 https://docs.docker.com/engine/swarm/swarm-tutorial/#open-protocols-and-ports-between-the-hosts
 """

@@ -14,7 +14,7 @@ from cryptography.x509.oid import NameOID
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from quorate.agent.join.certificate import NodeCertificate, read_certificate
+from quorate.agent.join.cluster_id_check import NodeCertificate, read_certificate
 from quorate.errors import Failed
 
 NODE = "wf2ekbdhsd8i2p5z8mk9xq1ev"
