@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterable
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
 from typing import Final
 
+from quorate_lab.pulumi_engine.run_record import SIGNAL_SECONDS
 from quorate_lab.pulumi_engine.state import Resource
 
 WORKERS: Final = 32
@@ -45,7 +46,7 @@ def delete_all(
                     running[pool.submit(delete, each)] = each
             if not running:
                 return
-            done, _ = wait(running, return_when=FIRST_COMPLETED)
+            done, _ = wait(running, SIGNAL_SECONDS, return_when=FIRST_COMPLETED)
             for future in done:
                 gone = running.pop(future)
                 if future.result():

@@ -21,6 +21,7 @@ from pulumi.runtime import resource, settings, stack
 from pulumi.runtime.proto.source_pb2 import StackTrace
 
 from quorate.errors import Failed, QuorateError
+from quorate_lab.pulumi_engine.run_record import SIGNAL_SECONDS
 
 WORKERS: Final = 24
 """Registrations that run at once. They wait for AWS and hardly compute."""
@@ -53,7 +54,8 @@ class Program:
         with _working_directory(self.path.parent):
             thread = threading.Thread(target=main, name="pulumi-program")
             thread.start()
-            thread.join()
+            while thread.is_alive():
+                thread.join(SIGNAL_SECONDS)
         if raised:
             raise _one_line(raised[0], self.path.parent) from raised[0]
 

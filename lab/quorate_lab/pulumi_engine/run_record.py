@@ -16,6 +16,10 @@ from quorate_lab.pulumi_engine.state import Resource
 
 RECOVERY_HINT = "the state is kept; run again to go on from here"
 
+SIGNAL_SECONDS = 0.05
+"""The longest that a run's main thread waits at once. Python runs handlers of signals in that thread alone,
+and a signal that Linux gives to another one does not wake it."""
+
 
 class RunRecord:
     """The record of one run, shared by its threads."""

@@ -203,7 +203,9 @@ def test_an_interrupt_lets_running_actions_end_and_the_next_run_continues(
     def interrupt() -> None:
         while not any(each.stage == "begun" for each in stack.events):
             time.sleep(0.01)
-        os.kill(os.getpid(), signal.SIGINT)
+        time.sleep(0.1)  # in which the main thread begins to wait
+        # Linux may give a signal to any thread, which wakes no other one.
+        signal.pthread_kill(threading.get_ident(), signal.SIGINT)
 
     thread = threading.Thread(target=interrupt)
     thread.start()
