@@ -110,9 +110,10 @@ def an_update_that_has_failed(swarm: Swarm) -> None:
     update = (
         "service update --detach --no-resolve-image --update-failure-action pause --restart-condition none"
     )
-    swarm.docker(f"{update} --args false web")
+    # Without a delay Swarm may begin with a second task before it pauses, and that one stops seconds later.
+    swarm.docker(f"{update} --update-delay 1m --args false web")
     eventually(lambda: _last_update(swarm) == "paused")
-    good, before = running(swarm.cluster).total(), spec_of(swarm.cluster, "web")
+    good, before = REPLICAS - 1, spec_of(swarm.cluster, "web")
     with fewest_tasks(swarm.cluster, good) as fewest:
         said = swarm.drain("--timeout 5")
     assert said.startswith("failed") and "its last update failed" in said
