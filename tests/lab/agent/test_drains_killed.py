@@ -9,9 +9,17 @@ import pytest
 from quorate.swarm.snapshot import Node
 
 from ..waiting import eventually
-from .cluster import Cluster
+from .cluster import BackgroundLoop, Cluster
 from .manual_layout import CLUSTER
-from .services import docker, fewest_tasks, running, scripts_cluster, scripts_cluster_begun, spec_of
+from .services import (
+    docker,
+    fewest_tasks,
+    running,
+    running_tasks,
+    scripts_cluster,
+    scripts_cluster_begun,
+    spec_of,
+)
 
 REPLICAS = 6
 POOL = f"{CLUSTER}-worker-general"
@@ -67,12 +75,17 @@ def test_a_leader_whose_host_dies_during_a_drain_costs_at_most_the_tasks_in_flig
     eventually(lambda: "steward: move" in served.said("steward"), pause=0.05)
     served.lab.switches.host_kill(served.leading_host().instance_id)
     eventually(lambda: running(served))
-    with fewest_tasks(served, REPLICAS) as fewest:
+    # A worker may dial the dead leader until Swarm takes it for Down and ends its tasks, drain or no drain.
+    stranded: set[str] = set()
+    with (
+        fewest_tasks(served, REPLICAS) as fewest,
+        BackgroundLoop(lambda: stranded.update(_tasks_on_down_nodes(served)), 0.1),
+    ):
         eventually(lambda: _empty(served, node))
         eventually(lambda: spec_of(served, "web") == before and running(served).total() == REPLICAS)
         assert command.wait() == 0, command.stderr and command.stderr.read()
     eventually(lambda: verb == "drain" or node.instance not in served.layout.instances(POOL))
-    assert fewest.count >= REPLICAS - max(1, -(-there // 4)), (
+    assert fewest.count + len(stranded) >= REPLICAS - max(1, -(-there // 4)), (
         "Swarm ends the old tasks in flight with its leader"
     )
 
@@ -81,3 +94,9 @@ def _empty(cluster: Cluster, node: Node) -> bool:
     """Says whether the node is drained and runs nothing, or has ended since."""
     drained = all(one.availability == "drain" for one in cluster.nodes() if one.id == node.id)
     return drained and not running(cluster)[node.id]
+
+
+def _tasks_on_down_nodes(cluster: Cluster) -> set[str]:
+    """Returns the ids of tasks that were last heard of as running, on nodes that Swarm takes for Down."""
+    down = {one.id for one in cluster.nodes() if one.down}
+    return {task for task, node in running_tasks(cluster) if node in down}
