@@ -9,6 +9,7 @@ import random
 import re
 import shlex
 import shutil
+import socket
 import subprocess
 from pathlib import Path
 from urllib.request import Request, urlopen
@@ -39,7 +40,7 @@ ZONES = [Zone("az1", 0.0001), Zone("az2", 0.01), Zone("az4", 0.0001)]
 class Browser:
     """Drives one browser by the WebDriver protocol."""
 
-    def __init__(self, port: str, profile: Path, *flags: str) -> None:
+    def __init__(self, port: int, profile: Path, *flags: str) -> None:
         self.root = f"http://127.0.0.1:{port}"
         options = {"args": [*FLAGS, f"--user-data-dir={profile}", *flags]}
         wanted = {"capabilities": {"alwaysMatch": {"goog:chromeOptions": options}}}
@@ -72,12 +73,20 @@ class Browser:
 
 
 @pytest.fixture
-def browsers(tmp_path):
+def port():
+    """Reserves a port: the kernel hands a bound one to nobody, yet a server that names it may listen."""
+    with socket.socket() as reserved:
+        reserved.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        reserved.bind(("127.0.0.1", 0))
+        yield reserved.getsockname()[1]
+
+
+@pytest.fixture
+def browsers(tmp_path, port):
     assert shutil.which("chromedriver"), "chromedriver is missing: scripts/setup system installs it"
-    with subprocess.Popen(["chromedriver", "--port=0"], stdout=subprocess.PIPE, text=True) as driver:
-        port = next(
-            m[1] for line in driver.stdout if (m := re.search(r"started successfully on port (\d+)", line))
-        )
+    # With --port=0 it takes a port that is free on ::1, and ends if that one is in use on 127.0.0.1.
+    with subprocess.Popen(["chromedriver", f"--port={port}"], stdout=subprocess.PIPE, text=True) as driver:
+        assert any("started successfully" in line for line in driver.stdout), "chromedriver ended at once"
         opened = []
 
         def browse(*flags):
