@@ -13,11 +13,13 @@ from quorate.agent.steward.quorum import goal_holds, verdict_on_demotion, verdic
 from quorate.agent.steward.remove_gone import gone_members, gone_twice, may_count_dead
 from quorate.agent.steward.view import Assignment, ClusterView
 from quorate.contract.plan import PlannedSlot
+from quorate.contract.port_numbers import MANAGER_PORT
 from quorate.swarm.snapshot import Node
 
 STUCK_SECONDS = 30.0  # after which a promoted node that has not arrived is given up
 ARRIVAL_SECONDS = 10.0  # after which the tasks of a worker that was promoted by hand are moved
 STEADY_SECONDS = 0.25  # between the first look that finds a node fit and the one that promotes it
+YIELD_SECONDS = 30.0  # for which a fit node lets others go first that need its predecessor
 CATCH_UP_SECONDS = (3.0, 30.0)  # the least and the most for which the leader waits for its newest member
 ENTRY_SECONDS = 0.05  # of them for each entry in raft's log, see _newest_catches_up
 SNAPSHOT_ENTRIES = 10_000  # after which raft makes a snapshot (Docker's `swarm update --snapshot-interval`)
@@ -284,6 +286,11 @@ def promote_steady_node(view: ClusterView, draft: Draft) -> None:
             order[pair[0].slot or ""],
         ),
     )
+    may_yield = one.slot == last_slot and draft.now - since[_fit_key(one, node)] < YIELD_SECONDS
+    if last is not None and may_yield and (len(fit) > 1 or _others_will_join_at(view, last)):
+        # Its predecessor would leave next, and each node that has joined there would have to be replaced.
+        draft.waits(one.id, f"{one.id} lets other new managers go first: they join at {last.instance}")
+        return
     verdict = verdict_on_promotion(view, node)
     if verdict.allowed:
         draft.do(Promote(node.id))
@@ -291,6 +298,15 @@ def promote_steady_node(view: ClusterView, draft: Draft) -> None:
         # If the new member failed at once, the quorum would be lost: a member that is down has to come back.
         draft.look_within(2.0)
         draft.refuses(one.id, f"{one.slot} ({one.id}) is not promoted: {verdict.reason}")
+
+
+def _others_will_join_at(view: ClusterView, member: Node) -> bool:
+    """Say whether the claim names the member while an instance boots for an empty slot other than its own."""
+    claim = view.snapshot.claim
+    if claim is not None and f"{member.address}:{MANAGER_PORT}" not in claim.addresses:
+        return False
+    others = {slot.name for slot in view.empty_slots} - {view.slot_of(member)}
+    return any(one.stays and one.running and one.slot in others for one in view.assignments)
 
 
 def _fit_key(assignment: Assignment, node: Node) -> str:
