@@ -62,14 +62,18 @@ class Console:
     def attempt(self, command: str, timeout: float = COMMAND_SECONDS) -> tuple[int, str]:
         """Runs a command and returns its exit code and what it printed.
 
-        Raises Failed when it does not end in time.
+        Raises Failed when it does not end in time, or the VM is switched off meanwhile.
         """
         deadline = time.monotonic() + timeout
         self._greet(deadline)
         mark = token_hex(8)
         # the mark is put together in the VM, so that an echo of the command is not taken for its end
-        self._send(f"{{ {command}\n}} 2>&1 </dev/null; printf '\\n%s%s %d\\n' {mark[:8]} {mark[8:]} $?\n")
-        text = self._until(re.compile(rf"\n{mark} (\d+)\r?\n"), deadline, command)
+        ending = f"printf '\\n%s%s %d\\n' {mark[:8]} {mark[8:]} $?"
+        try:
+            self._send(f"{{ {command}\n}} 2>&1 </dev/null; {ending}\n")
+            text = self._until(re.compile(rf"\n{mark} (\d+)\r?\n"), deadline, command)
+        except OSError as error:
+            raise Failed(f"in the VM, `{command}` was cut off: {error}") from error
         found = re.search(rf"\n{mark} (\d+)\r?\n", text)
         assert found is not None
         return int(found[1]), text[: found.start()].replace("\r\n", "\n")
@@ -99,18 +103,22 @@ class Console:
         stream.connect(str(self._path))
         return stream
 
+    def _connected(self) -> socket.socket:
+        # Whoever switches the VM off closes its console, from another thread.
+        if (stream := self._socket) is None:
+            raise OSError("the VM's serial port was closed")
+        return stream
+
     def _send(self, text: str) -> None:
-        assert self._socket is not None
-        self._socket.sendall(text.encode())
+        self._connected().sendall(text.encode())
 
     def _until(self, pattern: re.Pattern[str], deadline: float, what: str) -> str:
-        assert self._socket is not None
         text = ""
         while not pattern.search(text):
             if time.monotonic() > deadline:
                 raise Failed(f"in the VM, `{what}` did not end in time; it printed {text[-300:]!r}")
             try:
-                more = self._socket.recv(65536)
+                more = self._connected().recv(65536)
             except TimeoutError:
                 continue
             if not more:

@@ -25,8 +25,9 @@ GROUP = b"\x33\x33"
 """The first bytes of an IPv6 group's address on the cable (RFC 2464)."""
 NEIGHBOURS = frozenset({0, 58})
 """Next headers of neighbour discovery and of group membership (RFC 4861, RFC 3810): ICMPv6, options first."""
-LINK_PROTOCOLS = frozenset({"arp", "neighbours", "ip 2"})
-"""Protocols by which a link organises itself: ARP, IPv6's neighbours and groups, IGMP."""
+LINK_PROTOCOLS = frozenset({"arp", "neighbours", "ip 2", "unreachable"})
+"""How a link organises itself: ARP, IPv6's neighbours and groups, IGMP, word that a packet found nobody."""
+UNREACHABLE = b"\x03"  # the ICMP type (RFC 792)
 PACKET, STATISTICS, FORCED_BUFFER = 263, 6, 33  # linux/socket.h, linux/if_packet.h, asm-generic/socket.h
 TRANSPORTS = {6: "tcp", 17: "udp"}
 HEAD = 64
@@ -117,6 +118,9 @@ def flow_of(frame: bytes, own: str) -> Flow:
     transport = TRANSPORTS.get(frame[23])
     ports = 14 + 4 * (frame[14] & 0x0F)
     fragment = struct.unpack_from(">H", frame, 20)[0] & 0x1FFF
+    if frame[23] == socket.IPPROTO_ICMP and target == own and frame[ports : ports + 1] == UNREACHABLE:
+        # The router says so of a VM that is too busy to answer ARP. The packet that it means was counted.
+        return Flow(peer, "unreachable")
     if transport is None or fragment or len(frame) < ports + 4:
         return Flow(peer, transport or f"ip {frame[23]}")
     return Flow(peer, transport, min(struct.unpack_from(">HH", frame, ports)))

@@ -28,9 +28,14 @@ DHCP = ("udp", 68)
 
 
 def leader(site: Site) -> Vm:
-    rows = whole(site.managers()[0])
+    rows = wait_for(partial(whole, site.managers()[0]), "three managers")
     (address,) = [row["address"] for row in rows.values() if row["leader"] == "true"]
     return at(site, address)
+
+
+def cluster_id(vm: Vm) -> str:
+    """The id that the VM's engine names; it names none while the leader is slow to answer."""
+    return vm.qemu.console.run("docker info --format '{{.Swarm.Cluster.ID}}'").strip()
 
 
 def has_steward(shell: Console) -> bool:
@@ -44,10 +49,9 @@ def at(site: Site, address: str) -> Vm:
 def test_three_managers_form_one_swarm_by_themselves(swarm: Site) -> None:
     cluster = swarm.claim()["cluster_id"]["S"]
     for vm in swarm.managers():
-        rows = whole(vm)
+        rows = wait_for(partial(whole, vm), "three managers")
         assert sum(row["leader"] == "true" for row in rows.values()) == 1
-        said = vm.qemu.console.run("docker info --format '{{.Swarm.Cluster.ID}}'").strip()
-        assert said == cluster
+        assert wait_for(partial(cluster_id, vm), "a cluster id") == cluster
         assert vm.qemu.console.run("hostname").strip() == "ip-" + vm.plug.address.replace(".", "-")
     assert len({vm.view.zone_id for vm in swarm.managers()}) == 3
 
@@ -177,7 +181,7 @@ def test_a_published_port_answers_on_every_node_and_a_virtual_ip_balances(swarm:
 
 def test_a_node_that_boots_again_comes_back_as_itself(swarm: Site) -> None:
     # given a manager that does not lead
-    before = whole(swarm.managers()[0])
+    before = wait_for(partial(whole, swarm.managers()[0]), "three managers")
     (address, *_) = [row["address"] for row in before.values() if row["leader"] != "true"]
     vm = at(swarm, address)
     # when its power is cut and comes back
@@ -194,7 +198,7 @@ def test_a_node_that_boots_again_comes_back_as_itself(swarm: Site) -> None:
 
 def test_a_new_vm_in_a_dead_ones_slot_replaces_it(swarm: Site) -> None:
     # given a manager that does not lead, and its slot
-    before = whole(swarm.managers()[0])
+    before = wait_for(partial(whole, swarm.managers()[0]), "three managers")
     (address, *_) = [row["address"] for row in before.values() if row["leader"] != "true"]
     vm = at(swarm, address)
     others = [one for one in swarm.managers() if one is not vm]
@@ -220,7 +224,7 @@ def test_a_new_vm_in_a_dead_ones_slot_replaces_it(swarm: Site) -> None:
 def test_a_node_that_finds_another_cluster_leaves_it_and_says_so(swarm: Site) -> None:
     # given a table that names another cluster than the one that answers at its addresses
     table = swarm.client("dynamodb")
-    before = whole(swarm.managers()[0])
+    before = wait_for(partial(whole, swarm.managers()[0]), "three managers")
     (address, *_) = [row["address"] for row in before.values() if row["leader"] != "true"]
     vm = at(swarm, address)
     others = [one for one in swarm.managers() if one is not vm]

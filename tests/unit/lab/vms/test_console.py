@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import os
 import socket
 import subprocess
 from collections.abc import Iterator
@@ -87,3 +88,18 @@ def test_a_greeting_of_which_the_port_lost_the_beginning_is_followed_by_one_that
                 break
         console.close()
     assert said == "heard\n"
+
+
+def test_a_command_fails_as_any_other_when_its_vm_is_switched_off_meanwhile(tmp_path: Path) -> None:
+    begun = tmp_path / "begun"
+    os.mkfifo(begun)
+    console = Console(tmp_path / "shell")
+
+    def switch_off() -> None:
+        begun.read_text()
+        console.close()
+
+    with shell_that_loses(0, tmp_path / "shell"):
+        Thread(target=switch_off, daemon=True).start()
+        with pytest.raises(Failed, match="was cut off"):
+            console.attempt(f"echo >{begun}; kill -STOP $$", timeout=60)
