@@ -6,7 +6,7 @@ from itertools import permutations
 
 import pytest
 
-from .traces import new_world
+from .traces import heal, new_world
 
 ORDERS = [
     *permutations(("manager", "worker")),
@@ -28,5 +28,18 @@ def test_a_destroyed_cluster_waits_out_no_hook(order: tuple[str, ...], delay: fl
             world.do(do="wait", seconds=delay)
         world.do(do="wait", seconds=60.0)
         assert world.troubles() == []
+    finally:
+        world.close()
+
+
+def test_behind_load_balancers_it_ends_within_a_minute_after_they_have_let_go() -> None:
+    world = new_world({"layout": (1, 1, 1), "deregistration": 300.0})
+    try:
+        world.do(do="launch")
+        world.do(do="expect whole")
+        world.do(do="destroy")
+        begun = world.clock.now
+        heal(world)
+        assert 300.0 <= world.clock.now - begun <= 360.0
     finally:
         world.close()

@@ -33,7 +33,9 @@ def bound(world: World) -> float:
     """Return the seconds after which the cluster must be whole, or gone if it was destroyed."""
     if not world.destroyed:
         return HEALING_SECONDS
-    return HOOK_SECONDS if world.lost() or world.cluster() is None else ENDING_SECONDS
+    ending = HOOK_SECONDS if world.lost() or world.cluster() is None else ENDING_SECONDS
+    # No hook can be completed, or run out, before the load balancers have let go of its instance.
+    return world.cloud.deregistration + ending
 
 
 def replay(kind: dict[str, Any], events: Sequence[dict[str, Any]], *, healed: bool = True) -> World:
