@@ -41,7 +41,7 @@ def spawn(names: Names, port: int) -> StartingDaemon:
     }
     words = ["--directory", str(names.directory), "--port", str(port)]
     try:
-        with (names.logs / "daemon.log").open("wb") as log:
+        with names.daemon_log.open("wb") as log:
             if fork_server is not None:
                 shared = {"--ready": writer, "--fork-server": fork_server.fileno()}
                 fork_server.run(
@@ -60,7 +60,7 @@ def spawn(names: Names, port: int) -> StartingDaemon:
                 ).wait()
     finally:
         os.close(writer)
-    return StartingDaemon(reader=reader, log=names.logs / "daemon.log")
+    return StartingDaemon(reader=reader, log=names.daemon_log)
 
 
 @dataclass

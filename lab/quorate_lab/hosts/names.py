@@ -61,6 +61,11 @@ class Names:
         """The folder that stays after `down`: the daemon's log and those of hosts that are gone."""
         return self.directory / "log"
 
+    @property
+    def daemon_log(self) -> Path:
+        """The daemon's standard output and error."""
+        return self.logs / "daemon.log"
+
 
 def short(instance_id: str) -> str:
     """Returns the twelve last digits of an AWS id: `i-0123456789abcdef0` -> `56789abcdef0`.

@@ -85,21 +85,25 @@ def _namespaces(names: Names) -> tuple[str, ...]:
 
 
 def _processes(names: Names, spaces: tuple[str, ...]) -> Iterator[int]:
-    """Finds processes with the lab's id in their environment or in one of its network namespaces."""
+    """Finds processes with the lab's id in their environment, in its namespaces, or that write its log."""
     marker = f"{LAB_VARIABLE}={names.lab_id}".encode()
     inodes = set()
     for netns in spaces:
         with suppress(OSError):
             inodes.add((RUN_NETNS / netns).stat().st_ino)
-    own = {os.getpid(), os.getppid()}
-    for entry in Path("/proc").iterdir():
-        if not entry.name.isdigit() or int(entry.name) in own:
-            continue
-        with suppress(OSError):
-            if (entry / "ns/net").stat().st_ino in inodes or marker in (entry / "environ").read_bytes().split(
-                b"\0"
-            ):
-                yield int(entry.name)
+    seen = {str(os.getpid()), str(os.getppid())}
+    # A process that forks and ends during a pass leaves a child which only the next listing has.
+    while entries := [one for one in Path("/proc").iterdir() if one.name.isdigit() and one.name not in seen]:
+        for entry in entries:
+            seen.add(entry.name)
+            with suppress(OSError):
+                if (
+                    (entry / "ns/net").stat().st_ino in inodes
+                    or marker in (entry / "environ").read_bytes().split(b"\0")
+                    # Between fork and exec the daemon still has the environment of the command.
+                    or (entry / "fd/1").readlink() == names.daemon_log
+                ):
+                    yield int(entry.name)
 
 
 def _mounts(names: Names) -> Iterator[str]:
