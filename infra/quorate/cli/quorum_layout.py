@@ -17,6 +17,8 @@ PROGRAM = "quorum-layout"
 VERBS = {
     "check": "one layout against a goal: what it survives, what takes its quorum",
     "plan": "the best layouts of a number of managers over some zones",
+    "frontier": "the layouts that no other beats in cost, tolerance and latency",
+    "pool": "how many workers of which size, so that all fits with a zone lost",
     "move": "the safest way from one layout to another, and the check before each step",
     "gate": "may one member leave the swarm now",
     "live": "is the living swarm as good as its plan, and what is next to fatal",

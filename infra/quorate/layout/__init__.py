@@ -26,6 +26,10 @@ lifetime.py           the mean time until the quorum is lost
 durability.py         the destruction that a committed write outlives
 latency.py            the time that a commit takes
 cost.py               the price of a layout a month
+pareto.py             the layouts that no other beats in cost, tolerance and latency
+
+quorum_systems.py     members that are not alike: weights, groups, joint consensus, arbiters
+common_causes.py      probabilities and the best layouts where zones fail together
 
 transitions.py        what a change exposes that is carried out at once
 moves.py              the safest way from one layout to another, one member at a time

@@ -58,6 +58,19 @@ LIST_PRICES = Prices(
 )
 """Linux on demand and gp3: https://aws.amazon.com/ec2/pricing/on-demand/, /ebs/pricing/ and /vpc/pricing/."""
 
+SIZES = {
+    "t3.micro": (2, 1),
+    "t3.small": (2, 2),
+    "t3.medium": (2, 4),
+    "t3.large": (2, 8),
+    "t3a.small": (2, 2),
+    "t3a.medium": (2, 4),
+    "m5.large": (2, 8),
+    "m6i.large": (2, 8),
+    "c6i.large": (2, 4),
+}
+"""vCPUs and GiB of the x86 types among them: https://docs.aws.amazon.com/ec2/latest/instancetypes/."""
+
 
 class Bill(NamedTuple):
     """Says what is paid for: instance type, disk in GiB, the way out, interface endpoints."""

@@ -11,6 +11,9 @@ from quorate.layout.bounds import Spread, as_spread
 from quorate.layout.errors import LayoutError
 from quorate.layout.majority import tolerated_nodes
 
+REGION = "region"
+"""A goal that the planner alone knows, since a stack lies in one region."""
+
 
 class Goal(enum.StrEnum):
     """Names the loss after which the rest must still be a quorum, whichever zone or node it is."""

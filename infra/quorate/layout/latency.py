@@ -83,3 +83,8 @@ def worst(latencies: Sequence[LeaderLatency]) -> float:
     """Returns the slowest leader's latency with every manager there."""
     bounds.whole(len(latencies), "the count of leaders' zones", 1, bounds.MAX_ZONES)
     return max(latency.whole for latency in latencies)
+
+
+def slowest_commit(spread: Spread, round_trips: Matrix) -> float:
+    """Returns the same as `worst`, for searches: it checks no input and looks at no lost zone."""
+    return max(_latency(spread, round_trips[at], at, None) or 0.0 for at, count in enumerate(spread) if count)

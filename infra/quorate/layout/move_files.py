@@ -246,8 +246,7 @@ def slot_name(zone: str, number: int) -> str:
 
 
 def as_slot(zones: Sequence[str], name: object) -> SlotNumber:
-    """Returns the zone's index and the number of the slot of that name; raises LayoutError for no such "
-    "name."""
+    """Returns the zone's index and the number of the slot of that name; raises LayoutError for none."""
     for zone, called in enumerate(zones):
         number = str(name).removeprefix(slot_name(called, 0)[:-1])
         if number != str(name) and number.isdecimal() and len(number) < 4:

@@ -129,8 +129,7 @@ class Work:
             self.watch(min(1.0, self.spent / EFFORT), best.found[0][1] if best.found else None)
 
     def exhausted(self, bound: float, best: _Best) -> bool:
-        """Tells whether no effort is left for what cannot be better than `bound`; one layout is found "
-        "always."""
+        """Tells whether no effort is left for what cannot be better than `bound`; it always finds one."""
         if self.spent < self.limit or not best.found:
             return False
         self.floor = bound if self.floor is None else min(self.floor, bound)

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from quorate.layout import bounds
 from quorate.layout.bounds import Spread, text
 from quorate.layout.errors import LayoutError
-from quorate.layout.goals import Goal, as_goal, meets
+from quorate.layout.goals import REGION, Goal, as_goal, meets
 
 ALTERNATIVES = 5
 
@@ -72,12 +72,13 @@ def partitions(managers: int, zones: int) -> Iterator[Spread]:
     return parts(bounds.managers(managers), bounds.zones(zones), managers)
 
 
-LOSSES = {
+LOSSES: dict[str, str] = {
     Goal.NONE: "nothing",
     Goal.NODE: "any one node",
     Goal.ZONE: "any one zone",
     Goal.ZONE_AND_NODE: "any one zone and one more node",
     Goal.TWO_ZONES: "any two zones",
+    REGION: "any one region",
 }
 
 

@@ -9,6 +9,7 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from quorate.layout import bounds
+from quorate.layout.errors import LayoutError
 from quorate.layout.probability import ZONE_OUTAGE
 
 
@@ -30,3 +31,14 @@ def as_zones(zones: int | Sequence[Zone] | Sequence[str], outage: float = ZONE_O
     for zone in made:
         bounds.probability(zone.outage, f"the outage of zone {zone.name!r}")
     return made
+
+
+def regions(zones: Sequence[str]) -> dict[str, tuple[str, ...]]:
+    """Groups zones named as eu/a by their region; raises LayoutError for one that names none."""
+    found: dict[str, tuple[str, ...]] = {}
+    for zone in zones:
+        region, _, inside = zone.partition("/")
+        if not region or not inside:
+            raise LayoutError(f"zone {zone!r} names no region: write each zone as REGION/ZONE, as eu/a")
+        found[region] = (*found.get(region, ()), zone)
+    return found

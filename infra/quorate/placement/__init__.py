@@ -5,6 +5,7 @@ filters.py    why a node cannot take a task
 scheduler.py  which node takes it, and what is left waiting
 level.py      how many tasks would have to move until a service stands evenly
 choose_nodes.py  which nodes of a pool may end, when it is to have fewer
+sizing.py     how many nodes are enough, wherever the tasks stand
 
 After swarmkit's manager/scheduler (filter.go, nodeinfo.go, decision_tree.go). Plugin filters are left out: an
 engine does not say in its node list which drivers a task would need.

@@ -100,6 +100,12 @@ def test_a_living_swarm_is_judged_followed_and_asked_what_may_still_fail(ground,
     found = json.loads(ask(first, "live", "--json").stdout)
     assert (found["layout"], found["reachable"]) == ([1, 2, 1], [1, 1, 1])
     assert found["tolerates"] == {"nodes": 0, "zones": 0, "zone_plus_nodes": 0}
+    listed = tmp_path / "nodes.json"
+    listed.write_text(
+        ground.docker(first, "node", "inspect", *ground.docker(first, "node", "ls", "-q").split())
+    )
+    found = json.loads(ask(first, "live", "--members", listed, "--json").stdout)
+    assert (found["layout"], found["unreachable"]) == ([1, 2, 1], [former])
     ground.docker(first, "node", "demote", former)
     eventually(lambda: ground.docker(first, "node", "rm", "--force", former))
 
@@ -137,6 +143,7 @@ def test_a_living_swarm_is_judged_followed_and_asked_what_may_still_fail(ground,
     assert away.returncode == 1
     assert "services that would not fit: pinned" in away.stderr
     assert ask(first, "live", "--zone-lost", "use1-az9").returncode == 2
+    assert "fewer than two zones suit pinned:" in ask(first, "pool", *zones()).stderr
 
     # a plan is followed: the first step may go, the swarm is not yet at the second
     plan = tmp_path / "move.json"

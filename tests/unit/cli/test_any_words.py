@@ -27,7 +27,7 @@ LAYOUTS = st.one_of(
     st.text(max_size=6),
 )
 NAMES = st.one_of(
-    st.sampled_from(["a", "b", "c", "a=0.5", "=", "a=", "a=2", "<!--", "\x1b[2J", "x" * 70]),
+    st.sampled_from(["a", "b", "c", "eu/a", "a=0.5", "=", "a=", "a=2", "<!--", "\x1b[2J", "x" * 70]),
     st.text(max_size=4),
 )
 COUNTS = st.one_of(st.integers(-2, 12).map(str), st.sampled_from(["3-5", "3,4", "5-3", "1-9", "3-", "-"]))
@@ -38,6 +38,8 @@ FIGURES = {
     **dict.fromkeys(
         ("--zone-outage", "--node-outage", "--zone-loss", "--node-loss"), st.one_of(NUMBERS, st.just("0.01"))
     ),
+    "--together": st.sampled_from(["a+b=0.1", "a+b+c=1", "a+a=0.1", "a+b", "+=0"]),
+    "--region-outage": NUMBERS,
     "--instance-type": st.sampled_from(["t3.small", "t9", ""]),
     "--egress": st.sampled_from(["single", "endpoints", "none"]),
 }
@@ -49,6 +51,7 @@ VERBS = {
         0,
         {**SHARED, **FIGURES, "--managers": COUNTS, "--zones": NUMBERS, "--strict": None, "--top": NUMBERS},
     ),
+    "frontier": (0, {**SHARED, **FIGURES, "--zones": COUNTS, "--strict": None}),
     "move": (
         2,
         {
@@ -80,7 +83,7 @@ def calls(draw: st.DrawFn) -> list[str]:
     verb = draw(st.sampled_from(sorted(VERBS)))
     layouts, options = VERBS[verb]
     words = [verb, *(draw(LAYOUTS) for _ in range(layouts))]
-    if verb == "plan":
+    if verb in ("plan", "frontier"):
         words += ["--managers", draw(COUNTS), "--zones", draw(st.integers(1, 5).map(str))]
     for option in draw(st.lists(st.sampled_from(sorted(options)), max_size=4)):
         words += [option] if options[option] is None else [option, draw(options[option])]

@@ -17,7 +17,7 @@ from pathlib import Path
 import pytest
 
 from quorate.cli.command import run_command
-from quorate.cli.quorum_layout import PROGRAM, run
+from quorate.cli.quorum_layout import PROGRAM, VERBS, run
 
 ROOT = Path(__file__).resolve().parents[3]
 SCRIPT = ROOT / "scripts" / "quorum-layout"
@@ -237,7 +237,7 @@ def test_words_that_cannot_be_used_get_one_clear_line_and_exit_2(refusal, words,
 
 
 def examples():
-    for verb in ("check", "plan", "move", "gate"):
+    for verb in ("check", "plan", "frontier", "pool", "move", "gate"):
         module = importlib.import_module(f"quorate.cli.planner.{verb}")
         yield from module.EXAMPLES
 
@@ -246,11 +246,11 @@ def examples():
 def test_the_worked_examples_of_the_help_show_what_the_command_prints(line, shown):
     program, *words = line.split()
     assert program == "quorum-layout"
-    assert call(*words).stdout == shown
+    assert call(*words, cwd=ROOT).stdout == shown
     assert line in call(words[0], "--help").stdout
 
 
-@pytest.mark.parametrize("verb", ["check", "plan", "move", "gate", "live", "completion"])
+@pytest.mark.parametrize("verb", VERBS)
 def test_help_fits_80_columns(verb):
     ran = call(verb, "--help")
     assert ran.returncode == 0
@@ -500,9 +500,10 @@ def test_an_answer_in_json_carries_its_question():
 
 
 def documented():
-    """Each `$ quorum-layout …` of docs/quorum.md with what stands beneath it."""
+    """Each `$ quorum-layout …` of the planner's pages with what stands beneath it."""
     words, shown, found = None, [], []
-    for line in [*(ROOT / "docs/quorum.md").read_text().splitlines(), "end"]:
+    pages = "".join((ROOT / "docs" / page).read_text() for page in ("quorum.md", "systems.md"))
+    for line in [*pages.splitlines(), "end"]:
         if line.startswith("    $ quorum-layout "):
             words, shown = line.split()[2:], []
         elif words and (line.startswith("    ") or not line):
@@ -515,4 +516,4 @@ def documented():
 
 @pytest.mark.parametrize(("words", "shown"), documented(), ids=lambda value: " ".join(value)[:40])
 def test_the_document_shows_what_the_command_prints(words, shown):
-    assert call(*words).stdout.rstrip() == shown
+    assert call(*words, cwd=ROOT).stdout.rstrip() == shown

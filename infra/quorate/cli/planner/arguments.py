@@ -9,14 +9,18 @@ from collections.abc import Callable, Sequence
 from quorate.cli.command import Parser
 from quorate.errors import UsageError
 from quorate.layout.bounds import MAX_MANAGERS, MAX_ZONES, Spread, as_spread, whole
-from quorate.layout.goals import Goal, as_goal
+from quorate.layout.goals import REGION, Goal, as_goal
 from quorate.layout.probability import NODE_OUTAGE, ZONE_OUTAGE
 from quorate.layout.zones import Zone, as_zones
 
 WRITTEN = ("--svg", "--html", "--out")
-READ = ("--rtt", "--prices", "--verify")
+READ = ("--rtt", "--prices", "--verify", "--members", "--zone-of")
 """The options that name a file, to be written or read."""
 GOALS = tuple(str(goal) for goal in Goal)
+RULES = ("majority", "weighted", "joint")
+CAUSES = ("--together", "--region-outage")
+LISTED = ("--zone-of", "--rule")
+HEALTH = ("--down", "--all-up")
 
 
 def new_parser(verb: str, about: str, examples: Sequence[tuple[str, str]]) -> Parser:
@@ -40,10 +44,12 @@ def read(parser: Parser, words: Sequence[str]) -> argparse.Namespace:
     for name, value in vars(asked).items():
         if any(one == "" for one in (value if isinstance(value, list) else [value])):
             raise UsageError(f"--{name.replace('_', '-')} is empty: give it a value, or leave it out")
+    if not isinstance(getattr(asked, "members", None), str):
+        refuse_without(asked, "--members FILE", (*LISTED, *HEALTH))
     if asked.given & set(WRITTEN):
         from quorate.cli.planner.files import refuse_clashes
 
-        files = {option: getattr(asked, option[2:], None) for option in (*WRITTEN, *READ)}
+        files = {option: getattr(asked, option[2:].replace("-", "_"), None) for option in (*WRITTEN, *READ)}
         refuse_clashes({option: files[option] for option in WRITTEN}, {o: files[o] for o in READ})
     return asked
 
@@ -54,7 +60,7 @@ def question(asked: argparse.Namespace) -> dict[str, object]:
     return {
         name: value
         for name, value in vars(asked).items()
-        if name not in left_out and value not in (None, False, [])
+        if name not in left_out and value is not False and value not in (None, [])
     }
 
 
@@ -74,6 +80,11 @@ def refuse_without(asked: argparse.Namespace, needed: str, options: Sequence[str
 def add_zones(parser: Parser) -> None:
     """Adds the options that describe zones and their outages, the same for every verb."""
     parser.add_argument("--zones", type=counted("zones"), metavar="K", help="over K alike zones")
+    add_outages(parser)
+
+
+def add_outages(parser: Parser) -> None:
+    """Adds named zones, and the probabilities of zones and nodes."""
     parser.add_argument(
         "--zone",
         action="append",
@@ -94,14 +105,58 @@ def add_zones(parser: Parser) -> None:
     )
 
 
-def add_goal(parser: Parser) -> None:
-    """Adds --survive and --strict."""
+def add_causes(parser: Parser) -> None:
+    """Adds the failures that take several zones at once."""
+    parser.add_argument(
+        "--region-outage",
+        type=probability,
+        metavar="P",
+        help="probability that a whole region is out; name zones as --zone eu/a",
+    )
+    parser.add_argument(
+        "--together",
+        action="append",
+        metavar="A+B=P",
+        help="these zones also fail together, with probability P; may be repeated",
+    )
+
+
+def add_members(parser: Parser, *, health: bool, countable: bool = False) -> None:
+    """Adds the members from a file. `health`: and which are down; `countable`: a number will do as well."""
+    parser.add_argument(
+        "--members",
+        type=_count_or_file if countable else str,
+        metavar="N|FILE" if countable else "FILE",
+        help="the count of all managers, or " * countable
+        + "the members of etcd, ZooKeeper, Consul, Nomad, Vault, Galera or Swarm: see docs/systems.md",
+    )
+    parser.add_argument("--zone-of", metavar="FILE", help="their zones, as lines `MEMBER ZONE`")
+    parser.add_argument(
+        "--rule", choices=RULES, metavar="RULE", help=f"{', '.join(RULES)} (default: as the file implies)"
+    )
+    if health:
+        parser.add_argument("--down", action="append", metavar="NAME", help="a member that is down; repeat")
+        parser.add_argument("--all-up", action="store_true", help="none is, where the file does not say")
+
+
+def _count_or_file(text: str) -> int | str:
+    return counted("members", 1, MAX_MANAGERS)(text) if re.fullmatch(r"\s*[+-]?[\d.]+\s*", text) else text
+
+
+def beyond_layouts(asked: argparse.Namespace) -> str | None:
+    """Returns the option that asks for more than a majority over independent zones, if there is one."""
+    given: frozenset[str] = asked.given & {"--members", "--arbiter", *CAUSES}
+    return min(given, default="--survive region" if asked.survive == REGION else None)
+
+
+def add_goal(parser: Parser, *, regions: bool = False) -> None:
+    """Adds --survive and --strict; `regions`: the verb knows that goal too."""
     parser.add_argument(
         "--survive",
-        type=goal,
+        type=goal_or_region if regions else goal,
         default=Goal.ZONE,
         metavar="GOAL",
-        help=f"what the quorum must survive: {', '.join(GOALS)} (default %(default)s)",
+        help=f"what the quorum must survive: {', '.join(GOALS)}{', region' * regions} (default %(default)s)",
     )
     parser.add_argument("--strict", action="store_true", help="refuse an even number of managers")
 
@@ -132,23 +187,28 @@ def answering(text: str) -> Spread:
     return tuple(0 for _ in text.split(",")) if re.fullmatch(r"\s*0+\s*(,\s*0+\s*)*", text) else layout(text)
 
 
-def counts(text: str) -> list[int]:
-    """Reads numbers of managers: 5, or 3-9, or 3,5,7."""
+def counts(text: str, what: str = "managers", most: int = MAX_MANAGERS) -> list[int]:
+    """Reads numbers of managers or zones: 5, or 3-9, or 3,5,7."""
     found: list[int] = []
     for part in text.strip().split(","):
         match = re.fullmatch(r"([+-]?\d{1,30})(?:(?:-|\.\.)(\d{1,30}))?", part.strip())
         if not match:
-            raise UsageError(
-                f"managers {shortened(text)}: write a number, a range as 3-9, or a list as 3,5,7"
-            )
-        low = whole(int(match[1]), "the count of managers", 1, MAX_MANAGERS)
-        high = whole(int(match[2] or match[1]), "the count of managers", 1, MAX_MANAGERS)
+            raise UsageError(f"{what} {shortened(text)}: write a number, a range as 3-9, or a list as 3,5,7")
+        low = whole(int(match[1]), f"the count of {what}", 1, most)
+        high = whole(int(match[2] or match[1]), f"the count of {what}", 1, most)
         if low > high:
-            raise UsageError(
-                f"managers {shortened(text)}: the range starts above its end, write {high}-{low}"
-            )
+            raise UsageError(f"{what} {shortened(text)}: the range starts above its end, write {high}-{low}")
         found += range(low, high + 1)
     return list(dict.fromkeys(found))
+
+
+def manager_counts(asked: argparse.Namespace) -> list[int]:
+    """Returns the numbers of managers to look at; --strict takes the odd ones of several."""
+    counts: list[int] = asked.managers
+    if asked.strict:
+        counts = [count for count in counts if count % 2] or counts
+        refuse_even(counts[0], strict=True)
+    return counts
 
 
 def counted(what: str, low: int = 1, high: int = MAX_ZONES) -> Callable[[str], int]:
@@ -187,7 +247,15 @@ def hours(text: str) -> float:
 
 
 def goal(text: str) -> Goal:
+    if text.strip() == REGION:
+        raise UsageError(
+            "goal 'region' is known to check, plan and --members: here give each region as a zone"
+        )
     return as_goal(text.strip())
+
+
+def goal_or_region(text: str) -> str:
+    return REGION if text.strip() == REGION else goal(text)
 
 
 def zones(words: argparse.Namespace, needed: int | None = None) -> tuple[Zone, ...]:

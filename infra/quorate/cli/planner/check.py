@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from quorate.cli.command import Parser
 from quorate.cli.planner import arguments, figures, words
 from quorate.cli.planner.figures import Figures
+from quorate.errors import UsageError
 from quorate.layout.bounds import text
 from quorate.layout.checks import Check, check
 from quorate.layout.durability import durability
@@ -55,9 +56,14 @@ advice      no spread of 5 over 2 survives the loss of any one zone: use 5 over
 
 def parser() -> Parser:
     parser = arguments.new_parser("check", ABOUT, EXAMPLES)
-    parser.add_argument("layout", type=arguments.layout, help="managers per zone, as 2,2,1")
-    arguments.add_goal(parser)
+    parser.add_argument("layout", nargs="?", type=arguments.layout, help="managers per zone, as 2,2,1")
+    arguments.add_goal(parser, regions=True)
     arguments.add_zones(parser)
+    arguments.add_causes(parser)
+    parser.add_argument(
+        "--arbiter", action="append", metavar="ZONE", help="its members vote and hold no data"
+    )
+    arguments.add_members(parser, health=False)
     figures.add_options(parser)
     arguments.add_pictures(parser)
     arguments.add_json(parser)
@@ -66,7 +72,14 @@ def parser() -> Parser:
 
 def run(given: Sequence[str]) -> int:
     asked = arguments.read(parser(), given)
-    arguments.refuse_even(sum(asked.layout), asked.strict)
+    if bool(asked.layout) == bool(asked.members):
+        raise UsageError("one of the two is required: layout, as 2,2,1, or --members FILE")
+    if asked.layout:
+        arguments.refuse_even(sum(asked.layout), asked.strict)
+    if arguments.beyond_layouts(asked):
+        from quorate.cli.planner import any_quorum
+
+        return any_quorum.check(asked)
     rates = figures.set_outages(asked)
     over = arguments.zones(asked, len(asked.layout))
     terms = figures.terms(asked, tuple(zone.name for zone in over), rates)

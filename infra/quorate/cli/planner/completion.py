@@ -9,6 +9,7 @@ from quorate.cli.command import Parser
 from quorate.cli.planner import arguments
 from quorate.cli.quorum_layout import PROGRAM, VERBS
 from quorate.layout.cost import EGRESS
+from quorate.layout.goals import REGION
 
 ABOUT = """\
 Prints a script that makes the shell complete the verbs and options of quorum-
@@ -21,7 +22,8 @@ layout.
 
 SHELLS = ("bash", "zsh", "fish")
 VALUES: Mapping[str, Sequence[str]] = {
-    "--survive": arguments.GOALS,
+    "--survive": (*arguments.GOALS, REGION),
+    "--rule": arguments.RULES,
     "--egress": EGRESS,
     "--by": ("availability", "cost"),
     "--target": ("up", "down"),

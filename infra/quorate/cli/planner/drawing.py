@@ -1,12 +1,15 @@
-"""Draws a layout as SVG: zones as boxes, managers as discs, the answer beneath."""
+"""Draws a layout as SVG: zones as boxes, managers as discs, the answer beneath; and a frontier."""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from html import escape
 
 from quorate.cli.planner import words
 from quorate.layout.bounds import text
 from quorate.layout.checks import Check
+from quorate.layout.goals import Goal, meets
+from quorate.layout.pareto import Tradeoff
 
 WIDTH, DISC, GAP, PER_ROW = 132, 14, 12, 3
 STYLE = """\
@@ -66,3 +69,38 @@ def _zone(name: str, count: int, left: int, height: int, weak: bool) -> str:
         f'<text class="word" x="{middle:g}" y="{GAP + 26}" text-anchor="middle">{escape(shown)}</text>'
         f"{''.join(discs)}</g>"
     )
+
+
+def draw_frontier(found: Sequence[Tradeoff], goal: Goal, currency: str, answer: str) -> str:
+    """Returns an SVG document with a row for each layout, and in it a bar for each of its figures."""
+    columns: dict[str, list[float]] = {
+        f"{currency} a month": [round(one.cost, 2) for one in found],
+        "nodes tolerated": [one.tolerates.nodes for one in found],
+        "zones tolerated": [one.tolerates.zones for one in found],
+        "nodes beside a zone": [one.tolerates.zone_plus_nodes for one in found],
+    }
+    if found[0].latency is not None:
+        columns["ms a commit"] = [one.latency or 0 for one in found]
+    left = 80 + 8 * max(len(text(one.layout)) for one in found)
+    step, row_height, top = WIDTH + 40, 24, 60
+    width, height = left + step * len(columns), top + row_height * len(found) + GAP
+    parts = [
+        f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {height}" width="{width}" '
+        f'height="{height}" role="img" aria-labelledby="title">',
+        f'<title id="title">{escape(answer)}</title><style>{STYLE}</style>',
+        _label(GAP, 24, answer),
+        *(_label(left + step * at, top, title) for at, title in enumerate(columns)),
+    ]
+    for row, one in enumerate(found):
+        down, holds = top + row_height * (row + 1), meets(one.layout, goal)
+        parts.append(_label(GAP, down, f"{text(one.layout)} {'holds' if holds else 'fails'}"))
+        for at, values in enumerate(columns.values()):
+            across, length = left + step * at, round(100 * values[row] / (max(values) or 1))
+            kind = "manager" if holds else "weak"
+            parts.append(f'<rect class="{kind}" x="{across}" y="{down - 12}" width="{length}" height="14"/>')
+            parts.append(_label(across + length + 4, down, f"{values[row]:g}"))
+    return "\n".join([*parts, "</svg>\n"])
+
+
+def _label(across: int, down: int, said: str) -> str:
+    return f'<text class="word" x="{across}" y="{down}">{escape(said)}</text>'

@@ -86,8 +86,8 @@ class Figures:
         return document
 
 
-def add_options(parser: Parser) -> None:
-    """Adds the options of cost, time and latency."""
+def add_tables(parser: Parser) -> None:
+    """Adds the options of cost and latency."""
     parser.add_argument(
         "--instance-type",
         default=USUAL.instance_type,
@@ -107,6 +107,11 @@ def add_options(parser: Parser) -> None:
     parser.add_argument(
         "--rtt", metavar="FILE", help="a JSON matrix of round trips between zones in ms: adds commit latency"
     )
+
+
+def add_options(parser: Parser) -> None:
+    """Adds the options of cost, latency, durability and time."""
+    add_tables(parser)
     for which in ("zone", "node"):
         parser.add_argument(
             f"--{which}-loss",

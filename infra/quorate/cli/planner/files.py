@@ -10,6 +10,8 @@ from collections.abc import Mapping
 
 from quorate.errors import Unknown, UsageError
 
+LONGEST = 4_000_000
+"""Characters of a file that is read: a device may have no end."""
 MISNAMED = frozenset(
     {
         errno.EACCES,
@@ -25,15 +27,27 @@ MISNAMED = frozenset(
 """Errors that another name would mend; after any other, such as a full disk, the same call may succeed."""
 
 
-def read_json(name: str, what: str) -> object:
-    """Returns the decoded document of a file that a person gives; raises UsageError, which names `what`."""
-    import json
-
+def read_text(name: str, what: str) -> str:
+    """Returns the content of a file that a person gives; raises UsageError, which names `what`."""
     try:
-        with open(name, encoding="utf-8") as file:  # noqa: PTH123
-            return json.load(file)
+        with open(name, encoding="utf-8-sig") as file:  # noqa: PTH123
+            content = file.read(LONGEST + 1)
     except OSError as error:
         raise UsageError(f"{what} {name[:80]!r} cannot be read: {error.strerror}") from None
+    except ValueError:
+        raise UsageError(f"{what} {name[:80]!r} cannot be read: it is no text in UTF-8") from None
+    if len(content) > LONGEST:
+        raise UsageError(f"{what} {name[:80]!r} has more than {LONGEST:,} characters: is it the right file?")
+    return content
+
+
+def read_json(name: str, what: str) -> object:
+    """Returns the decoded document of such a file."""
+    import json
+
+    content = read_text(name, what)
+    try:
+        return json.loads(content)
     except (ValueError, RecursionError) as error:
         said = "it is nested too deeply" if isinstance(error, RecursionError) else error
         raise UsageError(f"{what} {name[:80]!r} is no JSON: {said}") from None

@@ -21,7 +21,7 @@ May one member leave the swarm now, by removal, demotion or replacement?
 Swarm's own rule: those left that answer must be a quorum of those left. With
 the members by zone (--layout) the zone rule stands on top: a goal that holds
 now must hold afterwards. --node asks the living swarm about one of its
-managers. Exit code 1 for no."""
+managers, or --members FILE about one of any quorum. Exit code 1 for no."""
 
 EXAMPLES: tuple[tuple[str, str], ...] = (
     (
@@ -43,9 +43,8 @@ no: with 2,2,0 reachable of 4 the loss of any one zone would take the quorum,
 
 def parser() -> Parser:
     parser = arguments.new_parser("gate", ABOUT, EXAMPLES)
-    count = arguments.counted("members", 1, bounds.MAX_MANAGERS)
     answering = arguments.counted("reachable members", 0, bounds.MAX_MANAGERS)
-    parser.add_argument("--members", type=count, metavar="N", help="all managers")
+    arguments.add_members(parser, health=True, countable=True)
     parser.add_argument("--reachable", type=answering, metavar="R", help="managers that answer, of all")
     parser.add_argument("--target", choices=(UP, DOWN), metavar="up|down", help="does the one to go answer")
     parser.add_argument("--layout", type=arguments.layout, metavar="LAYOUT", help="all managers by zone")
@@ -67,7 +66,7 @@ def parser() -> Parser:
     )
     parser.add_argument(
         "--survive",
-        type=arguments.goal,
+        type=arguments.goal_or_region,
         default=Goal.ZONE,
         metavar="GOAL",
         help=f"the goal of the zone rule: {', '.join(arguments.GOALS)} (default zone)",
@@ -88,6 +87,11 @@ def run(given: Sequence[str]) -> int:
 
 
 def _judge(asked: argparse.Namespace) -> Verdict:
+    if isinstance(asked.members, str):
+        from quorate.cli.planner import any_quorum
+
+        return any_quorum.gate(asked)
+    asked.survive = arguments.goal(asked.survive)
     if asked.node:
         arguments.refuse_beside(asked, "--node", ("--docker-host", "--survive"))
         return _of_node(asked)

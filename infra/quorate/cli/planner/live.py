@@ -37,7 +37,7 @@ def parser() -> Parser:
     parser.add_argument("--zone-lost", metavar="ZONE", help="suppose that this zone is away")
     parser.add_argument(
         "--survive",
-        type=arguments.goal,
+        type=arguments.goal_or_region,
         metavar="GOAL",
         help=f"{', '.join(arguments.GOALS)} (default: the plan's, else zone)",
     )
@@ -50,12 +50,18 @@ def parser() -> Parser:
     )
     parser.add_argument("--zone", action="append", metavar="NAME", help="a zone of --layout; repeat in order")
     parser.add_argument("--docker-host", metavar="HOST", help="the engine to ask (default: DOCKER_HOST)")
+    arguments.add_members(parser, health=True)
     arguments.add_json(parser)
     return parser
 
 
 def run(given: Sequence[str]) -> int:
     asked = arguments.read(parser(), given)
+    if asked.members:
+        from quorate.cli.planner import any_quorum
+
+        return any_quorum.live(asked)
+    asked.survive = asked.survive and arguments.goal(asked.survive)
     planned, goal = _planned(asked)
     engine = engines.engine(asked.docker_host)
     lost = [asked.zone_lost] if asked.zone_lost else []

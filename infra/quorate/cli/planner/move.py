@@ -120,12 +120,15 @@ def parser() -> Parser:
         help="with --verify: the engine to ask (default: DOCKER_HOST, else the lab)",
     )
     parser.add_argument("--html", metavar="FILE", help="write a self-contained page to FILE")
+    arguments.add_members(parser, health=True)
     arguments.add_json(parser)
     return parser
 
 
 def _plan(asked: argparse.Namespace) -> int:
-    arguments.refuse_without(asked, "--verify", ("--step", "--docker-host"))
+    arguments.refuse_without(asked, "--verify", ("--step", "--docker-host", *arguments.HEALTH))
+    if asked.members:
+        _start_from_members(asked)
     if asked.replace_all and asked.replace:
         raise UsageError("--replace beside --replace-all would change nothing: leave one of them out")
     if asked.start is None or asked.end is None:
@@ -164,6 +167,22 @@ def _plan(asked: argparse.Namespace) -> int:
     )
 
 
+def _start_from_members(asked: argparse.Namespace) -> None:
+    """Takes FROM and the zones from the file; the one layout that was typed is TO."""
+    from quorate.cli.planner import any_quorum
+
+    if asked.start is None or asked.end is not None:
+        raise UsageError("--members FILE says where the move begins: give one layout, the one to reach")
+    named = _zones(asked)[: len(asked.start)] if asked.zone else ()
+    voters, _ = any_quorum.voters_by_zone(asked, named)
+    if len(voters) != len(asked.start):
+        raise UsageError(
+            f"{text(asked.start)} for members in {', '.join(voters)}: give a number for each, or name all "
+            f"zones with --zone"
+        )
+    asked.start, asked.end, asked.zone = tuple(voters.values()), asked.start, asked.zone or list(voters)
+
+
 def shown(plan: MovePlan, advice: Sequence[str]) -> str:
     """Writes the move for people: the answer, the steps, what would be safer."""
     move = plan.move
@@ -176,8 +195,7 @@ def shown(plan: MovePlan, advice: Sequence[str]) -> str:
 
 
 def _rows(plan: MovePlan) -> Iterator[list[str]]:
-    """Yields a row for each step; the two of a replacement within a slot share one, with the layout "
-    "between."""
+    """Yields a row per step; the two of a replacement within a slot share one, with the layout between."""
     numbered = enumerate(plan.move.steps, start=1)
     for number, step in numbered:
         halves = [step, next(numbered)[1]] if step.in_slot else [step]
@@ -246,14 +264,19 @@ def _write(name: str, content: str) -> None:
 
 
 def _verify(asked: argparse.Namespace) -> int:
-    from quorate.cli.planner import engines
+    from quorate.cli.planner import any_quorum, engines
 
     if asked.start is not None:
         raise UsageError("--verify FILE takes the layouts from the file: leave out FROM and TO")
-    arguments.refuse_beside(asked, "--verify", ("--step", "--docker-host"))
+    source = ("--members", *arguments.LISTED, *arguments.HEALTH) if asked.members else ("--docker-host",)
+    arguments.refuse_beside(asked, "--verify", ("--step", *source))
     plan = _read(asked.verify)
-    found = engines.steady_members(engines.engine(asked.docker_host))
-    members, reachable = engines.by_zone(plan.zones, found)
+    if asked.members:
+        voters, reachable = any_quorum.voters_by_zone(asked, plan.zones)
+        members = tuple(voters.values())
+    else:
+        found = engines.steady_members(engines.engine(asked.docker_host))
+        members, reachable = engines.by_zone(plan.zones, found)
     verified = verify(plan, members, reachable, asked.step)
     step = verified.step
     if asked.json:

@@ -48,7 +48,7 @@ def render(page: Page, layouts: Sequence[Spread], answer: str, plan: MovePlan | 
         "outages": [zone.outage for zone in page.zones],
         "nodeOutage": page.node_outage,
         "goal": str(page.goal),
-        "losses": {str(goal): loss for goal, loss in LOSSES.items()},
+        "losses": {str(goal): LOSSES[goal] for goal in Goal},
         "currency": page.prices.currency,
         "costEach": two - one,
         "costFixed": 2 * one - two,

@@ -75,8 +75,9 @@ def parser() -> Parser:
     parser.add_argument(
         "--managers", type=arguments.counts, required=True, metavar="N", help="5, or a range 3-9, or 3,5,7"
     )
-    arguments.add_goal(parser)
+    arguments.add_goal(parser, regions=True)
     arguments.add_zones(parser)
+    arguments.add_causes(parser)
     parser.add_argument(
         "--top",
         type=arguments.counted("layouts", 1, 1000),
@@ -99,7 +100,11 @@ def parser() -> Parser:
 
 def run(given: Sequence[str]) -> int:
     asked = arguments.read(parser(), given)
-    counts = _counts(asked)
+    counts = arguments.manager_counts(asked)
+    if arguments.beyond_layouts(asked):
+        from quorate.cli.planner import any_quorum
+
+        return any_quorum.search(asked, counts, _Progress().tell)
     rates = figures.set_outages(asked)
     over = arguments.zones(asked)
     names = tuple(zone.name for zone in over)
@@ -108,7 +113,7 @@ def run(given: Sequence[str]) -> int:
     made = _search(asked, counts, over, work)
     computed = [(one, figures.compute(one, terms)) for one in made.layouts]
     best = made.layouts[0]
-    advice = [*best.advice, *_available(made, over, asked.node_outage, work), *_left_out(made)]
+    advice = [*best.advice, *_available(made, over, asked.node_outage, work), *words.left_out(made.floor)]
     if not best.meets_goal:
         advice.append(_cheapest(best, terms))
     if asked.svg or asked.html:
@@ -133,15 +138,6 @@ def run(given: Sequence[str]) -> int:
         f"loss of {LOSSES[best.goal]}",
         not asked.json,
     )
-
-
-def _counts(asked: argparse.Namespace) -> list[int]:
-    """Returns the numbers of managers to look at; --strict takes the odd ones of several."""
-    counts: list[int] = asked.managers
-    if asked.strict:
-        counts = [count for count in counts if count % 2] or counts
-        arguments.refuse_even(counts[0], strict=True)
-    return counts
 
 
 def _search(
@@ -184,15 +180,6 @@ def _available(made: RankedLayouts, over: Sequence[Zone], node_outage: float, wo
     return [
         f"{text(other.layout)} is without a quorum less often ({other.unavailability:.3g} of the time), "
         f"and does not survive the loss of {LOSSES[best.goal]}"
-    ]
-
-
-def _left_out(made: RankedLayouts) -> list[str]:
-    if made.floor is None:
-        return []
-    return [
-        "the search ended before all layouts were looked at: none of the others is without a quorum for "
-        f"less than {made.floor:.3g} of the time"
     ]
 
 

@@ -107,3 +107,13 @@ def table(rows: Sequence[Sequence[str]], right: Sequence[int] = ()) -> list[str]
         ).rstrip()
         for row in rows
     ]
+
+
+def left_out(floor: float | None) -> list[str]:
+    """Says what a search that was stopped may have missed."""
+    if floor is None:
+        return []
+    return [
+        "the search ended before all layouts were looked at: none of the others is without a quorum for "
+        f"less than {floor:.3g} of the time"
+    ]

@@ -1,0 +1,248 @@
+"""Answers for members that a file lists, and for layouts with regions, common causes or arbiters."""
+
+from __future__ import annotations
+
+import argparse
+from collections.abc import Sequence
+
+from quorate.cli.command import nearest
+from quorate.cli.planner import arguments, words
+from quorate.errors import UsageError
+from quorate.layout.bounds import Spread, text
+from quorate.layout.checks import FAILING_SHOWN
+from quorate.layout.common_causes import CommonCause, CommonCauseSearch, FailureModel, TooManyStates
+from quorate.layout.goals import Goal
+from quorate.layout.membership_rules import Verdict
+from quorate.layout.plans import plan
+from quorate.layout.probability import NODE_OUTAGE, ZONE_OUTAGE
+from quorate.layout.quorum_systems import Peer, QuorumRule, QuorumSystem, implied_rule, system_of
+from quorate.layout.ranking import Watch, Work
+from quorate.layout.spreads import LOSSES
+from quorate.layout.survival import tolerance
+from quorate.layout.zones import Zone, regions
+
+OUTAGES = ("--survive", "--zone", "--zone-outage", "--node-outage", *arguments.CAUSES)
+SETS_SHOWN = 12
+
+
+def check(asked: argparse.Namespace) -> int:
+    """Runs `check`: what the members survive when all of them are up."""
+    if asked.members:
+        _refuse_others(asked, (*OUTAGES, "--members", *arguments.LISTED))
+        listed = read_system(asked)
+        system = QuorumSystem([peer._replace(reachable=None) for peer in listed.peers], listed.rule)
+        given = {zone.name: zone for zone in arguments.zones(asked)} if asked.zone else {}
+        _require_zones(list(given), system.zones)
+        usual = ZONE_OUTAGE if asked.zone_outage is None else asked.zone_outage
+        model = _model(asked, [given.get(name, Zone(name, usual)) for name in system.zones])
+    else:
+        _refuse_others(asked, (*OUTAGES, "--zones", "--strict", "--arbiter"))
+        model = _model(asked, arguments.zones(asked, len(asked.layout)))
+        _require_zones(asked.arbiter or (), model.names)
+        system = system_of(asked.layout, model.names, asked.arbiter or ())
+    try:
+        chance = model.unavailability(system)
+        said = f"{chance:.3g} of the time ({words.a_year(chance)})"
+    except TooManyStates:
+        chance, said = None, "not computed: too many different weights, groups or common causes"
+    return _answer(asked, system, asked.survive, {"unavailability": chance}, [words.entry("no quorum", said)])
+
+
+def live(asked: argparse.Namespace) -> int:
+    """Runs `live`: what may still fail beside the members that are down."""
+    _refuse_others(asked, ("--survive", "--zone-lost", "--members", *arguments.LISTED, *arguments.HEALTH))
+    system = _with_health(asked)
+    if asked.zone_lost:
+        _require_zones([asked.zone_lost], system.zones)
+        peers = [p._replace(reachable=p.reachable and p.zone != asked.zone_lost) for p in system.peers]
+        system = QuorumSystem(peers, system.rule)
+    down = [peer.name for peer in system.peers if not peer.reachable]
+    goal = asked.survive or (Goal.NONE if asked.zone_lost else Goal.ZONE)
+    return _answer(
+        asked, system, goal, {"unreachable": down}, [words.entry("down", ", ".join(down) or "none")]
+    )
+
+
+def gate(asked: argparse.Namespace) -> Verdict:
+    """Says whether the member that --node names may go."""
+    _refuse_others(asked, ("--survive", "--node", "--members", *arguments.LISTED, *arguments.HEALTH))
+    system = _with_health(asked)
+    if not asked.node:
+        raise UsageError("which member of the file is to go? Give --node NAME")
+    return system.may_remove(_peer(system, asked.node), asked.survive)
+
+
+def voters_by_zone(asked: argparse.Namespace, zones: Sequence[str]) -> tuple[dict[str, int], Spread]:
+    """Counts for `move` the voters in each of `zones`, or of their own, and those of them that answer."""
+    system = _with_health(asked) if asked.verify else read_system(asked)
+    if implied_rule(system.peers) is not QuorumRule.MAJORITY or any(peer.arbiter for peer in system.peers):
+        raise UsageError("a move takes voters that are alike. With weights, groups or arbiters ask `gate`")
+    voters = [peer for peer in system.peers if peer.weight]
+    zones = zones or system.zones
+    _require_zones([peer.zone for peer in voters], zones)
+    held = {zone: [bool(peer.reachable) for peer in voters if peer.zone == zone] for zone in zones}
+    return {zone: len(there) for zone, there in held.items()}, tuple(map(sum, held.values()))
+
+
+def search(asked: argparse.Namespace, counts: Sequence[int], watch: Watch) -> int:
+    """Runs `plan`: the best layouts of one count, or the best of each count, the smallest first."""
+    _refuse_others(asked, (*OUTAGES, "--zones", "--strict", "--managers", "--top"))
+    model = _model(asked, arguments.zones(asked))
+    searches: list[CommonCauseSearch] = []
+    floor, interrupted = 0.0, False
+    try:
+        for count in sorted(counts):
+            if sum(not min(one.found.values()).missed for one in searches) < asked.top:
+                searches.append(CommonCauseSearch(count, model, asked.survive))
+                searches[-1].run(len(counts) - len(searches) + 1, watch)
+        if stopped := [one.managers for one in searches if not one.complete]:
+            # common causes only add outages, so the best layout without them bounds all
+            alone = plan(stopped, model.zones, Goal.NONE, model.node_outage, top=1, work=Work())
+            floor = min(alone.layouts[0].unavailability, 1.0 if alone.floor is None else alone.floor)
+            interrupted = alone.interrupted
+    except KeyboardInterrupt:
+        if not any(one.found for one in searches):
+            raise
+        interrupted = True
+    complete = not interrupted and all(one.complete for one in searches)
+    code = _print_layouts(asked, searches, None if complete else floor)
+    if interrupted:
+        raise KeyboardInterrupt("This is the best so far")
+    return code
+
+
+def _print_layouts(
+    asked: argparse.Namespace, searches: Sequence[CommonCauseSearch], floor: float | None
+) -> int:
+    each = asked.top if len(searches) == 1 else 1
+    rated = [one for search in searches for one in sorted(search.found.values())[:each]]
+    rated = sorted(rated, key=lambda one: one.missed)[: asked.top]
+    names, loss = searches[0].model.names, LOSSES[asked.survive]
+    refusal = f"no such layout survives the loss of {loss}"
+    if asked.json:
+        layouts = [
+            {
+                "layout": one.layout,
+                "zones": names,
+                "managers": sum(one.layout),
+                "tolerates": tolerance(one.layout).to_json(),
+                "unavailability": one.unavailability,
+                "goal": asked.survive,
+                "meets_goal": not one.missed,
+            }
+            for one in rated
+        ]
+        ended = {"complete": floor is None, "least_possible_unavailability": floor}
+        print(words.as_json({"layouts": layouts, "search": ended}, asked))
+    else:
+        best = f"Best: {text(rated[0].layout)} keeps its quorum through the loss of {loss}."
+        rows = [["layout", "goal", "tolerates", "no quorum"]]
+        for missed, _, layout, chance in rated:
+            held = words.tolerated(tolerance(layout))
+            rows.append([text(layout), "fails" if missed else "holds", held, f"{chance:.3g}"])
+        lines = [
+            words.wrapped(f"{refusal.capitalize()}." if rated[0].missed else best),
+            "",
+            *words.table(rows),
+        ]
+        print("\n".join([*lines, *(words.wrapped(f"advice: {line}") for line in words.left_out(floor))]))
+    return words.refuse(refusal, not asked.json) if rated[0].missed else 0
+
+
+def read_system(asked: argparse.Namespace) -> QuorumSystem:
+    """Returns the members of --members and --zone-of under --rule, or under the rule that they imply."""
+    from quorate.cli.planner.member_lists import read_peers
+
+    peers = read_peers(asked.members, asked.zone_of)
+    return QuorumSystem(peers, QuorumRule(asked.rule) if asked.rule else implied_rule(peers))
+
+
+def _with_health(asked: argparse.Namespace) -> QuorumSystem:
+    """Returns the members, of each of which the file or the caller has said whether it answers."""
+    system = read_system(asked)
+    down = {_peer(system, name) for name in asked.down or ()}
+    for peer in system.peers:
+        if asked.all_up and (peer in down or peer.reachable is False):
+            raise UsageError(f"--all-up, and {peer.name!r} is said to be down: leave --all-up out")
+        if peer.reachable is None and not (down or asked.all_up):
+            raise UsageError(
+                f"the file does not say whether {peer.name!r} answers: give --down NAME for each member that "
+                f"does not, or --all-up"
+            )
+    peers = [p._replace(reachable=p.reachable is not False and p not in down) for p in system.peers]
+    return QuorumSystem(peers, system.rule)
+
+
+def _peer(system: QuorumSystem, name: str) -> Peer:
+    known = {peer.id: peer for peer in system.peers if peer.id} | {peer.name: peer for peer in system.peers}
+    if name not in known:
+        raise UsageError(f"no member has the name or id {arguments.shortened(name)}{nearest(name, known)}")
+    return known[name]
+
+
+def _refuse_others(asked: argparse.Namespace, allowed: Sequence[str]) -> None:
+    for option in sorted(asked.given - {"--json", *allowed}):
+        raise UsageError(
+            f"{option} cannot be answered beside {arguments.beyond_layouts(asked)}: leave it out"
+        )
+
+
+def _require_zones(names: Sequence[str], zones: Sequence[str]) -> None:
+    for name in names:
+        if name not in zones:
+            raise UsageError(f"zone {arguments.shortened(name)} is none of {', '.join(zones)}")
+
+
+def _model(asked: argparse.Namespace, zones: Sequence[Zone]) -> FailureModel:
+    names, causes = [zone.name for zone in zones], []
+    if asked.region_outage is not None:
+        causes += [CommonCause(inside, asked.region_outage) for inside in regions(names).values()]
+    for given in asked.together or ():
+        joined, _, outage = given.strip().partition("=")
+        shared = tuple(dict.fromkeys(joined.split("+")))
+        if len(shared) < 2 or not outage:
+            raise UsageError(
+                f"--together {arguments.shortened(given)}: write two zones or more, as a+b=0.001"
+            )
+        _require_zones(shared, names)
+        causes.append(CommonCause(shared, arguments.probability(outage)))
+    asked.node_outage = NODE_OUTAGE if asked.node_outage is None else asked.node_outage
+    return FailureModel(zones, asked.node_outage, causes)
+
+
+def _answer(
+    asked: argparse.Namespace, system: QuorumSystem, goal: str, more: dict[str, object], lines: Sequence[str]
+) -> int:
+    fatal, held = system.counterexample(goal), system.tolerance()
+    failing = system.failing_sets() if held else []
+    if asked.json:
+        document = {
+            "rule": system.rule,
+            "members": [peer._asdict() for peer in system.peers],
+            "zones": system.zones,
+            "layout": system.layout,
+            "has_quorum": held is not None,
+            "tolerates": held and held.to_json(),
+            "failing_zones": failing[:FAILING_SHOWN],
+            "fatal_members": system.fatal_peers(),
+            "goal": goal,
+            "meets_goal": fatal is None,
+        }
+        print(words.as_json(document | more, asked))
+    else:
+        good = (
+            "The quorum stands." if goal == Goal.NONE else f"The quorum survives the loss of {LOSSES[goal]}."
+        )
+        answer = f"The goal does not hold: {fatal}." if fatal else good
+        voters = ", ".join(f"{n} in {zone}" for n, zone in zip(system.layout, system.zones, strict=True))
+        sets = ["+".join(zones) for zones in failing[:SETS_SHOWN]] + ["…"] * (len(failing) > SETS_SHOWN)
+        entries = {
+            "voters": f"{voters} (rule {system.rule})",
+            "no vote": ", ".join(peer.name for peer in system.peers if not peer.weight),
+            "no data": ", ".join(peer.name for peer in system.peers if peer.arbiter),
+            "tolerates": words.tolerated(held) if held else "",
+            "fails with": ", ".join([*sets, *(f"member {name}" for name in system.fatal_peers())]),
+        }
+        print(words.paint(words.wrapped(answer), words.BAD if fatal else words.GOOD), end="\n\n")
+        print("\n".join([*(words.entry(title, said) for title, said in entries.items() if said), *lines]))
+    return words.refuse(fatal, not asked.json) if fatal else 0

@@ -1,0 +1,129 @@
+"""Runs `quorum-layout frontier`: cost against tolerance against latency."""
+
+from __future__ import annotations
+
+import argparse
+from collections.abc import Sequence
+from functools import partial
+
+from quorate.cli.command import Parser
+from quorate.cli.planner import arguments, drawing, figures, files, words
+from quorate.errors import UsageError
+from quorate.layout.bounds import MAX_ZONES, text
+from quorate.layout.cost import Prices
+from quorate.layout.goals import Goal, meets
+from quorate.layout.pareto import Tradeoff, frontier
+from quorate.layout.probability import NODE_OUTAGE
+from quorate.layout.spreads import LOSSES
+from quorate.layout.zones import Zone
+
+ABOUT = """\
+The layouts that no other beats: none is as cheap, tolerates as much and, with
+--rtt, commits as fast, and is better in one of these. A zone without managers
+is not paid for. Exit code 1 if none meets the goal."""
+EXAMPLES: tuple[tuple[str, str], ...] = (
+    (
+        "quorum-layout frontier --managers 3-5 --zones 3-5",
+        """\
+1,1,1,0,0 is the cheapest that survives the loss of any one zone.
+
+layout     goal   tolerates                               no quorum  USD/month
+1,1,1,0,0  holds  1 node, or 1 zone                       7.77e-05      151.30
+2,2,1,0,0  holds  2 nodes, or 1 zone                      4.27e-06      186.47
+1,1,1,1,1  holds  2 nodes, 2 zones, or 1 zone and 1 node  1.32e-06      252.17
+prices of 2026-06-17, us-east-1
+""",
+    ),
+)
+
+
+def parser() -> Parser:
+    parser = arguments.new_parser("frontier", ABOUT, EXAMPLES)
+    parser.add_argument("--managers", type=arguments.counts, required=True, metavar="N", help="3-9, or 3,5,7")
+    parser.add_argument(
+        "--zones",
+        type=partial(arguments.counts, what="zones", most=MAX_ZONES),
+        metavar="K",
+        help="how many zones hold managers: 3, or 2-5 (default: any number of those that --zone names)",
+    )
+    arguments.add_outages(parser)
+    arguments.add_goal(parser)
+    figures.add_tables(parser)
+    parser.add_argument("--svg", metavar="FILE", help="draw the frontier into FILE")
+    arguments.add_json(parser)
+    parser.set_defaults(node_outage=NODE_OUTAGE, zone_loss=None, node_loss=None)
+    return parser
+
+
+def run(given: Sequence[str]) -> int:
+    asked = arguments.read(parser(), given)
+    zones = _zones(asked)
+    names = tuple(zone.name for zone in zones)
+    terms = figures.terms(asked, names, None)
+    found = frontier(
+        arguments.manager_counts(asked),
+        asked.zones or range(1, len(zones) + 1),
+        zones,
+        node_outage=asked.node_outage,
+        bill=terms.bill,
+        prices=terms.prices,
+        round_trips=terms.round_trips,
+    )
+    best = next((one for one in found if meets(one.layout, asked.survive)), None)
+    loss = LOSSES[asked.survive]
+    answer = f"{text(best.layout)} is the cheapest that" if best else "None of these layouts"
+    answer += f" survives the loss of {loss}."
+    advice = [
+        f"{text(one.layout)} misses the goal, and is without a quorum less often than {text(best.layout)}"
+        for one in sorted(found, key=lambda one: one.unavailability)
+        if best and one.unavailability < best.unavailability and not meets(one.layout, asked.survive)
+    ][:1]
+    if asked.svg:
+        files.write_whole(
+            asked.svg, drawing.draw_frontier(found, asked.survive, terms.prices.currency, answer)
+        )
+    if asked.json:
+        layouts = [_document(one, asked.survive, terms.prices) for one in found]
+        print(words.as_json({"zones": names, "layouts": layouts, "advice": advice}, asked))
+    else:
+        print(words.paint(words.wrapped(answer), words.GOOD if best else words.BAD), end="\n\n")
+        lines = _table(found, asked.survive, terms.prices)
+        print("\n".join([*lines, *(words.wrapped(f"advice: {line}") for line in advice)]))
+    return 0 if best else words.refuse(f"no such layout survives the loss of {loss}", not asked.json)
+
+
+def _zones(asked: argparse.Namespace) -> tuple[Zone, ...]:
+    most = max(asked.zones) if asked.zones else None
+    if asked.zone and most and most > len(asked.zone):
+        raise UsageError(
+            f"--zones up to {most} of {len(asked.zone)} named zones: name more, or ask for fewer"
+        )
+    return arguments.zones(argparse.Namespace(**vars(asked) | {"zones": None if asked.zone else most}))
+
+
+def _document(one: Tradeoff, goal: Goal, prices: Prices) -> dict[str, object]:
+    return {
+        "layout": one.layout,
+        "tolerates": one.tolerates.to_json(),
+        "monthly_cost": {"amount": round(one.cost, 2), "currency": prices.currency, "prices_of": prices.date},
+        "slowest_commit_ms": one.latency,
+        "unavailability": one.unavailability,
+        "meets_goal": meets(one.layout, goal),
+    }
+
+
+def _table(found: Sequence[Tradeoff], goal: Goal, prices: Prices) -> list[str]:
+    timed = found[0].latency is not None
+    rows = [["layout", "goal", "tolerates", "no quorum", f"{prices.currency}/month", "commit ms" * timed]]
+    rows += [
+        [
+            text(one.layout),
+            "holds" if meets(one.layout, goal) else "fails",
+            words.tolerated(one.tolerates),
+            f"{one.unavailability:.3g}",
+            f"{one.cost:,.2f}",
+            f"{one.latency:g}" if timed else "",
+        ]
+        for one in found
+    ]
+    return [*words.table(rows, right=(4, 5)), f"prices of {prices.date}, {prices.region}"]
