@@ -182,11 +182,14 @@ def lose_plan(scene: Scene) -> None:
 
 
 def empty_group(scene: Scene) -> None:
-    """Sets the size of a slot's group to 0, and back to 1 once its manager has gone."""
+    """Sets the size of a slot's group to 0, and back to 1 when the steward says so."""
     cluster, group = scene.cluster, f"{CLUSTER}-{scene.slot}"
+    instance = scene.manager().labels["quorate.instance"]
     cluster.layout.scale(group, 0)
-    eventually(lambda: not cluster.layout.instances(group), PATIENCE)
+    advice = f"{instance} is to end: it stays a manager until it has a successor: set the desired capacity"
+    eventually(lambda: advice in cluster.said("steward"), PATIENCE)
     cluster.layout.scale(group, 1)
+    eventually(lambda: instance not in cluster.layout.instances(group), PATIENCE)
 
 
 def detach(scene: Scene) -> None:

@@ -84,6 +84,8 @@ def test_while_new_zones_give_no_instance_the_old_managers_stay_and_the_way_back
         time.sleep(BOOT_SECONDS)
         layout.spread = old
         layout.write_plan()
+        # The steward looks while the plan has the old slots again, and their groups are still at 0.
+        eventually(lambda: "set the desired capacity of" in cluster.said("steward"))
         for slot in leaving:
             layout.scale(f"quorate-hand-{slot}", 1)
         eventually(

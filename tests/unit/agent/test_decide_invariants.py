@@ -227,7 +227,7 @@ class World(RuleBasedStateMachine):
                 assert self.gone_looks[line.name] >= 2 or leaving
                 others = self._reachable() - (line.reach == "reachable")
                 assert others >= majority(self._members() - 1)
-                if line.reach == "reachable" and scene.desired.get(line.assignment, 1):
+                if line.reach == "reachable":
                     assert any(o.reach == "reachable" for o in self._holders(line, scene))
             case Remove(node):
                 line = self._line(node, scene)

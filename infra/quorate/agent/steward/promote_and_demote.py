@@ -201,14 +201,19 @@ def _reason_to_stay(view: ClusterView, node: Node, draft: Draft) -> str | None:
         # there are more members than planned and the declared goal holds without it.
         enough = len(view.members) > len(view.plan.slots) and _keeps_goal(view, node)
         return f"until there is one in {empty}{advice}" if empty and not enough else None
-    if one is not None and one.group.emptying:
+    if one is not None and one.group.closing:
         # Its group closes, so nobody can follow before it has left: one slot at a time.
         missing = [other.name for other in view.plan.slots if not view.held(other)]
         return f"until there is one in {', '.join(missing)}, as its group is closing" if missing else None
     if any(other.reachable and other != node for other in view.members_of_slot[slot.name]):
         # Its successor may be leaving again by now: the next one comes after this one has left.
         return None
-    return f"until its successor in {slot.name} is one as well{advice}"
+    # A group that was merely scaled to 0 launches a successor as soon as it is scaled back.
+    return (
+        f"until it has a successor: set the desired capacity of {one.group.name} to 1 again{advice}"
+        if one is not None and one.group.emptying
+        else f"until its successor in {slot.name} is one as well{advice}"
+    )
 
 
 def _advice(waited: float, *, retained: bool) -> str:

@@ -282,11 +282,11 @@ class Witness:
     def _is_followed(self, look: Look, node: Node) -> None:
         """Check that a living member of a slot whose group stays has a successor that counts."""
         slot = node.labels.get("quorate.slot")
-        group = look.groups.get(f"{CLUSTER}-{slot}", {"DesiredCapacity": 0})
+        group = look.groups.get(f"{CLUSTER}-{slot}", {"MaxSize": 0})
         since = self.world.cloud.instances[node.instance].ending_since
         held_off = since is not None and self.world.clock.now - since < self.world.hold
         held_off = held_off or self.world.cloud.retain
-        if slot not in self.world.slots or not group["DesiredCapacity"] or not node.heard or not held_off:
+        if slot not in self.world.slots or not group["MaxSize"] or not node.heard or not held_off:
             return
         law(
             bool(self._successors(look, node)), f"{node.id} is given up before its successor in {slot} counts"
