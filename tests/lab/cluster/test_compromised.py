@@ -14,6 +14,7 @@ import pytest
 from quorate_lab.daemon.running_lab import AWS_PORT
 from quorate_lab.hosts.fabric import AWS_ADDRESS
 
+from ..waiting import eventually
 from .conftest import Witness
 from .escalations import POOL, TABLE, TOKEN, escalation_calls, hook, item, own_report
 
@@ -51,6 +52,13 @@ def claim(shared: Witness) -> Any:
     return shared.aws("dynamodb").get_item(TableName=TABLE, Key=item("claim"), ConsistentRead=True)["Item"]
 
 
+def complete_claim(shared: Witness) -> Any:
+    """Returns the claim if it has the address of every manager, else None."""
+    found = claim(shared)
+    addresses = {node["ManagerStatus"]["Addr"] for node in shared.managers()}
+    return found if {one["S"] for one in found["addresses"]["L"]} == addresses else None
+
+
 @pytest.fixture(scope="module")
 def facts(shared: Witness) -> dict[str, str]:
     """Names and ids that an attacker may well know beforehand."""
@@ -71,16 +79,14 @@ def facts(shared: Witness) -> dict[str, str]:
 def test_a_worker_s_credentials_open_nothing_that_leads_to_a_manager(
     shared: Witness, facts: dict[str, str]
 ) -> None:
-    before = claim(shared)
+    # The steward adds the last manager's address a moment after the swarm is whole.
+    before = eventually(lambda: complete_claim(shared))
     attempts = escalation_calls(facts)
     outcome = attempt(shared, taken_over(shared, "worker"), attempts)
 
     assert {name: came for name, came in outcome.items() if not came.startswith("denied ")} == {}
     assert len(outcome) == len(attempts)
-    assert (
-        shared.aws("dynamodb").get_item(TableName=TABLE, Key=item("claim"), ConsistentRead=True)["Item"]
-        == before
-    )
+    assert claim(shared) == before
     # and not only since the lab cannot tell: no statement of the role names any of these
     with urlopen(f"{shared.lab.endpoint}/quorate-lab/denials") as answer:
         listed = json.load(answer)["denials"]
