@@ -28,8 +28,9 @@ class Ecr:
         urlopen(Request(f"{self.cluster.lab.endpoint}/quorate-lab/ecr", life, method="PUT")).close()
 
     def image(self, repository: str) -> str:
-        """Fills a repository; returns the name by which ECR serves its image."""
-        self.cluster.lab.image(repository)
+        """Fills a repository with busybox; returns the name by which ECR serves its image."""
+        pushed = self.cluster.lab.image(repository)
+        assert pushed.endswith(":latest"), f"{repository} is an image of examples/: take another name"
         return f"{ECR_HOST}/{repository}:latest"
 
     def docker(self, *words: str) -> str:

@@ -82,7 +82,7 @@ def test_new_logins_restart_no_task_of_a_stack_and_leave_jobs_and_other_images_a
 
 
 def test_a_drain_and_the_login_after_it_never_leave_a_service_short(ecr: Ecr) -> None:
-    ecr.create("web", ecr.image("web"), "--replicas", "2")
+    ecr.create("web", ecr.image("drained"), "--replicas", "2")
     eventually(lambda: len(ecr.tasks("web")) == 2)
     ecr.wait_until_present_tokens_end()
     eventually(lambda: len(set(ecr.tasks("web").values())) == 2)
