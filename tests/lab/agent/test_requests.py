@@ -7,6 +7,7 @@ import json
 import subprocess
 import sys
 import tarfile
+from importlib.util import cache_from_source
 from pathlib import Path
 
 import pytest
@@ -38,6 +39,9 @@ def python_files() -> set[Path]:
         for path in library.rglob("*")
         if path.is_file() and not LEFT_OUT & set(path.parts) and not path.parent.name.startswith("config-")
     } | {program}
+    # Without its bytecode each task compiles what it imports: on a busy machine, past its start period.
+    compiled = (Path(cache_from_source(str(path))) for path in found if path.suffix == ".py")
+    found |= {path for path in compiled if path.exists()}
     loading = [program, *(path for path in found if path.suffix == ".so")]
     listed = subprocess.run(["ldd", *loading], capture_output=True, text=True, check=True).stdout.split()
     return found | {Path(word) for word in listed if word.startswith("/") and not word.endswith(":")}
