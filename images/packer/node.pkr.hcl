@@ -56,6 +56,13 @@ source "amazon-ebs" "node" {
   skip_metadata_api_check = var.endpoint_ec2 != ""
 }
 
+# Without KVM, qemu is slow at newer instructions, and translates a program again for each address at which it is
+# loaded; a build starts thousands. This is the builder's boot alone: the disk keeps none of it.
+locals {
+  builder_cpu    = var.accelerator == "tcg" ? "Nehalem" : "max"
+  builder_kernel = var.accelerator == "tcg" ? " mitigations=off norandmaps" : ""
+}
+
 source "qemu" "node" {
   iso_url          = var.base_disk
   iso_checksum     = var.base_disk_sha256
@@ -68,10 +75,10 @@ source "qemu" "node" {
   qemuargs = [
     ["-kernel", var.base_kernel],
     ["-initrd", var.base_initrd],
-    ["-append", "root=/dev/vda rw console=ttyS0 net.ifnames=0"],
+    ["-append", "root=/dev/vda rw console=ttyS0 net.ifnames=0${local.builder_kernel}"],
     ["-m", "1536M"],
     ["-smp", "2"],
-    ["-cpu", "max"],
+    ["-cpu", local.builder_cpu],
     ["-vga", "none"],
     # left to itself, qemu would halt the VM when this machine's disk is full, and the build would hang
     ["-drive", "file=${var.output_directory}/disk.qcow2,if=virtio,format=qcow2,cache=unsafe,discard=unmap,werror=report"],
