@@ -57,7 +57,7 @@ source "amazon-ebs" "node" {
 }
 
 # Without KVM, qemu is slow at newer instructions, and translates a program again for each address at which it is
-# loaded; a build starts thousands. This is the builder's boot alone: the disk keeps none of it.
+# loaded. This is the builder's boot alone: the disk keeps none of it.
 locals {
   builder_cpu    = var.accelerator == "tcg" ? "Nehalem" : "max"
   builder_kernel = var.accelerator == "tcg" ? " mitigations=off norandmaps" : ""

@@ -39,7 +39,7 @@ def python_files() -> set[Path]:
         for path in library.rglob("*")
         if path.is_file() and not LEFT_OUT & set(path.parts) and not path.parent.name.startswith("config-")
     } | {program}
-    # Without its bytecode each task compiles what it imports: on a busy machine, past its start period.
+    # Without its bytecode each task compiles what it imports, on processors that all tasks share.
     compiled = (Path(cache_from_source(str(path))) for path in found if path.suffix == ".py")
     found |= {path for path in compiled if path.exists()}
     loading = [program, *(path for path in found if path.suffix == ".so")]
