@@ -268,8 +268,14 @@ def one_by_one(names: Sequence[str]) -> int:
     failed = []
     for name in names or known:
         print(f"part {name}, {known[name]:g} minutes on a quiet machine", flush=True)
-        if subprocess.run(command(name), check=False).returncode:
-            failed.append(name)
+        process = subprocess.Popen(command(name))
+        try:
+            if process.wait():
+                failed.append(name)
+        except KeyboardInterrupt:
+            # The tests got the same Ctrl-C. They take down their labs and say what has failed so far.
+            process.wait()
+            return 128 + signal.SIGINT
     if failed:
         print(f"failed: {', '.join(failed)}", file=sys.stderr)
     return int(bool(failed))

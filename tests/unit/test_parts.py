@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import signal
 import subprocess
 import sys
@@ -126,6 +127,28 @@ def test_a_run_that_is_ended_itself_ends_what_it_runs(tmp_path: Path, number: si
         process.send_signal(number)
         assert process.wait(timeout=60) != 0
     assert (tmp_path / "cleaned").exists()
+
+
+def test_ctrl_c_lets_a_part_say_what_failed_and_begins_no_other(tmp_path: Path) -> None:
+    loop = "while :; do sleep 0.1; done"
+    script = f"trap 'sleep 0.5; echo 1 failed; exit 2' INT; touch {tmp_path}/began; {loop}"
+    program = (
+        "signal.signal(signal.SIGINT, signal.default_int_handler)\n"
+        f"parts.command = lambda name: ['bash', '-c', {script!r}]\n"
+        "sys.exit(one_by_one(['kills', 'boots']))"
+    )
+    with subprocess.Popen(
+        [sys.executable, "-c", f"{PREAMBLE}\n{program}"],
+        cwd=Path(__file__).parents[1],
+        stdout=subprocess.PIPE,
+        text=True,
+        start_new_session=True,
+    ) as process:
+        while not (tmp_path / "began").exists():
+            time.sleep(0.02)
+        os.killpg(process.pid, signal.SIGINT)
+        output, _ = process.communicate(timeout=60)
+    assert (process.returncode, output.splitlines()[1:]) == (130, ["1 failed"])
 
 
 def test_a_command_in_time_gives_its_status() -> None:
