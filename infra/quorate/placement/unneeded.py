@@ -62,7 +62,7 @@ def find_unneeded(
             refused.clear()
             step = 1
             break
-        shortage = _shortage(now, offers, {*chosen, *more})
+        shortage = shortage_without(now, offers, {*chosen, *more})
         if shortage is None:
             chosen, verified, step = [*chosen, *more], True, max(1, 2 * len(more))
         elif not more:
@@ -88,7 +88,7 @@ def _trials(now: Simulation) -> int:
     return max(1, min(MOST_TRIALS, EFFORT // max(1, effort)))
 
 
-def _shortage(now: Simulation, offers: Sequence[Offer], gone: set[str]) -> Shortage | None:
+def shortage_without(now: Simulation, offers: Sequence[Offer], gone: set[str]) -> Shortage | None:
     """Returns what would lack room without these nodes; None if nothing would that has room now."""
 
     def named(tasks: TaskCounts) -> tuple[str, ...]:

@@ -61,6 +61,17 @@ def test_after_ten_minutes_nodes_go_until_one_more_would_leave_a_zones_loss_unco
     assert not cluster.swarm.pending()
 
 
+def test_a_node_that_is_unneeded_only_together_with_later_ones_does_not_end_before_them() -> None:
+    """Three of eight nodes may go. Without the first alone, the loss of zone c would leave a task pending."""
+    cluster = PlayedPools(Fleet(zone_headroom=True), seed=88)
+    cluster.swarm.deploy("s0", 3, cpus=1, most_a_node=1)
+    cluster.swarm.deploy("s1", 3, cpus=0.5)
+    cluster.swarm.deploy("s2", 3, cpus=1, most_a_node=1)
+    cluster.run(2400)
+    assert [call[2] for call in cluster.calls if isinstance(call[2], int)] == [8]
+    assert cluster.sizes() == {"web": 6} and not marked(cluster) and cluster.swarm.stopped == 0
+
+
 def test_osparc_5827_a_node_is_drained_and_off_the_swarms_list_before_its_instance_ends() -> None:
     cluster = half_empty()
     cluster.swarm.deploy("logs", None)  # even a node that is idle holds addresses of overlay networks

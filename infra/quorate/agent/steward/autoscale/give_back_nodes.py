@@ -23,7 +23,8 @@ from quorate.agent.steward.view import ClusterView
 from quorate.contract.labels import LABEL_POOL, LABEL_UNNEEDED
 from quorate.errors import Failed
 from quorate.placement.purchase import NodePurchase
-from quorate.placement.unneeded import UnneededNodes, find_unneeded
+from quorate.placement.simulation import Simulation
+from quorate.placement.unneeded import UnneededNodes, find_unneeded, shortage_without
 from quorate.swarm.ingress_state import HEALTHY
 from quorate.swarm.services import HALTED, UPDATING, Leaving, SwarmService, fate_on_drain
 from quorate.swarm.snapshot import Node
@@ -53,9 +54,7 @@ class GivingBack:
         movable = [node for pool in pools if pool.name in most for node in self._movable(pool, memory)]
         search = UnneededNodes(verified=True)
         if movable:
-            # Tasks on their way from other nodes need their room first.
-            now, going = purchase.present, self._emptied_by_others(purchase, memory)
-            now = now.without(going)[0] if going else now
+            now = self._simulation(purchase, memory)
             search = find_unneeded(now, [pool.offer for pool in pools], movable, most, memory.search)
         since = {node: memory.unneeded_since.get(node, self._draft.now) for node in search.nodes}
         return replace(memory, search=search, unneeded_since=since)
@@ -78,25 +77,30 @@ class GivingBack:
                 leaving[node.id] = self._view.snapshot.utc + self._drain_seconds
         return replace(memory, leaving=leaving)
 
-    def end_drained(self, pools: Sequence[PoolView], memory: PoolMemory) -> PoolMemory:
+    def end_drained(
+        self, pools: Sequence[PoolView], purchase: NodePurchase, memory: PoolMemory
+    ) -> PoolMemory:
         """End the instances of leaving nodes that are empty, and that this look has shown to be unneeded."""
-        leaving, ended_at = dict(memory.leaving), dict(memory.ended_at)
-        for pool in pools if memory.search.verified else ():
-            sizes, desired = Counter(pool.offer.sizes), pool.size.desired
-            for node in (self._nodes[one] for one in memory.search.nodes if one in pool.offer.members):
-                zone, instance = f"{self._view.zone_of(node)}", f"{node.instance}"
-                empty = node.availability == "drain" and not self._moves.tasks_on(node)
-                # Auto Scaling would even the zones out by itself, and end a node of its own choice for it.
-                if node.id in leaving and empty and sizes[zone] == max(sizes.values()):
-                    seconds = self._draft.now - memory.unneeded_since[node.id]
-                    reason = (
-                        f"{desired} -> {desired - 1} nodes: {node.hostname_or_id} ({instance}, {zone}) "
-                        f"is drained and ends, after {seconds:.0f} s "
-                        f"in which it was not needed, also with a zone lost"
-                    )
-                    self._draft.do(EndInstance(pool.name, instance, False, reason))
-                    sizes[zone], desired, ended_at[instance] = sizes[zone] - 1, desired - 1, self._draft.now
-                    del leaving[node.id]
+        drained = list(self._drained(pools, memory)) if memory.search.verified else []
+        ids = {node.id for _, node in drained}
+        # The search has shown that all its nodes may go together. Until the others are drained too, their
+        # tasks stand elsewhere than it assumed, and a zone's loss may need the room of these.
+        if ids and ids != set(memory.search.nodes):
+            offers = [pool.offer for pool in pools]
+            if shortage_without(self._simulation(purchase, memory), offers, ids):
+                since = {node: at for node, at in memory.unneeded_since.items() if node not in ids}
+                return replace(memory, unneeded_since=since)
+        ended_at, desired = dict(memory.ended_at), {pool.name: pool.size.desired for pool in pools}
+        for pool, node in drained:
+            instance, seconds = f"{node.instance}", self._draft.now - memory.unneeded_since[node.id]
+            reason = (
+                f"{desired[pool]} -> {desired[pool] - 1} nodes: "
+                f"{node.hostname_or_id} ({instance}, {self._view.zone_of(node)}) is drained and ends, "
+                f"after {seconds:.0f} s in which it was not needed, also with a zone lost"
+            )
+            self._draft.do(EndInstance(pool, instance, False, reason))
+            desired[pool], ended_at[instance] = desired[pool] - 1, self._draft.now
+        leaving = {node: until for node, until in memory.leaving.items() if node not in ids}
         return replace(memory, leaving=leaving, ended_at=ended_at)
 
     def carry_on(self, memory: PoolMemory, halt: str) -> PoolMemory:
@@ -184,6 +188,23 @@ class GivingBack:
                 and self._stays(node, memory)
             ):
                 yield node.id
+
+    def _drained(self, pools: Sequence[PoolView], memory: PoolMemory) -> Iterable[tuple[str, Node]]:
+        """Yield the leaving nodes that are empty and whose turn it is, each with its pool's name."""
+        for pool in pools:
+            sizes = Counter(pool.offer.sizes)
+            for node in (self._nodes[one] for one in memory.search.nodes if one in pool.offer.members):
+                zone = f"{self._view.zone_of(node)}"
+                empty = node.availability == "drain" and not self._moves.tasks_on(node)
+                # Auto Scaling would even the zones out by itself, and end a node of its own choice for it.
+                if node.id in memory.leaving and empty and sizes[zone] == max(sizes.values()):
+                    sizes[zone] -= 1
+                    yield pool.name, node
+
+    def _simulation(self, purchase: NodePurchase, memory: PoolMemory) -> Simulation:
+        """Return the swarm once the tasks have their room that are on their way from other nodes."""
+        going = self._emptied_by_others(purchase, memory)
+        return purchase.present.without(going)[0] if going else purchase.present
 
     def _emptied_by_others(self, purchase: NodePurchase, memory: PoolMemory) -> set[str]:
         """Return the nodes that still have tasks and that AWS or an operator empties."""

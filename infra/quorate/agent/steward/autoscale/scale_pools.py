@@ -63,7 +63,7 @@ def scale_pools(view: ClusterView, moves: Moves, draft: Draft) -> None:
         memory = take_back_launches(pools, purchase, memory, draft)
         memory = giving.find(pools, purchase, memory)
         # A task that has just become pending may be one that needs the node.
-        memory = memory if young else giving.end_drained(pools, giving.begin(pools, memory))
+        memory = memory if young else giving.end_drained(pools, purchase, giving.begin(pools, memory))
     memory = giving.carry_on(memory, halt)
 
     halted = [f"giving back halts: {halt}"] if halt else []
