@@ -49,7 +49,8 @@ def swarm() -> Iterator[OutageWitness]:
 
 
 def replicas(swarm: OutageWitness) -> int:
-    spec = engine_api.ask(swarm.manager(), "/services/queue")["Spec"]
+    """Returns the service's count. During an election no engine tells it: the answer is waited for."""
+    spec = eventually(lambda: engine_api.ask(swarm.manager(), "/services/queue"))["Spec"]
     return int(spec["Mode"]["Replicated"]["Replicas"])
 
 
@@ -122,6 +123,6 @@ def test_nothing_is_bought_twice_after_a_killed_leader_and_a_zone_cut_off_with_t
         lab.switches.zone_up(lost)
         eventually(lambda: [reachable for _, reachable in swarm.heads()] == [3] * 3, pause=1)
         eventually(lambda: "pool general" in (said := report()) and "is out" not in said, pause=3)
-        assert swarm.at_work("queue") == 5
+        eventually(lambda: swarm.at_work("queue") == 5)
         print(report())
     assert counts == sorted(counts) and counts[-1] == 5
