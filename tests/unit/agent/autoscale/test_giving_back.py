@@ -62,7 +62,7 @@ def test_after_ten_minutes_nodes_go_until_one_more_would_leave_a_zones_loss_unco
 
 
 def test_a_node_that_is_unneeded_only_together_with_later_ones_does_not_end_before_them() -> None:
-    """Three of eight nodes may go. Without the first alone, the loss of zone c would leave a task pending."""
+    """Two of eight nodes may go. Without the first alone, the loss of zone c would leave a task pending."""
     cluster = PlayedPools(Fleet(zone_headroom=True), seed=88)
     cluster.swarm.deploy("s0", 3, cpus=1, most_a_node=1)
     cluster.swarm.deploy("s1", 3, cpus=0.5)
