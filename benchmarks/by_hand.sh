@@ -135,7 +135,7 @@ if [ "$hurt" = --hurt ]; then
     engine m6
     answers m6
     join m6
-    on m1 node demote "$gone" >/dev/null
+    change node demote "$gone"
     until on m1 node rm --force "$gone" >/dev/null 2>&1; do sleep 0.05; done
     label m6
     promote m6

@@ -65,6 +65,8 @@ class Fleet:
         self.names = names
         self.cloud = cloud
         self.fabric = VmFabric(names)
+        self.addresses: set[str] = set()
+        """Of every VM that was switched on, also of those that are gone."""
         self.mount_targets: Sequence[FilteredInstance] = ()
         services = ServicePorts(AWS_PORT, REGISTRY_PORT, UNFILTERED)
         self._filters = PacketFilters(self.fabric, services, say=log.warning) if filtered else None
@@ -135,6 +137,7 @@ class Fleet:
         spec = replace(spec, files={**LAB_FILES, **spec.files})
         enter = self.fabric.inside_argv([])
         qemu = Qemu(folder_of(self.names, view.id), spec, enter, plug.cable, plug.mac)
+        self.addresses.add(plug.address)
         qemu.power_on()
         with self._lock:
             self._vms[view.id] = Vm(view, plug, qemu, metadata, traffic)

@@ -79,14 +79,13 @@ def test_nothing_listens_but_what_is_meant(swarm: Site) -> None:
 
 
 def test_nothing_is_fetched_at_boot(swarm: Site) -> None:
-    addresses = {cable.address for cable in swarm.first}
-    assert len(addresses) == 3
+    assert len({cable.address for cable in swarm.first}) == 3
     for cable in swarm.first:
         # given that every frame was counted, AWS's answers among them
         assert cable.missed == 0
         assert cable.flows[Flow(AWS_ADDRESS, "tcp", AWS_PORT)] > 0
-        # then there was no other traffic but the swarm's own
-        assert strangers(cable.flows, addresses) == {}
+        # then there was no other traffic but the swarm's own, be it with a VM that was replaced meanwhile
+        assert strangers(cable.flows, swarm.fleet.addresses) == {}
 
 
 def test_nothing_works_on_packages_at_boot(swarm: Site) -> None:

@@ -294,8 +294,11 @@ class MemberWatch:
             nodes = self.cluster.nodes_now()
         except (QuorateError, OSError):
             return
-        self.looks += 1
         members = [node for node in nodes if node.reachability is not None]
+        if not members:
+            # A manager that leaves raft empties its list of members, and answers a moment longer.
+            return
+        self.looks += 1
         reachable = sum(node.reachable for node in members)
         self.fewest, self.most = min(self.fewest, reachable), max(self.most, len(members))
         self.changing = max(self.changing, sum(node.role_changing for node in nodes))
