@@ -44,6 +44,7 @@ class Member(Journal):
     engine: Membership = Membership("pending")  # noqa: RUF009 - frozen
     listed: Callable[[], bool] = lambda: True
     groups: tuple[GroupInstance, ...] = (GroupInstance("i-1", "InService"),)
+    silent_until: float = 0.0  # its engine answers from then on
     now: float = 0.0
     lines: list[str] = field(default_factory=list)
     asked: set[str] = field(default_factory=set)
@@ -56,6 +57,11 @@ class Member(Journal):
         self.now += seconds
         if self.now > HOUR:
             raise TimeIsUp
+
+    def membership(self) -> Membership:
+        if self.now < self.silent_until:
+            raise Unknown("engine info: the engine did not answer")
+        return self.engine
 
     def leave(self) -> None:
         self.left = True
@@ -70,7 +76,7 @@ class Member(Journal):
         monkeypatch.setattr(boot_module, "Backoff", partial(Backoff, sleep=self.sleep))
         monkeypatch.setattr(boot_module, "Deadline", partial(Deadline, clock=lambda: self.now))
         plan = replace(plan_of(whole()), slots=(SLOT,))
-        engine: Any = SimpleNamespace(membership=lambda: self.engine, leave=self.leave)
+        engine: Any = SimpleNamespace(membership=self.membership, leave=self.leave)
         table: Any = SimpleNamespace(read_claim=lambda: CLAIM, read_plan=lambda: plan)
         aws: Any = SimpleNamespace(groups=lambda names: {SLOT.group: Group(SLOT.group, 1, self.groups)})
         hook: Any = SimpleNamespace(heartbeat=lambda: None, was_completed=True)
@@ -125,3 +131,9 @@ def test_a_member_that_may_come_back_keeps_its_copy_of_the_cluster_and_says_what
 def test_a_worker_whose_engine_cannot_go_on_joins_anew(monkeypatch: pytest.MonkeyPatch) -> None:
     member = Member(role="swarm-worker", engine=Membership("error", error="x509"), listed=unknown)
     assert member.boot(monkeypatch) and member.left
+
+
+def test_a_member_waits_for_its_engine_longer_than_a_join_may_take(monkeypatch: pytest.MonkeyPatch) -> None:
+    member = Member(engine=Membership("active"), silent_until=HOUR / 2)
+    assert not member.boot(monkeypatch)
+    assert member.lines[-1] == "back in swarm ours"

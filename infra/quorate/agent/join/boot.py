@@ -95,7 +95,8 @@ class Boot:
             state = self.context.engine.membership().state
             return True
 
-        self._retry_until(ask, "the engine did not answer")
+        # A member's engine asks the leader before it answers, so it is waited for as long as its swarm is.
+        self._retry_until(ask, "the engine did not answer", patient=certificate is not None)
         return None if state == "inactive" else certificate
 
     def _resume_membership(self, certificate: NodeCertificate) -> bool:
