@@ -28,6 +28,11 @@ class Environment:
         return self.state / "engine-configured"
 
     @property
+    def root_certificate(self) -> Path:
+        """The certificate of the swarm's CA, which the engine stores beside the node's."""
+        return self.certificate.with_name("swarm-root-ca.crt")
+
+    @property
     def history(self) -> Path:
         """The file in which the sampler stores how much each service has used."""
         return self.state / "sampler/history.jsonl"

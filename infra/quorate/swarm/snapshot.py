@@ -252,6 +252,7 @@ class Snapshot:
     `occupancy`: every node, service and task, read only where a request needs them. `interrupted`: the ids of
     spot instances that run and whose capacity EC2 takes back. `ingress`: targets and published ports.
     `demand`: what asks for room, read only where the leader scales pools, and not at every look.
+    `unconfirmed`: the ids of voters that are listed as reachable and have not yet answered this leader.
     """
 
     now: float
@@ -259,6 +260,7 @@ class Snapshot:
     instance_id: str
     cluster_id: str
     nodes: tuple[Node, ...]
+    unconfirmed: frozenset[str] = frozenset()
     plan: Plan | None = None
     groups: Mapping[str, Group] | None = None
     zones: Mapping[ZoneId, Mapping[str, Instance]] = field(default_factory=dict)

@@ -245,6 +245,13 @@ class Cluster:
         self.terminated.add(instance)
         self.layout.aws("ec2").terminate_instances(InstanceIds=[instance])
 
+    def cut_answers(self, voter: Node, leader: Node) -> None:
+        """Drops what a voter sends to the leader's port; the leader's own connection to it stays."""
+        rule = ["OUTPUT", "-p", "tcp", "-d", leader.address, "--dport", "2377", "-j", "DROP"]
+        host = next(host for host in self.managers() if host.address == voter.address)
+        done = self.lab.exec(host.instance_id, ["iptables", "-I", *rule])
+        assert done.returncode == 0, done.stderr
+
     def freeze(self, host: HostState) -> None:
         """Stops the host's engine in its tracks: its sockets stay open and nobody gets an answer."""
         for pid in self.processes(host, "dockerd"):

@@ -8,9 +8,11 @@ from collections import Counter
 import pytest
 from docker.api.client import APIClient
 
+from quorate.agent.steward.check_voters import CHECK_SECONDS, CheckedNodes, VoterCheck
 from quorate.operations.image.build import require_tested_engine
 from quorate.swarm.engine import Engine
 from quorate.swarm.snapshot import Node
+from quorate_lab.hosts.namespaces import inside
 
 from .. import debian_13
 from ..waiting import eventually
@@ -79,6 +81,26 @@ def test_nodes_form_one_swarm_as_planned_and_those_with_wrong_orders_stay_out(cl
         eventually(lambda pool=pool: _abandoned(cluster, f"quorate-hand-worker-{pool}"))  # type: ignore[misc]
         assert f"failed: user-data: {reason}" in cluster.said("join") or reason in cluster.said("join")
     assert "SWMTKN" not in cluster.said("join") + cluster.said("steward")
+    _assert_that_voters_answer_the_leader_until_their_way_is_cut(cluster)
+
+
+def _assert_that_voters_answer_the_leader_until_their_way_is_cut(cluster: Cluster) -> None:
+    """Asks the voters from the leader's host as its steward does, on a clock that skips the waits."""
+    host, leader = cluster.leading_host(), cluster.leader()
+    engine, now = Engine(str(host.docker_host), timeout=20), 0.0
+    voters = VoterCheck(cluster.certificate(host).with_name("swarm-root-ca.crt"), lambda: now)
+
+    def check() -> CheckedNodes:
+        nonlocal now
+        now += CHECK_SECONDS
+        nodes = engine.nodes()
+        return inside(cluster.lab.names.netns(host.instance_id), lambda: voters.check(nodes, leader.id))
+
+    eventually(lambda: not (found := check()).unconfirmed and not found.troubles)
+    cut = next(node for node in engine.nodes() if node.reachable and not node.leader)
+    cluster.cut_answers(cut, leader)
+    eventually(lambda: [node.id for node in check().nodes if node.member and not node.reachable] == [cut.id])
+    assert next(node for node in engine.nodes() if node.id == cut.id).reachable, "Swarm's own list"
 
 
 def _ten_at_work(cluster: Cluster) -> tuple[Node, ...]:

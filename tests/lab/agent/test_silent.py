@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import os
+import signal
+
 import pytest
 
 from quorate.swarm.engine import Engine
@@ -43,6 +46,59 @@ def test_silent_instances_are_replaced_while_another_manager_ends(cluster: Clust
         )
     assert watch.lost_quorum == []
     assert next(node for node in cluster.nodes() if node.id == leader.id).reachable
+
+
+@pytest.mark.part("replacements")
+def test_a_voter_that_hears_the_leader_and_cannot_answer_is_replaced(cluster: Cluster) -> None:
+    """Given a manager whose own connection to the leader is cut: Swarm goes on listing it as reachable."""
+    cluster.layout.pools.clear()
+    cluster.form()
+    leader = cluster.leader()
+    voter = next(node for node in cluster.members() if not node.leader)
+    with MemberWatch(cluster) as watch:
+        cluster.cut_answers(voter, leader)
+        unreached = f"{_instance(voter)} runs, and the other managers do not reach its node {voter.id}"
+        eventually(lambda: unreached in cluster.said("steward"), seconds=REPLACED_SECONDS / 2)
+        assert f"voter {voter.id}: Swarm lists it as reachable" in cluster.said("steward")
+        listed = Engine(str(cluster.leading_host().docker_host), timeout=20).nodes()
+        assert next(node for node in listed if node.id == voter.id).reachable
+        eventually(
+            lambda: cluster.is_whole() and voter.id not in {node.id for node in cluster.nodes()},
+            seconds=REPLACED_SECONDS,
+        )
+    assert watch.lost_quorum == []
+    assert cluster.said("steward").count("Auto Scaling is told to replace it") == 1
+
+
+@pytest.mark.part("replacements")
+def test_a_manager_is_not_given_up_for_a_successor_that_cannot_answer_the_leader(cluster: Cluster) -> None:
+    """Given a successor that is cut off as soon as it is a member, before the steward's next look."""
+    cluster.layout.pools.clear()
+    before = {node.id for node in cluster.form()}
+    leader, host = cluster.leader(), cluster.leading_host()
+    engine = Engine(str(host.docker_host), timeout=20)
+    old = next(node for node in cluster.members() if not node.leader)
+
+    def newcomer() -> Node:
+        return next(node for node in engine.nodes() if node.id not in before and node.ready)
+
+    (steward,) = cluster.processes(host, "quorate.agent.steward")
+    os.kill(steward, signal.SIGSTOP)
+    cluster.layout.aws("autoscaling").terminate_instance_in_auto_scaling_group(
+        InstanceId=_instance(old), ShouldDecrementDesiredCapacity=False
+    )
+    eventually(lambda: engine.update_node(newcomer(), role="manager") is None)  # type: ignore[func-returns-value]
+    successor = eventually(lambda: node if (node := newcomer()).reachable else None)
+    cluster.cut_answers(successor, leader)
+    with MemberWatch(cluster) as watch:
+        os.kill(steward, signal.SIGCONT)
+        gone = {old.id, successor.id}
+        eventually(
+            lambda: cluster.is_whole() and not gone & {node.id for node in cluster.nodes()},
+            seconds=REPLACED_SECONDS,
+        )
+    assert min(len(members - {successor.id}) for _, members in watch.seen) == 5
+    assert f"it stays a manager until {successor.id} has answered" in cluster.said("steward")
 
 
 def _instance(node: Node) -> str:

@@ -96,6 +96,7 @@ class Scene:
     token_published: bool | None = True
     dissolve: str | None = None
     powered: tuple[str, ...] = ()  # hosts that answer in silent zones
+    unconfirmed: tuple[str, ...] = ()  # hosts whose voter has not answered the leader yet
     spot: bool = False  # pool "general" runs on spot capacity
     spot_known: bool = True
     drain_seconds: int = 900
@@ -181,6 +182,7 @@ def snapshot_of(scene: Scene) -> Snapshot:
         instance_id=f"i-{scene.me}",
         cluster_id="cluster",
         nodes=nodes,
+        unconfirmed=frozenset(f"n-{name}" for name in scene.unconfirmed),
         plan=plan_of(scene) if scene.plan_known else None,
         groups=_groups(scene) if scene.groups_known else None,
         zones=_zones(scene),

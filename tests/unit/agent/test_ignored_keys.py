@@ -52,6 +52,6 @@ def test_a_steward_names_the_keys_of_the_plan_that_it_ignores_and_follows_it() -
     user_data = read_user_data((WRITTEN / "user_data_manager.json").read_bytes())
     document = json.dumps(json.loads((WRITTEN / "plan.json").read_text()) | {"log_driver": "journald"})
     nobody: Any = SimpleNamespace()
-    observer = Observer(user_data, InstanceIdentity("i-1", "10.0.0.1"), nobody, nobody, nobody)
+    observer = Observer(user_data, InstanceIdentity("i-1", "10.0.0.1"), nobody, nobody, nobody, nobody)
     assert observer._read_plan(TableItems({"plan": {"document": {"S": document}}})) == read_plan(document)
     assert observer.troubles == [f"plan: {IGNORED}"]

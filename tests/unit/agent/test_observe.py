@@ -4,12 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
+from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
 import pytest
 
 from quorate.agent.metadata import InstanceIdentity
+from quorate.agent.steward.check_voters import VoterCheck
 from quorate.agent.steward.observe import Observer
 from quorate.agent.steward.view import ClusterView
 from quorate.contract.items import REQUEST_ITEM
@@ -99,9 +101,8 @@ class Whole:
         metadata: Any = SimpleNamespace(vpc=lambda: "vpc-1")
         own = InstanceIdentity(ME, self.world.cloud.instances[ME].address)
         user_data = read_user_data(USER_DATA)
-        return Observer(
-            user_data, own, engine, self.aws, metadata, clock=lambda: self.now, wall_clock=lambda: self.now
-        )
+        voters, clock = VoterCheck(Path("no-root")), lambda: self.now
+        return Observer(user_data, own, engine, self.aws, metadata, voters, clock=clock, wall_clock=clock)
 
     def look(self) -> Snapshot:
         return self.observer.look("n-i-01")

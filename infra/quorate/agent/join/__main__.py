@@ -30,7 +30,6 @@ from quorate.swarm.local import answers
 from quorate.swarm.node_lookup import has_node
 
 ENGINE_SECONDS = 180.0  # for which the engine has time to answer
-ROOT = "swarm-root-ca.crt"  # beside the node's certificate
 SERVICE_RECORD = "in-service"  # under the agent's directory on disk
 STANDBY_RECORD = "stood-by"  # beside it
 
@@ -80,7 +79,7 @@ def _boot(environment: Environment, journal: Journal, metadata: Metadata, user_d
         table,
         journal,
         certificate=lambda: read_certificate(environment.certificate),
-        has_node=lambda managers, node: has_node(managers, environment.certificate.with_name(ROOT), node),
+        has_node=lambda managers, node: has_node(managers, environment.root_certificate, node),
     )
     boot = Boot(
         context,

@@ -4,6 +4,7 @@ __main__.py             the program: from user-data to SIGTERM
 follower.py             every other manager: watches its engine until this node leads
 leader.py               the leader's passes: observe, decide, apply, and then wait for news
 observe.py              reads the swarm and AWS into one Snapshot
+check_voters.py         which voters' answers get to the leader, whatever Swarm lists
 view.py                 relations within a snapshot: which node is which instance, which instances are gone
 decide.py               all rules in their order, with the reason for it; the rules themselves are in:
 publish_join_data.py    where nodes may join, and with which token

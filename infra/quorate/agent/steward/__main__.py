@@ -44,7 +44,7 @@ def main() -> int:
         identity = metadata.identity(Deadline(METADATA_SECONDS))
         journal.say(f"started on {identity.instance}")
         status_file = StatusFile(environment.run, journal)
-        follower = Follower(user_data, identity, metadata, environment.docker, status_file, journal)
+        follower = Follower(user_data, identity, metadata, environment, status_file, journal)
         Thread(target=time_peers_for_ever, daemon=True).start()
         follower.run(lambda: False)
     except _Stop:

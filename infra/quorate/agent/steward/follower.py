@@ -13,6 +13,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from http import HTTPStatus
 
+from quorate.agent.environment import Environment
 from quorate.agent.journal import Journal
 from quorate.agent.metadata import InstanceIdentity, Metadata
 from quorate.agent.steward.status_file import StatusFile
@@ -43,7 +44,7 @@ class Follower:
     user_data: UserData
     identity: InstanceIdentity
     metadata: Metadata
-    docker: str
+    environment: Environment
     status_file: StatusFile
     journal: Journal
     clock: Callable[[], float] = time.monotonic
@@ -52,7 +53,7 @@ class Follower:
 
     def run(self, stopped: Callable[[], bool]) -> None:
         """Follow, and lead when it is this node's turn, until `stopped` says so."""
-        with NodeEvents(self.docker) as events:
+        with NodeEvents(self.environment.docker) as events:
             while not stopped():
                 local = self.look()
                 if local.leads and local.node_id is not None:
@@ -65,12 +66,12 @@ class Follower:
     def look(self) -> LocalNode:
         """Look once, with at most two small calls to the engine."""
         try:
-            status, info = ask(self.docker, "/info")
+            status, info = ask(self.environment.docker, "/info")
             swarm = info.get("Swarm", {}) if status == HTTPStatus.OK else {}
             node_id = swarm.get("NodeID") or None
             if node_id is None or not swarm.get("ControlAvailable"):
                 return LocalNode(node_id, False)
-            status, node = ask(self.docker, f"/nodes/{node_id}")
+            status, node = ask(self.environment.docker, f"/nodes/{node_id}")
         except Unknown as error:
             return LocalNode(None, None, str(error))
         if status != HTTPStatus.OK:
@@ -106,7 +107,7 @@ class Follower:
         about = "the leader has no answer from AWS and asks for this node's"
         try:
             handover_witness.require_aws(self.user_data, self.identity, self.metadata.endpoint)
-            handover_witness.write_answer(self.docker, local.node_id, nonce)
+            handover_witness.write_answer(self.environment.docker, local.node_id, nonce)
             self.journal.say(f"{about}: AWS answers here")
         except QuorateError as error:
             self.journal.say_once("answer", f"{about}: {error}")
@@ -131,7 +132,7 @@ class Follower:
         leader = Leader(
             self.user_data,
             self.identity,
-            docker=self.docker,
+            environment=self.environment,
             metadata=self.metadata,
             status_file=self.status_file,
             journal=self.journal,

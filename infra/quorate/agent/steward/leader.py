@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 
+from quorate.agent.environment import Environment
 from quorate.agent.journal import Journal
 from quorate.agent.metadata import InstanceIdentity, Metadata
 from quorate.agent.steward.actions import Decision, Memory, Promote
@@ -17,6 +18,7 @@ from quorate.agent.steward.autoscale.collect_samples import SampleCollector
 from quorate.agent.steward.autoscale.pool_scaler import PoolScaler
 from quorate.agent.steward.autoscale.scale_services import ServiceScaler
 from quorate.agent.steward.autoscale.scaling_report import DecisionLog, ScalingReporter
+from quorate.agent.steward.check_voters import VoterCheck
 from quorate.agent.steward.decide import decide
 from quorate.agent.steward.handover import Silence, consider_handover
 from quorate.agent.steward.observe import Observer
@@ -76,14 +78,16 @@ class Leader:
         user_data: UserData,
         identity: InstanceIdentity,
         *,
-        docker: str,
+        environment: Environment,
         metadata: Metadata,
         status_file: StatusFile,
         journal: Journal,
     ) -> None:
+        docker = environment.docker
         self._engine = Engine(docker)
         aws = Aws(user_data.region, metadata.endpoint)
-        self._observer = Observer(user_data, identity, self._engine, aws, metadata)
+        voters = VoterCheck(environment.root_certificate, time.monotonic)
+        self._observer = Observer(user_data, identity, self._engine, aws, metadata, voters)
         leadership = Leadership(self._engine, CoordinationTable(aws, user_data.table), journal)
         self._applier = Applier(user_data, self._engine, aws, self._observer, journal, leadership)
         self._reporter = Reporter(leadership, journal)

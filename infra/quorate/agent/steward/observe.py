@@ -17,6 +17,7 @@ from functools import partial
 from typing import Generic, TypeVar
 
 from quorate.agent.metadata import InstanceIdentity, Metadata
+from quorate.agent.steward.check_voters import VoterCheck
 from quorate.agent.steward.ingress.read_targets import read_ingress
 from quorate.agent.steward.view import labelled_assignments
 from quorate.contract.items import PLAN_ITEM
@@ -64,6 +65,7 @@ class Observer:
     engine: Engine
     aws: Aws
     metadata: Metadata
+    voters: VoterCheck
     clock: Callable[[], float] = time.monotonic
     wall_clock: Callable[[], float] = time.time
     troubles: list[str] = field(default_factory=list)
@@ -89,7 +91,9 @@ class Observer:
         """Return a snapshot; Unknown or EngineRefused if the swarm itself does not answer."""
         self.troubles, self.unlisted = [], False
         cluster_id, token = self.engine.swarm()
-        nodes, now = self.engine.nodes(), self.clock()
+        checked = self.voters.check(self.engine.nodes(), node_id)
+        nodes, now = checked.nodes, self.clock()
+        self.troubles += checked.troubles
         items = self._or_none("table", self._table.read_items)
         # Remembered before anything can cut this look short: the leader looks again at once for a request
         # that no look has seen.
@@ -106,6 +110,7 @@ class Observer:
             instance_id=self.identity.instance,
             cluster_id=cluster_id,
             nodes=nodes,
+            unconfirmed=checked.unconfirmed,
             plan=plan,
             claim=claim,
             claim_known=claim_known,
@@ -118,12 +123,14 @@ class Observer:
         serving = {one.id for group in groups.values() for one in group.instances if one.in_service}
         if not serving <= {node.instance for node in nodes}:
             # An instance in service has joined before, perhaps after the nodes were read.
-            nodes = self.engine.nodes()
+            checked = self.voters.check(self.engine.nodes(), node_id)
+            nodes = checked.nodes
         zones = self._read_zones(plan, groups, nodes)
         interrupted = self._read_interrupted(plan, groups, zones)
         return replace(
             bare,
             nodes=nodes,
+            unconfirmed=checked.unconfirmed,
             requests=requests,
             workload=self._read_workload(groups, nodes, requests),
             interrupted=interrupted,

@@ -160,6 +160,12 @@ def demote_departing_member(view: ClusterView, draft: Draft) -> None:
         if not verdict.allowed:
             # Its vote is needed now. A member that comes back, or a new one, sets it free.
             draft.refuses(about, f"{_why_departing(view, node)}, and stays a manager: {verdict.reason}")
+        elif node.reachable and (unconfirmed := sorted(view.snapshot.unconfirmed - {node.id})):
+            # The gate has counted on a vote that may never arrive. check_voters.py ends the doubt either way.
+            draft.look_within(0.3)
+            draft.waits(
+                about, f"{_why_departing(view, node)}: it stays a manager until {unconfirmed[0]} has answered"
+            )
         elif (
             draft.may_change_membership
             and node in first

@@ -15,7 +15,14 @@ from quorate.agent.join import __main__ as join_main
 from quorate.agent.join import boot, init_claim, joining, launch_hook
 from quorate.agent.join.cluster_id_check import NodeCertificate
 from quorate.agent.join.context import JoinContext
-from quorate.agent.steward import follower, handover_witness, leader, observe, promote_and_demote
+from quorate.agent.steward import (
+    check_voters,
+    follower,
+    handover_witness,
+    leader,
+    observe,
+    promote_and_demote,
+)
 from quorate.agent.steward.observe import Observer
 from quorate.errors import Unknown
 from quorate.swarm.aws import NO_ACTION, Aws
@@ -183,6 +190,10 @@ def _issued(world: World, certificate: Path) -> NodeCertificate | None:
 
 def _has_node(world: World, managers: Sequence[str], root: Path, node: str) -> bool:
     _running(world).call()
+    return _leader_has_node(world, managers, root, node)
+
+
+def _leader_has_node(world: World, managers: Sequence[str], root: Path, node: str) -> bool:
     host = world.hosts[root.parent.name]
     for other in world.hosts.values():
         if f"{other.address}:2377" in managers and world.connected(host, other):
@@ -191,6 +202,18 @@ def _has_node(world: World, managers: Sequence[str], root: Path, node: str) -> b
                 if leader is not None:
                     return node in nodes
     raise Unknown("no manager has a leader")
+
+
+class InstantThread:
+    """A thread whose work takes no time: it is done when it has been started."""
+
+    def __init__(self, target: Callable[[], None], *, daemon: bool) -> None:
+        self.start = target
+
+    def join(self, seconds: float) -> None: ...
+
+    def is_alive(self) -> bool:
+        return False
 
 
 class ModelServiceRecord:
@@ -252,6 +275,7 @@ def installed(world: World) -> ExitStack:
             use(module, Backoff=backoff, Deadline=deadline)
         use(joining, listening=lambda addresses, seconds: addresses)
         use(observe, powered=partial(_powered, world))
+        use(check_voters, has_node=partial(_leader_has_node, world), Thread=InstantThread)
         use(init_claim, secrets=SimpleNamespace(token_hex=nonce))
         use(dissolve_without_leader, Aws=aws)
         use(handover_witness, Aws=aws, Engine=engine)

@@ -87,8 +87,7 @@ class Units:
 
     def _new_join(self, host: Host) -> Process:
         name = host.instance
-        disk = Path(name)
-        environment = Environment(name, name, run=disk, state=disk, certificate=disk / "swarm-node.crt")
+        environment = _environment(name)
         metadata: Any = ModelMetadata(self._world, name)
         host.boots += 1
 
@@ -108,7 +107,7 @@ class Units:
             host.user_data,
             host.identity,
             metadata,
-            host.instance,
+            _environment(host.instance),
             status_file,
             host.journal("steward"),
             clock=self._world.clock.monotonic,
@@ -119,3 +118,9 @@ class Units:
             return 0
 
         return Process(f"steward {host.instance} {host.boots}", self._world.clock, main)
+
+
+def _environment(instance: str) -> Environment:
+    """Names everything of a host by its instance's id, by which the model's gateways find it."""
+    disk = Path(instance)
+    return Environment(instance, instance, run=disk, state=disk, certificate=disk / "swarm-node.crt")
