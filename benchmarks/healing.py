@@ -27,6 +27,7 @@ BY_HAND = Path(__file__).with_name("by_hand.sh")
 ROUNDS = 7
 IDLE_SECONDS = 120
 PAUSE_SECONDS = 30  # in which the last of what a start or an outage brings is done
+LOG_SECONDS = 5  # in which a new manager gets raft's log
 PATIENCE = 240.0
 
 
@@ -39,8 +40,11 @@ def figures() -> list[Figure]:
             lab.up()
             idle = _idle(lab)
             for _ in range(ROUNDS):
-                made = json.loads(subprocess.run([BY_HAND, "--hurt"], check=True, capture_output=True).stdout)
+                by_hand = subprocess.run([BY_HAND, "--hurt"], check=True, stdout=subprocess.PIPE)
+                made = json.loads(by_hand.stdout)
                 replacements.append((_replacement(lab), made["replaced"]))
+                # A manager that loses power before it has raft's log never votes again (docs/fidelity.md).
+                time.sleep(LOG_SECONDS)
                 leaders.append((_new_leader(lab), made["leader"]))
         finally:
             lab.down()
