@@ -43,7 +43,7 @@ class CheckedNodes:
 
 @dataclass
 class _Voter:
-    """What the questions to one voter have shown. Times are of the monotonic clock.
+    """The results of the questions to one voter. Times are of the monotonic clock.
 
     `failures`: when the first and the last question were asked of those that have failed since its last
     answer, and the last one's reason. The question's thread writes it, in one assignment.
