@@ -107,7 +107,9 @@ class Parser(argparse.ArgumentParser):
         return [name for name in self._option_string_actions if name.startswith("--")]
 
     def error(self, message: str) -> NoReturn:
-        raise UsageError(f"{message}. `{self.prog} --help` shows examples")
+        # The message may hold a word as it was typed, with a line break or a terminal's escape sequence.
+        line = "".join(letter if letter.isprintable() else repr(letter)[1:-1] for letter in message)
+        raise UsageError(f"{line}. `{self.prog} --help` shows examples")
 
     def parse_known_args(self, args: Any = None, namespace: Any = None) -> tuple[Any, list[str]]:
         """Complains of unknown words here, where the verb's own options are known."""

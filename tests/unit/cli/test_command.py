@@ -165,3 +165,12 @@ def parser():
 def test_a_parser_names_the_nearest_word(words, said):
     with pytest.raises(UsageError, match=said):
         parser().parse_args(words)
+
+
+@pytest.mark.parametrize(
+    ("word", "shown"), [("-\n", r"-\n"), ("a\rb", r"a\rb"), ("\x1b[2J", r"\x1b[2J"), ("é\u2028", r"é\u2028")]
+)
+def test_an_unknown_word_neither_breaks_the_line_nor_steers_the_terminal(word, shown):
+    with pytest.raises(UsageError) as refusal:
+        Parser(prog="tool").parse_args([word])
+    assert str(refusal.value) == f"unrecognized arguments: {shown}. `tool --help` shows examples"
