@@ -37,7 +37,8 @@ destroy_commands.py  what an operator runs beside pulumi destroy
 from __future__ import annotations
 
 from quorate.components.cluster import Cluster
+from quorate.components.program import run_program
 from quorate.components.program_end import end_when_interrupted, refuse
 from quorate.components.stack_settings import load_settings
 
-__all__ = ["Cluster", "end_when_interrupted", "load_settings", "refuse"]
+__all__ = ["Cluster", "end_when_interrupted", "load_settings", "refuse", "run_program"]

@@ -38,15 +38,17 @@ def load_settings() -> tuple[Settings, Region, VpcFacts | None]:
     They are checked against one another, against the living stack, and by preflight.
     Every refusal is raised here, as an error after the first declared resource leaves that resource behind.
     """
-    project = pulumi.get_project()
+    project = "quorate"
     # the CLI hands the configuration over in the environment, an embedding program through the runtime
     config = {**get_config_env(), **CONFIG.get()}
+    if f"{project}:zones" not in config:
+        project = pulumi.get_project()
     settings = parse(config, project=project, stack=pulumi.get_stack())
     region = _read_region()
     check_zones(settings, region, project)
     check_policies(settings, region, project)
     check_image_keys(settings, region, project)
-    cluster = settings.cluster or f"{project}-{pulumi.get_stack()}"
+    cluster = settings.cluster or f"{pulumi.get_project()}-{pulumi.get_stack()}"
     living = read_living_stack(cluster)
     check_names(living, cluster, region.name, project)
     for line in check_changes(settings, living, project):

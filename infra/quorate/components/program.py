@@ -1,0 +1,23 @@
+"""The standard Pulumi program: one cluster, configured by the stack."""
+
+from __future__ import annotations
+
+import pulumi
+
+from quorate.components.cluster import Cluster
+from quorate.components.program_end import end_when_interrupted, refuse
+from quorate.components.stack_settings import load_settings
+from quorate.errors import QuorateError
+
+
+def run_program() -> Cluster:
+    """Declare the cluster that the stack configuration describes, and export its outputs."""
+    end_when_interrupted()
+    try:
+        settings, region, existing_vpc = load_settings()
+    except QuorateError as error:
+        refuse(str(error))
+    cluster = Cluster(settings.cluster, settings, region, existing_vpc)
+    for name, value in cluster.exports.items():
+        pulumi.export(name, value)
+    return cluster
