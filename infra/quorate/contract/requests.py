@@ -55,6 +55,8 @@ class Request:
     count: int = 0
     accept_exposure: bool = False
     schema: int = SCHEMA
+    delete_volumes: tuple[str, ...] | None = None
+    """Consent to delete local data: None for none, an empty tuple for all, or the names of volumes."""
 
     @property
     def subject(self) -> str:
@@ -132,6 +134,7 @@ def read_request(document: str) -> Request:
             services=_texts(raw.get("services", ())),
             count=int(raw.get("count", 0)),
             accept_exposure=raw.get("accept_exposure") is True,
+            delete_volumes=_consent(raw.get("delete_volumes")),
         )
     except (KeyError, TypeError, ValueError) as error:
         raise Unknown(
@@ -170,6 +173,11 @@ def read_document(document: str, name: str) -> dict[str, Any]:
     if not isinstance(raw, dict):
         raise Unknown(f"{name}: the table's item is no JSON object. Delete it, and ask again")
     return raw
+
+
+def _consent(names: object) -> tuple[str, ...] | None:
+    """Accept only a list as consent: any other empty value would mean all volumes."""
+    return _texts(names) if isinstance(names, list) else None
 
 
 def _texts(values: Sequence[Any]) -> tuple[str, ...]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import secrets
 from collections.abc import Callable, Sequence
-from dataclasses import asdict
+from dataclasses import asdict, dataclass, field, replace
 from typing import Any
 
 from quorate.contract.forecasts import DrainForecast
@@ -19,6 +19,22 @@ from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.cluster.roll_pool import Pace, outdated, require_named, roll_pool
 from quorate.operations.cluster.scale_pool import foresee_scale_in, require_size, scale_pool
 from quorate.operations.cluster.time_window import read_time_window
+
+
+@dataclass(frozen=True)
+class Operation:
+    """A request to the steward, with the options that only the operator's side uses.
+
+    `run_operation` fills in the request's ID, caller and time. `pool` applies to `scale` and `roll`, `size`
+    and `hold_seconds` to `scale`, and `pace` to `roll`.
+    """
+
+    request: Request
+    check: bool = False
+    pool: str = ""
+    size: int = 0
+    hold_seconds: float | None = None
+    pace: Pace = field(default_factory=Pace)
 
 
 def run_task(
@@ -43,53 +59,61 @@ def run_task(
     only: Sequence[str] = (),
     check: bool = False,
     say: Callable[[str], None],
+    delete_volumes: Sequence[str] | None = None,
 ) -> dict[str, Any]:
-    """Asks the steward, gives each line of progress to `say`, and returns the task's result for Ansible.
+    """Convert the flat options of a playbook task to an `Operation`, run it, and report errors as results.
 
-    `changed`: not all was as asked for; `answer` or, for a check, `forecast`: the steward's document, if it
-    gave one; `msg`: the outcome in one line; `exit_code`: that of a command which ends so. A check writes its
-    own item of the table and nothing else.
+    `delete_volumes` is the consent to delete local data: None for none, an empty list for all, or names.
     """
+    request = Request(
+        id="",
+        kind=kind,
+        nodes=tuple(nodes),
+        services=tuple(services),
+        seconds=seconds,
+        interrupt=interrupt,
+        force=force,
+        accept_exposure=accept_exposure,
+        delete_volumes=None if delete_volumes is None else tuple(delete_volumes),
+    )
     try:
         hours = read_time_window(window) if window else None
+        pace = Pace(surge, bake_seconds, most, resume, hours, tuple(only))
         table = RequestTable(find_cluster(cluster), find_region(region))
-        request = Request(
-            id=secrets.token_hex(8),
-            kind=kind,
-            nodes=tuple(nodes),
-            services=tuple(services),
-            by=table.caller(),
-            at=now(),
-            seconds=seconds,
-            interrupt=interrupt,
-            force=force,
-            accept_exposure=accept_exposure,
-        )
-        if kind in {"scale", "roll"}:
-            group = PoolGroup(table.cluster, table.session, pool)
-            if not resume:  # else some of them have been replaced already
-                require_named(group, only)
-            if kind == "scale":
-                require_hold(group, size, hold_seconds)
-            if check and kind == "scale":
-                return _foresee_scaling(table, request, group, size)
-            if check:
-                return _foresee_roll(group, only)
-
-            def show(about: str, text: str) -> None:
-                say(f"{now()}  {about}  {text}")
-
-            with holding(table, group, request, hold_seconds, show) as progress:
-                if kind == "scale":
-                    done = scale_pool(table, group, size, request, progress)
-                else:
-                    pace = Pace(surge, bake_seconds, most, resume, hours, tuple(only))
-                    done = roll_pool(table, group, pace, request, progress)
-            changed = done.size_before != done.size or bool(done.came or done.went or hold_seconds)
-            return _result(HOLDS, f"pool {pool} has {done.size} nodes", changed=changed, answer=asdict(done))
-        return _foresee(table, request) if check else _carry_out(table, request, say)
+        return run_operation(table, Operation(request, check, pool, size, hold_seconds, pace), say)
     except QuorateError as error:
         return _result(error.exit_code, str(error))
+
+
+def run_operation(table: RequestTable, operation: Operation, say: Callable[[str], None]) -> dict[str, Any]:
+    """Run an operation, pass each progress line to `say`, and return the result in Ansible's format.
+
+    The result has `changed`, `failed`, `exit_code` and `msg`, and the steward's `answer` or `forecast` if
+    there is one. A check writes only its own table item.
+    """
+    request = replace(operation.request, id=secrets.token_hex(8), by=table.caller(), at=now())
+    if request.kind not in {"scale", "roll"}:
+        return _foresee(table, request) if operation.check else _carry_out(table, request, say)
+    pool, pace = PoolGroup(table.cluster, table.session, operation.pool), operation.pace
+    if not pace.resume:  # A resumed roll has already replaced some of the named nodes.
+        require_named(pool, pace.only)
+    if request.kind == "scale":
+        require_hold(pool, operation.size, operation.hold_seconds)
+    if operation.check and request.kind == "scale":
+        return _foresee_scaling(table, request, pool, operation.size)
+    if operation.check:
+        return _foresee_roll(pool, pace.only)
+
+    def show(about: str, text: str) -> None:
+        say(f"{now()}  {about}  {text}")
+
+    with holding(table, pool, request, operation.hold_seconds, show) as progress:
+        if request.kind == "scale":
+            done = scale_pool(table, pool, operation.size, request, progress)
+        else:
+            done = roll_pool(table, pool, pace, request, progress)
+    changed = done.size_before != done.size or bool(done.came or done.went or operation.hold_seconds)
+    return _result(HOLDS, f"pool {pool.pool} has {done.size} nodes", changed=changed, answer=asdict(done))
 
 
 def _foresee(table: RequestTable, request: Request) -> dict[str, Any]:
