@@ -1,13 +1,7 @@
-"""Runs the `main()` of every command: errors, interrupts, exit codes and lost output are handled here alone.
+"""The parts that every command shares: the argument parser, and handling of errors, interrupts and output.
 
-    0    done, or what was asked holds
-    1    it does not hold, or was refused; the reason is on standard error
-    2    the words of the call cannot be used
-    3    not known: AWS, Docker or a file did not answer, or the command stopped at a fault of its own
-    130  interrupted
-
-`quorum-layout` starts with the standard library alone, and must start fast: only an error or an interrupt
-imports what it needs.
+`quorum-layout` must start quickly and without third-party packages, so anything that is needed only for an
+error or an interrupt is imported when it occurs.
 """
 
 from __future__ import annotations
@@ -26,21 +20,24 @@ if TYPE_CHECKING:
     from typing import Any, NoReturn
 
 WIDTH = 80
-"""Columns of the help: asking for the terminal's would import half of the standard library."""
+"""Help width in columns. It is fixed because querying the terminal would import shutil, which is slow."""
+EXIT_CODES = """\
+exit codes: 0 success; 1 refused or failed; 2 usage error; 3 unknown state or
+internal error; 130 interrupted"""
 
 
 def run_command(program: str, run: Callable[[Sequence[str]], int], interrupted: str = "") -> NoReturn:
-    """Calls `run` with the words of this process, and ends the process with the exit code.
+    """Call `run` with the arguments of this process, and exit with its exit code.
 
-    `program` begins each line of complaint. `interrupted` says after Ctrl-C what is left and what to do next;
-    an interrupt that carries words of its own (KeyboardInterrupt("…")) is followed by those instead.
+    `program` prefixes error messages. `interrupted` is printed after Ctrl-C, unless the KeyboardInterrupt
+    has its own message (see `on_interrupt`).
     """
     _open_missing_streams()
     output = _watch_output()
     code: int | str | None
     try:
         code = run(sys.argv[1:])
-    except SystemExit as end:  # argparse ends --help so
+    except SystemExit as end:  # raised by --help and --version
         code = end.code
     except KeyboardInterrupt as interrupt:
         _ignore_interrupts()
@@ -51,7 +48,7 @@ def run_command(program: str, run: Callable[[Sequence[str]], int], interrupted: 
     except QuorateError as error:
         complain(program, str(error))
         code = error.exit_code
-    except Exception as error:  # noqa: BLE001  whatever it is, a person gets one line
+    except Exception as error:  # noqa: BLE001  users get one line, never a traceback
         code = NOT_KNOWN
         if output.failure is None:
             complain(program, _describe_fault(program, error))
@@ -59,7 +56,7 @@ def run_command(program: str, run: Callable[[Sequence[str]], int], interrupted: 
 
 
 def complain(program: str, message: str) -> None:
-    """Writes one line to standard error; where that cannot be written either, the exit code has to do."""
+    """Print an error message to standard error, ignoring write failures."""
     try:
         print(f"{program}: {message}", file=sys.stderr, flush=True)
     except OSError:
@@ -67,7 +64,7 @@ def complain(program: str, message: str) -> None:
 
 
 def interrupt_on_sigterm() -> None:
-    """Makes SIGTERM an interrupt like Ctrl-C, for commands that have to clean up after themselves."""
+    """Handle SIGTERM like Ctrl-C, so that the command can clean up."""
     import signal
 
     def interrupt(_number: int, _frame: object) -> NoReturn:
@@ -76,8 +73,22 @@ def interrupt_on_sigterm() -> None:
     signal.signal(signal.SIGTERM, interrupt)
 
 
+class on_interrupt:
+    """A context manager that sets the message printed after Ctrl-C. The innermost message is used."""
+
+    def __init__(self, message: str) -> None:
+        self.message = message
+
+    def __enter__(self) -> None:
+        pass
+
+    def __exit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
+        if isinstance(error, KeyboardInterrupt) and not str(error):
+            raise KeyboardInterrupt(self.message) from None
+
+
 def nearest(word: str, known: Iterable[str]) -> str:
-    """Returns " (did you mean 'status'?)" for the known word that was likely meant, or nothing."""
+    """Return a suggestion such as " (did you mean 'status'?)", or an empty string."""
     from difflib import get_close_matches
 
     close = get_close_matches(word, list(known), n=1)
@@ -85,34 +96,51 @@ def nearest(word: str, known: Iterable[str]) -> str:
 
 
 def clock_time(at: float) -> str:
-    """Writes seconds since 1970 as a time in UTC."""
+    """Format a Unix time as an ISO 8601 timestamp in UTC."""
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(at))
 
 
 class HelpFormatter(argparse.RawDescriptionHelpFormatter):
-    """Formats help at a fixed width, with examples as they are written."""
+    """Formats help at a fixed width and keeps the line breaks of examples."""
 
     def __init__(self, prog: str) -> None:
         super().__init__(prog, width=WIDTH)
 
 
+class _Version(argparse.Action):
+    def __call__(self, parser: argparse.ArgumentParser, *_: Any, **__: Any) -> None:
+        from quorate._version import __version__
+
+        print(f"quorate {__version__}")
+        parser.exit()
+
+
 class Parser(argparse.ArgumentParser):
-    """Reads the words of a call; bad ones raise a UsageError of one line, with the nearest known word."""
+    """An argument parser that has --version and raises a one-line UsageError with spelling suggestions."""
 
     def __init__(self, **settings: Any) -> None:
         super().__init__(**{"formatter_class": HelpFormatter, **settings})
+        if self.add_help:
+            self._option_string_actions["--help"].help = "Show this help"
+            self.add_argument(
+                "--version",
+                action=_Version,
+                nargs=0,
+                default=argparse.SUPPRESS,
+                help="Show Quorate's version",
+            )
 
     def long_options(self) -> list[str]:
-        """Lists the options that completion offers."""
+        """Return the names of all long options."""
         return [name for name in self._option_string_actions if name.startswith("--")]
 
     def error(self, message: str) -> NoReturn:
-        # The message may hold a word as it was typed, with a line break or a terminal's escape sequence.
+        # The message may quote an argument that contains a line break or a terminal escape sequence.
         line = "".join(letter if letter.isprintable() else repr(letter)[1:-1] for letter in message)
         raise UsageError(f"{line}. `{self.prog} --help` shows examples")
 
     def parse_known_args(self, args: Any = None, namespace: Any = None) -> tuple[Any, list[str]]:
-        """Complains of unknown words here, where the verb's own options are known."""
+        """Reject unknown arguments here, so that suggestions come from the subcommand's own options."""
         known, unknown = super().parse_known_args(args, namespace)
         if unknown:
             near = nearest(unknown[0], self._option_string_actions)
@@ -125,14 +153,20 @@ class Parser(argparse.ArgumentParser):
         choices = [str(choice) for choice in action.choices]
         near = nearest(str(value), choices)
         if isinstance(action, argparse._SubParsersAction):
-            raise UsageError(f"{value!r} is no verb{near}: use one of {', '.join(choices)}")
+            raise UsageError(f"unknown command {value!r:.80}{near}: use one of {', '.join(choices)}")
         raise argparse.ArgumentError(
             action, f"invalid choice: {value!r}{near}, choose from {', '.join(choices)}"
         )
 
 
+def new_parser(program: str, description: str, examples: str, notes: str = "") -> Parser:
+    """Return a command's parser. Its help ends with `examples`, which is indented here, and `notes`."""
+    indented = "\n".join(f"  {line}".rstrip() for line in examples.splitlines())
+    return Parser(prog=program, description=description, epilog=f"examples:\n{indented}\n\n{notes}".rstrip())
+
+
 class _StandardOutput(io.FileIO):
-    """Remembers why standard output failed: a BrokenPipeError may also come from an engine's socket."""
+    """Records why standard output failed: a BrokenPipeError may also come from an engine's socket."""
 
     failure: OSError | None = None
 
@@ -145,7 +179,7 @@ class _StandardOutput(io.FileIO):
 
 
 def _open_missing_streams() -> None:
-    """Opens /dev/null for streams that are closed, or the next file or socket would get their number."""
+    """Open /dev/null for closed standard streams, so that no file or socket reuses their descriptors."""
     for number, (name, mode) in enumerate((("stdin", "r"), ("stdout", "w"), ("stderr", "w"))):
         if getattr(sys, name) is None:
             _discard(number)
@@ -159,7 +193,7 @@ def _watch_output() -> _StandardOutput:
     sys.stdout = io.TextIOWrapper(
         io.BufferedWriter(output),
         encoding=old.encoding,
-        # a terminal that knows no "…" gets an escape for it, and not half an answer
+        # Escape characters that the terminal cannot encode instead of failing mid-output.
         errors="backslashreplace" if old.errors == "strict" else old.errors,
         line_buffering=bool(old.line_buffering),
         write_through=getattr(old, "write_through", False),
@@ -168,9 +202,9 @@ def _watch_output() -> _StandardOutput:
 
 
 def _deliver(program: str, output: _StandardOutput, code: int | str | None) -> int | str | None:
-    """Writes the rest of the answer; returns the exit code, NOT_KNOWN where the answer could not be written.
+    """Flush standard output and return `code`, or NOT_KNOWN if the output could not be written.
 
-    A reader that has seen enough (head, less) is no failure: the code that was found stands, without a word.
+    A reader that closes the pipe early, such as head or less, is not an error.
     """
     try:
         sys.stdout.flush()
@@ -186,7 +220,7 @@ def _deliver(program: str, output: _StandardOutput, code: int | str | None) -> i
 
 
 def _discard(number: int) -> None:
-    """Points a stream at /dev/null, so that Python does not complain once more as it exits."""
+    """Redirect a file descriptor to /dev/null, so that Python does not report the error again at exit."""
     null = os.open(os.devnull, os.O_RDWR)
     if null != number:
         os.dup2(null, number)
@@ -195,14 +229,14 @@ def _discard(number: int) -> None:
 
 
 def _ignore_interrupts() -> None:
-    """Ignores a second Ctrl-C: it would only replace the last line by a traceback."""
+    """Ignore a second Ctrl-C, which would replace the final message with a traceback."""
     import signal
 
     signal.signal(signal.SIGINT, signal.SIG_IGN)
 
 
 def _describe_fault(program: str, error: Exception) -> str:
-    """Says what happened in one line, and writes the traceback to a file: such a fault may not come twice."""
+    """Summarize an unexpected exception in one line, and save its traceback to a file."""
     import tempfile
     import traceback
 
@@ -211,7 +245,7 @@ def _describe_fault(program: str, error: Exception) -> str:
     found = f"stopped by an unexpected {said[:300]} ({os.path.basename(at.filename)}:{at.lineno})"  # noqa: PTH119
     try:
         with tempfile.NamedTemporaryFile(
-            "w", prefix=f"{program}-", suffix=".log", delete=False, errors="replace"
+            "w", prefix=f"{program.replace(' ', '-')}-", suffix=".log", delete=False, errors="replace"
         ) as log:
             traceback.print_exception(error, file=log)
     except OSError as full:

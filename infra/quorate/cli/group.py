@@ -1,0 +1,108 @@
+"""Register subcommands and dispatch to them.
+
+A command is a module with two functions:
+
+    def parser() -> Parser                 describes the arguments, for --help and shell completion
+    def run(argv: Sequence[str]) -> int    parses `argv`, does the work and returns the exit code
+
+To register it, add one `Subcommand` to a `Group`. The module is imported only when it is used. A `Group`
+provides the same two functions, so groups nest.
+"""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Sequence
+from importlib import import_module
+
+from quorate.cli.command import Parser, nearest, new_parser
+from quorate.errors import BAD_USAGE, HOLDS, UsageError
+
+COMMON_OPTIONS = ("--cluster", "--region", "--stack", "--directory", "--prefix", "--timeout")
+COMMON_FLAGS = ("--json", "--check", "--verbose", "-v")
+"""Options, with and without a value, that may also precede any subcommand that accepts them."""
+
+
+# These are plain classes because importing dataclasses would slow down the start of `quorum-layout`.
+class Subcommand:
+    """A subcommand's name, the module that implements it, and its line in the group's help."""
+
+    def __init__(self, name: str, module: str, summary: str, aliases: Sequence[str] = ()) -> None:
+        self.name = name
+        self.module = module
+        self.summary = summary
+        self.aliases = aliases
+
+
+class Group:
+    """A command that consists of subcommands, such as `quorate cluster`."""
+
+    def __init__(
+        self,
+        program: str,
+        description: str,
+        subcommands: Sequence[Subcommand],
+        examples: str,
+        notes: str = "",
+    ) -> None:
+        self.program = program
+        self.description = description
+        self.subcommands = subcommands
+        self.examples = examples
+        self.notes = notes
+
+    def run(self, words: Sequence[str]) -> int:
+        """Run the subcommand that `words` names and return its exit code."""
+        options, rest = split_common_options(words)
+        if rest[:1] == ["help"]:
+            rest = [*rest[1:], "--help"]
+        if not rest:
+            self._parser(load=False).print_help(sys.stderr)
+            return BAD_USAGE
+        if rest[0] in ("-h", "--help"):
+            self._parser(load=False).print_help()
+            return HOLDS
+        if rest[0] == "--version":
+            Parser(prog=self.program).parse_args(rest[:1])
+        code: int = import_module(self._find(rest[0]).module).run([*options, *rest[1:]])
+        return code
+
+    def parser(self) -> Parser:
+        """Return the parser of the whole command tree. This imports every subcommand."""
+        return self._parser(load=True)
+
+    def _parser(self, *, load: bool) -> Parser:
+        more = f"Run `{self.program} COMMAND --help` for options and more examples."
+        parser = new_parser(self.program, self.description, self.examples, f"{self.notes}\n\n{more}".strip())
+        children = parser.add_subparsers(title="commands", metavar="COMMAND", required=True)
+        for one in self.subcommands:
+            children.add_parser(one.name, aliases=one.aliases, help=one.summary)
+            if load:
+                child = import_module(one.module).parser()
+                children.choices.update(dict.fromkeys((one.name, *one.aliases), child))
+        return parser
+
+    def _find(self, name: str) -> Subcommand:
+        for one in self.subcommands:
+            if name == one.name or name in one.aliases:
+                return one
+        names = [one.name for one in self.subcommands]
+        if name.startswith("-"):
+            hint = nearest(name, (*COMMON_OPTIONS, *COMMON_FLAGS, "--help", "--version"))
+            raise UsageError(
+                f"unexpected option {name!r:.80}{hint}: put the command first, one of {', '.join(names)}"
+            )
+        raise UsageError(f"unknown command {name!r:.80}{nearest(name, names)}: use one of {', '.join(names)}")
+
+
+def split_common_options(argv: Sequence[str]) -> tuple[list[str], list[str]]:
+    """Split `argv` into the leading common options and the rest, which starts with the subcommand."""
+    end = 0
+    while end < len(argv):
+        if argv[end] in COMMON_OPTIONS:
+            end += 2
+        elif argv[end] in COMMON_FLAGS or argv[end].partition("=")[0] in COMMON_OPTIONS:
+            end += 1
+        else:
+            break
+    return list(argv[:end]), list(argv[end:])

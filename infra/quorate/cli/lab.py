@@ -1,0 +1,38 @@
+"""`quorate lab`: delegate to the lab, whose dependencies are an optional extra."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from importlib import import_module
+from importlib.util import find_spec
+
+from quorate.cli.command import Parser, new_parser, on_interrupt
+from quorate.errors import Failed
+
+MODULE = "quorate_lab.cli.__main__"
+REQUIRED = ("quorate_lab", "moto")
+INSTALL = "pip install 'quorate-swarm[lab] @ URL'"
+SOURCE = "URL is the git+https:// or file:// URL that you installed Quorate from"
+
+
+def parser() -> Parser:
+    if _missing():
+        description = "Run a cluster on this machine. Requires the `lab` extra, which is not installed."
+        return new_parser("quorate lab", description, f"{INSTALL}\nquorate lab up", f"{SOURCE}.")
+    lab: Parser = import_module(MODULE).build_parser()
+    return lab
+
+
+def run(argv: Sequence[str]) -> int:
+    if missing := _missing():
+        parser().parse_args([one for one in argv if one in ("-h", "--help", "--version")])
+        raise Failed(
+            f"the `lab` extra is not installed ({missing} is missing). Run `{INSTALL}`, where {SOURCE}"
+        )
+    with on_interrupt("Completed steps are kept. Run the command again to continue"):
+        code: int = import_module(MODULE).run(argv)
+    return code
+
+
+def _missing() -> str | None:
+    return next((name for name in REQUIRED if find_spec(name) is None), None)

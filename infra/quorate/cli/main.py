@@ -1,0 +1,39 @@
+"""The `quorate` command."""
+
+from __future__ import annotations
+
+import sys
+from typing import NoReturn
+
+from quorate.cli.command import EXIT_CODES, interrupt_on_sigterm, run_command
+from quorate.cli.group import Group, Subcommand, split_common_options
+
+COMMANDS = Group(
+    "quorate",
+    "Run Docker Swarm clusters on AWS that keep their quorum when a zone fails.",
+    [
+        Subcommand("init", "quorate.cli.init", "Create a project for a new cluster"),
+        Subcommand("doctor", "quorate.cli.doctor", "Check tools, credentials and the AWS account"),
+        Subcommand("layout", "quorate.cli.quorum_layout", "Plan and verify manager layouts"),
+        Subcommand("cluster", "quorate.cli.cluster_command", "Operate a running cluster"),
+        Subcommand("image", "quorate.cli.image", "Build and publish node images"),
+        Subcommand("stack", "quorate.cli.stack_command", "Repair the state of a Pulumi stack"),
+        Subcommand("lab", "quorate.cli.lab", "Run a cluster on this machine, without AWS"),
+        Subcommand("completion", "quorate.cli.completion", "Print a shell completion script"),
+    ],
+    examples="""\
+quorate init mine --region eu-central-1
+quorate layout check 2,2,1
+quorate cluster status""",
+    notes=EXIT_CODES,
+)
+parser = COMMANDS.parser
+run = COMMANDS.run
+
+
+def main() -> NoReturn:
+    """Run the command line of this process and exit."""
+    _, rest = split_common_options(sys.argv[1:])
+    selected = [one.name for one in COMMANDS.subcommands if [one.name] == rest[:1]]
+    interrupt_on_sigterm()
+    run_command(" ".join([COMMANDS.program, *selected]), run)
