@@ -7,6 +7,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
+from quorate.agent.timers import DEFAULT_TIMERS, Timers, parse_timers
+
 
 @dataclass(frozen=True)
 class Environment:
@@ -21,6 +23,7 @@ class Environment:
     state: Path
     certificate: Path
     engine_files: Path = Path("/etc/docker")
+    timers: Timers = DEFAULT_TIMERS
 
     @property
     def engine_record(self) -> Path:
@@ -39,7 +42,7 @@ class Environment:
 
 
 def read_environment(variables: Mapping[str, str] = os.environ) -> Environment:
-    """Read QUORATE_ and DOCKER, METADATA, RUN, STATE or CERTIFICATE, each with its default."""
+    """Read QUORATE_ and DOCKER, METADATA, RUN, STATE, CERTIFICATE or TIMERS, each with its default."""
     return Environment(
         docker=variables.get("QUORATE_DOCKER", "unix:///run/docker.sock"),
         metadata=variables.get("QUORATE_METADATA", "http://169.254.169.254"),
@@ -48,4 +51,5 @@ def read_environment(variables: Mapping[str, str] = os.environ) -> Environment:
         certificate=Path(
             variables.get("QUORATE_CERTIFICATE", "/var/lib/docker/swarm/certificates/swarm-node.crt")
         ),
+        timers=parse_timers(variables.get("QUORATE_TIMERS", "")),
     )

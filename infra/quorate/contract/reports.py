@@ -6,7 +6,8 @@ The leader's steward writes it into the item `report`, on every change and at le
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections import Counter
+from collections.abc import Iterable, Mapping
 from dataclasses import asdict, dataclass, field
 from typing import Any
 
@@ -19,6 +20,21 @@ OLD_SECONDS = 150.0
 """After which a report says nothing about the present; the clocks of its readers may differ a little."""
 MOST_NAMES = 200
 """In each list of a report: an item of the table holds 400 KB."""
+MAX_WARNINGS_BYTES = 64_000
+"""Limit on the JSON size of all warnings in one report."""
+
+
+@dataclass(frozen=True, order=True)
+class ReportedWarning:
+    """A condition that needs an operator's attention but does not make the cluster unhealthy.
+
+    `code` is a stable kebab-case identifier and `subject` names the service, node or feature. `message` is
+    complete without the other two.
+    """
+
+    code: str
+    subject: str
+    message: str
 
 
 @dataclass(frozen=True)
@@ -75,6 +91,7 @@ class Report:
     troubles: tuple[str, ...] = ()
     fragile: FragileServices = FragileServices()
     awaited: Mapping[str, str] = field(default_factory=dict)
+    warnings: tuple[ReportedWarning, ...] = ()
 
     def age(self, now: float) -> float:
         """Returns its seconds at `now`, in seconds since 1970."""
@@ -87,6 +104,29 @@ class Report:
 def shortened_texts(texts: Any) -> tuple[str, ...]:
     """Return as many of these texts, and as much of each, as a report has room for."""
     return tuple(str(text)[:MOST_CHARACTERS] for text in list(texts)[:MOST_NAMES])
+
+
+def bounded_warnings(warnings: Iterable[ReportedWarning]) -> tuple[ReportedWarning, ...]:
+    """Sort and deduplicate warnings, and truncate them to fit in a report.
+
+    The codes share the space equally, so a flood of one kind cannot hide another.
+    """
+    counts = Counter[str]()
+    ranked = []
+    for warning in sorted(set(warnings)):
+        counts[warning.code] += 1
+        ranked.append((counts[warning.code], warning))
+    kept, size = [], 0
+    for _, warning in sorted(ranked)[:MOST_NAMES]:
+        short = ReportedWarning(*shortened_texts([warning.code, warning.subject, warning.message]))
+        size += len(json.dumps(vars(short)))
+        if size > MAX_WARNINGS_BYTES:
+            break
+        kept.append(short)
+    kept.sort()
+    if omitted := len(ranked) - len(kept):
+        kept.append(ReportedWarning("warnings-omitted", "report", f"more warnings not shown: {omitted}"))
+    return tuple(kept)
 
 
 def read_report(document: str) -> Report:
@@ -119,8 +159,12 @@ def read_report(document: str) -> Report:
                 tuple(map(str, fragile["one_zone"])),
             ),
             awaited={str(instance): str(reason) for instance, reason in raw.get("awaited", {}).items()},
+            warnings=tuple(
+                ReportedWarning(str(w["code"]), str(w["subject"]), str(w["message"]))
+                for w in raw.get("warnings", ())
+            ),
         )
-    except (AttributeError, KeyError, TypeError, ValueError) as error:
+    except (AttributeError, KeyError, OverflowError, TypeError, ValueError) as error:
         raise Unknown(
             f"report: the table's item cannot be read ({error}). The leader writes it anew within a minute"
         ) from error

@@ -278,6 +278,8 @@ class Snapshot:
     utc: float = 0.0
     interrupted: frozenset[str] | None = frozenset()
     ingress: IngressState = field(default_factory=IngressState)
+    workload_known: bool = True
+    """False if `workload` was not read. It is then empty, which does not mean that any node is empty."""
 
     @property
     def own_node(self) -> Node | None:

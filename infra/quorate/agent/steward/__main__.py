@@ -18,13 +18,15 @@ from quorate.errors import QuorateError
 from quorate.swarm.backoff import Deadline
 
 
-class _Stop(Exception):
-    """SIGTERM or SIGINT. It is raised wherever the steward is, as every step of it may be repeated."""
+class _Stop(BaseException):
+    """SIGTERM or SIGINT. It is raised wherever the steward is, as every step of it may be repeated.
+
+    It is not an Exception, so the handlers that isolate failing features do not catch it.
+    """
 
 
 def main() -> int:
     journal = Journal("steward")
-    environment = read_environment()
 
     def stop(number: int, frame: FrameType | None) -> None:
         raise _Stop
@@ -32,6 +34,7 @@ def main() -> int:
     signal.signal(signal.SIGTERM, stop)
     signal.signal(signal.SIGINT, stop)
     try:
+        environment = read_environment()
         metadata = Metadata(environment.metadata)
         user_data = read_user_data(metadata.wait_for("user-data", Deadline(METADATA_SECONDS)))
         if user_data.warning:

@@ -5,13 +5,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from typing import Any, Literal
 
+from quorate.agent.steward.failures import skipped
 from quorate.agent.steward.pool_memory import PoolMemory
+from quorate.agent.timers import DEFAULT_TIMERS, Timers
 from quorate.contract.forecasts import DrainForecast
+from quorate.contract.reports import ReportedWarning
 from quorate.contract.requests import StewardAnswer
 
 
@@ -337,6 +341,14 @@ class Decision:
     notes: tuple[Note, ...] = ()
     memory: Memory = field(default_factory=Memory)
     look_again: float = IDLE_SECONDS
+    warnings: tuple[ReportedWarning, ...] = ()
+
+
+@dataclass
+class Attempt:
+    """The outcome of a `Draft.isolated` block."""
+
+    failed: bool = False
 
 
 @dataclass
@@ -353,6 +365,8 @@ class Draft:
     """No promotion or demotion of an earlier pass is under way."""
     one_too_many: bool = False
     """A member is still there whose successor counts already: it leaves before anybody else arrives."""
+    warnings: list[ReportedWarning] = field(default_factory=list)
+    timers: Timers = DEFAULT_TIMERS
 
     @property
     def may_change_membership(self) -> bool:
@@ -373,6 +387,21 @@ class Draft:
 
     def unknown(self, about: str, text: str) -> None:
         self.notes.append(Note(about, Tone.UNKNOWN, text))
+
+    def warn(self, code: str, subject: str, message: str) -> None:
+        """Add a warning to this pass's report. Warnings do not change the exit code of `status`."""
+        self.warnings.append(ReportedWarning(code, subject, message))
+
+    @contextmanager
+    def isolated(self, subject: str) -> Iterator[Attempt]:
+        """Contain any exception in the block: discard what the block decided and warn about `subject`."""
+        attempt, actions, notes, memory = Attempt(), len(self.actions), len(self.notes), self.after
+        try:
+            yield attempt
+        except Exception as error:
+            del self.actions[actions:], self.notes[notes:]
+            self.after, attempt.failed = memory, True
+            self.warnings.append(skipped(subject, error))
 
     def look_within(self, seconds: float) -> None:
         """Have the next look no later than in so many seconds."""
@@ -401,4 +430,6 @@ class Draft:
         self.after = replace(self.after, pools=pools)
 
     def decision(self) -> Decision:
-        return Decision(tuple(self.actions), tuple(self.notes), self.after, self.look_again)
+        return Decision(
+            tuple(self.actions), tuple(self.notes), self.after, self.look_again, tuple(self.warnings)
+        )

@@ -24,6 +24,7 @@ from quorate.contract.reports import (
     Report,
     ReportedManager,
     ReportedPool,
+    bounded_warnings,
     shortened_texts,
 )
 from quorate.errors import Failed, Unknown
@@ -124,6 +125,7 @@ def compose(
         troubles=shortened_texts(troubles),
         fragile=fragile,
         awaited=_awaited(snapshot),
+        warnings=bounded_warnings(decision.warnings),
     )
 
 

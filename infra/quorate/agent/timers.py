@@ -1,0 +1,46 @@
+"""The steward's long timers. Tests shorten them through QUORATE_TIMERS; real nodes use the defaults."""
+
+from __future__ import annotations
+
+import math
+from dataclasses import dataclass, fields
+
+from quorate.errors import UsageError
+
+
+@dataclass(frozen=True)
+class Timers:
+    """Durations in seconds."""
+
+    unresponsive: float = 120.0
+    """Until an in-service instance without a responsive node is replaced."""
+    handover: float = 180.0
+    """Until a leader that cannot reach AWS offers the leadership to another manager."""
+    unfinished_join: float = 120.0
+    """Until the node entry of an interrupted join is removed."""
+    launch_hook: float = 60.0
+    """Until the steward completes the launch hook of a node that has not completed it itself."""
+    autoscale_warmup: float = 60.0
+    """Until a new leader starts to resize pools."""
+
+
+DEFAULT_TIMERS = Timers()
+
+
+def parse_timers(text: str) -> Timers:
+    """Parse overrides such as `unresponsive=20,handover=30`. Raises UsageError for invalid input."""
+    names = [one.name for one in fields(Timers)]
+    overrides = {}
+    for entry in text.replace(",", " ").split():
+        name, _, value = entry.partition("=")
+        try:
+            seconds = float(value)
+        except ValueError:
+            seconds = math.nan
+        if name not in names or not 0 < seconds < math.inf:
+            raise UsageError(
+                f"invalid QUORATE_TIMERS entry {entry!r:.60}: expected NAME=SECONDS with a positive number "
+                f"and one of {', '.join(names)}"
+            )
+        overrides[name] = seconds
+    return Timers(**overrides)
