@@ -39,3 +39,8 @@ LABEL_DRAIN_PARALLEL = "quorate.drain.parallel"
 
 LABEL_SCALE = "quorate.scale."
 """Set by people on a service that is to follow its load, before `min`, `max`, `cpu` and the others."""
+
+LABEL_DISPOSABLE = "quorate.volumes.disposable"
+"""Set by users on a service: `true`, or patterns of the mounts that may be deleted with a node."""
+LABEL_REPLICATED = "quorate.volumes.replicated"
+"""Set by users on a service: `true`, or patterns of the mounts that its tasks replicate among themselves."""

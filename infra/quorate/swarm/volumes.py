@@ -1,15 +1,21 @@
-"""Which volumes of a task can follow it to any node, and which lie in one zone."""
+"""Classifies mounts by where their contents are stored: on a node's disk, in one zone, or shared."""
 
 from __future__ import annotations
 
+import posixpath
 import re
 from collections.abc import Mapping
 from enum import StrEnum
 from typing import Any
 
+from quorate.contract.inventory import LocalMount, MountKind
+
 SHARED_FILESYSTEMS = frozenset({"nfs", "nfs4", "cifs", "efs", "glusterfs", "ceph"})
 EBS_DRIVER = re.compile(r"(?<![a-z])ebs(?![a-z])")
 """In the name of a plugin such as rexray/ebs:latest."""
+MEMORY_FILESYSTEMS = frozenset({"tmpfs", "ramfs"})
+RUNTIME_DIRECTORIES = ("/dev/", "/proc/", "/run/", "/sys/", "/var/run/")
+"""Nothing below these is on a disk."""
 
 
 class VolumePlace(StrEnum):
@@ -22,7 +28,7 @@ class VolumePlace(StrEnum):
 
 
 def volume_place(mount: Mapping[str, Any]) -> VolumePlace | None:
-    """Return where the data of one of a container's `Mounts` is; None for a mount that is no volume."""
+    """Return where the data of one of a container's `Mounts` is; None unless it is a persistent volume."""
     if mount.get("Type") == "cluster":
         # A service does not name the driver of a CSI volume. To take a block device for shared would start
         # a second task that can never attach it.
@@ -30,8 +36,14 @@ def volume_place(mount: Mapping[str, Any]) -> VolumePlace | None:
     if mount.get("Type") != "volume":
         return None
     driver = (mount.get("VolumeOptions") or {}).get("DriverConfig") or {}
-    name, options = driver.get("Name") or "local", driver.get("Options") or {}
+    return driver_place(driver.get("Name") or "local", driver.get("Options") or {})
+
+
+def driver_place(name: str, options: Mapping[str, str]) -> VolumePlace | None:
+    """Return where a volume driver with these options stores data; None if only in memory."""
     if name == "local":
+        if options.get("type") in MEMORY_FILESYSTEMS:
+            return None
         return VolumePlace.SHARED if options.get("type") in SHARED_FILESYSTEMS else VolumePlace.NODE
     # Docker for AWS's plugin Cloudstor calls EBS relocatable.
     on_ebs = EBS_DRIVER.search(name) or options.get("backing") == "relocatable"
@@ -46,3 +58,29 @@ def zonal_volumes(template: Mapping[str, Any]) -> list[str]:
     mounts = (template.get("ContainerSpec") or {}).get("Mounts") or ()
     zonal = {VolumePlace.NODE, VolumePlace.ATTACHED}
     return [mount["Source"] for mount in mounts if mount.get("Source") and volume_place(mount) in zonal]
+
+
+def is_runtime_path(path: str) -> bool:
+    """Return whether a host path is, by its name alone, a socket, a device or a kernel interface."""
+    path = posixpath.normpath(path)
+    return f"{path}/".startswith(RUNTIME_DIRECTORIES) or path.endswith((".sock", ".socket"))
+
+
+def local_mount(mount: Mapping[str, Any], service: str) -> LocalMount | None:
+    """Return what one of a service's `Mounts` stores on a node's disk; None if it stores nothing there."""
+    source, writers = mount.get("Source") or "", () if mount.get("ReadOnly") else (service,)
+    if mount.get("Type", "bind") == "bind":
+        stores = writers and not is_runtime_path(source)
+        return LocalMount(MountKind.BIND, posixpath.normpath(source), writers) if stores else None
+    if volume_place(mount) is not VolumePlace.NODE:
+        return None
+    if source:
+        return LocalMount(MountKind.VOLUME, source, writers)
+    target = posixpath.normpath(mount.get("Target") or "/")
+    return LocalMount(MountKind.ANONYMOUS, f"{service}:{target}", (service,))
+
+
+def local_mounts(spec: Mapping[str, Any]) -> list[LocalMount]:
+    """Return what the tasks of a service spec store on their nodes' disks."""
+    mounts = ((spec.get("TaskTemplate") or {}).get("ContainerSpec") or {}).get("Mounts") or ()
+    return [local for mount in mounts if (local := local_mount(mount, spec.get("Name", "")))]

@@ -1,0 +1,252 @@
+"""The one check before Quorate terminates a running instance.
+
+`scale`, `roll`, automatic scale-in, zone rebalancing and the replacement of unresponsive nodes all call it.
+It reads only the snapshot. When it needs a newer inventory it requests one and returns PENDING.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable
+from dataclasses import dataclass, replace
+from enum import StrEnum
+from functools import cached_property
+
+from quorate.agent.steward.actions import Draft
+from quorate.agent.steward.view import ClusterView
+from quorate.contract.inventory import LocalMount
+from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_REPLICATED
+from quorate.contract.plan import PlannedPool
+from quorate.errors import Refused
+from quorate.swarm.inventories import NodeInventory
+from quorate.swarm.snapshot import Node
+from quorate.swarm.volume_marks import matches
+
+PENDING_SECONDS = 0.3  # until the next pass while an inventory is being fetched
+
+
+class Outcome(StrEnum):
+    ALLOWED = "allowed"
+    PENDING = "pending"
+    """A fresh inventory is being fetched. Check again in the next pass."""
+    WAIT = "wait"
+    """The node holds a replica, and its service is unhealthy or is losing another replica."""
+    DATA = "data"
+    PROTECTED = "protected"
+    UNKNOWN = "unknown"
+
+
+REMEDIES = {
+    Outcome.WAIT: "Wait until the service is healthy",
+    Outcome.DATA: (
+        f"Move the data, label its service {LABEL_DISPOSABLE} or {LABEL_REPLICATED}, "
+        "or pass --delete-volumes to `scale` or `roll`"
+    ),
+    Outcome.PROTECTED: "Remove the protection with `aws autoscaling set-instance-protection`",
+    Outcome.UNKNOWN: (
+        "Check quorate-sampler on the node, or pass --delete-volumes without names to `scale` or `roll`"
+    ),
+}
+
+
+@dataclass(frozen=True)
+class Verdict:
+    """The gate's decision about one instance.
+
+    `name` identifies it in messages, and `reason` completes a sentence that begins with that name. `data`
+    lists everything that termination would destroy, with or without consent. `note` says where the inventory
+    came from if the node did not just report it.
+    """
+
+    instance: str
+    name: str
+    outcome: Outcome = Outcome.ALLOWED
+    reason: str = ""
+    data: tuple[LocalMount, ...] = ()
+    replicated: tuple[LocalMount, ...] = ()
+    note: str = ""
+
+    @property
+    def allowed(self) -> bool:
+        return self.outcome is Outcome.ALLOWED
+
+    @property
+    def pending(self) -> bool:
+        return self.outcome is Outcome.PENDING
+
+    @property
+    def refused(self) -> bool:
+        """Whether an operator has to act before the instance can be terminated."""
+        return self.outcome in {Outcome.DATA, Outcome.PROTECTED, Outcome.UNKNOWN}
+
+    @property
+    def remedy(self) -> str:
+        return REMEDIES.get(self.outcome, "")
+
+    def __str__(self) -> str:
+        return f"{self.name} {self.reason or 'may be terminated'}" + (f" ({self.note})" if self.note else "")
+
+
+def raise_if_refused(verdicts: Iterable[Verdict]) -> None:
+    """Raise Refused, listing every refused node and its volumes."""
+    if refused := [verdict for verdict in verdicts if verdict.refused]:
+        remedies = ". ".join(dict.fromkeys(verdict.remedy for verdict in refused))
+        raise Refused("nodes", f"{len(refused)} cannot be terminated", "; ".join(map(str, refused)), remedies)
+
+
+class Gate:
+    """The termination gate for one pass."""
+
+    def __init__(self, view: ClusterView, draft: Draft) -> None:
+        self._view, self._draft = view, draft
+        self._known = view.snapshot.inventories
+
+    def check(
+        self,
+        instance: str,
+        *,
+        delete_volumes: Collection[str] | None = None,
+        leaving: Collection[str] = (),
+        keep_copies: int = 1,
+    ) -> Verdict:
+        """Decide whether the instance may be terminated now.
+
+        Args:
+            instance: The instance ID.
+            delete_volumes: The operator's consent: None for nothing, empty for everything, or mount names.
+            leaving: Other instances that the caller is draining or terminating.
+            keep_copies: How many other nodes must be running a service with a replicated mount.
+        """
+        verdict = self.preview(
+            instance, delete_volumes=delete_volumes, leaving=leaving, keep_copies=keep_copies
+        )
+        needs_poll = verdict.pending or verdict.replicated or self._responds(instance)
+        if instance in self._known.fresh or not needs_poll or verdict.outcome is Outcome.PROTECTED:
+            return verdict
+        self._draft.refresh_inventories.add(instance)
+        self._draft.look_within(PENDING_SECONDS)
+        return replace(verdict, outcome=Outcome.PENDING, reason="is being checked for volumes")
+
+    def preview(
+        self,
+        instance: str,
+        *,
+        delete_volumes: Collection[str] | None = None,
+        leaving: Collection[str] = (),
+        keep_copies: int = 1,
+    ) -> Verdict:
+        """Like `check`, but accept an inventory of any age. Use it to rank candidates, never to terminate."""
+        nodes, one = self._nodes(instance), self._view.assignment_of.get(instance)
+        data, replicated = self._holdings(instance)
+        name = f"{nodes[0].hostname_or_id} ({instance})" if nodes else instance
+        verdict = Verdict(instance, name, data=data, replicated=replicated, note=self._note(instance))
+        if one is not None and one.listed.protected:
+            reason = "is protected from scale-in" + (f" and holds {_listed(data)}" if data else "")
+            return replace(verdict, outcome=Outcome.PROTECTED, reason=reason)
+        if (ec2 := self._view.instances.get(instance)) and ec2.ended:
+            return Verdict(instance, name)
+        if delete_volumes is None or delete_volumes:
+            if kept := [mount for mount in data if mount.name not in (delete_volumes or ())]:
+                return replace(verdict, outcome=Outcome.DATA, reason=f"holds {_listed(kept)}")
+            if unknown := self._why_unknown(instance):
+                polled = instance in self._known.errors or instance in self._known.fresh
+                outcome = Outcome.UNKNOWN if polled else Outcome.PENDING
+                return replace(verdict, outcome=outcome, reason=f"may hold data: {unknown}")
+        # Consent to everything is meant for unmarked data. Only naming a replica waives its health check.
+        for mount in (mount for mount in replicated if mount.name not in (delete_volumes or ())):
+            for service in mount.services:
+                if reason := self._why_wait(instance, service, leaving, keep_copies):
+                    reason = f"holds replicated {mount}, and {reason}"
+                    return replace(verdict, outcome=Outcome.WAIT, reason=reason)
+        return verdict
+
+    def _nodes(self, instance: str) -> list[Node]:
+        one = self._view.assignment_of.get(instance)
+        return self._view.nodes_of(one) if one else self._view.nodes_labelled.get(instance, [])
+
+    def _responds(self, instance: str) -> bool:
+        return any(map(responds, self._nodes(instance)))
+
+    def _holdings(self, instance: str) -> tuple[tuple[LocalMount, ...], tuple[LocalMount, ...]]:
+        """Return the instance's data and its replicas, after applying its pool's patterns."""
+        inventory = self._known.nodes.get(instance) or NodeInventory()
+        data, replicated = list(inventory.data), list(inventory.replicated)
+        one = self._view.assignment_of.get(instance)
+        if data and one is not None and isinstance(pool := one.planned, PlannedPool):
+            replicated += [mount for mount in data if matches(mount.name, pool.replicated_volumes)]
+            marked = (*pool.replicated_volumes, *pool.disposable_volumes)
+            data = [mount for mount in data if not matches(mount.name, marked)]
+        alone = [mount for mount in replicated if not self._is_replicated(instance, mount)]
+        return (*data, *alone), tuple(mount for mount in replicated if mount not in alone)
+
+    def _is_replicated(self, instance: str, mount: LocalMount) -> bool:
+        """Return whether a mark can be true: a removed or single-task service replicates nothing."""
+        own = {node.id for node in self._nodes(instance)}
+        return bool(mount.services) and all(
+            replicas is not None
+            and (replicas.desired > 1 or (replicas.is_global and set(replicas.running_on) - own))
+            for replicas in map(self._known.replicas.get, mount.services)
+        )
+
+    def _why_unknown(self, instance: str) -> str:
+        inventory, error = self._known.nodes.get(instance), self._known.errors.get(instance, "")
+        if inventory is not None:
+            if inventory.truncated:
+                return "its last inventory was too long to store in full"
+            return error if self._responds(instance) else ""
+        one = self._view.assignment_of.get(instance)
+        if one is not None and one.slot and not self._view.plan.managers_schedulable:
+            # Such a manager runs no tasks, and quorum repair must not wait for an inventory.
+            return ""
+        # Nodes join drained, and take tasks only after the steward has labelled them.
+        launching = one is not None and one.listed.lifecycle.startswith("Pending")
+        if instance not in self._view.nodes_labelled and (launching or self._known.restored):
+            return ""
+        return error or "it has not reported an inventory"
+
+    def _why_wait(self, instance: str, service: str, leaving: Collection[str], keep_copies: int) -> str:
+        for other in sorted({*leaving, *self._terminating} - {instance}):
+            if any(service in mount.services for mount in self._holdings(other)[1]):
+                return f"{other}, which also holds a replica of {service}, is leaving"
+        replicas, own = self._known.replicas[service], {node.id for node in self._nodes(instance)}
+        running = [node for node in replicas.running_on if node in self._serving]
+        # The task of an unresponsive node may have nowhere to run until that node is replaced.
+        excused = not replicas.is_global and not self._responds(instance)
+        if len(running) < replicas.desired - excused:
+            return f"{service} has {len(running)} of {replicas.desired} healthy tasks"
+        if replicas.updating:
+            return f"{service} is being updated"
+        if (copies := len(set(running) - own)) < keep_copies:
+            return f"the number of other nodes that run {service} is {copies}, below {keep_copies}"
+        return ""
+
+    @cached_property
+    def _terminating(self) -> set[str]:
+        """Running instances that AWS is about to terminate."""
+        interrupted = self._view.snapshot.interrupted or ()
+        return {
+            one.id
+            for one in self._view.assignments
+            if one.running and (one.listed.terminating or not one.listed.healthy or one.id in interrupted)
+        }
+
+    @cached_property
+    def _serving(self) -> set[str]:
+        """Nodes whose tasks count as copies. Swarm lists a dead node's tasks as running for a while."""
+        nodes = self._view.snapshot.nodes
+        return {n.id for n in nodes if n.ready and n.availability != "drain" and not self._view.ended(n)}
+
+    def _note(self, instance: str) -> str:
+        inventory = self._known.nodes.get(instance)
+        if inventory is not None and inventory.from_specs:
+            cause = "runs an older agent" if self._responds(instance) else "never reported an inventory"
+            return f"according to service specs, because the node {cause}; leftover volumes may be missing"
+        return "according to its last inventory" if inventory and instance in self._known.errors else ""
+
+
+def responds(node: Node) -> bool:
+    """Return whether the node may be taking tasks, so that an old inventory says too little about it."""
+    return not node.down and (node.reachability is None or node.reachable)
+
+
+def _listed(mounts: Iterable[LocalMount]) -> str:
+    return ", ".join(map(str, mounts))

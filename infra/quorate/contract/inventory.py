@@ -1,0 +1,69 @@
+"""A node's inventory: the mounts whose contents are deleted with its instance.
+
+The sampler serves it to managers as JSON at INVENTORY_PATH on SAMPLES_PORT.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable
+from dataclasses import asdict, dataclass
+from enum import StrEnum
+from typing import Any
+
+INVENTORY_PATH = "/inventory"
+SCHEMA = 1
+
+
+class MountKind(StrEnum):
+    VOLUME = "volume"
+    ANONYMOUS = "anonymous volume"
+    BIND = "bind mount"
+
+
+@dataclass(frozen=True, order=True)
+class LocalMount:
+    """Storage on a node's own disk.
+
+    `name` is a volume's name, a bind mount's host path, or `SERVICE:/target` for an anonymous volume.
+    `services` names the services known to write to it; an empty string stands for a standalone container.
+    """
+
+    kind: MountKind
+    name: str
+    services: tuple[str, ...] = ()
+
+    def __str__(self) -> str:
+        return "".join(filter(str.isprintable, f"{self.kind} {self.name}"))
+
+
+def merge_mounts(mounts: Iterable[LocalMount]) -> tuple[LocalMount, ...]:
+    """Return each mount once, sorted, with all of its services."""
+    services: dict[tuple[MountKind, str], set[str]] = {}
+    for mount in mounts:
+        services.setdefault((mount.kind, mount.name), set()).update(mount.services)
+    return tuple(LocalMount(*key, tuple(sorted(names))) for key, names in sorted(services.items()))
+
+
+def write_inventory(mounts: Iterable[LocalMount]) -> str:
+    return json.dumps({"schema": SCHEMA, "mounts": [asdict(mount) for mount in mounts]})
+
+
+def read_inventory(document: str | bytes) -> tuple[LocalMount, ...]:
+    """Parse an inventory. Raises ValueError unless all of it is valid: a partial list would hide data."""
+    try:
+        raw = json.loads(document)
+    except RecursionError:
+        raise ValueError("invalid inventory: nested too deeply") from None
+    match raw:
+        case {"schema": schema, "mounts": list(mounts)} if schema == SCHEMA:
+            return merge_mounts(map(read_mount, mounts))
+    raise ValueError(f"invalid inventory: expected schema {SCHEMA} and a list of mounts")
+
+
+def read_mount(raw: Any) -> LocalMount:
+    """Parse one entry of an inventory. Raises ValueError."""
+    match raw:
+        case {"kind": str(kind), "name": str(name), "services": list(services)}:
+            return LocalMount(MountKind(kind), name, tuple(map(str, services)))
+    raise ValueError(f"invalid inventory entry {raw!r:.80}")
