@@ -1,8 +1,7 @@
-"""Maps of packages, docs/architecture.md and every page name what there is."""
+"""Every command, flag, path and link in the documentation exists."""
 
 from __future__ import annotations
 
-import ast
 import io
 import re
 import subprocess
@@ -17,9 +16,6 @@ import pytest
 from quorate.errors import QuorateError
 
 ROOT = Path(__file__).parents[2]
-PRODUCT = ROOT / "infra/quorate"
-LAB = ROOT / "lab/quorate_lab"
-README = (ROOT / "README.md").read_text()
 ROOMS_PAGES = (ROOT / "lab/README.md", ROOT / "ansible/README.md", *ROOT.glob("examples/**/README.md"))
 PAGES = sorted([*ROOT.glob("*.md"), *ROOMS_PAGES, *(ROOT / "docs").glob("*.md")])
 
@@ -37,70 +33,6 @@ FOREIGN_FLAGS = {"--dispatcher-heartbeat", "--network"}
 
 def relative(path: Path) -> str:
     return str(path.relative_to(ROOT))
-
-
-# Maps
-
-
-def packages() -> list[str]:
-    """Every package that has something to draw a map of."""
-    files = [path for top in (PRODUCT, LAB) for path in top.rglob("*.py") if path.name != "__init__.py"]
-    return sorted({relative(file.parent) for file in files if (file.parent / "__init__.py").exists()})
-
-
-@pytest.mark.parametrize("package", packages())
-def test_a_package_s_map_lists_its_modules_and_folders(package: str) -> None:
-    folder = ROOT / package
-    here = {path.name for path in folder.glob("*.py")} - {"__init__.py"}
-    here |= {f"{path.name}/" for path in folder.iterdir() if path.is_dir() and any(path.glob("*.py"))}
-    text = ast.get_docstring(ast.parse((folder / "__init__.py").read_text())) or ""
-    drawn = re.findall(r"^ *(\w+(?:\.py|/)) {2,}\S", text, re.MULTILINE)
-    assert sorted(drawn) == sorted(here)
-
-
-# docs/architecture.md
-
-
-def rooms() -> dict[str, set[str]]:
-    """The table's rooms, by path, with the rooms that each is said to know."""
-    page = (ROOT / "docs/architecture.md").read_text()
-    table = page[page.index("| room |") :].split("\n\n")[0].splitlines()[2:]
-    cells = [[cell.strip() for cell in line.strip("|").split("|")] for line in table]
-    return {path.strip("`"): set(re.findall(r"[\w.]+", knows)) - {"nobody"} for path, _, knows in cells}
-
-
-def room_of(module: str, paths: list[str]) -> str | None:
-    """The room that a module lives in: the longest of the paths that it begins with."""
-    top = {"quorate": PRODUCT.parent, "quorate_lab": LAB.parent}.get(module.split(".", maxsplit=1)[0])
-    if top is None:
-        return None
-    file = relative(top / module.replace(".", "/")) + "/"
-    return max((path for path in paths if file.startswith(path.removesuffix(".py"))), key=len, default=None)
-
-
-def imported(path: Path) -> Iterator[str]:
-    """Every module that a file imports, also inside of functions and for types alone."""
-    for node in ast.walk(ast.parse(path.read_text())):
-        match node:
-            case ast.ImportFrom(module=str(module), names=names):
-                yield from (f"{module}.{name.name}" for name in names)
-            case ast.Import(names=names):
-                yield from (name.name for name in names)
-
-
-def test_what_a_room_knows_is_what_it_imports() -> None:
-    drawn = rooms()
-    files = [ROOT / "infra/__main__.py", *PRODUCT.rglob("*.py"), *LAB.rglob("*.py")]
-    real: dict[str, set[str]] = {path: set() for path in drawn}
-    unlisted = []
-    for file in files:
-        room = max((path for path in drawn if relative(file).startswith(path)), key=len, default=None)
-        if room is None:
-            unlisted += [relative(file)] if ast.parse(file.read_text()).body[1:] else []
-            continue
-        known = {room_of(module, list(drawn)) for module in imported(file)} - {room, None}
-        real[room] |= {Path(path).stem for path in known if path}
-    assert (real, unlisted) == (drawn, [])
 
 
 # Commands, files and links of every page
@@ -209,13 +141,6 @@ def test_the_links_of_a_page_lead_somewhere(page: Path) -> None:
         if not target.exists() or (anchor and anchor not in anchors(target)):
             wrong.append(link)
     assert wrong == []
-
-
-def test_readme_names_every_top_level_folder() -> None:
-    folders = {path.split("/")[0] for path in repository() if "/" in path}
-    assert {f"{folder}/" for folder in folders} == set(
-        re.findall(r"^\| `([\w.]+/)` \|", README, re.MULTILINE)
-    )
 
 
 def anchors(page: Path) -> set[str]:

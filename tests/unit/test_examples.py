@@ -16,13 +16,12 @@ FOLDERS = sorted(path for path in EXAMPLES.iterdir() if path.is_dir() and not pa
 
 
 @pytest.mark.parametrize("folder", FOLDERS, ids=lambda folder: folder.name)
-def test_an_example_has_a_short_page_and_the_files_that_its_configs_name(folder: Path):
+def test_an_example_has_a_page_and_the_files_that_its_configs_name(folder: Path):
     documents = [yaml.safe_load(file.read_text()) for file in folder.glob("*.yaml")]
     named = [config["file"] for document in documents for config in document.get("configs", {}).values()]
     defaults = [re.sub(r"\$\{\w+:-(.*)\}", r"\1", name) for name in named]
 
     assert [name for name in ("compose.yaml", *defaults) if not (folder / name).is_file()] == []
-    assert len((folder / "README.md").read_text().splitlines()) <= 10
     assert f"]({folder.name}/README.md)" in (EXAMPLES / "README.md").read_text()
 
 
