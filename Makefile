@@ -1,7 +1,7 @@
 # Each target sets up what it needs and may be repeated or interrupted at any moment.
 SHELL := /bin/bash
 .SHELLFLAGS := -o pipefail -c
-.PHONY: image test-image test-image-disk test-image-swarm test-image-build test-image-worker test-image-boots test-image-mesh test-image-mesh-stack test-image-storage test-image-one-node bench-image up down soak test test-all test-unit test-lab lint format bench lock reference venv system help
+.PHONY: image test-image test-image-disk test-image-swarm test-image-build test-image-worker test-image-boots test-image-mesh test-image-mesh-stack test-image-storage test-image-one-node bench-image up down soak test test-all test-unit test-lab test-pulumi test-package engines lint format bench lock reference venv system help
 .DEFAULT_GOAL := help
 # Where it is set (containers often do), each Python compiles all its modules again: 8 s of CPU for a worker of pytest.
 unexport PYTHONDONTWRITEBYTECODE
@@ -16,19 +16,28 @@ up: venv system  ## a whole cluster on this machine: five managers over three zo
 down:            ## take that cluster down and leave nothing behind
 	@if [ -x $(python) ]; then scripts/lab down; else echo "nothing is set up here, so nothing is up"; fi
 
-test: test-unit test-lab  ## the tests; on real engines too, where there is root
-	@$(python) tests/budgets.py .pytest_cache/unit.xml .pytest_cache/lab.xml
+unit := tests/unit tests/contract tests/compat
+pytest := $(python) -m pytest -q
 
-test-unit: venv
-	@rm -f .pytest_cache/*.xml
-	@$(python) -m pytest tests/unit tests/contract -q -n 2 --dist worksteal --junitxml .pytest_cache/unit.xml
+# The end-to-end test mostly waits, so it starts first and gets a worker of its own.
+test: venv       ## unit and contract tests, and one end-to-end test on real engines
+	@if tests/can-run-engines; then scripts/setup system && $(pytest) tests/e2e $(unit) -m 'not slow' -n 3 --dist worksteal; \
+	else $(MAKE) -s test-unit && echo "Not run: tests/e2e, which needs root and Linux namespaces." && [ -z "$$CI" ]; fi
 
-test-lab: venv
-	@if [ -n "$$CI" ] || [ "$$(id -u)" = 0 ]; then scripts/setup tests && $(python) -m pytest tests/lab -q -n 3 --dist loadfile --no-loadscope-reorder --junitxml .pytest_cache/lab.xml; \
-	else echo "tests/lab was not run: it makes network namespaces and starts engines, which needs root."; fi
+test-unit: venv  ## the same without the end-to-end test; needs no root
+	@$(pytest) $(unit) -m 'not slow' -n 2 --dist worksteal
 
-test-all: venv   ## the long and random tests that make test leaves out (PART=name runs one part of them)
-	@scripts/setup tests && $(python) tests/parts.py all $(PART)
+test-lab: venv engines  ## tests on real engines, and the slow unit tests
+	@scripts/setup tests && $(pytest) tests/lab $(unit) -m slow -n 3 --dist loadfile --no-loadscope-reorder
+
+test-pulumi: venv engines  ## create, change and destroy a cluster with the real Pulumi CLI
+	@scripts/setup system && scripts/setup pulumi && $(pytest) tests/lab/cluster/test_pulumi_cli.py --part pulumi-cli
+
+test-all: venv engines  ## the long tests; PART=name runs one part (see tests/parts.py)
+	@scripts/setup tests && $(python) tests/parts.py $(PART)
+
+engines:
+	@tests/can-run-engines || { echo "These tests need root and Linux namespaces. Run them as root, or run: make test" >&2; exit 1; }
 
 soak: venv system  ## hundreds of hostile boots, each from a seed (BOOTS=300 SEED=1), until one does not hold
 	@PYTHONPATH=infra:lab:tests $(python) -m lab.agent.soak --boots $(or $(BOOTS),300) --seed $(or $(SEED),1)

@@ -4,10 +4,8 @@ from __future__ import annotations
 
 import gc
 import os
-import tomllib
 from collections.abc import Iterator
 from functools import cache
-from pathlib import Path
 
 import botocore.client
 import botocore.loaders
@@ -15,9 +13,9 @@ import botocore.session
 import pytest
 from hypothesis import HealthCheck, settings
 
+from .parts import PARTS
 from .shared_methods import shared
 
-PARTS = tomllib.loads((Path(__file__).parent / "budgets.toml").read_text())["parts"]["in-turn"]
 PROPERTIES = "properties"
 """The part in which all property tests of `make test` run again, with many more examples."""
 DEBIAN_13 = "debian-13"
@@ -29,7 +27,7 @@ gc.set_threshold(10_000, 10, 10)
 
 # How long an example takes says more about the machine's other work than about the thing tested.
 # `make test` tries the same examples at each run, so that it answers for the change alone; the long search
-# draws new ones for each change of the product (tests/parts.py).
+# draws new ones each time.
 settings.register_profile(
     "default",
     max_examples=25,
@@ -43,6 +41,7 @@ settings.load_profile("default")
 
 def pytest_configure(config: pytest.Config) -> None:
     """Searches longer in the part that repeats every property test; a --hypothesis-profile wins over this."""
+    config.addinivalue_line("markers", "slow: runs in `make test-lab` instead of `make test`")
     if config.getoption("part") == PROPERTIES:
         settings.load_profile("thorough")
 
@@ -60,13 +59,19 @@ def part_of(item: pytest.Item) -> str | None:
         return None
     (name,) = marker.args
     if name not in PARTS:
-        raise pytest.UsageError(f"{item.nodeid}: part {name!r} is not in tests/budgets.toml, [parts.in-turn]")
+        raise pytest.UsageError(f"{item.nodeid}: part {name!r} is not listed in tests/parts.py")
     return name
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     """Adds --part, by which `make test-all` runs the tests that `make test` leaves out."""
     parser.addoption("--part", metavar="NAME", help="run only the tests marked part(NAME)")
+
+
+def pytest_itemcollected(item: pytest.Item) -> None:
+    """Mark everything in tests/lab as slow, so that one marker selects `make test-lab`."""
+    if item.nodeid.startswith("tests/lab/"):
+        item.add_marker("slow")
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:

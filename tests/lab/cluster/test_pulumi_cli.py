@@ -8,7 +8,7 @@ import pytest
 
 from quorate_lab.lab import Lab
 
-from ...pulumi_cli.command import ROOT, PulumiCli, skip_unless_built
+from ...pulumi_cli.command import ROOT, PulumiCli
 from ..waiting import eventually
 from .conftest import Witness
 
@@ -19,13 +19,13 @@ WORKER = {"name": "general", "min": 1, "max": 1, "instanceTypes": ["t3.small"]}
 @pytest.fixture
 def pulumi(empty: Lab, tmp_path: Path) -> PulumiCli:
     """Returns the CLI for a stack of one manager and one worker, on a lab of its own."""
-    skip_unless_built()
     empty.start()
     cli = PulumiCli(ROOT, tmp_path / "project", empty.endpoint, empty.environment()["QUORATE_LAB_NONCE"])
     cli.configure({f"quorate:{key}": value for key, value in {**ONE_MANAGER, "workers": [WORKER]}.items()})
     return cli
 
 
+@pytest.mark.part("pulumi-cli")
 def test_a_cluster_is_laid_out_refreshed_changed_and_destroyed_by_the_cli(
     empty: Lab, pulumi: PulumiCli
 ) -> None:

@@ -1,0 +1,42 @@
+name: Long tests
+
+on:
+  schedule:
+    - cron: "17 2 * * 0"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  list:
+    runs-on: ubuntu-24.04
+    outputs:
+      parts: ${{ steps.parts.outputs.names }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - id: parts
+        run: echo "names=$(python3 tests/parts.py --json)" >> "$GITHUB_OUTPUT"
+
+  test:
+    name: ${{ matrix.part }}
+    needs: list
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.list.outputs.parts) }}
+    # The lab uses Debian 12's packages and creates namespaces. Go builds the Pulumi CLI.
+    container:
+      image: golang:1.26-bookworm
+      options: --privileged --init --cgroupns=host --volume /tmp
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: make test-all
+        env:
+          PART: ${{ matrix.part }}
