@@ -36,12 +36,12 @@ def replace_silent_instance(view: ClusterView, draft: Draft) -> None:
         if one.id in marked:
             # Auto Scaling has been told and is at it.
             continue
-        if draft.now - since[_silence_key(view, one)] < HANG_SECONDS:
+        if draft.now - since[_silence_key(view, one)] < draft.timers.unresponsive:
             # It may come back by itself.
-            left = f"replaced if it stays so for {HANG_SECONDS:.0f} s"
+            left = f"replaced if it stays so for {draft.timers.unresponsive:.0f} s"
             draft.waits(one.id, f"{one.id} runs, and {trouble}: {left}")
             continue
-        text = f"{one.id} runs, and for {HANG_SECONDS:.0f} s {trouble}"
+        text = f"{one.id} runs, and for {draft.timers.unresponsive:.0f} s {trouble}"
         zone = one.ec2.zone if one.ec2 else "unknown"
         if zone not in view.answering_zones and view.nodes_of(one):
             # An outage of the zone looks like this, and an instance that is ended in it does not come back.
