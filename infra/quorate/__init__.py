@@ -10,7 +10,15 @@ placement/     where Swarm would put which task
 scaling/       how many replicas a load needs
 operations/    what an operator asks for: node images
 cli/           the commands
+compat/        import paths and names of earlier releases
 errors.py      every error that a person sees, with its exit code
 
 Which may import which is drawn in docs/architecture.md.
 """
+
+from quorate._version import __version__
+from quorate.compat import install as _install_aliases
+
+__all__ = ["__version__"]
+
+_install_aliases(__name__)

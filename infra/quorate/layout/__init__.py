@@ -39,6 +39,8 @@ move_files.py         a move as a document, and its next step checked against th
 
 from __future__ import annotations
 
+from quorate.compat import missing_attribute
+
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from quorate.layout.bounds import MAX_MANAGERS, MAX_ZONES, Spread, as_spread
@@ -112,7 +114,7 @@ __all__ = [
 
 def __getattr__(name: str) -> object:
     if name not in _MODULES:
-        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        return missing_attribute(__name__, name)
     from importlib import import_module  # noqa: PLC0415
 
     value: object = getattr(import_module(f"{__name__}.{_MODULES[name]}"), name)

@@ -1,0 +1,79 @@
+"""Everything in the recordings of earlier releases still works."""
+
+from importlib import import_module
+from operator import attrgetter
+from pathlib import Path
+from pkgutil import resolve_name
+
+import pytest
+import yaml
+from tests.compat import interface
+
+
+@pytest.fixture(
+    scope="module", params=sorted(Path(__file__).with_name("releases").glob("*.yaml")), ids=attrgetter("stem")
+)
+def release(request):
+    return yaml.load(request.param.read_text(), yaml.CSafeLoader)
+
+
+def accepts_old_calls(old, new):
+    """Whether every call that fits the old signature binds the same way in the new one."""
+    before, after = old.split(), new.split()
+    old_order, new_order = (text.partition("*")[0].replace("=", "").split() for text in (old, new))
+    if "*args" in after:
+        old_order = old_order[: len(new_order)]
+    kept = all(word in ("*", *after) or f"{word}=" in after or "**kwargs" in after for word in before)
+    newly_required = [word for word in after if word.isidentifier() and word not in before]
+    return kept and not newly_required and new_order[: len(old_order)] == old_order
+
+
+def broken_names(path, names):
+    try:
+        module = import_module(path)
+    except ImportError as error:
+        yield f"{path}: {error}"
+        return
+    for name, old in names.items():
+        owner, _, member = name.partition(".")
+        if member in getattr(getattr(module, owner, None), "__dataclass_fields__", ()) and old is None:
+            continue  # a property that became a field
+        try:
+            new = interface.parameters(attrgetter(name)(module))
+        except AttributeError:
+            yield f"{path}:{name} is missing"
+            continue
+        if old is not None and (new is None or not accepts_old_calls(old, new)):
+            yield f"{path}:{name}({old}) is now ({new})"
+
+
+def test_modules_names_and_signatures_are_kept(release):
+    broken = [line for path, names in release["modules"].items() for line in broken_names(path, names)]
+    assert not broken, "\n".join(["Restore these, or add rows to quorate.compat:", *broken])
+
+
+def test_subcommands_and_flags_are_kept(release):
+    for builder, commands in release["flags"].items():
+        current = interface.flags(resolve_name(builder)())
+        assert commands.keys() <= current.keys(), builder
+        for command, flags in commands.items():
+            assert set(flags.split()) <= current[command], f"{builder} {command}"
+
+
+def test_json_fields_of_the_planner_are_kept(release):
+    for call, fields in release["layout_json"].items():
+        assert set(fields.split()) <= interface.layout_fields(call), call
+
+
+def test_config_keys_are_kept(release):
+    assert set(release["config"].split()) <= interface.config_keys()
+
+
+@pytest.mark.parametrize("new", ["a b= * c=", "a= b= c=", "a b= d= * e= c=", "a *args **kwargs"])
+def test_a_wider_signature_is_compatible(new):
+    assert accepts_old_calls("a b= * c=", new)
+
+
+@pytest.mark.parametrize("new", ["a b * c=", "a d= b= * c=", "x b= * c=", "a b=", "a * b= c=", "a b= * c= d"])
+def test_a_narrower_or_reordered_signature_is_a_break(new):
+    assert not accepts_old_calls("a b= * c=", new)
