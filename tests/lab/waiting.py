@@ -1,54 +1,34 @@
-"""Waits for a state of a living cluster; all tests on engines wait by this function."""
-
-from __future__ import annotations
+"""Polling for tests on real engines."""
 
 import subprocess
 import time
-from collections.abc import Callable
-from typing import TypeVar
 
 from quorate.errors import QuorateError
 
-T = TypeVar("T")
-
 PATIENCE = 240.0
-"""Seconds until a test gives up. A quiet machine needs a tenth of them; a busy one must not fail a test."""
+"""Default timeout in seconds: about ten times what an idle machine needs."""
 
-NOT_YET = (
-    AssertionError,
-    QuorateError,
-    subprocess.TimeoutExpired,
-    OSError,
-    LookupError,
-    StopIteration,
-    ValueError,
-)
-"""Raised by looks at a cluster in an election, or at a node that is joining or leaving at that moment."""
+TRANSIENT = (AssertionError, QuorateError, subprocess.TimeoutExpired, OSError)
+"""Raised when a cluster is polled during an election, or while a node joins or leaves."""
 
 LONGEST_PAUSE = 0.5
-"""Seconds between two looks where each look takes long."""
 
 
-def eventually(what: Callable[[], T], seconds: float = PATIENCE, pause: float = 0.1) -> T:
-    """Returns the first true value of `what()`; what is raised meanwhile counts as false.
+def eventually(what, seconds=PATIENCE, pause=0.1, retry_on=()):
+    """Return the first true value of `what()`, or raise AssertionError after `seconds`.
 
-    Between two looks it waits `pause` seconds, or three times as long as the look took: on a busy machine
-    looks would take processor time from what they wait for.
-
-    Raises AssertionError with the last value, or the last exception, when the time is up.
+    Transient errors and the types in `retry_on` count as false. Any other exception propagates immediately.
+    Slow polls are spaced further apart, so that they leave CPU time for the cluster.
     """
     deadline = time.monotonic() + seconds
     while True:
         began = time.monotonic()
-        seen: object = None
+        cause = None
         try:
-            value = what()
-        except NOT_YET as error:
-            seen = error
-        else:
-            if value:
-                return value
-            seen = value
+            if seen := what():
+                return seen
+        except (*TRANSIENT, *retry_on) as error:
+            seen = cause = error
         if time.monotonic() > deadline:
-            raise AssertionError(f"still {seen!r} after {seconds:.0f} s")
+            raise AssertionError(f"still {seen!r} after {seconds:.0f} s") from cause
         time.sleep(max(pause, min(LONGEST_PAUSE, 3 * (time.monotonic() - began))))

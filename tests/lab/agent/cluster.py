@@ -146,7 +146,7 @@ class Cluster:
 
     def leader(self) -> Node:
         """Returns the member that leads, waiting for the end of an election."""
-        return eventually(lambda: next(node for node in self.nodes_now() if node.leader))
+        return eventually(lambda: next((node for node in self.nodes_now() if node.leader), None))
 
     def leading_host(self) -> HostState:
         """Returns the host of the member that leads; raises QuorateError when it is gone."""

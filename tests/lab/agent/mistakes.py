@@ -87,10 +87,14 @@ class Scene:
         return self._labelled("quorate.pool", "general")
 
     def _labelled(self, name: str, value: str) -> Node:
-        return eventually(lambda: next(n for n in self.cluster.nodes_now() if n.labels.get(name) == value))
+        return eventually(
+            lambda: next((n for n in self.cluster.nodes_now() if n.labels.get(name) == value), None)
+        )
 
     def node(self, node_id: str) -> Node:
-        return eventually(lambda: next(node for node in self.cluster.nodes_now() if node.id == node_id))
+        return eventually(
+            lambda: next((node for node in self.cluster.nodes_now() if node.id == node_id), None)
+        )
 
     def docker(self, *words: str) -> None:
         """Runs a docker command on the leader, again while Swarm changes the same node at the same time."""

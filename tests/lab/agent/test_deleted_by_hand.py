@@ -55,7 +55,9 @@ def test_a_claim_and_nodes_that_were_deleted_come_back_without_a_second_swarm(cl
 
 
 def _follower(cluster: Cluster) -> Node:
-    return eventually(lambda: next(node for node in cluster.nodes() if node.reachable and not node.leader))
+    return eventually(
+        lambda: next((node for node in cluster.nodes() if node.reachable and not node.leader), None)
+    )
 
 
 def _remove(cluster: Cluster, node: Node) -> bool:

@@ -80,6 +80,7 @@ def waiting(cluster: Cluster) -> dict[str, int]:
         nonlocal last, since
         services = {one["ID"]: one["Spec"] for one in ask(cluster, "/services")}
         tasks = [task for task in ask(cluster, "/tasks") if task["DesiredState"] == "running"]
+        tasks = [task for task in tasks if task["ServiceID"] in services]
         pending = {spec["Name"]: 0 for spec in services.values()}
         for task in tasks:
             pending[services[task["ServiceID"]]["Name"]] += task["Status"]["State"] == "pending"

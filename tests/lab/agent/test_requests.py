@@ -76,7 +76,9 @@ def logs(cluster: Cluster, client: str, lines: str) -> subprocess.CompletedProce
 
 def sent(cluster: Cluster, client: str) -> dict[str, list[int]]:
     """Returns how many requests each kind of client has lost, and how many it has sent."""
-    return dict(json.loads(logs(cluster, client, "1").stdout))
+    line = logs(cluster, client, "1").stdout
+    assert line, "the client has not reported yet"
+    return dict(json.loads(line))
 
 
 @pytest.mark.every_engine

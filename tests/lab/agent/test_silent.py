@@ -80,7 +80,9 @@ def test_a_manager_is_not_given_up_for_a_successor_that_cannot_answer_the_leader
     old = next(node for node in cluster.members() if not node.leader)
 
     def newcomer() -> Node:
-        return next(node for node in engine.nodes() if node.id not in before and node.ready)
+        found = [node for node in engine.nodes() if node.id not in before and node.ready]
+        assert found
+        return found[0]
 
     (steward,) = cluster.processes(host, "quorate.agent.steward")
     os.kill(steward, signal.SIGSTOP)

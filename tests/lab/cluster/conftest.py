@@ -51,15 +51,17 @@ class Witness:
 
     def manager(self) -> str:
         """Returns the engine of a manager that answers for the swarm, waiting for one in an election."""
-        return eventually(lambda: self.answers_now()[0][0])
+        return eventually(self.answers_now)[0][0]
 
     def nodes(self) -> list[dict[str, Any]]:
         """Returns every node as `docker node inspect` shows it, waiting for a manager that answers."""
         return eventually(self.nodes_now)
 
     def nodes_now(self) -> list[dict[str, Any]]:
-        """Returns the nodes as the first manager lists them that answers; IndexError when none does."""
-        return self.answers_now()[0][1]
+        """Returns the nodes as the first manager lists them that answers; AssertionError when none does."""
+        answers = self.answers_now()
+        assert answers, "no manager responds"
+        return answers[0][1]
 
     def answers_now(self, timeout: float = 60.0) -> list[tuple[str, list[dict[str, Any]]]]:
         """Returns the engines of managers that answer for the swarm, each with its list of nodes.

@@ -80,7 +80,7 @@ class Deployer:
                 "ID"
             ]: f"{names[task['ServiceID']]} {''.join(task['Spec']['ContainerSpec'].get('Env', ()))[8:]}"
             for task in self.ask("/tasks", **filters)
-            if task["Status"]["State"] == "running"
+            if task["Status"]["State"] == "running" and task["ServiceID"] in names
         }
 
     def running(self, stack: str = STACK) -> list[str]:

@@ -50,7 +50,7 @@ def leader_of(witness: Witness) -> str:
         (found,) = [one for one in witness.nodes_now() if one.get("ManagerStatus", {}).get("Leader")]
         return str(found["Description"]["Hostname"])
 
-    return eventually(leader)
+    return eventually(leader, retry_on=[ValueError])
 
 
 def a_worker(witness: Witness) -> str:

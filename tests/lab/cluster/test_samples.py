@@ -108,7 +108,7 @@ def test_a_manager_gets_a_task_s_cpu_memory_and_own_metric_as_its_engine_counts_
         assert sample.memory == pytest.approx(memory["usage"] - memory["stats"]["inactive_file"], rel=0.25)
         return True
 
-    eventually(agrees, pause=0.5)
+    eventually(agrees, pause=0.5, retry_on=[KeyError, ValueError])  # until the task is first sampled
 
 
 def test_a_container_reads_no_samples_of_its_own_node(
@@ -145,7 +145,7 @@ def advised(shared: Witness, operator: Operator, name: str, resource: str) -> di
         collect(shared)  # else the nodes look in fifteen seconds
         return next(one for one in advice(operator, name)["advice"] if one["resource"] == resource)
 
-    return eventually(look, pause=3.0)
+    return eventually(look, pause=3.0, retry_on=[StopIteration, ValueError])
 
 
 @pytest.mark.usefixtures("measured")

@@ -96,7 +96,9 @@ def test_under_ab_a_pool_goes_from_two_nodes_to_four_and_back_and_no_request_fai
         eventually(lambda: size(cluster, "general") == (2, 2), pause=1)
         # Its min is 1: the second node stays for the loss of a zone.
         eventually(
-            lambda: "with a node less, the loss of" in scaling(operator)["pools"][0]["reason"], pause=3
+            lambda: "with a node less, the loss of" in scaling(operator)["pools"][0]["reason"],
+            retry_on=[IndexError],
+            pause=3,
         )
         decisions = [one["text"] for one in scaling(operator)["decisions"] if one["about"] == "pool general"]
         eventually(lambda: json.loads(record.read_text().splitlines()[-1])["pools"][0]["nodes"] == 2)
@@ -140,7 +142,11 @@ def test_a_launch_that_fails_falls_over_to_the_next_pool_and_an_operator_holds_t
         assert refused.returncode == 1 and "Ask with --hold" in refused.stderr
         held = operator.cluster("scale", "general=3", "--hold", "1h")
         assert held.returncode == 0, held.stderr
-        eventually(lambda: "it is held by arn:aws:iam::" in scaling(operator)["pools"][1]["reason"], pause=1)
+        eventually(
+            lambda: "it is held by arn:aws:iam::" in scaling(operator)["pools"][1]["reason"],
+            retry_on=[IndexError],
+            pause=1,
+        )
         time.sleep(20)  # twice the time after which it would be given back
         assert size(cluster, "general") == (3, 3)
         assert operator.cluster("scale", "general=3", "--hold", "0").returncode == 0

@@ -52,7 +52,9 @@ def replicas(engine: str, service: str) -> int:
 def scaling(operator: Operator) -> dict[str, Any]:
     done = operator.cluster("status", "--scaling", "--json")
     assert done.returncode == 0, done.stderr
-    return dict(json.loads(done.stdout)["scaling"] or {})
+    report = json.loads(done.stdout)["scaling"]
+    assert report, "the leader has not reported yet"
+    return report
 
 
 def test_a_count_is_restored_a_wrong_label_is_named_and_an_operator_reads_both_with_that_policy_alone(
@@ -129,7 +131,7 @@ def test_a_service_under_ab_goes_from_one_replica_to_four_and_back_and_no_reques
         # These ask all along, also while replicas go, and cost next to nothing.
         BackgroundLoop(lambda: ask("/who", 2, 1), 0.2),
     ):
-        eventually(lambda: "cpu" in scaling(operator)["services"][0]["load"], pause=3)
+        eventually(lambda: "cpu" in scaling(operator)["services"][0]["load"], pause=3, retry_on=[IndexError])
         assert replicas(engine, "web_web") == 1
         with BackgroundLoop(lambda: ask("/", 100, 8), 0.0):
             eventually(lambda: replicas(engine, "web_web") == MOST, pause=1)

@@ -58,7 +58,8 @@ class Blog:
         """Returns what Galera says of a member: whether it has a quorum, its state, the number of members."""
         status = dict(line.partition("\t")[::2] for line in self.sql(task, "SHOW STATUS").splitlines())
         return tuple(
-            status[f"wsrep_{key}"] for key in ("cluster_status", "local_state_comment", "cluster_size")
+            status.get(f"wsrep_{key}", "")
+            for key in ("cluster_status", "local_state_comment", "cluster_size")
         )
 
     def wait_synced(self, members: int) -> list[Task]:
@@ -106,7 +107,9 @@ def test_the_front_waits_for_its_database_and_a_post_outlives_one_three_and_one_
     fronts = wait_running(hosts.engine, FRONT, 2)
 
     def all_fronts_log(words: str) -> None:
-        eventually(lambda: all(words in blog.log(task).splitlines()[-1] for task in fronts))
+        eventually(
+            lambda: all(words in blog.log(task).splitlines()[-1] for task in fronts), retry_on=[IndexError]
+        )
 
     all_fronts_log("the name is unknown")
     (first,) = blog.deploy(1)

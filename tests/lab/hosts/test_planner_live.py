@@ -58,6 +58,7 @@ def zones():
 
 def _without_the_second(asked):
     """Returns the document of a swarm whose second zone is missed, and nothing else."""
+    assert asked.stdout, asked.stderr
     document = json.loads(asked.stdout)
     return document if asked.returncode == 1 and document["reachable"] == [1, 0, 1] else None
 

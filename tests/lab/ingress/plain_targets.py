@@ -117,7 +117,7 @@ class Way:
             for _ in range(2):
                 target = self.target_group, self.site.instances[name], self.target_port
                 self.site.cloud.balancers.record_check(*target, passed=healthy)
-            return self.health()[name] == ("healthy" if healthy else "unhealthy")
+            return self.health().get(name) == ("healthy" if healthy else "unhealthy")
 
         eventually(counted)
 
@@ -126,7 +126,9 @@ class Way:
         names = set()
         for _ in range(40):
             with self.site.client.connect(self.nodes[zone], 80) as connection:
-                names.add(ask(connection)[0])
+                response = ask(connection)
+                assert response, "the server closed the connection"
+                names.add(response[0])
         return names
 
     def connection_to(self, name: str) -> socket.socket:
@@ -134,7 +136,7 @@ class Way:
 
         def attempt() -> socket.socket | None:
             connection = self.site.client.connect(self.nodes[ZONE_OF[name]], 80, timeout=30)
-            if ask(connection)[0] == name:
+            if ask(connection)[:1] == [name]:
                 return connection
             connection.close()
             return None

@@ -42,7 +42,7 @@ def run(operator: Operator, verb: str, *words: str) -> str:
 
 def workers(site: IngressSite) -> dict[str, dict[str, Any]]:
     """Returns the nodes of the pool by instance id."""
-    nodes = (node for node in site.witness.nodes() if node["Spec"]["Role"] == "worker")
+    nodes = (node for node in site.witness.nodes() if "quorate.pool" in node["Spec"]["Labels"])
     return {node["Spec"]["Labels"]["quorate.instance"]: node for node in nodes}
 
 

@@ -93,9 +93,11 @@ class OutageWitness(Witness):
     def at_work(self, service: str, *lost: str) -> int:
         """Counts the running tasks of a service outside the lost zones; 0 while no manager answers."""
         try:
-            zone = {node["ID"]: node["Spec"]["Labels"]["quorate.zone"] for node in self.nodes_now()}
-            return sum(count for node, count in self.running(service).items() if zone[node] not in lost)
-        except (IndexError, AssertionError, OSError):
+            zone = {node["ID"]: node["Spec"]["Labels"].get("quorate.zone") for node in self.nodes_now()}
+            return sum(
+                count for node, count in self.running(service).items() if zone.get(node) not in (None, *lost)
+            )
+        except (AssertionError, OSError):
             return 0
 
     def answers_now(self, timeout: float = ANSWER) -> list[tuple[str, list[dict[str, Any]]]]:
@@ -152,7 +154,7 @@ class OutageWitness(Witness):
         """Says whether every node is Ready and every manager reachable."""
         try:
             nodes = self.nodes_now()
-        except IndexError:
+        except AssertionError:
             return False
         members = [n["ManagerStatus"] for n in nodes if "ManagerStatus" in n]
         counted = Counter(n["Spec"]["Role"] for n in nodes if n["Status"]["State"] == "ready")
@@ -195,7 +197,7 @@ class OutageWitness(Witness):
             eventually(reached, seconds)
         except AssertionError:
             tasks: list[str] = []
-            with suppress(IndexError, AssertionError, OSError):
+            with suppress(AssertionError, OSError):
                 tasks = self._tasks_at(self.answers_now()[0][0])
             shown = "\n".join([*tasks, *dump_diagnostics(self.lab)])
             raise AssertionError(f"{failure} after {seconds:.0f} s\n{shown}") from None
@@ -215,7 +217,7 @@ class OutageWitness(Witness):
         """
         try:
             nodes = self.nodes_now()
-        except IndexError:
+        except AssertionError:
             return []
         hosts = {host.address: host for host in self.lab.hosts()}
         leaders = [n["Status"]["Addr"] for n in nodes if n.get("ManagerStatus", {}).get("Leader")]
