@@ -1,52 +1,55 @@
-"""Packs agent, wheels and rootfs for a node into one file that installs without a network."""
+"""Pack the agent, its wheels and the node's system files into one archive that installs offline."""
 
 from __future__ import annotations
 
 import io
-import os
-import re
+import sys
 import tarfile
 from dataclasses import dataclass
 from pathlib import Path
 
 from quorate.errors import Failed
-from quorate.operations.image.build_paths import REPOSITORY, digest
+from quorate.operations.image.build_paths import digest
 from quorate.operations.programs import output_of
+from quorate.resources import resource_path
 
 PYTHON = "3.11"
-"""Debian 12's."""
+"""The version in Debian 12. Wheels are selected for the node, whatever the build host is."""
 PLATFORMS = ("manylinux_2_28_x86_64", "manylinux_2_17_x86_64", "manylinux2014_x86_64")
-ROOMS = ("errors.py", "__init__.py", "contract", "layout", "placement", "scaling", "swarm", "agent")
-"""Of the package quorate, what runs on a node."""
-PLANNER = ("cli/__init__.py", "cli/command.py", "cli/quorum_layout.py", "cli/planner")
-"""What `quorum-layout live` needs besides, for an operator's shell on a node."""
+OPERATOR_ONLY = ("components", "settings", "operations", "_data")
+"""The parts of the package that nodes do not get."""
 
 
 @dataclass(frozen=True)
 class Bundle:
-    """Names a finished bundle: `archive` is the .tar; its digest lies beside it as <archive>.sha256."""
+    """A finished bundle. The digest is also written to <archive>.sha256."""
 
     archive: Path
     digest: str
 
 
-def make_bundle(folder: Path, pip: Path, repository: Path = REPOSITORY) -> Bundle:
-    """Makes the bundle: same sources and lock, same bytes. Raises Failed for a missing or changed wheel."""
+def make_bundle(folder: Path, pip: Path | None = None, repository: Path | None = None) -> Bundle:
+    """Create the bundle in `folder`. The same sources and locks produce the same bytes.
+
+    `pip` defaults to that of the running Python, and `repository` to this installation's files.
+
+    Raises:
+        Failed: A locked wheel is unavailable or has another hash.
+    """
+    locate = repository.joinpath if repository else resource_path
     wheels = folder / "wheels"
     wheels.mkdir(parents=True)
-    lock = repository / "requirements/agent.txt"
-    installer = folder / "pip.txt"
-    installer.write_text(_locked("pip", repository / "requirements/image.txt"))
-    _download(pip, lock, wheels)
-    _download(pip, installer, wheels)
+    lock, package = locate("requirements/agent.txt"), locate("infra/quorate")
+    _download(pip, [lock, locate("requirements/pip.txt")], wheels)
     archive = folder / "bundle.tar"
     with tarfile.open(archive, "w") as tar:
         _add(tar, lock, "requirements-agent.txt")
-        for wheel in sorted(wheels.iterdir()):
+        for wheel in _files(wheels):
             _add(tar, wheel, f"wheels/{wheel.name}")
-        for path in _sources(repository / "infra" / "quorate"):
-            _add(tar, path, str(path.relative_to(repository / "infra")))
-        for concern in sorted((repository / "images/packer/rootfs").iterdir()):
+        for path in _files(package, "*.py"):
+            if path.relative_to(package).parts[0] not in OPERATOR_ONLY:
+                _add(tar, path, f"quorate/{path.relative_to(package)}")
+        for concern in sorted(filter(Path.is_dir, locate("images/packer/rootfs").iterdir())):
             _add(tar, _rootfs(concern, folder), f"rootfs/{concern.name}.tar")
     checksum = digest(archive)
     archive.with_name(f"{archive.name}.sha256").write_text(f"{checksum}\n")
@@ -54,44 +57,36 @@ def make_bundle(folder: Path, pip: Path, repository: Path = REPOSITORY) -> Bundl
 
 
 def _rootfs(concern: Path, folder: Path) -> Path:
-    """Packs one concern's files into an archive to unpack over a node's root."""
+    """Pack one concern's files into an archive that is unpacked over the node's root."""
     archive = folder / f"rootfs-{concern.name}.tar"
     with tarfile.open(archive, "w") as tar:
-        for path in sorted(path for path in concern.rglob("*") if path.is_file()):
+        for path in _files(concern):
             _add(tar, path, str(path.relative_to(concern)))
     return archive
 
 
-def _sources(package: Path) -> list[Path]:
-    files: list[Path] = []
-    for room in (*ROOMS, *PLANNER):
-        place = package / room
-        files += [place] if place.is_file() else sorted(place.rglob("*.py"))
-    return files
+def _files(folder: Path, pattern: str = "*") -> list[Path]:
+    """List files recursively, without hidden ones such as macOS's .DS_Store."""
+    return sorted(path for path in folder.rglob(pattern) if path.is_file() and not path.name.startswith("."))
 
 
 def _add(tar: tarfile.TarFile, path: Path, name: str) -> None:
     body = path.read_bytes()
     member = tarfile.TarInfo(name)
     member.size = len(body)
-    member.mode = 0o755 if os.access(path, os.X_OK) else 0o644
+    # Package installers do not have to preserve the executable bit.
+    member.mode = 0o755 if body.startswith(b"#!") and not path.suffix else 0o644
     tar.addfile(member, io.BytesIO(body))
 
 
-def _download(pip: Path, lock: Path, target: Path) -> None:
-    words: list[str | Path] = [pip, "download", "--quiet", "--disable-pip-version-check"]
-    words += ["--require-hashes", "--no-deps", "--only-binary", ":all:"]
-    words += ["--implementation", "cp", "--python-version", PYTHON]
-    words += [word for platform in PLATFORMS for word in ("--platform", platform)]
+def _download(pip: Path | None, locks: list[Path], target: Path) -> None:
+    argv: list[str | Path] = [pip] if pip else [sys.executable, "-P", "-m", "pip"]
+    argv += ["download", "--quiet", "--disable-pip-version-check", "--dest", target]
+    argv += ["--require-hashes", "--no-deps", "--only-binary", ":all:"]
+    argv += ["--implementation", "cp", "--python-version", PYTHON, "--abi", f"cp{PYTHON.replace('.', '')}"]
+    argv += [f"--platform={platform}" for platform in PLATFORMS]
+    argv += [f"--requirement={lock}" for lock in locks]
     try:
-        output_of([*words, "--dest", target, "-r", lock])
+        output_of(argv)
     except Failed as error:
-        raise Failed(f"the agent's dependencies ({lock.name}) cannot be had as locked: {error}") from error
-
-
-def _locked(package: str, lock: Path) -> str:
-    """Returns one package's entry of a lock file."""
-    found = re.search(rf"^{package}==.*?(?=^\S)", lock.read_text() + "#", re.MULTILINE | re.DOTALL)
-    if found is None:
-        raise Failed(f"{lock.name} does not lock {package}. Run: make lock")
-    return re.sub(r"^\s*#.*$", "", found[0], flags=re.MULTILINE)
+        raise Failed(f"cannot download the agent's locked dependencies: {error}") from error

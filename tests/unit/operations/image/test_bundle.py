@@ -1,48 +1,100 @@
-"""The bundle of a node image holds all of Quorate that its agents import, and nothing of the program."""
+"""The node bundle is complete, and does not depend on the host that builds it."""
 
 from __future__ import annotations
 
+import ast
 import os
+import re
 import shutil
 import subprocess
 import sys
-from pathlib import Path
+import sysconfig
+import tarfile
 
 import pytest
 
-from quorate.operations.image.build_paths import REPOSITORY
-from quorate.operations.image.bundle import PLANNER, ROOMS
+from quorate.operations.image.bundle import make_bundle
+from quorate.resources import resource_path
+
+ROOTFS = resource_path("images/packer/rootfs")
+LOCK = resource_path("requirements/agent.txt")
 
 
-@pytest.mark.parametrize("agent", ["join", "steward"])
-def test_an_agent_starts_from_what_the_bundle_holds(agent: str, tmp_path: Path) -> None:
-    for room in ROOMS:
-        source, copy = REPOSITORY / "infra/quorate" / room, tmp_path / "quorate" / room
-        copy.parent.mkdir(exist_ok=True)
-        shutil.copytree(source, copy) if source.is_dir() else shutil.copy(source, copy)
-    words = [sys.executable, "-c", f"import quorate.agent.{agent}.__main__"]
-    environment = {**os.environ, "PYTHONPATH": str(tmp_path), "PYTHONDONTWRITEBYTECODE": "1"}
-    ran = subprocess.run(
-        words, cwd=tmp_path, env=environment, capture_output=True, text=True, timeout=60, check=False
-    )
-    assert ran.returncode == 0, ran.stderr
+@pytest.fixture(scope="module")
+def node(tmp_path_factory):
+    """The unpacked bundle. pip only records its arguments; tests/package downloads the real wheels."""
+    folder = tmp_path_factory.mktemp("bundle")
+    pip = folder / "pip"
+    pip.write_text('#!/bin/sh\necho "$@" >"$0.arguments"\n')
+    pip.chmod(0o755)
+    with tarfile.open(make_bundle(folder / "work", pip).archive) as tar:
+        tar.extractall(folder / "node", filter="data")
+    return folder / "node"
 
 
-def test_a_node_s_quorum_layout_asks_the_node_s_own_engine_with_what_the_bundle_holds(tmp_path: Path) -> None:
-    for room in (*ROOMS, *PLANNER):
-        source, copy = REPOSITORY / "infra/quorate" / room, tmp_path / "quorate" / room
-        copy.parent.mkdir(exist_ok=True)
-        shutil.copytree(source, copy) if source.is_dir() else shutil.copy(source, copy)
-    command = (REPOSITORY / "images/packer/rootfs/agent/usr/local/bin/quorum-layout").read_text()
-    command = command.replace("/opt/quorate/bin/python -I", sys.executable).replace("/run/", f"{tmp_path}/")
-    environment = {"PATH": os.environ["PATH"], "PYTHONPATH": str(tmp_path), "PYTHONDONTWRITEBYTECODE": "1"}
+def run_on(node, *argv):
+    """Python must be started with -S, which keeps the editable install of the checkout off its path."""
+    environment = {"PATH": os.environ["PATH"], "PYTHONPATH": f"{node}:{sysconfig.get_path('purelib')}"}
+    return subprocess.run(argv, cwd=node, env=environment, capture_output=True, text=True, check=False)
 
-    def run(*words: str) -> tuple[int, str]:
-        argv = ["sh", "-c", command, "quorum-layout", *words]
-        ran = subprocess.run(argv, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False)
-        return ran.returncode, ran.stderr
 
-    code, said = run("live", "--zone-lost", "use1-az1")
-    assert code == 3 and "engine" in said and "unexpected" not in said, said
-    code, said = run("plan")
-    assert code == 2 and "live alone" in said
+@pytest.mark.parametrize("role", ["manager", "worker"])
+def test_every_systemd_entry_point_imports_from_the_bundle_alone(node, role, tmp_path):
+    units = "".join(path.read_text() for path in ROOTFS.rglob("*.service"))
+    modules = set(re.findall(r"python -m (quorate\.\S+)", units))
+    assert len(modules) >= 4
+    if role == "worker":
+        modules.remove("quorate.agent.steward")
+        node = shutil.copytree(node, tmp_path / "worker", ignore=shutil.ignore_patterns("steward"))
+    else:
+        modules.add("quorate.agent.steward.leader")
+    entry_points = [name + ".__main__" * (node / name.replace(".", "/")).is_dir() for name in modules]
+    operator_libraries = ["pydantic", "pulumi", "jinja2", "yaml", "ansible"]
+    script = f"import sys; sys.modules.update(dict.fromkeys({operator_libraries}))\n"
+    script += f"import {', '.join(entry_points)}; print(quorate.__path__[0])"
+
+    result = run_on(node, sys.executable, "-S", "-c", script)
+
+    assert result.stdout.strip() == str(node / "quorate"), result.stderr
+
+
+def test_imports_inside_the_agents_functions_are_bundled_too(node):
+    imported = {
+        statement.module
+        for path in (node / "quorate/agent").rglob("*.py")
+        for statement in ast.walk(ast.parse(path.read_text()))
+        if isinstance(statement, ast.ImportFrom) and (statement.module or "").startswith("quorate.")
+    }
+    paths = [node / name.replace(".", "/") for name in imported]
+    assert paths
+    assert [path for path in paths if not path.is_dir() and not path.with_suffix(".py").exists()] == []
+
+
+def test_the_pulumi_program_is_not_bundled(node):
+    assert not (node / "quorate/components").exists()
+
+
+def test_quorum_layout_on_a_node_queries_the_local_engine(node):
+    script = (ROOTFS / "agent/usr/local/bin/quorum-layout").read_text()
+    script = script.replace("/run/", f"{node}/").replace("/opt/quorate/bin/python -I", f"{sys.executable} -S")
+
+    live = run_on(node, "sh", "-c", script, "quorum-layout", "live", "--zone-lost", "use1-az1")
+    plan = run_on(node, "sh", "-c", script, "quorum-layout", "plan")
+
+    assert live.returncode == 3 and "engine" in live.stderr and "unexpected" not in live.stderr, live.stderr
+    assert plan.returncode == 2 and "only the live command" in plan.stderr
+
+
+def test_wheels_are_selected_for_the_node_whatever_the_host(node):
+    arguments = (node.parent / "pip.arguments").read_text()
+    assert "--only-binary :all: --implementation cp --python-version 3.11 --abi cp311" in arguments
+    assert "--platform=manylinux_2_28_x86_64" in arguments
+    # pip evaluates environment markers for the host, even with --platform.
+    assert not re.search(r"^[^#\n]*;", LOCK.read_text(), re.MULTILINE)
+
+
+def test_file_modes_match_the_checkout(node):
+    for archive in (node / "rootfs").iterdir():
+        with tarfile.open(archive) as tar:
+            for member in tar:
+                assert member.mode & 0o100 == (ROOTFS / archive.stem / member.name).stat().st_mode & 0o100
