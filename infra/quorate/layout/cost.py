@@ -65,6 +65,9 @@ LIST_PRICES = Prices(
 """Linux on demand and gp3: https://aws.amazon.com/ec2/pricing/on-demand/, /ebs/pricing/, /vpc/pricing/
 and /elasticloadbalancing/pricing/. A load balancer's capacity units are traffic, and not counted."""
 
+KMS_KEY_USD_PER_MONTH = 1.0
+"""A customer managed key before its first rotation: https://aws.amazon.com/kms/pricing/."""
+
 SIZES = {
     "t3.micro": (2, 1),
     "t3.small": (2, 2),

@@ -1,0 +1,8 @@
+"""Generate a user's own Pulumi project.
+
+blueprint.py    the cluster sizes, and the choices that define a project
+zones.py        availability zones that offer a size's instance types
+requirement.py  the requirement that points to Quorate's install source
+files.py        render the templates and write them without overwriting
+estimate.py     the monthly cost of a generated stack
+"""

@@ -1,0 +1,98 @@
+"""The cluster sizes that `quorate init` offers, and the choices that define a project."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+
+from quorate.errors import UsageError
+from quorate.settings.keys import CLUSTER, LONGEST_CLUSTER
+
+REGION = re.compile(r"[a-z]{2,4}(-[a-z]{1,16}){1,2}-[0-9]{1,2}")
+STACK = re.compile(r"[A-Za-z0-9][A-Za-z0-9_-]*")
+
+
+@dataclass(frozen=True)
+class Size:
+    """A starting configuration. Instance types are in order of preference."""
+
+    name: str
+    default_stack: str
+    zone_count: int
+    manager_types: tuple[str, ...]
+    worker_types: tuple[str, ...]
+    resilience: str
+
+
+TRIAL = Size(
+    name="trial",
+    default_stack="trial",
+    zone_count=1,
+    manager_types=("t3.small",),
+    worker_types=(),
+    resilience=(
+        "A trial cluster is one manager that also runs your services. It does not survive the loss of that "
+        "instance or its zone: services stop, and the swarm's state and local volumes are lost with the "
+        "instance. It uses 2 of a new account's 5 vCPUs, which leaves room for a successor during a "
+        "planned replacement."
+    ),
+)
+PRODUCTION = Size(
+    name="production",
+    default_stack="prod",
+    zone_count=3,
+    manager_types=("t3.small", "t3a.small"),
+    worker_types=("m6i.large", "m5.large"),
+    resilience=(
+        "Five managers keep their quorum after the loss of any one zone or any two managers. With three "
+        "workers the cluster starts with 16 vCPUs; a new account's quota is 5."
+    ),
+)
+LAB = Size(
+    name="lab",
+    default_stack="lab",
+    zone_count=3,
+    manager_types=("t3.small",),
+    worker_types=("t3.small", "t3a.small"),
+    resilience="The lab runs five managers (2-2-1) and three workers locally. It needs Linux and root.",
+)
+SIZES = {size.name: size for size in (TRIAL, PRODUCTION)}
+LAB_REGION = "us-east-1"
+LAB_ZONES = ("use1-az1", "use1-az2", "use1-az4")
+
+
+@dataclass(frozen=True)
+class Blueprint:
+    """Everything that varies between generated projects."""
+
+    name: str
+    stack: str
+    size: Size
+    region: str
+    zones: tuple[str, ...]
+
+    @property
+    def cluster(self) -> str:
+        return f"{self.name}-{self.stack}"
+
+    @property
+    def stack_file(self) -> str:
+        return f"Pulumi.{self.stack}.yaml"
+
+    @property
+    def is_lab(self) -> bool:
+        return self.size.name == LAB.name
+
+
+def check_names(name: str, stack: str, region: str) -> None:
+    """Raise UsageError for a name that Pulumi or AWS would reject."""
+    if not STACK.fullmatch(stack):
+        raise UsageError(f"invalid --stack {stack!r:.80}: use letters, digits, - and _, such as prod")
+    if not CLUSTER.fullmatch(f"{name}-{stack}") or name == "pulumi":
+        raise UsageError(
+            f"invalid project name {name!r:.80}: the cluster is named <project>-<stack>, which must start "
+            f"with a letter and have at most {LONGEST_CLUSTER} letters, digits, - and _. The prefixes aws, "
+            "ssm and sg- and the name pulumi are reserved. Choose another name with --name"
+        )
+    if not REGION.fullmatch(region):
+        raise UsageError(f"invalid region {region!r:.80}: expected an AWS region such as eu-central-1")

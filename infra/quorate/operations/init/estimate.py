@@ -1,0 +1,54 @@
+"""Estimate the monthly cost of a generated stack from the built-in list prices."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from quorate.layout.cost import KMS_KEY_USD_PER_MONTH, LIST_PRICES
+from quorate.settings import Settings
+from quorate.settings.preflight.capacity import nat_zones
+
+KMS_KEYS = 2
+"""One encrypts the volumes, the other the worker token."""
+EXCLUDED = (
+    "data transfer and NAT data processing",
+    "image builds and AMI snapshots",
+    "DynamoDB and KMS requests",
+    "KMS key rotations",
+    "surplus CPU credits",
+    "load balancers and nodes that you add",
+    "tax",
+)
+
+
+@dataclass(frozen=True)
+class CostItem:
+    """One line of an estimate. `monthly` covers the whole quantity."""
+
+    name: str
+    quantity: int
+    monthly: float
+
+
+def estimate(settings: Settings) -> list[CostItem]:
+    """Price each resource with a fixed charge, taking every group's preferred instance type.
+
+    This covers what the templates configure: on-demand instances, gp3 disks and NAT gateways.
+    """
+    prices = LIST_PRICES
+    groups = [("managers", sum(settings.spread), settings.manager_types[0], settings.disk_of(None))]
+    groups += [
+        ("workers", pool.first_desired, pool.instance_types[0], settings.disk_of(pool))
+        for pool in settings.workers
+    ]
+    rows: list[tuple[str, int, float]] = []
+    for role, count, instance_type, disk in groups:
+        rows.append((f"{role} ({instance_type})", count, prices.instances[instance_type] * prices.hours))
+        rows.append((f"disks of {role} ({disk.gib} GiB gp3)", count, disk.gib * prices.disk_gib))
+    gateways = len(nat_zones(settings))
+    rows += [
+        ("NAT gateways", gateways, prices.nat_gateway * prices.hours),
+        ("public IPv4 addresses", gateways, prices.public_address * prices.hours),
+        ("KMS keys", KMS_KEYS, KMS_KEY_USD_PER_MONTH),
+    ]
+    return [CostItem(name, quantity, round(quantity * price, 2)) for name, quantity, price in rows]

@@ -1,0 +1,91 @@
+"""Render a project's files and write them without overwriting anything."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Mapping
+from pathlib import Path
+
+import jinja2
+import yaml
+
+from quorate.errors import Failed
+from quorate.operations.init.blueprint import Blueprint
+from quorate.settings import Settings, parse
+
+OPTIONAL = (".gitignore", "compose.yaml")
+"""The project works without these, so the user's own file is kept and is not a conflict."""
+
+
+def render(blueprint: Blueprint, requirement: str) -> dict[str, str]:
+    """Return the contents of each file by name."""
+    environment = jinja2.Environment(
+        loader=jinja2.PackageLoader("quorate.operations.init"),
+        undefined=jinja2.StrictUndefined,
+        autoescape=False,  # noqa: S701 - the output is not HTML
+        keep_trailing_newline=True,
+        trim_blocks=True,
+    )
+    templates = {
+        "Pulumi.yaml": "project.yaml.j2",
+        blueprint.stack_file: f"stack-{blueprint.size.name}.yaml.j2",
+        "__main__.py": "main.py.j2",
+        "requirements.txt": "requirements.txt.j2",
+        "image.pkrvars.hcl": "image.pkrvars.hcl.j2",
+        "compose.yaml": "compose.yaml.j2",
+        ".gitignore": "gitignore.j2",
+    }
+    return {
+        name: environment.get_template(template).render(project=blueprint, requirement=requirement)
+        for name, template in templates.items()
+    }
+
+
+def stack_settings(blueprint: Blueprint, files: Mapping[str, str]) -> Settings:
+    """Parse the rendered stack file with the Pulumi program's rules."""
+    config = yaml.safe_load(files[blueprint.stack_file])["config"]
+    return parse(config | {"quorate:cluster": blueprint.cluster}, project="quorate", stack=blueprint.stack)
+
+
+def missing_files(directory: Path, files: Mapping[str, str]) -> dict[str, str]:
+    """Return the files that `directory` lacks. Raise Failed if a required one exists with other contents."""
+    if os.path.lexists(directory) and not directory.is_dir():
+        raise Failed(f"{directory} exists and is not a directory. Choose another directory")
+    existing = [name for name in (*files, "Pulumi.yml") if os.path.lexists(directory / name)]
+    conflicts = [
+        name
+        for name in existing
+        if name not in OPTIONAL and not _holds(directory / name, files.get(name, ""))
+    ]
+    if conflicts:
+        raise Failed(
+            f"{directory} already has {', '.join(conflicts)}, and init never overwrites files. "
+            "Nothing was written. Choose another directory"
+        )
+    return {name: text for name, text in files.items() if name not in existing}
+
+
+def write_files(directory: Path, files: Mapping[str, str]) -> None:
+    """Create all of the files, or none if there is an error or an interrupt."""
+    created: list[Path] = []
+    try:
+        directory.mkdir(parents=True, exist_ok=True)
+        for name, text in files.items():
+            with (directory / name).open("x", encoding="utf-8") as file:
+                created.append(directory / name)
+                file.write(text)
+    except BaseException as error:
+        for path in created:
+            path.unlink(missing_ok=True)
+        if isinstance(error, OSError):
+            raise Failed(
+                f"cannot write to {directory}: {error.strerror}. Choose another directory"
+            ) from error
+        raise
+
+
+def _holds(path: Path, text: str) -> bool:
+    try:
+        return path.is_file() and path.read_bytes() == text.encode()
+    except OSError:
+        return False

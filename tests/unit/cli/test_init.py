@@ -1,0 +1,197 @@
+"""`quorate init` generates a valid project, prices it and never overwrites."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+import yaml
+from moto import mock_aws
+
+from quorate.cli import init
+from quorate.errors import Failed, Unknown, UsageError
+from quorate.operations import offered_zones
+from quorate.operations.init import zones
+from quorate.operations.init.requirement import requirement_from
+from quorate.resources import resource_path
+from quorate.settings import parse
+from quorate.settings.preflight.check_quotas import quota_demands
+from quorate_lab.hosts.registry import ADDRESS
+
+TRIAL = ("--region", "us-east-1", "--zones", "use1-az1")
+PRODUCTION = ("--region", "us-east-1", "--size", "production")
+THREE_ZONES = ("--zones", "use1-az1,use1-az2,use1-az4")
+
+
+@pytest.fixture(autouse=True)
+def empty_directory(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("AWS_CONFIG_FILE", str(tmp_path / "none"))
+    monkeypatch.setenv("AWS_EC2_METADATA_DISABLED", "true")
+    for name in ("AWS_REGION", "AWS_DEFAULT_REGION", "AWS_PROFILE"):
+        monkeypatch.delenv(name, raising=False)
+
+
+@pytest.fixture
+def generate(capsys):
+    def run(*options):
+        assert init.run(["mine", *options, "--json"]) == 0
+        return json.loads(capsys.readouterr().out)
+
+    return run
+
+
+def config(stack):
+    return yaml.safe_load(Path(f"mine/Pulumi.{stack}.yaml").read_text())["config"]
+
+
+def offer(monkeypatch, zones_by_type):
+    def offered(region, name):
+        return offered_zones.OfferedZones(region, (), tuple(f"apne1-az{n}" for n in zones_by_type[name]))
+
+    monkeypatch.setattr(zones, "offered_zones", offered)
+
+
+def test_a_lab_project_reaches_only_the_lab_and_costs_nothing(generate):
+    result = generate("--lab")
+
+    ours = yaml.safe_load(resource_path("Pulumi.lab.yaml").read_text())["config"]
+    assert all(config("lab")[key] == value for key, value in ours.items() if key.startswith("aws:"))
+    assert parse(config("lab"), project="quorate", stack="lab").spread == (2, 2, 1)
+    assert f"image: {ADDRESS}/busybox" in Path("mine/compose.yaml").read_text()
+    assert result["cost"] is None and result["next"][:2] == ["cd mine", "quorate lab up"]
+
+
+def test_a_trial_and_its_successor_fit_a_new_accounts_quotas(capsys):
+    init.run(["mine", *TRIAL])
+
+    settings = parse(config("trial"), project="quorate", stack="trial")
+    assert settings.spread == (1,) and settings.managers_schedulable
+    assert all(demand.most <= demand.quota.default for demand in quota_demands(settings))
+    output = " ".join(capsys.readouterr().out.split())
+    assert "does not survive" in output and "56.08 USD" in output and "Not included: data transfer" in output
+
+
+def test_the_cost_includes_workers_disks_gateways_addresses_and_keys(generate):
+    cost = generate(*PRODUCTION, *THREE_ZONES)["cost"]
+    hourly = 5 * 0.0208 + 3 * 0.096 + 3 * (0.045 + 0.005)
+    assert cost["monthly"] == pytest.approx(hourly * 730 + 8 * 30 * 0.08 + 2)
+
+
+def test_prices_of_another_region_are_not_presented_as_local(capsys):
+    init.run(["mine", "--region", "eu-west-1", "--zones", "euw1-az1"])
+    assert "prices in eu-west-1 may be higher" in " ".join(capsys.readouterr().out.split())
+
+
+@pytest.mark.slow
+def test_zones_are_looked_up_in_ec2(generate):
+    with mock_aws():
+        assert generate(*PRODUCTION)["zones"] == ["use1-az1", "use1-az2", "use1-az4"]
+
+
+def test_zones_without_nat_and_types_that_are_not_offered_are_skipped(generate, monkeypatch):
+    offer(monkeypatch, {"t3.small": "1234", "t3a.small": "", "m6i.large": "12", "m5.large": "1234"})
+
+    result = generate("--region", "ap-northeast-1", "--size", "production")
+
+    assert result["zones"] == ["apne1-az1", "apne1-az2", "apne1-az4"]
+    assert config("prod")["quorate:managerInstanceTypes"] == ["t3.small"]
+    assert config("prod")["quorate:workers"][0]["instanceTypes"] == ["m5.large"]
+
+
+def test_a_region_with_two_zones_cannot_hold_production(generate, monkeypatch):
+    offer(monkeypatch, dict.fromkeys(["t3.small", "t3a.small", "m6i.large", "m5.large"], "12"))
+    with pytest.raises(Failed, match="3 or more zones"):
+        generate(*PRODUCTION)
+
+
+def test_a_failed_lookup_suggests_working_offline(generate, monkeypatch):
+    def unreachable(*_):
+        raise Unknown("timed out")
+
+    monkeypatch.setattr(zones, "offered_zones", unreachable)
+    with pytest.raises(Unknown, match="--zones"):
+        generate(*PRODUCTION)
+
+
+@pytest.mark.parametrize(
+    ("options", "message"),
+    [
+        ((), "pass --region"),
+        (("--lab", "--size", "trial"), "cannot be used with --lab"),
+        (("--lab", "--name", "a: {{ b }}"), "invalid project name"),
+        (("--lab", "--name", "aws-demo"), "reserved"),
+        ((*TRIAL, "--stack", "../up"), "invalid --stack"),
+        ((*TRIAL, "--stack", "lab"), "reserved"),
+        (("--region", "Frankfurt"), "invalid region"),
+        ((*PRODUCTION, "--zones", "us-east-1a"), "expected a zone ID"),
+        ((*PRODUCTION, "--zones", "use1-az1,use1-az2"), "3 or more"),
+        ((*PRODUCTION, "--zones", "use1-az1,use1-az2,euw1-az1"), "one region"),
+    ],
+)
+def test_invalid_options_write_nothing(generate, options, message):
+    with pytest.raises(UsageError, match=message):
+        generate(*options)
+    assert not Path("mine").exists()
+
+
+def test_a_name_that_yaml_reads_as_a_boolean_stays_a_string(generate):
+    generate("--lab", "--name", "no")
+    assert yaml.safe_load(Path("mine/Pulumi.yaml").read_text())["name"] == "no"
+
+
+def test_check_writes_nothing(generate):
+    assert "Pulumi.yaml" in generate(*TRIAL, "--check")["created"]
+    assert not Path("mine").exists()
+
+
+@pytest.mark.parametrize("create", [Path.write_text, Path.symlink_to])
+def test_one_conflict_prevents_every_write(generate, create):
+    Path("mine").mkdir()
+    create(Path("mine/requirements.txt"), "flask")
+    with pytest.raises(Failed, match="never overwrites"):
+        generate("--lab")
+    assert [path.name for path in Path("mine").iterdir()] == ["requirements.txt"]
+
+
+def test_a_second_run_adds_only_missing_files_and_keeps_the_users_compose_file(generate):
+    generate("--lab")
+    Path("mine/__main__.py").unlink()
+    Path("mine/compose.yaml").write_text("mine")
+
+    assert generate("--lab")["created"] == ["__main__.py"]
+    assert Path("mine/compose.yaml").read_text() == "mine"
+
+
+GIT = {"vcs_info": {"vcs": "git", "commit_id": "abc123", "requested_revision": "main"}}
+
+
+@pytest.mark.parametrize(
+    ("url", "details", "expected", "warns"),
+    [
+        ("https://example.com/q.git", GIT, "git+https://example.com/q.git@abc123", False),
+        ("https://me:SECRET@example.com:8443/q", GIT, "git+https://example.com:8443/q@abc123", True),
+        ("https://SECRET@example.com/q", GIT, "git+https://example.com/q@abc123", True),
+        ("ssh://git@example.com/q", GIT, "git+ssh://git@example.com/q@abc123", False),
+        ("ssh://git:SECRET@example.com/q", GIT, "git+ssh://git@example.com/q@abc123", True),
+        ("https://example.com/q.whl?X-Amz-Signature=SECRET", {}, "https://example.com/q.whl", True),
+        (
+            "https://example.com/q.zip",
+            {"subdirectory": "a"},
+            "https://example.com/q.zip#subdirectory=a",
+            False,
+        ),
+        ("file:///deleted%20folder/q.whl", {}, "file:///deleted%20folder/q.whl", True),
+    ],
+)
+def test_the_requirement_names_the_install_source_without_credentials(url, details, expected, warns):
+    requirement = requirement_from(json.dumps({"url": url, **details}))
+    assert requirement.line == f"quorate-swarm @ {expected}"
+    assert bool(requirement.warning) is warns and "SECRET" not in requirement.warning
+
+
+@pytest.mark.parametrize("record", ["", "[]", "{}", '{"url": 1}'])
+def test_an_unknown_source_never_falls_back_to_pypi(record):
+    requirement = requirement_from(record)
+    assert requirement.line.startswith("#") and requirement.warning
