@@ -30,23 +30,30 @@ class NodeChoice:
 
 
 def choose_nodes(
-    now: Occupancy, pool: Set[str], costs: Mapping[str, int], count: int, *, keep_zones: bool
+    now: Occupancy,
+    pool: Set[str],
+    costs: Mapping[str, int],
+    count: int,
+    *,
+    keep_zones: bool,
+    ranks: Mapping[str, int] | None = None,
 ) -> NodeChoice:
     """Chooses `count` nodes among those that `costs` names, or as many as may go without a shortage.
 
     `pool`: the ids of all its nodes; `costs`: what it costs to empty a node. First go nodes that take no
     tasks, then those of the fullest zone, there the cheapest. `keep_zones`: a zone whose loss leaves room
-    for every task now has to stay one.
+    for every task now has to stay one. `ranks` overrides the order: a lower rank goes first.
     """
     nodes = [node for node in now.nodes if node.id in pool]
     rules = _Rules(now, keep_zones)
-    together = _in_order(nodes, costs, count)
+    ranks = ranks or {}
+    together = _in_order(nodes, costs, count, ranks)
     if rules.shortage(together) is None:
         return NodeChoice(tuple(together))
     chosen: list[str] = []
     left, first = dict(costs), None
     while len(chosen) < count and len(costs) - len(left) - len(chosen) < MOST_REFUSED:
-        following = _in_order([node for node in nodes if node.id not in chosen], left, 1)
+        following = _in_order([node for node in nodes if node.id not in chosen], left, 1, ranks)
         if not following:
             break
         left.pop(following[0])
@@ -57,12 +64,17 @@ def choose_nodes(
     return NodeChoice(tuple(chosen), first if len(chosen) < count else None)
 
 
-def _in_order(nodes: Iterable[NodeInfo], costs: Mapping[str, int], count: int) -> list[str]:
+def _in_order(
+    nodes: Iterable[NodeInfo], costs: Mapping[str, int], count: int, ranks: Mapping[str, int]
+) -> list[str]:
     left = {node.id: node for node in nodes}
     zones = Counter(node.zone for node in left.values())
     chosen: list[str] = []
     while len(chosen) < count and (free := [node for node in left.values() if node.id in costs]):
-        best = min(free, key=lambda node: (node.active, -zones[node.zone], costs[node.id], node.id))
+        best = min(
+            free,
+            key=lambda node: (ranks.get(node.id, 0), node.active, -zones[node.zone], costs[node.id], node.id),
+        )
         chosen.append(best.id)
         zones[best.zone] -= 1
         del left[best.id]

@@ -42,8 +42,9 @@ class Inventories:
     """Inventories by instance ID. The default value means that nothing is known.
 
     `fresh`: instances polled recently enough to decide a termination. `errors`: by instance, why the last
-    poll failed. `replicas`: by name, the services with replicated mounts. `restored`: whether the inventories
+    poll failed. `replicas`: by name, the services with local mounts. `restored`: whether the inventories
     of earlier leaders are included. `problems`: failures that concern all nodes, by subject.
+    `invalid_labels`: by service name, what is wrong with its marks.
     """
 
     nodes: Mapping[str, NodeInventory] = field(default_factory=dict)
@@ -52,3 +53,4 @@ class Inventories:
     replicas: Mapping[str, Replicas] = field(default_factory=dict)
     restored: bool = False
     problems: Mapping[str, str] = field(default_factory=dict)
+    invalid_labels: Mapping[str, str] = field(default_factory=dict)

@@ -7,5 +7,6 @@ cgroups.py           a container's counters, from its control group of version 1
 take_samples.py      readings of all tasks, and the samples between two of them
 samples_text.py      the samples as Prometheus text
 history_file.py      maximum and 95th percentile of every five minutes, for a day
+inventory.py         the volumes and bind mounts that store data on this node
 sample_server.py     the port, and who may ask what there
 """

@@ -10,6 +10,7 @@ from threading import Thread
 from quorate.agent.environment import read_environment
 from quorate.agent.journal import Journal
 from quorate.agent.sampler.history_file import HistoryFile
+from quorate.agent.sampler.inventory import InventoryReader
 from quorate.agent.sampler.sample_server import ManagerAddresses, SampleServer
 from quorate.agent.sampler.take_samples import Sampler
 from quorate.agent.sampler.task_containers import TaskContainers
@@ -24,8 +25,9 @@ def main() -> int:
     history = HistoryFile(environment.history, journal)
     sampler = Sampler(TaskContainers(environment.docker), history, journal)
     managers = ManagerAddresses(environment.docker)
+    inventory = InventoryReader(environment.docker, environment.history.with_name("mounts.json"), journal)
     try:
-        server = SampleServer((EVERY_ADDRESS, SAMPLES_PORT), sampler, history, managers.includes)
+        server = SampleServer((EVERY_ADDRESS, SAMPLES_PORT), sampler, history, managers.includes, inventory)
     except OSError as error:
         journal.say(f"failed: port {SAMPLES_PORT}: {error.strerror}. No service may publish it")
         return 1

@@ -2,8 +2,8 @@
 
 The security group decides who reaches the port from elsewhere: managers, and what `metricsFrom` names. Two
 things it cannot decide. This node's own containers reach the port without passing it, and are refused. And a
-Prometheus may read the last samples alone: a new sample, which calls into tasks, and the history are for
-managers.
+Prometheus may read the last samples alone: a new sample, which calls into tasks, the history and the
+inventory are for managers.
 """
 
 from __future__ import annotations
@@ -22,9 +22,11 @@ from urllib.parse import parse_qs
 
 from quorate.agent.sampler.engine_look import ENGINE_SECONDS, EngineLook
 from quorate.agent.sampler.history_file import HistoryFile
+from quorate.agent.sampler.inventory import InventoryReader
 from quorate.agent.sampler.samples_text import samples_text
 from quorate.agent.sampler.take_samples import Sampler
 from quorate.contract.bridge_pools import BRIDGE_POOLS
+from quorate.contract.inventory import INVENTORY_PATH, write_inventory
 from quorate.contract.samples import METRICS_PATH, read_question
 from quorate.contract.usage_periods import HISTORY_PATH
 from quorate.errors import Unknown
@@ -69,10 +71,15 @@ class SampleServer(ThreadingTCPServer):
     daemon_threads = True
 
     def __init__(
-        self, address: tuple[str, int], sampler: Sampler, history: HistoryFile, manages: Callable[[str], bool]
+        self,
+        address: tuple[str, int],
+        sampler: Sampler,
+        history: HistoryFile,
+        manages: Callable[[str], bool],
+        inventory: InventoryReader | None = None,
     ) -> None:
         super().__init__(address, _Handler)
-        self.sampler, self.history, self.manages = sampler, history, manages
+        self.sampler, self.history, self.manages, self.inventory = sampler, history, manages, inventory
 
     def verify_request(self, request: Any, client_address: Any) -> bool:
         return not any(IPv4Address(client_address[0]) in pool.base for pool in BRIDGE_POOLS)
@@ -89,7 +96,7 @@ class _Handler(BaseHTTPRequestHandler):
 
     def do_GET(self) -> None:
         path, _, query = self.path.partition("?")
-        if path not in {METRICS_PATH, HISTORY_PATH}:
+        if path not in {METRICS_PATH, HISTORY_PATH, INVENTORY_PATH}:
             self._refuse(HTTPStatus.NOT_FOUND, f"the samples are at {METRICS_PATH}")
         elif path == METRICS_PATH and not query:
             self._send(HTTPStatus.OK, CONTENT_TYPE, samples_text(self.server.sampler.latest).encode())
@@ -100,11 +107,19 @@ class _Handler(BaseHTTPRequestHandler):
                 self._answer_manager(path, query)
             except ValueError as error:
                 self._refuse(HTTPStatus.BAD_REQUEST, str(error))
+            except Unknown as error:
+                self._refuse(HTTPStatus.SERVICE_UNAVAILABLE, str(error))
 
     def _answer_manager(self, path: str, query: str) -> None:
         if path == METRICS_PATH:
             tasks = self.server.sampler.answer(read_question(query))
             self._send(HTTPStatus.OK, CONTENT_TYPE, samples_text(tasks).encode())
+        elif path == INVENTORY_PATH:
+            if self.server.inventory is None:
+                raise Unknown("this sampler has no inventory")
+            self._send(
+                HTTPStatus.OK, "application/json", write_inventory(self.server.inventory.read()).encode()
+            )
         else:
             keys = parse_qs(query)
             lines = self.server.history.lines(float(keys.get("since", ["0"])[0]), keys.get("service", ()))

@@ -54,7 +54,7 @@ class Verdict:
 
     `name` identifies it in messages, and `reason` completes a sentence that begins with that name. `data`
     lists everything that termination would destroy, with or without consent. `note` says where the inventory
-    came from if the node did not just report it.
+    came from if the node did not just report it. Unless `complete`, the node may hold further data.
     """
 
     instance: str
@@ -64,6 +64,7 @@ class Verdict:
     data: tuple[LocalMount, ...] = ()
     replicated: tuple[LocalMount, ...] = ()
     note: str = ""
+    complete: bool = True
 
     @property
     def allowed(self) -> bool:
@@ -135,10 +136,11 @@ class Gate:
         keep_copies: int = 1,
     ) -> Verdict:
         """Like `check`, but accept an inventory of any age. Use it to rank candidates, never to terminate."""
-        nodes, one = self._nodes(instance), self._view.assignment_of.get(instance)
-        data, replicated = self._holdings(instance)
-        name = f"{nodes[0].hostname_or_id} ({instance})" if nodes else instance
-        verdict = Verdict(instance, name, data=data, replicated=replicated, note=self._note(instance))
+        name, one = self.name(instance), self._view.assignment_of.get(instance)
+        data, replicated = self.holdings(instance)
+        unknown = self._why_unknown(instance)
+        note = "its volumes are unknown" if unknown else self._note(instance)
+        verdict = Verdict(instance, name, data=data, replicated=replicated, note=note, complete=not unknown)
         if one is not None and one.listed.protected:
             reason = "is protected from scale-in" + (f" and holds {_listed(data)}" if data else "")
             return replace(verdict, outcome=Outcome.PROTECTED, reason=reason)
@@ -147,10 +149,10 @@ class Gate:
         if delete_volumes is None or delete_volumes:
             if kept := [mount for mount in data if mount.name not in (delete_volumes or ())]:
                 return replace(verdict, outcome=Outcome.DATA, reason=f"holds {_listed(kept)}")
-            if unknown := self._why_unknown(instance):
+            if unknown:
                 polled = instance in self._known.errors or instance in self._known.fresh
                 outcome = Outcome.UNKNOWN if polled else Outcome.PENDING
-                return replace(verdict, outcome=outcome, reason=f"may hold data: {unknown}")
+                return replace(verdict, outcome=outcome, reason=f"may hold data: {unknown}", note="")
         # Consent to everything is meant for unmarked data. Only naming a replica waives its health check.
         for mount in (mount for mount in replicated if mount.name not in (delete_volumes or ())):
             for service in mount.services:
@@ -159,6 +161,11 @@ class Gate:
                     return replace(verdict, outcome=Outcome.WAIT, reason=reason)
         return verdict
 
+    def name(self, instance: str) -> str:
+        """Return the instance's name for messages."""
+        hostname = next((node.hostname for node in self._nodes(instance)), "")
+        return instance if hostname in {"", instance} else f"{hostname} ({instance})"
+
     def _nodes(self, instance: str) -> list[Node]:
         one = self._view.assignment_of.get(instance)
         return self._view.nodes_of(one) if one else self._view.nodes_labelled.get(instance, [])
@@ -166,7 +173,7 @@ class Gate:
     def _responds(self, instance: str) -> bool:
         return any(map(responds, self._nodes(instance)))
 
-    def _holdings(self, instance: str) -> tuple[tuple[LocalMount, ...], tuple[LocalMount, ...]]:
+    def holdings(self, instance: str) -> tuple[tuple[LocalMount, ...], tuple[LocalMount, ...]]:
         """Return the instance's data and its replicas, after applying its pool's patterns."""
         inventory = self._known.nodes.get(instance) or NodeInventory()
         data, replicated = list(inventory.data), list(inventory.replicated)
@@ -205,7 +212,7 @@ class Gate:
 
     def _why_wait(self, instance: str, service: str, leaving: Collection[str], keep_copies: int) -> str:
         for other in sorted({*leaving, *self._terminating} - {instance}):
-            if any(service in mount.services for mount in self._holdings(other)[1]):
+            if any(service in mount.services for mount in self.holdings(other)[1]):
                 return f"{other}, which also holds a replica of {service}, is leaving"
         replicas, own = self._known.replicas[service], {node.id for node in self._nodes(instance)}
         running = [node for node in replicas.running_on if node in self._serving]
@@ -238,7 +245,7 @@ class Gate:
     def _note(self, instance: str) -> str:
         inventory = self._known.nodes.get(instance)
         if inventory is not None and inventory.from_specs:
-            cause = "runs an older agent" if self._responds(instance) else "never reported an inventory"
+            cause = "never reported an inventory" if instance in self._known.errors else "runs an older agent"
             return f"according to service specs, because the node {cause}; leftover volumes may be missing"
         return "according to its last inventory" if inventory and instance in self._known.errors else ""
 

@@ -1,0 +1,170 @@
+"""Schedules inventory polls in a background thread, so that no pass of the leader waits for one."""
+
+from __future__ import annotations
+
+import math
+import time
+from collections.abc import Callable, Collection, Mapping
+from dataclasses import dataclass, field, replace
+from threading import Thread
+
+from quorate.agent.journal import Journal
+from quorate.agent.steward.data.poll import Fetch, Target, fetch_inventories, poll
+from quorate.agent.steward.data.store import InventoryStore
+from quorate.agent.steward.failures import describe_error
+from quorate.errors import Failed, Unknown
+from quorate.swarm.engine import Engine
+from quorate.swarm.inventories import Inventories, NodeInventory
+from quorate.swarm.snapshot import Snapshot
+
+POLL_SECONDS = 30.0  # between routine polls of all nodes, and between retries of the store
+FRESH_SECONDS = 10.0  # for which an inventory can justify a termination
+NO_TARGET = Target()
+
+
+@dataclass(frozen=True)
+class Polled:
+    """When a poll of an instance finished, and its nodes' state and the latest requests when it began."""
+
+    at: float
+    state: object
+    requests: object
+
+
+def in_thread(work: Callable[[], None]) -> None:
+    Thread(target=work, name="inventory", daemon=True).start()
+
+
+@dataclass
+class InventoryCollector:
+    """One leader's inventories. Only the background thread uses `engine` and `store`: do not share them."""
+
+    engine: Engine
+    store: InventoryStore
+    journal: Journal
+    clock: Callable[[], float] = time.monotonic
+    fetch: Fetch = fetch_inventories
+    spawn: Callable[[Callable[[], None]], None] = in_thread
+    _result: tuple[Inventories, Mapping[str, Polled]] = field(default_factory=lambda: (Inventories(), {}))
+    """Replaced as a whole, so that the leader can read it without a lock."""
+    _busy: bool = False
+    _waiting_since: float | None = None
+    _next_poll: float = -math.inf
+    _saved: Mapping[str, NodeInventory] | None = None
+    _store_retry: float = -math.inf
+    _store_problem: str = ""
+
+    def attach(self, snapshot: Snapshot) -> Snapshot:
+        """Return the snapshot with the inventories collected so far. Does no I/O."""
+        known, polled = self._result
+        targets, requests = _targets(snapshot), _request_ids(snapshot)
+        # A requested result counts however long the last pass took, or a slow leader would never decide.
+        oldest = (self.clock() if self._waiting_since is None else self._waiting_since) - FRESH_SECONDS
+        fresh = frozenset(
+            instance
+            for instance, one in polled.items()
+            if one.at >= oldest
+            and (one.state, one.requests) == (targets.get(instance, NO_TARGET).state, requests)
+        )
+        problems = {**known.problems, **({"table": self._store_problem} if self._store_problem else {})}
+        return replace(snapshot, inventories=replace(known, fresh=fresh, problems=problems))
+
+    def step(self, snapshot: Snapshot, requested: Collection[str], epoch: int | None) -> None:
+        """Start polling the requested instances and those that are due. Never waits."""
+        self._waiting_since = self.clock() if requested else None
+        if self._busy:
+            return
+        targets, (_, polled) = _targets(snapshot), self._result
+        routine = self.clock() >= self._next_poll
+        if routine:
+            self._next_poll = self.clock() + POLL_SECONDS
+        due = {instance: targets.get(instance, NO_TARGET) for instance in requested}
+        for instance, target in targets.items():
+            if routine or instance not in polled or polled[instance].state != target.state:
+                due[instance] = target
+        if not due:
+            return
+        self._busy = True
+        try:
+            self.spawn(lambda: self._run(snapshot, due, epoch))
+        except RuntimeError as error:
+            self._busy = False
+            self.journal.say_once("inventory", f"cannot start the inventory poll: {error}")
+
+    def _run(self, snapshot: Snapshot, due: Mapping[str, Target], epoch: int | None) -> None:
+        known, polled = self._result
+        try:
+            try:
+                known = poll(self._restore(known), due, self.engine, self.fetch)
+            except Exception as error:  # noqa: BLE001 - the gate must get a result, even if it is "unknown"
+                problem = f"the inventory poll failed: {describe_error(error)}"
+                errors = {**known.errors, **dict.fromkeys(due, problem)}
+                known = replace(known, errors=errors, replicas={}, problems={"poll": problem})
+            now, requests = self.clock(), _request_ids(snapshot)
+            polled = {**polled, **{key: Polled(now, target.state, requests) for key, target in due.items()}}
+            gone = _gone(snapshot, {*known.nodes, *polled} - due.keys())
+            known = replace(
+                known,
+                nodes={key: one for key, one in known.nodes.items() if key not in gone},
+                errors={key: one for key, one in known.errors.items() if key not in gone},
+            )
+            self._result = known, {key: one for key, one in polled.items() if key not in gone}
+            self._save(known, epoch)
+        finally:
+            self._busy = False
+
+    def _restore(self, known: Inventories) -> Inventories:
+        if known.restored or self.clock() < self._store_retry:
+            return known
+        try:
+            self._saved, self._store_problem = self.store.load(), ""
+        except (Unknown, Failed) as error:
+            self._store_failed("read", error)
+            return known
+        reported = {instance: one for instance, one in known.nodes.items() if not one.from_specs}
+        return replace(known, nodes={**known.nodes, **self._saved, **reported}, restored=True)
+
+    def _save(self, known: Inventories, epoch: int | None) -> None:
+        # A write before the first read would erase what earlier leaders knew.
+        if not known.restored or epoch is None or self.clock() < self._store_retry:
+            return
+        try:
+            if known.nodes != self._saved:
+                self.store.save(known.nodes, epoch)
+            self._saved, self._store_problem = known.nodes, ""
+        except (Unknown, Failed) as error:
+            self._saved = None
+            self._store_failed("write", error)
+
+    def _store_failed(self, verb: str, error: Exception) -> None:
+        self._store_retry = self.clock() + POLL_SECONDS
+        self._store_problem = (
+            f"cannot {verb} the stored volume inventories: {error}. If access is denied, run `pulumi up`"
+        )
+        self.journal.say_once("inventory", self._store_problem)
+
+
+def _targets(snapshot: Snapshot) -> dict[str, Target]:
+    """Return the instances that are in service or have a labelled node."""
+    addresses = {one.id: one.address or "" for zone in snapshot.zones.values() for one in zone.values()}
+    listed = (one for group in (snapshot.groups or {}).values() for one in group.instances)
+    targets = {one.id: Target(addresses.get(one.id, "")) for one in listed if one.in_service}
+    for node in snapshot.nodes:
+        if instance := node.instance:
+            nodes = (*targets.get(instance, NO_TARGET).nodes, node)
+            targets[instance] = Target(addresses.get(instance, node.address), nodes)
+    return targets
+
+
+def _gone(snapshot: Snapshot, instances: set[str]) -> set[str]:
+    """Return those of the instances that neither a group nor the swarm lists any longer."""
+    if snapshot.groups is None:
+        return set()
+    listed = {one.id for group in snapshot.groups.values() for one in group.instances}
+    return instances - listed - {node.instance for node in snapshot.nodes}
+
+
+def _request_ids(snapshot: Snapshot) -> object:
+    """Identify the operator's latest requests: each is decided on inventories taken after it was made."""
+    requests = snapshot.requests
+    return requests and (requests.last_check, requests.request and requests.request.id)

@@ -1,0 +1,104 @@
+"""One round of inventory requests, and the fallbacks for nodes that do not return one."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, replace
+
+from quorate.agent.steward.data.gate import responds
+from quorate.agent.steward.data.specs import ServiceSpecs
+from quorate.agent.steward.failures import describe_error
+from quorate.contract.inventory import INVENTORY_PATH, LocalMount, MountKind, read_inventory
+from quorate.contract.labels import LABEL_REPLICATED
+from quorate.contract.port_numbers import SAMPLES_PORT
+from quorate.swarm.engine import Engine
+from quorate.swarm.http_pages import FetchedPage, PageAddress, fetch_pages
+from quorate.swarm.inventories import Inventories, NodeInventory
+from quorate.swarm.snapshot import Node
+from quorate.swarm.volume_marks import invalid_marks
+from quorate.swarm.volumes import local_mounts
+
+RESPONSE_SECONDS = 5.0
+MAX_BYTES = 500_000  # of one response: about 5,000 volumes
+
+Fetch = Callable[[Sequence[str]], Sequence[FetchedPage]]
+
+
+@dataclass(frozen=True)
+class Target:
+    """An instance to poll. It has several nodes after rejoining the swarm, and none after removal."""
+
+    address: str = ""
+    nodes: tuple[Node, ...] = ()
+
+    @property
+    def state(self) -> frozenset[tuple[str, str, bool]]:
+        """An inventory is out of date once this changes, for example when a drain completes."""
+        return frozenset((node.id, node.availability, responds(node)) for node in self.nodes)
+
+
+def fetch_inventories(addresses: Sequence[str], port: int = SAMPLES_PORT) -> Sequence[FetchedPage]:
+    pages = [PageAddress(address, port, INVENTORY_PATH) for address in addresses]
+    return fetch_pages(pages, RESPONSE_SECONDS, MAX_BYTES)
+
+
+def poll(known: Inventories, targets: Mapping[str, Target], engine: Engine, fetch: Fetch) -> Inventories:
+    """Return `known`, updated with a new inventory or an error for each target."""
+    specs, problem, invalid = None, "", {}
+    try:
+        services = engine.services()
+        invalid = {one.name: "; ".join(found) for one in services if (found := invalid_marks(one.labels))}
+        stateful = [one.id for one in services if local_mounts(one.spec) or LABEL_REPLICATED in one.labels]
+        specs = ServiceSpecs(services, engine.tasks(services=stateful) if stateful else ())
+    except Exception as error:  # noqa: BLE001 - the nodes' own inventories are useful without the specs
+        problem = f"cannot read the services' mounts: {describe_error(error)}"
+    addresses = {instance: target.address for instance, target in targets.items() if target.address}
+    pages = dict(zip(addresses, fetch(list(addresses.values())), strict=True))
+    nodes, errors = dict(known.nodes), dict(known.errors)
+    for instance, target in targets.items():
+        page, last = pages.get(instance, FetchedPage(trouble="no address")), nodes.get(instance)
+        mounts, trouble = _parse(page)
+        if not trouble:
+            nodes[instance] = specs.classify(mounts) if specs else _classify_as_before(mounts, last)
+            errors[instance] = problem if mounts else ""
+            continue
+        errors[instance] = f"the inventory request to port {SAMPLES_PORT} failed: {trouble}"
+        # Agents without inventories return 404, and the oldest do not listen. A node that has ever reported
+        # an inventory is not one of those: its sampler has failed.
+        never_reported = last.from_specs if last else known.restored
+        older = trouble == "HTTP status 404" or (trouble == "connection refused" and never_reported)
+        if specs and (last or (target.nodes and (older or never_reported))):
+            nodes[instance] = _infer(specs, target, last)
+            errors[instance] = "" if older else errors[instance]
+    return replace(
+        known,
+        nodes=nodes,
+        errors={instance: error for instance, error in errors.items() if error},
+        replicas=specs.replicas() if specs else {},
+        problems={"services": problem} if problem else {},
+        invalid_labels=invalid,
+    )
+
+
+def _parse(page: FetchedPage) -> tuple[tuple[LocalMount, ...], str]:
+    try:
+        return ((), page.trouble) if page.trouble else (read_inventory(page.body), "")
+    except ValueError:
+        return (), "invalid response"
+
+
+def _classify_as_before(mounts: Sequence[LocalMount], last: NodeInventory | None) -> NodeInventory:
+    disposable = set(last.disposable if last else ()).intersection(mounts)
+    return NodeInventory(tuple(one for one in mounts if one not in disposable), (), tuple(sorted(disposable)))
+
+
+def _infer(specs: ServiceSpecs, target: Target, last: NodeInventory | None) -> NodeInventory:
+    """Extend the last inventory from the specs: a task may have started after the node last reported."""
+    last = last or NodeInventory(from_specs=True)
+    mounts = list(last.mounts)
+    if last.from_specs and any(map(responds, target.nodes)):
+        mounts = [mount for mount in mounts if mount.kind is not MountKind.ANONYMOUS]
+    for node in target.nodes:
+        mounts += specs.in_use_on(node)
+        mounts += specs.possibly_left_on(node) if last.from_specs else ()
+    return replace(specs.classify(mounts), from_specs=last.from_specs, truncated=last.truncated)

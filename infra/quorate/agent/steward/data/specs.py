@@ -1,0 +1,90 @@
+"""What service specs say about local mounts: their marks, their replicas and their probable nodes."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
+
+from quorate.contract.inventory import LocalMount, MountKind, merge_mounts
+from quorate.placement import NodeInfo
+from quorate.placement.filters import satisfies
+from quorate.swarm.inventories import NodeInventory, Replicas
+from quorate.swarm.services import UPDATING, ServiceTask, SwarmService, constraints_of
+from quorate.swarm.snapshot import Node
+from quorate.swarm.volume_marks import MountClass, marked_class
+from quorate.swarm.volumes import local_mounts
+
+UNKNOWN_ATTRIBUTES = ("engine.", "node.platform.")
+"""A snapshot lacks these, so constraints on them are assumed to be met."""
+
+
+class ServiceSpecs:
+    """An index over all services and the tasks of those that have local mounts."""
+
+    def __init__(self, services: Sequence[SwarmService], tasks: Iterable[ServiceTask]) -> None:
+        self._by_name = {service.name: service for service in services}
+        self._mounts = {service.id: local_mounts(service.spec) for service in services}
+        self._users: dict[str, list[str]] = defaultdict(list)
+        for service in services:
+            for mount in self._mounts[service.id]:
+                self._users[mount.name].append(service.name)
+        self._tasks_on: dict[str, list[ServiceTask]] = defaultdict(list)
+        self._tasks_of: dict[str, list[ServiceTask]] = defaultdict(list)
+        for task in tasks:
+            self._tasks_on[task.node].append(task)
+            self._tasks_of[task.service].append(task)
+        self._idle = [
+            service
+            for service in services
+            if self._mounts[service.id] and not any(task.node for task in self._tasks_of[service.id])
+        ]
+
+    def classify(self, mounts: Iterable[LocalMount]) -> NodeInventory:
+        """Sort mounts by their services' labels. Where the services disagree, the safest class wins."""
+        found: dict[MountClass, list[LocalMount]] = defaultdict(list)
+        for mount in merge_mounts(mounts):
+            names = mount.services or tuple(sorted(self._users.get(mount.name, ())))
+            classes = {
+                marked_class(mount, service.spec) if service else MountClass.DATA
+                for service in map(self._by_name.get, names)
+            }
+            safest = next((one for one in MountClass if one in classes), MountClass.DATA)
+            found[safest].append(replace(mount, services=names))
+        return NodeInventory(
+            data=tuple(found[MountClass.DATA]),
+            replicated=tuple(found[MountClass.REPLICATED]),
+            disposable=tuple(found[MountClass.DISPOSABLE]),
+        )
+
+    def in_use_on(self, node: Node) -> Iterator[LocalMount]:
+        """Yield the mounts of the tasks that were alive when the node last reported to Swarm."""
+        for task in self._tasks_on[node.id]:
+            if task.alive:
+                yield from self._mounts.get(task.service, ())
+
+    def possibly_left_on(self, node: Node) -> Iterator[LocalMount]:
+        """Yield the mounts of the node's former tasks, and of idle services that may have run there."""
+        info = NodeInfo(node.id, node.hostname, node.address, node.role, labels=node.labels)
+        services = {task.service for task in self._tasks_on[node.id]}
+        # Scaling to 0 deletes a service's task history, so only its constraints limit where it has run.
+        for service in () if node.member and node.availability == "drain" else self._idle:
+            constraints = (one.strip() for one in constraints_of(service.spec))
+            if all(one.lower().startswith(UNKNOWN_ATTRIBUTES) or satisfies(info, one) for one in constraints):
+                services.add(service.id)
+        for key in services:
+            yield from (one for one in self._mounts.get(key, ()) if one.kind is not MountKind.ANONYMOUS)
+
+    def replicas(self) -> dict[str, Replicas]:
+        """Return the task counts of the services whose tasks were listed, by name."""
+        found = {}
+        for name, service in self._by_name.items():
+            wanted = [task for task in self._tasks_of[service.id] if task.wanted in {"running", "ready"}]
+            if wanted and not service.is_job:
+                found[name] = Replicas(
+                    desired=service.replicas or len({task.node for task in wanted}),
+                    running_on=tuple(task.node for task in wanted if task.state == "running"),
+                    is_global=service.replicas is None,
+                    updating=service.update in UPDATING,
+                )
+        return found

@@ -1,0 +1,80 @@
+"""Keeps the last inventories in the coordination table, so that a new leader knows unresponsive nodes."""
+
+from __future__ import annotations
+
+import base64
+import json
+import zlib
+from collections.abc import Mapping
+from dataclasses import asdict, dataclass, replace
+from typing import Any
+
+from quorate.contract.inventory import SCHEMA, read_mount
+from quorate.contract.items import DOCUMENT, INVENTORY_ITEM, ITEM_KEY
+from quorate.errors import Unknown
+from quorate.swarm.aws import Aws
+from quorate.swarm.inventories import NodeInventory
+
+MAX_BYTES = 300_000  # DynamoDB limits an item to 400 KB
+MAX_JSON_BYTES = 20_000_000
+LISTS = ("data", "replicated", "disposable")
+
+
+@dataclass(frozen=True)
+class InventoryStore:
+    """One compressed item for all nodes. Both methods raise what `Aws` raises."""
+
+    aws: Aws
+    table: str
+
+    def load(self) -> dict[str, NodeInventory]:
+        item = self.aws.get_item(self.table, INVENTORY_ITEM)
+        try:
+            return {} if item is None else decode(item.get(DOCUMENT, {}).get("S", ""))
+        except ValueError as error:
+            raise Unknown(f"{error}. Delete the item {INVENTORY_ITEM} from table {self.table}") from error
+
+    def save(self, nodes: Mapping[str, NodeInventory], epoch: int) -> None:
+        """Replace the item, unless a later leader has written it."""
+        number = {"N": str(epoch)}
+        item = {ITEM_KEY: {"S": INVENTORY_ITEM}, "number": number, DOCUMENT: {"S": encode(nodes)}}
+        condition = "attribute_not_exists(id) OR #n <= :n"
+        self.aws.put_item(self.table, item, condition, {"#n": "number"}, {":n": number})
+
+
+def encode(nodes: Mapping[str, NodeInventory]) -> str:
+    """Serialize the inventories, truncating the longest ones until the result fits into an item."""
+    limit = max((len(inventory.mounts) for inventory in nodes.values()), default=0)
+    while True:
+        listed = {instance: asdict(_truncate(inventory, limit)) for instance, inventory in nodes.items()}
+        text = json.dumps({"schema": SCHEMA, "nodes": listed}).encode()
+        document = base64.b64encode(zlib.compress(text)).decode()
+        if not limit or (len(document) <= MAX_BYTES and len(text) <= MAX_JSON_BYTES):
+            return document
+        limit //= 4
+
+
+def decode(document: str) -> dict[str, NodeInventory]:
+    """Parse the result of `encode`. Raises ValueError."""
+    try:
+        raw = json.loads(zlib.decompressobj().decompress(base64.b64decode(document), MAX_JSON_BYTES))
+        if raw["schema"] == SCHEMA:
+            return {instance: _read(one) for instance, one in raw["nodes"].items()}
+    except (zlib.error, ValueError, LookupError, TypeError, AttributeError, RecursionError) as error:
+        raise ValueError(f"invalid stored inventories ({type(error).__name__})") from error
+    raise ValueError(f"invalid stored inventories: expected schema {SCHEMA}")
+
+
+def _read(raw: Mapping[str, Any]) -> NodeInventory:
+    data, replicated, disposable = (tuple(map(read_mount, raw[key])) for key in LISTS)
+    return NodeInventory(data, replicated, disposable, bool(raw["from_specs"]), bool(raw["truncated"]))
+
+
+def _truncate(inventory: NodeInventory, limit: int) -> NodeInventory:
+    return replace(
+        inventory,
+        data=inventory.data[:limit],
+        replicated=inventory.replicated[:limit],
+        disposable=inventory.disposable[:limit],
+        truncated=inventory.truncated or max(len(inventory.data), len(inventory.replicated)) > limit,
+    )

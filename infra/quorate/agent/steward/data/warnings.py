@@ -1,0 +1,52 @@
+"""Warnings in `status` about data that would be lost with an instance."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Sequence
+
+from quorate.agent.steward.actions import Draft
+from quorate.agent.steward.data.gate import Gate
+from quorate.agent.steward.view import ClusterView
+
+MAX_NODES = 5  # named in one warning
+MAX_MOUNTS = 20  # with a warning of their own
+
+
+def warn_about_data(view: ClusterView, draft: Draft) -> None:
+    """Name each mount whose data is on one disk only, and everything that the inventories are missing."""
+    known, gate = view.snapshot.inventories, Gate(view, draft)
+    for subject, message in known.problems.items():
+        draft.warn("inventory-unknown", subject, message)
+    for service, message in known.invalid_labels.items():
+        draft.warn("invalid-label", service, f"service {service}: {message}")
+    holders: dict[str, list[str]] = defaultdict(list)
+    failing: dict[str, list[str]] = defaultdict(list)
+    exposed = set()
+    for one in view.assignments:
+        inventory = known.nodes.get(one.id)
+        if one.id in known.errors and one.stays and (node := view.only_ready_node(one)):
+            failing[known.errors[one.id]].append(node.hostname_or_id)
+        if inventory and (inventory.data or inventory.replicated):
+            source = " according to service specs" if inventory.from_specs else ""
+            for mount in gate.holdings(one.id)[0]:
+                holders[str(mount)].append(gate.name(one.id) + source)
+                if one.pool and "AZRebalance" not in one.group.suspended:
+                    exposed.add(one.pool)
+    for error, names in failing.items():
+        draft.warn("inventory-unknown", names[0], f"the volumes on {_some(names)} are unknown: {error}")
+    for pool in sorted(exposed):
+        message = (
+            f"AZRebalance can terminate nodes of pool {pool} that hold data. Run `pulumi up` to suspend it"
+        )
+        draft.warn("az-rebalance", pool, message)
+    for subject, names in sorted(holders.items())[:MAX_MOUNTS]:
+        message = f"{subject} on {_some(names)} exists on one disk only and is lost if the instance fails"
+        draft.warn("local-data", subject, message)
+    if (more := len(holders) - MAX_MOUNTS) > 0:
+        draft.warn("local-data", "other mounts", f"further mounts that exist on one disk only: {more}")
+
+
+def _some(names: Sequence[str]) -> str:
+    more = f" and {len(names) - MAX_NODES} more" if len(names) > MAX_NODES else ""
+    return ", ".join(sorted(names)[:MAX_NODES]) + more
