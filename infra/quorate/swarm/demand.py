@@ -46,6 +46,10 @@ class Demand:
     holds: Mapping[str, PoolHold] = field(default_factory=dict)
     roll: Request | None = None
     launch_failures: Mapping[str, str] = field(default_factory=dict)
+    running: Mapping[str, int] = field(default_factory=dict)
+    """The number of running tasks by service ID."""
+    desired: Mapping[str, int] = field(default_factory=dict)
+    """The number of tasks that Swarm wants running or ready, by service ID."""
 
 
 def read_demand(nodes: Iterable[Raw], services: Sequence[Raw], tasks: Sequence[Raw]) -> Demand:
@@ -55,6 +59,8 @@ def read_demand(nodes: Iterable[Raw], services: Sequence[Raw], tasks: Sequence[R
         _as_reserved(read_occupancy(nodes, services, alive), alive),
         tuple(map(read_service, services)),
         read_pending(tasks),
+        running=Counter(task.get("ServiceID", "") for task in alive if task["Status"]["State"] == "running"),
+        desired=Counter(task.get("ServiceID", "") for task in tasks),
     )
 
 

@@ -20,7 +20,7 @@ from quorate.contract.port_numbers import MANAGER_PORT
 from quorate.errors import Failed, Unknown
 from quorate.placement import Occupancy
 from quorate.swarm.demand import Demand, PendingTask, read_demand, read_pending
-from quorate.swarm.occupancy import read_occupancy
+from quorate.swarm.occupancy import Raw, read_occupancy
 from quorate.swarm.registry_login import RegistryLogin
 from quorate.swarm.services import ALIVE, UPDATING, ServiceTask, SwarmService, read_service, read_task
 from quorate.swarm.snapshot import Node
@@ -181,8 +181,13 @@ class Engine:
         self._ask(f"node update {node.id}", lambda api: api.update_node(node.id, node.version, spec))
 
     def prove_leadership(self, node_id: str) -> None:
-        """Commit a write through raft: this node's own spec, unchanged. It fails without a quorum."""
+        """Commit a write through raft: this node's own spec, unchanged. It fails without a quorum.
+
+        A follower forwards writes to the leader, so the write alone would succeed on any manager.
+        """
         node = read_node(self._ask("node inspect", lambda api: api.inspect_node(node_id)))
+        if not node.leader:
+            raise Failed(f"node {node_id} is not the leader")
         self.update_node(node)
 
     def remove_node(self, node_id: str) -> None:
@@ -206,13 +211,28 @@ class Engine:
     ) -> list[ServiceTask]:
         """Return the tasks on these nodes or of these services, also ended ones that Swarm still lists.
 
-        With `wanted`, only those for which Swarm wants this state.
+        With `wanted`, only those for which Swarm wants this state. Nodes and services are given by ID; one
+        that has been removed has no tasks.
         """
         filters = {"node": sorted(nodes), "service": sorted(services), "desired-state": wanted.split()}
         given = {key: values for key, values in filters.items() if values}
-        return [
-            read_task(raw) for raw in self._ask("task list", lambda api: cast(Any, api).tasks(filters=given))
-        ]
+        return [read_task(raw) for raw in self._list_tasks(given)]
+
+    def _list_tasks(self, filters: Mapping[str, list[str]]) -> list[Raw]:
+        """List tasks. The engine rejects the whole request if a filter names a removed node or service."""
+        try:
+            return list(self._ask("task list", lambda api: cast(Any, api).tasks(filters=filters)))
+        except EngineRefused as refusal:
+            if refusal.status != requests.codes.not_found:
+                raise
+            existing = {node.id for node in self.nodes()} | {service.id for service in self.services()}
+            remaining = {
+                key: [one for one in values if one in existing] if key in {"node", "service"} else values
+                for key, values in filters.items()
+            }
+            if remaining == filters:
+                raise
+        return self._list_tasks(remaining) if all(remaining.values()) else []
 
     def update_service(
         self, service: SwarmService, spec: Mapping[str, Any], login: RegistryLogin | None = None
@@ -253,15 +273,12 @@ class Engine:
             < status.get("DesiredTasks", 1)
             or read_service(raw).update in UPDATING
         ]
-        wanted = {"desired-state": "running", "service": unsure}
-        return read_pending(
-            self._ask("task list", lambda api: cast(Any, api).tasks(wanted)) if unsure else ()
-        )
+        wanted = {"desired-state": ["running"], "service": unsure}
+        return read_pending(self._list_tasks(wanted) if unsure else ())
 
     def tasks_alive(self, node_id: str) -> int:
         """Count the tasks on the node that have not ended."""
-        tasks = self._ask("task list", lambda api: cast(Any, api).tasks(filters={"node": node_id}))
-        return sum(task.get("Status", {}).get("State") in ALIVE for task in tasks)
+        return sum(task.alive for task in self.tasks(nodes=[node_id]))
 
 
 def read_nodes(raws: Sequence[Mapping[str, Any]]) -> tuple[Node, ...]:

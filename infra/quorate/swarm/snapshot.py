@@ -13,6 +13,7 @@ from quorate.contract.zone_types import NO_ZONE_ID, NO_ZONE_NAME, ZoneId, ZoneNa
 from quorate.placement import Occupancy
 from quorate.swarm.demand import Demand
 from quorate.swarm.ingress_state import IngressState
+from quorate.swarm.inventories import Inventories
 from quorate.swarm.pool_size import PoolSize
 from quorate.swarm.services import Workload
 
@@ -162,6 +163,9 @@ class Group:
     launches_nothing: str | None = None
     smallest: int = 0
     suspended: frozenset[str] = frozenset()
+    zone_names: tuple[ZoneName, ...] = ()
+    zones: tuple[ZoneId, ...] = ()
+    """The zones in which it launches; empty until the steward has looked up the IDs of `zone_names`."""
 
     @cached_property
     def size(self) -> PoolSize:
@@ -280,6 +284,7 @@ class Snapshot:
     ingress: IngressState = field(default_factory=IngressState)
     workload_known: bool = True
     """False if `workload` was not read. It is then empty, which does not mean that any node is empty."""
+    inventories: Inventories = field(default_factory=Inventories)
 
     @property
     def own_node(self) -> Node | None:

@@ -28,6 +28,7 @@ from quorate.agent.steward.actions import (
     Remove,
 )
 from quorate.contract.plan import Plan, PlannedPool, PlannedSlot
+from quorate.swarm.inventories import Inventories, NodeInventory
 from quorate.swarm.snapshot import Claim, Group, GroupInstance, Instance, Node, Snapshot
 
 ZONES = "abcdefghij"
@@ -176,7 +177,9 @@ def right_labels(line: HostLine, *, schedulable: bool = False) -> dict[str, str]
 
 def snapshot_of(scene: Scene) -> Snapshot:
     nodes = tuple(_node(line, scene) for line in scene.hosts.values() if line.node_id is not None)
+    inventories = {f"i-{name}": NodeInventory() for name in scene.hosts}
     return Snapshot(
+        inventories=Inventories(nodes=inventories, fresh=frozenset(inventories), restored=True),
         now=scene.at,
         node_id=f"n-{scene.me}",
         instance_id=f"i-{scene.me}",

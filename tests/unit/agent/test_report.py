@@ -9,6 +9,7 @@ from quorate.agent.steward.actions import Decision
 from quorate.agent.steward.report import CHANGE_SECONDS, REPORT_SECONDS, Reporter
 from quorate.contract.reports import Report
 from quorate.placement import Occupancy
+from quorate.swarm.demand import Demand
 
 from .scenes import changed, snapshot_of, whole
 
@@ -22,8 +23,8 @@ class Ledger:
         self.reports: list[Report] = []
         self.engine = self.table = self
 
-    def occupancy(self) -> Occupancy:
-        return Occupancy((), (), ())
+    def demand(self) -> Demand:
+        return Demand(Occupancy((), (), ()))
 
     def prove(self, node: str) -> None: ...
 

@@ -11,6 +11,7 @@ from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from typing import Any, Literal
 
+from quorate.agent.steward.awaited_successor import AwaitedSuccessor
 from quorate.agent.steward.failures import skipped
 from quorate.agent.steward.pool_memory import PoolMemory
 from quorate.agent.timers import DEFAULT_TIMERS, Timers
@@ -93,6 +94,8 @@ class MoveService:
     nodes: tuple[str, ...]
     tasks: int
     at_once: bool = False
+    mode: str = ""
+    """A `MoveMode` value."""
 
 
 @dataclass(frozen=True)
@@ -288,7 +291,8 @@ class Note:
 class Memory:
     """Moments of the monotonic clock, in seconds, that later decisions need.
 
-    `…_since`: when the first look found it so; a look that finds it otherwise, or does not know, forgets it.
+    `…_since`: when the first look found it so; a look that finds it otherwise forgets it. `poll_gaps.py`
+    handles failed polls.
     `fit_since` has "node/instance" pairs that may be promoted; `terminating_since`, `interrupted_since`,
     `launching_since` and `silent_since` have instances, `widened_since` services, the others node ids.
     `heartbeat_at` and `marked_at`: when an instance's termination hook last got a heartbeat, and when one was
@@ -311,6 +315,14 @@ class Memory:
     moves: Mapping[str, int] = field(default_factory=dict)
     """How often each service, by id, was made to leave the nodes that it leaves now."""
     pools: PoolMemory = field(default_factory=PoolMemory)
+    unregistered_since: Mapping[str, float] = field(default_factory=dict)
+    """Load balancer targets that are missing from their target group, as "target group/instance"."""
+    zone_polled_at: Mapping[str, float] = field(default_factory=dict)
+    """When each zone's instances were last read successfully."""
+    replacing_since: Mapping[str, float] = field(default_factory=dict)
+    """Tasks that are replacing another task, by ID."""
+    awaited_successors: Mapping[str, AwaitedSuccessor] | None = None
+    """By pool; None until this leader's first complete poll."""
 
 
 Since = Literal[
@@ -325,6 +337,8 @@ Since = Literal[
     "interrupted_since",
     "unfinished_since",
     "widened_since",
+    "replacing_since",
+    "unregistered_since",
 ]
 
 IDLE_SECONDS = 15.0  # until the next look when nothing is under way
@@ -342,6 +356,7 @@ class Decision:
     memory: Memory = field(default_factory=Memory)
     look_again: float = IDLE_SECONDS
     warnings: tuple[ReportedWarning, ...] = ()
+    refresh_inventories: frozenset[str] = frozenset()
 
 
 @dataclass
@@ -367,6 +382,11 @@ class Draft:
     """A member is still there whose successor counts already: it leaves before anybody else arrives."""
     warnings: list[ReportedWarning] = field(default_factory=list)
     timers: Timers = DEFAULT_TIMERS
+    refresh_inventories: set[str] = field(default_factory=set)
+    """Instances for which the termination gate needs a fresh inventory."""
+
+    def __post_init__(self) -> None:
+        self._blank = self.after
 
     @property
     def may_change_membership(self) -> bool:
@@ -398,7 +418,7 @@ class Draft:
         attempt, actions, notes, memory = Attempt(), len(self.actions), len(self.notes), self.after
         try:
             yield attempt
-        except Exception as error:
+        except Exception as error:  # noqa: BLE001 - no rule may stop membership repair
             del self.actions[actions:], self.notes[notes:]
             self.after, attempt.failed = memory, True
             self.warnings.append(skipped(subject, error))
@@ -414,13 +434,21 @@ class Draft:
         self._remember(what, since)
         return since
 
-    def record(self, what: Literal["heartbeat_at", "marked_at"], moments: Mapping[str, float]) -> None:
+    def record(
+        self, what: Literal["heartbeat_at", "marked_at", "zone_polled_at"], moments: Mapping[str, float]
+    ) -> None:
         """Remember these moments, and no others."""
         self._remember(what, dict(moments))
 
     def _remember(self, what: str, value: Mapping[str, float]) -> None:
         changed: dict[str, Any] = {what: value}
         self.after = replace(self.after, **changed)
+
+    def keep_unwritten_memory(self) -> None:
+        """Carry over the memory of rules that were skipped in this pass."""
+        blank, after = vars(self._blank), vars(self.after)
+        kept = {name: value for name, value in vars(self.before).items() if after[name] is blank[name]}
+        self.after = replace(self.after, **kept)
 
     def count_moves(self, moves: Mapping[str, int]) -> None:
         """Remember how often each of these services was made to move, and no others."""
@@ -431,5 +459,10 @@ class Draft:
 
     def decision(self) -> Decision:
         return Decision(
-            tuple(self.actions), tuple(self.notes), self.after, self.look_again, tuple(self.warnings)
+            tuple(self.actions),
+            tuple(self.notes),
+            self.after,
+            self.look_again,
+            tuple(self.warnings),
+            frozenset(self.refresh_inventories),
         )

@@ -51,6 +51,8 @@ from quorate.agent.steward.actions import (
     WriteAnswer,
     WriteForecast,
 )
+from quorate.agent.steward.failures import describe_error
+from quorate.agent.steward.isolation import Isolation
 from quorate.agent.steward.observe import Observer
 from quorate.contract.labels import (
     INGRESS_IN,
@@ -61,8 +63,9 @@ from quorate.contract.labels import (
     LABEL_INSTANCE,
     LABEL_UNNEEDED,
 )
+from quorate.contract.reports import ReportedWarning
 from quorate.contract.user_data import UserData
-from quorate.errors import Failed, Unknown
+from quorate.errors import Failed
 from quorate.swarm.aws import Aws
 from quorate.swarm.coordination import CoordinationTable
 from quorate.swarm.engine import Engine
@@ -70,6 +73,7 @@ from quorate.swarm.snapshot import Claim, Node, Snapshot
 from quorate.swarm.start_first import moved_spec, restored_spec, widened_spec
 
 PROOF_SECONDS = 3.0
+PROOF = "all AWS writes"  # the subject under which a failed proof of leadership backs off
 
 
 @dataclass
@@ -107,34 +111,49 @@ class Applier:
     clock: Callable[[], float] = time.monotonic
     done: list[str] = field(default_factory=list)
 
-    def apply(self, snapshot: Snapshot, decision: Decision) -> bool:
-        """Carry out every action in its order; return False if one failed.
+    def __post_init__(self) -> None:
+        self._retries = Isolation(self.clock)
+        self.applied: list[Action] = []
+        """The actions that `done` describes."""
+        self.warnings: list[ReportedWarning] = []
+        """The writes of the last decision that have failed repeatedly."""
 
-        After a failure in the swarm, or of the proof, the rest waits for the next look. One AWS call that
-        fails does not hold up the others.
+    def apply(self, snapshot: Snapshot, decision: Decision) -> bool:
+        """Carry out every action in order. Return False if one failed or is backing off.
+
+        After a failed swarm write or proof the snapshot may be stale, so the rest waits for the next poll.
+        A write that keeps failing backs off and no longer holds up the others, nor does a failed AWS call.
         """
-        self.done = []
-        proved_at, succeeded = float("-inf"), True
+        self.done, self.applied = [], []
+        proved_at, retries = float("-inf"), self._retries
         for action in decision.actions:
-            name = describe(action)
-            needs_proof = isinstance(action, AwsAction)
-            proved = False
+            name, needs_proof = describe(action), isinstance(action, AwsAction)
+            if retries.backing_off(name) or (needs_proof and retries.backing_off(PROOF)):
+                continue
+            subject = PROOF
             try:
                 if needs_proof and self.clock() - proved_at > PROOF_SECONDS:
                     self.leadership.prove(snapshot.node_id)
                     proved_at = self.clock()
-                proved = True
+                    retries.succeeded(PROOF)
+                subject = name
                 self._carry_out(action, snapshot)
-            except (Unknown, Failed) as error:
-                self.journal.say_once(f"failed {name}", f"{name} failed: {error}")
-                succeeded = False
-                if not needs_proof or not proved:
+            except Exception as error:  # noqa: BLE001 - one service's spec must not stop the steward
+                self.journal.say_once(f"failed {name}", f"{name} failed: {describe_error(error)}")
+                retries.failed(subject, error)
+                if (subject == PROOF or not needs_proof) and not retries.backing_off(subject):
                     break
                 continue
+            retries.succeeded(name)
             self.journal.forget(f"failed {name}")
             self.done.append(name)
+            self.applied.append(action)
             self.journal.say(name)
-        return succeeded
+        wanted = {PROOF, *map(describe, decision.actions)}
+        self.warnings = [
+            w for w in retries.warnings if w.subject in wanted and retries.backing_off(w.subject)
+        ]
+        return len(self.done) == len(decision.actions)
 
     def _carry_out(self, action: Action, snapshot: Snapshot) -> None:
         if isinstance(action, NodeAction):

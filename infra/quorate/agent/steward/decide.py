@@ -4,20 +4,30 @@
 comes out of it, and none while another is under way. What is unknown changes nothing. The dead leave before
 the new arrive, and the living leave after their successors have arrived.
 
-`decide` has the rules in their order; each is defined in the module that it is imported from. Whether the
-quorum allows a promotion or a demotion is said by `quorate.layout.membership_rules`.
+The rules run in two stages. The leader applies `decide_membership` before it reads any service, task or load
+balancer, and then runs `decide_workload`, whose rules are isolated from one another.
+`quorate.layout.membership_rules` determines whether the quorum allows a promotion or a demotion.
 """
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from quorate.agent.steward.actions import Decision, Draft, Memory
 from quorate.agent.steward.autoscale.scale_pools import note_silence, scale_pools
 from quorate.agent.steward.dissolve import being_deleted, dissolve, note_closing_slots
-from quorate.agent.steward.drain_leaving_nodes import drain_leaving, end_retained, record_leaving
+from quorate.agent.steward.drain_leaving_nodes import (
+    drain_leaving,
+    end_retained,
+    record_leaving,
+    release_leaving,
+)
+from quorate.agent.steward.failures import SKIPPED
 from quorate.agent.steward.ingress.place_targets import place_targets
 from quorate.agent.steward.ingress.targets_view import TargetsView
-from quorate.agent.steward.label_nodes import label_nodes
+from quorate.agent.steward.label_nodes import drain_unschedulable_managers, label_nodes
 from quorate.agent.steward.move_tasks import Moves
+from quorate.agent.steward.poll_gaps import bridge_failed_poll, bridge_failed_zones
 from quorate.agent.steward.promote_and_demote import (
     demote_departing_member,
     demote_gone_member,
@@ -30,34 +40,42 @@ from quorate.agent.steward.replace_silent import replace_silent_instance
 from quorate.agent.steward.serve_request import answer_check, serve_request
 from quorate.agent.steward.view import ClusterView
 from quorate.agent.steward.watch_launches import complete_launches, note_suspended_launches
+from quorate.agent.timers import DEFAULT_TIMERS, Timers
 from quorate.swarm.snapshot import Snapshot
 
+UNKNOWN_WORKLOAD_SECONDS = 5.0  # until the next poll after the workload could not be read
 
-def decide(snapshot: Snapshot, memory: Memory) -> Decision:
+
+def decide(snapshot: Snapshot, memory: Memory, timers: Timers = DEFAULT_TIMERS) -> Decision:
     """Return the actions of one pass of the leader, in the order in which they are to be carried out."""
-    draft = Draft(snapshot.now, memory)
+    draft = Draft(snapshot.now, memory, timers=timers)
+    if decide_membership(snapshot, draft):
+        decide_workload(snapshot, draft)
+    return draft.decision()
 
+
+def decide_membership(snapshot: Snapshot, draft: Draft) -> bool:
+    """Run the rules that need no workload. Return whether the workload rules can follow."""
     # Nodes that boot now need a token and an address to join. Both come from the swarm itself, so they are
     # published also while AWS says nothing about the nodes.
     publish_token(snapshot, draft)
     publish_addresses(snapshot, draft)
 
-    # Without the plan or the groups nothing tells a node that belongs here from one that does not. Only the
-    # instances that Auto Scaling is replacing are remembered; every other condition has to be seen anew.
+    # Without the plan or the groups nothing tells a node that belongs here from one that does not.
     if snapshot.plan is None or snapshot.groups is None:
         missing = "the plan" if snapshot.plan is None else "a complete list of the groups"
         draft.unknown("aws", f"AWS did not give {missing}: no node is changed until it does")
-        draft.record("marked_at", memory.marked_at)
+        bridge_failed_poll(draft)
         note_silence(draft)
         draft.look_within(2.0)
-        return draft.decision()
+        return False
     view = ClusterView(snapshot, snapshot.plan, snapshot.groups)
 
     # Once every slot is being deleted there is no quorum left to protect, and every other rule would only
     # hold up the end.
     if being_deleted(view):
         dissolve(view, draft)
-        return draft.decision()
+        return False
     note_closing_slots(view, draft)
     note_suspended_launches(view, draft)
 
@@ -85,29 +103,57 @@ def decide(snapshot: Snapshot, memory: Memory) -> Decision:
     # A node that is a member and whose launch hook nobody completes would be ended as a failed launch.
     complete_launches(view, draft)
 
-    # An operator's drain, and one for an instance that AWS ends, leave the services as they were.
-    moves = Moves(view, draft)
-    serve_request(view, moves, draft)
-
-    # AWS ends some instances in any case: their nodes can only be helped to leave in order.
-    drain_leaving(view, moves, draft)
-
-    # Pools follow the load. A node that is given back is drained like those above, and makes way for them.
-    scale_pools(view, moves, draft)
-    moves.carry_on()
-
-    # Only now is it known which nodes no drain wants: these get connections.
-    place_targets(TargetsView(view), moves.may_be_left, draft)
+    # Termination hooks hold managers that still vote, and release instances that have left the swarm.
+    release_leaving(view, draft)
 
     # Auto Scaling keeps a manager for whose leaving nobody vouched, until it is told that it may go.
     end_retained(view, draft)
 
     # Nothing forces an engine that hangs to leave, so it waits until no other member changes.
-    replace_silent_instance(view, draft)
+    with draft.isolated("replacement of unresponsive instances"):
+        replace_silent_instance(view, draft)
 
     # Nodes without a vote that are gone harm nobody, so they are cleared away last.
     remove_gone_nodes(view, draft)
+    bridge_failed_zones(snapshot, draft)
+    return True
 
-    # An answer about what a drain would do changes nothing, so it never holds up what does.
-    answer_check(view, draft)
-    return draft.decision()
+
+def decide_workload(snapshot: Snapshot, draft: Draft) -> None:
+    """Run the rules for drains, autoscaling and load balancers, after `decide_membership` returned True."""
+    plan, groups = snapshot.plan, snapshot.groups
+    assert plan is not None and groups is not None
+    if not snapshot.workload_known:
+        # A forecast or a scale-in would treat every node as empty.
+        snapshot = replace(snapshot, occupancy=None, demand=None)
+        draft.look_within(UNKNOWN_WORKLOAD_SECONDS)
+    view = ClusterView(snapshot, plan, groups)
+    moves = Moves(view, draft)
+
+    with draft.isolated("draining managers"):
+        drain_unschedulable_managers(view, draft)
+
+    # These rules choose the nodes to drain. Scale-in is last because it yields to the other two.
+    for feature, rule in (
+        ("the operator's request", serve_request),
+        ("draining terminating instances", drain_leaving),
+        ("pool autoscaling", scale_pools),
+    ):
+        with draft.isolated(feature) as attempt:
+            rule(view, moves, draft)
+        if attempt.failed:
+            # The drains that this rule wants are unknown, so none may be rolled back.
+            moves.hold()
+    with draft.isolated("moving tasks"):
+        moves.carry_on()
+
+    # Only now is it known which nodes no drain wants: these get connections.
+    with draft.isolated("load balancer targets"):
+        place_targets(TargetsView(view), moves.may_be_left, draft)
+
+    # A forecast changes nothing, so it comes last.
+    with draft.isolated("forecasts"):
+        answer_check(view, draft)
+
+    if not snapshot.workload_known or any(warning.code == SKIPPED for warning in draft.warnings):
+        draft.keep_unwritten_memory()

@@ -34,15 +34,12 @@ def record_leaving(view: ClusterView, draft: Draft) -> None:
     draft.remember("interrupted_since", (one.id for one in view.assignments if one.id in interrupted))
 
 
-def drain_leaving(view: ClusterView, moves: Moves, draft: Draft) -> None:
-    """Take one step for each instance that AWS ends: drain, remove, complete the hook."""
-    if any(_is_spot(view, one) for one in view.assignments):
-        draft.look_within(SPOT_LOOK_SECONDS)
+def release_leaving(view: ClusterView, draft: Draft) -> None:
+    """Extend or complete termination hooks, and remove nodes that are down. Needs no workload."""
     for one in _leaving(view, draft):
-        nodes = view.nodes_of(one)
         if not one.listed.terminating_wait:
-            _empty_early(view, one, nodes, moves, draft)
             continue
+        nodes = view.nodes_of(one)
         waited = draft.now - draft.after.terminating_since[one.id]
         # A successor may take hours where AWS has no room for it.
         draft.look_within(1.0 if waited < SLOW_SECONDS else 10.0)
@@ -50,13 +47,26 @@ def drain_leaving(view: ClusterView, moves: Moves, draft: Draft) -> None:
             # Its vote goes first, see demote_departing_member. Until then its hook is kept waiting.
             _send_heartbeat(one, draft)
         elif nodes:
-            _empty_nodes(view, one, nodes, moves, draft)
+            # Swarm has already rescheduled the tasks of a node that is down. drain_leaving has the others.
+            draft.do(*(Remove(node.id) for node in nodes if node.down))
         elif one.ec2 is not None or one.listed.zone in view.snapshot.zones:
             # It has left the swarm, or never joined; or EC2 has answered for its zone and knows it no more.
             draft.do(CompleteHook(one.group.name, one.id))
         else:
             # Its address is not known, so one of the nodes without a label may be this instance.
             _wait(one, f"{one.id} waits for its end, and EC2 does not say where it stands", draft, 0.0)
+
+
+def drain_leaving(view: ClusterView, moves: Moves, draft: Draft) -> None:
+    """Drain the nodes of each instance that AWS is terminating, and remove them once they are empty."""
+    if any(_is_spot(view, one) for one in view.assignments):
+        draft.look_within(SPOT_LOOK_SECONDS)
+    for one in _leaving(view, draft):
+        nodes = view.nodes_of(one)
+        if not one.listed.terminating_wait:
+            _empty_early(view, one, nodes, moves, draft)
+        elif not any(node.member for node in nodes):
+            _empty_nodes(view, one, [node for node in nodes if not node.down], moves, draft)
 
 
 def end_retained(view: ClusterView, draft: Draft) -> None:
@@ -94,10 +104,7 @@ def _empty_nodes(
     longest = _drain_seconds(view)
     for node in nodes:
         tasks = view.snapshot.tasks.get(node.id)
-        if node.down:
-            # Swarm has already moved its tasks elsewhere.
-            draft.do(Remove(node.id))
-        elif node.availability != "drain":
+        if node.availability != "drain":
             until = _drain_deadline(view, assignment, node, draft)
             waits = moves.empty(node, until, at_once=_is_spot(view, assignment), ends=True)
             if waits is not None:

@@ -18,6 +18,10 @@ def describe_error(error: Exception) -> str:
     """
     if isinstance(error, QuorateError):
         return str(error)
+    return _describe_unexpected(error)
+
+
+def _describe_unexpected(error: Exception) -> str:
     frames = traceback.extract_tb(error.__traceback__)
     location = f" at {PurePath(frames[-1].filename).name}:{frames[-1].lineno}" if frames else ""
     return f"unexpected {type(error).__name__}{location}"

@@ -12,6 +12,7 @@ import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from http import HTTPStatus
+from typing import TYPE_CHECKING
 
 from quorate.agent.environment import Environment
 from quorate.agent.journal import Journal
@@ -21,6 +22,9 @@ from quorate.contract.labels import LABEL_AWS_ANSWER, LABEL_AWS_QUESTION
 from quorate.contract.user_data import UserData
 from quorate.errors import QuorateError, Unknown
 from quorate.swarm.local import NodeEvents, ask
+
+if TYPE_CHECKING:
+    from quorate.agent.steward.leader import Leader
 
 LOOK_SECONDS = (2.0, 3.0)  # between two looks; drawn, so that managers do not look in step
 LEADERLESS_SECONDS = 10.0  # after which this node asks whether it is to end
@@ -50,6 +54,7 @@ class Follower:
     clock: Callable[[], float] = time.monotonic
     _leaderless_since: float | None = field(default=None)
     _looked_at_aws: float = field(default=float("-inf"))
+    _leader: Leader | None = None
 
     def run(self, stopped: Callable[[], bool]) -> None:
         """Follow, and lead when it is this node's turn, until `stopped` says so."""
@@ -83,6 +88,7 @@ class Follower:
         self.status_file.follows(local.node_id, None if local.leads is None else "has a leader")
         if local.leads is not None:
             self.journal.say_once("follow", f"node {local.node_id} does not lead: following")
+            self._leader = None
             self._leaderless_since = None
             self.journal.forget("leaderless")
             self._answer_leader(local)
@@ -129,12 +135,13 @@ class Follower:
         self._leaderless_since = None
         self.journal.forget("follow")
         self.journal.say(f"node {node_id} leads")
-        leader = Leader(
-            self.user_data,
-            self.identity,
-            environment=self.environment,
-            metadata=self.metadata,
-            status_file=self.status_file,
-            journal=self.journal,
-        )
-        leader.lead(node_id, events, stopped)
+        if self._leader is None or not self._leader.can_resume:
+            self._leader = Leader(
+                self.user_data,
+                self.identity,
+                environment=self.environment,
+                metadata=self.metadata,
+                status_file=self.status_file,
+                journal=self.journal,
+            )
+        self._leader.lead(node_id, events, stopped)

@@ -17,11 +17,12 @@ from dataclasses import dataclass, replace
 from datetime import UTC, datetime, timedelta
 
 from quorate.agent.steward.actions import Decision, Demote, HandOver, Label, Note, Promote, Tone
+from quorate.agent.timers import DEFAULT_TIMERS
 from quorate.contract.labels import LABEL_AWS_ANSWER, LABEL_AWS_QUESTION, LABEL_HANDED_OVER
 from quorate.layout import may_remove
 from quorate.swarm.snapshot import Node, Snapshot
 
-SILENCE_SECONDS = 180.0  # without one usable look, after which the other managers are asked
+SILENCE_SECONDS = DEFAULT_TIMERS.handover
 FEWEST_MEMBERS = 3  # of two members the one that is left could not be spared for a moment
 PAUSE = timedelta(
     minutes=30
@@ -52,7 +53,14 @@ def usable(look: Snapshot) -> bool:
 
 
 def consider_handover(
-    look: Snapshot, decision: Decision, before: Silence | None, *, unlisted: bool, now: datetime, nonce: str
+    look: Snapshot,
+    decision: Decision,
+    before: Silence | None,
+    *,
+    unlisted: bool,
+    now: datetime,
+    nonce: str,
+    silence_seconds: float = SILENCE_SECONDS,
 ) -> tuple[Decision, Silence | None]:
     """Return the decision with the next step towards a hand-over, and what to remember until the next look.
 
@@ -62,12 +70,12 @@ def consider_handover(
     if usable(look):
         return decision, None
     silence = before or Silence(look.now)
-    if look.now - silence.since < SILENCE_SECONDS:
+    if look.now - silence.since < silence_seconds:
         return decision, silence
     trouble = (
         f"{look.instance_id} leads and is in no group of the plan: attach it or terminate it"
         if unlisted
-        else f"AWS has given {look.instance_id}, which leads, no usable answer for {SILENCE_SECONDS:.0f} s"
+        else f"AWS has given {look.instance_id}, which leads, no usable answer for {silence_seconds:.0f} s"
     )
 
     def noted(tone: Tone, text: str) -> Decision:

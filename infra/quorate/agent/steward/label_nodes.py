@@ -47,13 +47,30 @@ def label_nodes(view: ClusterView, draft: Draft) -> None:
         if has_labels(node, labels) and node.name == assignment.id:
             continue
         availability = _availability(view, assignment, node, labels)
-        if availability == "drain" != node.availability and TargetsView(view).may_send(node):
-            # Managers are to take no tasks any more. The plan has them for no targets either, so they leave.
+        if not _needs_load_balancer(view, node, availability):
+            draft.do(Label(node.id, labels, availability))
+    _note_strangers(view, accounted, draft)
+
+
+def drain_unschedulable_managers(view: ClusterView, draft: Draft) -> None:
+    """Label and drain managers that may no longer run tasks, once load balancers stop sending to them."""
+    for assignment in view.assignments:
+        node = view.only_ready_node(assignment) if assignment.slot and assignment.running else None
+        if node is None or node.instance != assignment.id:
+            continue
+        labels = expected_labels(view, assignment)
+        if not _needs_load_balancer(view, node, _availability(view, assignment, node, labels)):
+            continue
+        if TargetsView(view).may_send(node):
             draft.look_within(TARGET_LOOK_SECONDS)
             draft.waits(assignment.id, f"{assignment.id} is drained once the load balancer has let go of it")
         else:
-            draft.do(Label(node.id, labels, availability))
-    _note_strangers(view, accounted, draft)
+            draft.do(Label(node.id, labels, "drain"))
+
+
+def _needs_load_balancer(view: ClusterView, node: Node, availability: str | None) -> bool:
+    """Return whether the change drains a node that may be a load balancer target."""
+    return bool(view.plan.listeners and node.instance) and availability == "drain" != node.availability
 
 
 def expected_labels(view: ClusterView, assignment: Assignment) -> dict[str, str]:

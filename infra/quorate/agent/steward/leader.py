@@ -1,17 +1,21 @@
-"""The leader's passes: observe, decide, apply; then wait for the engine's node events or the next look."""
+"""The leader's loop. Each pass observes, decides and applies membership first, and then the workload.
+
+Everything after the membership stage is isolated: a failure skips one feature, which the report names.
+"""
 
 from __future__ import annotations
 
 import secrets
 import time
 from collections.abc import Callable, Iterable, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from datetime import UTC, datetime
+from functools import partial
 
 from quorate.agent.environment import Environment
 from quorate.agent.journal import Journal
 from quorate.agent.metadata import InstanceIdentity, Metadata
-from quorate.agent.steward.actions import Decision, Memory, Promote
+from quorate.agent.steward.actions import Decision, Draft, HandOver, Memory, MoveService, Promote
 from quorate.agent.steward.apply import Applier, Leadership
 from quorate.agent.steward.autoscale.autoscaler import Autoscaler
 from quorate.agent.steward.autoscale.collect_samples import SampleCollector
@@ -19,9 +23,11 @@ from quorate.agent.steward.autoscale.pool_scaler import PoolScaler
 from quorate.agent.steward.autoscale.scale_services import ServiceScaler
 from quorate.agent.steward.autoscale.scaling_report import DecisionLog, ScalingReporter
 from quorate.agent.steward.check_voters import VoterCheck
-from quorate.agent.steward.decide import decide
+from quorate.agent.steward.decide import decide_membership, decide_workload
+from quorate.agent.steward.failures import SKIPPED
 from quorate.agent.steward.handover import Silence, consider_handover
 from quorate.agent.steward.observe import Observer
+from quorate.agent.steward.poll_gaps import MAX_GAP_SECONDS, without_confirmations
 from quorate.agent.steward.renew_logins import LoginRenewal
 from quorate.agent.steward.report import Reporter
 from quorate.agent.steward.status_file import StatusFile
@@ -40,6 +46,9 @@ NEXT_REQUEST_SECONDS = 0.25  # the same while an operator is at work, whose comm
 AT_WORK_SECONDS = 30.0  # for which an operator is taken to be at work after a request
 SCALED_SECONDS = 0.3  # at least, until a step or a pass that autoscaling asks for
 BURST_SECONDS = 0.05  # after an event, for those that come with it
+SLOW_WORKLOAD_SECONDS = 4.0  # a workload stage that takes longer yields to membership changes
+MAX_YIELD_SECONDS = 15.0  # for which it yields at a time
+FAILED_WRITE_SECONDS = 1.0  # minimum pause after a pass with a failed write
 
 
 @dataclass
@@ -71,7 +80,7 @@ class PendingChanges:
 
 
 class Leader:
-    """A leader's steward. It is made anew each time that this node leads, so that nothing old is believed."""
+    """The steward during one term of leadership. It survives a failed poll; see `can_resume`."""
 
     def __init__(
         self,
@@ -100,6 +109,14 @@ class Leader:
         self._pending = PendingChanges()
         self._silence: Silence | None = None
         self._asked_at = float("-inf")
+        self._timers, self._isolation = environment.timers, self._observer.isolation
+        self._memory = Memory()
+        self._polled_at = self._yield_until = float("-inf")
+
+    @property
+    def can_resume(self) -> bool:
+        """Whether this node led so recently that its timers are still valid."""
+        return time.monotonic() - self._polled_at <= MAX_GAP_SECONDS
 
     def lead(self, node_id: str, events: NodeEvents, stopped: Callable[[], bool]) -> None:
         """Make pass after pass, until this node does not lead any more or `stopped` says so."""
@@ -107,30 +124,84 @@ class Leader:
             self._make_passes(node_id, events, stopped)
 
     def _make_passes(self, node_id: str, events: NodeEvents, stopped: Callable[[], bool]) -> None:
-        memory = Memory()
         while not stopped():
             try:
-                snapshot = self._observer.look(node_id)
+                snapshot = self._observer.poll(node_id)
             except (Unknown, Failed) as error:
                 self._journal.say_once("look", f"the swarm did not answer: {error}")
+                self._memory = without_confirmations(self._memory)
                 return
             if snapshot.own_node is None or not snapshot.own_node.leader:
                 self._journal.say("another node leads now")
+                self._polled_at = float("-inf")
                 return
-            snapshot = self._pools.with_demand(snapshot)
-            decision = decide(snapshot, memory)
-            memory = decision.memory
-            decision = self._consider_handover(snapshot, decision)
-            self._pending.expect(action.node for action in decision.actions if isinstance(action, Promote))
-            succeeded = self._applier.apply(snapshot, decision)
-            self._pools.record(decision, self._applier.done)
-            decision = self._renew_logins(snapshot, decision)
-            report_due = self._publish(snapshot, decision)
-            pause = decision.look_again if succeeded else max(1.0, decision.look_again)
-            if self._autoscaler.step(snapshot):
-                pause = min(pause, SCALED_SECONDS)
-            # Whoever waits for a new node reads of it in the report.
-            self._wait(min(pause, report_due), events, snapshot)
+            self._polled_at = time.monotonic()
+            self._make_pass(snapshot, events)
+
+    def _make_pass(self, snapshot: Snapshot, events: NodeEvents) -> None:
+        """Run both stages on one poll, and wait until the next poll is due."""
+        draft = Draft(snapshot.now, self._memory, timers=self._timers)
+        with_workload = self._repair_membership(snapshot, draft)
+        done, began = list(self._applier.done), time.monotonic()
+        if began < self._yield_until and _is_repairing(snapshot, draft.after):
+            # A repair takes several passes, and each would wait for the slow reads.
+            draft.keep_unwritten_memory()
+            self._memory = draft.after
+            time.sleep(min(draft.look_again, FAILED_WRITE_SECONDS))
+            return
+        if with_workload:
+            snapshot = self._manage_workload(snapshot, draft)
+            done += self._applier.done
+        self._memory = draft.after
+        self._isolation.run("the scaling log", lambda: self._pools.record(draft.decision(), done))
+        self._renew_logins(snapshot)
+        draft.notes += self._logins.notes
+        draft.warnings += self._isolation.warnings
+        report_due = self._publish(snapshot, draft.decision(), done)
+        pause = draft.look_again
+        if len(done) < len(draft.actions):
+            pause = max(pause, FAILED_WRITE_SECONDS)
+        if self._autoscale(snapshot):
+            pause = min(pause, SCALED_SECONDS)
+        if time.monotonic() - began > SLOW_WORKLOAD_SECONDS:
+            self._yield_until = time.monotonic() + MAX_YIELD_SECONDS
+        if draft.actions:
+            events.wait(0.0)  # discard the events of this pass's own writes and proofs
+        # Whoever waits for a new node reads of it in the report.
+        self._wait(min(pause, report_due), events, snapshot)
+
+    def _repair_membership(self, snapshot: Snapshot, draft: Draft) -> bool:
+        """Decide and apply membership. Return whether the workload stage can follow."""
+        with_workload = decide_membership(snapshot, draft)
+        decision = self._consider_handover(snapshot, draft.decision())
+        draft.actions, draft.notes = list(decision.actions), list(decision.notes)
+        self._pending.expect(action.node for action in decision.actions if isinstance(action, Promote))
+        self._applier.apply(snapshot, decision)
+        draft.warnings += self._applier.warnings
+        return with_workload and not any(isinstance(action, HandOver) for action in decision.actions)
+
+    def _manage_workload(self, polled: Snapshot, draft: Draft) -> Snapshot:
+        """Read, decide and apply drains, pool sizes and targets. Return the completed snapshot."""
+        snapshot = self._observer.with_workload(polled)
+        snapshot = (
+            self._isolation.run("pool autoscaling", partial(self._pools.with_demand, snapshot)) or snapshot
+        )
+        applied = len(draft.actions)
+        with draft.isolated("all workload rules") as attempt:
+            decide_workload(snapshot, draft)
+        if attempt.failed:
+            draft.keep_unwritten_memory()
+        actions = tuple(draft.actions[applied:])
+        self._applier.apply(snapshot, Decision(actions))
+        draft.warnings += self._applier.warnings
+        # A move that was not written must not count toward the limit after which a drain stops the tasks.
+        unwritten = {
+            action.service: draft.before.moves.get(action.service, 0)
+            for action in actions
+            if isinstance(action, MoveService) and action not in self._applier.applied
+        }
+        draft.count_moves({**draft.after.moves, **unwritten})
+        return snapshot
 
     def _consider_handover(self, snapshot: Snapshot, decision: Decision) -> Decision:
         decision, self._silence = consider_handover(
@@ -140,17 +211,20 @@ class Leader:
             unlisted=self._observer.unlisted,
             now=datetime.fromtimestamp(time.time(), UTC),
             nonce=secrets.token_hex(4),
+            silence_seconds=self._timers.handover,
         )
         return decision
 
-    def _renew_logins(self, snapshot: Snapshot, decision: Decision) -> Decision:
-        """Write the logins that are due; return the decision with the notes about those that wait."""
+    def _renew_logins(self, snapshot: Snapshot) -> None:
         if snapshot.plan is not None:
             self._logins.registry = snapshot.plan.ecr_registry
-        self._logins.renew()
-        return replace(decision, notes=(*decision.notes, *self._logins.notes))
+        self._isolation.run("registry logins", self._logins.renew)
 
-    def _publish(self, snapshot: Snapshot, decision: Decision) -> float:
+    def _autoscale(self, snapshot: Snapshot) -> bool:
+        """Run the autoscaler's next step. Return whether it needs a new pass at once."""
+        return bool(self._isolation.run("autoscaling", lambda: self._autoscaler.step(snapshot)))
+
+    def _publish(self, snapshot: Snapshot, decision: Decision, done: list[str]) -> float:
         """Write into journal, status file and report what this pass could not read, waits for, and did.
 
         Return in how many seconds the next report is due.
@@ -159,15 +233,16 @@ class Leader:
             self._journal.say_once(trouble.split(":", 1)[0], trouble)
         for note in decision.notes:
             self._journal.say_once(f"note {note.about}", note.text)
+        for warning in decision.warnings:
+            if warning.code == SKIPPED:
+                self._journal.say_once(f"skipped {warning.subject}", warning.message)
         self._status_file.leads(
-            snapshot, decision, self._applier.done, self._observer.troubles, self._applier.leadership.epoch
+            snapshot, decision, done, self._observer.troubles, self._applier.leadership.epoch
         )
         return self._reporter.report(snapshot, decision, self._observer.troubles)
 
     def _wait(self, seconds: float, events: NodeEvents, snapshot: Snapshot) -> None:
         """Wait until the next look is due; a pending change of membership is watched closely, and alone."""
-        if self._applier.done:
-            events.wait(0.0)  # this pass caused events of its own: they are no news
         try:
             if self._pending.update(self._engine.nodes()):
                 self._watch_change(events)
@@ -182,16 +257,15 @@ class Leader:
                 time.sleep(BURST_SECONDS)
                 return
             # A new service cannot pull until then, so it does not wait for the next pass.
-            self._logins.renew()
-            if self._autoscaler.step(snapshot):
+            self._renew_logins(snapshot)
+            if self._autoscale(snapshot):
                 return
 
     def _asked(self) -> bool:
         """Say whether an operator has asked for something since the last look."""
         try:
             asked = self._observer.asked()
-        except (Unknown, Failed):
-            # The next look finds it out, and says why.
+        except Exception:  # noqa: BLE001 - the next poll reads the same items and reports the error
             return False
         if asked:
             self._asked_at = time.monotonic()
@@ -202,3 +276,9 @@ class Leader:
         while time.monotonic() < end and self._pending.update(self._engine.nodes()):
             if events.wait(CHANGE_LOOK_SECONDS):
                 time.sleep(BURST_SECONDS)
+
+
+def _is_repairing(snapshot: Snapshot, memory: Memory) -> bool:
+    """Return whether a promotion or demotion is in progress or awaits its confirming poll."""
+    dead_member = any(node.member and node.id in memory.gone_since for node in snapshot.nodes)
+    return dead_member or bool(memory.fit_since or memory.stuck_since)

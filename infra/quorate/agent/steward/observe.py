@@ -18,21 +18,22 @@ from typing import Generic, TypeVar
 
 from quorate.agent.metadata import InstanceIdentity, Metadata
 from quorate.agent.steward.check_voters import VoterCheck
-from quorate.agent.steward.ingress.read_targets import read_ingress
+from quorate.agent.steward.failures import describe_error
+from quorate.agent.steward.isolation import Isolation
+from quorate.agent.steward.read_workload import WorkloadReader
 from quorate.agent.steward.view import labelled_assignments
 from quorate.contract.items import PLAN_ITEM
-from quorate.contract.labels import LABEL_DRAIN_UNTIL, LABEL_MOVING, LABEL_UNNEEDED, LABEL_ZONE
+from quorate.contract.labels import LABEL_ZONE
 from quorate.contract.plan import Plan
 from quorate.contract.port_numbers import GOSSIP_PORT
 from quorate.contract.user_data import UserData
 from quorate.contract.zone_types import NO_ZONE_ID, ZoneId, ZoneName
-from quorate.errors import Failed, Unknown
+from quorate.errors import Unknown
 from quorate.swarm.aws import Aws
 from quorate.swarm.aws_failures import Absent
 from quorate.swarm.coordination import RECOVERY_HINT, CoordinationTable, TableItems
 from quorate.swarm.engine import Engine
 from quorate.swarm.local import powered
-from quorate.swarm.services import Workload
 from quorate.swarm.snapshot import Claim, Group, Instance, Node, Requests, Snapshot
 
 T = TypeVar("T")
@@ -40,7 +41,7 @@ T = TypeVar("T")
 TOKEN_CACHE_SECONDS = 300.0
 TAGGED_CACHE_SECONDS = 60.0
 FIRST_LOOKS_SECONDS = 5.0  # in which is not read what may wait while a cluster forms, or finds a new leader
-
+CHECK_EXPIRY_SECONDS = 60.0  # longer than the CLI waits for the response to a check
 KNOCK_SECONDS = 0.5  # for which a host of a silent zone has to answer; a zone away takes some milliseconds
 
 
@@ -82,13 +83,27 @@ class Observer:
     def __post_init__(self) -> None:
         self._table = CoordinationTable(self.aws, self.user_data.table)
         self._began = self.clock()
+        self._check_seen = CachedAnswer[str]()
+        self.isolation = Isolation(self.clock)
+        self._workload = WorkloadReader(self.engine, self.aws, self.isolation)
 
     @property
     def _past_first_looks(self) -> bool:
         return self.clock() - self._began >= FIRST_LOOKS_SECONDS
 
     def look(self, node_id: str) -> Snapshot:
-        """Return a snapshot; Unknown or EngineRefused if the swarm itself does not answer."""
+        """Return a complete snapshot: `poll`, then `with_workload`."""
+        return self.with_workload(self.poll(node_id))
+
+    def with_workload(self, snapshot: Snapshot) -> Snapshot:
+        """Add services, tasks and load balancer targets. A part that cannot be read stays unknown."""
+        return self._workload.read(snapshot, self.troubles.append)
+
+    def poll(self, node_id: str) -> Snapshot:
+        """Read what membership depends on: nodes, the table, groups and instances.
+
+        Raises Unknown or EngineRefused if the swarm itself does not respond.
+        """
         self.troubles, self.unlisted = [], False
         cluster_id, token = self.engine.swarm()
         checked = self.voters.check(self.engine.nodes(), node_id)
@@ -100,9 +115,6 @@ class Observer:
         self._requests = requests = self._or_none("requests", items.requests) if items else None
         claim_known, claim = self._read_claim(items)
         plan = self._read_plan(items)
-        # Before the groups: where Auto Scaling has deregistered a target, they then show that it ends.
-        complain = self.troubles.append
-        ingress = read_ingress(self.aws, self.engine, plan, nodes, requests=requests, complain=complain)
         bare = Snapshot(
             now=now,
             utc=self.wall_clock(),
@@ -116,6 +128,7 @@ class Observer:
             claim_known=claim_known,
             dissolve=self._or_none("dissolve", items.dissolve) if items else None,
             token_published=self._token_published(token),
+            workload_known=False,
         )
         groups = self._read_groups(plan, nodes) if plan else None
         if plan is None or groups is None:
@@ -131,16 +144,12 @@ class Observer:
             bare,
             nodes=nodes,
             unconfirmed=checked.unconfirmed,
-            requests=requests,
-            workload=self._read_workload(groups, nodes, requests),
+            requests=self._without_expired_check(requests),
             interrupted=interrupted,
-            ingress=ingress,
-            occupancy=self.engine.occupancy() if requests and requests.needs_occupancy else None,
             groups=groups,
             zones=zones,
             powered=_powered_in_silent_zones(groups, zones, nodes),
             instances_at=self._read_addresses(nodes),
-            tasks=self._read_tasks(groups, nodes),
         )
 
     def token_was_published(self, token: str) -> None:
@@ -157,9 +166,18 @@ class Observer:
     def _or_none(self, what: str, ask: Callable[[], T]) -> T | None:
         try:
             return ask()
-        except (Unknown, Failed) as error:
-            self.troubles.append(f"{what}: {error}")
+        except Exception as error:  # noqa: BLE001 - an unreadable response is an unknown one
+            self.troubles.append(f"{what}: {describe_error(error)}")
             return None
+
+    def _without_expired_check(self, requests: Requests | None) -> Requests | None:
+        """Drop a check that the CLI has stopped waiting for. The operator's clock is not trusted."""
+        if requests is None or requests.check is None:
+            return requests
+        if self._check_seen.value != requests.check.id:
+            self._check_seen = CachedAnswer(requests.check.id, self.clock())
+        expired = self.clock() - self._check_seen.at > CHECK_EXPIRY_SECONDS
+        return replace(requests, check=None) if expired else requests
 
     def _token_published(self, token: str) -> bool | None:
         """Return whether the published token is the swarm's; None if that is not known."""
@@ -220,6 +238,7 @@ class Observer:
         return {
             name: replace(
                 group,
+                zones=tuple(map(self._zone_id, group.zone_names)),
                 instances=tuple(replace(one, zone=self._zone_id(one.zone_name)) for one in group.instances),
             )
             for name, group in found.items()
@@ -338,47 +357,6 @@ class Observer:
     def _read_vpc(self) -> str:
         self._vpc = self._vpc or self.metadata.vpc()
         return self._vpc
-
-    def _read_workload(
-        self, groups: Mapping[str, Group], nodes: tuple[Node, ...], requests: Requests | None
-    ) -> Workload:
-        """Return the services on nodes that are to be left, and those that are leaving some.
-
-        Raises Unknown if the engine does not answer: without them every service would seem to have moved.
-        """
-        ending = {one.id for group in groups.values() for one in group.instances if one.ending}
-        open_requests = (requests.open, requests.check) if requests else ()
-        asked = {word for request in open_requests if request for word in request.nodes}
-        left = [
-            node.id
-            for node in nodes
-            if node.instance in ending | self._interrupted
-            or LABEL_DRAIN_UNTIL in node.labels
-            or LABEL_UNNEEDED in node.labels
-            or node.names & asked
-        ]
-        moving = {service.id for service in self.engine.services(label=LABEL_MOVING)}
-        there = self.engine.tasks(nodes=left) if left else []
-        concerned = moving | {task.service for task in there if task.alive and task.service}
-        level = [one for one in open_requests if one and one.kind == "level"]
-        if not concerned and not level:
-            return Workload()
-        services = [one for one in self.engine.services() if one.id in concerned or level]
-        concerned |= {one.id for one in services}
-        if not concerned:
-            return Workload()
-        return Workload(tuple(services), tuple(self.engine.tasks(services=concerned)))
-
-    def _read_tasks(self, groups: Mapping[str, Group], nodes: tuple[Node, ...]) -> dict[str, int]:
-        """Count live tasks on drained nodes whose instance is in Terminating:Wait."""
-        terminating = {one.id for group in groups.values() for one in group.instances if one.terminating_wait}
-        counted: dict[str, int] = {}
-        for node in nodes:
-            if node.instance in terminating and node.availability == "drain" and not node.member:
-                tasks = self._or_none("tasks", partial(self.engine.tasks_alive, node.id))
-                if tasks is not None:
-                    counted[node.id] = tasks
-        return counted
 
 
 def _powered_in_silent_zones(

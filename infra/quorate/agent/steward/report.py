@@ -14,6 +14,8 @@ from quorate.agent.journal import Journal
 from quorate.agent.steward.actions import Decision
 from quorate.agent.steward.apply import Leadership
 from quorate.agent.steward.ingress.targets_view import TargetsView
+from quorate.agent.steward.isolation import Isolation
+from quorate.agent.steward.service_warnings import service_warnings
 from quorate.agent.steward.view import ClusterView
 from quorate.contract.compatibility import READER
 from quorate.contract.labels import LABEL_POOL, LABEL_SLOT, LABEL_ZONE
@@ -24,15 +26,16 @@ from quorate.contract.reports import (
     Report,
     ReportedManager,
     ReportedPool,
+    ReportedWarning,
     bounded_warnings,
     shortened_texts,
 )
-from quorate.errors import Failed, Unknown
 from quorate.placement import Occupancy
 from quorate.swarm.snapshot import Node, Snapshot
 
 CHANGE_SECONDS = 1.0  # between two reports while everything changes
 SHORTEST_SECONDS = 0.1  # that a look comes earlier for a report
+SERVICES_SECONDS = 10.0  # minimum interval between two checks of all services
 SHARE_OF_TIME = 0.01  # of the leader's that may go into reading every task of a big cluster
 
 
@@ -47,6 +50,10 @@ class Reporter:
     _written_at: float = float("-inf")
     _fragile: FragileServices = field(default_factory=FragileServices)
     _services_due: float = float("-inf")
+    _service_warnings: tuple[ReportedWarning, ...] = ()
+
+    def __post_init__(self) -> None:
+        self._reads, self._writes = Isolation(self.clock), Isolation(self.clock)
 
     def report(self, snapshot: Snapshot, decision: Decision, troubles: Sequence[str]) -> float:
         """Write the report if it is due, and return in how many seconds the next one will be.
@@ -55,31 +62,36 @@ class Reporter:
         """
         if snapshot.plan is None:
             return REPORT_SECONDS
-        passed = self.clock() - self._written_at
+        if self.clock() >= self._services_due:
+            self._reads.run("service checks", lambda: self._check_services(snapshot))
+        warnings = (*decision.warnings, *self._service_warnings, *self._reads.warnings)
+        decision = replace(decision, warnings=warnings)
+        due = self._writes.run("the report", lambda: self._write(snapshot, decision, troubles))
+        for warning in self._writes.warnings:
+            self.journal.say_once("report", warning.message)
+        return REPORT_SECONDS if due is None else due
+
+    def _write(self, snapshot: Snapshot, decision: Decision, troubles: Sequence[str]) -> float:
         new = compose(snapshot, decision, troubles, self._fragile)
-        same = self._last is not None and replace(new, at=self._last.at, epoch=self._last.epoch) == self._last
-        left = (REPORT_SECONDS if same else CHANGE_SECONDS) - passed
+        content = replace(new, at=0.0, fragile=replace(new.fragile, at=0.0))
+        interval = REPORT_SECONDS if content == self._last else CHANGE_SECONDS
+        left = interval - (self.clock() - self._written_at)
         if left > 0:
             return max(left, SHORTEST_SECONDS)
-        try:
-            self._read_services(snapshot.utc)
-            self.leadership.prove(snapshot.node_id)
-            new = replace(new, fragile=self._fragile, epoch=self.leadership.epoch or 0)
-            self.leadership.table.write_report(new)
-        except (Unknown, Failed) as error:
-            self.journal.say_once("report", f"the report for operators was not written: {error}")
-            return REPORT_SECONDS
+        self.leadership.prove(snapshot.node_id)
+        self.leadership.table.write_report(replace(new, epoch=self.leadership.epoch or 0))
         self.journal.forget("report")
-        self._last, self._written_at = new, self.clock()
+        self._last, self._written_at = content, self.clock()
         return REPORT_SECONDS
 
-    def _read_services(self, utc: float) -> None:
+    def _check_services(self, snapshot: Snapshot) -> None:
         began = self.clock()
-        if began < self._services_due:
-            return
-        self._fragile = find_fragile(self.leadership.engine.occupancy(), utc)
-        took = self.clock() - began
-        self._services_due = began + max(REPORT_SECONDS, took / SHARE_OF_TIME)
+        # If the read fails, it is not repeated at once and its old findings are not reported as current.
+        self._service_warnings, self._services_due = (), began + 3 * SERVICES_SECONDS
+        demand = snapshot.demand or self.leadership.engine.demand()
+        self._fragile = find_fragile(demand.occupancy, snapshot.utc)
+        self._service_warnings = service_warnings(demand)
+        self._services_due = began + max(SERVICES_SECONDS, (self.clock() - began) / SHARE_OF_TIME)
 
 
 def compose(

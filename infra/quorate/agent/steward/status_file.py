@@ -50,6 +50,7 @@ class StatusFile:
                 "done": done,
                 "notes": [{"about": n.about, "tone": n.tone, "text": n.text} for n in decision.notes],
                 "troubles": troubles,
+                "warnings": [vars(warning) for warning in decision.warnings],
             }
         )
 

@@ -129,9 +129,9 @@ class ModelObserver(Observer):
 
     witness: Any = None
 
-    def look(self, node_id: str) -> Snapshot:
+    def poll(self, node_id: str) -> Snapshot:
         self.witness.begins()
-        snapshot = super().look(node_id)
+        snapshot = super().poll(node_id)
         self.witness.ends()
         return snapshot
 

@@ -328,7 +328,7 @@ class Witness:
     # Services
 
     def heard_tasks(self, swarm: Swarm) -> None:
-        if self._process is not None and self.record.looking:
+        if self._process is not None and self.record.looks:
             counted = self.world.services[swarm.id].being_replaced()
             self.record.looks[-1].being_replaced = {service for service, count in counted.items() if count}
 

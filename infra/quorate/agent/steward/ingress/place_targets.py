@@ -51,8 +51,17 @@ def place_targets(targets: TargetsView, may_be_left: Callable[[Node], bool], dra
         else:
             unchanged.append((one, node))
     # Calls to AWS come last: their proof of leadership writes to the leader's node, which may be a target.
-    for one, node in unchanged:
-        _follow_label(targets, one, node, draft)
+    missing = {
+        f"{action.target_group}/{action.instance}": action
+        for one, node in unchanged
+        for action in _follow_label(targets, one, node, draft)
+    }
+    # Targets are read after the groups. If Auto Scaling deregistered one in between, only the next poll shows
+    # that its instance is terminating.
+    draft.remember("unregistered_since", missing)
+    draft.do(*(action for key, action in missing.items() if key in draft.before.unregistered_since))
+    if missing:
+        draft.look_within(0.3)
     if targets.awaited:
         draft.look_within(UNHEALTHY_LOOK_SECONDS)
 
@@ -76,8 +85,9 @@ def _change_of_label(
     return EnterIngress(node.id)
 
 
-def _follow_label(targets: TargetsView, one: Assignment, node: Node, draft: Draft) -> None:
-    planned = targets.planned(node)
+def _follow_label(targets: TargetsView, one: Assignment, node: Node, draft: Draft) -> list[RegisterTarget]:
+    """Deregister the node where it must not be a target, and return the registrations that it lacks."""
+    planned, missing = targets.planned(node), []
     for listener in targets.listeners:
         if targets.states(listener) is None:
             continue
@@ -92,4 +102,5 @@ def _follow_label(targets: TargetsView, one: Assignment, node: Node, draft: Draf
             draft.look_within(TARGET_LOOK_SECONDS)
             # Auto Scaling registers an instance once, at the end of its launch.
             if not registered and one.listed.in_service:
-                draft.do(RegisterTarget(listener.target_group, one.id))
+                missing.append(RegisterTarget(listener.target_group, one.id))
+    return missing

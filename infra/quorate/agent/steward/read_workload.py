@@ -1,0 +1,94 @@
+"""Adds services, tasks and load balancer targets to a snapshot, after membership has been applied.
+
+Each read is isolated: a failure leaves only its own part of the snapshot unknown.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+from functools import partial
+
+from quorate.agent.steward.ingress.read_targets import read_ingress
+from quorate.agent.steward.isolation import Isolation
+from quorate.contract.labels import LABEL_DRAIN_UNTIL, LABEL_MOVING, LABEL_UNNEEDED
+from quorate.contract.requests import PORTS
+from quorate.placement import Occupancy
+from quorate.swarm.aws import Aws
+from quorate.swarm.engine import Engine
+from quorate.swarm.ingress_state import IngressState
+from quorate.swarm.services import Workload
+from quorate.swarm.snapshot import GroupInstance, Snapshot
+
+
+@dataclass
+class WorkloadReader:
+    """Reads the workload for one leader."""
+
+    engine: Engine
+    aws: Aws
+    isolation: Isolation
+    _interrupted: frozenset[str] = frozenset()
+
+    def read(self, snapshot: Snapshot, complain: Callable[[str], None]) -> Snapshot:
+        """Return the completed snapshot. `complain` receives a line for each failed AWS call."""
+        if snapshot.plan is None or snapshot.groups is None:
+            return snapshot
+        run, requests = self.isolation.run, snapshot.requests
+        targets = partial(read_ingress, self.aws, self.engine, snapshot.plan, snapshot.nodes)
+        ingress = run("load balancer targets", lambda: targets(requests=requests, complain=complain))
+        workload = run("drains", lambda: self._read_workload(snapshot))
+        needs_ports = requests is not None and requests.check is not None and requests.check.kind == PORTS
+        can_forecast = workload is not None and not (needs_ports and ingress is None)
+        return replace(
+            snapshot,
+            # While it is unknown which nodes serve their listeners, none becomes a target.
+            ingress=ingress or IngressState(starting=frozenset(node.id for node in snapshot.nodes)),
+            workload=workload or Workload(),
+            workload_known=workload is not None,
+            occupancy=run("forecasts", lambda: self._read_occupancy(snapshot)) if can_forecast else None,
+            tasks=run("removal of drained nodes", lambda: self._count_tasks(snapshot)) or {},
+        )
+
+    def _read_occupancy(self, snapshot: Snapshot) -> Occupancy | None:
+        return self.engine.occupancy() if snapshot.requests and snapshot.requests.needs_occupancy else None
+
+    def _read_workload(self, snapshot: Snapshot) -> Workload:
+        """Return the services that are moving or run on a node to be drained, with all their tasks."""
+        requests = snapshot.requests
+        open_requests = [one for one in (requests.open, requests.check) if one] if requests else []
+        named = {name for request in open_requests for name in request.nodes}
+        ending = {one.id for one in _instances(snapshot) if one.ending}
+        self._interrupted |= snapshot.interrupted or frozenset()
+        ending |= self._interrupted
+        draining = [
+            node.id
+            for node in snapshot.nodes
+            if node.instance in ending
+            or LABEL_DRAIN_UNTIL in node.labels
+            or LABEL_UNNEEDED in node.labels
+            or (named and node.names & named)
+        ]
+        moving = {service.id for service in self.engine.services(label=LABEL_MOVING)}
+        there = self.engine.tasks(nodes=draining) if draining else []
+        concerned = moving | {task.service for task in there if task.alive and task.service}
+        level = any(request.kind == "level" for request in open_requests)
+        if not concerned and not level:
+            return Workload()
+        # The tasks of a dead node outlive their service, so `concerned` can name removed services.
+        services = tuple(one for one in self.engine.services() if one.id in concerned or level)
+        tasks = self.engine.tasks(services=[one.id for one in services]) if services else []
+        return Workload(services, tuple(tasks))
+
+    def _count_tasks(self, snapshot: Snapshot) -> dict[str, int]:
+        """Count live tasks on drained nodes whose instance is in Terminating:Wait."""
+        terminating = {one.id for one in _instances(snapshot) if one.terminating_wait}
+        return {
+            node.id: self.engine.tasks_alive(node.id)
+            for node in snapshot.nodes
+            if node.instance in terminating and node.availability == "drain" and not node.member
+        }
+
+
+def _instances(snapshot: Snapshot) -> list[GroupInstance]:
+    return [one for group in (snapshot.groups or {}).values() for one in group.instances]
