@@ -29,6 +29,8 @@ RESTART_SECONDS = 1.0
 """Before one of the agent's programs is started again."""
 CLOCK = "/etc/quorate/clock"
 """A file on hosts whose clock was set wrong: by how many seconds it is off."""
+TIMERS = "/etc/quorate-lab/timers"
+"""A file on a host or in its image whose text becomes QUORATE_TIMERS, which shortens the steward's timers."""
 IMAGE_PRODUCT = "/opt/quorate"
 """The agent's sources on hosts whose image has its own; on all others the checkout's agent runs."""
 CONFIGURED = "/var/lib/quorate/engine-configured"
@@ -198,7 +200,7 @@ class HostBoot:
         program = f"quorate.agent.{module}"
         try:
             environment = self._own_environment()
-            if environment == self._environment:
+            if environment.get("PYTHONPATH") == self._environment.get("PYTHONPATH"):
                 return self.host.fork(self._fork_server, program, log, environment)
             # The fork server has imported the checkout's agent, with the machine's clock.
             return self.host.start([sys.executable, "-m", program], log, environment)
@@ -210,6 +212,8 @@ class HostBoot:
         found = dict(self._environment)
         if self._has(IMAGE_PRODUCT):
             found["PYTHONPATH"] = IMAGE_PRODUCT
+        if self._has(TIMERS):
+            found["QUORATE_TIMERS"] = (self.host.disk / TIMERS.removeprefix("/")).read_text()
         if self._has(CLOCK):
             preload = str(Path(__file__).with_name("clock"))
             found |= {
