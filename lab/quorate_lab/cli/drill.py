@@ -1,4 +1,4 @@
-"""The verb `drill`: carries out the drill and prints its results as a table or one JSON document."""
+"""`quorate lab drill`: fail each zone and host, and verify the predicted outcome."""
 
 from __future__ import annotations
 
@@ -7,28 +7,52 @@ import sys
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
-from quorate.cli.command import interrupt_on_sigterm
+from quorate.cli.command import Parser, interrupt_on_sigterm
+from quorate_lab.cli.options import add_json, lab_parser
 from quorate_lab.cli.output import print_json, print_table
+from quorate_lab.lab import Lab
 
 if TYPE_CHECKING:
     from quorate_lab.drill.rehearse import DrillResult
-    from quorate_lab.lab import Lab
 
-HELP = """\
-Loses every single zone, then every pair where the layout promises that two may be lost, then every
-single host: with a service and its clients running, one after the other, each brought back before the
-next. Prints what layout predicted beside what was seen. It can be interrupted: what it took down
-comes up again and its service is removed. The service runs on the workers; where there are none, on
-managers that may run tasks.
+DESCRIPTION = """\
+Fail each zone and host, and verify the predicted outcome.
 
-examples:
-  scripts/lab drill
-  scripts/lab drill --only zones --json
-  scripts/lab drill --pairs            # of 2-1-1-1 three of the six pairs keep a quorum
+Runs a service with clients, then fails and restores each zone, each pair of
+zones if the layout tolerates two, and each host. The service runs on workers,
+or on schedulable managers if there are none. Ctrl-C restores the hosts and
+removes the service. Exits with 1 if a result differs from the prediction, or
+if the cluster is unhealthy at the start."""
+EXAMPLES = """\
+quorate lab drill
+quorate lab drill --only zones --json
+quorate lab drill --pairs"""
 
-exit codes: 0 everything was as predicted; 1 something was not, or the cluster was not whole at the start;
-2 bad usage; 3 not known, as AWS or Docker did not answer; 130 interrupted
-"""
+
+def parser() -> Parser:
+    command = lab_parser("drill", DESCRIPTION, EXAMPLES)
+    add_arguments(command)
+    return command
+
+
+def add_arguments(verb: argparse.ArgumentParser) -> None:
+    add_json(verb)
+    lost = verb.add_mutually_exclusive_group()
+    lost.add_argument(
+        "--only", choices=("all", "zones", "hosts"), default="all", help="Failures to test (default: all)"
+    )
+    lost.add_argument(
+        "--pairs",
+        dest="only",
+        action="store_const",
+        const="pairs",
+        help="Test only pairs of zones, even if the layout does not tolerate them",
+    )
+
+
+def run(argv: Sequence[str]) -> int:
+    arguments = parser().parse_args(argv)
+    return drill(Lab(arguments.directory), arguments)
 
 
 def drill(lab: Lab, arguments: argparse.Namespace) -> int:
@@ -67,22 +91,6 @@ def table_of(results: Sequence[DrillResult]) -> list[tuple[str, ...]]:
         for result in results
     ]
     return rows
-
-
-def take(verb: argparse.ArgumentParser) -> None:
-    verb.epilog = HELP
-    verb.add_argument("--json", action="store_true", help="one JSON document on standard output")
-    lost = verb.add_mutually_exclusive_group()
-    lost.add_argument(
-        "--only", choices=("all", "zones", "hosts"), default="all", help="what is lost (default: %(default)s)"
-    )
-    lost.add_argument(
-        "--pairs",
-        dest="only",
-        action="store_const",
-        const="pairs",
-        help="every two zones at once, whatever the layout promises, and nothing else",
-    )
 
 
 def _fell_short(result: DrillResult) -> str:

@@ -1,25 +1,22 @@
-"""The verb `host` hands its options to the lab, or refuses them before anything happens."""
+"""`quorate lab host` hands its options to the lab, or refuses them before anything happens."""
 
 from __future__ import annotations
 
-import argparse
 from types import SimpleNamespace
 from typing import Any
 
 import pytest
 
 from quorate.errors import UsageError
-from quorate_lab.cli import outage_verbs
+from quorate_lab.cli import host as command
 
 
 def run(*words: str) -> tuple[str, dict[str, Any]]:
     """Returns the host and the options with which the lab is asked for an interruption."""
     asked: list[tuple[str, dict[str, Any]]] = []
     switches = SimpleNamespace(host_interrupt=lambda host, **options: asked.append((host, options)) or "said")
-    verb = argparse.ArgumentParser()
-    outage_verbs.take_host(verb)
     lab: Any = SimpleNamespace(switches=switches)
-    assert outage_verbs.host(lab, verb.parse_args(words)) == 0
+    assert command.host(lab, command.parser().parse_args(words)) == 0
     (only,) = asked
     return only
 
@@ -29,12 +26,17 @@ def test_an_interruption_has_two_forms_and_a_time_of_its_own() -> None:
     assert run("interrupt", "w1", "--marked", "--seconds", "0") == ("w1", {"marked": True, "seconds": 0.0})
 
 
+def test_a_clock_offset_is_a_duration_with_a_sign() -> None:
+    for text, seconds in {"-3600": -3600, "-1h30m": -5400, "10m": 600, "0": 0}.items():
+        assert command.parser().parse_args(["clock", "w1", f"--seconds={text}"]).seconds == seconds
+
+
 @pytest.mark.parametrize(
     ("words", "reason"),
     [
-        (("interrupt", "w1", "--seconds", "-1"), "runs on for 0 s at least"),
-        (("kill", "w1", "--marked"), "--marked goes with"),
-        (("stop", "w1", "--seconds", "5"), "--seconds goes with"),
+        (("interrupt", "w1", "--seconds", "-1"), "cannot be negative"),
+        (("kill", "w1", "--marked"), "--marked applies only to"),
+        (("stop", "w1", "--seconds", "5"), "--seconds applies only to"),
         (("clock", "w1"), "needs --seconds"),
     ],
 )

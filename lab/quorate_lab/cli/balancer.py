@@ -1,0 +1,71 @@
+"""`quorate lab balancer`: show the load balancers and the health of their targets."""
+
+from __future__ import annotations
+
+import argparse
+from collections.abc import Sequence
+
+from quorate.cli.command import Parser
+from quorate_lab.cli.options import add_json, lab_parser
+from quorate_lab.cli.output import print_json, print_table
+from quorate_lab.lab import Lab
+
+DESCRIPTION = """\
+Show the load balancers and the health of their targets.
+
+A load balancer reacts to its targets with these delays:
+
+                                               short (default)   aws
+  a new target stays in the initial state      1s                180s
+  a deregistered target gets new connections   2s                120s
+  an unhealthy target gets new connections     0s                20s"""
+EXAMPLES = """\
+quorate lab up --config 'ingress=[{"name": "http", "port": 80}]'
+quorate lab balancer
+quorate lab balancer --times aws"""
+
+
+def parser() -> Parser:
+    command = lab_parser("balancer", DESCRIPTION, EXAMPLES)
+    add_json(command)
+    add_arguments(command)
+    return command
+
+
+def add_arguments(verb: argparse.ArgumentParser) -> None:
+    verb.add_argument("--times", choices=("short", "aws"), help="Use these delays from now on")
+
+
+def run(argv: Sequence[str]) -> int:
+    arguments = parser().parse_args(argv)
+    return balancer(Lab(arguments.directory), arguments)
+
+
+def balancer(lab: Lab, arguments: argparse.Namespace) -> int:
+    from quorate_lab.cloud.timing import AWS_BALANCER_TIMING, BalancerTiming
+
+    if arguments.times:
+        lab.set_balancer_timing(AWS_BALANCER_TIMING if arguments.times == "aws" else BalancerTiming())
+    found = lab.balancers()
+    if arguments.json:
+        print_json({"schema": 1, **found})
+        return 0
+    for one in found["balancers"]:
+        print(f"{one['dns_name']} ({one['scheme']})")
+        for node in one["nodes"]:
+            print(f"  {node['zone']}  {node['address']}{'' if node['in_dns'] else '  not in DNS'}")
+        rows = [("  PORT", "TARGET", "ZONE", "INSTANCE", "STATE")]
+        for listener in one["listeners"]:
+            port = f"  {listener['protocol'].lower()} {listener['port']}"
+            rows += [
+                (port, f"{each['address']}:{each['port']}", each["zone"], each["instance_id"], each["state"])
+                for each in listener["targets"]
+            ] or [(port, "none", "", "", "")]
+        print_table(rows)
+    if not found["balancers"]:
+        print(f"no load balancer: the stack has no `ingress`. See `{lab.command('balancer')} --help`")
+    print(
+        "a target is initial for {initial:g} s, and gets new connections for {after_deregistration:g} s "
+        "after its deregistration and {after_unhealthy:g} s after it is unhealthy".format(**found["timing"])
+    )
+    return 0

@@ -1,0 +1,70 @@
+"""`quorate lab deploy`: run the Pulumi program against the local cloud."""
+
+from __future__ import annotations
+
+import argparse
+import json
+from collections.abc import Sequence
+
+from quorate.cli.command import Parser
+from quorate_lab.cli.options import add_config, lab_parser, overrides
+from quorate_lab.lab import Lab
+
+DESCRIPTION = """\
+Run the Pulumi program against the local cloud.
+
+To deploy a compose file, use `quorate cluster deploy`."""
+EXAMPLES = """\
+quorate lab deploy --check
+quorate lab deploy --config managers=3 --config acceptExposure=true"""
+
+
+def parser() -> Parser:
+    command = lab_parser("deploy", DESCRIPTION, EXAMPLES)
+    add_config(command)
+    command.add_argument(
+        "--check",
+        "--preview",
+        dest="preview",
+        action="store_true",
+        help="Show the changes without applying them",
+    )
+    command.add_argument("--refresh", action="store_true", help="Refresh the state from the cloud first")
+    command.add_argument("--destroy", action="store_true", help="Delete all of the program's resources")
+    return command
+
+
+def run(argv: Sequence[str]) -> int:
+    arguments = parser().parse_args(argv)
+    return deploy(Lab(arguments.directory), arguments)
+
+
+def deploy(lab: Lab, arguments: argparse.Namespace) -> int:
+    from quorate.cli.progress import Steps
+
+    config = overrides(arguments.config)
+    if arguments.preview:
+        return preview(lab, config)
+    with Steps() as steps:
+        if arguments.destroy:
+            lab.destroy(steps)
+            return 0
+        if arguments.refresh:
+            for change in lab.refresh():
+                steps.note(f"had drifted: {change.type} {change.name}: {change.action}")
+        outputs = lab.deploy(config, steps)
+    for name, value in outputs.items():
+        print(f"{name}: {value if isinstance(value, str) else json.dumps(value)}")
+    return 0
+
+
+def preview(lab: Lab, config: dict[str, str]) -> int:
+    from quorate.cli.progress import Steps
+
+    with Steps() as steps:
+        changes = [one for one in lab.preview(config, steps) if one.custom and one.action != "same"]
+    for change in changes:
+        why = f" ({', '.join(change.properties)})" if change.properties else ""
+        print(f"{change.action:<9}{change.type}  {change.name}{why}")
+    print(f"{len(changes)} changes; nothing was touched" if changes else "no changes")
+    return 0

@@ -1,0 +1,41 @@
+"""`quorate lab image`: push an image to the lab's registry and print its name."""
+
+from __future__ import annotations
+
+import argparse
+from collections.abc import Sequence
+
+from quorate.cli.command import Parser
+from quorate_lab.cli.options import lab_parser
+from quorate_lab.hosts.example_images import EXAMPLE_IMAGES
+from quorate_lab.lab import Lab
+
+DESCRIPTION = """\
+Push an image to the lab's registry and print its name.
+
+The lab's hosts cannot reach public registries."""
+EXAMPLES = "quorate lab image busybox"
+
+
+def parser() -> Parser:
+    command = lab_parser("image", DESCRIPTION, EXAMPLES)
+    add_arguments(command)
+    return command
+
+
+def add_arguments(verb: argparse.ArgumentParser) -> None:
+    verb.add_argument(
+        "name",
+        choices=("busybox", *EXAMPLE_IMAGES),
+        help="Image to push. The examples use web and all, which mmdebstrap builds on first use",
+    )
+
+
+def run(argv: Sequence[str]) -> int:
+    arguments = parser().parse_args(argv)
+    return image(Lab(arguments.directory), arguments)
+
+
+def image(lab: Lab, arguments: argparse.Namespace) -> int:
+    print(lab.image(arguments.name))
+    return 0
