@@ -11,7 +11,9 @@ progress_listener.py  the protocol by which long work reports its progress
 folder.py             a lab's folder: its mark, its lock, its end
 aws_services.py       the AWS services that the lab serves
 session_plugin.py     stands in for AWS's session-manager-plugin
-checkout.py           paths of this checkout
+plugins.py            launchers for that plugin and the Pulumi provider
+project.py            finds the Pulumi project that a lab runs
+checkout.py           where Quorate's code is installed
 
 The process behind it, and its rooms:
 
@@ -26,7 +28,11 @@ pulumi_engine/  runs the Pulumi program without the Pulumi CLI
 
 What people use, and what images are tried on:
 
-cli/    the commands of `scripts/lab`
+cli/    the commands of `quorate lab`
 drill/  loses every zone and host in turn, and compares what happens with the prediction
 vms/    instances as virtual machines, for the disks that images/packer builds
 """
+
+from quorate.compat import install as _install_aliases
+
+_install_aliases(__name__)

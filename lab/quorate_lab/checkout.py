@@ -1,12 +1,16 @@
-"""Paths of this checkout, for the processes that the lab starts from it."""
+"""Where Quorate's code is, in a checkout or an installation, for the processes that the lab starts."""
 
 from __future__ import annotations
 
 import os
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
-PRODUCT = ROOT / "infra"
-"""The folder of the package `quorate`: all that a host's agent needs, as on a node."""
-PYTHON_PATH = os.pathsep.join([str(PRODUCT), str(ROOT / "lab")])
+from quorate.resources import PACKAGE, source_checkout
+
+LAB_PACKAGE = Path(__file__).resolve().parent
+PRODUCT = PACKAGE.parent
+"""The directory that contains the `quorate` package, which is all that a host's agent needs."""
+ROOT = source_checkout() or PRODUCT
+"""The directory that contains all of Quorate's files: the checkout, or site-packages."""
+PYTHON_PATH = os.pathsep.join(dict.fromkeys([str(PRODUCT), str(LAB_PACKAGE.parent)]))
 """PYTHONPATH of a process that runs the lab itself."""

@@ -24,9 +24,8 @@ from quorate.contract.items import CLAIM_ITEM, DISSOLVE_ITEM, ITEM_KEY
 from quorate.errors import Failed, Refused
 from quorate_lab import folder
 from quorate_lab.aws_services import AWS_SERVICES, RARE_SERVICES
-from quorate_lab.checkout import ROOT
 from quorate_lab.clients import CREDENTIALS, REGION, OperatorClients
-from quorate_lab.daemon.client import DEFAULT_DIRECTORY, DaemonClient
+from quorate_lab.daemon.client import DaemonClient
 from quorate_lab.daemon.spawn import StartingDaemon, spawn
 from quorate_lab.desired import DesiredCluster
 from quorate_lab.hosts import namespaces, sweep
@@ -35,7 +34,9 @@ from quorate_lab.hosts.host import keep_logs, unit_environment
 from quorate_lab.hosts.registry import push_test_image
 from quorate_lab.hosts.requirements import check_machine, check_root
 from quorate_lab.hosts.sweep import Remains
+from quorate_lab.plugins import write_plugins
 from quorate_lab.progress_listener import ProgressListener, SilentListener, step
+from quorate_lab.project import STACK, owning_project, require_project
 from quorate_lab.status import Status, StatusReader
 from quorate_lab.switchboard import Switchboard
 
@@ -43,8 +44,7 @@ if TYPE_CHECKING:
     from quorate_lab.pulumi_engine import Event, ResourceChange, Run
 
 DEFAULT_PORT = 4615
-"""Where Pulumi.lab.yaml looks for AWS; only the lab in the checkout's own folder takes it."""
-STACK = "lab"
+"""Where Pulumi.lab.yaml looks for AWS; only a lab in its project's `.lab` directory listens there."""
 BACKEND = "pulumi"
 """The folder in which the Pulumi CLI has the stack's state, by the variables of `environment`."""
 
@@ -57,7 +57,7 @@ class Lab(DaemonClient):
     """One lab. Every method may be called from any process; those that change it exclude each other."""
 
     def __init__(self, directory: str | os.PathLike[str] | None = None) -> None:
-        """Without a directory it is the checkout's own lab. Nothing is made and nothing is asked yet."""
+        """Locate the lab without contacting it. `directory` defaults to `.lab` in the current project."""
         super().__init__(directory)
         self._status_reader = StatusReader(self.names.hosts)
         self._clients: OperatorClients | None = None
@@ -78,6 +78,7 @@ class Lab(DaemonClient):
 
         `config` goes over Pulumi.lab.yaml, as {"quorate:managers": "3"}; nothing of it is written down.
         """
+        self.require_daemon()
         with folder.exclusive(self.directory, "deploy"):
             return self._deploy(config, progress)
 
@@ -89,11 +90,13 @@ class Lab(DaemonClient):
 
     def refresh(self, config: Mapping[str, str] | None = None) -> list[ResourceChange]:
         """Reads every resource back into the state and returns what had drifted."""
+        self.require_daemon()
         with folder.exclusive(self.directory, "refresh"):
             return self._run(config).refresh()
 
     def destroy(self, progress: ProgressListener = SILENT) -> None:
         """Deletes every resource of the program, in the order that AWS asks for; the cloud goes on."""
+        self.require_daemon()
         with folder.exclusive(self.directory, "destroy"), step(progress, "destroy"):
             self._ask_to_dissolve()
             self._run(None, progress).destroy()
@@ -121,6 +124,7 @@ class Lab(DaemonClient):
         Waits for at most `patience` seconds. Goes on from wherever an earlier `up` ended. Raises Failed with
         what is missing when time is up.
         """
+        require_project(self.project)
         check_machine()
         folder.claim(self.directory)
         with folder.exclusive(self.directory, "up"):
@@ -134,7 +138,7 @@ class Lab(DaemonClient):
         Returns what was found.
         """
         check_root()
-        with folder.exclusive(self.directory, "down") if self.directory.is_dir() else nullcontext():
+        with folder.exclusive(self.directory, "down") if folder.is_lab(self.directory) else nullcontext():
             return self._clean()
 
     def wait_healthy(self, seconds: float = HEALTHY_SECONDS, progress: ProgressListener = SILENT) -> Status:
@@ -168,7 +172,7 @@ class Lab(DaemonClient):
             meanwhile()
             process = starting.wait()
             progress.tell(f"AWS on 127.0.0.1:{process.port}")
-        if self.directory == DEFAULT_DIRECTORY and process.port != DEFAULT_PORT:
+        if owning_project(self.directory) and process.port != DEFAULT_PORT:
             progress.note(
                 f"port {DEFAULT_PORT} is taken by something else: the Pulumi CLI, which looks there "
                 f"(Pulumi.{STACK}.yaml), does not find this lab; everything else works"
@@ -196,7 +200,7 @@ class Lab(DaemonClient):
 
         process = self.require_daemon()
         return Run(
-            ROOT,
+            require_project(self.project),
             STACK,
             config,
             state_path=self.directory / "state.json",
@@ -213,7 +217,7 @@ class Lab(DaemonClient):
         if self.is_dead() or sweep.find(self.names):
             progress.note("the lab here is dead: its cloud ended and what it knew is lost; starting clean")
         self._clean()
-        return spawn(self.names, DEFAULT_PORT if self.directory == DEFAULT_DIRECTORY else 0)
+        return spawn(self.names, DEFAULT_PORT if owning_project(self.directory) else 0)
 
     # What is in it
 
@@ -277,7 +281,7 @@ class Lab(DaemonClient):
         backend = self.directory / BACKEND
         backend.mkdir(exist_ok=True)
         return {
-            "PATH": os.pathsep.join([str(ROOT / "scripts/lab-plugin"), os.environ.get("PATH", "")]),
+            "PATH": os.pathsep.join([str(write_plugins(self.directory / "bin")), os.environ.get("PATH", "")]),
             "PULUMI_BACKEND_URL": f"file://{backend}",
             "PULUMI_CONFIG_PASSPHRASE": "",
             "PULUMI_SKIP_UPDATE_CHECK": "true",

@@ -18,10 +18,15 @@ from contextlib import suppress
 VARIABLE = "AWS_SSM_START_SESSION_RESPONSE"
 STREAM = "tcp://127.0.0.1:"
 CHUNK = 65536
+VERSION = "1.2.764.0"
+"""The release of AWS's plugin whose arguments this one accepts."""
 
 
 def main(words: Sequence[str]) -> str | None:
     """Carries one session to its end; returns why it could not, if so."""
+    if list(words) == ["--version"]:
+        sys.stdout.write(f"{VERSION}\n")
+        return None
     if len(words) != 6 or words[2] != "StartSession":
         return "usage: session-manager-plugin RESPONSE REGION StartSession PROFILE REQUEST ENDPOINT"
     response = json.loads(os.environ[VARIABLE] if words[0] == VARIABLE else words[0])

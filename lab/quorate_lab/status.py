@@ -244,10 +244,10 @@ def missing(desired: DesiredCluster | None, nodes: Sequence[Node], clusters: Seq
     if desired is None and nodes:
         return [
             f"the table has no plan for the {len(nodes)} nodes that are here, and without it nothing is "
-            f"repaired; next: `scripts/lab deploy --refresh`"
+            f"repaired; next: `quorate lab deploy --refresh`"
         ]
     if desired is None:
-        return ["nothing is laid out; next: `scripts/lab deploy`"]
+        return ["nothing is laid out; next: `quorate lab deploy`"]
     trouble = several(clusters)
     members = [node for node in nodes if node.reachability is not None]
     reachable = Counter(zone_of(node) for node in members if node.reachable)

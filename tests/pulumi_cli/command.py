@@ -16,7 +16,6 @@ from pathlib import Path
 from time import monotonic, sleep
 from typing import Any
 
-import pytest
 import yaml
 
 from quorate_lab.aws_services import AWS_SERVICES
@@ -34,13 +33,6 @@ def built_program() -> str:
     done = set_up("pulumi")
     assert done.returncode == 0, done.stderr
     return done.stdout.splitlines()[-1]
-
-
-def skip_unless_built() -> None:
-    """Skips a test of `make test` where nobody has built the CLI; `.ci/run` does, and a skip there fails."""
-    done = set_up("pulumi", "--built")
-    if done.returncode:
-        pytest.skip(done.stderr.strip())
 
 
 def copy_project(source: Path, directory: Path) -> None:

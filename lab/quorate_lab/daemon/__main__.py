@@ -43,7 +43,7 @@ def main() -> None:
 
     One JSON object goes to the descriptor `--ready`: the daemon's process, or `error` with the reason.
     """
-    parser = argparse.ArgumentParser(description="The lab's daemon; `scripts/lab start` starts it.")
+    parser = argparse.ArgumentParser(description="The lab's daemon; `quorate lab start` starts it.")
     parser.add_argument("--directory", type=Path, required=True)
     parser.add_argument("--port", type=int, default=0)
     parser.add_argument("--ready", type=int, required=True, help="descriptor to write the outcome to")

@@ -1,4 +1,4 @@
-"""Tells commands of the load balancers, and sets their times; the daemon's side of `scripts/lab balancer`."""
+"""Tells commands of the load balancers, and sets their times; the daemon's side of `quorate lab balancer`."""
 
 from __future__ import annotations
 

@@ -6,11 +6,12 @@
 from __future__ import annotations
 
 import os
+import shlex
 from dataclasses import asdict
 from typing import TYPE_CHECKING, Any
 
 from quorate.errors import Failed, UsageError
-from quorate_lab.checkout import ROOT
+from quorate.resources import source_checkout
 from quorate_lab.daemon import control_socket
 from quorate_lab.daemon.process import FILE, DaemonProcess
 from quorate_lab.desired import DesiredCluster
@@ -18,21 +19,23 @@ from quorate_lab.hosts.names import Names
 from quorate_lab.hosts.requirements import check_root
 from quorate_lab.hosts.states import HostState, Outages
 from quorate_lab.packet_filter.denied_packets import PacketDenial
+from quorate_lab.project import STATE_DIRECTORY, current_project, owning_project, require_project
 from quorate_lab.status import denial_lines, outage_lines
 
 if TYPE_CHECKING:
     from quorate_lab.cloud.timing import BalancerTiming
-
-DEFAULT_DIRECTORY = ROOT / ".lab"
 
 
 class DaemonClient:
     """The daemon of the lab in one folder. Every method may be called from any process."""
 
     def __init__(self, directory: str | os.PathLike[str] | None = None) -> None:
-        """Without a directory it is the checkout's own lab. Nothing is made and nothing is asked yet."""
-        self.names = Names.of(directory or DEFAULT_DIRECTORY)
+        """Locate the lab without contacting it. `directory` defaults to `.lab` in the current project."""
+        current = current_project()
+        self.names = Names.of(directory or require_project(current) / STATE_DIRECTORY)
         self.directory = self.names.directory
+        self.project = owning_project(self.directory) or current
+        self._is_default = current is not None and self.directory == (current / STATE_DIRECTORY).resolve()
 
     @property
     def daemon(self) -> DaemonProcess | None:
@@ -50,8 +53,9 @@ class DaemonClient:
 
     def command(self, verb: str) -> str:
         """Returns the command line of a verb, for messages; it names the folder unless it is the default."""
-        more = "" if self.directory == DEFAULT_DIRECTORY else f" --directory {self.directory}"
-        return f"scripts/lab {verb}{more}"
+        more = "" if self._is_default else f" --directory {shlex.quote(str(self.directory))}"
+        in_checkout = self.project is not None and self.project == source_checkout()
+        return f"{'scripts/lab' if in_checkout else 'quorate lab'} {verb}{more}"
 
     def require_daemon(self) -> DaemonProcess:
         """Returns the daemon's process. Raises Failed, with the command to run next, when none runs."""

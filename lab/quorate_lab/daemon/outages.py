@@ -1,4 +1,4 @@
-"""Takes zones and single hosts down, and up again; the daemon's side of `scripts/lab zone` and `host`.
+"""Takes zones and single hosts down, and up again; the daemon's side of `quorate lab zone` and `host`.
 
 A zone without power: its hosts are off, launches fail there, and EC2 calls that name one of its instances
 fail, while the lists of other calls still show them as running. A zone that is cut off runs on, and no
@@ -139,7 +139,7 @@ class OutageController:
         return frozenset(host.instance_id for host in self._inventory.states())
 
     def to_json(self) -> dict[str, list[str]]:
-        """Describes the outages in force for `scripts/lab status`: ids of zones and instances."""
+        """Describes the outages in force for `quorate lab status`: ids of zones and instances."""
         now = self.in_force
         return {
             "unpowered": sorted(now.unpowered),

@@ -14,15 +14,15 @@ from contextlib import suppress
 from pathlib import Path
 
 from quorate.errors import Failed
+from quorate.resources import resource_path
 from quorate.swarm.local import answers
-from quorate_lab.checkout import ROOT
 from quorate_lab.hosts.fabric import ECR_HOST, REGISTRY_ADDRESS
 from quorate_lab.hosts.host import Host
 from quorate_lab.hosts.subprocesses import attempt
 
-IMAGE_SETTINGS = ROOT / "images/packer/rootfs/engine/etc/docker/daemon.json"
+IMAGE_SETTINGS = resource_path("images/packer/rootfs/engine/etc/docker/daemon.json")
 """The engine's settings on a node's image (dockerd's reference, "Daemon configuration file")."""
-IMAGE_UNIT = ROOT / "images/packer/rootfs/engine/etc/systemd/system/docker.service.d/10-quorate.conf"
+IMAGE_UNIT = resource_path("images/packer/rootfs/engine/etc/systemd/system/docker.service.d/10-quorate.conf")
 """The image's addition to the engine's unit."""
 REGISTRY_PORT = 5000
 PATIENCE = 20.0

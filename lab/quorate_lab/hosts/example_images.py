@@ -4,15 +4,16 @@ from __future__ import annotations
 
 import fcntl
 import hashlib
+import os
 from pathlib import Path
 
-from quorate_lab.checkout import ROOT
+from quorate.resources import resource_path
 from quorate_lab.hosts.registry import ADDRESS, push_rootfs
 from quorate_lab.hosts.subprocesses import run
 
 EXAMPLE_IMAGES = ("web", "all")
-RECIPE = ROOT / "examples/build-image"
-CACHE = ROOT / "examples/.images"
+RECIPE = resource_path("examples/build-image")
+CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "quorate/example-images"
 BUILD_SECONDS = 1800.0
 """For a slow mirror and a busy machine; the larger image takes a minute or two."""
 
@@ -23,13 +24,13 @@ def example_rootfs(name: str) -> Path:
     Raises Failed where Debian's packages cannot be had.
     """
     archive = CACHE / f"{name}-{hashlib.sha256(RECIPE.read_bytes()).hexdigest()[:12]}.tar"
-    CACHE.mkdir(exist_ok=True)
+    CACHE.mkdir(parents=True, exist_ok=True)
     with (CACHE / f"{name}.lock").open("w") as lock:  # the processes of one test run share it
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not archive.exists():
             for older in CACHE.glob(f"{name}-*"):
                 older.unlink()
-            run([str(RECIPE), name, str(archive)], timeout=BUILD_SECONDS)
+            run(["sh", str(RECIPE), name, str(archive)], timeout=BUILD_SECONDS)
     return archive
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import shutil
 import sys
+from collections.abc import Mapping
 
 from quorate.errors import QuorateError
 
@@ -23,6 +24,14 @@ PACKAGES = {
 }
 """Command -> the Debian package that brings it."""
 
+ACCESS_PACKAGES = {
+    "docker": "docker.io",
+    "ssh": "openssh-client",
+    "/usr/sbin/sshd": "openssh-server",
+    "/usr/bin/python3": "python3",
+}
+"""The same for logins and deployments. A cluster forms without these."""
+
 SBIN = ("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin")
 
 
@@ -38,20 +47,26 @@ def check_root() -> None:
         raise QuorateError(f"the lab needs Linux namespaces, this is {sys.platform}; run it in a Linux VM")
     if os.geteuid() != 0:
         raise QuorateError(
-            "the lab makes network namespaces and starts engines, which needs root, and this is user "
-            f"{os.geteuid()}; run it again as root (sudo). quorum-layout and tests/unit need no root"
+            f"the lab needs root to create network namespaces, but this is user {os.geteuid()}. "
+            'Run it in a root shell that keeps your PATH: sudo env "PATH=$PATH" bash --norc'
         )
 
 
 def check_machine() -> None:
     """Raises QuorateError, in one line, where a lab cannot work; completes this process's PATH."""
     check_root()
-    path = search_path()
-    missing = [command for command in PACKAGES if shutil.which(command, path=path) is None]
-    if missing:
-        packages = " ".join(dict.fromkeys(PACKAGES[command] for command in missing))
-        raise QuorateError(
-            f"the lab needs {', '.join(missing)}, not found on this machine; "
-            f"install with: apt-get install --no-install-recommends {packages}"
-        )
-    os.environ["PATH"] = path
+    if describe_missing(PACKAGES):
+        raise QuorateError(f"the lab needs {describe_missing(PACKAGES | ACCESS_PACKAGES)}")
+    os.environ["PATH"] = search_path()
+
+
+def describe_missing(packages: Mapping[str, str]) -> str | None:
+    """Name the commands that are not installed and how to install them, or return None if all are."""
+    missing = [command for command in packages if shutil.which(command, path=search_path()) is None]
+    if not missing:
+        return None
+    names = " ".join(dict.fromkeys(packages[command] for command in missing))
+    return (
+        f"{', '.join(missing)} (not installed). "
+        f"On Debian or Ubuntu, run: apt-get install --no-install-recommends {names}"
+    )

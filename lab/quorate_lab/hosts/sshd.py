@@ -14,12 +14,12 @@ from pathlib import Path
 
 from quorate.contract.node_access import LOGIN_USER, SSH_PORT
 from quorate.errors import Failed
-from quorate_lab.checkout import ROOT
+from quorate.resources import resource_path
 from quorate_lab.hosts import namespaces
 from quorate_lab.hosts.host import Host
 
 SSHD = Path("/usr/sbin/sshd")
-IMAGE_FILES = ROOT / "images/packer/rootfs/access"
+IMAGE_FILES = resource_path("images/packer/rootfs/access")
 START_SECONDS = 25.0
 SETTINGS = "Include /etc/ssh/sshd_config.d/*.conf\nSubsystem sftp internal-sftp\n"
 """What an image has from Debian's own sshd_config, but for PAM."""
@@ -50,7 +50,7 @@ def ensure_sshd(host: Host) -> None:
     if folder.exists():
         return
     if not SSHD.exists():
-        raise Failed(f"a login to a host needs {SSHD}, which this machine lacks. Run: scripts/setup tests")
+        raise Failed(f"a login to a host needs {SSHD}, which is missing. Run: apt-get install openssh-server")
     try:
         _write_files(host, folder)
         _start(host)
@@ -70,7 +70,7 @@ def _write_files(host: Host, folder: Path) -> None:
     (host.run / "sshd").mkdir(mode=0o755, exist_ok=True)
     # sshd refuses a key command that a group may write to, as a checkout's files may be
     for path in (host.run, folder, *folder.rglob("*")):
-        path.chmod(0o755 if path.stat().st_mode & 0o100 else 0o644)
+        path.chmod(0o755 if path.is_dir() or path.read_bytes().startswith(b"#!") else 0o644)
     shutil.chown(home, 1000, 1000)
 
 

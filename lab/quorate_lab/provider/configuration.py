@@ -84,14 +84,14 @@ def verify(configuration: Configuration, nonce: str) -> None:
             f"aws:endpoints without {', '.join(missing)}",
             "every service needs an endpoint on this machine",
             "without one it would be the real AWS",
-            'Use the stack "lab", or for a real stack the official provider: leave out scripts/lab env',
+            'Use the stack "lab", or for a real stack the official provider: leave out quorate lab env',
         )
     if not nonce:
         raise Refused(
             f"{NONCE_VARIABLE} is not set",
             "it must hold the running lab's nonce",
             "without it this could be another's cloud",
-            'Run eval "$(scripts/lab env)" first',
+            'Run eval "$(quorate lab env)" first',
         )
     for endpoint in sorted(set(configuration.endpoints.values())):
         _require_loopback(endpoint)
@@ -109,7 +109,7 @@ def _require_loopback(endpoint: str) -> None:
             f"aws:endpoints {endpoint}",
             "only http:// on 127.0.0.0/8 or ::1 is allowed",
             "the lab's provider never speaks to another machine",
-            "Set it to the address that scripts/lab env shows",
+            "Set it to the address that quorate lab env shows",
         )
 
 
@@ -120,7 +120,7 @@ def _require_nonce(endpoint: str, nonce: str) -> None:
             f"the cloud at {endpoint}",
             "its nonce is not this lab's",
             "it is another lab's cloud, or this lab's was started anew",
-            'Run eval "$(scripts/lab env)" again',
+            'Run eval "$(quorate lab env)" again',
         )
 
 
@@ -140,7 +140,7 @@ def ask_nonce(endpoint: str) -> str | None:
             f"the lab's cloud at {endpoint}",
             f"it does not answer ({error})",
             "it is not running",
-            "Start it with scripts/lab start; the state is kept",
+            "Start it with quorate lab start; the state is kept",
         ) from None
     finally:
         connection.close()

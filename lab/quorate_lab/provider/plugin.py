@@ -1,6 +1,6 @@
 """`pulumi-resource-aws`: the lab's provider behind Pulumi's plugin protocol, for the real CLI.
 
-The CLI starts it from PATH (`eval "$(scripts/lab env)"`), reads the port from its first line and calls it
+The CLI starts it from PATH (`eval "$(quorate lab env)"`), reads the port from its first line and calls it
 over gRPC on loopback. It manages this lab's cloud alone, whatever it is configured for.
 """
 

@@ -107,8 +107,13 @@ def _working_directory(directory: Path) -> Iterator[None]:
         for name in set(sys.modules) - modules:
             # The next run must read the program's own modules again; the lab's stay loaded.
             file = getattr(sys.modules[name], "__file__", None)
-            if file and Path(file).is_relative_to(directory) and not name.startswith("quorate"):
+            if file and _is_program_file(Path(file), directory) and not name.startswith("quorate"):
                 del sys.modules[name]
+
+
+def _is_program_file(file: Path, directory: Path) -> bool:
+    """Return whether a file is the project's own, and not a library in a virtual environment inside it."""
+    return file.is_relative_to(directory) and "site-packages" not in file.relative_to(directory).parts
 
 
 def _one_line(error: BaseException, directory: Path) -> QuorateError:
@@ -126,7 +131,7 @@ def _position(error: BaseException, directory: Path) -> str:
     position, trace = "", error.__traceback__
     while trace is not None:
         file = Path(trace.tb_frame.f_code.co_filename)
-        if file.is_relative_to(directory):
+        if _is_program_file(file, directory):
             position = f" at {file.relative_to(directory)}:{trace.tb_lineno}"
         trace = trace.tb_next
     return position

@@ -17,7 +17,7 @@ import pytest
 
 from quorate.errors import Failed, QuorateError, Refused
 from quorate.swarm.local import answers
-from quorate_lab.checkout import PYTHON_PATH, ROOT
+from quorate_lab.checkout import PYTHON_PATH
 from quorate_lab.lab import Lab
 
 IMAGE = "ami-0abcdef1234567890"
@@ -243,7 +243,7 @@ def test_the_environment_for_a_shell_leads_to_this_lab_alone(lab):
     environment = lab.environment()
 
     assert environment["AWS_ENDPOINT_URL"] == lab.endpoint
-    assert environment["PATH"].split(os.pathsep)[0] == str(ROOT / "scripts/lab-plugin")
+    assert environment["PATH"].split(os.pathsep)[0] == str(lab.directory / "bin")
     assert environment["QUORATE_LAB_NONCE"] == lab.daemon.nonce
     assert Path(environment["PULUMI_BACKEND_URL"].removeprefix("file://")).is_dir()
     assert (lab.directory / "daemon.json").stat().st_mode & 0o077 == 0

@@ -125,7 +125,7 @@ def test_a_lab_without_cluster_says_what_to_do_next(folder):
     status = call(folder, "status")
 
     assert status.returncode == 1
-    assert "nothing is laid out; next: `scripts/lab deploy`" in status.stdout
+    assert "nothing is laid out; next: `quorate lab deploy`" in status.stdout
     assert json.loads(call(folder, "status", "--json").stdout)["healthy"] is False
     unknown = call(folder, "exec", "nobody", "--", "true")
     assert (unknown.returncode, unknown.stderr.count("\n")) == (2, 1)
@@ -135,10 +135,10 @@ def test_a_lab_without_cluster_says_what_to_do_next(folder):
 @pytest.mark.parametrize(
     ("words", "said"),
     [
-        (["stats"], "'stats' is no verb (did you mean 'status'?)"),
+        (["stats"], "unknown command 'stats' (did you mean 'status'?)"),
         (["exec", "ip-10-0-0-1"], "no command given"),
-        (["up", "--patience", "soon"], "--patience: invalid float value: 'soon'"),
-        (["deploy", "--config", "managers"], "--config 'managers': not KEY=VALUE"),
+        (["up", "--patience", "soon"], "invalid value 'soon': expected a duration"),
+        (["deploy", "--config", "managers"], "--config 'managers': expected KEY=VALUE"),
     ],
 )
 def test_bad_words_get_one_line_and_exit_code_2(folder, words, said):

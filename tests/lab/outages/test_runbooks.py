@@ -109,7 +109,8 @@ def test_a_claim_that_an_operator_writes_is_the_one_that_the_leader_writes(
 
 def claimed_addresses(five: OutageWitness) -> list[str]:
     """Returns the addresses in the claim, which the leader completes."""
-    item = five.aws("dynamodb").get_item(TableName=CLUSTER, Key={"id": {"S": "claim"}})["Item"]
+    item = five.aws("dynamodb").get_item(TableName=CLUSTER, Key={"id": {"S": "claim"}}).get("Item")
+    assert item, "there is no claim"
     return [address["S"] for address in item["addresses"]["L"]]
 
 
@@ -284,7 +285,7 @@ def test_a_lost_table_is_created_again_by_the_command_that_status_names(
     before, clusters = five.shape(), five.cluster_ids()
     five.aws("dynamodb").delete_table(TableName=CLUSTER)
     (said,) = eventually(lambda: [line for line in five.lab.status().trouble if "no plan" in line])
-    assert said.endswith("`scripts/lab deploy --refresh`")
+    assert said.endswith("`quorate lab deploy --refresh`")
     leader = five.lab.host(eventually(five.led))
     eventually(lambda: "pulumi up --refresh" in five.lab.exec(leader.name, ["cat", STEWARD_FILE]).stdout)
 

@@ -68,9 +68,9 @@ def test_a_cluster_as_it_was_asked_for_lacks_nothing():
 
 
 def test_each_thing_that_is_not_as_asked_for_is_named():
-    assert missing(None, (), []) == ["nothing is laid out; next: `scripts/lab deploy`"]
+    assert missing(None, (), []) == ["nothing is laid out; next: `quorate lab deploy`"]
     (lost,) = missing(None, WHOLE, ["a"])
-    assert "no plan for the 4 nodes" in lost and lost.endswith("next: `scripts/lab deploy --refresh`")
+    assert "no plan for the 4 nodes" in lost and lost.endswith("next: `quorate lab deploy --refresh`")
     assert missing(ASKED, WHOLE, ["a", "b"]) == ["more than one cluster: a, b"]
     assert missing(ASKED, WHOLE[:2] + WHOLE[3:], ["a"]) == ["use1-az4: 0 of 1 managers reachable"]
     unreachable = (WHOLE[0], WHOLE[1], manager(ZONES[2], "unreachable"), WHOLE[3])

@@ -10,10 +10,10 @@ from quorate.errors import QuorateError
 from quorate_lab.hosts import requirements
 
 
-def test_without_root_the_refusal_says_what_works_all_the_same(monkeypatch):
+def test_without_root_the_error_says_how_to_become_root(monkeypatch):
     monkeypatch.setattr(os, "geteuid", lambda: 1000)
 
-    with pytest.raises(QuorateError, match=r"needs root, and this is user 1000; .*quorum-layout .* no root"):
+    with pytest.raises(QuorateError, match=r"needs root .* this is user 1000.* sudo "):
         requirements.check_machine()
 
 

@@ -1,0 +1,43 @@
+"""Finds the Pulumi project that a lab runs, and the directory for the lab's state."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from quorate.errors import UsageError
+from quorate.resources import source_checkout
+
+STACK = "lab"
+STATE_DIRECTORY = ".lab"
+
+
+def current_project() -> Path | None:
+    """Return the lab project that encloses the working directory, or else Quorate's own checkout, if any."""
+    try:
+        here = Path.cwd()
+    except FileNotFoundError:  # `down` must work after the project was deleted
+        return source_checkout()
+    return next(filter(_is_lab_project, (here, *here.parents)), None) or source_checkout()
+
+
+def owning_project(directory: Path) -> Path | None:
+    """Return the project whose default state directory this is, if any."""
+    owned = directory.name == STATE_DIRECTORY and _is_lab_project(directory.parent)
+    return directory.parent if owned else None
+
+
+def require_project(project: Path | None) -> Path:
+    """Return `project`, or raise UsageError if there is none."""
+    if project is None:
+        raise UsageError(
+            f"not in a lab project: no Pulumi.{STACK}.yaml in this directory or its parents. "
+            "Create one with `quorate init mine --lab && cd mine`"
+        )
+    return project
+
+
+def _is_lab_project(directory: Path) -> bool:
+    try:
+        return (directory / f"Pulumi.{STACK}.yaml").is_file()
+    except PermissionError:
+        return False

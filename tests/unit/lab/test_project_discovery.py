@@ -1,0 +1,74 @@
+"""A lab runs the project around the working directory, and keeps its state and plugins there."""
+
+import subprocess
+
+import pytest
+
+from quorate.errors import Failed, UsageError
+from quorate.resources import source_checkout
+from quorate_lab.lab import Lab
+from quorate_lab.plugins import write_plugins
+from quorate_lab.session_plugin import VERSION
+
+
+@pytest.fixture
+def project(tmp_path, monkeypatch):
+    folder = tmp_path / "my project"
+    (folder / "services").mkdir(parents=True)
+    (folder / "Pulumi.lab.yaml").touch()
+    monkeypatch.chdir(tmp_path)
+    return folder
+
+
+def test_the_project_is_found_from_a_subdirectory(project, monkeypatch):
+    monkeypatch.chdir(project / "services")
+
+    lab = Lab()
+
+    assert (lab.project, lab.directory) == (project, project / ".lab")
+    assert lab.command("up") == "quorate lab up"
+
+
+def test_a_state_directory_identifies_its_project_from_anywhere(project):
+    lab = Lab(project / ".lab")
+
+    assert lab.project == project
+    assert lab.command("up") == f"quorate lab up --directory '{project}/.lab'"
+
+
+def test_outside_a_project_a_checkout_uses_its_own_lab(project):
+    assert Lab().directory == source_checkout() / ".lab"
+    assert Lab().command("up") == "scripts/lab up"
+
+
+def test_up_without_a_project_starts_nothing(project, monkeypatch):
+    monkeypatch.setattr("quorate_lab.project.source_checkout", lambda: None)
+    lab = Lab("state")
+
+    with pytest.raises(UsageError, match="quorate init"):
+        lab.up()
+    assert not lab.directory.exists()
+
+
+def test_a_lab_is_found_when_the_working_directory_was_deleted(project, monkeypatch):
+    monkeypatch.chdir(project / "services")
+    (project / "services").rmdir()
+
+    assert Lab(project / ".lab").project == project
+
+
+@pytest.mark.parametrize("operation", [Lab.deploy, Lab.refresh, Lab.destroy])
+def test_changing_a_lab_that_never_started_says_how_to_start_it(project, monkeypatch, operation):
+    monkeypatch.setattr("quorate_lab.daemon.client.check_root", lambda: None)
+
+    with pytest.raises(Failed, match=r"no lab is running.*quorate lab up"):
+        operation(Lab(project / ".lab"))
+
+
+def test_a_launcher_from_an_earlier_installation_is_replaced(project):
+    launcher = write_plugins(project / "bin") / "session-manager-plugin"
+    launcher.write_text("#!/bin/sh\nexit 1\n")
+
+    write_plugins(project / "bin")
+
+    assert subprocess.check_output([launcher, "--version"], text=True, env={}) == f"{VERSION}\n"
