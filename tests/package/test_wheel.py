@@ -1,0 +1,80 @@
+"""The wheel's contents, and the commands of an installation without extras."""
+
+import zipfile
+
+import pytest
+
+from quorate import __version__
+
+from .installation import CHECKOUT
+
+SHIPPED = {
+    "infra/quorate": "quorate",
+    "lab/quorate_lab": "quorate_lab",
+    "ansible": "quorate/_data/ansible",
+    "images/packer": "quorate/_data/images/packer",
+}
+IMPORT_EVERYTHING = """
+import importlib, pkgutil, quorate
+for module in pkgutil.walk_packages(quorate.__path__, "quorate."):
+    print(importlib.import_module(module.name).__file__)
+"""
+
+
+def test_every_source_and_data_file_is_installed_with_its_executable_bit(installed):
+    (site,) = installed.prefix.glob("lib/*/site-packages")
+
+    for source, target in SHIPPED.items():
+        assert executable_bits(site / target) == executable_bits(CHECKOUT / source)
+    assert (site / "quorate/py.typed").exists()
+    assert "--hash=" in (site / "quorate/_data/requirements/agent.txt").read_text()
+
+
+def executable_bits(folder):
+    files = [path for path in folder.rglob("*") if path.is_file()]
+    bits = {path.relative_to(folder): bool(path.stat().st_mode & 0o100) for path in files}
+    return {path: bit for path, bit in bits.items() if not {"__pycache__", "_data"} & set(path.parts)}
+
+
+def test_the_wheel_claims_only_its_own_top_level_names(wheel):
+    with zipfile.ZipFile(wheel) as archive:
+        names = {name.partition("/")[0] for name in archive.namelist()}
+
+    assert names == {"quorate", "quorate_lab", f"quorate_swarm-{__version__}.dist-info"}
+
+
+def test_the_lab_plugins_are_not_installed_on_path(from_git):
+    assert {path.name for path in from_git.commands.iterdir()} == {"quorate", "quorum-layout"}
+
+
+def test_every_module_imports_without_extras(without_extras):
+    files = without_extras.run("python", "-c", IMPORT_EVERYTHING).stdout.splitlines()
+
+    assert files
+    assert all(file.startswith(str(without_extras.prefix)) for file in files)
+
+
+@pytest.mark.parametrize("command", ["quorate", "quorum-layout"])
+def test_commands_print_the_version(without_extras, command):
+    assert without_extras.run(command, "--version").stdout.split()[-1] == __version__
+
+
+def test_the_planner_writes_its_html_page(without_extras, tmp_path):
+    without_extras.run("quorate", "layout", "check", "2,2,1", "--html", "page.html", cwd=tmp_path)
+
+    page = (tmp_path / "page.html").read_text()
+    assert "[2,2,1]" in page.replace(" ", "")
+    assert "<script" in page
+
+
+def test_the_lab_names_its_missing_extra(without_extras):
+    (error,) = without_extras.run("quorate", "lab", "up", code=1).stderr.splitlines()
+
+    assert "quorate-swarm[lab]" in error
+
+
+def test_the_lab_outside_a_project_points_to_init_and_creates_nothing(from_wheel, tmp_path):
+    (error,) = from_wheel.run("quorate", "lab", "up", cwd=tmp_path, code=2).stderr.splitlines()
+
+    assert "quorate init mine --lab" in error
+    assert not list(tmp_path.iterdir())
