@@ -159,7 +159,7 @@ class Firewall(pulumi.ComponentResource):
         """Lets nodes reach endpoints whose groups are somebody else's, wherever they stand in the VPC."""
         for block in network.blocks:
             part = f"endpoints-{block.network_address}-{block.prefixlen}"
-            self._out(part, "HTTPS to the VPC's interface endpoints", cidr_ipv4=str(block))
+            self._out(part, "HTTPS to interface endpoints in the VPC", cidr_ipv4=str(block))
 
     def _further(self, rule: OutboundRule) -> None:
         """Declares one of egressRules under a name that says what it opens, as its position may change."""

@@ -74,7 +74,7 @@ class IngressFirewall(pulumi.ComponentResource):
             ip_protocol=protocol,
             from_port=port,
             to_port=port,
-            description="A target's port or health check, to nodes",
+            description="Target port or health check, to nodes",
             tags=self._naming.tags(f"{self._naming.cluster}-{part}-out"),
             opts=child(self),
         )
@@ -85,7 +85,7 @@ class IngressFirewall(pulumi.ComponentResource):
             ip_protocol=protocol,
             from_port=port,
             to_port=port,
-            description="A target's port or health check, from load balancers",
+            description="Target port or health check, from load balancers",
             tags=self._naming.tags(f"{self._naming.cluster}-{part}-in"),
             opts=child(self),
         )

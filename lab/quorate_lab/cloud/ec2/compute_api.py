@@ -12,6 +12,7 @@ from moto.ec2.responses import EC2Response
 from moto.ec2.utils import parse_user_data
 
 from quorate_lab.cloud.ec2.placement_groups import PlacementGroupApi
+from quorate_lab.cloud.ec2.security_rules import check_description
 
 SPOT_FILTERS: dict[str, Callable[[dict[str, Any]], str]] = {
     "instance-id": lambda shown: shown["InstanceId"],
@@ -39,6 +40,11 @@ class ComputeApi(PlacementGroupApi, EC2Response):
                 ]
             }
         )
+
+    def modify_security_group_rules(self) -> ActionResult:
+        for change in self._get_param("SecurityGroupRules", []):
+            check_description(change["SecurityGroupRule"].get("Description"))
+        return super().modify_security_group_rules()
 
     def register_image(self) -> ActionResult:
         """Keeps architecture and root device, which moto drops."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import Any
 
 from moto.ec2.exceptions import InvalidParameterValue
@@ -9,6 +10,13 @@ from moto.ec2.models.security_groups import SecurityGroupRule
 
 _WITH_PORTS = frozenset({"tcp", "udp", "6", "17"})
 _ALL_PORTS = "-1"
+_DESCRIPTION = re.compile(r"[A-Za-z0-9 ._:/()#,@\[\]+=&;{}!$*-]{0,255}")
+
+
+def check_description(description: str | None) -> None:
+    """Reject a rule description that EC2 rejects (API Reference, "IpRange")."""
+    if not _DESCRIPTION.fullmatch(description or ""):
+        raise InvalidParameterValue(f"Invalid rule description. It must match {_DESCRIPTION.pattern}")
 
 
 class SecurityRule(SecurityGroupRule):
@@ -30,6 +38,8 @@ class SecurityRule(SecurityGroupRule):
             raise InvalidParameterValue(
                 "Invalid value for portRange. Must specify both from and to ports with TCP/UDP."
             )
+        for source in (ip_range, source_group, prefix_list_id):
+            check_description((source or {}).get("Description"))
         super().__init__(
             ec2_backend,
             ip_protocol,
