@@ -32,7 +32,7 @@ from __future__ import annotations
 from quorate.settings.disks import Disk
 from quorate.settings.keys import Egress, Settings
 from quorate.settings.networks import private_subnet, public_subnet
-from quorate.settings.parsing import parse
+from quorate.settings.parsing import config_namespace, parse
 from quorate.settings.pool_keys import Pool
 from quorate.settings.problems import Problem, SettingsRefused
 from quorate.settings.region import Region, check_image_keys, check_policies, check_zones
@@ -52,6 +52,7 @@ __all__ = [
     "check_names",
     "check_policies",
     "check_zones",
+    "config_namespace",
     "parse",
     "private_subnet",
     "public_subnet",

@@ -16,6 +16,7 @@ from quorate.settings.key_types import Bound, model_within
 from quorate.settings.keys import CLUSTER, LONGEST_CLUSTER, Settings
 from quorate.settings.problems import Problem, SettingsRefused
 
+NAMESPACE = "quorate"
 MISSING = "(not set)"
 STRUCTURED = {
     field.alias
@@ -27,13 +28,21 @@ OPTIONAL = {field.alias for field in Settings.model_fields.values() if field.def
 """Objects that may be left out. Pulumi hands those over as {}, their default in Pulumi.yaml."""
 
 
+def config_namespace(config: Mapping[str, object], project: str) -> str:
+    """Return the namespace of the cluster's keys: `quorate`, unless the project's own namespace has them."""
+    if f"{NAMESPACE}:zones" not in config and f"{project}:zones" in config:
+        return project
+    return NAMESPACE
+
+
 def parse(config: Mapping[str, object], *, project: str, stack: str) -> Settings:
     """Returns the settings of `config`, a map such as {"quorate:managers": "5", "aws:region": …}.
 
     Only keys of the namespace `project` are read. Objects and lists may come as JSON texts, numbers and
     booleans as texts. Raises SettingsRefused with every problem that can be seen at once.
     """
-    prefix = f"{project}:"
+    namespace = config_namespace(config, project)
+    prefix = f"{namespace}:"
     own = {key.removeprefix(prefix): value for key, value in config.items() if key.startswith(prefix)}
     found = [] if own.get("cluster") else _cluster_name(f"{project}-{stack}")
     raw: dict[str, object] = {}
@@ -51,7 +60,7 @@ def parse(config: Mapping[str, object], *, project: str, stack: str) -> Settings
         found += rules.problems(settings)
         if not found:
             return settings
-    raise SettingsRefused(project, _innermost(found))
+    raise SettingsRefused(namespace, _innermost(found))
 
 
 def _cluster_name(name: str) -> list[Problem]:

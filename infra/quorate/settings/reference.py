@@ -13,12 +13,13 @@ from typing import Any
 
 from pydantic import BaseModel
 
+from quorate.resources import source_checkout
 from quorate.settings.key_types import Bound, model_within
 from quorate.settings.keys import Settings
 from quorate.settings.pool_keys import Pool
 from quorate.settings.rules import RULES
 
-REPOSITORY = Path(__file__).resolve().parents[3]
+REPOSITORY = source_checkout() or Path()
 PAGE = REPOSITORY / "docs/configuration.md"
 PROJECT = REPOSITORY / "Pulumi.yaml"
 SECTION = "\nconfig:\n"
@@ -108,7 +109,9 @@ def _declaration(name: str, schema: Mapping[str, Any], bound: Bound) -> str:
 
 
 def main() -> None:
-    """Writes both files."""
+    """Write both files. Outside a source checkout, exit without touching the user's Pulumi.yaml."""
+    if source_checkout() is None:
+        raise SystemExit("the reference can only be generated in a source checkout of Quorate")
     PAGE.write_text(page())
     PROJECT.write_text(project(PROJECT.read_text()))
 
