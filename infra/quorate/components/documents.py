@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from quorate.components.naming import Naming
 from quorate.contract.cluster_names import LAUNCH_HOOK, TERMINATION_HOOK
 from quorate.contract.listeners import DEREGISTRATION_SECONDS, PlannedListener
-from quorate.contract.plan import Plan, PlannedPool, PlannedSlot
+from quorate.contract.plan import Plan, PlannedPool, PlannedSlot, PoolVolumes
 from quorate.contract.pool_scaling import AutoscaledPool, NodeType
 from quorate.contract.user_data import NO_IMAGES, UNSET, UserData
 from quorate.contract.zone_types import ZoneId
@@ -88,6 +88,12 @@ def plan(
         spot_pools=tuple(pool.name for pool in settings.workers if pool.spot),
         ecr_registry=region.ecr_registry if settings.ecr else "",
         autoscaled=tuple(_autoscaled(pool, settings, region) for pool in settings.workers if pool.autoscale),
+        pool_volumes=tuple(
+            PoolVolumes(pool.name, pool.volumes.disposable, pool.volumes.replicated)
+            for pool in settings.workers
+            if pool.volumes.disposable or pool.volumes.replicated
+        ),
+        pool_zones=tuple((pool.name, settings.zones_of(pool)) for pool in settings.workers if pool.zones),
         listeners=tuple(listeners),
         deregistration_seconds=settings.deregistration_delay if listeners else DEREGISTRATION_SECONDS,
     )

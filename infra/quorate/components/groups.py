@@ -176,6 +176,7 @@ def node_group(
     retain: bool = False,
     warm: int = 0,
     ignored: Sequence[str] = (),
+    suspended: Sequence[str] = (),
 ) -> autoscaling.Group:
     """Declares a group over the private subnets of `zones`, with its hooks.
 
@@ -196,6 +197,7 @@ def node_group(
         launch_template=launch_template,
         mixed_instances_policy=mixed_instances_policy,
         capacity_rebalance=capacity_rebalance,
+        suspended_processes=list(suspended) or None,
         initial_lifecycle_hooks=[
             autoscaling.GroupInitialLifecycleHookArgs(
                 name=hook.name,

@@ -18,9 +18,11 @@ from quorate.contract.cluster_names import SLOT_PREFIX, TAG_CLUSTER
 from quorate.contract.items import (
     ANSWER_ITEM,
     ASKED_ITEMS,
+    CHECK_ITEM,
     CLAIM_ITEM,
     EPOCH_ITEM,
     FORECAST_ITEM,
+    INVENTORY_ITEM,
     LOOK_ITEMS,
     PLAN_ITEM,
     REPORT_ITEM,
@@ -118,12 +120,14 @@ def manager_policy(inputs: RoleInputs) -> str:
     to complete the hooks of its instances.
     """
     arns, token_key = inputs.arns, inputs.token_key
-    written = [CLAIM_ITEM, EPOCH_ITEM, ANSWER_ITEM, FORECAST_ITEM, REPORT_ITEM, SCALING_ITEM]
+    written = [CLAIM_ITEM, EPOCH_ITEM, ANSWER_ITEM, FORECAST_ITEM, REPORT_ITEM, SCALING_ITEM, INVENTORY_ITEM]
     slots, pools = arns.naming.slot_group(f"{SLOT_PREFIX}*"), arns.naming.pool_group("*")
     return policy_document(
         [
             *_every_node(inputs),
-            _items(arns, "ReadItems", ["dynamodb:GetItem"], [PLAN_ITEM, CLAIM_ITEM, EPOCH_ITEM]),
+            _items(
+                arns, "ReadItems", ["dynamodb:GetItem"], [PLAN_ITEM, CLAIM_ITEM, EPOCH_ITEM, INVENTORY_ITEM]
+            ),
             _items(arns, "ReadLook", ["dynamodb:BatchGetItem"], LOOK_ITEMS),
             _items(arns, "WriteItems", ["dynamodb:PutItem"], written),
             _items(arns, "ReportRoundTrips", ["dynamodb:UpdateItem"], [OWN_REPORT]),
@@ -133,7 +137,7 @@ def manager_policy(inputs: RoleInputs) -> str:
             _groups(arns, "Hooks", (*HOOK_ACTIONS, "autoscaling:SetInstanceHealth"), [slots, pools]),
             # managers' groups alone retain instances
             _groups(arns, "EndRetained", ["autoscaling:TerminateInstanceInAutoScalingGroup"], [slots]),
-            *_autoscaling(arns, inputs.settings),
+            *_pool_sizing(arns),
             *(_pulls(arns) if inputs.settings.ecr else []),
             *manager_ingress(arns, inputs.settings),
             # None of these can be limited to a resource
@@ -158,9 +162,9 @@ def operator_policy(arns: Arns, settings: Settings) -> str:
                 [*ASKED_ITEMS, ANSWER_ITEM, FORECAST_ITEM, REPORT_ITEM, ROLL_ITEM, f"{NODE_REPORT}*"],
             ),
             _items(arns, "Ask", ["dynamodb:PutItem"], [*ASKED_ITEMS, ROLL_ITEM]),
-            _items(arns, "Withdraw", ["dynamodb:DeleteItem"], [REQUEST_ITEM, ROLL_ITEM]),
+            _items(arns, "Withdraw", ["dynamodb:DeleteItem"], [REQUEST_ITEM, CHECK_ITEM, ROLL_ITEM]),
             _groups(arns, "Scale", SCALING, [arns.naming.pool_group("*")]),
-            *_holding(arns, settings),
+            _items(arns, "Hold", ["dynamodb:GetItem", "dynamodb:PutItem"], [hold_item("*")]),
             *operator_ingress(settings),
             *image,
             *operator_sessions(arns, settings),
@@ -178,24 +182,15 @@ def _every_node(inputs: RoleInputs) -> list[PolicyStatement]:
     ]
 
 
-def _autoscaling(arns: Arns, settings: Settings) -> list[PolicyStatement]:
-    """Allows the leader to size the pools with autoscale. AWS refuses a size outside of a group's bounds."""
-    pools = [pool.name for pool in settings.workers if pool.autoscale]
-    if not pools:
-        return []
+def _pool_sizing(arns: Arns) -> list[PolicyStatement]:
+    """Allow the leader to scale and rebalance pools. AWS enforces each group's minimum and maximum."""
     sizing = ["autoscaling:SetDesiredCapacity", "autoscaling:TerminateInstanceInAutoScalingGroup"]
     return [
-        _groups(arns, "SizePools", sizing, [arns.naming.pool_group(pool) for pool in pools]),
+        _groups(arns, "SizePools", sizing, [arns.naming.pool_group("*")]),
         _items(arns, "ReadHolds", ["dynamodb:BatchGetItem"], [hold_item("*"), ROLL_ITEM]),
         # It cannot be limited to a resource
         allow("SeeLaunches", ["autoscaling:DescribeScalingActivities"], "*"),
     ]
-
-
-def _holding(arns: Arns, settings: Settings) -> list[PolicyStatement]:
-    """Allows an operator to hold pools, where the leader scales any."""
-    hold = _items(arns, "Hold", ["dynamodb:GetItem", "dynamodb:PutItem"], [hold_item("*")])
-    return [hold] if any(pool.autoscale for pool in settings.workers) else []
 
 
 def _pulls(arns: Arns) -> list[PolicyStatement]:

@@ -52,4 +52,6 @@ class Workers(pulumi.ComponentResource):
             capacity_rebalance=pool.spot,
             warm=pool.warm,
             ignored=["desiredCapacity"],
+            # AZRebalance terminates instances regardless of their volumes. The steward rebalances instead.
+            suspended=["AZRebalance"],
         )

@@ -35,6 +35,15 @@ class PlannedPool:
     labels: Mapping[str, str] = field(default_factory=dict)
 
 
+@dataclass(frozen=True)
+class PoolVolumes:
+    """A pool's `fnmatch` patterns for volume names and bind mount sources that are safe to delete."""
+
+    pool: str
+    disposable: tuple[str, ...] = ()
+    replicated: tuple[str, ...] = ()
+
+
 @dataclass(frozen=True, kw_only=True)
 class Plan(Document):
     """The goal, every slot and every pool with its group. `layout` is managers per zone, `zones` zone ids.
@@ -64,6 +73,16 @@ class Plan(Document):
     listeners: tuple[PlannedListener, ...] = added_key(())
     deregistration_seconds: int = added_key(DEREGISTRATION_SECONDS)
     autoscaled: tuple[AutoscaledPool, ...] = added_key(())
+    pool_volumes: tuple[PoolVolumes, ...] = added_key(())
+    pool_zones: tuple[tuple[str, tuple[ZoneId, ...]], ...] = added_key(())
+
+    def zones_of(self, pool: str) -> tuple[ZoneId, ...]:
+        """Return the zones of a pool: all of the cluster's, unless the pool lists its own."""
+        return dict(self.pool_zones).get(pool, self.zones)
+
+    def volumes_of(self, pool: str | None) -> PoolVolumes:
+        """Return a pool's volume patterns. They are empty unless the pool configures some."""
+        return next((one for one in self.pool_volumes if one.pool == pool), PoolVolumes(pool or ""))
 
     def listeners_of(self, group: str) -> tuple[PlannedListener, ...]:
         """Returns the listeners that have the instances of an Auto Scaling group as their targets."""
@@ -121,9 +140,22 @@ def read_plan(document: str) -> Plan:
             listeners=tuple(map(read_listener, raw.get("listeners", ()))),
             deregistration_seconds=int(raw.get("deregistration_seconds", DEREGISTRATION_SECONDS)),
             autoscaled=tuple(map(read_autoscaled_pool, raw.get("autoscaled", ()))),
+            pool_volumes=tuple(
+                PoolVolumes(one["pool"], _patterns(one, "disposable"), _patterns(one, "replicated"))
+                for one in raw.get("pool_volumes", ())
+            ),
+            pool_zones=tuple((str(pool), tuple(zones)) for pool, zones in raw.get("pool_zones", ())),
             ignored_keys=unknown_keys(raw, Plan.keys()),
         )
     except (ValueError, KeyError, TypeError, AttributeError) as error:
         raise Failed(
             f"plan: the table's item cannot be read ({type(error).__name__}: {error}). Run pulumi up again"
         ) from error
+
+
+def _patterns(raw: Mapping[str, Any], key: str) -> tuple[str, ...]:
+    patterns = raw.get(key, [])
+    # A string such as "cache*" would be split into characters, and "*" matches every volume.
+    if not isinstance(patterns, list) or not all(isinstance(pattern, str) for pattern in patterns):
+        raise TypeError(f"{key} must be a list of strings")
+    return tuple(patterns)

@@ -39,6 +39,31 @@ def _check_labels(labels: dict[str, str]) -> dict[str, str]:
 
 
 ImageName = Annotated[Text, StringConstraints(pattern=IMAGE_NAME)]
+MountPatterns = Annotated[
+    tuple[Annotated[Text, StringConstraints(pattern=r"^[!-~]([ -~]{0,126}[!-~])?$")], ...],
+    Field(max_length=20),
+    Bound(
+        "must be a list of at most 20 patterns of 1 to 128 ASCII characters, such as *_cache or /var/log/*",
+        "each is matched against the full volume name or bind mount source, with * and ? as wildcards",
+    ),
+]
+
+
+class VolumeKeys(BaseModel):
+    """Patterns for mounts that do not prevent Quorate from terminating a node."""
+
+    model_config = ConfigDict(frozen=True, extra="forbid", alias_generator=to_camel)
+
+    disposable: Annotated[
+        MountPatterns, Field(description="Mounts that can be deleted with their node, such as caches.")
+    ] = ()
+    replicated: Annotated[
+        MountPatterns,
+        Field(
+            description="Mounts that the application replicates to other nodes. Quorate terminates one such "
+            "node at a time, and only while the service is healthy."
+        ),
+    ] = ()
 
 
 class Pool(BaseModel):
@@ -181,6 +206,11 @@ class Pool(BaseModel):
             "each becomes a Swarm node label, and those prefixes belong to Docker and Quorate",
         ),
     ] = {}
+    volumes: Annotated[
+        VolumeKeys,
+        Field(description="Volumes and bind mounts that Quorate may delete without --delete-volumes."),
+        Bound("must be an object {disposable, replicated}", "each key lists name patterns"),
+    ] = VolumeKeys()
 
     @property
     def first_desired(self) -> int:

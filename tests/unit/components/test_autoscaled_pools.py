@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from quorate.contract.plan import read_plan
+from quorate.contract.plan import PoolVolumes, read_plan
 from quorate.contract.pool_scaling import NodeType
 
 FIXED = {"name": "fixed", "min": 1, "max": 2, "instanceTypes": ["t3.small"]}
@@ -39,7 +39,7 @@ def test_the_plan_has_bounds_zones_headrooms_and_of_each_type_size_and_price(dep
     assert read_plan(document).autoscaled[0].smallest == NodeType("t3.small", 2, 2 * 2**30, 0.0208)
 
 
-def test_autoscale_changes_the_plan_the_managers_rights_and_a_tag_and_leaves_the_size_alone(
+def test_autoscale_changes_the_plan_and_a_tag_and_leaves_the_size_alone(
     deploy: Any,
 ) -> None:
     before, after = deploy(workers=[FIXED, WEB]), deploy(workers=[FIXED, SCALED])
@@ -52,19 +52,18 @@ def test_autoscale_changes_the_plan_the_managers_rights_and_a_tag_and_leaves_the
     }
     assert changed == {
         ("TableItem", "rendezvous-plan", "item"),
-        ("RolePolicy", "identity-manager", "policy"),
         ("Group", "worker-web", "tags"),
     }
     assert "desiredCapacity" in after.one("aws:autoscaling/group:Group", "worker-web").ignored
     assert "autoscaled" not in plan_of(before) and "getInstanceType:" not in "".join(before.calls)
 
 
-def test_managers_may_size_the_groups_of_pools_with_autoscale_alone(deploy: Any) -> None:
+def test_managers_may_size_every_pool_and_no_slot(deploy: Any) -> None:
     policy = deploy(workers=[FIXED, SCALED]).one("aws:iam/rolePolicy:RolePolicy", "identity-manager")
     statements = json.loads(policy.inputs["policy"])["Statement"]
     (sizing,) = [one for one in statements if "autoscaling:SetDesiredCapacity" in one["Action"]]
     assert json.dumps(sizing["Resource"]).count("autoScalingGroupName/") == 1
-    assert '/quorate-lab-worker-web"' in json.dumps(sizing["Resource"])
+    assert '/quorate-lab-worker-*"' in json.dumps(sizing["Resource"])
     holds = [one["Action"] for one in statements if "hold#" in json.dumps(one)]
     assert holds == [["dynamodb:BatchGetItem"]], "the leader reads holds and writes none"
 
@@ -73,3 +72,25 @@ def test_a_type_that_ec2_does_not_know_is_refused_before_anything_is_declared(re
     words, stack = refusal(workers=[{**SCALED, "instanceTypes": ["x9.large"], "prices": {"x9.large": 1}}])
     assert "workers[0].instanceTypes[0] = x9.large: must be a type that EC2 describes" in words
     assert not stack.custom
+
+
+def test_auto_scaling_does_not_rebalance_any_pool(deploy: Any) -> None:
+    groups = deploy(workers=[FIXED, SCALED]).of("aws:autoscaling/group:Group")
+    suspended = {one.name for one in groups if one.inputs.get("suspendedProcesses") == ["AZRebalance"]}
+    assert suspended == {"worker-fixed", "worker-web"}
+
+
+def test_volume_patterns_change_only_the_plan_and_older_agents_may_ignore_them(deploy: Any) -> None:
+    volumes = {"disposable": ["*_cache"], "replicated": ["/srv/galera"]}
+    before, after = deploy(workers=[FIXED, WEB]), deploy(workers=[FIXED, {**WEB, "volumes": volumes}])
+    former = {one.urn: one.inputs for one in before.custom}
+    assert [one.name for one in after.custom if one.inputs != former[one.urn]] == ["rendezvous-plan"]
+    plan = read_plan(plan_of(after))
+    assert plan.volumes_of("web") == PoolVolumes("web", ("*_cache",), ("/srv/galera",))
+    assert plan.volumes_of("fixed") == PoolVolumes("fixed")
+    assert "requires" not in plan_of(after) and "pool_volumes" not in plan_of(before)
+
+
+def test_the_plan_lists_the_zones_of_each_pool(deploy: Any) -> None:
+    plan = read_plan(plan_of(deploy(workers=[FIXED, {**WEB, "zones": ["use1-az2"]}])))
+    assert (plan.zones_of("fixed"), plan.zones_of("web")) == (plan.zones, ("use1-az2",))

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import ast
 import json
-from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -25,7 +24,7 @@ BY_PARAMETER_STORE = {
     "ssm:GetParameter": {"kms:Decrypt"},
     "ssm:PutParameter": {"kms:Encrypt", "kms:GenerateDataKey"},
 }
-WITH_AUTOSCALE = {"autoscaling:DescribeScalingActivities", "autoscaling:SetDesiredCapacity"}
+
 
 # The calls that only a stack with `ingress` makes.
 OF_TARGETS = {
@@ -77,12 +76,7 @@ def granted(deploy: Any, role: str) -> set[str]:
 
 def test_managers_are_granted_every_call_of_the_agent_and_no_other(deploy: Any) -> None:
     assert len(called()) > 10
-    assert (
-        granted(deploy, "manager") == called() - {"ecr:GetAuthorizationToken", *WITH_AUTOSCALE} - OF_TARGETS
-    )
-    pool = {"name": "web", "min": 1, "max": 2, "instanceTypes": ["t3.small"], "autoscale": True}
-    scaling = granted(partial(deploy, workers=[pool]), "manager")
-    assert scaling - granted(deploy, "manager") == WITH_AUTOSCALE
+    assert granted(deploy, "manager") == called() - {"ecr:GetAuthorizationToken"} - OF_TARGETS
 
 
 def test_workers_are_granted_only_calls_of_the_agent(deploy: Any) -> None:
@@ -133,7 +127,7 @@ def test_only_items_that_there_are_may_be_read_or_written(deploy: Any) -> None:
         if any(action.startswith("dynamodb:") for action in statement["Action"])
     ]
     own = "report#${ec2:SourceInstanceARN}"
-    assert set.union(*named) == there | {own, "report#*"}
+    assert set.union(*named) == there | {own, "report#*", "hold#*"}
     assert [own in keys for keys in named].count(True) == 3, "both put their own, and a manager updates it"
 
 

@@ -112,6 +112,7 @@ class ReconciledGroup(FakeAutoScalingGroup):
         self.activities: list[Activity] = []
         self.failed_launches = 0
         self.next_launch = 0.0
+        self.rebalancing: GroupMember | None = None
         self.warm_instances: list[GroupMember] = []
 
     @property
@@ -155,7 +156,7 @@ class ReconciledGroup(FakeAutoScalingGroup):
         return bool(triggers.get("TerminateHookAbandon") == "retain")
 
     def suspended(self, process: str) -> bool:
-        """Tells whether SuspendProcesses has suspended Launch, Terminate, HealthCheck or ReplaceUnhealthy."""
+        """Tells whether SuspendProcesses has suspended a process, such as Launch or AZRebalance."""
         return process in self._suspended_processes
 
     # the steps of one pass
@@ -173,6 +174,7 @@ class ReconciledGroup(FakeAutoScalingGroup):
         self._check_health(now)
         self._replace_unhealthy(now)
         self._fill(now)
+        self._rebalance_zones(now)
         self._fill_warm_pool(now)
         return min(self._due_times(now), default=None)
 
@@ -217,14 +219,32 @@ class ReconciledGroup(FakeAutoScalingGroup):
     def _leave_subnets(self, now: float) -> None:
         """Ends the instances in subnets that are the group's no longer, and so replaces them in the others.
 
-        Source: "Update an Auto Scaling group to remove Availability Zones".
+        Source: "Update an Auto Scaling group to remove Availability Zones". This is part of AZRebalance
+        ("Considerations for suspending processes").
         """
         there = {subnet.subnet_id for subnet in self.subnets()}
-        if self.suspended("Terminate") or not there:
+        if self.suspended("Terminate") or self.suspended("AZRebalance") or not there:
             return
         for member in list(self.members):
             if member.counts and member.instance.subnet_id not in there:
                 self.begin_termination(member, now, "an Availability Zone that was removed from the group")
+
+    def _rebalance_zones(self, now: float) -> None:
+        """Launch an instance in the emptiest zone; once it is in service, `_fill` terminates the surplus.
+
+        Source: "Availability Zone rebalancing".
+        """
+        if self.suspended("AZRebalance") or self.suspended("Launch") or self.next_launch > now:
+            return
+        if len(self.members) != self.desired_capacity or any(m.stage != "InService" for m in self.members):
+            return
+        zones = [member.zone_name for member in self.members]
+        emptiest = choice.choose_subnet(self.subnets(), zones, ec2.ComputeBackend.closed_zones)
+        movable = {member.zone_name for member in self.members if not member.protected_from_scale_in}
+        most = max(map(zones.count, movable), default=0)
+        if emptiest is not None and most - zones.count(emptiest.zone_name) > 1 and self._launch(now):
+            self.rebalancing = self.members[-1]
+            self._fill(now)
 
     def _check_health(self, now: float) -> None:
         """Marks instances that do not run as unhealthy.
@@ -254,6 +274,8 @@ class ReconciledGroup(FakeAutoScalingGroup):
 
     def _fill(self, now: float) -> None:
         missing = (self.desired_capacity or 0) - sum(member.counts for member in self.members)
+        if missing < 0 and self.rebalancing is not None and self.rebalancing.stage.startswith("Pending"):
+            missing += 1
         if missing < 0 and not self.suspended("Terminate"):
             self._scale_in(-missing, now)
         while missing > 0 and self.next_launch <= now and not self.suspended("Launch"):

@@ -124,6 +124,7 @@ class Group(Row):
         ),
         "forceDeleteWarmPool": Property(Shape.FLAG, default=False),
         "capacityRebalance": Property(Shape.FLAG, default=False),
+        "suspendedProcesses": Property(Shape.TEXT_SET),
         "healthCheckType": Property(Shape.TEXT, computed=True),
         "healthCheckGracePeriod": Property(Shape.WHOLE, default=300),
         "defaultInstanceWarmup": Property(Shape.WHOLE),
@@ -214,6 +215,7 @@ class Group(Row):
         return arguments
 
     def finish_create(self, aws: AwsClients, id_: str, inputs: Values, outputs: Values, wait: Wait) -> Values:
+        self._suspend(aws, id_, {}, inputs)
         self._put_warm_pool(aws, id_, inputs)
         patience = seconds(inputs.get("waitForCapacityTimeout", "10m")) or 0.0
         wanted = inputs.get("desiredCapacity", inputs["minSize"])
@@ -222,6 +224,13 @@ class Group(Row):
             Wait(patience).until(lambda: self._in_service(aws, id_) >= wanted, in_service)
         group = self._seen(aws, id_)
         return self._outputs(group) if group else {}
+
+    @staticmethod
+    def _suspend(aws: AwsClients, id_: str, old: Values, new: Values) -> None:
+        before, after = (set(inputs.get("suspendedProcesses", ())) for inputs in (old, new))
+        for call, processes in (("resume_processes", before - after), ("suspend_processes", after - before)):
+            if processes:
+                aws.call("autoscaling", call, AutoScalingGroupName=id_, ScalingProcesses=sorted(processes))
 
     @staticmethod
     def _put_warm_pool(aws: AwsClients, id_: str, inputs: Values) -> None:
@@ -268,6 +277,7 @@ class Group(Row):
             "vpcZoneIdentifiers": [each for each in group.get("VPCZoneIdentifier", "").split(",") if each],
             "launchTemplate": _back(TEMPLATE, template) if template else {},
             "mixedInstancesPolicy": self._policy(group.get("MixedInstancesPolicy")),
+            "suspendedProcesses": sorted(one["ProcessName"] for one in group.get("SuspendedProcesses", [])),
             "warmPool": _back(WARM_POOL, group.get("WarmPoolConfiguration") or {}),
             "instanceLifecyclePolicy": self._retention(group.get("InstanceLifecyclePolicy")),
             "tags": [
@@ -302,6 +312,7 @@ class Group(Row):
         arguments = self._arguments(change.new, change.names)
         if arguments:
             aws.call("autoscaling", "update_auto_scaling_group", AutoScalingGroupName=id_, **arguments)
+        self._suspend(aws, id_, change.old, change.new)
         if "warmPool" in change.names and change.new.get("warmPool"):
             self._put_warm_pool(aws, id_, change.new)
         elif "warmPool" in change.names:

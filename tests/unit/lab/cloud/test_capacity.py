@@ -223,6 +223,32 @@ def test_a_group_over_several_zones_passes_over_a_closed_one(aws: Aws) -> None:
     assert Counter(i.zone_id for i in aws.cloud.instances()) == {"use1-az2": 2, "use1-az4": 1}
 
 
+def test_a_recovered_zone_is_rebalanced_unless_the_process_is_suspended(aws: Aws) -> None:
+    process = {"AutoScalingGroupName": "group", "ScalingProcesses": ["AZRebalance"]}
+    aws.cloud.close_zone("use1-az1")
+    aws.group(desired=2, zones=("use1-az1", "use1-az2"))
+    before = set(aws.wait_for_states(["InService"] * 2))
+    aws.asg.suspend_processes(**process)
+    aws.cloud.open_zone("use1-az1")
+    aws.pass_time(600)
+    assert set(aws.states()) == before
+    aws.asg.resume_processes(**process)
+    after = aws.eventually(lambda: (now := set(aws.wait_for_states(["InService"] * 2))) != before and now)
+    assert {i.zone_id for i in aws.cloud.instances() if i.id in after} == {"use1-az1", "use1-az2"}
+
+
+def test_instances_stay_in_a_removed_zone_while_rebalancing_is_suspended(aws: Aws) -> None:
+    _, subnets = aws.network("use1-az1", "use1-az2")
+    aws.group(desired=2, subnets=subnets)
+    before = aws.wait_for_states(["InService"] * 2)
+    aws.asg.suspend_processes(AutoScalingGroupName="group", ScalingProcesses=["AZRebalance"])
+    aws.asg.update_auto_scaling_group(AutoScalingGroupName="group", VPCZoneIdentifier=subnets[0])
+    aws.pass_time(600)
+    assert aws.states() == dict.fromkeys(before, "InService")
+    (group,) = aws.asg.describe_auto_scaling_groups()["AutoScalingGroups"]
+    assert len(group["AvailabilityZones"]) == 1
+
+
 def test_run_instances_fails_in_a_closed_zone(aws: Aws) -> None:
     _vpc, (subnet,) = aws.network("use1-az1")
     aws.cloud.close_zone("use1-az1")

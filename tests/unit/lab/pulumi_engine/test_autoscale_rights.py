@@ -15,7 +15,7 @@ POOL = {"min": 1, "max": 3, "instanceTypes": ["t3.small"]}
 SLOT, SCALED, FIXED = (f"own-{part}" for part in ("manager-use1-az1-1", "worker-scaled", "worker-fixed"))
 
 
-def test_a_manager_sizes_pools_with_autoscale_alone_and_up_leaves_their_size(
+def test_a_manager_sizes_all_pools_and_up_leaves_their_size(
     tmp_path: Path, cloud: Any, boto: Callable[[str], Any]
 ) -> None:
     pools = [{"name": "scaled", **POOL, "autoscale": True}, {"name": "fixed", **POOL}]
@@ -34,7 +34,7 @@ def test_a_manager_sizes_pools_with_autoscale_alone_and_up_leaves_their_size(
 
     size = "autoscaling.set_desired_capacity"
     sized = [(a, b) for a in nodes for b in nodes if may(a, size, AutoScalingGroupName=b, DesiredCapacity=2)]
-    assert sized == [(SLOT, SCALED)]
+    assert sized == [(SLOT, SCALED), (SLOT, FIXED)]
     may(SLOT, size, AutoScalingGroupName=SCALED, DesiredCapacity=4)
     assert not may(SLOT, "autoscaling.update_auto_scaling_group", AutoScalingGroupName=SCALED, MaxSize=9)
     stack.up(**config)
@@ -46,5 +46,5 @@ def test_a_manager_sizes_pools_with_autoscale_alone_and_up_leaves_their_size(
     assert [caller for caller in nodes if may(caller, "dynamodb.batch_get_item", RequestItems=read)] == [SLOT]
 
     end = "autoscaling.terminate_instance_in_auto_scaling_group"
-    assert not may(SLOT, end, InstanceId=nodes[FIXED], ShouldDecrementDesiredCapacity=False)
+    assert not may(FIXED, end, InstanceId=nodes[FIXED], ShouldDecrementDesiredCapacity=False)
     assert may(SLOT, end, InstanceId=nodes[SCALED], ShouldDecrementDesiredCapacity=True)

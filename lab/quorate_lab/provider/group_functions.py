@@ -1,0 +1,38 @@
+"""Provider functions that read Auto Scaling groups and their instances."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from quorate_lab.provider.rows.autoscaling import Group
+from quorate_lab.provider.values import Values
+from quorate_lab.provider.verified_clients import AwsClients, AwsRefused
+
+
+def _group(aws: AwsClients, arguments: Values) -> Values:
+    group = Group().read(aws, arguments["name"], {})
+    if group is None:
+        raise AwsRefused("reading Auto Scaling Group", "Query", "no matching Auto Scaling Group found")
+    policy = group["mixedInstancesPolicy"]
+    policies = [{"instancesDistributions": [policy["instancesDistribution"]]}] if policy else []
+    return {
+        "id": group["name"],
+        "mixedInstancesPolicies": policies,
+        **{key: group[key] for key in ("desiredCapacity", "availabilityZones", "suspendedProcesses")},
+    }
+
+
+def _instances(aws: AwsClients, arguments: Values) -> Values:
+    filters = [{"Name": one["name"], "Values": one["values"]} for one in arguments.get("filters") or ()]
+    filters.append({"Name": "instance-state-name", "Values": ["running"]})
+    reservations = aws.call("ec2", "describe_instances", Filters=filters)["Reservations"]
+    return {
+        "id": aws.region,
+        "ids": [one["InstanceId"] for each in reservations for one in each["Instances"]],
+    }
+
+
+FUNCTIONS: Final = {
+    "aws:autoscaling/getGroup:getGroup": (_group, frozenset({"name"})),
+    "aws:ec2/getInstances:getInstances": (_instances, frozenset({"filters"})),
+}
