@@ -107,3 +107,7 @@ class DaemonClient:
         """Returns the cluster that is laid out; None when nothing is."""
         self.require_daemon()
         return DesiredCluster.of(control_socket.ask(self.directory, "GET", "/desired"))
+
+    # Deprecated names
+    identity = daemon
+    asked = desired
