@@ -10,15 +10,22 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field
+from enum import StrEnum
 from typing import Any
 
-from quorate.errors import Unknown
+from quorate.errors import Refused, Unknown
 
 SCHEMA = 1
+PROTOCOL = 2
+"""Written into requests and forecasts. A peer that omits it predates the termination gate."""
 KINDS = ("drain", "undrain", "level")
 """What this steward can do; an unknown kind is refused with this list."""
 SCALE_IN = "scale-in"
 """The kind of a check that asks which nodes of a pool may end. Nobody asks for it as a change."""
+ROLL = "roll"
+"""The kind of a check that forecasts the replacement of instances; `count` is 0 without spare capacity."""
+TERMINATE = "terminate"
+"""The kind of a check that asks the termination gate about instances."""
 PORTS = "ports"
 """The kind of a check that asks which ports services publish."""
 
@@ -28,6 +35,35 @@ FINISHED = frozenset({DONE, REFUSED, FAILED, CANCELLED})
 MOST_EVENTS = 100
 MOST_CHARACTERS = 300
 """Of one event; an item of the table holds 400 KB."""
+
+
+class ReasonCode(StrEnum):
+    """Why a request did not succeed. Programs compare these; the accompanying text may change."""
+
+    INVALID = "invalid-request"
+    NO_CAPACITY = "no-capacity"
+    NEEDS_INTERRUPT = "needs-interrupt"
+    UPDATE_PAUSED = "update-paused"
+    HOLDS_DATA = "holds-data"
+    DATA_UNKNOWN = "data-unknown"
+    PROTECTED = "protected"
+    REPLICAS_UNHEALTHY = "replicas-unhealthy"
+    OLD_CLIENT = "old-client"
+    TASK_FAILED = "task-failed"
+    TIMED_OUT = "timed-out"
+    CANCELLED = "cancelled"
+
+
+class RequestRefused(Refused):
+    """A refusal with a reason code."""
+
+    def __init__(self, code: ReasonCode, given: str, bound: str, reason: str, next_step: str) -> None:
+        super().__init__(given, bound, reason, next_step)
+        self.code = code
+
+
+def reason_code(refusal: Refused) -> ReasonCode:
+    return refusal.code if isinstance(refusal, RequestRefused) else ReasonCode.INVALID
 
 
 @dataclass(frozen=True)
@@ -57,6 +93,7 @@ class Request:
     schema: int = SCHEMA
     delete_volumes: tuple[str, ...] | None = None
     """Consent to delete local data: None for none, an empty tuple for all, or the names of volumes."""
+    protocol: int = PROTOCOL
 
     @property
     def subject(self) -> str:
@@ -96,6 +133,12 @@ class StewardAnswer:
     stops: tuple[str, ...] = ()
     levelled: Mapping[str, int] = field(default_factory=dict)
     changed: bool = False
+    code: str = ""
+    """The `ReasonCode` that goes with `reason`."""
+    counts: Mapping[str, int] = field(default_factory=dict)
+    """By service ID, how many tasks have to run again before a drain is done."""
+    rollback_until: float = 0.0
+    """When a failed or cancelled request ends even if it is not fully rolled back, in seconds since 1970."""
 
     @property
     def finished(self) -> bool:
@@ -118,9 +161,9 @@ class StewardAnswer:
 def read_request(document: str) -> Request:
     """Return the request, of a later schema only id and kind; Unknown if it cannot even be answered."""
     raw = read_document(document, "request")
-    if raw.get("schema") != SCHEMA:
-        return Request(str(raw.get("id")), str(raw.get("kind")), schema=int(raw.get("schema") or 0))
     try:
+        if raw.get("schema") != SCHEMA:
+            return Request(str(raw.get("id")), str(raw.get("kind")), schema=int(raw.get("schema") or 0))
         return Request(
             id=str(raw["id"]),
             kind=str(raw["kind"]),
@@ -135,8 +178,9 @@ def read_request(document: str) -> Request:
             count=int(raw.get("count", 0)),
             accept_exposure=raw.get("accept_exposure") is True,
             delete_volumes=_consent(raw.get("delete_volumes")),
+            protocol=int(raw.get("protocol", 1)),
         )
-    except (KeyError, TypeError, ValueError) as error:
+    except (KeyError, OverflowError, TypeError, ValueError) as error:
         raise Unknown(
             f"request: the table's item cannot be read ({error}). Delete it, and ask again"
         ) from error
@@ -157,8 +201,11 @@ def read_answer(document: str) -> StewardAnswer:
             stops=_texts(raw.get("stops", ())),
             levelled={str(service): int(count) for service, count in raw.get("levelled", {}).items()},
             changed=raw.get("changed", True) is True,
+            code=str(raw.get("code", "")),
+            counts={str(service): int(count) for service, count in raw.get("counts", {}).items()},
+            rollback_until=float(raw.get("rollback_until", 0.0)),
         )
-    except (AttributeError, KeyError, TypeError, ValueError) as error:
+    except (AttributeError, KeyError, OverflowError, TypeError, ValueError) as error:
         raise Unknown(
             f"answer: the table's item cannot be read ({error}). Delete it, and ask again"
         ) from error
@@ -168,7 +215,7 @@ def read_document(document: str, name: str) -> dict[str, Any]:
     """Return an item's JSON object; Unknown, with the item's name, if it is none."""
     try:
         raw = json.loads(document)
-    except ValueError:
+    except (ValueError, RecursionError):
         raw = None
     if not isinstance(raw, dict):
         raise Unknown(f"{name}: the table's item is no JSON object. Delete it, and ask again")

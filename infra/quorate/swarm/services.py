@@ -14,6 +14,8 @@ from quorate.contract.labels import (
     LABEL_DRAIN_RULE,
     LABEL_MOVING,
 )
+from quorate.swarm.drain_labels import label_error
+from quorate.swarm.volume_marks import MountClass, classify_mount
 from quorate.swarm.volumes import VolumePlace, volume_place
 
 Raw = Mapping[str, Any]
@@ -22,7 +24,16 @@ ALIVE = frozenset({"assigned", "accepted", "preparing", "ready", "starting", "ru
 """States of a task that has a node and has not ended."""
 UPDATING = frozenset({"updating", "rollback_started"})
 HALTED = frozenset({"paused", "rollback_paused"})
-START_FIRST = "start-first"
+START_FIRST, STOP_FIRST = "start-first", "stop-first"
+_RECORD_TYPES = {
+    "nodes": list,
+    "update": dict,
+    "applied": dict,
+    "count": int,
+    "login": bool,
+    "resources": dict,
+    "platforms": list,
+}
 
 
 @dataclass(frozen=True)
@@ -115,6 +126,16 @@ class SwarmService:
         return None if replicated is None else int(replicated.get("Replicas", 1))
 
     @property
+    def restart_condition(self) -> str:
+        return str((self.template.get("RestartPolicy") or {}).get("Condition") or "any")
+
+    @property
+    def limits_restarts(self) -> bool:
+        """Whether Swarm may leave a drained task unreplaced: it counts that replacement as a restart."""
+        attempts = (self.template.get("RestartPolicy") or {}).get("MaxAttempts")
+        return self.replicas is not None and (self.restart_condition == "none" or bool(attempts))
+
+    @property
     def moving_from(self) -> frozenset[str]:
         """The nodes that it is leaving, or has left, by a constraint of ours that is still there."""
         record = move_record(self)
@@ -198,14 +219,23 @@ def fate_on_drain(service: SwarmService) -> tuple[Leaving, str]:
         return Leaving.WAITS, "it is a job"
     if rule == "ignore":
         return Leaving.ENDS, f"its label {LABEL_DRAIN_RULE} says ignore"
-    if rule is not None:
-        # A word that is none may have been meant as either; to wait harms nobody.
-        reason = "says hold" if rule == "hold" else f"says {rule!r:.40}, which is neither hold nor ignore"
-        return Leaving.WAITS, f"its label {LABEL_DRAIN_RULE} {reason}"
-    bound = _bound_to_place(service)
-    if bound is None and replacement_order(service) != START_FIRST:
-        bound = "it has one replica, which stops before the next one starts"
-    return (Leaving.MOVES, "") if bound is None else (Leaving.INTERRUPTED, bound)
+    if rule == "hold":
+        return Leaving.WAITS, f"its label {LABEL_DRAIN_RULE} says hold"
+    if error := label_error(service.labels, LABEL_DRAIN_RULE):
+        # Either value may have been meant, and waiting is the safe one.
+        return Leaving.WAITS, f"it has an {error}"
+    reason = _bound_to_place(service) or _reason_to_stop_first(service)
+    return (Leaving.INTERRUPTED, reason) if reason else (Leaving.MOVES, "")
+
+
+def _reason_to_stop_first(service: SwarmService) -> str | None:
+    if replacement_order(service) == START_FIRST:
+        return None
+    if error := label_error(service.labels, LABEL_DRAIN_ORDER):
+        return f"it has an {error}"
+    if LABEL_DRAIN_ORDER in service.labels:
+        return f"its label {LABEL_DRAIN_ORDER} says {STOP_FIRST}"
+    return "it has one replica, which stops before the next one starts"
 
 
 def replacement_order(service: SwarmService) -> str:
@@ -216,7 +246,8 @@ def replacement_order(service: SwarmService) -> str:
     """
     asked = service.labels.get(LABEL_DRAIN_ORDER)
     if asked is not None:
-        return asked
+        # An invalid value must not run two copies of a task that has to be alone.
+        return START_FIRST if asked == START_FIRST else STOP_FIRST
     own = (service.spec.get("UpdateConfig") or {}).get("Order", "")
     return str(own) if service.replicas == 1 else START_FIRST
 
@@ -226,11 +257,10 @@ def _bound_to_place(service: SwarmService) -> str | None:
     template = service.spec.get("TaskTemplate") or {}
     container = template.get("ContainerSpec") or {}
     for mount in container.get("Mounts") or ():
-        kind, source = mount.get("Type"), mount.get("Source") or "without a name"
-        if kind == "bind":
-            return f"it mounts {source} of its node"
-        if (place := volume_place(mount)) not in {None, VolumePlace.SHARED}:
-            return f"its volume {source} is {place}"
+        source, place = mount.get("Source") or "without a name", volume_place(mount)
+        stores_data = classify_mount(mount, service.spec) in {MountClass.DATA, MountClass.REPLICATED}
+        if stores_data or place is VolumePlace.ATTACHED:
+            return f"its volume {source} is {place}" if place else f"it mounts {source} of its node"
     named = [container.get("Hostname", ""), *(container.get("Env") or ())]
     named += [mount.get("Source") or "" for mount in container.get("Mounts") or ()]
     # A task's id is new with each one, so no successor takes over what is named by it.
@@ -272,12 +302,17 @@ def same_resources(one: Raw, other: Raw) -> bool:
 
 
 def move_record(service: SwarmService) -> dict[str, Any]:
-    """Return what the label records; nothing if somebody has edited it into something else."""
+    """Return the valid fields of the label that records a move. A user may have edited it."""
     try:
         found = json.loads(service.labels.get(LABEL_MOVING, "{}"))
-    except ValueError:
+    except (ValueError, RecursionError):
         return {}
-    return found if isinstance(found, dict) else {}
+    if not isinstance(found, dict):
+        return {}
+    record = {key: value for key, value in found.items() if type(value) is _RECORD_TYPES.get(key)}
+    if "nodes" in record:
+        record["nodes"] = [node for node in record["nodes"] if isinstance(node, str)]
+    return record
 
 
 def constraint_against(node: str) -> str:

@@ -99,9 +99,9 @@ class Cluster:
                 case Activate(node):
                     self.labels.pop(node, None)
                     self.swarm.write_node(node, "active")
-                case MoveService(service, nodes, tasks, at_once):
+                case MoveService(service, nodes, tasks, at_once, mode):
                     seen = snapshot.workload.service(service)
-                    spec = moved_spec(seen, nodes, tasks, at_once=at_once)
+                    spec = moved_spec(seen, nodes, tasks, at_once=at_once, mode=mode)
                     self.swarm.write_service(service, seen.version, spec)
                 case WidenService(service):
                     seen = snapshot.workload.service(service)

@@ -46,10 +46,13 @@ from quorate.swarm.services import (
     is_being_resized,
 )
 from quorate.swarm.snapshot import Node
+from quorate.swarm.start_first import MoveMode, is_aborted
+from quorate.swarm.task_progress import abortable_replacements
 
 MOST_MOVES = 5  # of one service from the same nodes, after which somebody else's writes to it win for good
 MOVE_LOOK_SECONDS = 0.25  # between two looks at tasks that move: Swarm reports no event about them
 CLOCK_SECONDS = 5.0  # by which two clocks may differ without a new time being written on a node
+STUCK_SECONDS = 10.0  # that a replacement task may still take to start after its move is called off
 LAST_MOVE_SECONDS = 40.0  # before the time of an ending instance is over, what serves a listener moves anyway
 
 
@@ -60,15 +63,17 @@ class Moves:
         snapshot = view.snapshot
         self._targets = TargetsView(view)
         self._workload = snapshot.workload
+        self._workload_known = snapshot.workload_known
         self._nodes = {node.id: node for node in snapshot.nodes}
         self._utc = snapshot.utc
         self._ecr = view.plan.ecr_registry
-        self._requests_known = snapshot.requests is not None
+        self._requests_known = snapshot.requests is not None and snapshot.workload_known
         self._reasons_known = self._requests_known and snapshot.interrupted is not None
         self._draft = draft
         self._wanted: set[str] = set()
         self._hurried: set[str] = set()
         self._serving: set[str] = set()
+        self._stopping: set[str] = set()
         self._written: set[str] = set()
         self._stops: frozenset[str] = frozenset()
         self._widened: set[str] = set()
@@ -80,6 +85,10 @@ class Moves:
         for task in self._workload.tasks:
             found[task.service].append(task)
         return found
+
+    def hold(self) -> None:
+        """Undo no drain in this pass: a rule that may still want one has failed."""
+        self._requests_known = self._reasons_known = False
 
     def let_stop(self, services: Iterable[str]) -> None:
         """Neither move these services, given by id, nor wait for them: they stop with their node."""
@@ -103,6 +112,9 @@ class Moves:
             self._hurried.add(node.id)
         if node.availability == "drain":
             return None
+        if not self._workload_known and self._utc < until:
+            self._draft.look_within(1.0)
+            return "its tasks are unknown"
         if self._utc < until and self._targets.is_in(node):
             self._serving.add(node.id)
             stays = None if ends else self._targets.reason_to_stay_in(node, self._wanted, interrupt=interrupt)
@@ -114,6 +126,10 @@ class Moves:
         if serves_on and not (ends and self._utc >= until - LAST_MOVE_SECONDS):
             self._serving.add(node.id)
         moving = self._reasons_to_wait(node)
+        if not moving and not serves_on:
+            # Services that have to stop go last, when nothing else can make the drain fail.
+            self._stopping.add(node.id)
+            moving = self._reasons_to_wait(node)
         waits = [serves_on, *moving] if serves_on else moving
         if not waits or self._utc >= until:
             self._write(Drain(node.id))
@@ -147,11 +163,13 @@ class Moves:
 
         A task that came to it before would be ended as soon as anybody writes to the node.
         """
-        if not any(node.id in service.moving_from for service in self._workload.services):
+        if self._workload_known and not any(node.id in one.moving_from for one in self._workload.services):
             self._draft.do(Activate(node.id))
 
     def tasks_on(self, node: Node) -> int:
-        """Return how many tasks on the node have not ended."""
+        """Return how many tasks on the node have not ended. An unknown workload counts as one task."""
+        if not self._workload_known:
+            return 1
         return sum(task.alive and task.node == node.id for task in self._workload.tasks)
 
     def failure(self, nodes: Iterable[str]) -> str | None:
@@ -163,74 +181,117 @@ class Moves:
 
     def carry_on(self) -> None:
         """Take the next step of each service that leaves nodes, and of each node that is given back."""
+        if not self._workload_known:
+            self._draft.count_moves(self._draft.before.moves)
+            self._draft.remember("replacing_since", self._draft.before.replacing_since)
+            return
         paused = [node for node in self._nodes.values() if _is_being_left(node)]
         left = [node for node in paused if node.id in self._wanted]
         # Whether a node is still to be left is not known while the table, or EC2 about spot, does not answer.
         held = left if self._reasons_known else paused
-        moves = {
-            service.id: self._draft.before.moves.get(service.id, 0) for service in self._workload.services
-        }
+        moves: dict[str, int] = {}
+        replacing: list[str] = []
         for service in self._workload.services:
-            tasks = self._tasks[service.id]
-            leaving = {node.id for node in left if not self._has_to_serve(service, node)}
-            there = {task.node for task in tasks if task.alive} & leaving
-            if not there:
-                # It has left them all: the next node's drain does not inherit this one's count.
-                moves[service.id] = 0
-            if there and self._may_move(service) and not there <= service.moving_from:
-                moves[service.id] += 1
-                count = sum(task.alive and task.node in there for task in tasks)
-                nodes = tuple(sorted(leaving))
-                self._draft.do(MoveService(service.id, nodes, count, at_once=bool(there & self._hurried)))
-            elif (
-                service.touched
-                and not in_flight(tasks)
-                and not _leaves(service, held)
-                and service.id not in self._widened
-                # Its own settings may stop each of the remaining tasks first.
-                and not is_being_resized(service, tasks)
-                # `renew_logins.py` gives that one its settings back, as long as it looks at it.
-                and not (service.renews_login and lies_in(service.image, self._ecr))
-                # Whether an operator still wants it levelled is not known while the table does not answer.
-                and (self._requests_known or service.own_count is None)
-            ):
-                self._draft.do(RestoreService(service.id))
+            with self._draft.isolated(f"service {service.name}"):
+                before = len(self._draft.actions)
+                moves[service.id] = self._move(service, left)
+                unwanted = is_aborted(service) or not _leaves(service, held)
+                if service.touched and unwanted and len(self._draft.actions) == before:
+                    replacing += self._restore(service)
         self._draft.count_moves(moves)
+        self._draft.remember("replacing_since", replacing)
         if self._reasons_known:
             for node in paused:
                 if node.id not in self._wanted:
                     self.give_back(node)
 
+    def _move(self, service: SwarmService, nodes: Iterable[Node]) -> int:
+        """Move the service off the nodes if it is due; return how often it has been moved off them."""
+        tasks, moves = self._tasks[service.id], self._draft.before.moves.get(service.id, 0)
+        leaving = {node.id for node in nodes if self._is_due(service, node)}
+        there = {task.node for task in tasks if task.alive} & leaving
+        if not there:
+            # It has left them all: the next node's drain does not inherit this one's count.
+            return 0
+        if (
+            there <= service.moving_from
+            or self.moved_too_often(service)
+            or self._reason_to_leave_alone(service)
+        ):
+            return moves
+        count = sum(task.alive and task.node in there for task in tasks)
+        mode = MoveMode.STOP_FIRST if self._has_to_stop(service) else MoveMode.START_FIRST
+        self._draft.do(
+            MoveService(service.id, tuple(sorted(leaving)), count, bool(there & self._hurried), mode)
+        )
+        return moves + 1
+
+    def _restore(self, service: SwarmService) -> list[str]:
+        """Restore the service's own spec once that is safe; return the IDs of the tasks that delay it."""
+        tasks = self._tasks[service.id]
+        if in_flight(tasks):
+            return self._abort_if_stuck(service)
+        if (
+            service.id not in self._widened
+            # Its own settings may stop each of the remaining tasks first.
+            and not is_being_resized(service, tasks)
+            # `renew_logins.py` gives that one its settings back, as long as it looks at it.
+            and not (service.renews_login and lies_in(service.image, self._ecr))
+            # Whether an operator still wants it levelled is not known while the table does not answer.
+            and (self._requests_known or service.own_count is None)
+        ):
+            self._draft.do(RestoreService(service.id))
+        return []
+
+    def _abort_if_stuck(self, service: SwarmService) -> list[str]:
+        """Discard the replacements of a called-off move if none starts in time; return the IDs to time."""
+        tasks, now = self._tasks[service.id], self._draft.now
+        stuck = abortable_replacements(service, tasks)
+        timed = [service.id] if is_aborted(service) else [task.id for task in stuck]
+        if not timed:
+            return []
+        self._draft.look_within(MOVE_LOOK_SECONDS)
+        if all(now - self._draft.before.replacing_since.get(one, now) >= STUCK_SECONDS for one in timed):
+            if is_aborted(service):
+                # The abort had no effect, and no task of the service can start until this is written.
+                self._draft.do(RestoreService(service.id))
+            else:
+                nodes = tuple(sorted({task.node for task in stuck}))
+                self._draft.do(MoveService(service.id, nodes, len(tasks), mode=MoveMode.ABORT))
+        return timed
+
     def _reasons_to_wait(self, node: Node) -> list[str]:
-        """Return in words which tasks have to leave the node before it may be drained."""
+        """Describe the tasks that have to leave the node before it may be drained."""
         reasons = []
         for service in self._workload.services:
-            count = sum(task.alive and task.node == node.id for task in self._tasks[service.id])
-            fate, reason = fate_on_drain(service)
-            if not count or service.id in self._stops or fate in {Leaving.ENDS, Leaving.INTERRUPTED}:
-                continue
-            if self._has_to_serve(service, node):
-                continue
-            if fate is Leaving.WAITS:
-                reasons.append(f"{service.name} is waited for, as {reason}")
-            elif self.moved_too_often(service):
-                continue
-            else:
-                running = f"{count} of its tasks still run there"
-                reasons.append(f"{service.name}: {self._reason_to_leave_alone(service) or running}")
-        return reasons
+            if count := sum(task.alive and task.node == node.id for task in self._tasks[service.id]):
+                reason = f"{service.name} is skipped after an error: see `status`"
+                with self._draft.isolated(f"service {service.name}"):
+                    reason = self._reason_to_wait(service, node, count)
+                reasons.append(reason)
+        return list(filter(None, reasons))
+
+    def _reason_to_wait(self, service: SwarmService, node: Node, count: int) -> str:
+        fate, reason = fate_on_drain(service)
+        if fate is Leaving.WAITS and service.id not in self._stops and not self._has_to_serve(service, node):
+            return f"{service.name} is waited for, as {reason}"
+        if not self._is_due(service, node) or self.moved_too_often(service):
+            return ""
+        reason = self._reason_to_leave_alone(service) or f"{count} of its tasks still run there"
+        return f"{service.name}: {reason}"
+
+    def _is_due(self, service: SwarmService, node: Node) -> bool:
+        """Return whether it is time for an update to move the service's tasks off the node."""
+        if self._has_to_stop(service):
+            return service.limits_restarts and node.id in self._stopping
+        return fate_on_drain(service)[0] is Leaving.MOVES and not self._has_to_serve(service, node)
+
+    def _has_to_stop(self, service: SwarmService) -> bool:
+        return service.id in self._stops or fate_on_drain(service)[0] in {Leaving.ENDS, Leaving.INTERRUPTED}
 
     def _has_to_serve(self, service: SwarmService, node: Node) -> bool:
         """Say whether connections may still arrive at the service's own port on the node."""
         return node.id in self._serving and serves_on_its_node(service, self._targets.concerned(node))
-
-    def _may_move(self, service: SwarmService) -> bool:
-        return (
-            fate_on_drain(service)[0] is Leaving.MOVES
-            and service.id not in self._stops
-            and not self.moved_too_often(service)
-            and self._reason_to_leave_alone(service) is None
-        )
 
     def moved_too_often(self, service: SwarmService) -> bool:
         """Say whether somebody else's writes undo each move, so that a drain would stop its tasks."""
