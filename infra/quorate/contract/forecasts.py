@@ -7,15 +7,21 @@ and writes nothing else.
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
+from itertools import accumulate
+from typing import TypeVar
 
 from quorate.contract.published_ports import SwarmIngress, read_swarm_ingress
-from quorate.contract.requests import MOST_CHARACTERS, SCHEMA, read_document
+from quorate.contract.requests import MOST_CHARACTERS, PROTOCOL, SCHEMA, read_document
 from quorate.errors import Unknown
+
+_T = TypeVar("_T")
 
 MOST_SERVICES = 500
 """In one answer: an item of the table holds 400 KB."""
+MOST_BYTES = 40_000
+"""Of the refusal, the notes and the volumes of one answer, each."""
 
 
 @dataclass(frozen=True)
@@ -48,6 +54,15 @@ class DrainForecast:
     chosen: Mapping[str, str] = field(default_factory=dict)
     notes: tuple[str, ...] = ()
     ingress: SwarmIngress | None = None
+    code: str = ""
+    """The `ReasonCode` that goes with `refused`."""
+    volumes: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    """By instance ID, the names of the volumes that its termination deletes."""
+    replicated: tuple[str, ...] = ()
+    """The instances that hold replicated data, and have to be terminated one at a time."""
+    starting: Mapping[str, str] = field(default_factory=dict)
+    """By name, services with a task that is not running yet and that no drain waits for."""
+    protocol: int = PROTOCOL
 
     def to_json(self) -> str:
         return json.dumps({"schema": SCHEMA, **asdict(self)})
@@ -60,7 +75,25 @@ def shortened(forecast: DrainForecast) -> DrainForecast:
     )
     unplaced = {zone: names[:MOST_SERVICES] for zone, names in forecast.unplaced.items()}
     left_out = len(forecast.services) - len(services)
-    return replace(forecast, services=services, unplaced=unplaced, left_out=left_out)
+    refused, notes = forecast.refused, _fitting(forecast.notes)
+    if len(refused) > MOST_BYTES:
+        refused = f"{refused[: MOST_BYTES // 2]} ... (shortened) ... {refused[-MOST_BYTES // 2 :]}"
+    if len(notes) < len(forecast.notes):
+        notes.append(f"and {len(forecast.notes) - len(notes)} more lines")
+    return replace(
+        forecast,
+        services=services,
+        unplaced=unplaced,
+        left_out=left_out,
+        refused=refused,
+        notes=tuple(notes),
+        volumes=dict(_fitting(tuple(forecast.volumes.items()))),
+    )
+
+
+def _fitting(items: Sequence[_T]) -> list[_T]:
+    sizes = accumulate(len(json.dumps(item)) for item in items)
+    return [item for item, size in zip(items, sizes, strict=True) if size <= MOST_BYTES]
 
 
 def read_forecast(document: str) -> DrainForecast:
@@ -80,8 +113,13 @@ def read_forecast(document: str) -> DrainForecast:
             chosen={str(instance): str(node) for instance, node in raw.get("chosen", {}).items()},
             notes=tuple(map(str, raw.get("notes", ()))),
             ingress=read_swarm_ingress(raw["ingress"]) if raw.get("ingress") else None,
+            code=str(raw.get("code", "")),
+            volumes={str(one): tuple(map(str, names)) for one, names in raw.get("volumes", {}).items()},
+            replicated=tuple(map(str, raw.get("replicated", ()))),
+            starting={str(service): str(task) for service, task in raw.get("starting", {}).items()},
+            protocol=int(raw.get("protocol", 1)),
         )
-    except (AttributeError, KeyError, TypeError, ValueError) as error:
+    except (AttributeError, KeyError, OverflowError, TypeError, ValueError) as error:
         raise Unknown(
             f"answer to a check: the table's item cannot be read ({error}). Ask again: it is written anew"
         ) from error

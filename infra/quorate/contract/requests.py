@@ -62,10 +62,6 @@ class RequestRefused(Refused):
         self.code = code
 
 
-def reason_code(refusal: Refused) -> ReasonCode:
-    return refusal.code if isinstance(refusal, RequestRefused) else ReasonCode.INVALID
-
-
 @dataclass(frozen=True)
 class Request:
     """A request: `nodes` as the operator named them, `seconds` for how long it may take, `at` in UTC.
@@ -137,6 +133,8 @@ class StewardAnswer:
     """The `ReasonCode` that goes with `reason`."""
     counts: Mapping[str, int] = field(default_factory=dict)
     """By service ID, how many tasks have to run again before a drain is done."""
+    stuck: tuple[str, ...] = ()
+    """The services and tasks that a drain was waiting for when it failed or was cancelled."""
     rollback_until: float = 0.0
     """When a failed or cancelled request ends even if it is not fully rolled back, in seconds since 1970."""
 
@@ -203,6 +201,7 @@ def read_answer(document: str) -> StewardAnswer:
             changed=raw.get("changed", True) is True,
             code=str(raw.get("code", "")),
             counts={str(service): int(count) for service, count in raw.get("counts", {}).items()},
+            stuck=_texts(raw.get("stuck", ())),
             rollback_until=float(raw.get("rollback_until", 0.0)),
         )
     except (AttributeError, KeyError, OverflowError, TypeError, ValueError) as error:

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from quorate.swarm.services import Leaving, ServiceTask, SwarmService, fate_on_drain
+from quorate.swarm.snapshot import Node
 
 
 def abortable_replacements(service: SwarmService, tasks: Sequence[ServiceTask]) -> list[ServiceTask]:
@@ -35,7 +36,7 @@ def served_slots(service: SwarmService, tasks: Sequence[ServiceTask]) -> int:
 
 def stuck_tasks(tasks: Sequence[ServiceTask], nodes: Collection[str]) -> list[ServiceTask]:
     """Return the tasks of one service that delay a drain: those yet to start, or else those yet to leave."""
-    starting = [task for task in tasks if task.wanted in {"ready", "running"} and task.state != "running"]
+    starting = [task for task in tasks if _is_starting(task)]
     return starting or [task for task in tasks if task.alive and task.node in nodes]
 
 
@@ -44,3 +45,20 @@ def describe_task(service: SwarmService, task: ServiceTask, hostnames: Mapping[s
     where = f" on {hostnames.get(task.node, task.node)}" if task.node else ""
     error = f" ({task.error:.200})" if task.error else ""
     return f"task {service.name}.{task.slot or task.node} ({task.id}) is {task.state}{where}{error}"
+
+
+def starting_services(
+    services: Iterable[SwarmService], tasks: Iterable[ServiceTask], nodes: Iterable[Node]
+) -> dict[str, str]:
+    """Describe, by service name, a task that a ready node has accepted and that is not running yet."""
+    hostnames = {node.id: node.hostname_or_id for node in nodes if node.ready}
+    starting = {
+        task.service: task for task in tasks if task.alive and _is_starting(task) and task.node in hostnames
+    }
+    return {
+        one.name: describe_task(one, starting[one.id], hostnames) for one in services if one.id in starting
+    }
+
+
+def _is_starting(task: ServiceTask) -> bool:
+    return task.wanted in {"ready", "running"} and task.state != "running"

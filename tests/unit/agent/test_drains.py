@@ -188,7 +188,8 @@ def test_a_drain_that_takes_too_long_fails_and_gives_the_nodes_back() -> None:
     cluster.wanted["s-web0"] = deepcopy(held.spec)
     cluster.ask("drain", "w1", "w2", "w3", seconds=30.0)
     answer = cluster.finish()
-    assert (answer.state, answer.reason) == ("failed", "its time of 30 s is over: nothing is drained")
+    assert (answer.state, answer.code) == ("failed", "timed-out")
+    assert answer.reason.startswith("timed out after 30 s: nothing is drained. Unfinished: task web0.")
     assert any("web0 is waited for" in event.text for event in answer.events)
     assert set(cluster.swarm.available.values()) == {"active"}
 

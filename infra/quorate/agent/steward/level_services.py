@@ -62,7 +62,7 @@ def forecast_level(workload: Workload, now: Occupancy, names: Iterable[str]) -> 
 def next_step(snapshot: Snapshot, moved: Mapping[str, int], moves: Moves, draft: Draft) -> LevelStep:
     """Take the next step of each service whose id is in `moved`."""
     step = LevelStep(dict(moved))
-    if snapshot.occupancy is None:
+    if snapshot.occupancy is None or not snapshot.workload_known:
         return replace(step, done=False)
     services = [one for one in snapshot.workload.services if one.id in moved]
     since = draft.remember("widened_since", (one.id for one in services if one.own_count is not None))
@@ -71,24 +71,30 @@ def next_step(snapshot: Snapshot, moved: Mapping[str, int], moves: Moves, draft:
     for service in services:
         if moved[service.id] == LEFT_ALONE:
             continue
-        if service.own_count is not None:
-            _end_round(snapshot, service, draft.now - since[service.id], moves, step)
-            continue
-        waits = _reason_to_wait(snapshot.workload, service)
-        if waits:
-            step.texts[service.name], step.done = f"waits: {waits}", False
-            continue
-        left = leveller.moves(service.id) if moved[service.id] < 2 * (service.replicas or 0) else 0
-        if left == 0:
-            count = moved[service.id]
-            step.texts[service.name] = f"it is level: {count} of its tasks moved" if count else "it is level"
-            continue
-        step.done = False
-        if room > 0:
-            room -= 1
-            step.moved[service.id] += 1
-            step.texts[service.name] = f"{left} of its tasks are to move"
-            draft.do(WidenService(service.id))
+        with draft.isolated(f"service {service.name}") as attempt:
+            if service.own_count is not None:
+                _end_round(snapshot, service, draft.now - since[service.id], moves, step)
+                continue
+            waits = _reason_to_wait(snapshot.workload, service)
+            if waits:
+                step.texts[service.name], step.done = f"waits: {waits}", False
+                continue
+            left = leveller.moves(service.id) if moved[service.id] < 2 * (service.replicas or 0) else 0
+            if left == 0:
+                count = moved[service.id]
+                step.texts[service.name] = (
+                    f"it is level: {count} of its tasks moved" if count else "it is level"
+                )
+                continue
+            step.done = False
+            if room > 0:
+                room -= 1
+                step.moved[service.id] += 1
+                step.texts[service.name] = f"{left} of its tasks are to move"
+                draft.do(WidenService(service.id))
+        if attempt.failed:
+            step.moved[service.id] = LEFT_ALONE
+            step.texts[service.name] = "skipped after an error: see `status`"
     return step
 
 

@@ -166,6 +166,9 @@ class Moves:
         if self._workload_known and not any(node.id in one.moving_from for one in self._workload.services):
             self._draft.do(Activate(node.id))
 
+    def tasks_of(self, service: SwarmService) -> list[ServiceTask]:
+        return self._tasks[service.id]
+
     def tasks_on(self, node: Node) -> int:
         """Return how many tasks on the node have not ended. An unknown workload counts as one task."""
         if not self._workload_known:

@@ -11,14 +11,22 @@ from dataclasses import replace
 from datetime import UTC, datetime
 
 from quorate.agent.steward.actions import Draft, WriteAnswer, WriteForecast
-from quorate.agent.steward.choose_instances import choose_instances
-from quorate.agent.steward.forecast_drain import forecast_services, named, unplaced_services
-from quorate.agent.steward.ingress.describe_ports import describe_ports, forecast_leaving
+from quorate.agent.steward.check_termination import check_old_roll, check_termination
+from quorate.agent.steward.forecast_drain import forecast_nodes, forecast_services, service_notes
+from quorate.agent.steward.ingress.describe_ports import describe_ports
 from quorate.agent.steward.ingress.targets_view import TargetsView, leaving_seconds
 from quorate.agent.steward.level_services import forecast_level, next_step, services_to_level
 from quorate.agent.steward.move_tasks import Moves
+from quorate.agent.steward.request_rules import (
+    node_refusals,
+    require_known,
+    require_schedulable,
+    resolve_nodes,
+    service_refusals,
+    summarize,
+)
 from quorate.agent.steward.view import ClusterView
-from quorate.contract.forecasts import DrainForecast, ServiceForecast
+from quorate.contract.forecasts import DrainForecast
 from quorate.contract.requests import (
     CANCELLED,
     DONE,
@@ -27,16 +35,21 @@ from quorate.contract.requests import (
     OPEN,
     PORTS,
     REFUSED,
+    ROLL,
     SCALE_IN,
-    SCHEMA,
+    TERMINATE,
+    ReasonCode,
     Request,
     StewardAnswer,
 )
 from quorate.errors import Refused
 from quorate.swarm.services import Leaving
 from quorate.swarm.snapshot import Node
+from quorate.swarm.task_progress import describe_task, served_slots, stuck_tasks
 
 EMPTY = "it is drained and empty"
+ROLLBACK_SECONDS = 45.0  # after which a failed or cancelled request ends, even if it is not rolled back yet
+MOST_TASKS = 5  # that one reason names
 
 
 def serve_request(view: ClusterView, moves: Moves, draft: Draft) -> None:
@@ -47,14 +60,14 @@ def serve_request(view: ClusterView, moves: Moves, draft: Draft) -> None:
         return
     draft.look_within(1.0)
     before = requests.progress
-    after = _begin(view, request) if before is None else before
+    after = _begin(view, request, moves, draft) if before is None else before
     if after is None:
         return
     moves.let_stop(after.stops)
     if not after.finished:
         done_before = len(draft.actions)
         if request.kind == "drain":
-            after = _drain(view, request, after, moves)
+            after = _drain(view, request, after, moves, draft)
         elif request.kind == "undrain":
             after = _undrain(view, request, after, moves)
         else:
@@ -66,164 +79,192 @@ def serve_request(view: ClusterView, moves: Moves, draft: Draft) -> None:
 
 def answer_check(view: ClusterView, draft: Draft) -> None:
     """Say what the request would do that an operator asks about, and whether it would be refused."""
-    now, requests = view.snapshot.occupancy, view.snapshot.requests
-    check = requests.check if requests else None
-    if now is None or check is None:
+    check = view.snapshot.requests.check if view.snapshot.requests else None
+    if check is None or view.snapshot.occupancy is None or not view.snapshot.workload_known:
         return
-    forecast = DrainForecast(check.id)
     try:
-        _require_known(check, (*KINDS, SCALE_IN, PORTS))
-        if check.kind == PORTS:
-            forecast = replace(forecast, ingress=describe_ports(TargetsView(view), now))
-        elif check.kind == "level":
-            services = forecast_level(view.snapshot.workload, now, check.services)
-            forecast = replace(forecast, services=services, changes=tuple(one.service for one in services))
-        elif check.kind in {"drain", SCALE_IN}:
-            if check.kind == SCALE_IN:
-                chosen = choose_instances(view.snapshot, check)
-                forecast = replace(
-                    forecast, chosen={one: node.id if node else "" for one, node in chosen.items()}
-                )
-                nodes = [node for node in chosen.values() if node]
-            else:
-                nodes = _nodes_meant(view, check)
-            ids = frozenset(node.id for node in nodes)
-            services = forecast_services(view.snapshot.workload, now, ids)
-            unplaced = unplaced_services(now, ids)
-            changes = _names_unlike(nodes, "drain")
-            notes = forecast_leaving(TargetsView(view), nodes)
-            forecast = replace(forecast, services=services, unplaced=unplaced, changes=changes, notes=notes)
-            _require_drainable(view, check, nodes, services)
-        else:
-            nodes = _nodes_meant(view, check)
-            forecast = replace(forecast, changes=_names_unlike(nodes, "active"))
-            _require_schedulable(view, nodes)
+        forecast = _forecast(view, check, draft)
     except Refused as refusal:
-        forecast = replace(forecast, refused=str(refusal))
-    draft.do(WriteForecast(forecast))
+        code, refused = summarize([refusal])
+        forecast = DrainForecast(check.id, refused, code=code)
+    if forecast is not None:
+        draft.do(WriteForecast(forecast))
 
 
-def _begin(view: ClusterView, request: Request) -> StewardAnswer | None:
-    """Return the first answer: open with the nodes that are meant, or refused; None before the next look."""
-    if view.snapshot.occupancy is None:
-        return None
+def _forecast(view: ClusterView, check: Request, draft: Draft) -> DrainForecast | None:
+    now = view.snapshot.occupancy
+    assert now is not None
+    require_known(check, (*KINDS, SCALE_IN, PORTS, ROLL, TERMINATE))
+    if check.kind in {SCALE_IN, ROLL, TERMINATE}:
+        return check_termination(view, check, draft)
+    if check.kind == PORTS:
+        return DrainForecast(check.id, ingress=describe_ports(TargetsView(view), now))
+    if check.kind == "level":
+        services = forecast_level(view.snapshot.workload, now, check.services)
+        return DrainForecast(check.id, services=services, changes=tuple(one.service for one in services))
+    nodes = resolve_nodes(view, check)
+    if check.kind == "undrain":
+        require_schedulable(view, nodes)
+        inactive = (node.hostname_or_id for node in nodes if node.availability != "active")
+        return DrainForecast(check.id, changes=tuple(dict.fromkeys(inactive)))
+    forecast = forecast_nodes(view, check.id, nodes, draft)
+    code, refused = summarize(
+        [*node_refusals(view, check, nodes), *service_refusals(check, forecast.services)]
+    )
+    return replace(forecast, code=code, refused=refused)
+
+
+def _begin(view: ClusterView, request: Request, moves: Moves, draft: Draft) -> StewardAnswer | None:
+    """Return the first answer, open or refused; None while too little is known to give one."""
     answer = StewardAnswer(request.id, until=view.snapshot.utc + request.seconds)
     try:
-        _require_known(request)
+        require_known(request)
+        if view.snapshot.occupancy is None or not view.snapshot.workload_known:
+            if not _has_expired(request, view.snapshot.utc):
+                return None
+            reason = "timed out before it began: the steward cannot read services and tasks. See `status`"
+            return replace(answer, state=FAILED, code=ReasonCode.TIMED_OUT, reason=reason)
         if request.kind == "level":
             meant = services_to_level(view.snapshot.workload, request.services)
             return replace(answer, levelled={service.id: 0 for service in meant})
-        nodes = _nodes_meant(view, request)
-        ids = tuple(dict.fromkeys(node.id for node in nodes))
+        nodes = resolve_nodes(view, request)
         if request.kind == "drain":
-            workload = view.snapshot.workload
-            services = forecast_services(workload, view.snapshot.occupancy, frozenset(ids))
-            _require_drainable(view, request, nodes, services)
-            nowhere = {one.service for one in services if one.fate == Leaving.NOWHERE}
-            answer = replace(answer, stops=tuple(one.id for one in workload.services if one.name in nowhere))
-            # The operator's time is for the tasks; the load balancers' delay may well be longer.
-            answer = replace(answer, until=answer.until + leaving_seconds(view.plan))
-        else:
-            _require_schedulable(view, nodes)
+            return _begin_drain(view, request, nodes, moves, draft)
+        require_schedulable(view, nodes)
     except Refused as refusal:
-        return replace(answer, state=REFUSED, reason=str(refusal))
-    return replace(answer, nodes=ids)
+        code, reason = summarize([refusal])
+        return replace(answer, state=REFUSED, code=code, reason=reason)
+    return replace(answer, nodes=tuple(dict.fromkeys(node.id for node in nodes)))
 
 
-def _nodes_meant(view: ClusterView, request: Request) -> list[Node]:
-    """Return the nodes that a request names; Refused for a name that is none, or means several."""
-    return [_only_node(view, word) for word in request.nodes]
+def _has_expired(request: Request, utc: float) -> bool:
+    try:
+        return utc >= datetime.fromisoformat(request.at).timestamp() + request.seconds
+    except ValueError:
+        return False
 
 
-def _require_known(request: Request, kinds: Sequence[str] = KINDS) -> None:
-    """Raise Refused for a request that this steward does not understand, or that asks for nothing."""
-    update = "Update the node images first"
-    if request.schema != SCHEMA:
-        raise Refused("schema", f"{request.schema}", f"this steward reads schema {SCHEMA}", update)
-    if request.kind not in kinds:
-        raise Refused("kind", f"{request.kind!r:.40}", f"this steward knows {', '.join(kinds)}", update)
-    if request.cancel or not (request.nodes or request.kind in {"level", PORTS}):
-        what = "it was cancelled before it began" if request.cancel else "it names no node"
-        raise Refused("request", request.id, what, "Nothing was changed")
+def _begin_drain(
+    view: ClusterView, request: Request, nodes: Sequence[Node], moves: Moves, draft: Draft
+) -> StewardAnswer | None:
+    workload, now = view.snapshot.workload, view.snapshot.occupancy
+    if now is None or (refusals := check_old_roll(view, request, draft)) is None:
+        return None
+    ids = tuple(dict.fromkeys(node.id for node in nodes))
+    services = forecast_services(workload, now, frozenset(ids), draft)
+    # The operator's time is for the tasks; the load balancers' delay may well be longer.
+    answer = StewardAnswer(request.id, until=view.snapshot.utc + request.seconds + leaving_seconds(view.plan))
+    answer = _with(view, answer, service_notes(workload, frozenset(ids), draft))
+    code, reason = summarize(
+        [*refusals, *node_refusals(view, request, nodes), *service_refusals(request, services)]
+    )
+    if code:
+        return replace(answer, state=REFUSED, code=code, reason=reason)
+    fates, stops, counts = {one.service: one.fate for one in services}, [], {}
+    for service in (one for one in workload.services if one.name in fates):
+        with draft.isolated(f"service {service.name}"):
+            if fates[service.name] == Leaving.NOWHERE:
+                stops.append(service.id)
+            elif service.replicas:
+                # A service that is already below its count must not make every drain fail.
+                counts[service.id] = served_slots(service, moves.tasks_of(service))
+    return replace(answer, nodes=ids, stops=tuple(stops), counts=counts)
 
 
-def _only_node(view: ClusterView, word: str) -> Node:
-    """Return the one node that an operator calls so."""
-    found = view.snapshot.named(word)
-    if not found:
-        known = ", ".join(sorted(node.hostname_or_id for node in view.snapshot.nodes))
-        raise Refused("node", f"{word!r:.80}", "no node of this swarm is called so", f"Its nodes are {known}")
-    if len(found) > 1:
-        ids = ", ".join(node.id for node in found)
-        raise Refused("node", f"{word!r:.80}", f"{len(found)} nodes are called so", f"Use one of {ids}")
-    return found[0]
-
-
-def _require_drainable(
-    view: ClusterView, request: Request, nodes: Sequence[Node], services: Sequence[ServiceForecast]
-) -> None:
-    """Raise Refused where a drain would stop a service, and the operator has not said that it may."""
-    for node in nodes:
-        if node.down:
-            next_step = "Swarm has started its tasks elsewhere already"
-            raise Refused("node", node.hostname_or_id, "it is down", next_step)
-    ids = {node.id for node in nodes}
-    others = [n for n in view.snapshot.nodes if n.ready and n.availability == "active" and n.id not in ids]
-    if not others and any(node.availability != "drain" for node in nodes):
-        names = ", ".join(node.hostname_or_id for node in nodes)
-        raise Refused("nodes", names, "no other node takes tasks", "Add a node, or activate one, first")
-    nowhere = named(services, Leaving.NOWHERE)
-    if nowhere and not request.force:
-        raise Refused(
-            "services", "they fit nowhere else", nowhere, "Make room, or let them stop with --force"
-        )
-    interrupted = named(services, Leaving.INTERRUPTED)
-    if interrupted and not request.interrupt:
-        raise Refused("services", "they would stop for a moment", interrupted, "Ask again with --interrupt")
-    unserved = ", ".join(TargetsView(view).last_targets(nodes))
-    if unserved and not request.interrupt:
-        next_step = "Let another node serve them first, or ask again with --interrupt"
-        raise Refused("listeners", unserved, "no healthy target would be left", next_step)
-
-
-def _require_schedulable(view: ClusterView, nodes: Sequence[Node]) -> None:
-    for node in nodes:
-        if node.member and not view.plan.managers_schedulable:
-            reason = "managers take tasks only where the stack sets managersSchedulable"
-            raise Refused("node", node.hostname_or_id, reason, "Set it and run pulumi up")
-
-
-def _drain(view: ClusterView, request: Request, answer: StewardAnswer, moves: Moves) -> StewardAnswer:
-    """Empty the nodes; a request that was cancelled, fails or is late gives back those not drained yet.
-
-    The answer keeps the reason of a failure: Swarm forgets it once the service has its own settings back.
-    """
-    late = view.snapshot.utc >= answer.until
+def _drain(
+    view: ClusterView, request: Request, answer: StewardAnswer, moves: Moves, draft: Draft
+) -> StewardAnswer:
+    """Empty the nodes, and then wait until their services are back at their counts."""
     nodes = [node for node in view.snapshot.nodes if node.id in answer.nodes]
-    answer = replace(answer, reason=answer.reason or moves.failure(answer.nodes) or "")
-    if request.cancel or late or answer.reason:
-        left = [node for node in nodes if node.availability == "pause"]
-        texts = {node.hostname_or_id: "its services are given back to it" for node in left}
-        if left:
-            return _with(view, answer, texts)
-        failure = answer.reason or f"its time of {request.seconds:.0f} s is over"
-        reason = "cancelled" if request.cancel else failure
-        drained = ", ".join(node.hostname_or_id for node in nodes if node.availability == "drain")
-        reason += (
-            f": {drained} drained, the others take tasks as before" if drained else ": nothing is drained"
-        )
-        return replace(answer, state=CANCELLED if request.cancel else FAILED, reason=reason)
-    texts = {}
+    short = _below_count(view, answer, moves, draft)
+    if not answer.code:
+        # Record the cause now: Swarm forgets it once the service has its own settings back.
+        answer = _note_end(view, request, answer, answer.reason or moves.failure(answer.nodes))
+        if answer.code and (stuck := _describe_stuck(view, answer, moves, short)):
+            answer = replace(answer, stuck=stuck)
+    if answer.code:
+        return _roll_back_drain(view, answer, nodes)
+    waits = []
     for node in nodes:
-        waits = moves.empty(node, answer.until, interrupt=request.interrupt)
-        if waits is None and node.availability != "drain":
-            waits = "it is being drained"
-        elif waits is None and (stopping := moves.tasks_on(node)):
-            waits = f"it is drained, {stopping} of its tasks still stop"
-        texts[node.hostname_or_id] = waits or EMPTY
-    answer = _with(view, answer, texts)
-    empty = all(text == EMPTY for text in texts.values())
-    return replace(answer, state=DONE) if empty else answer
+        reason = moves.empty(node, answer.until, interrupt=request.interrupt)
+        if not view.snapshot.workload_known:
+            reason = "its tasks are unknown"
+        elif reason is None and node.availability != "drain":
+            reason = "it is being drained"
+        elif reason is None and (stopping := moves.tasks_on(node)):
+            reason = f"it is drained, {stopping} of its tasks still stop"
+        waits.append((node, reason))
+    answer = _with(view, answer, {node.hostname_or_id: reason or EMPTY for node, reason in waits})
+    if any(reason for _, reason in waits) or not view.snapshot.workload_known:
+        return answer
+    return _with(view, answer, short) if short else replace(answer, state=DONE)
+
+
+def _below_count(view: ClusterView, answer: StewardAnswer, moves: Moves, draft: Draft) -> dict[str, str]:
+    """Describe, by name, the drained services that run fewer tasks than before."""
+    short = {}
+    for service in (one for one in view.snapshot.workload.services if one.id in answer.counts):
+        with draft.isolated(f"service {service.name}") as attempt:
+            wanted = min(answer.counts[service.id], service.replicas or 0)
+            if (running := served_slots(service, moves.tasks_of(service))) < wanted:
+                short[service.name] = f"{running} of {wanted} tasks are running"
+        if attempt.failed:
+            short[service.name] = "its task count is unknown"
+    return short
+
+
+def _describe_stuck(
+    view: ClusterView, answer: StewardAnswer, moves: Moves, short: dict[str, str]
+) -> tuple[str, ...]:
+    """Name the services and tasks that a drain is waiting for, with those that do not start first."""
+    if not view.snapshot.workload_known:
+        return ("the steward cannot read services and tasks",)
+    hostnames = {node.id: node.hostname_or_id for node in view.snapshot.nodes}
+    there = {
+        task.service for task in view.snapshot.workload.tasks if task.alive and task.node in answer.nodes
+    }
+    tasks = sorted(
+        (task.state == "running", service.id not in answer.counts, describe_task(service, task, hostnames))
+        for service in view.snapshot.workload.services
+        if service.id in there or service.name in short
+        for task in stuck_tasks(moves.tasks_of(service), answer.nodes)
+    )
+    counts = [f"{name}: {text}" for name, text in short.items()]
+    return (*counts[:MOST_TASKS], *(text for *_, text in tasks[:MOST_TASKS]))
+
+
+def _note_end(
+    view: ClusterView, request: Request, answer: StewardAnswer, failure: str | None = None
+) -> StewardAnswer:
+    """Record why the request has to end without success, if it has to."""
+    if request.cancel:
+        code, reason = ReasonCode.CANCELLED, "cancelled"
+    elif failure:
+        code, reason = ReasonCode.TASK_FAILED, failure
+    elif view.snapshot.utc >= answer.until:
+        code, reason = ReasonCode.TIMED_OUT, f"timed out after {request.seconds:.0f} s"
+    else:
+        return answer
+    return replace(answer, code=code, reason=reason, rollback_until=view.snapshot.utc + ROLLBACK_SECONDS)
+
+
+def _ended(answer: StewardAnswer, outcome: str) -> StewardAnswer:
+    state = CANCELLED if answer.code == ReasonCode.CANCELLED else FAILED
+    return replace(answer, state=state, reason=f"{answer.reason}: {outcome}")
+
+
+def _roll_back_drain(view: ClusterView, answer: StewardAnswer, nodes: Sequence[Node]) -> StewardAnswer:
+    """Wait a limited time for `Moves.carry_on` to reactivate the paused nodes, and end the request."""
+    paused = [node.hostname_or_id for node in nodes if node.availability == "pause"]
+    if paused and view.snapshot.utc < answer.rollback_until:
+        return _with(view, answer, dict.fromkeys(paused, "its drain is being rolled back"))
+    drained = ", ".join(node.hostname_or_id for node in nodes if node.availability == "drain")
+    outcome = f"drained {drained}" if drained else "nothing is drained"
+    if paused:
+        outcome += f". The steward reactivates {', '.join(paused)} once no task is being replaced"
+    if answer.stuck:
+        outcome += f". Unfinished: {'; '.join(answer.stuck)}"
+    return _ended(answer, outcome)
 
 
 def _undrain(view: ClusterView, request: Request, answer: StewardAnswer, moves: Moves) -> StewardAnswer:
@@ -231,22 +272,18 @@ def _undrain(view: ClusterView, request: Request, answer: StewardAnswer, moves: 
     drained = [n for n in view.snapshot.nodes if n.id in answer.nodes and n.availability != "active"]
     for node in drained:
         moves.give_back(node)
-    texts = {node.hostname_or_id: "it is being activated" for node in drained}
-    if drained:
-        return _with(view, answer, texts)
     awaited = TargetsView(view).awaited
-    texts = {
+    texts = {node.hostname_or_id: "it is being activated" for node in drained} or {
         node.hostname_or_id: f"it takes tasks, and {awaited[node.instance]}"
         for node in view.snapshot.nodes
         if node.id in answer.nodes and node.instance in awaited
     }
     if not texts:
         return replace(answer, state=DONE)
-    if request.cancel or view.snapshot.utc >= answer.until:
-        reason = "; ".join(f"{name}: {text}" for name, text in texts.items())
-        return replace(
-            answer, state=CANCELLED if request.cancel else FAILED, reason=f"{reason}. See `ingress`"
-        )
+    answer = _note_end(view, request, answer)
+    if answer.code:
+        waits = "; ".join(f"{name}: {text}" for name, text in texts.items())
+        return _ended(answer, f"{waits}. See `{'status' if drained else 'ingress'}`")
     return _with(view, answer, texts)
 
 
@@ -254,16 +291,12 @@ def _level(
     view: ClusterView, request: Request, answer: StewardAnswer, moves: Moves, draft: Draft
 ) -> StewardAnswer:
     """Level the services; of a cancelled or late request each one gets its own count back first."""
-    if request.cancel or view.snapshot.utc >= answer.until:
+    answer = answer if answer.code else _note_end(view, request, answer)
+    if answer.code:
         widened = [one for one in view.snapshot.workload.services if one.own_count is not None]
-        if widened:
+        if widened and view.snapshot.utc < answer.rollback_until:
             return _with(view, answer, {one.name: "its own count is given back to it" for one in widened})
-        reason = "cancelled" if request.cancel else f"its time of {request.seconds:.0f} s is over"
-        return replace(
-            answer,
-            state=CANCELLED if request.cancel else FAILED,
-            reason=f"{reason}: what has moved stays where it is",
-        )
+        return _ended(answer, "what has moved stays where it is")
     step = next_step(view.snapshot, answer.levelled, moves, draft)
     answer = replace(_with(view, answer, step.texts), levelled=step.moved)
     return replace(answer, state=DONE) if step.done else answer
@@ -272,8 +305,3 @@ def _level(
 def _with(view: ClusterView, answer: StewardAnswer, texts: dict[str, str]) -> StewardAnswer:
     at = datetime.fromtimestamp(view.snapshot.utc, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
     return replace(answer, state=OPEN, events=answer.with_events(at, texts))
-
-
-def _names_unlike(nodes: Sequence[Node], availability: str) -> tuple[str, ...]:
-    """Return the names of the nodes whose availability is another one, each once."""
-    return tuple(dict.fromkeys(node.hostname_or_id for node in nodes if node.availability != availability))
