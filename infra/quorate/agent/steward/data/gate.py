@@ -15,7 +15,6 @@ from quorate.agent.steward.actions import Draft
 from quorate.agent.steward.view import ClusterView
 from quorate.contract.inventory import LocalMount
 from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_REPLICATED
-from quorate.contract.plan import PlannedPool
 from quorate.errors import Refused
 from quorate.swarm.inventories import NodeInventory
 from quorate.swarm.snapshot import Node
@@ -178,9 +177,10 @@ class Gate:
         inventory = self._known.nodes.get(instance) or NodeInventory()
         data, replicated = list(inventory.data), list(inventory.replicated)
         one = self._view.assignment_of.get(instance)
-        if data and one is not None and isinstance(pool := one.planned, PlannedPool):
-            replicated += [mount for mount in data if matches(mount.name, pool.replicated_volumes)]
-            marked = (*pool.replicated_volumes, *pool.disposable_volumes)
+        if data and one is not None:
+            pool = self._view.plan.volumes_of(one.pool)
+            replicated += [mount for mount in data if matches(mount.name, pool.replicated)]
+            marked = (*pool.replicated, *pool.disposable)
             data = [mount for mount in data if not matches(mount.name, marked)]
         alone = [mount for mount in replicated if not self._is_replicated(instance, mount)]
         return (*data, *alone), tuple(mount for mount in replicated if mount not in alone)
