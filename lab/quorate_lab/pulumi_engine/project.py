@@ -57,7 +57,7 @@ class Project:
         return flat
 
     def _key(self, key: str) -> str:
-        return key if ":" in key else f"{self.name}:{key}"
+        return key if ":" in str(key) else f"{self.name}:{key}"
 
     def _declare(self, flat: dict[str, str], key: str, about: Any) -> None:
         if not isinstance(about, dict):
@@ -72,9 +72,16 @@ class Project:
             )
 
 
+class _Loader(yaml.SafeLoader):  # type: ignore[misc]
+    """Keeps dates as text, because configuration reaches the program as JSON."""
+
+
+_Loader.add_constructor("tag:yaml.org,2002:timestamp", _Loader.construct_yaml_str)
+
+
 def _mapping(path: Path) -> dict[str, Any]:
     try:
-        found = yaml.safe_load(path.read_text())
+        found = yaml.load(path.read_bytes(), _Loader)  # noqa: S506 - a SafeLoader
     except OSError as error:
         raise UsageError(
             f"{path}: cannot be read ({error.strerror}); name the directory of Pulumi.yaml"
@@ -85,6 +92,8 @@ def _mapping(path: Path) -> dict[str, Any]:
         return {}
     if not isinstance(found, dict):
         raise UsageError(f"{path}: is not a map of settings")
+    if not isinstance(found.get("config") or {}, dict):
+        raise UsageError(f"{path}: invalid `config`: expected indented `key: value` lines")
     return found
 
 

@@ -100,3 +100,21 @@ def test_the_repositorys_own_stacks_can_be_read() -> None:
     for path in ROOT.glob("Pulumi.*.yaml"):
         stack = path.name.split(".")[1]
         assert project.configuration(stack)["quorate:managers"].isdigit()
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
+def test_a_stack_file_with_a_byte_order_mark_is_read(project: Path, encoding: str) -> None:
+    (project / "Pulumi.lab.yaml").write_text("config: {note: café}", encoding)
+    assert config(project, "lab")["test:note"] == "café"
+
+
+def test_dates_and_numeric_keys_are_read_as_text(project: Path) -> None:
+    found = config(project, "lab", "config: {1: 2026-01-31, tags: {until: 2026-02-30}}")
+    assert (found["test:1"], found["test:tags"]) == ("2026-01-31", '{"until": "2026-02-30"}')
+
+
+@pytest.mark.parametrize("content", [b"config: [a]", b"config: text", b"# caf\xe9\nconfig: {}"])
+def test_a_malformed_stack_file_is_a_usage_error(project: Path, content: bytes) -> None:
+    (project / "Pulumi.lab.yaml").write_bytes(content)
+    with pytest.raises(UsageError, match=r"Pulumi\.lab\.yaml"):
+        config(project, "lab")
