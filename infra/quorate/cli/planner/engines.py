@@ -6,10 +6,10 @@ import functools
 import json
 import os
 import subprocess
+import sys
 from collections.abc import Mapping
 from dataclasses import dataclass
-from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from quorate.cli.planner.packages import enable
 from quorate.errors import Failed, Unknown, UsageError
@@ -24,7 +24,6 @@ if TYPE_CHECKING:
 PATIENCE = 20.0
 """Seconds for one answer: an engine that elects a leader or pulls an image is slow, and a person can wait."""
 LAB_STACK = "lab"
-ROOT = Path(__file__).resolve().parents[4]
 
 
 @dataclass(frozen=True)
@@ -94,25 +93,18 @@ def fates(asked: Engine, zone: str) -> tuple[PlacementOutcome, ...]:
 def planned(stack: str) -> Planned:
     """Returns the layout that Pulumi.<stack>.yaml asks for; raises UsageError without such a stack."""
     enable("yaml", "reading a stack's configuration")
-    import yaml  # type: ignore[import-untyped]
-
+    from quorate.project import find_project
+    from quorate.resources import source_checkout
     from quorate.settings import SettingsRefused, parse
 
-    file = ROOT / f"Pulumi.{stack}.yaml"
+    project = find_project() or find_project(source_checkout())
+    if project is None:
+        raise UsageError(f"stack {stack!r:.80}: no Pulumi.yaml found. Run this in a project directory")
+    found = project.stack(stack)
     try:
-        raw: dict[str, Any] = yaml.safe_load(file.read_text()) or {}
-        project: dict[str, Any] = yaml.safe_load((ROOT / "Pulumi.yaml").read_text())
-    except FileNotFoundError:
-        known = sorted(path.name.split(".")[1] for path in ROOT.glob("Pulumi.*.yaml"))
-        raise UsageError(
-            f"stack {stack!r} has no {file.name} here: the stacks are {', '.join(known)}"
-        ) from None
-    except (OSError, yaml.YAMLError) as error:
-        raise Unknown(f"{file.name} cannot be read: {' '.join(str(error).split())}") from error
-    try:
-        settings = parse(raw.get("config") or {}, project=project["name"], stack=stack)
+        settings = parse(found.config, project=project.name, stack=found.name)
     except SettingsRefused as refusal:
-        raise Failed(f"{file.name}: {str(refusal).splitlines()[0]}") from refusal
+        raise Failed(f"{found.file.name}: {str(refusal).splitlines()[0]}") from refusal
     return Planned(dict(zip(settings.zones, settings.spread, strict=True)), str(settings.survive))
 
 
@@ -144,7 +136,8 @@ def _member(node: Node) -> Member:
 @functools.cache
 def _lab_manager() -> str | None:
     """Returns a manager's engine of the lab that runs here, as its command lists it; None without a lab."""
-    listed = subprocess.run([ROOT / "scripts/lab", "hosts", "--json"], capture_output=True, check=False)
+    command = [sys.executable, "-P", "-m", "quorate", "lab", "hosts", "--json"]
+    listed = subprocess.run(command, capture_output=True, check=False)
     if listed.returncode != 0:
         return None
     engines = [host["docker_host"] for host in json.loads(listed.stdout) if host["role"] == "manager"]

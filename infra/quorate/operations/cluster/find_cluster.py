@@ -1,36 +1,116 @@
-"""Finds the cluster that an operator means."""
+"""Determine which cluster and region a command applies to."""
 
 from __future__ import annotations
 
 import os
+import re
 import shlex
 import subprocess
-from pathlib import Path
+import sys
+from contextlib import suppress
 
 from quorate.errors import UsageError
+from quorate.project import Project, Stack, find_project
+from quorate.resources import source_checkout
 
-LAB = Path(__file__).resolve().parents[4] / "scripts/lab"
 LAB_CLUSTER = "quorate-lab"
+CLUSTER_NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,254}")
+QUORATE = (sys.executable, "-P", "-m", "quorate")
+"""The command line that starts this installation's `quorate`, whether or not it is on PATH."""
+
+
+def find_target(cluster: str | None, region: str | None, stack: str | None = None) -> tuple[str, str | None]:
+    """Return the cluster and the region for a command's --cluster, --region and --stack options.
+
+    The cluster comes from the first of: an option, QUORATE_CLUSTER, the project around the working
+    directory, and the running lab. If it belongs to a stack or a lab, this process's AWS variables are
+    changed to match, so that child processes reach the same cluster.
+    """
+    if stack:
+        if cluster:
+            raise UsageError("--cluster and --stack both select a cluster. Pass only one of them")
+        if (project := find_project()) is None:
+            raise UsageError(
+                "--stack requires a project, but no Pulumi.yaml was found. Use --cluster instead"
+            )
+        cluster = _use_stack(project.stack(stack))
+    else:
+        cluster = cluster or os.environ.get("QUORATE_CLUSTER")
+        if cluster and not region and (owner := _stack_of(cluster)):
+            _use_stack(owner)
+    return find_cluster(cluster), find_region(region)
 
 
 def find_cluster(name: str | None) -> str:
-    """Returns `name`, else QUORATE_CLUSTER, else the lab's cluster; then this process calls the lab's AWS."""
-    found = name or os.environ.get("QUORATE_CLUSTER")
-    if found:
-        return found
-    lab = subprocess.run([LAB, "env"], capture_output=True, text=True, check=False)
-    if lab.returncode != 0:
+    """Return `name`, or else the default cluster as `find_target` describes it."""
+    name = name or os.environ.get("QUORATE_CLUSTER") or _default_cluster()
+    if not CLUSTER_NAME.fullmatch(name):
         raise UsageError(
-            "no cluster is named and no lab runs here: give --cluster NAME, the stack's output `cluster`"
+            f"invalid cluster name {name!r:.80}: expected letters, digits, hyphens and underscores. "
+            "`pulumi stack output cluster` prints the name"
         )
-    for line in lab.stdout.splitlines():
-        variable, _, value = line.removeprefix("export ").partition("=")
-        # PATH has the lab's session-manager-plugin
-        if variable.startswith("AWS_") or variable == "PATH":
-            os.environ[variable] = "".join(shlex.split(value))
-    return LAB_CLUSTER
+    return name
 
 
 def find_region(name: str | None) -> str | None:
-    """Returns `name`, else AWS_REGION, which the AWS command line heeds and boto3 does not."""
+    """Return `name`, or else AWS_REGION, which the AWS CLI reads and boto3 does not."""
     return name or os.environ.get("AWS_REGION")
+
+
+def _default_cluster() -> str:
+    if project := _user_project():
+        return _use_stack(project.stack())
+    return _use_lab(
+        LAB_CLUSTER,
+        "no cluster selected and no lab is running. Pass --cluster NAME, or run this in a project directory",
+    )
+
+
+def _user_project() -> Project | None:
+    """Return the enclosing project, unless it is Quorate's own checkout.
+
+    There, a command without options applies to the lab, even if a production stack is selected in Pulumi.
+    """
+    project = find_project()
+    return project if project and project.root != source_checkout() else None
+
+
+def _stack_of(cluster: str) -> Stack | None:
+    """Return the project's stack for a named cluster. An unreadable project does not block the command."""
+    owners = []
+    with suppress(UsageError):
+        if project := _user_project():
+            for name in project.stacks():
+                with suppress(UsageError):
+                    if (stack := project.stack(name)).cluster == cluster:
+                        owners.append(stack)
+    if len(owners) > 1:
+        names = ", ".join(stack.name for stack in owners)
+        raise UsageError(f"several stacks ({names}) have a cluster named {cluster}. Use --stack or --region")
+    return owners[0] if owners else None
+
+
+def _use_stack(stack: Stack) -> str:
+    cluster = stack.cluster
+    if stack.is_lab:
+        return _use_lab(cluster, f"the lab of project {stack.project} is not running. Run `quorate lab up`")
+    if stack.region:
+        os.environ["AWS_REGION"] = stack.region
+    if stack.profile:
+        os.environ.setdefault("AWS_PROFILE", stack.profile)
+    return cluster
+
+
+def _use_lab(cluster: str, not_running: str) -> str:
+    """Send this process's AWS calls to the lab, and return the name of the lab's cluster."""
+    lab = subprocess.run(
+        [*QUORATE, "lab", "env"], stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
+    )
+    if lab.returncode != 0:
+        raise UsageError(not_running)
+    variables = dict(word.split("=", 1) for word in shlex.split(lab.stdout) if "=" in word)
+    for name in ("AWS_PROFILE", "AWS_SESSION_TOKEN"):
+        os.environ.pop(name, None)
+    # The lab's PATH has its own session-manager-plugin.
+    os.environ.update({k: v for k, v in variables.items() if k.startswith("AWS_") or k == "PATH"})
+    return variables.get("QUORATE_CLUSTER", cluster)

@@ -1,0 +1,171 @@
+"""Find the Pulumi project around the working directory, and read the cluster and region of its stacks.
+
+Only the few keys that identify a cluster are read, so commands keep working while the rest of a stack's
+configuration is invalid.
+"""
+
+from __future__ import annotations
+
+import os
+import subprocess
+from collections.abc import Mapping
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from quorate.errors import UsageError
+
+PROJECT_FILES = ("Pulumi.yaml", "Pulumi.yml")
+LAB_STACK = "lab"
+NAMESPACE = "quorate"
+PULUMI_TIMEOUT_SECONDS = 20
+
+
+@dataclass(frozen=True)
+class Stack:
+    """A stack of a project. `config` is from the stack's own file, and `defaults` from Pulumi.yaml."""
+
+    project: str
+    name: str
+    file: Path
+    config: Mapping[str, Any]
+    defaults: Mapping[str, Any]
+
+    @property
+    def is_lab(self) -> bool:
+        return self.name == LAB_STACK
+
+    @property
+    def cluster(self) -> str:
+        """The cluster's name. Raises UsageError if the configuration does not describe a cluster."""
+        keys = {*self.config, *self.defaults}
+        if any(key.startswith(f"{NAMESPACE}:") for key in keys):
+            namespace = NAMESPACE
+        elif f"{self.project}:zones" in keys:
+            namespace = self.project
+        else:
+            raise UsageError(f"{self.file} has no `{NAMESPACE}:` settings. Name the cluster with --cluster")
+        return self._string(f"{namespace}:cluster") or f"{self.project}-{self.name}"
+
+    @property
+    def region(self) -> str | None:
+        return self._string("aws:region")
+
+    @property
+    def profile(self) -> str | None:
+        return self._string("aws:profile")
+
+    def _string(self, key: str) -> str | None:
+        value = self.config.get(key, self.defaults.get(key))
+        if value is not None and not isinstance(value, str):
+            raise UsageError(
+                f"{self.file}: {key} must be an unencrypted string. Fix it, or pass --cluster and --region"
+            )
+        return value or None
+
+
+@dataclass(frozen=True)
+class Project:
+    """A Pulumi project: its directory, its name, its stack files by stack name, and its default config."""
+
+    root: Path
+    name: str
+    stack_files: Mapping[str, Path]
+    defaults: Mapping[str, Any]
+
+    def stacks(self) -> list[str]:
+        """Return the names of the stacks that have a configuration file."""
+        return sorted(self.stack_files)
+
+    def stack(self, name: str | None = None) -> Stack:
+        """Return the stack `name`, or else PULUMI_STACK, the only stack, or the one selected in Pulumi.
+
+        Raises UsageError if that does not identify exactly one stack.
+        """
+        qualified = name or os.environ.get("PULUMI_STACK") or self._default_stack()
+        name = qualified.rpartition("/")[2]  # organization/project/stack
+        if name not in self.stack_files:
+            raise UsageError(
+                f"stack {name!r:.80} has no Pulumi.{name:.80}.yaml in {self.root}. "
+                f"Available stacks: {', '.join(self.stacks()) or 'none'}"
+            )
+        file = self.stack_files[name]
+        return Stack(self.name, name, file, _config(_read_yaml(file), self.name, file), self.defaults)
+
+    def _default_stack(self) -> str:
+        stacks = self.stacks()
+        if not stacks:
+            raise UsageError(f"the project in {self.root} has no stack. Create one with `pulumi stack init`")
+        if selected := stacks[0] if len(stacks) == 1 else _selected_stack(self.root):
+            return selected
+        raise UsageError(
+            f"project {self.name} has several stacks ({', '.join(stacks)}) and Pulumi reports none as "
+            "selected. Pass --stack NAME, or run `pulumi stack select NAME`"
+        )
+
+
+def find_project(start: Path | None = None) -> Project | None:
+    """Return the project that contains `start` (default: the working directory), or None."""
+    try:
+        start = (start or Path.cwd()).resolve()
+        candidates = (folder / name for folder in (start, *start.parents) for name in PROJECT_FILES)
+        file = next((one for one in candidates if one.is_file()), None)
+    except OSError:  # The working directory was deleted or is not accessible.
+        return None
+    return None if file is None else _read_project(file)
+
+
+def _read_project(file: Path) -> Project:
+    document = _read_yaml(file)
+    name, folder = document.get("name"), document.get("stackConfigDir") or "."
+    if not name or not isinstance(name, str) or not isinstance(folder, str):
+        raise UsageError(f"{file}: `name` is required, and `name` and `stackConfigDir` must be strings")
+    stack_files = {
+        one.stem.removeprefix("Pulumi."): one
+        for one in (file.parent / folder).glob(f"Pulumi.*{file.suffix}")
+        if not one.stem.endswith(".deploy")  # settings of Pulumi Deployments
+    }
+    defaults = {
+        key: value.get("value", value.get("default")) if isinstance(value, dict) else value
+        for key, value in _config(document, name, file).items()
+    }
+    return Project(file.parent, name, stack_files, defaults)
+
+
+def _config(document: Mapping[str, Any], project: str, file: Path) -> dict[str, Any]:
+    """Return a file's `config` section. As in Pulumi, a key without a namespace belongs to the project."""
+    config = document.get("config") or {}
+    if not isinstance(config, dict):
+        raise UsageError(f"{file}: `config` must be a mapping of keys to values")
+    return {str(key) if ":" in str(key) else f"{project}:{key}": value for key, value in config.items()}
+
+
+def _read_yaml(file: Path) -> dict[str, Any]:
+    import yaml  # noqa: PLC0415 - nodes import this module and do not have PyYAML
+
+    try:
+        with file.open("rb") as stream:
+            document = yaml.safe_load(stream) or {}
+    except OSError as error:
+        raise UsageError(f"cannot read {file}: {error.strerror}") from error
+    except (yaml.YAMLError, ValueError, RecursionError) as error:
+        raise UsageError(f"{file} is not valid YAML: {' '.join(str(error).split()):.400}") from error
+    if not isinstance(document, dict):
+        raise UsageError(f"{file} must contain a mapping of keys to values")
+    return document
+
+
+def _selected_stack(root: Path) -> str | None:
+    try:
+        return subprocess.run(
+            ["pulumi", "stack", "--show-name", "--non-interactive"],
+            cwd=root,
+            env={**os.environ, "PULUMI_SKIP_UPDATE_CHECK": "true"},
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            timeout=PULUMI_TIMEOUT_SECONDS,
+            check=True,
+        ).stdout.strip()
+    except (OSError, subprocess.SubprocessError):
+        return None
