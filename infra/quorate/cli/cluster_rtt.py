@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import time
 
-from quorate.cli.planner import words
+from quorate.cli import output
 from quorate.cli.planner.files import write_whole
 from quorate.errors import HOLDS, Unknown
 from quorate.operations.cluster.group_states import group_states
@@ -37,7 +37,7 @@ def _shown(found: ZoneLatencies, out: str | None) -> str:
     ]
     minutes = max(0.0, time.time() - found.at) / 60
     lines = [f"Round trips in milliseconds, measured at most {minutes:.0f} min ago:", ""]
-    lines += words.table([["zone", *found.zones], *rows])
+    lines += output.table([["zone", *found.zones], *rows])
     if found.assumed:
         lines.append(f"assumed, as no two managers have measured it: within {', '.join(found.assumed)}")
     if out is not None:

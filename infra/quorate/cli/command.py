@@ -46,21 +46,28 @@ def run_command(program: str, run: Callable[[Sequence[str]], int], interrupted: 
             complain(program, f"interrupted. {words}")
         code = INTERRUPTED
     except QuorateError as error:
-        complain(program, str(error))
+        complain(program, _describe_aws_setup(error.__cause__) or str(error))
         code = error.exit_code
     except Exception as error:  # noqa: BLE001  users get one line, never a traceback
         code = NOT_KNOWN
         if output.failure is None:
-            complain(program, _describe_fault(program, error))
+            complain(program, _describe_aws_setup(error) or _describe_fault(program, error))
     sys.exit(_deliver(program, output, code))
 
 
 def complain(program: str, message: str) -> None:
     """Print an error message to standard error, ignoring write failures."""
     try:
-        print(f"{program}: {message}", file=sys.stderr, flush=True)
+        print(*map(printable, f"{program}: {message}".split("\n")), sep="\n", file=sys.stderr, flush=True)
     except OSError:
         _discard(2)
+
+
+def printable(text: str) -> str:
+    """Escape line breaks and control characters, so that text from a user or a node is safe to display."""
+    if text.isprintable():
+        return text
+    return "".join(char if char.isprintable() else repr(char)[1:-1] for char in text)
 
 
 def interrupt_on_sigterm() -> None:
@@ -105,6 +112,7 @@ class HelpFormatter(argparse.RawDescriptionHelpFormatter):
 
     def __init__(self, prog: str) -> None:
         super().__init__(prog, width=WIDTH)
+        self._action_max_length = 16  # Before Python 3.13, argparse ignores the indent of subcommand names.
 
 
 class _Version(argparse.Action):
@@ -135,9 +143,7 @@ class Parser(argparse.ArgumentParser):
         return [name for name in self._option_string_actions if name.startswith("--")]
 
     def error(self, message: str) -> NoReturn:
-        # The message may quote an argument that contains a line break or a terminal escape sequence.
-        line = "".join(letter if letter.isprintable() else repr(letter)[1:-1] for letter in message)
-        raise UsageError(f"{line}. `{self.prog} --help` shows examples")
+        raise UsageError(f"{printable(message)}. `{self.prog} --help` shows examples")
 
     def parse_known_args(self, args: Any = None, namespace: Any = None) -> tuple[Any, list[str]]:
         """Reject unknown arguments here, so that suggestions come from the subcommand's own options."""
@@ -233,6 +239,14 @@ def _ignore_interrupts() -> None:
     import signal
 
     signal.signal(signal.SIGINT, signal.SIG_IGN)
+
+
+def _describe_aws_setup(error: BaseException | None) -> str | None:
+    if error is None or not type(error).__module__.startswith("botocore."):
+        return None
+    from quorate.operations.aws_errors import describe_setup_error
+
+    return describe_setup_error(error)
 
 
 def _describe_fault(program: str, error: Exception) -> str:

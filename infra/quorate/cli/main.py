@@ -18,7 +18,7 @@ COMMANDS = Group(
         Subcommand("cluster", "quorate.cli.cluster_command", "Operate a running cluster"),
         Subcommand("image", "quorate.cli.image", "Build and publish node images"),
         Subcommand("stack", "quorate.cli.stack_command", "Repair the state of a Pulumi stack"),
-        Subcommand("lab", "quorate.cli.lab", "Run a cluster on this machine, without AWS"),
+        Subcommand("lab", "quorate.cli.lab_extra", "Run a cluster on this machine, without AWS"),
         Subcommand("completion", "quorate.cli.completion", "Print a shell completion script"),
     ],
     examples="""\

@@ -1,4 +1,4 @@
-"""Shows steps with their times: live on a terminal, one plain line for each step elsewhere."""
+"""Show timed steps: as a live display on a terminal, otherwise as one line per step."""
 
 from __future__ import annotations
 
@@ -7,6 +7,8 @@ import time
 from dataclasses import dataclass, field
 from types import TracebackType
 from typing import TYPE_CHECKING, TextIO
+
+from quorate.cli.output import is_terminal
 
 if TYPE_CHECKING:
     from rich.table import Table
@@ -28,7 +30,7 @@ class TimedStep:
 
 @dataclass
 class Steps:
-    """Shows on `stream`: standard error, so that standard output is the result's. A context manager."""
+    """A context manager that shows progress on `stream`, by default standard error."""
 
     stream: TextIO = field(default_factory=lambda: sys.stderr)
 
@@ -36,7 +38,7 @@ class Steps:
         self._steps: list[TimedStep] = []
         self._began = time.monotonic()
         self._live = None
-        if self.stream.isatty():
+        if is_terminal(self.stream):
             from rich.console import Console
             from rich.live import Live
 
@@ -60,7 +62,7 @@ class Steps:
 
     @property
     def seconds(self) -> float:
-        """Returns the seconds since this was made."""
+        """The elapsed time in seconds."""
         return time.monotonic() - self._began
 
     def begin(self, step: str) -> None:
@@ -78,7 +80,7 @@ class Steps:
 
     def note(self, line: str) -> None:
         if self._live is not None:
-            self._live.console.print(line)
+            self._live.console.print(line, markup=False)
         else:
             self._print(line)
 

@@ -13,6 +13,8 @@ from dataclasses import dataclass
 from datetime import UTC, date, datetime, time, timedelta
 from zoneinfo import ZoneInfo
 
+from quorate.durations import parse_duration
+
 EXAMPLE = "0 7 * * 1-5 Europe/Berlin min=5"
 MOST_ENTRIES = 20
 MOST_REPLICAS = 10_000
@@ -20,7 +22,6 @@ LONGEST_SECONDS = 366 * 86_400  # of `for`
 DAYS_BACK = 8 * 366  # between two 29ths of February, over the turn of a century
 MONTHS = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")
 WEEKDAYS = ("sun", "mon", "tue", "wed", "thu", "fri", "sat")
-UNITS = {"d": 86_400, "h": 3600, "m": 60, "s": 1}
 
 
 @dataclass(frozen=True)
@@ -101,13 +102,8 @@ def read_count(text: str) -> int:
 
 
 def read_duration(text: str, least: int, most: int) -> int:
-    """Return the seconds of `90s`, `5m`, `1h30m` or `90`; ValueError says the bounds."""
-    text = f"{text}s" if text.isdecimal() else text
-    whole = re.fullmatch(r"([0-9]{1,9}[dhms]){1,4}", text)
-    seconds = sum(int(n) * UNITS[unit] for n, unit in re.findall(r"([0-9]+)(.)", text)) if whole else -1
-    if not least <= seconds <= most:
-        raise ValueError(f"a time from {least} s to {most} s is needed, such as 90s, 5m or 1h30m")
-    return seconds
+    """Return a label's duration in whole seconds. Raises ValueError, which states the limits."""
+    return int(parse_duration(text, least, most, whole=True))
 
 
 def _read_entry(text: str) -> ScheduleEntry:

@@ -150,7 +150,7 @@ def parser():
 @pytest.mark.parametrize(
     ("words", "said"),
     [
-        (["stats"], r"^'stats' is no verb \(did you mean 'status'\?\): use one of status$"),
+        (["stats"], r"^unknown command 'stats' \(did you mean 'status'\?\): use one of status$"),
         (
             ["status", "--zon3", "x"],
             r"unrecognized arguments: --zon3 x \(did you mean '--zone'\?\)\. `",

@@ -224,7 +224,7 @@ BAD = [
     (["check", "2,1", "--zone", "a", "--zone", "b+c"], "which separate names and numbers"),
     (["live", "--layout", "2,2,1"], "needs as many --zone NAME"),
     (["live", "--stack", "nowhere"], "stack 'nowhere' has no Pulumi.nowhere.yaml"),
-    (["chek", "2,2,1"], "'chek' is no verb (did you mean 'check'?)"),
+    (["chek", "2,2,1"], "unknown command 'chek' (did you mean 'check'?)"),
     (["completion", "tcsh"], "invalid choice: 'tcsh'"),
 ]
 
@@ -465,7 +465,7 @@ def test_bash_completes_verbs_options_and_values():
     for typed, expected in asks.items():
         words = ["quorum-layout", *typed.split(" ")]
         line = (
-            f"{script}\nCOMP_WORDS=({' '.join(words)}); COMP_CWORD={len(words) - 1}; _quorum_layout; "
+            f"{script}\nCOMP_WORDS=({' '.join(words)}); COMP_CWORD={len(words) - 1}; _shtab_quorum_layout; "
             'echo "${COMPREPLY[@]}"'
         )
         ran = subprocess.run(["bash", "-c", line], check=False, capture_output=True, text=True, timeout=30)

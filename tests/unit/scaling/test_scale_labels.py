@@ -61,7 +61,7 @@ def test_a_service_has_one_replica_at_least_and_a_window_of_five_minutes_unless_
         ("metric", "http://:9100/metrics x rate 0", "from 1e-9 to 1e18"),
         ("metric", "http://:9100/metrics x rate 1e999", "from 1e-9 to 1e18"),
         ("metric", "http://:9100/metrics x mean 5", "rate or value"),
-        ("down-window", "10s", "from 30 s to 86400 s"),
+        ("down-window", "10s", "from 30s to 1d"),
         ("down-window", "soon", "such as 90s"),
         ("schedule", "", "1 to 20 entries"),
         ("schedule", "0 7 * * 1-5 min=5", "a time zone"),

@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 from collections.abc import Sequence
 
+from quorate.cli import output
 from quorate.cli.command import nearest
 from quorate.cli.planner import arguments, words
 from quorate.errors import UsageError
@@ -143,7 +144,7 @@ def _print_layouts(
         lines = [
             words.wrapped(f"{refusal.capitalize()}." if rated[0].missed else best),
             "",
-            *words.table(rows),
+            *output.table(rows),
         ]
         print("\n".join([*lines, *(words.wrapped(f"advice: {line}") for line in words.left_out(floor))]))
     return words.refuse(refusal, not asked.json) if rated[0].missed else 0

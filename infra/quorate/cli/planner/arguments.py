@@ -151,13 +151,14 @@ def beyond_layouts(asked: argparse.Namespace) -> str | None:
 
 def add_goal(parser: Parser, *, regions: bool = False) -> None:
     """Adds --survive and --strict; `regions`: the verb knows that goal too."""
-    parser.add_argument(
+    survive = parser.add_argument(
         "--survive",
         type=goal_or_region if regions else goal,
         default=Goal.ZONE,
         metavar="GOAL",
         help=f"what the quorum must survive: {', '.join(GOALS)}{', region' * regions} (default %(default)s)",
     )
+    vars(survive)["suggestions"] = (*GOALS, REGION) if regions else GOALS
     parser.add_argument("--strict", action="store_true", help="refuse an even number of managers")
 
 

@@ -6,6 +6,7 @@ import argparse
 from collections.abc import Sequence
 from functools import partial
 
+from quorate.cli import output
 from quorate.cli.command import Parser
 from quorate.cli.planner import arguments, drawing, figures, files, words
 from quorate.errors import UsageError
@@ -126,4 +127,4 @@ def _table(found: Sequence[Tradeoff], goal: Goal, prices: Prices) -> list[str]:
         ]
         for one in found
     ]
-    return [*words.table(rows, right=(4, 5)), f"prices of {prices.date}, {prices.region}"]
+    return [*output.table(rows, right=(4, 5)), f"prices of {prices.date}, {prices.region}"]

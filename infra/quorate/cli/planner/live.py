@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 from collections.abc import Mapping, Sequence
 
+from quorate.cli import output
 from quorate.cli.command import Parser
 from quorate.cli.planner import arguments, engines, words
 from quorate.cli.planner.words import count
@@ -28,19 +29,24 @@ not hold.
 --zone-lost ZONE asks what may still fail with that zone away, and whether the
 services would still fit on the nodes that are left."""
 
-EXAMPLES: tuple[tuple[str, str], ...] = ()
+EXAMPLES = (
+    ("quorum-layout live --docker-host unix:///run/docker.sock", ""),
+    ("quorum-layout live --stack prod --zone-lost euc1-az1", ""),
+    ("quorate cluster shell leader -- quorum-layout live", ""),
+)
 FAILURES_SHOWN = 4
 
 
 def parser() -> Parser:
     parser = arguments.new_parser("live", ABOUT, EXAMPLES)
     parser.add_argument("--zone-lost", metavar="ZONE", help="suppose that this zone is away")
-    parser.add_argument(
+    survive = parser.add_argument(
         "--survive",
         type=arguments.goal_or_region,
         metavar="GOAL",
         help=f"{', '.join(arguments.GOALS)} (default: the plan's, else zone)",
     )
+    vars(survive)["suggestions"] = arguments.GOALS
     parser.add_argument("--stack", metavar="NAME", help="compare with the plan in Pulumi.NAME.yaml")
     parser.add_argument(
         "--layout",
@@ -105,7 +111,7 @@ def shown(live: LiveTolerance, fates: Sequence[PlacementOutcome] = ()) -> str:
         for zone, held, up in zip(live.zones, live.members, live.reachable, strict=True)
     ]
     lines = [words.paint(words.wrapped(answer(live)), words.GOOD if good else words.BAD), ""]
-    lines += words.table(rows, right=(1, 2))
+    lines += output.table(rows, right=(1, 2))
     lines += [words.wrapped(f"next to fatal: {_failure(one)}") for one in live.failures[:FAILURES_SHOWN]]
     lines += [
         words.wrapped(f"differs from the plan: zone {d.zone} has {d.found}, planned {d.planned}")

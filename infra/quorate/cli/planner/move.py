@@ -6,6 +6,7 @@ import argparse
 import json
 from collections.abc import Iterator, Sequence
 
+from quorate.cli import output
 from quorate.cli.command import Parser, nearest
 from quorate.cli.planner import arguments, words
 from quorate.errors import UsageError
@@ -190,7 +191,7 @@ def shown(plan: MovePlan, advice: Sequence[str]) -> str:
     colour = words.BAD if move.unsafe_steps else words.GOOD
     lines = [words.paint(words.wrapped(_answer(plan)), colour)]
     if move.steps:
-        lines += ["", *words.table(rows, right=(0,))]
+        lines += ["", *output.table(rows, right=(0,))]
     return "\n".join([*lines, *(words.wrapped(f"advice: {line}") for line in advice)])
 
 

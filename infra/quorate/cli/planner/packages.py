@@ -15,4 +15,7 @@ def enable(needed: str, what_for: str) -> None:
     from importlib.util import find_spec
 
     if find_spec(needed) is None:
-        raise Unknown(f"{what_for} needs the package {needed}, which is not installed. Run: make venv")
+        raise Unknown(
+            f"{what_for} requires the package {needed}, which is not installed. "
+            "Reinstall Quorate, or run `make venv` in a checkout"
+        )

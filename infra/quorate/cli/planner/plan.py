@@ -6,6 +6,7 @@ import argparse
 from collections.abc import Sequence
 from time import monotonic
 
+from quorate.cli import output
 from quorate.cli.command import Parser, complain
 from quorate.cli.planner import arguments, figures, words
 from quorate.cli.planner.figures import Figures
@@ -231,7 +232,7 @@ def shown(computed: Sequence[tuple[Check, Figures]], advice: Sequence[str], each
         [
             words.paint(words.wrapped(answer), words.GOOD if best.meets_goal else words.BAD),
             "",
-            *words.table(rows),
+            *output.table(rows),
             *(_additions(computed) if each else ()),
             words.wrapped(f"ties: {TIES}; prices of {prices.date}, {prices.region}"),
             *(words.wrapped(f"advice: {line}") for line in advice),

@@ -7,6 +7,7 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
+from quorate.cli import output
 from quorate.cli.command import Parser, nearest
 from quorate.cli.planner import arguments, compose_files, engines, tables, words
 from quorate.contract.labels import LABEL_ROLE, LABEL_ZONE
@@ -193,7 +194,7 @@ def _shown(offers: Sequence[PoolOffer], zones: int, prices: Prices, advice: Sequ
         [
             words.paint(words.wrapped(answer), words.GOOD),
             "",
-            *words.table(rows, right=(1, 2, 3, 4)),
+            *output.table(rows, right=(1, 2, 3, 4)),
             f"prices of {prices.date}, {prices.region}, without the CPU credits of t types",
             *(words.wrapped(f"advice: {line}") for line in advice),
         ]

@@ -5,9 +5,10 @@ from __future__ import annotations
 import argparse
 import os
 import sys
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 
 from quorate.cli.command import complain
+from quorate.cli.output import use_color
 from quorate.cli.planner.arguments import question
 from quorate.errors import DOES_NOT_HOLD
 from quorate.layout.bounds import text
@@ -30,8 +31,8 @@ def refuse(reason: str, shown: bool) -> int:
 
 
 def paint(words: str, colour: str) -> str:
-    """Colours `words` if a terminal reads them and NO_COLOR is not set."""
-    if not sys.stdout.isatty() or os.environ.get("NO_COLOR"):
+    """Colour `words` if standard output supports it."""
+    if not use_color(sys.stdout):
         return words
     return f"\033[{colour}m{words}\033[0m"
 
@@ -95,18 +96,6 @@ def as_json(document: Mapping[str, object], asked: argparse.Namespace) -> str:
     import json
 
     return json.dumps({"schema": 1, **document, "question": question(asked)}, indent=2, allow_nan=False)
-
-
-def table(rows: Sequence[Sequence[str]], right: Sequence[int] = ()) -> list[str]:
-    """Aligns the columns of `rows`; `right` columns are flush right."""
-    widths = [max(len(row[column]) for row in rows) for column in range(len(rows[0]))]
-    return [
-        "  ".join(
-            cell.rjust(width) if column in right else cell.ljust(width)
-            for column, (cell, width) in enumerate(zip(row, widths, strict=True))
-        ).rstrip()
-        for row in rows
-    ]
 
 
 def left_out(floor: float | None) -> list[str]:

@@ -1,0 +1,53 @@
+"""Explain AWS errors that the operator's own setup causes: credentials, profile, region and cluster name."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from botocore import exceptions
+from botocore.config import Config
+
+from quorate.contract.cluster_names import TAG_CLUSTER
+
+if TYPE_CHECKING:
+    from boto3.session import Session
+
+LOG_IN = "Run `aws configure` or `aws sso login`, or set AWS_PROFILE"
+SETUP_ERRORS: dict[type[Exception], str] = {
+    exceptions.NoCredentialsError: f"no AWS credentials found. {LOG_IN}",
+    exceptions.PartialCredentialsError: f"incomplete AWS credentials: {{error}}. {LOG_IN}",
+    exceptions.CredentialRetrievalError: f"cannot load AWS credentials: {{error}}. {LOG_IN}",
+    exceptions.SSOError: "the AWS SSO session is not valid: {error}. Run `aws sso login`",
+    exceptions.TokenRetrievalError: "the AWS SSO session is not valid: {error}. Run `aws sso login`",
+    exceptions.ProfileNotFound: "{error}. Set AWS_PROFILE to a profile from `aws configure list-profiles`",
+    exceptions.ConfigParseError: "{error}. Correct its syntax",
+    exceptions.NoRegionError: "no AWS region is set. Pass --region, or set AWS_REGION",
+    exceptions.InvalidRegionError: "{error}. Use a region name such as eu-central-1",
+}
+
+
+def describe_setup_error(error: BaseException) -> str | None:
+    """Return the problem and its fix if `error` comes from the local AWS configuration, otherwise None."""
+    for kind, message in SETUP_ERRORS.items():
+        if isinstance(error, kind):
+            return message.format(error=" ".join(str(error).split()).rstrip("."))
+    return None
+
+
+def describe_missing_cluster(session: Session, cluster: str) -> str:
+    """Return the message for a cluster that was not found, with the region and the clusters in it."""
+    return (
+        f"cluster {cluster} not found in {session.region_name}. {describe_clusters(session)}. "
+        "Check --cluster, --region and the AWS account"
+    )
+
+
+def describe_clusters(session: Session) -> str:
+    """Return a sentence that lists the region's clusters, using only the operator policy's permissions."""
+    config = Config(connect_timeout=5, read_timeout=10, retries={"total_max_attempts": 1})
+    try:
+        pages = session.client("autoscaling", config=config).get_paginator("describe_auto_scaling_groups")
+        names = set(pages.paginate().search(f"AutoScalingGroups[].Tags[?Key=='{TAG_CLUSTER}'][].Value"))
+    except (exceptions.BotoCoreError, exceptions.ClientError):
+        return "The clusters in this region could not be listed"
+    return f"Clusters in this region: {', '.join(sorted(names)) or 'none'}"
