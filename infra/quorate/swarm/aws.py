@@ -355,6 +355,7 @@ def read_group(raw: Mapping[str, Any]) -> Group:
         launches_nothing=suspended.get("Launch"),
         smallest=int(raw.get("MinSize", 0)),
         suspended=frozenset(suspended),
+        zone_names=tuple(map(ZoneName, raw.get("AvailabilityZones", ()))),
         instances=tuple(
             GroupInstance(
                 id=one["InstanceId"],

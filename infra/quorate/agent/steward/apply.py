@@ -162,8 +162,9 @@ class Applier:
         elif isinstance(action, ServiceAction):
             service = snapshot.workload.service(action.service)
             match action:
-                case MoveService(_, nodes, tasks, at_once):
-                    self.engine.update_service(service, moved_spec(service, nodes, tasks, at_once=at_once))
+                case MoveService(_, nodes, tasks, at_once, mode):
+                    spec = moved_spec(service, nodes, tasks, at_once=at_once, mode=mode)
+                    self.engine.update_service(service, spec)
                 case WidenService():
                     self.engine.update_service(service, widened_spec(service))
                 case RestoreService():
@@ -276,8 +277,8 @@ def describe(action: Action) -> str:  # noqa: PLR0912, PLR0915 - one branch an a
             words = f"register {instance} with {target_group}"
         case DeregisterTarget(target_group, instance):
             words = f"deregister {instance} from {target_group}"
-        case MoveService(service, leaving, tasks, at_once):
-            how = " at once" if at_once else ""
+        case MoveService(service, leaving, tasks, at_once, mode):
+            how = (" at once" if at_once else "") + (f" ({mode})" if mode else "")
             words = f"move {tasks} tasks of service {service} away from {', '.join(leaving)}{how}"
         case WidenService(service):
             words = f"run one replica of service {service} more, to level it"

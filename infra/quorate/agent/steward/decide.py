@@ -15,6 +15,7 @@ from dataclasses import replace
 
 from quorate.agent.steward.actions import Decision, Draft, Memory
 from quorate.agent.steward.autoscale.scale_pools import note_silence, scale_pools
+from quorate.agent.steward.data.warnings import warn_about_data
 from quorate.agent.steward.dissolve import being_deleted, dissolve, note_closing_slots
 from quorate.agent.steward.drain_leaving_nodes import (
     drain_leaving,
@@ -151,9 +152,11 @@ def decide_workload(snapshot: Snapshot, draft: Draft) -> None:
     with draft.isolated("load balancer targets"):
         place_targets(TargetsView(view), moves.may_be_left, draft)
 
-    # A forecast changes nothing, so it comes last.
+    # Forecasts and warnings change nothing, so they come last.
     with draft.isolated("forecasts"):
         answer_check(view, draft)
+    with draft.isolated("volume warnings"):
+        warn_about_data(view, draft)
 
     if not snapshot.workload_known or any(warning.code == SKIPPED for warning in draft.warnings):
         draft.keep_unwritten_memory()

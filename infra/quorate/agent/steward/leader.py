@@ -23,6 +23,8 @@ from quorate.agent.steward.autoscale.pool_scaler import PoolScaler
 from quorate.agent.steward.autoscale.scale_services import ServiceScaler
 from quorate.agent.steward.autoscale.scaling_report import DecisionLog, ScalingReporter
 from quorate.agent.steward.check_voters import VoterCheck
+from quorate.agent.steward.data.collector import InventoryCollector
+from quorate.agent.steward.data.store import InventoryStore
 from quorate.agent.steward.decide import decide_membership, decide_workload
 from quorate.agent.steward.failures import SKIPPED
 from quorate.agent.steward.handover import Silence, consider_handover
@@ -48,6 +50,7 @@ SCALED_SECONDS = 0.3  # at least, until a step or a pass that autoscaling asks f
 BURST_SECONDS = 0.05  # after an event, for those that come with it
 SLOW_WORKLOAD_SECONDS = 4.0  # a workload stage that takes longer yields to membership changes
 MAX_YIELD_SECONDS = 15.0  # for which it yields at a time
+INVENTORY_TIMEOUT_SECONDS = 30.0  # for the engine calls of the background inventory poll
 FAILED_WRITE_SECONDS = 1.0  # minimum pause after a pass with a failed write
 
 
@@ -105,6 +108,9 @@ class Leader:
         services = ServiceScaler(self._engine, ServiceEvents(docker), SampleCollector(), log)
         self._pools = PoolScaler(self._engine, aws, leadership.table, log)
         self._autoscaler = Autoscaler(services, self._pools, ScalingReporter(leadership, log))
+        # The collector runs in a thread, so it gets its own clients.
+        store = InventoryStore(Aws(user_data.region, metadata.endpoint), user_data.table)
+        self._inventories = InventoryCollector(Engine(docker, INVENTORY_TIMEOUT_SECONDS), store, journal)
         self._status_file, self._journal = status_file, journal
         self._pending = PendingChanges()
         self._silence: Silence | None = None
@@ -140,6 +146,7 @@ class Leader:
 
     def _make_pass(self, snapshot: Snapshot, events: NodeEvents) -> None:
         """Run both stages on one poll, and wait until the next poll is due."""
+        snapshot = self._inventories.attach(snapshot)
         draft = Draft(snapshot.now, self._memory, timers=self._timers)
         with_workload = self._repair_membership(snapshot, draft)
         done, began = list(self._applier.done), time.monotonic()
@@ -153,6 +160,8 @@ class Leader:
             snapshot = self._manage_workload(snapshot, draft)
             done += self._applier.done
         self._memory = draft.after
+        requested, epoch = draft.refresh_inventories, self._applier.leadership.epoch
+        self._isolation.run("volume inventories", lambda: self._inventories.step(snapshot, requested, epoch))
         self._isolation.run("the scaling log", lambda: self._pools.record(draft.decision(), done))
         self._renew_logins(snapshot)
         draft.notes += self._logins.notes

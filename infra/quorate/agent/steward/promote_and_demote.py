@@ -6,6 +6,7 @@ import math
 from collections import Counter, defaultdict
 
 from quorate.agent.steward.actions import AbandonLaunch, Demote, Draft, Drain, MarkUnhealthy, Promote, Remove
+from quorate.agent.steward.data.gate import Gate
 from quorate.agent.steward.drain_leaving_nodes import LONGEST_SECONDS, SLOW_SECONDS
 from quorate.agent.steward.label_nodes import expected_labels, has_labels
 from quorate.agent.steward.publish_join_data import joined_at
@@ -17,6 +18,7 @@ from quorate.contract.port_numbers import MANAGER_PORT
 from quorate.swarm.snapshot import Node
 
 STUCK_SECONDS = 30.0  # after which a promoted node that has not arrived is given up
+INVENTORY_LEAD_SECONDS = 5.0  # before that, its inventory is refreshed for the termination gate
 ARRIVAL_SECONDS = 10.0  # after which the tasks of a worker that was promoted by hand are moved
 STEADY_SECONDS = 0.25  # between the first look that finds a node fit and the one that promotes it
 YIELD_SECONDS = 30.0  # for which a fit node lets others go first that need its predecessor
@@ -43,6 +45,8 @@ def finish_last_change(view: ClusterView, draft: Draft) -> bool:
     since = draft.remember("stuck_since", (node.id for node in changing))
     for node in changing:
         if draft.now - since[node.id] < STUCK_SECONDS:
+            if node.instance and draft.now - since[node.id] >= STUCK_SECONDS - INVENTORY_LEAD_SECONDS:
+                draft.refresh_inventories.add(node.instance)
             continue
         if node.reachability is None:
             _give_up_promotion(view, node, draft)
@@ -99,14 +103,21 @@ def _give_up_promotion(view: ClusterView, node: Node, draft: Draft) -> None:
         draft.do(Remove(node.id))
         draft.waits(node.id, f"{text}, as no node of its zone answers")
         return
+    outcome = "its instance is replaced"
     for one in instances:
         if not one.listed.in_service:
             # Auto Scaling looks at no instance's health before its launch is over, and that may take minutes.
             draft.do(AbandonLaunch(one.group.name, one.id))
         elif one.listed.healthy:
-            draft.do(MarkUnhealthy(one.id))
+            verdict = Gate(view, draft).check(one.id)
+            if verdict.allowed:
+                draft.do(MarkUnhealthy(one.id))
+            else:
+                # The node blocks every membership change, so it is removed regardless. Without a node, the
+                # instance is left to replace_silent_instance.
+                outcome = f"its instance is not replaced yet: {verdict}"
     draft.do(Remove(node.id))
-    draft.waits(node.id, f"{text}, and its instance is replaced")
+    draft.waits(node.id, f"{text}, and {outcome}")
 
 
 # Dead members out

@@ -72,6 +72,9 @@ class WorkloadReader:
         moving = {service.id for service in self.engine.services(label=LABEL_MOVING)}
         there = self.engine.tasks(nodes=draining) if draining else []
         concerned = moving | {task.service for task in there if task.alive and task.service}
+        if requests and requests.progress:
+            # A drain waits for these services to recover after they have left the node.
+            concerned |= set(requests.progress.counts)
         level = any(request.kind == "level" for request in open_requests)
         if not concerned and not level:
             return Workload()

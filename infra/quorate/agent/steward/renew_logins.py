@@ -13,13 +13,14 @@ from typing import assert_never
 
 from quorate.agent.journal import Journal
 from quorate.agent.steward.actions import Note, Tone
+from quorate.agent.steward.failures import describe_error
 from quorate.agent.steward.login_rules import GivenLogin, LoginStep, LoginWait, is_due, lies_in, next_step
 from quorate.errors import Failed, Unknown
 from quorate.swarm.aws import Aws
 from quorate.swarm.engine import Engine
 from quorate.swarm.local import ServiceEvents
 from quorate.swarm.registry_login import RegistryLogin
-from quorate.swarm.services import SwarmService
+from quorate.swarm.services import Raw, SwarmService
 from quorate.swarm.start_first import replacing_spec, restored_spec
 
 QUIET_SECONDS = 60.0  # between two looks without an event, for one that was lost
@@ -88,7 +89,11 @@ class LoginRenewal:
         for service in due:
             given = self._given.get(service.id)
             own = [task for task in tasks if task.service == service.id]
-            step = next_step(service, own, self.registry, expiring=given is None or now >= given.renew_at)
+            try:
+                step = next_step(service, own, self.registry, expiring=given is None or now >= given.renew_at)
+            except Exception as error:  # noqa: BLE001 - skips only this service
+                notes.append(self._note(service, Tone.UNKNOWN, describe_error(error)))
+                continue
             if isinstance(step, LoginWait):
                 notes.append(self._note(service, Tone.WAITS, step.reason))
             elif step is not None:
@@ -101,20 +106,16 @@ class LoginRenewal:
         carried: RegistryLogin | None
         notes = []
         for service, step in steps:
-            match step:
-                case LoginStep.WRITE | LoginStep.REPLACE:
-                    login = carried = login or self.aws.registry_login(self.registry)
-                    spec = replacing_spec(service) if step is LoginStep.REPLACE else service.spec
-                case LoginStep.RESTORE:
-                    # Without a login of its own an update keeps the one that is there.
-                    spec, carried = restored_spec(service), None
-                case _:
-                    assert_never(step)
+            # Without a login of its own an update keeps the one that is there.
+            carried = None
+            if step is not LoginStep.RESTORE:
+                login = carried = login or self.aws.registry_login(self.registry)
             try:
-                self.engine.update_service(service, spec, carried)
-            except Failed as refusal:
-                # Mostly somebody else has written since the look. One service must not hold up the others.
-                notes.append(self._note(service, Tone.UNKNOWN, str(refusal)))
+                self.engine.update_service(service, _spec_for(service, step), carried)
+            except Unknown:
+                raise
+            except Exception as error:  # noqa: BLE001 - usually a version conflict; skips only this service
+                notes.append(self._note(service, Tone.UNKNOWN, describe_error(error)))
                 continue
             if carried is not None:
                 self._given[service.id] = GivenLogin(service.image, self.clock() + carried.seconds / 2)
@@ -123,3 +124,15 @@ class LoginRenewal:
 
     def _note(self, service: SwarmService, tone: Tone, reason: str) -> Note:
         return Note(f"login {service.id}", tone, f"service {service.name} gets no new login to ECR: {reason}")
+
+
+def _spec_for(service: SwarmService, step: LoginStep) -> Raw:
+    match step:
+        case LoginStep.WRITE:
+            return service.spec
+        case LoginStep.REPLACE:
+            return replacing_spec(service)
+        case LoginStep.RESTORE:
+            return restored_spec(service)
+        case _:
+            assert_never(step)

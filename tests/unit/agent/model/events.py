@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from quorate.contract.items import DOCUMENT, REQUEST_ID, REQUEST_ITEM
+from quorate.contract.items import CHECK_ITEM, DOCUMENT, REQUEST_ID, REQUEST_ITEM
 from quorate.contract.requests import Request
 from quorate.swarm.coordination import TableItems
 
@@ -188,6 +188,28 @@ class Events:
         swarm = self._world.cluster()
         if swarm is not None and swarm.leader is not None:
             self._world.services[swarm.id].deploy(replicas)
+
+    def remove_service(self) -> None:
+        """Remove the oldest service, as `docker service rm` does."""
+        swarm = self._world.cluster()
+        if swarm is not None and swarm.leader is not None:
+            services = self._world.services[swarm.id]
+            if services.wanted:
+                services.remove(next(iter(services.wanted)))
+
+    def workload_fault(self, listing: str, kind: str) -> None:
+        """Make every list of "services" or "tasks" fail with an "error", a "timeout" or a "bug"."""
+        self._world.workload_faults[listing] = kind
+
+    def workload_well(self) -> None:
+        self._world.workload_faults.clear()
+
+    def check(self, where: str) -> None:
+        """Post `drain --check` and abandon it."""
+        if host := self._world.in_slot(where):
+            self._asked += 1
+            check = Request(f"c{self._asked}", "drain", (host.instance,))
+            self._world.cloud.table[CHECK_ITEM] = {"id": {"S": CHECK_ITEM}, DOCUMENT: {"S": check.to_json()}}
 
     def ask(self, kind: str = "drain", where: str | None = None) -> None:
         """Post a request if none is open: of a host's node, or of one that nobody knows.

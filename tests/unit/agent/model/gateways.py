@@ -17,6 +17,7 @@ from quorate.agent.join.cluster_id_check import NodeCertificate
 from quorate.agent.join.context import JoinContext
 from quorate.agent.steward import (
     check_voters,
+    failures,
     follower,
     handover_witness,
     leader,
@@ -24,16 +25,18 @@ from quorate.agent.steward import (
     promote_and_demote,
 )
 from quorate.agent.steward.observe import Observer
+from quorate.contract.inventory import write_inventory
 from quorate.errors import Unknown
 from quorate.swarm.aws import NO_ACTION, Aws
 from quorate.swarm.aws_failures import DENIALS, Absent, ConditionFailed, Denied
 from quorate.swarm.backoff import Backoff, Deadline
 from quorate.swarm.engine import Engine, EngineRefused
+from quorate.swarm.http_pages import FetchedPage
 from quorate.swarm.snapshot import Snapshot
 
 from .cloud import Refusal
 from .host import EngineSaid, NoAnswer
-from .processes import Process
+from .processes import InjectedBug, Process
 
 if TYPE_CHECKING:
     from .world import World
@@ -131,9 +134,10 @@ class ModelObserver(Observer):
 
     def poll(self, node_id: str) -> Snapshot:
         self.witness.begins()
-        snapshot = super().poll(node_id)
-        self.witness.ends()
-        return snapshot
+        try:
+            return super().poll(node_id)
+        finally:
+            self.witness.ends()
 
 
 class ModelEvents:
@@ -235,6 +239,25 @@ def _powered(world: World, addresses: Sequence[str], seconds: float) -> tuple[st
     return tuple(address for address in addresses if address in there)
 
 
+def _fetch_inventories(world: World, addresses: Sequence[str]) -> list[FetchedPage]:
+    host = world.running_host()
+    reachable = {other.address: other for other in world.hosts.values() if world.connected(host, other)}
+    return [
+        FetchedPage(write_inventory(reachable[address].mounts).encode())
+        if address in reachable
+        else FetchedPage(trouble="timed out")
+        for address in addresses
+    ]
+
+
+def _report_unexpected(world: World, error: Exception) -> str:
+    """Fail the run for a broken law or a real bug, which the steward's isolation would otherwise hide."""
+    if not isinstance(error, InjectedBug):
+        process = _running(world)
+        process.trouble = process.trouble or error
+    return f"unexpected {type(error).__name__}"
+
+
 def installed(world: World) -> ExitStack:
     """Give the agent's modules the gateways and clocks of this world, until the stack is closed."""
     clock = world.clock
@@ -276,6 +299,7 @@ def installed(world: World) -> ExitStack:
         use(joining, listening=lambda addresses, seconds: addresses)
         use(observe, powered=partial(_powered, world))
         use(check_voters, has_node=partial(_leader_has_node, world), Thread=InstantThread)
+        use(failures, _describe_unexpected=partial(_report_unexpected, world))
         use(init_claim, secrets=SimpleNamespace(token_hex=nonce))
         use(dissolve_without_leader, Aws=aws)
         use(handover_witness, Aws=aws, Engine=engine)
@@ -283,10 +307,16 @@ def installed(world: World) -> ExitStack:
             leader,
             Aws=aws,
             Engine=engine,
-            Observer=partial(observer, clock=clock.monotonic),
+            Observer=partial(observer, clock=clock.monotonic, wall_clock=lambda: 1e9 + clock.now),
             Applier=partial(leader.Applier, clock=clock.monotonic),
             ServiceEvents=partial(ModelEvents, world),
             ServiceScaler=partial(leader.ServiceScaler, clock=clock.monotonic),
+            InventoryCollector=partial(
+                leader.InventoryCollector,
+                clock=clock.monotonic,
+                fetch=partial(_fetch_inventories, world),
+                spawn=lambda work: _running(world).run_thread(work),
+            ),
             Reporter=partial(leader.Reporter, clock=clock.monotonic),
             time=SimpleNamespace(monotonic=clock.monotonic, sleep=clock.sleep, time=lambda: 1e9 + clock.now),
         )

@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
 from quorate.agent.journal import Journal
 from quorate.agent.metadata import InstanceIdentity
+from quorate.contract.inventory import LocalMount
 from quorate.contract.user_data import UserData
 
+from .processes import InjectedBug
 from .raft import Node, Swarm
 
 if TYPE_CHECKING:
@@ -71,6 +74,7 @@ class Host:
     served: bool = False
     image: str = "works"
     boots: int = 0
+    mounts: tuple[LocalMount, ...] = ()
 
     @property
     def identity(self) -> InstanceIdentity:
@@ -171,19 +175,43 @@ class Host:
         self.world.witness.removed(swarm, nodes[node])
         del nodes[node]
 
+    def _read_workload(self, listing: str) -> None:
+        self.world.witness.read_workload(listing)
+        match self.world.workload_faults.get(listing):
+            case "error":
+                raise EngineSaid(500, "rpc error: received message larger than max")
+            case "timeout":
+                raise NoAnswer
+            case "bug":
+                raise InjectedBug
+
     def services(self, filters: Any = None) -> list[dict[str, Any]]:
         swarm, _, _ = self._led()
+        self._read_workload("services")
         return self.world.services[swarm.id].services(filters)
 
     def tasks(self, filters: dict[str, Any]) -> list[dict[str, Any]]:
-        swarm, _, _ = self._led()
-        self.world.witness.heard_tasks(swarm)
-        return self.world.services[swarm.id].tasks(filters)
+        swarm, nodes, _ = self._led()
+        self._read_workload("tasks")
+        services = self.world.services[swarm.id]
+        filters = {key: [value] if isinstance(value, str) else value for key, value in filters.items()}
+        for kind, existing in (("node", nodes), ("service", services.wanted)):
+            for one in filters.get(kind, ()):
+                if one not in existing:
+                    raise EngineSaid(404, f"{kind} {one} not found")
+        if "service" in filters:
+            self.world.witness.heard_tasks(swarm)
+        return services.tasks(filters)
+
+    def iter_tasks(self, filters: dict[str, Any]) -> Iterator[dict[str, Any]]:
+        return iter(self.tasks(filters))
 
     def _update_service(self, service: str, version: int, spec: dict[str, Any]) -> None:
         swarm, _, leader = self._led()
         if leader is None:
             raise NoAnswer
+        if service not in self.world.services[swarm.id].wanted:
+            raise EngineSaid(404, f"service {service} not found")
         self.world.witness.wrote_service(service)
         with self.world.witness.checking_tasks(swarm):
             if not self.world.services[swarm.id].update(service, version, spec):

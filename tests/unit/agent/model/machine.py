@@ -252,6 +252,19 @@ class Life(RuleBasedStateMachine):
         self.do(do="ask", kind=kind, where="worker")
         self._then(then)
 
+    @precondition(lambda self: any(self.world.services.values()))
+    @rule()
+    def a_service_is_removed(self) -> None:
+        self.do(do="remove service")
+
+    @rule(listing=st.sampled_from(["services", "tasks"]), kind=st.sampled_from(["error", "timeout", "bug"]))
+    def the_workload_cannot_be_read(self, listing: str, kind: str) -> None:
+        self.do(do="workload fault", listing=listing, kind=kind)
+
+    @rule()
+    def a_check_is_abandoned(self) -> None:
+        self.do(do="check", where="worker")
+
     @rule()
     def the_request_is_cancelled(self) -> None:
         self.do(do="cancel")

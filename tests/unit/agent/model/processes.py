@@ -19,6 +19,10 @@ class Violation(AssertionError):
     """Raised when a law is broken. The agent must not be able to catch it."""
 
 
+class InjectedBug(Exception):
+    """An unexpected exception that the agent has to contain."""
+
+
 class Process:
     """One life of one process. `due`: when it wants to run next; `frozen`: it gets no turn until thawed."""
 
@@ -30,6 +34,7 @@ class Process:
         self.trouble: BaseException | None = None
         self.mid_step = False
         self._main = main
+        self._in_thread = False
         self._killed = False
         self._calls: int | None = None
         self._life = greenlet(self._live)
@@ -50,7 +55,8 @@ class Process:
         self._life.switch()
         self.clock.running = former
         if self.trouble is not None:
-            raise self.trouble
+            trouble, self.trouble = self.trouble, None
+            raise trouble
 
     def kill(self) -> None:
         """End the process where it is."""
@@ -70,11 +76,19 @@ class Process:
 
     # Called by the process itself
 
+    def run_thread(self, work: Callable[[], None]) -> None:
+        """Run a background thread's work to its end. Its waits do not delay the process."""
+        self._in_thread = True
+        try:
+            work()
+        finally:
+            self._in_thread = False
+
     def call(self) -> None:
         """Mark that the process is about to make a call outside: it may be stopped here."""
         if self._killed:
             raise Killed
-        if self._calls is not None:
+        if self._calls is not None and not self._in_thread:
             self._calls -= 1
             if self._calls < 0:
                 self.mid_step = True
@@ -82,6 +96,8 @@ class Process:
                 self.mid_step = False
 
     def sleep(self, seconds: float) -> None:
+        if self._in_thread:
+            return
         self.due = self.clock.now + max(seconds, 0.01)
         self._yield()
 

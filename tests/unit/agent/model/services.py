@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Mapping
 from copy import deepcopy
 from typing import Any
 
@@ -16,16 +16,27 @@ class Services:
     def __init__(self) -> None:
         self._scheduler = Scheduler({}, seed=1)
         self.wanted: dict[str, dict[str, Any]] = {}
+        self._deployed = 0
+        self._stranded: list[dict[str, Any]] = []
+        """Tasks on dead nodes. They stay listed as running until the node returns or is removed."""
 
     def __bool__(self) -> bool:
-        return bool(self.wanted)
+        return bool(self._deployed)
 
-    def deploy(self, replicas: int) -> None:
-        name = f"web{len(self.wanted)}"
+    def deploy(self, replicas: int) -> str:
+        name = f"web{self._deployed}"
+        self._deployed += 1
         self._scheduler.create(name, replicas)
         self.wanted[f"s-{name}"] = deepcopy(self._scheduler.services[f"s-{name}"].spec)
+        return f"s-{name}"
 
-    def tick(self, nodes: Iterable[Node]) -> None:
+    def remove(self, service: str) -> None:
+        del self.wanted[service], self._scheduler.services[service]
+        for task in self._stranded:
+            if task["ServiceID"] == service:
+                task["DesiredState"] = "remove"
+
+    def tick(self, nodes: Collection[Node]) -> None:
         """Let a second pass for a swarm that has a leader; tasks on nodes that it does not hear are lost."""
         if not self:
             return
@@ -34,6 +45,9 @@ class Services:
             if self._scheduler.available.get(node) != availability:
                 self._scheduler.write_node(node, availability)
         self._scheduler.available = heard
+        dead = {node.id for node in nodes} - heard.keys()
+        lost = [{**task, "DesiredState": "shutdown"} for task in self._live_tasks()] if dead else []
+        self._stranded = [task for task in (*self._stranded, *lost) if task["NodeID"] in dead]
         for service in self._all():
             service.tasks = [task for task in service.tasks if task.node in heard]
         self._scheduler.tick()
@@ -82,7 +96,14 @@ class Services:
         ]
 
     def tasks(self, filters: Mapping[str, Any]) -> list[dict[str, Any]]:
-        nodes, services = filters.get("node"), filters.get("service")
+        fields = {"node": "NodeID", "service": "ServiceID", "desired-state": "DesiredState"}
+        return [
+            task
+            for task in (*self._live_tasks(), *self._stranded)
+            if all(task[fields[key]] in values for key, values in filters.items())
+        ]
+
+    def _live_tasks(self) -> list[dict[str, Any]]:
         return [
             {
                 "ID": task.id,
@@ -94,5 +115,4 @@ class Services:
             }
             for one in self._all()
             for task in one.tasks
-            if (nodes is None or task.node in nodes) and (services is None or one.id in services)
         ]

@@ -20,6 +20,9 @@ def new_world(kind: dict[str, Any]) -> World:
 def heal(world: World) -> None:
     """End every fault. The cluster has to become whole, or be lost with the reason in a journal."""
     world.do(do="heal")
+    if world.workload_faults:
+        _repair_without_workload(world)
+        world.do(do="workload well")
     begun = world.clock.now
     while world.clock.now < begun + bound(world) and world.troubles():
         world.pass_by(2.0 if world.clock.now < begun + 60 else 20.0)
@@ -27,6 +30,14 @@ def heal(world: World) -> None:
             return
     left = world.troubles()
     assert not left, f"not whole {bound(world):.0f} s after all was well: {left}"
+
+
+def _repair_without_workload(world: World) -> None:
+    """Check the law that membership is repaired even if services and tasks cannot be read."""
+    deadline = world.clock.now + HEALING_SECONDS
+    while not (world.managers_healthy() or world.destroyed or world.lost()):
+        assert world.clock.now < deadline, f"a workload fault stops membership repair: {world.troubles()}"
+        world.pass_by(5.0)
 
 
 def bound(world: World) -> float:

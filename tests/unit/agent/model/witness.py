@@ -4,7 +4,8 @@ The laws: one cluster ever; nobody's own act takes the quorum; nobody is promote
 nobody is taken for gone who was not seen gone twice, and is gone; nothing outside the swarm is changed
 without a fresh proof of leadership; no leader gives up the lead unless AWS answers another manager; nobody
 makes a node active that an operator has drained; no worker is emptied whose instance is to stay and that no
-operator wants drained; no write of a steward ends a task that runs, but for one that is being replaced.
+operator wants drained; no write of a steward ends a task that runs, but for one that is being replaced; the
+poll for membership reads no service and no task.
 """
 
 from __future__ import annotations
@@ -326,6 +327,9 @@ class Witness:
             self._is_gone(looks, node)
 
     # Services
+
+    def read_workload(self, listing: str) -> None:
+        law(not self.record.looking, f"the poll for membership reads {listing}")
 
     def heard_tasks(self, swarm: Swarm) -> None:
         if self._process is not None and self.record.looks:

@@ -61,6 +61,7 @@ class World:
         self.down: set[str] = set()
         self.cut: dict[str, bool] = {}  # partitioned zones: whether AWS is reached from there
         self.faults: list[Mapping[str, str]] = []
+        self.workload_faults: dict[str, str] = {}  # by listing: "services" or "tasks"
         self.cuts_init = False
         self.nonces = 0
         self.destroyed = False
@@ -251,6 +252,16 @@ class World:
         said = [line for h in self.hosts.values() for j in h.journals.values() for line in j.lines]
         reasons = RECOVERY_HINT, "no leader seen", "Nobody makes a second swarm"
         return [line for line in said if any(reason in line for reason in reasons)]
+
+    def managers_healthy(self) -> bool:
+        """Return whether each slot has exactly one voter, which responds and whose instance is in service."""
+        swarm = self.cluster()
+        if swarm is None or swarm.leader is None:
+            return False
+        members = swarm.members()
+        return sorted(n.labels.get("quorate.slot", "?") for n in members) == sorted(self.slots) and all(
+            n.heard and self.cloud.instances[n.instance].stays for n in members
+        )
 
     def troubles(self) -> list[str]:
         """List what keeps the cluster from being whole, or from being gone if it was destroyed."""
