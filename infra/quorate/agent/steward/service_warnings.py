@@ -4,13 +4,19 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from quorate.agent.steward.autoscale.service_load import rule_of
 from quorate.agent.steward.failures import skipped
+from quorate.contract.labels import LABEL_DRAIN_RULE, LABEL_MOVING, LABEL_PREFIX, LABEL_SCALE
 from quorate.contract.reports import ReportedWarning
+from quorate.scaling.scale_labels import WrongLabel
 from quorate.swarm.demand import Demand
+from quorate.swarm.drain_labels import invalid_labels
 from quorate.swarm.services import SwarmService
 
 BELOW_COUNT = "service-below-count"
 INVALID_LABEL = "invalid-label"
+VALIDATED_PREFIXES = (LABEL_DRAIN_RULE, LABEL_SCALE, f"{LABEL_PREFIX}volume")
+"""Label families that have their own validation. data/warnings.py reports the volume labels."""
 
 
 def service_warnings(demand: Demand) -> tuple[ReportedWarning, ...]:
@@ -20,6 +26,10 @@ def service_warnings(demand: Demand) -> tuple[ReportedWarning, ...]:
     for service in demand.services:
         try:
             warnings += _below_count(service, demand, reasons.get(service.id, ""))
+            warnings += [
+                ReportedWarning(INVALID_LABEL, service.name, f"service {service.name}: {message}")
+                for message in _label_errors(service)
+            ]
         except Exception as error:  # noqa: BLE001 - reported for this service
             warnings.append(skipped(f"service {service.name}", error))
     return tuple(warnings)
@@ -36,3 +46,15 @@ def _below_count(service: SwarmService, demand: Demand, reason: str) -> Iterator
             f"service {service.name} is running {running}/{desired} tasks{f': {reason}' if reason else ''}. "
             f"Run `docker service ps --no-trunc {service.name}` for details",
         )
+
+
+def _label_errors(service: SwarmService) -> Iterator[str]:
+    yield from invalid_labels(service.labels)
+    try:
+        rule_of(service)
+    except WrongLabel as error:
+        yield f"invalid {error}"
+    for key in sorted(service.labels.keys() - {LABEL_MOVING}):
+        if key.startswith(LABEL_PREFIX) and not key.startswith(VALIDATED_PREFIXES):
+            expected = "quorate.drain, quorate.drain.*, quorate.scale.* or quorate.volumes.*"
+            yield f"invalid label {key!r:.60}: expected {expected}"

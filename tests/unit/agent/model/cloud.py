@@ -197,11 +197,11 @@ class Cloud:
         found = [dict(self.table[key]) for key in keys if key in self.table]
         return {"ConsumedCapacity": [], "Responses": {table: found}, "UnprocessedKeys": {}}
 
-    def put_item(self, Item: Mapping[str, Any], ConditionExpression: str, **more: Any) -> dict[str, Any]:
+    def put_item(self, Item: Mapping[str, Any], ConditionExpression: str = "", **more: Any) -> dict[str, Any]:
         key = Item["id"]["S"]
         names = more.get("ExpressionAttributeNames", {})
         values = more.get("ExpressionAttributeValues", {})
-        if not holds(ConditionExpression, self.table.get(key), names, values):
+        if ConditionExpression and not holds(ConditionExpression, self.table.get(key), names, values):
             raise Refusal("ConditionalCheckFailedException")
         self.table[key] = dict(Item)
         return {"ConsumedCapacity": {}}

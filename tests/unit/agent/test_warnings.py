@@ -1,0 +1,105 @@
+"""Warnings in the steward's report."""
+
+import json
+from dataclasses import replace
+
+import pytest
+
+from quorate.agent.steward.actions import Draft, Drain, Memory, Promote
+from quorate.agent.steward.service_warnings import service_warnings
+from quorate.contract.reports import (
+    MAX_WARNINGS_BYTES,
+    Report,
+    ReportedWarning,
+    bounded_warnings,
+    read_report,
+)
+from quorate.swarm.demand import read_demand
+from quorate.swarm.services import SwarmService
+
+REPORT = Report(1.0, "cluster", "leader", 1, 1, "zone")
+TWO = {"Replicated": {"Replicas": 2}}
+
+
+def demand_of(mode=TWO, states=("running", "running"), labels=None):
+    service = {"ID": "s", "Spec": {"Name": "web", "Mode": mode, "Labels": labels}}
+    task = {
+        "ID": "t",
+        "ServiceID": "s",
+        "NodeID": "n",
+        "DesiredState": "running",
+        "CreatedAt": "2026-01-01T00:00:00Z",
+    }
+    return read_demand([], [service], [{**task, "Status": {"State": s, "Err": "no node"}} for s in states])
+
+
+@pytest.mark.parametrize(
+    ("mode", "states", "text"),
+    [
+        (TWO, [], "0/2 tasks."),
+        (TWO, ["running", "pending"], "1/2 tasks: no node."),
+        ({"Global": {}}, ["running", "starting"], "1/2 tasks."),
+    ],
+)
+def test_a_service_below_its_count_is_named(mode, states, text):
+    (warning,) = service_warnings(demand_of(mode, states))
+    assert (warning.code, warning.subject) == ("service-below-count", "web")
+    assert text in warning.message
+
+
+def test_converged_services_jobs_and_valid_labels_cause_no_warning():
+    assert not service_warnings(demand_of(labels={"quorate.drain": "hold", "team": "a"}))
+    assert not service_warnings(demand_of({"Replicated": {"Replicas": 0}}, []))
+    assert not service_warnings(demand_of({"ReplicatedJob": {}}, ["starting"]))
+
+
+@pytest.mark.parametrize(
+    "label",
+    [
+        "quorate.drain.order=start_first",
+        "quorate.drain.parallel=²",
+        "quorate.scale.max=x",
+        "quorate.drian=hold",
+        "quorate.drain_order=x",
+    ],
+)
+def test_an_invalid_label_is_reported_once(label):
+    key, value = label.split("=")
+    (warning,) = service_warnings(demand_of(labels={key: value}))
+    assert warning.code == "invalid-label"
+    assert warning.message.startswith("service web: invalid label") and key in warning.message
+
+
+def test_an_unreadable_service_does_not_hide_the_others():
+    demand = demand_of(states=[])
+    broken = SwarmService("broken", 1, {"Mode": {"Replicated": {"Replicas": "x"}}})
+    found = service_warnings(replace(demand, services=(broken, *demand.services)))
+    assert [warning.subject for warning in found] == ["service broken", "web"]
+
+
+def test_a_failed_rule_leaves_only_a_warning_without_the_exception_text():
+    draft = Draft(9.0, Memory(widened_since={"s": 1.0}))
+    draft.do(Promote("a"))
+    with draft.isolated("drains") as attempt:
+        draft.do(Drain("b"))
+        draft.remember("widened_since", [])
+        int("PASSWORD=secret")
+    draft.keep_unwritten_memory()
+    assert attempt.failed and draft.actions == [Promote("a")] and draft.after == draft.before
+    (warning,) = draft.warnings
+    assert "ValueError at test_warnings.py" in warning.message and "secret" not in warning.message
+
+
+def test_a_flood_of_warnings_is_bounded_and_hides_no_other_kind():
+    rare = ReportedWarning("z", "rare", "text")
+    kept = bounded_warnings([*(ReportedWarning("a", str(n), "😀" * 999) for n in range(999)), rare])
+    assert rare in kept and str(1001 - len(kept)) in kept[-1].message
+    report = replace(REPORT, warnings=kept)
+    assert len(report.to_json()) < MAX_WARNINGS_BYTES + 1000
+    assert read_report(report.to_json()) == report
+
+
+def test_the_report_of_an_older_steward_has_no_warnings():
+    document = json.loads(REPORT.to_json())
+    del document["warnings"]
+    assert read_report(json.dumps(document)) == REPORT
