@@ -50,8 +50,9 @@ class NodeLoad:
         self.cpus += service.cpus
         self.memory += service.memory
         self.tasks += 1
-        self.ports |= service.host_ports
-        self.of_service[service.id] += 1
+        if service.host_ports:
+            self.ports |= service.host_ports
+        self.of_service[service.id] = self.of_service.get(service.id, 0) + 1
 
     def give_back(self, service: Service) -> None:
         """Counts one task of a service less."""

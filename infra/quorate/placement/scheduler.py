@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence, Set
 from dataclasses import dataclass, field
-from heapq import heapify, heappop, heappush
+from heapq import heapify, heappop, heapreplace
+from operator import attrgetter
 
 from quorate.compat.signatures import also_accepts
 from quorate.placement.filters import NodeLoad, attribute, refusal, suits
@@ -120,36 +121,57 @@ class Room:
     def __init__(self, loads: tuple[NodeLoad, ...], facts: NodeFacts | None = None) -> None:
         self.loads = loads
         self._facts = facts or NodeFacts(load.node for load in loads)
-        self._suitable: dict[frozenset[str], list[NodeLoad]] = {}
+        self._by_path: dict[object, dict[Path, tuple[list[NodeLoad], list[NodeLoad]]]] = {}
 
     def place(self, service: Service, count: int) -> int:
         """Places so many tasks of a service, or as many as there is room for; returns their number."""
-        paths, tree = self._facts.paths_for(service), Branch()
-        leaves = {path: tree.leaf(path) for path in set(paths.values())}
-        for load in self.loads if service.spread else ():
-            if here := load.of_service.get(service.id):
-                tree.add(paths[load.node.id], here)
-        for load in self._suitable_for(service):
-            if load.has_room(service):
-                leaves[paths[load.node.id]].nodes.append(_rank(load, service))
-        for leaf in leaves.values():
-            heapify(leaf.nodes)
+        tree, key = Branch(), service.id
+        for path, (everyone, suitable) in self._nodes_by_path(service).items():
+            tree.leaf(path).nodes = _candidates(suitable, service, count)
+            if path:
+                tree.add(path, sum([load.of_service[key] for load in everyone if key in load.of_service]))
+        paths = self._facts.paths_for(service)
         for placed in range(count):
-            next_leaf = tree.choose()
-            if next_leaf is None:
+            leaf = tree.choose()
+            if leaf is None:
                 return placed
-            load = heappop(next_leaf.nodes)[-1]
+            load = leaf.nodes[0][-1]
             load.take(service)
             tree.add(paths[load.node.id], 1)
             if load.has_room(service):
-                heappush(next_leaf.nodes, _rank(load, service))
+                heapreplace(leaf.nodes, _rank(load, service))
+            else:
+                heappop(leaf.nodes)
         return count
 
-    def _suitable_for(self, service: Service) -> list[NodeLoad]:
+    def _nodes_by_path(self, service: Service) -> dict[Path, tuple[list[NodeLoad], list[NodeLoad]]]:
+        """Return, for each path, all its nodes and those that suit the service, sorted by ID."""
         ids = self._facts.suitable_for(service)
-        if ids not in self._suitable:
-            self._suitable[ids] = [load for load in self.loads if load.node.id in ids]
-        return self._suitable[ids]
+        if (ids, service.spread) not in self._by_path:
+            paths, found = self._facts.paths_for(service), self._by_path.setdefault((ids, service.spread), {})
+            for load in sorted(self.loads, key=attrgetter("node.id")):
+                everyone, suitable = found.setdefault(paths[load.node.id], ([], []))
+                everyone.append(load)
+                if load.node.id in ids:
+                    suitable.append(load)
+        return self._by_path[ids, service.spread]
+
+
+def _candidates(loads: list[NodeLoad], service: Service, count: int) -> list[tuple[int, int, str, NodeLoad]]:
+    """Return a heap of the nodes that could get one of `count` tasks. `loads` must be sorted by ID.
+
+    Nodes without a task of the service rank first, so no node beyond the first `count` of them is chosen.
+    """
+    heap, key = [], service.id
+    for load in sorted(loads, key=attrgetter("tasks")):
+        if load.has_room(service):
+            here = load.of_service.get(key, 0)
+            heap.append((here, load.tasks, load.node.id, load))
+            count -= not here
+            if count <= 0:
+                break
+    heapify(heap)
+    return heap
 
 
 def _rank(load: NodeLoad, service: Service) -> tuple[int, int, str, NodeLoad]:
@@ -185,8 +207,9 @@ class Branch:
         """Returns the leaf whose turn it is to take a task; None if no node has room."""
         if not self.branches:
             return self if self.nodes else None
-        for _, branch in sorted(self.branches.items(), key=lambda named: (named[1].tasks, named[0])):
-            found = branch.choose()
-            if found:
-                return found
-        return None
+        best, best_rank = None, None
+        for value, branch in self.branches.items():
+            rank = branch.tasks, value
+            if (best_rank is None or rank < best_rank) and (leaf := branch.choose()):
+                best, best_rank = leaf, rank
+        return best

@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 import re
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime
+from sys import intern
 
 from quorate.contract.pool_scaling import PoolHold
 from quorate.contract.requests import Request
-from quorate.placement import Occupancy
+from quorate.placement import Occupancy, Task
 from quorate.swarm.occupancy import Raw, read_occupancy
 from quorate.swarm.services import ALIVE, SwarmService, read_service
 
@@ -54,14 +55,63 @@ class Demand:
 
 def read_demand(nodes: Iterable[Raw], services: Sequence[Raw], tasks: Sequence[Raw]) -> Demand:
     """Read the engine's lists; `tasks` are those that Swarm wants running, or ready to run."""
-    alive = [task for task in tasks if task.get("Status", {}).get("State") in ALIVE]
-    return Demand(
-        _as_reserved(read_occupancy(nodes, services, alive), alive),
-        tuple(map(read_service, services)),
-        read_pending(tasks),
-        running=Counter(task.get("ServiceID", "") for task in alive if task["Status"]["State"] == "running"),
-        desired=Counter(task.get("ServiceID", "") for task in tasks),
-    )
+    return TaskSummary(tasks).demand(nodes, services)
+
+
+class TaskSummary:
+    """What placement needs from a task list. It reads each entry once and keeps none."""
+
+    def __init__(self, tasks: Iterable[Raw]) -> None:
+        self._placed: list[Task] = []
+        self._pending: list[PendingTask] = []
+        self._running: dict[str, int] = defaultdict(int)
+        self._desired: dict[str, int] = defaultdict(int)
+        # The node of each task, by its service and its own reservations of CPU and memory.
+        self._nodes: dict[tuple[str, int, int], list[str]] = defaultdict(list)
+        for task in tasks:
+            service, state = intern(task.get("ServiceID", "")), task.get("Status", {}).get("State")
+            self._desired[service] += 1
+            if state == "pending":
+                self._pending += read_pending([task])
+            elif state in ALIVE and service and (node := intern(task.get("NodeID") or "")):
+                self._running[service] += state == "running"
+                self._placed.append(Task(service, node))
+                reserved = ((task.get("Spec") or {}).get("Resources") or {}).get("Reservations") or {}
+                self._nodes[service, reserved.get("NanoCPUs", 0), reserved.get("MemoryBytes", 0)].append(node)
+
+    def occupancy(self, nodes: Iterable[Raw], services: Iterable[Raw]) -> Occupancy:
+        return replace(read_occupancy(nodes, services, ()), tasks=tuple(self._placed))
+
+    def demand(self, nodes: Iterable[Raw], services: Sequence[Raw]) -> Demand:
+        return Demand(
+            self._as_reserved(self.occupancy(nodes, services)),
+            tuple(map(read_service, services)),
+            tuple(self._pending),
+            running=dict(self._running),
+            desired=dict(self._desired),
+        )
+
+    def _as_reserved(self, now: Occupancy) -> Occupancy:
+        """Correct each node's resources for its tasks that were created from an earlier spec.
+
+        Placement counts every task with its service's current reservations. During an update that changes
+        them, it would see capacity that Swarm does not.
+        """
+        services = {service.id: service for service in now.services}
+        cpus, memory = Counter[str](), Counter[str]()
+        for (service_id, task_cpus, task_memory), node_ids in self._nodes.items():
+            service = services.get(service_id)
+            if service and (task_cpus, task_memory) != (service.cpus, service.memory):
+                for node_id in node_ids:
+                    cpus[node_id] += task_cpus - service.cpus
+                    memory[node_id] += task_memory - service.memory
+        nodes = (
+            replace(node, cpus=node.cpus - cpus[node.id], memory=node.memory - memory[node.id])
+            if node.id in cpus
+            else node
+            for node in now.nodes
+        )
+        return replace(now, nodes=tuple(nodes))
 
 
 def read_pending(tasks: Iterable[Raw]) -> tuple[PendingTask, ...]:
@@ -80,23 +130,3 @@ def read_pending(tasks: Iterable[Raw]) -> tuple[PendingTask, ...]:
         and task.get("DesiredState") == "running"
         and task.get("ServiceID")
     )
-
-
-def _as_reserved(now: Occupancy, tasks: Iterable[Raw]) -> Occupancy:
-    """Return the occupancy with each node's resources corrected by its tasks of former specs.
-
-    Placement counts every task with its service's present reservations. During an update that changes them
-    it would see room that Swarm does not see.
-    """
-    services = {service.id: service for service in now.services}
-    cpus, memory = Counter[str](), Counter[str]()
-    for task in tasks:
-        if (service := services.get(task.get("ServiceID", ""))) and (node := task.get("NodeID")):
-            reserved = ((task.get("Spec") or {}).get("Resources") or {}).get("Reservations") or {}
-            cpus[node] += reserved.get("NanoCPUs", 0) - service.cpus
-            memory[node] += reserved.get("MemoryBytes", 0) - service.memory
-    nodes = (
-        replace(node, cpus=node.cpus - cpus[node.id], memory=node.memory - memory[node.id])
-        for node in now.nodes
-    )
-    return replace(now, nodes=tuple(nodes))

@@ -8,7 +8,8 @@ command line is never used: it takes secrets as arguments, which everybody on th
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+import json
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, TypeVar, cast
 
@@ -19,15 +20,17 @@ from docker.errors import APIError, DockerException, create_api_error_from_http_
 from quorate.contract.port_numbers import MANAGER_PORT
 from quorate.errors import Failed, Unknown
 from quorate.placement import Occupancy
-from quorate.swarm.demand import Demand, PendingTask, read_demand, read_pending
-from quorate.swarm.occupancy import Raw, read_occupancy
+from quorate.swarm.demand import Demand, PendingTask, TaskSummary, read_pending
+from quorate.swarm.json_stream import iter_objects
+from quorate.swarm.occupancy import Raw
 from quorate.swarm.registry_login import RegistryLogin
-from quorate.swarm.services import ALIVE, UPDATING, ServiceTask, SwarmService, read_service, read_task
+from quorate.swarm.services import UPDATING, ServiceTask, SwarmService, read_service, read_task
 from quorate.swarm.snapshot import Node
 
 T = TypeVar("T")
 
 OVERLAY_SUBNET_BITS = 24
+CHUNK_BYTES = 256 * 1024
 
 
 class EngineRefused(Failed):
@@ -54,20 +57,33 @@ class Membership:
         return self.state == "active"
 
 
+class _Client(APIClient):
+    def iter_tasks(self, filters: Mapping[str, list[str]]) -> Iterator[Raw]:
+        """Stream the task list. Each task repeats its service's spec, so 20,000 take 200 MB once decoded."""
+        url, query = f"{self.base_url}/v{self.api_version}/tasks", {"filters": json.dumps(filters)}
+        with self.get(url, params=query, timeout=self.timeout, stream=True) as response:
+            if not response.ok:
+                create_api_error_from_http_exception(requests.HTTPError(response=response))
+            try:
+                yield from iter_objects(response.iter_content(CHUNK_BYTES))
+            except ValueError as error:
+                raise Unknown(f"task list: the engine sent an {error}") from error
+
+
 class Engine:
     """A client of one engine. Every method raises Unknown (no answer) or EngineRefused (a refusal)."""
 
     def __init__(self, docker_host: str, timeout: float = 5.0) -> None:
         self._timeout = timeout
         self._docker_host = docker_host
-        self._api: APIClient | None = None
+        self._api: _Client | None = None
 
-    def _client(self) -> APIClient:
+    def _client(self) -> _Client:
         if self._api is None:
-            self._api = APIClient(base_url=self._docker_host, version="auto", timeout=int(self._timeout))
+            self._api = _Client(base_url=self._docker_host, version="auto", timeout=int(self._timeout))
         return self._api
 
-    def _ask(self, what: str, call: Callable[[APIClient], T]) -> T:
+    def _ask(self, what: str, call: Callable[[_Client], T]) -> T:
         try:
             return call(self._client())
         except APIError as error:
@@ -250,18 +266,17 @@ class Engine:
         """Return every node with its resources, every service, and the tasks that are alive."""
         nodes = self._ask("node list", lambda api: api.nodes())
         services = self._ask("service list", lambda api: cast(Any, api).services())
-        wanted = {"desired-state": "running"}
-        tasks = self._ask("task list", lambda api: cast(Any, api).tasks(filters=wanted))
-        alive = (task for task in tasks if task.get("Status", {}).get("State") in ALIVE)
-        return read_occupancy(nodes, services, alive)
+        return self._summarize_tasks("running").occupancy(nodes, services)
 
     def demand(self) -> Demand:
         """Return the occupancy with the services' specs and the tasks that wait for a node."""
         # Tasks before nodes: one that is pending must not miss the node that has joined meanwhile.
         services = self._ask("service list", lambda api: cast(Any, api).services())
-        wanted = {"desired-state": ["running", "ready"]}
-        tasks = self._ask("task list", lambda api: cast(Any, api).tasks(filters=wanted))
-        return read_demand(self._ask("node list", lambda api: api.nodes()), services, tasks)
+        tasks = self._summarize_tasks("running", "ready")
+        return tasks.demand(self._ask("node list", lambda api: api.nodes()), services)
+
+    def _summarize_tasks(self, *desired: str) -> TaskSummary:
+        return self._ask("task list", lambda api: TaskSummary(api.iter_tasks({"desired-state": [*desired]})))
 
     def pending_tasks(self) -> tuple[PendingTask, ...]:
         """Return the tasks that wait for a node, without listing those of services that run all of theirs."""
