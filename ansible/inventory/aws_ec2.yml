@@ -1,5 +1,5 @@
 ---
-# The nodes of the cluster that QUORATE_CLUSTER names, in AWS_REGION, by their host names.
+# Lists the nodes of QUORATE_CLUSTER in AWS_REGION by hostname.
 plugin: amazon.aws.aws_ec2
 regions:
   - "{{ lookup('env', 'AWS_REGION') or lookup('env', 'AWS_DEFAULT_REGION', default=undef()) }}"
@@ -9,7 +9,7 @@ hostnames:
   - private-dns-name | split('.') | first
 strict: true
 compose:
-  # how ssh gets there is in group_vars/aws_ec2.yml
+  # The SSH settings are in group_vars/aws_ec2.yml.
   ansible_host: instance_id
   zone_id: lookup('quorate_zone_ids', placement.region)[placement.availability_zone]
 keyed_groups:

@@ -1,9 +1,9 @@
 ---
-- name: Nodes are drained, and no service runs fewer tasks for it
+- name: Drain nodes
   hosts: localhost
   gather_facts: false
   tasks:
-    - name: Have every service leave the nodes
+    - name: Move all tasks off the nodes
       quorate_request:
         kind: drain
         nodes: "{{ nodes | default(query('ansible.builtin.inventory_hostnames', pattern)) }}"
@@ -14,7 +14,7 @@
         force: "{{ force | default(omit) }}"
       register: asked
 
-    - name: Say what would become of each service
+    - name: Show the forecast for each service
       ansible.builtin.debug:
         var: asked.forecast.services
       when: ansible_check_mode

@@ -1,9 +1,9 @@
 ---
-- name: Every node of a pool is as its group would launch it now, and no service runs fewer tasks for it
+- name: Replace the outdated nodes of a worker pool
   hosts: localhost
   gather_facts: false
   tasks:
-    - name: Have new nodes come, and the ones that they replace emptied and ended
+    - name: Launch replacements, then drain and terminate the old nodes
       quorate_request:
         kind: roll
         pool: "{{ pool }}"
@@ -17,3 +17,6 @@
         resume: "{{ resume | default(omit) }}"
         window: "{{ window | default(omit) }}"
         only: "{{ only | default(omit) }}"
+        force: "{{ force | default(omit) }}"
+        delete_volumes: "{{ delete_volumes | default(omit) }}"
+        delete_all_volumes: "{{ delete_all_volumes | default(omit) }}"

@@ -1,9 +1,9 @@
 ---
-- name: A pool of workers has another size, and no service runs fewer tasks for it
+- name: Resize a worker pool
   hosts: localhost
   gather_facts: false
   tasks:
-    - name: Have nodes come, or have chosen ones emptied and ended
+    - name: Launch nodes, or drain and terminate them
       quorate_request:
         kind: scale
         pool: "{{ pool }}"
@@ -14,17 +14,19 @@
         interrupt: "{{ interrupt | default(omit) }}"
         accept_exposure: "{{ accept_exposure | default(omit) }}"
         hold_seconds: "{{ hold_seconds | default(omit) }}"
+        delete_volumes: "{{ delete_volumes | default(omit) }}"
+        delete_all_volumes: "{{ delete_all_volumes | default(omit) }}"
       register: asked
 
-    - name: Bring tasks onto the new nodes
+    - name: Move tasks onto the new nodes
       quorate_request:
         kind: level
         cluster: "{{ cluster | default(omit) }}"
         region: "{{ region | default(omit) }}"
         seconds: "{{ seconds | default(omit) }}"
-      when: level | default(false) | bool and not ansible_check_mode
+      when: rebalance | default(level) | default(false) | bool and not ansible_check_mode
 
-    - name: Say what would become of each service
+    - name: Show the forecast for each service
       ansible.builtin.debug:
         var: asked.forecast.services
       when: ansible_check_mode

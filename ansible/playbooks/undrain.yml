@@ -1,9 +1,9 @@
 ---
-- name: Nodes take tasks again
+- name: Undrain nodes
   hosts: localhost
   gather_facts: false
   tasks:
-    - name: Give the nodes back to the services
+    - name: Make the nodes schedulable
       quorate_request:
         kind: undrain
         nodes: "{{ nodes | default(query('ansible.builtin.inventory_hostnames', pattern)) }}"

@@ -1,20 +1,19 @@
-"""Asks the steward of a cluster from Ansible's own process, so that people see each step while it happens."""
+"""Run a cluster operation inside Ansible's own process, so that its progress appears as it happens."""
 
 from __future__ import annotations
 
 import os
-import sys
 import threading
 import time
-from pathlib import Path
+from contextlib import suppress
 from typing import Any
 
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
-sys.path.append(str(Path(__file__).resolve().parents[3] / "infra"))
-
+from quorate.cli.command import printable
 from quorate.operations.cluster.playbook_task import run_task
+from quorate.operations.cluster.run_playbook import CALLER_PID, task_options
 
 OPTIONS = {
     "kind": {"required": True},
@@ -35,6 +34,8 @@ OPTIONS = {
     "resume": {"type": "bool", "default": False},
     "window": {"default": ""},
     "only": {"type": "list", "elements": "str", "default": []},
+    "delete_volumes": {"type": "list", "elements": "str", "default": []},
+    "delete_all_volumes": {"type": "bool", "default": False},
 }
 
 
@@ -46,16 +47,21 @@ class ActionModule(ActionBase):
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result = super().run(tmp, task_vars)
         _, options = self.validate_argument_spec(OPTIONS)
-        _end_with(os.getppid())
-        return {**result, **run_task(**options, check=self._task.check_mode, say=Display().display)}
+        threading.Thread(target=_exit_when_orphaned, args=[os.getppid()], daemon=True).start()
+        return {**result, **run_task(**task_options(options), check=self._task.check_mode, say=_display)}
 
 
-def _end_with(ansible: int) -> None:
-    """Ends this process soon after Ansible: nobody else ends it where Ansible itself was killed."""
+def _display(text: str) -> None:
+    # ansible-runner reads its events from escape sequences in the output, so names must not contain any.
+    for line in text.split("\n"):
+        Display().display(printable(line))
 
-    def watch() -> None:
+
+def _exit_when_orphaned(ansible: int) -> None:
+    """Exit when Ansible or the `quorate` command is killed, so that no operation continues unattended."""
+    caller = int(os.environ.get(CALLER_PID, ansible))
+    with suppress(ProcessLookupError):
         while os.getppid() == ansible:
+            os.kill(caller, 0)
             time.sleep(0.2)
-        os._exit(1)
-
-    threading.Thread(target=watch, daemon=True).start()
+    os._exit(1)

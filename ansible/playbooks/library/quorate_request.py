@@ -1,43 +1,44 @@
-# The action plugin of the same name does the work. Ansible looks here for the description.
+# This file is for ansible-doc. The implementation is the action plugin of the same name.
 DOCUMENTATION = """
 module: quorate_request
-short_description: Asks the steward of a living cluster, and waits until it is done
+short_description: Run an operation on a Quorate cluster and wait for it
 description:
-  - Writes a request into the cluster's DynamoDB table. The steward on the leader carries it out.
-  - Logs in to no node, and needs AWS credentials with the policy in the stack's output C(operatorPolicy).
-  - A request goes on when Ansible is interrupted. The same request again follows the open one.
-  - In check mode it asks what the request would do, which changes nothing.
+  - Writes requests to the cluster's DynamoDB table for the steward on the leader.
+  - Requires AWS credentials with the policy in the stack output C(operatorPolicy), and no access to nodes.
+  - A drain, undrain or rebalance continues if Ansible is interrupted. Repeat the task to follow it.
+  - Scaling and rolling stop with Ansible. Repeat the task to continue, with O(resume) for a roll.
+  - In check mode, returns a forecast and changes nothing.
 options:
   kind:
-    description: The request, C(drain), C(undrain), C(level), C(scale) or C(roll).
+    description: The operation, one of C(drain), C(undrain), C(rebalance) or C(level), C(scale) and C(roll).
     type: str
     required: true
   nodes:
-    description: The nodes to drain or undrain, each by host name, instance id, slot or node id.
+    description: The nodes to drain or undrain, by hostname, instance ID, slot or node ID.
     type: list
     elements: str
     default: []
   services:
-    description: The services to level, by name; none means all that can move.
+    description: The services to rebalance. The default is all that can move.
     type: list
     elements: str
     default: []
   cluster:
-    description: The stack's output C(cluster). Without it E(QUORATE_CLUSTER), else the lab that runs here.
+    description: The cluster name. Defaults to E(QUORATE_CLUSTER), the current project, or the running lab.
     type: str
   region:
-    description: The region of AWS; without it that of AWS's own settings.
+    description: The AWS region. Defaults to that of the stack or the AWS configuration.
     type: str
   seconds:
-    description: The time after which what has not moved stays where it is.
+    description: The drain timeout. Tasks that have not moved stay on the node.
     type: float
     default: 900
   interrupt:
-    description: Whether services that cannot run twice may stop for a moment.
+    description: Allow brief downtime for services that cannot run an extra task.
     type: bool
     default: false
   force:
-    description: Whether tasks that fit on no other node may stop with theirs.
+    description: Stop tasks that cannot run on any other node.
     type: bool
     default: false
   pool:
@@ -45,41 +46,50 @@ options:
     type: str
     default: ""
   size:
-    description: For C(scale), how many nodes the pool is to have, within its C(min) and C(max).
+    description: For C(scale), the number of nodes, between the pool's C(min) and C(max).
     type: int
     default: 0
   accept_exposure:
-    description: Whether a smaller pool may leave tasks without a place if a zone is lost.
+    description: Scale in even if a zone outage would then leave tasks unschedulable.
     type: bool
     default: false
   hold_seconds:
-    description: For C(scale) of a pool with C(autoscale), for how long the leader leaves the new size alone.
+    description: For C(scale), how long to pause autoscaling of the pool.
     type: float
   surge:
-    description: For C(roll), how many nodes come at a time after the first; 0 is a quarter of the pool.
+    description: For C(roll), the nodes to launch at a time after the first; 0 means a quarter of the pool.
     type: int
     default: 0
   bake_seconds:
-    description: For C(roll), how long the first new node has to take tasks before an old one goes.
+    description: For C(roll), how long the first new node must be schedulable before an old one is removed.
     type: float
     default: 60
   most:
-    description: For C(roll), after how many replaced nodes it pauses; 0 is without a limit.
+    description: For C(roll), pause after replacing this many nodes; 0 means no limit.
     type: int
     default: 0
   resume:
-    description: For C(roll), whether one that was interrupted goes on. Its command must not run any more.
+    description: For C(roll), continue an interrupted roll. Its original command must have exited.
     type: bool
     default: false
   window:
-    description: For C(roll), when nodes may be replaced, such as C(Sat 02:00-04:00 UTC); without it always.
+    description: For C(roll), a maintenance window such as C(Sat 02:00-04:00 UTC).
     type: str
     default: ""
   only:
-    description: For C(roll), the nodes to replace, each by instance id, host name or zone; none means all.
+    description: For C(roll), replace only these instance IDs, hostnames or zones.
     type: list
     elements: str
     default: []
+  delete_volumes:
+    description: For C(scale) and C(roll), the volumes that may be deleted. An empty list allows none.
+    type: list
+    elements: str
+    default: []
+  delete_all_volumes:
+    description: Allow deleting all local data on terminated nodes, unless O(delete_volumes) names any.
+    type: bool
+    default: false
 author: Quorate
 """
 
@@ -93,23 +103,23 @@ EXAMPLES = """
 
 RETURN = """
 changed:
-  description: Whether anything had to be done. A node that is drained already is left alone.
+  description: Whether the cluster was changed. Draining a drained node changes nothing.
   type: bool
   returned: always
 msg:
-  description: The outcome in one line.
+  description: A summary of the outcome.
   type: str
   returned: always
 exit_code:
-  description: That of a command which ends so, 0 if the request was carried out.
+  description: The exit code of the equivalent command, 0 on success.
   type: int
   returned: always
 answer:
-  description: The steward's last answer, as C(scripts/cluster --json) prints it.
+  description: The final response, as C(quorate cluster) prints it with C(--json).
   type: dict
-  returned: when the steward has answered
+  returned: when the steward has responded
 forecast:
-  description: The fate of every service that has tasks on the nodes.
+  description: The effect on each service that has tasks on the nodes.
   type: dict
   returned: in check mode
 """

@@ -67,9 +67,8 @@ class Operator:
 
     def playbook(self, name: str, *words: str) -> str:
         """Runs a playbook with this user's keys alone; returns the last lines, which count the changes."""
-        subprocess.run([REPOSITORY / "scripts/setup", "ansible"], check=True)
         done = subprocess.run(
-            [REPOSITORY / ".venv-ansible/bin/ansible-playbook", f"playbooks/{name}.yml", *words],
+            [REPOSITORY / ".venv/bin/ansible-playbook", f"playbooks/{name}.yml", *words],
             cwd=REPOSITORY / "ansible",
             env={**os.environ, **self.shared.lab.environment(), **self.keys, "QUORATE_CLUSTER": CLUSTER},
             capture_output=True,

@@ -1,4 +1,4 @@
-"""Runs ssh to a node through a session, with a key that is made for the call and deleted after it."""
+"""Connect to a node with SSH through Session Manager, using a single-use key."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from pathlib import Path
 from boto3.session import Session
 
 from quorate.contract.node_access import LOGIN_USER
-from quorate.errors import Failed
+from quorate.errors import Failed, UsageError
 from quorate.operations.cluster.find_nodes import RunningNode
 from quorate.operations.cluster.session_manager import require_plugin, start_session
 from quorate.operations.programs import output_of
@@ -25,13 +25,13 @@ SSH_OPTIONS = {
     "IdentityAgent": "none",
     "ForwardAgent": "no",
     "BatchMode": "yes",
-    # A node makes its host key at its first boot, and nobody learns it. That the other end is the instance
-    # which was asked for is vouched for by Session Manager.
+    # A node generates its host key at first boot and does not publish it. Session Manager authenticates
+    # the instance instead.
     "StrictHostKeyChecking": "no",
     "UserKnownHostsFile": "/dev/null",
     "LogLevel": "ERROR",
     "ConnectTimeout": "30",
-    # A node that loses its power ends no session: only its silence shows it.
+    # A node that loses power does not close the session, so detect that with keepalives.
     "ServerAliveInterval": "5",
     "ServerAliveCountMax": "3",
 }
@@ -41,7 +41,7 @@ SSH_FAILED = 255
 
 @dataclass(frozen=True)
 class SshCall:
-    """One login, to be begun within a minute. `folder` is this user's alone, and ends with the call."""
+    """One login, which must start within a minute. `folder` is a private temporary directory."""
 
     options: tuple[str, ...]
     environment: Mapping[str, str] = field(repr=False)
@@ -49,44 +49,50 @@ class SshCall:
     folder: Path
 
     def argv(self, options: Sequence[str], command: str = "") -> list[str]:
-        """Returns the command line of ssh with further options; without `command` it opens a shell."""
+        """Return the ssh command line with extra options. Without `command` it opens a shell."""
         return ["ssh", *self.options, *options, "--", self.node.instance, *([command] if command else [])]
 
 
 def require_ssh() -> None:
-    """Raises Failed unless this machine has OpenSSH's client and AWS's plugin."""
+    """Raise Failed unless the OpenSSH client and the Session Manager plugin are installed."""
     for program in ("ssh", "ssh-keygen"):
         if shutil.which(program) is None:
-            raise Failed(f"{program} is not on PATH; nodes are reached by ssh. Install OpenSSH's client")
+            raise Failed(f"{program} is not on PATH. Install the OpenSSH client to connect to nodes")
     require_plugin()
 
 
 def make_key(file: Path) -> str:
-    """Writes a new private key without a passphrase, and returns its public half."""
+    """Write a new private key without a passphrase, and return the public key."""
     output_of(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "quorate", "-f", file])
     return file.with_name(f"{file.name}.pub").read_text().strip()
 
 
 def proxy_command(argv: Sequence[str]) -> str:
-    """Writes a command line as ssh's ProxyCommand, which expands % and then gives it to a shell."""
+    """Quote a command for ProxyCommand, in which SSH expands `%` before passing it to a shell."""
+    for argument in argv:
+        # Shell quoting does not stop a line break from starting a new directive in an SSH config file.
+        if not argument.isprintable():
+            raise UsageError(
+                f"invalid value {argument!r:.80}: SSH settings cannot contain control characters"
+            )
     return shlex.join(argv).replace("%", "%%")
 
 
 @contextmanager
 def ssh_call(session: Session, node: RunningNode) -> Iterator[SshCall]:
-    """Makes a key, has AWS let it in, and yields the ssh that uses it. Raises as `start_session` does."""
+    """Create and authorize a key, and yield the login that uses it. Raises like `start_session`."""
     with tempfile.TemporaryDirectory(prefix="quorate-") as name:
         folder = Path(name)
         plugin = start_session(session, node, make_key(folder / "key"))
         settings = {**SSH_OPTIONS, "ProxyCommand": proxy_command(plugin.argv)}
-        # What the operator's own configuration says of every host is not meant for a node.
+        # Ignore the operator's SSH configuration: its `Host *` settings are not meant for nodes.
         options = ["-F", "/dev/null", "-i", str(folder / "key")]
         options += [f"-o{option}={value}" for option, value in settings.items()]
         yield SshCall(tuple(options), plugin.environment, node, folder)
 
 
 def run_attached(argv: Sequence[str], environment: Mapping[str, str]) -> int:
-    """Runs a program on this command's own input and output; returns its exit code as a shell would."""
+    """Run a program on this process's standard streams, and return its exit code as a shell would."""
     with subprocess.Popen(argv, env=environment) as process:
         try:
             code = process.wait()

@@ -1,47 +1,56 @@
-"""Runs a playbook for living nodes by ansible-runner, in a virtual environment that is made on first use."""
+"""Run one of the packaged playbooks with this installation's ansible-runner."""
 
 from __future__ import annotations
 
 import json
 import os
 import re
+import shlex
 import shutil
+import sys
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
+from importlib.util import find_spec
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
+from urllib.request import getproxies
+
+import yaml
 
 from quorate.errors import Failed, QuorateError, Unknown, UsageError
-from quorate.operations.programs import output_of, run_logged
+from quorate.operations.programs import run_logged
+from quorate.resources import resource_path
 
-ROOT = Path(__file__).resolve().parents[4]
-ENVIRONMENT = ROOT / ".venv-ansible"
 TASK_ACTION = "quorate_request"
-INTERRUPT_SECONDS = 0.5  # after which ansible-runner heeds an interrupt at the latest
+CALLER_PID = "QUORATE_CALLER_PID"
+"""The environment variable that lets the task notice when this process has been killed."""
+INTERRUPT_SECONDS = 0.5  # how often ansible-runner checks for an interrupt
 
 FAILED, UNREACHABLE = 2, 4
-"""Bits of ansible-playbook's exit code. A playbook that cannot be read ends with the second one, too."""
+"""Bits of ansible-playbook's exit code. A syntax error in the playbook also gives 4."""
 OTHER_REASONS = {
-    1: "Ansible stopped at an error",
-    UNREACHABLE: "it cannot be read",
-    5: "Ansible does not know an option that it was given",
-    250: "Ansible stopped at a fault of its own",
+    1: "Ansible reported an error",
+    UNREACHABLE: "invalid playbook",
+    5: "invalid Ansible option",
+    250: "internal error in Ansible",
 }
 INTERRUPTED_CODES = (99, 254)
-"""Exit codes of an ansible-playbook that somebody else has interrupted, and of an ansible-runner."""
+"""The exit codes of an interrupted ansible-playbook and ansible-runner."""
 ERRORS = {kind.exit_code: kind for kind in (Failed, UsageError, Unknown)}
-"""The errors that a request may end with, by the exit code in its result."""
-UNANSWERED = "No steward has answered yet: `follow` shows whether it was asked, and `cancel` takes that back"
+UNANSWERED = (
+    "The steward has not responded yet. Run `quorate cluster follow` to see whether the request was "
+    "submitted, or `quorate cluster cancel` to withdraw it"
+)
 
 
 @dataclass
 class PlaybookRun:
-    """Everything that the lines of `ansible-runner --json` say of a run.
+    """The state of a run, collected from the output of `ansible-runner --json`.
 
-    `result`: of the last request to the steward (`playbook_task.py`), None if the playbook came to none.
-    `failure`: host, task and reason of the last task that failed. `complaint`: Ansible's own first error.
-    `answered`: the steward has said something.
+    `answered` is set once the steward has reported progress. `result` is from the last `quorate_request`
+    task. `failure` has the host, name and error of the last failed task, and `complaint` is the first error
+    from Ansible itself.
     """
 
     verbose: bool = False
@@ -51,7 +60,7 @@ class PlaybookRun:
     complaint: str = ""
 
     def read(self, line: str) -> str | None:
-        """Takes in one line; returns what of it people are to see."""
+        """Process one line of output, and return the text to display, if any."""
         try:
             event = json.loads(line)
             data, shown = event["event_data"], event["stdout"]
@@ -64,7 +73,7 @@ class PlaybookRun:
             case "runner_on_ok" if ours:
                 self.result = data["res"]
             case "runner_on_failed" | "runner_on_unreachable":
-                # without an exit code Ansible itself has refused the task, and nobody was asked
+                # Without an exit code, Ansible rejected the task before it ran.
                 self.result = data["res"] if ours and "exit_code" in data["res"] else self.result
                 self.failure = f"{data['host']}, task {data['task']!r}: {_reason(data['res'])}"
         progress = ours and event["event"] == "verbose"
@@ -72,52 +81,48 @@ class PlaybookRun:
         return shown if shown and (progress or self.verbose) else None
 
     def error(self, playbook: str, code: int) -> QuorateError | None:
-        """Returns in one line why the run ended with this exit code; None if it succeeded."""
+        """Return the error for the run's exit code, or None on success."""
         if code == 0:
             return None
         if self.result and self.result["exit_code"] and not self.result.keys() & {"answer", "forecast"}:
             return ERRORS[self.result["exit_code"]](self.result["msg"])
         if self.failure and code in (FAILED, UNREACHABLE, FAILED | UNREACHABLE):
-            return (Failed if code & FAILED else Unknown)(f"{playbook} stopped at {self.failure}")
-        reason = OTHER_REASONS.get(code, f"Ansible ended with {code}")
-        return Unknown(f"{playbook}: {reason}: {self.complaint or 'run it again with -v to see more'}")
+            return (Failed if code & FAILED else Unknown)(f"{playbook} failed on {self.failure}")
+        reason = OTHER_REASONS.get(code, f"Ansible exited with code {code}")
+        return Unknown(f"{playbook}: {reason}: {self.complaint or 'run it again with -v for details'}")
 
 
 def _reason(result: Mapping[str, Any]) -> str:
-    """Returns in one line why a task failed: the module's words, then those of the program that it ran."""
+    """Return a failed task's message and standard error as one line."""
     words = [str(result[key]) for key in ("msg", "stderr") if result.get(key)]
-    return " ".join(": ".join(words).removeprefix("Task failed: ").split()) or "it does not say why"
+    return " ".join(": ".join(words).removeprefix("Task failed: ").split()) or "no error message"
 
 
 def run_playbook(
     name: str, variables: Mapping[str, Any], *, check: bool, verbose: bool, say: Callable[[str], None]
 ) -> tuple[Mapping[str, Any] | None, QuorateError | None]:
-    """Runs `ansible/playbooks/<name>.yml`, and gives lines for people to `say`.
+    """Run `ansible/playbooks/<name>.yml`, passing progress lines to `say`. `variables` are never templated.
 
-    Returns the result of its request to the steward, and why the playbook failed; None where there is none.
-    Interrupted, it ends Ansible first.
+    Returns the result of the playbook's request and the playbook's error; either may be None. On Ctrl-C,
+    stops Ansible before raising KeyboardInterrupt.
     """
-    if not ENVIRONMENT.exists():
-        say("making the virtual environment of the playbooks, once: .venv-ansible")
-    output_of([ROOT / "scripts/setup", "ansible"])
+    if find_spec("ansible_runner") is None:
+        raise Failed("ansible-runner is not installed. Reinstall Quorate, or run `make venv` in a checkout")
     run = PlaybookRun(verbose)
 
     def show(line: str) -> None:
         if text := run.read(line):
             say(text)
 
-    with TemporaryDirectory(prefix="quorate-") as folder:
-        settings = Path(folder, "env")
-        settings.mkdir()
-        (settings / "settings").write_text(json.dumps({"pexpect_timeout": INTERRUPT_SECONDS}))
-        (settings / "extravars").write_text(json.dumps(variables))
-        # Linux ends Ansible with this command however that ends: nobody would see what a playbook still does
-        runner = ["setpriv", "--pdeathsig=INT"] if shutil.which("setpriv") else []
-        runner += [str(ENVIRONMENT / "bin/ansible-runner"), "run", folder, "--json", "--omit-env-files"]
-        runner += ["--project-dir", str(ROOT / "ansible/playbooks"), "--playbook", f"{name}.yml"]
-        runner += ["--cmdline=--check"] if check else []
+    with TemporaryDirectory(prefix="quorate-") as temporary:
+        folder = Path(temporary)
+        (folder / "env").mkdir()
+        (folder / "env/settings").write_text(json.dumps({"pexpect_timeout": INTERRUPT_SECONDS}))
+        (folder / "env/extravars").write_text(_literal_variables(variables))
         try:
-            code = run_logged(runner, Path(folder, "log"), env=_environment(), progress=show)
+            code = run_logged(
+                _command(name, folder, check), folder / "log", env=_environment(folder), progress=show
+            )
             if code in INTERRUPTED_CODES:
                 raise KeyboardInterrupt
         except KeyboardInterrupt:
@@ -125,11 +130,60 @@ def run_playbook(
     return run.result, run.error(f"{name}.yml", code)
 
 
-def _environment() -> dict[str, str]:
-    """Returns this process's environment, with Ansible's programs and configuration."""
-    return {
-        "ANSIBLE_CONFIG": str(ROOT / "ansible/ansible.cfg"),
+def task_options(options: Mapping[str, Any]) -> dict[str, Any]:
+    """Convert the options of a `quorate_request` task to the arguments of `run_task`.
+
+    For `run_task`, an empty `delete_volumes` means all volumes. A playbook may compute a list that happens
+    to be empty, so there it means none, and deleting all volumes is a separate option.
+    """
+    converted = dict(options)
+    delete_all = converted.pop("delete_all_volumes", False)
+    names = [name for name in options.get("delete_volumes") or () if name]
+    converted["delete_volumes"] = names if names or delete_all else None
+    if options["kind"] == "rebalance":
+        converted["kind"] = "level"  # the name that every version of the steward knows
+    return converted
+
+
+def _literal_variables(variables: Mapping[str, Any]) -> str:
+    """Return a variables file in which Ansible evaluates nothing."""
+    for name, value in variables.items():
+        if re.search(r"[\ud800-\udfff]", json.dumps(value, ensure_ascii=False)):
+            raise UsageError(f"invalid {name} {value!r:.80}: expected UTF-8 text")
+    # Tag the whole mapping. On a single string, the tag would make Ansible read "no" or "010" as other types.
+    return f"--- !unsafe\n{yaml.safe_dump(dict(variables))}"
+
+
+def _command(name: str, folder: Path, check: bool) -> list[str]:
+    """Return the runner's command line. Both programs run as modules, because they may not be on PATH."""
+    playbook = ["-P", "-m", "ansible", "playbook", str(resource_path(f"ansible/playbooks/{name}.yml"))]
+    return [
+        # On Linux, also stop tasks other than `quorate_request` if this process is killed.
+        *(["setpriv", "--pdeathsig=INT"] if shutil.which("setpriv") else []),
+        *(sys.executable, "-P", "-m", "ansible_runner", "run", str(folder), "--json", "--omit-env-files"),
+        f"--project-dir={Path.cwd()}",  # keeps relative paths such as AWS_CONFIG_FILE valid
+        f"--playbook={name}.yml",  # required, but not passed to a custom binary
+        f"--binary={sys.executable}",
+        f"--cmdline={shlex.join([*playbook, '--check'] if check else playbook)}",
+    ]
+
+
+def _environment(folder: Path) -> dict[str, str]:
+    environment = {
+        "ANSIBLE_CONFIG": str(resource_path("ansible/ansible.cfg")),
         **os.environ,
         "ANSIBLE_NOCOLOR": "1",
-        "PATH": f"{ENVIRONMENT / 'bin'}{os.pathsep}{os.environ.get('PATH', os.defpath)}",
+        "ANSIBLE_LOCAL_TEMP": str(folder / "tmp"),
+        "LC_ALL": "C.UTF-8",  # Ansible does not start without a UTF-8 locale.
+        CALLER_PID: str(os.getpid()),
     }
+    return environment | _macos_environment() if sys.platform == "darwin" else environment
+
+
+def _macos_environment() -> dict[str, str]:
+    """Keep Ansible's forked workers from calling system frameworks, which crashes them on macOS.
+
+    Python queries the system's proxy settings unless a proxy variable is set, so resolve them here.
+    """
+    proxies = {f"{scheme}_proxy": url for scheme, url in getproxies().items()} or {"no_proxy": "*"}
+    return {**proxies, "OBJC_DISABLE_INITIALIZE_FORK_SAFETY": "YES", "LC_ALL": "en_US.UTF-8"}

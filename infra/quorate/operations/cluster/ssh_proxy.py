@@ -1,7 +1,7 @@
-"""Lets any ssh reach nodes, as Ansible's and the docker CLI's do: a ProxyCommand, and a docker context.
+"""Set up the SSH key, SSH configuration and Docker context that let other tools connect to nodes.
 
-Such an ssh names its key before its ProxyCommand runs, so this key stays in a file. It opens nothing by
-itself: for each connection AWS has to put it on the node, and to start the session.
+SSH selects its key before it runs the ProxyCommand, so this key is stored in a file. The key alone grants no
+access: for each connection, AWS must push it to the node and start a session.
 """
 
 from __future__ import annotations
@@ -18,32 +18,32 @@ from functools import partial
 from pathlib import Path
 
 from quorate.errors import Failed, Refused, UsageError
+from quorate.operations.cluster.find_cluster import QUORATE
 from quorate.operations.cluster.find_nodes import LEADER
 from quorate.operations.cluster.node_ssh import SSH_OPTIONS, make_key, proxy_command
 from quorate.operations.programs import output_of
 
-COMMAND = Path(__file__).resolve().parents[4] / "scripts/cluster"
 CONTEXT_NAME = re.compile(r"[a-zA-Z0-9][a-zA-Z0-9_.-]{1,62}")
-"""What Docker takes as a context's name and ssh as a host's."""
+"""Names that are valid both as a Docker context and as an SSH host."""
 HOST_SUFFIX = ".quorate"
 INCLUDE = "Include ~/.ssh/quorate/*.conf"
 
 
 @dataclass(frozen=True)
 class ContextChange:
-    """One thing on this machine that is not as the context needs it, and what makes it so."""
+    """A local change that a context requires: its description and the function that applies it."""
 
     what: str
     apply: Callable[[], object]
 
 
 def stored_public_key() -> str:
-    """Returns the public half of ~/.ssh/quorate/key, which is made first where there is none."""
+    """Return the public key for ~/.ssh/quorate/key, creating the key if necessary."""
     key = _folder() / "key"
     try:
         if not key.exists():
             _make_folder()
-            # Ansible starts many at once: the first link wins, and nobody sees half a key.
+            # Ansible starts proxies concurrently. Linking is atomic, and the first link wins.
             with tempfile.TemporaryDirectory(dir=key.parent) as folder, suppress(FileExistsError):
                 make_key(Path(folder) / "key")
                 os.link(Path(folder) / "key", key)
@@ -53,14 +53,14 @@ def stored_public_key() -> str:
 
 
 def context_changes(name: str, cluster: str, region: str) -> list[ContextChange]:
-    """Returns what is still to be done for a docker context `name` that speaks to the cluster's leader.
+    """Return the changes needed for a Docker context `name` that connects to the cluster's leader.
 
-    Raises UsageError for a name that cannot be one, and Refused where another context has it.
+    Raises UsageError for an invalid name, and Refused if a different context has that name.
     """
     if not CONTEXT_NAME.fullmatch(name) or name == "default":
         raise UsageError(
-            f"context {name!r:.80}: a name has 2 to 63 letters, digits, dots, hyphens or underscores and is "
-            "not 'default'; Docker and ssh both use it. Give another by --name"
+            f"invalid context name {name!r:.80}: expected 2 to 63 letters, digits, dots, hyphens or "
+            "underscores, other than 'default'. Choose another with --name"
         )
     # ssh compares host names in lower case
     host = f"{name.lower()}{HOST_SUFFIX}"
@@ -68,17 +68,17 @@ def context_changes(name: str, cluster: str, region: str) -> list[ContextChange]
     if present not in (None, address):
         raise Refused(
             f"context {name}",
-            f"it speaks to {present}",
-            "a context of another engine is not overwritten",
-            f"Give another name by --name, or run: docker context rm {name}",
+            f"it already points to {present}",
+            "Quorate does not overwrite other contexts",
+            f"Choose another name with --name, or run: docker context rm {name}",
         )
     changes = []
     file, wanted = _folder() / f"{name.lower()}.conf", _host_settings(host, cluster, region)
     if _read(file) != wanted:
-        changes.append(ContextChange(f"{file}: the way to {host}", partial(_write, file, wanted)))
+        changes.append(ContextChange(f"{file}: SSH settings for {host}", partial(_write, file, wanted)))
     config = _folder().with_name("config")
     if INCLUDE not in _read(config).splitlines():
-        # below a Host line it would hold for that host alone
+        # After a Host line, the Include would apply only to that host.
         included = partial(_write, config, f"{INCLUDE}\n\n{_read(config)}")
         changes.append(ContextChange(f"{config}: the first line `{INCLUDE}`", included))
     if present is None:
@@ -89,7 +89,7 @@ def context_changes(name: str, cluster: str, region: str) -> list[ContextChange]
 
 
 def _host_settings(host: str, cluster: str, region: str) -> str:
-    proxy = [str(COMMAND), "proxy", LEADER, "--cluster", cluster, "--region", region]
+    proxy = [*QUORATE, "cluster", "proxy", LEADER, "--cluster", cluster, "--region", region]
     if profile := os.environ.get("AWS_PROFILE"):
         proxy = ["env", f"AWS_PROFILE={profile}", *proxy]
     settings = {
@@ -102,11 +102,11 @@ def _host_settings(host: str, cluster: str, region: str) -> str:
         "ControlPersist": "60",
     }
     lines = [f"    {option} {value}" for option, value in settings.items()]
-    return "\n".join(["# Written by `scripts/cluster context`.", f"Host {host}", *lines, ""])
+    return "\n".join(["# Written by `quorate cluster context`.", f"Host {host}", *lines, ""])
 
 
 def _address_of(context: str) -> str | None:
-    """Returns the engine that a context speaks to; None where there is no such context."""
+    """Return a context's endpoint, or None if the context does not exist."""
     argv = ["docker", "context", "inspect", context]
     done = subprocess.run(argv, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
     return str(json.loads(done.stdout)[0]["Endpoints"]["docker"]["Host"]) if done.returncode == 0 else None
@@ -131,7 +131,7 @@ def _read(file: Path) -> str:
 
 
 def _write(file: Path, text: str) -> None:
-    """Replaces a file in one step; where it is a link, the file that it points to."""
+    """Replace a file atomically, following symbolic links."""
     target = file.resolve()
     try:
         _make_folder()

@@ -36,10 +36,10 @@ UNREACHABLE = failed(
             2,
             [failed(msg="non-zero return code", stderr="no route to chat\n")],
             1,
-            "drain.yml stopped at localhost, task 'Tell the chat': non-zero return code: no route to chat",
+            "drain.yml failed on localhost, task 'Tell the chat': non-zero return code: no route to chat",
         ),
-        (4, [UNREACHABLE], 3, "drain.yml stopped at node7, task 'Look at the disk': Connection refused"),
-        (6, [failed(msg="no"), UNREACHABLE], 1, "drain.yml stopped at node7, task 'Look at the disk'"),
+        (4, [UNREACHABLE], 3, "drain.yml failed on node7, task 'Look at the disk': Connection refused"),
+        (6, [failed(msg="no"), UNREACHABLE], 1, "drain.yml failed on node7, task 'Look at the disk'"),
         (
             4,
             [
@@ -47,17 +47,17 @@ UNREACHABLE = failed(
                 "Origin: drain.yml:3:7\n",
             ],
             3,
-            "drain.yml: it cannot be read: couldn't resolve module/action 'no_such_module'. This often",
+            "drain.yml: invalid playbook: couldn't resolve module/action 'no_such_module'. This often",
         ),
         (
             1,
             ["[ERROR]: the playbook could not be found"],
             3,
-            "drain.yml: Ansible stopped at an error: the play",
+            "drain.yml: Ansible reported an error: the play",
         ),
-        (5, [], 3, "drain.yml: Ansible does not know an option that it was given: run it again with -v"),
-        (250, [UNREACHABLE], 3, "drain.yml: Ansible stopped at a fault of its own"),
-        (137, [], 3, "drain.yml: Ansible ended with 137"),
+        (5, [], 3, "drain.yml: invalid Ansible option: run it again with -v"),
+        (250, [UNREACHABLE], 3, "drain.yml: internal error in Ansible"),
+        (137, [], 3, "drain.yml: Ansible exited with code 137"),
     ],
 )
 def test_each_exit_code_of_ansible_becomes_one_line(
