@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 
-from quorate.cli import cluster_command
+from quorate.cli.cluster import main as cluster_command
 from quorate.errors import QuorateError, UsageError
 from quorate_lab.lab import Lab
 

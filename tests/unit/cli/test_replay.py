@@ -11,7 +11,7 @@ from xml.etree import ElementTree
 
 import pytest
 
-from quorate.cli import cluster_command
+from quorate.cli.cluster import main as cluster_command
 from quorate.errors import UsageError
 
 BEGIN = 1_800_000_000

@@ -13,8 +13,8 @@ from typing import Any
 
 import pytest
 
-from quorate.cli.cluster_advise import shown
-from quorate.cli.cluster_command import run
+from quorate.cli.cluster.advise import shown
+from quorate.cli.cluster.main import run
 from quorate.contract.usage_periods import UsagePeriod
 from quorate.errors import Unknown, UsageError
 from quorate.operations.advise.read_histories import NodeHistories, read_histories

@@ -16,7 +16,7 @@ import boto3
 import pytest
 from moto import mock_aws
 
-from quorate.cli import cluster_command
+from quorate.cli.cluster import main as cluster_command
 from quorate.errors import Failed, QuorateError, Refused, Unknown, UsageError
 from quorate.operations.cluster import leader_engine
 from quorate.operations.cluster.find_nodes import RunningNode, named_node

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from quorate.cli import cluster_command
+from quorate.cli.cluster import main as cluster_command
 from quorate.components.ingress_policies import INGRESS_DESCRIBES
 from quorate.contract.forecasts import DrainForecast, read_forecast
 from quorate.contract.plan import read_plan

@@ -17,7 +17,7 @@ from moto import mock_aws
 from quorate.agent.journal import Journal
 from quorate.agent.steward.apply import Leadership
 from quorate.agent.steward.autoscale.scaling_report import DecisionLog, ScalingReporter
-from quorate.cli import cluster_command
+from quorate.cli.cluster import main as cluster_command
 from quorate.contract.reports import Report
 from quorate.contract.scaling_reports import ScaledPool, ScaledService, ScalingReport
 from quorate.errors import Unknown, UsageError

@@ -14,7 +14,7 @@ import boto3
 import pytest
 from moto import mock_aws
 
-from quorate.cli import cluster_command
+from quorate.cli.cluster import main as cluster_command
 from quorate.contract.node_reports import NodeReport
 from quorate.contract.reports import Report, ReportedManager
 from quorate.contract.requests import DONE, OPEN, Request, StewardAnswer
@@ -53,7 +53,7 @@ def without_ansible(
     """Carries out a playbook's task in this process, where moto is; tests/lab runs the playbooks."""
     assert not verbose
     options = {key: value for key, value in variables.items() if key != "level"}  # a task of its own
-    result = run_task(name, **options, check=check, say=say)
+    result = run_task(**run_playbook.task_options({"kind": name, **options}), check=check, say=say)
     run = run_playbook.PlaybookRun(result=result)
     return result, run.error(name, run_playbook.FAILED if result["failed"] else 0)
 

@@ -1,4 +1,4 @@
-"""Draws a replay as SVG: for each service its load and its replicas over time, and the nodes beneath."""
+"""Plot a replay as SVG: each service's load and replicas over time, and the number of nodes."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def draw_replay(
     recorded_nodes: Sequence[tuple[float, int]],
     replayed_nodes: Sequence[tuple[float, int]],
 ) -> str:
-    """Returns an SVG document that needs nothing else. Each panel begins at zero; times are in UTC."""
+    """Return a self-contained SVG document. Each panel begins at zero; times are in UTC."""
     panels = [panel for replay in replays for panel in _panels(replay)]
     nodes = [Curve("recorded", "recorded", recorded_nodes), Curve("replayed", "replayed", replayed_nodes)]
     if recorded_nodes:
@@ -111,7 +111,7 @@ def _panel(title: str, curves: Sequence[Curve], bottom: int, begin: float, end: 
 
 
 def _path(points: Points, bottom: int, top: float, begin: float, end: float) -> str:
-    """Returns a line of steps. Of the values that share a pixel the highest is drawn, so no peak is lost."""
+    """Return a step line that uses the highest value in each pixel, so that no peak is lost."""
     columns: dict[int, float | None] = {}
     for at, value in points:
         across = round(_across(min(max(at, begin), end), begin, end))

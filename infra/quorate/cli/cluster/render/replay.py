@@ -1,4 +1,4 @@
-"""Runs `scripts/cluster scaling --replay`: a file and labels in, decisions and a picture out."""
+"""Replay recorded load for `quorate cluster scaling --replay`, and format the decisions."""
 
 from __future__ import annotations
 
@@ -9,8 +9,9 @@ from itertools import chain
 from pathlib import Path
 from typing import Any
 
-from quorate.cli.command import clock_time, complain, nearest
-from quorate.cli.draw_scaling import draw_replay
+from quorate.cli.cluster.common import PROGRAM
+from quorate.cli.cluster.render.chart import draw_replay
+from quorate.cli.command import clock_time, complain, nearest, printable
 from quorate.cli.planner.files import refuse_clashes, write_whole
 from quorate.contract.labels import LABEL_SCALE
 from quorate.errors import HOLDS, UsageError
@@ -18,29 +19,29 @@ from quorate.scaling.recorded_load import RecordedService, Recording, read_range
 from quorate.scaling.replay import ServiceReplay, replay_nodes, replay_service
 from quorate.scaling.scale_labels import WrongLabel, read_rule
 
-MOST_CHARACTERS = 200_000_000  # of a range query, and of one line: a device may have no end
+MOST_CHARACTERS = 200_000_000  # per range query or line, because the file may be an endless device
 SHOWN_CHANGES = 20
 SIGNALS = ("cpu", "memory", "metric")
 
 
 def replay_file(arguments: argparse.Namespace) -> int:
-    """Replays the file that the arguments name, and shows the result."""
+    """Replay the file given by --replay and print the result."""
     refuse_clashes({"--svg": arguments.svg}, {"--replay": arguments.replay})
     labels = dict(map(_label, arguments.label or ()))
     recording = _read(arguments.replay, labels, arguments.per_task)
     replays = [_replay(one, labels) for one in _chosen(recording, arguments.service or ())]
-    # With several pools the record does not say which of them a task would go to.
+    # With several pools the recording does not show which pool would run a task.
     nodes = replay_nodes(replays, recording.pools[0]) if len(recording.pools) == 1 else ()
     if arguments.svg:
         write_whole(arguments.svg, draw_replay(replays, recording.nodes, nodes))
     if recording.skipped:
-        complain("cluster", f"lines of {arguments.replay} that are no report, left out: {recording.skipped}")
+        complain(PROGRAM, f"invalid lines skipped in {arguments.replay}: {recording.skipped}")
     if arguments.json:
         document = {"schema": 1, "services": [_document(one, labels) for one in replays]}
         print(json.dumps({**document, "nodes": nodes, "recorded_nodes": _changes(recording.nodes)}))
         return HOLDS
     for one in replays:
-        print(*_lines(one, labels), "", sep="\n")
+        print(*map(printable, _lines(one, labels)), "", sep="\n")
     for title, counts in (("nodes, as recorded", recording.nodes), ("nodes for these reservations", nodes)):
         if counts:
             print(f"{title}: {min(count for _, count in counts)} to {max(count for _, count in counts)}")
@@ -50,28 +51,28 @@ def replay_file(arguments: argparse.Namespace) -> int:
 def _label(word: str) -> tuple[str, str]:
     key, equals, value = word.partition("=")
     if not equals:
-        raise UsageError(f"--label {word!r:.80} is no KEY=VALUE, such as cpu=50%")
+        raise UsageError(f"invalid --label {word!r:.80}: expected KEY=VALUE, such as cpu=50%")
     return key.removeprefix(LABEL_SCALE), value
 
 
 def _read(name: str, labels: Mapping[str, str], per_task: float | None) -> Recording:
-    """Reads a record line by line, as a week of it may not fit into memory; anything else as one document."""
+    """Read a range query, or a recording line by line because it may not fit in memory."""
     try:
         with Path(name).open(encoding="utf-8-sig") as file:
             first = file.readline(MOST_CHARACTERS)
             if '"schema"' in first[:20]:
                 if per_task is not None:
-                    raise UsageError("it is a record, in shares of a task already. Leave --per-task out")
+                    raise UsageError("a recording is already relative to the task size. Omit --per-task")
                 return read_recording(chain([first], file))
             answer = json.loads(first + file.read(MOST_CHARACTERS))
         signals = [signal for signal in SIGNALS if labels.get(signal)]
         if len(signals) != 1 and isinstance(answer, dict) and "data" in answer:
-            raise UsageError("a range query is one signal. Name it by one --label cpu=, memory= or metric=")
+            raise UsageError("a range query has one signal. Name it with --label cpu=, memory= or metric=")
         return read_range_query(answer, (signals or SIGNALS)[0], per_task or 1.0)
     except OSError as error:
-        said = f"it cannot be read: {error.strerror}"
+        said = f"cannot read the file: {error.strerror}"
     except (ValueError, RecursionError):
-        said = "it is neither a file of --record nor the JSON of a Prometheus range query"
+        said = "expected a file from --record or the JSON result of a Prometheus range query"
     except UsageError as error:
         said = str(error)
     raise UsageError(f"--replay {name!r:.80}: {said}")
@@ -80,7 +81,7 @@ def _read(name: str, labels: Mapping[str, str], per_task: float | None) -> Recor
 def _chosen(recording: Recording, names: Sequence[str]) -> list[RecordedService]:
     known = [one.name for one in recording.services]
     if not known:
-        raise UsageError("the file holds the load of no service. Record while one has scale labels")
+        raise UsageError("the file contains no service load. Record while a service has scaling labels")
     for name in names:
         if name not in known:
             there = f"it has {', '.join(known):.200}"
@@ -96,10 +97,10 @@ def _replay(service: RecordedService, given: Mapping[str, str]) -> ServiceReplay
     try:
         rule = read_rule(_labels(service, given))
     except WrongLabel as error:
-        raise UsageError(f"service {service.name}: {error}. Give it by --label") from None
+        raise UsageError(f"service {service.name}: {error}. Set it with --label") from None
     for signal in rule.targets:
         if given.get(signal) and not any(signal in point.load for point in service.points):
-            raise UsageError(f"service {service.name}: the file has no sample of its {signal}. Leave it out")
+            raise UsageError(f"service {service.name}: the file has no {signal} samples. Omit that label")
     return replay_service(service, rule)
 
 
@@ -109,7 +110,7 @@ def _lines(replay: ServiceReplay, given: Mapping[str, str]) -> Iterator[str]:
     yield f"service {replay.service.name} with {labels}"
     yield f"  from {clock_time(steps[0].at)} to {clock_time(steps[-1].at)}"
     if len(changes) > SHOWN_CHANGES:
-        yield f"  {len(changes) - SHOWN_CHANGES} earlier changes, which --json has, and then:"
+        yield f"  {len(changes) - SHOWN_CHANGES} earlier changes omitted (--json lists all)"
     for step in changes[-SHOWN_CHANGES:]:
         yield f"  {clock_time(step.at)}  {step.before} -> {step.replicas} replicas: {step.reason}"
     counts = [step.replicas for step in steps]

@@ -1,4 +1,4 @@
-"""Words the state of a living cluster: the leader's last report with its age, and what AWS says now."""
+"""Format a cluster's status: the leader's latest report and the current state in AWS."""
 
 from __future__ import annotations
 
@@ -6,8 +6,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from quorate.cli.cluster_scaling import explanations, is_present
-from quorate.cli.command import WIDTH
+from quorate.cli.cluster.render.scaling import NO_LEADER, explanations, is_present
+from quorate.cli.command import WIDTH, printable
 from quorate.cli.planner import live, words
 from quorate.contract.reports import OLD_SECONDS
 from quorate.layout.live_tolerance import LiveTolerance, Member, live_tolerance
@@ -25,10 +25,10 @@ SHOWN_DECISIONS = 5
 
 @dataclass(frozen=True)
 class ClusterState:
-    """All that is known of a cluster at `now`, in seconds since 1970; `request`: the open one.
+    """The state of a cluster at the Unix time `now`.
 
-    `outdated`: by pool the instances that their group would launch otherwise now. `complaints`: what
-    instances say is wrong with them. `scaling`: the last scaling report. `…_unknown`: why nobody knows.
+    `request` is the active request. `outdated` lists, by pool, the instances with an old image or launch
+    template. `complaints` are the problems that nodes report. Each `*_unknown` is the error of a failed read.
     """
 
     cluster: str
@@ -61,38 +61,35 @@ class ClusterState:
 
     @property
     def unknown(self) -> str:
-        """Says why the present state is not known; empty if it is."""
+        """The reason that the current state is unknown, or an empty string."""
         if self.report is None:
             return "no leader has reported yet: the cluster is forming, or its image is too old to report"
         if self.age > OLD_SECONDS:
-            return (
-                f"the last report is {_duration(self.age)} old: nobody leads, or AWS does not answer it; "
-                f"see docs/operations.md"
-            )
+            return f"the last report is {_duration(self.age)} old: {NO_LEADER}"
         return ""
 
     @property
     def trouble(self) -> str:
-        """Says what the report finds wrong with the managers; empty if nothing."""
+        """The reported problems with the managers, or an empty string."""
         found = self.tolerance
         if found is None or (found.meets_goal and not found.unreachable and not found.differences):
             return ""
         missing = [f"{one.zone} has {one.found} of {one.planned} managers" for one in found.differences]
-        missing += [f"{name} does not answer" for name in found.unreachable]
+        missing += [f"{name} is unreachable" for name in found.unreachable]
         return "; ".join(missing) or live.answer(found)
 
     @property
     def recent_complaints(self) -> dict[str, NodeReport]:
-        """The complaints that still hold: a node repeats hourly that its disk stays full."""
+        """The node reports that are still current. A node repeats its report hourly while it applies."""
         return {one: it for one, it in self.complaints.items() if self.now - it.at < COMPLAINT_SECONDS}
 
     @property
     def present_scaling(self) -> ScalingReport | None:
-        """The scaling report, while something follows its load."""
+        """The scaling report, if autoscaling is in use."""
         return self.scaling if self.scaling and is_present(self.scaling, self.now) else None
 
     def to_json(self) -> dict[str, Any]:
-        """Returns the document of `scripts/cluster status --json`."""
+        """Return the document for `quorate cluster status --json`."""
         tolerance = self.tolerance
         return {
             "schema": 1,
@@ -101,6 +98,7 @@ class ClusterState:
             "report_age_seconds": round(self.age, 1) if self.report else None,
             "report": asdict(self.report) if self.report else None,
             "tolerance": tolerance.to_json() if tolerance else None,
+            "warnings": [asdict(one) for one in self.report.warnings] if self.report else [],
             "request": asdict(self.request) if self.request else None,
             "groups": [{**asdict(one), "full": one.full} for one in self.groups],
             "complaints": {instance: asdict(report) for instance, report in self.recent_complaints.items()},
@@ -110,51 +108,59 @@ class ClusterState:
 
 
 def shown(state: ClusterState) -> str:
-    """Writes the state for people."""
-    return "\n".join(words.wrapped(line) if len(line) > WIDTH else line for line in _lines(state))
+    """Format the state as text."""
+    lines = [*_managers(state), *map(printable, _details(state))]
+    return "\n".join(words.wrapped(line) if len(line) > WIDTH else line for line in lines)
 
 
-def _lines(state: ClusterState) -> Iterator[str]:
+def _managers(state: ClusterState) -> Iterator[str]:
     report, tolerance = state.report, state.tolerance
     if report is None:
         yield f"{state.cluster}: no leader has reported yet"
     elif tolerance is not None:
-        yield f"{state.cluster}, as {report.leader} found it {_duration(state.age)} ago:"
+        yield f"{state.cluster}, reported by {report.leader} {_duration(state.age)} ago:"
         yield ""
         yield from live.shown(tolerance).splitlines()
         yield ""
+
+
+def _details(state: ClusterState) -> Iterator[str]:
+    if (report := state.report) is not None:
         yield from _workers(report)
         yield from (f"steward: {note}" for note in report.notes)
-        yield from (f"AWS did not answer the leader: {trouble}" for trouble in report.troubles)
+        yield from (f"error on the leader: {trouble}" for trouble in report.troubles)
         fragile = report.fragile
         if fragile.one_replica:
-            yield f"one node's loss would stop (one replica): {', '.join(fragile.one_replica)}"
+            yield f"a node failure would stop (one replica): {', '.join(fragile.one_replica)}"
         if fragile.one_zone:
-            yield f"one zone's loss would stop (all tasks in one zone): {', '.join(fragile.one_zone)}"
+            yield f"a zone outage would stop (all tasks in one zone): {', '.join(fragile.one_zone)}"
     if state.request is not None:
         request = state.request
-        yield f"open request: {request.subject} since {request.at} by {request.by}"
+        yield f"active request: {request.subject} since {request.at} by {request.by}"
     if state.present_scaling is not None:
         yield from explanations(state.present_scaling, SHOWN_DECISIONS)
     if state.scaling_unknown:
-        yield f"what follows its load is not known: {state.scaling_unknown}"
+        yield f"cannot read the autoscaling report: {state.scaling_unknown}"
     yield from _groups(state.groups)
     for instance, it in state.recent_complaints.items():
-        yield f"{instance} says: {it.failure} ({_duration(state.now - it.at)} ago)"
+        yield f"{instance} reports: {it.failure} ({_duration(state.now - it.at)} ago)"
     if state.complaints_unknown:
-        yield f"what the nodes say of themselves is not known: {state.complaints_unknown}"
+        yield f"cannot read the node reports: {state.complaints_unknown}"
     if state.outdated_unknown:
-        yield f"which nodes have a former image or template is not known: {state.outdated_unknown}"
+        yield f"cannot check for outdated nodes: {state.outdated_unknown}"
     for pool, instances in state.outdated.items():
-        behind = f"{words.count(len(instances), 'node')} of pool {pool} from a former image or template"
-        yield f"{behind}: {', '.join(instances)}. `scripts/cluster roll {pool}` replaces them"
+        behind = f"{words.count(len(instances), 'node')} in pool {pool} with an outdated image or template"
+        yield f"{behind}: {', '.join(instances)}. Replace them with `quorate cluster roll {pool}`"
+    if report is not None and report.warnings:
+        yield ""
+        yield from (f"warning: {one.message}" for one in report.warnings)
 
 
 def _workers(report: Report) -> Iterator[str]:
     for pool in report.pools:
         total = words.count(len(pool.nodes), "node")
-        yield f"pool {pool.name or 'unknown'}: {sum(pool.nodes.values())} of {total} take tasks"
-    yield from (f"takes no tasks: {name} ({reason})" for name, reason in report.resting.items())
+        yield f"pool {pool.name or 'unknown'}: {sum(pool.nodes.values())} of {total} schedulable"
+    yield from (f"unschedulable: {name} ({reason})" for name, reason in report.resting.items())
     yield from (
         f"no healthy target yet: {instance} ({reason})" for instance, reason in report.awaited.items()
     )
@@ -163,17 +169,17 @@ def _workers(report: Report) -> Iterator[str]:
 def _groups(groups: Sequence[GroupState]) -> Iterator[str]:
     lacking = [one for one in groups if not one.full]
     if not groups:
-        yield "AWS now: no Auto Scaling group of this cluster"
+        yield "AWS: no Auto Scaling groups found for this cluster"
     elif not lacking:
         total = words.count(sum(one.desired for one in groups), "instance")
-        yield f"AWS now: {words.count(len(groups), 'group')} with {total}, all in service"
+        yield f"AWS: {words.count(len(groups), 'group')} with {total}, all in service"
     for one in groups:
         if one.warm:
-            yield f"AWS now: {words.count(one.warm, 'instance')} of {one.name} in its warm pool"
+            yield f"AWS: {words.count(one.warm, 'instance')} of {one.name} in its warm pool"
     for one in lacking:
-        there = ", ".join(f"{count} {state}" for state, count in one.instances.items()) or "no instance"
+        there = ", ".join(f"{count} {state}" for state, count in one.instances.items()) or "no instances"
         why = f"; its last activity failed: {one.failure}" if one.failure else ""
-        yield f"AWS now: {one.name} should have {one.desired} in service: {there}{why}"
+        yield f"AWS: {one.name} should have {one.desired} in service: {there}{why}"
 
 
 def _duration(seconds: float) -> str:

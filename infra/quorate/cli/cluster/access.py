@@ -1,0 +1,48 @@
+"""Helpers for the subcommands that connect to a node: `shell`, `docker`, `context` and `proxy`."""
+
+from __future__ import annotations
+
+import argparse
+from collections.abc import Callable, Sequence
+from typing import TYPE_CHECKING
+
+from quorate.cli.cluster import common
+from quorate.cli.command import (
+    on_interrupt,
+)
+
+if TYPE_CHECKING:
+    from quorate.operations.cluster.find_nodes import RunningNode
+    from quorate.operations.cluster.request_table import RequestTable
+
+NODE = "Hostname, instance ID, IP address, slot, or `leader`"
+REQUIREMENTS = "Requires the OpenSSH client and the AWS session-manager-plugin."
+
+
+def connected(
+    handler: Callable[[RequestTable, argparse.Namespace], int],
+) -> Callable[[argparse.Namespace], int]:
+    """Return a handler that opens the selected cluster's table and passes it to `handler`."""
+
+    def handle(arguments: argparse.Namespace) -> int:
+        with on_interrupt("Commands that already reached the node are not undone"):
+            return handler(common.open_table(arguments), arguments)
+
+    return handle
+
+
+def split_arguments(argv: Sequence[str]) -> tuple[list[str], list[str]]:
+    """Split `argv` at the first `--` into Quorate's arguments and those to pass on."""
+    end = argv.index("--") if "--" in argv else len(argv)
+    return list(argv[:end]), list(argv[end + 1 :])
+
+
+def find_node(table: RequestTable, name: str) -> RunningNode:
+    """Resolve a NODE argument to exactly one running node."""
+    from quorate.operations.cluster.find_nodes import LEADER, named_node, running_nodes
+    from quorate.operations.cluster.leader_engine import leader_engine
+
+    if name != LEADER:
+        return named_node(name, running_nodes(table))
+    with leader_engine(table) as tunnel:
+        return tunnel.running_node

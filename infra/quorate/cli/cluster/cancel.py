@@ -1,0 +1,48 @@
+"""`quorate cluster cancel`: cancel the active request."""
+
+from __future__ import annotations
+
+import argparse
+import json
+from collections.abc import Sequence
+from dataclasses import asdict
+
+from quorate.cli.cluster import common
+from quorate.cli.cluster.follow import watch_request
+from quorate.cli.command import (
+    Parser,
+    printable,
+)
+from quorate.errors import HOLDS
+
+DESCRIPTION = """\
+Cancel the active request. No more tasks are moved, and nodes that the request
+paused become schedulable again."""
+EXAMPLES = """\
+quorate cluster cancel --check
+quorate cluster cancel"""
+
+
+def parser() -> Parser:
+    parser = common.new_parser("cancel", cancel, DESCRIPTION, EXAMPLES)
+    common.add_check(parser)
+    return parser
+
+
+def run(argv: Sequence[str]) -> int:
+    return cancel(parser().parse_args(argv))
+
+
+def cancel(arguments: argparse.Namespace) -> int:
+    from quorate.operations.cluster.follow import open_request
+
+    table = common.open_table(arguments)
+    request = open_request(table)
+    if not getattr(arguments, "check", False):
+        table.take_back(request)
+        watch_request(table, request, as_json=arguments.json)
+    elif arguments.json:
+        print(json.dumps({"schema": 1, "check": True, "request": asdict(request)}))
+    else:
+        print(printable(f"would cancel {request.subject}, requested by {request.by} at {request.at}"))
+    return HOLDS

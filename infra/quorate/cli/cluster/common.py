@@ -1,0 +1,80 @@
+"""The options that select a cluster, and helpers for every `quorate cluster` subcommand."""
+
+from __future__ import annotations
+
+import argparse
+import shlex
+from collections.abc import Callable, Sequence
+from typing import TYPE_CHECKING, Any
+
+from quorate.cli import command
+from quorate.cli.command import (
+    Parser,
+)
+from quorate.cli.options import duration
+
+if TYPE_CHECKING:
+    from quorate.operations.cluster.request_table import RequestTable
+
+PROGRAM = "quorate cluster"
+REQUEST_CONTINUES = (
+    f"The request continues. Watch it with `{PROGRAM} follow`, or stop it with `{PROGRAM} cancel`"
+)
+
+
+def new_parser(
+    name: str,
+    handler: Callable[[argparse.Namespace], int],
+    description: str,
+    examples: str,
+    notes: str = "",
+    *,
+    with_json: bool = True,
+) -> Parser:
+    """Return a subcommand's parser with the common options."""
+    parser = command.new_parser(f"{PROGRAM} {name}", description, examples, notes)
+    parser.set_defaults(handler=handler)
+    group = parser.add_argument_group("cluster selection")
+    group.add_argument("--cluster", metavar="NAME", help="Cluster name (default: from the current project)")
+    group.add_argument(
+        "--stack", dest="pulumi_stack", metavar="NAME", help="Pulumi stack (default: the selected stack)"
+    )
+    group.add_argument("--region", help="AWS region (default: from the stack or the AWS configuration)")
+    if with_json:
+        parser.add_argument("--json", action="store_true", help="Print the result as JSON")
+    return parser
+
+
+def add_timeout(parser: Parser, description: str) -> None:
+    parser.add_argument(
+        "--timeout", type=duration(), default=900.0, metavar="DURATION", help=f"{description} (default: 15m)"
+    )
+
+
+def add_check(parser: Parser) -> None:
+    parser.add_argument("--check", action="store_true", help="Show what would change without changing it")
+
+
+def target(arguments: argparse.Namespace) -> tuple[str, str | None]:
+    """Return the selected cluster and region."""
+    from quorate.operations.cluster.find_cluster import find_target
+
+    return find_target(*_selection(arguments).values())
+
+
+def open_table(arguments: argparse.Namespace) -> RequestTable:
+    """Return the request table of the selected cluster."""
+    from quorate.operations.cluster.request_table import RequestTable
+
+    return RequestTable(*target(arguments))
+
+
+def suggest(arguments: argparse.Namespace, *argv: str, passed_on: Sequence[str] = ()) -> str:
+    """Return a command for the user to copy. It is quoted for a shell and selects the same cluster."""
+    options = [word for option, value in _selection(arguments).items() if value for word in (option, value)]
+    return f"{PROGRAM} {shlex.join([*argv, *options, *(['--', *passed_on] if passed_on else [])])}"
+
+
+def _selection(arguments: argparse.Namespace) -> dict[str, Any]:
+    stack = getattr(arguments, "pulumi_stack", None)
+    return {"--cluster": arguments.cluster, "--region": arguments.region, "--stack": stack}

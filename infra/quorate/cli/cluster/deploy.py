@@ -1,0 +1,261 @@
+"""`quorate cluster deploy`: deploy a Compose file and wait for its services to converge."""
+
+from __future__ import annotations
+
+import argparse
+import json
+import sys
+from collections.abc import Sequence
+from contextlib import closing
+from dataclasses import asdict
+from typing import TYPE_CHECKING, Any
+
+from quorate.cli import output
+from quorate.cli.cluster import common
+from quorate.cli.command import (
+    Parser,
+    printable,
+)
+from quorate.errors import HOLDS, Failed, QuorateError, Unknown, UsageError
+
+if TYPE_CHECKING:
+    from quorate.operations.deploy.deploy_stack import ComposeFiles, DeployOutcome, StackDeploy
+    from quorate.operations.deploy.preview import DeployPreview
+    from quorate.operations.deploy.revisions import Revision
+    from quorate.placement import PlacementOutcome
+
+DESCRIPTION = """\
+Deploy Compose files as a Docker stack and wait until all services converge.
+First reports tasks that cannot be scheduled, and services that a zone outage
+would stop."""
+EXAMPLES = """\
+quorate cluster deploy shop shop.yaml --check
+quorate cluster deploy shop shop.yaml prod.yaml
+
+# List the stored revisions and roll back to one
+quorate cluster deploy shop --revisions
+quorate cluster deploy shop --revision 3"""
+NOTES = """\
+Requires the Docker CLI, the OpenSSH client and the AWS session-manager-plugin.
+
+exit codes: 0 all services converged; 1 refused or failed; 2 usage error or
+invalid Compose file; 3 no response from AWS or the swarm"""
+OLD_CLI = "`docker stack config` requires Docker CLI 23 or newer"
+ACTIONS = {
+    "create": "will be created",
+    "update": "will be updated",
+    "unchanged": "is unchanged",
+    "remove": "will be removed",
+    "leave": "is no longer defined and will be kept; --prune removes it",
+}
+
+
+def parser() -> Parser:
+    parser = common.new_parser("deploy", deploy, DESCRIPTION, EXAMPLES, NOTES)
+    parser.add_argument("stack", metavar="STACK", help="Docker stack name, the prefix of its service names")
+    files = parser.add_argument(
+        "files", nargs="+", metavar="FILE", help="Compose file; later files override earlier ones"
+    )
+    files.required = False  # With nargs="*", argparse would not accept a file after an option.
+    parser.add_argument("--revision", type=int, metavar="N", help="Deploy a stored revision")
+    parser.add_argument("--revisions", action="store_true", help="List the stored revisions")
+    common.add_check(parser)
+    parser.add_argument("--prune", action="store_true", help="Remove services that are no longer defined")
+    parser.add_argument("--force", action="store_true", help="Deploy even if tasks cannot be scheduled")
+    parser.add_argument(
+        "--with-registry-auth", action="store_true", help="Send your `docker login` credentials to the nodes"
+    )
+    common.add_timeout(parser, "Time to wait for the services to converge")
+    return parser
+
+
+def run(argv: Sequence[str]) -> int:
+    return deploy(parser().parse_args(argv))
+
+
+def deploy(arguments: argparse.Namespace) -> int:
+    from quorate.operations.deploy.docker_stack import check_stack_name
+
+    check_stack_name(arguments.stack)
+    if [bool(arguments.files), arguments.revision is not None, arguments.revisions].count(True) != 1:
+        raise UsageError(
+            "pass exactly one of FILE, --revision N and --revisions, for example: "
+            "quorate cluster deploy shop shop.yaml"
+        )
+    source = _read_files(arguments) if arguments.files else arguments.revision
+
+    from quorate.operations.cluster.leader_engine import leader_engine
+    from quorate.operations.deploy.deploy_stack import StackDeploy
+    from quorate.operations.deploy.leader_calls import LeaderCalls
+    from quorate.operations.deploy.revisions import read_revisions
+    from quorate.swarm.backoff import Deadline
+
+    table = common.open_table(arguments)
+    with closing(
+        LeaderCalls(lambda: leader_engine(table), lambda text: output.print_event(table.cluster, text))
+    ) as leader:
+        if arguments.revisions:
+            _show_revisions(leader.ask(lambda engine: read_revisions(engine, arguments.stack)), arguments)
+        else:
+            deadline = Deadline(arguments.timeout)
+            _carry_out(
+                StackDeploy(leader, arguments.stack, source, arguments.prune, deadline, output.print_event),
+                arguments,
+            )
+    return HOLDS
+
+
+def _read_files(arguments: argparse.Namespace) -> ComposeFiles:
+    from quorate.operations.cluster.leader_engine import require_docker
+    from quorate.operations.deploy.docker_stack import stack_config
+
+    require_docker()
+    printed = stack_config(arguments.files)
+
+    from quorate.operations.deploy.deploy_stack import ComposeFiles
+    from quorate.operations.deploy.stack_file import read_stack_file, read_version
+
+    if printed is None:
+        if arguments.check:
+            raise Unknown(f"--check cannot read the file: {OLD_CLI}. Upgrade it, or deploy without --check")
+        output.print_event(arguments.stack, f"changes and placement are not checked: {OLD_CLI}")
+        return ComposeFiles(arguments.files, None, arguments.with_registry_auth)
+    services = read_stack_file(arguments.stack, printed)
+    if not services:
+        raise UsageError(
+            f"{', '.join(arguments.files):.200} defines no services. To remove a stack, use `docker stack rm`"
+        )
+    for name, service in services.items():
+        if not service.image:
+            raise UsageError(
+                f"service {name:.80} has no image, and Swarm does not build images. Push one and set `image`"
+            )
+    return ComposeFiles(arguments.files, services, arguments.with_registry_auth, read_version(printed))
+
+
+def _carry_out(job: StackDeploy, arguments: argparse.Namespace) -> None:
+    """Check or deploy, and print the outcome and the rollback command even if the deployment fails."""
+    outcome, error = job.outcome, None
+    try:
+        if arguments.check:
+            job.check()
+            assert outcome.preview is not None
+            _approve(outcome.preview, arguments)
+        else:
+            job.run(lambda preview: _approve(preview, arguments))
+            _require_converged(outcome, arguments)
+    except QuorateError as raised:
+        error = raised
+    except KeyboardInterrupt:
+        back = _undo_command(outcome, arguments)
+        continues = "Swarm continues the submitted updates. Run the same command again to finish"
+        left = continues + (f". To roll back: {back}" if back else "")
+        raise KeyboardInterrupt(left if outcome.written else "No service was changed") from None
+    back = _undo_command(outcome, arguments)
+    if arguments.json:
+        print(json.dumps(_document(arguments.stack, outcome, back, error)))
+    else:
+        if error is None and not arguments.check:
+            print(f"{arguments.stack}: all services have converged (revision {outcome.revision})")
+        if back:
+            never = outcome.former is not None and not outcome.former.converged
+            print(f"To roll back{' (that revision was not seen to converge)' * never}: {back}", flush=True)
+    if error is not None:
+        raise error
+
+
+def _approve(preview: DeployPreview, arguments: argparse.Namespace) -> None:
+    """Print the preview. Raises Failed if tasks cannot be scheduled."""
+    lines = [
+        f"{one.service} {ACTIONS[one.action]}" + (f": {'; '.join(one.details)}" if one.details else "")
+        for one in preview.changes
+    ]
+    lines += [f"Cannot schedule {_waiting(one)}" for one in preview.unplaced]
+    lines += [
+        f"An outage of {zone} would stop {_waiting(one)}"
+        for zone, short in preview.zone_loss.items()
+        for one in short
+    ]
+    print(*map(printable, lines), sep="\n", file=sys.stderr if arguments.json else sys.stdout, flush=True)
+    if preview.unplaced and not arguments.force:
+        raise Failed(
+            f"{arguments.stack} does not fit, and nothing was changed: cannot schedule "
+            f"{_waiting(preview.unplaced[0])}. Reduce its requirements, add nodes with "
+            "`quorate cluster scale POOL=N`, or pass --force to deploy anyway"
+        )
+
+
+def _waiting(outcome: PlacementOutcome) -> str:
+    most = sorted(outcome.reasons, key=lambda refusal: -refusal[1])
+    reasons = ", ".join(f"{reason} on {nodes} node{'s' * (nodes != 1)}" for reason, nodes in most)
+    count = f"{outcome.wanted - outcome.placed} of {outcome.wanted} tasks of {outcome.service}"
+    return f"{count} ({reasons or 'no nodes available'})"
+
+
+def _require_converged(outcome: DeployOutcome, arguments: argparse.Namespace) -> None:
+    from quorate.operations.deploy.deploy_stack import progress_text
+
+    short = [one for one in outcome.services if one.state != "converged"]
+    if not short:
+        return
+    first = min(short, key=lambda one: one.state != "failed")
+    verdict = "has failed" if first.state == "failed" else f"did not converge in {arguments.timeout:g} s"
+    others = ", ".join(one.service for one in short if one is not first)
+    tasks = common.suggest(arguments, "docker", passed_on=["service", "ps", "--no-trunc", first.service])
+    raise Failed(
+        f"{first.service} {verdict}: {progress_text(first)}. {others and f'Also not converged: {others}. '}"
+        f"See `{tasks}` and the service's logs"
+    )
+
+
+def _undo_command(outcome: DeployOutcome, arguments: argparse.Namespace) -> str | None:
+    """Return the command that rolls this deployment back, or None if there is none."""
+    if not outcome.written:
+        return None
+    if outcome.former is not None:
+        revision = ["--revision", str(outcome.former.number), *(["--prune"] if outcome.added else [])]
+        return common.suggest(arguments, "deploy", arguments.stack, *revision)
+    if outcome.new_stack:
+        return common.suggest(arguments, "docker", passed_on=["stack", "rm", arguments.stack])
+    return None
+
+
+def _document(
+    stack: str, outcome: DeployOutcome, back: str | None, error: QuorateError | None
+) -> dict[str, Any]:
+    preview = outcome.preview
+    return {
+        "schema": 1,
+        "stack": stack,
+        "error": error and str(error),
+        "written": outcome.written,
+        "revision": outcome.revision,
+        "changes": preview and [asdict(change) for change in preview.changes],
+        "unplaced": preview and [one.to_json() for one in preview.unplaced],
+        "zone_loss": preview
+        and {zone: [one.to_json() for one in short] for zone, short in preview.zone_loss.items()},
+        "services": [asdict(progress) for progress in outcome.services],
+        "former_revision": outcome.former and outcome.former.number,
+        "way_back": back,
+    }
+
+
+def _show_revisions(revisions: list[Revision], arguments: argparse.Namespace) -> None:
+    from quorate.operations.deploy.preview import IMAGE
+    from quorate.swarm.stack_state import by_path
+
+    listed = []
+    for one in revisions:
+        images = {name: by_path(spec).get(IMAGE, "") for name, spec in sorted(one.specs.items())}
+        listed.append(
+            {"revision": one.number, "created": one.created, "converged": one.converged, "images": images}
+        )
+        if not arguments.json:
+            print(
+                f"{one.number}  {one.created}  {'converged' if one.converged else 'convergence not confirmed'}"
+            )
+            print("".join(f"    {name}  {image}\n" for name, image in images.items()), end="")
+    if arguments.json:
+        print(json.dumps(listed))
+    elif not revisions:
+        print(f"{arguments.stack} has no revisions: each deployment stores one")

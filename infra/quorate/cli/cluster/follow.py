@@ -1,0 +1,58 @@
+"""`quorate cluster follow`: show the progress of the active request."""
+
+from __future__ import annotations
+
+import argparse
+import json
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from quorate.cli import output
+from quorate.cli.cluster import common
+from quorate.cli.command import (
+    Parser,
+    complain,
+    on_interrupt,
+    printable,
+)
+from quorate.errors import DOES_NOT_HOLD, HOLDS
+
+if TYPE_CHECKING:
+    from quorate.contract.requests import Request
+    from quorate.operations.cluster.request_table import RequestTable
+
+DESCRIPTION = "Show the progress of the active request until it finishes."
+EXAMPLES = "quorate cluster follow"
+
+
+def parser() -> Parser:
+    parser = common.new_parser("follow", follow, DESCRIPTION, EXAMPLES)
+    return parser
+
+
+def run(argv: Sequence[str]) -> int:
+    return follow(parser().parse_args(argv))
+
+
+def follow(arguments: argparse.Namespace) -> int:
+    from quorate.operations.cluster.follow import open_request
+
+    table = common.open_table(arguments)
+    return watch_request(table, open_request(table), as_json=arguments.json)
+
+
+def watch_request(table: RequestTable, request: Request, *, as_json: bool) -> int:
+    """Print a request's events and its outcome, and return the exit code."""
+    from quorate.operations.cluster import follow as requests
+
+    with on_interrupt(common.REQUEST_CONTINUES):
+        answer = requests.follow(table, request, lambda one: output.print_event(one.about, one.text, one.at))
+    if as_json:
+        document = json.loads(answer.to_json())
+        print(json.dumps({**document, "kind": request.kind, "named": request.nodes or request.services}))
+    if not requests.succeeded(answer):
+        complain(common.PROGRAM, f"{request.subject}: {answer.state}: {answer.reason}")
+        return DOES_NOT_HOLD
+    if not as_json:
+        print(printable(f"{request.subject}: done"))
+    return HOLDS

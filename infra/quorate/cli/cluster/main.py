@@ -1,0 +1,68 @@
+"""`quorate cluster`: operate a running cluster."""
+
+from __future__ import annotations
+
+from typing import NoReturn
+
+from quorate.cli.cluster import common
+from quorate.cli.command import (
+    EXIT_CODES,
+    interrupt_on_sigterm,
+    run_command,
+)
+from quorate.cli.group import Group, Subcommand
+
+DESCRIPTION = """\
+Operate a running cluster using only AWS credentials.
+
+The steward on the leader runs drain, undrain and rebalance, so they continue
+if you interrupt the command. scale and roll run on this machine: after an
+interruption, repeat scale, or run roll with --resume."""
+EXAMPLES = """\
+quorate cluster status
+quorate cluster deploy shop shop.yaml
+quorate cluster drain ip-10-0-4-7 --check
+quorate cluster --cluster shop-prod --region eu-central-1 scale general=6"""
+NOTES = f"""\
+The cluster is the first of: --cluster or --stack, QUORATE_CLUSTER, the stack
+of the project in the working directory, and the running lab.
+
+{EXIT_CODES}"""
+
+COMMANDS = Group(
+    common.PROGRAM,
+    DESCRIPTION,
+    [
+        Subcommand("status", "quorate.cli.cluster.status", "Show the health of the cluster"),
+        Subcommand("deploy", "quorate.cli.cluster.deploy", "Deploy a Compose file and wait for it"),
+        Subcommand("drain", "quorate.cli.cluster.drain", "Move all tasks off nodes"),
+        Subcommand("undrain", "quorate.cli.cluster.undrain", "Make drained nodes schedulable again"),
+        Subcommand("rebalance", "quorate.cli.cluster.rebalance", "Spread tasks evenly", aliases=["level"]),
+        Subcommand("scale", "quorate.cli.cluster.scale", "Resize a worker pool"),
+        Subcommand("roll", "quorate.cli.cluster.roll", "Replace the outdated nodes of a worker pool"),
+        Subcommand("follow", "quorate.cli.cluster.follow", "Show the progress of the active request"),
+        Subcommand("cancel", "quorate.cli.cluster.cancel", "Cancel the active request"),
+        Subcommand("ingress", "quorate.cli.cluster.ingress", "Check load balancers and published ports"),
+        Subcommand("scaling", "quorate.cli.cluster.scaling", "Record or replay autoscaling metrics"),
+        Subcommand("advise", "quorate.cli.cluster.advise", "Recommend CPU and memory for services"),
+        Subcommand("rtt", "quorate.cli.cluster.rtt", "Show round-trip times between zones"),
+        Subcommand("shell", "quorate.cli.cluster.shell", "Open a shell or run a command on a node"),
+        Subcommand("docker", "quorate.cli.cluster.docker", "Run a Docker command against the cluster"),
+        Subcommand("context", "quorate.cli.cluster.context", "Create a Docker context for the cluster"),
+        Subcommand("proxy", "quorate.cli.cluster.proxy", "Act as an SSH ProxyCommand for a node"),
+    ],
+    EXAMPLES,
+    NOTES,
+)
+parser = build_parser = COMMANDS.parser
+run = COMMANDS.run
+
+
+def main() -> NoReturn:
+    """Run the command line of this process and exit."""
+    interrupt_on_sigterm()
+    run_command(common.PROGRAM, run)
+
+
+if __name__ == "__main__":
+    main()

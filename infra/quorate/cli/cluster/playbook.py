@@ -1,0 +1,113 @@
+"""Options and result handling for the subcommands that run an Ansible playbook."""
+
+from __future__ import annotations
+
+import argparse
+import json
+import sys
+from collections.abc import Mapping
+from typing import Any
+
+from quorate.cli.cluster import common
+from quorate.cli.command import (
+    Parser,
+    complain,
+    printable,
+)
+from quorate.cli.options import invalid_value
+from quorate.errors import HOLDS
+
+DRAIN_TIMEOUT = "Drain timeout. Tasks that have not moved stay on the node"
+
+
+def add_options(parser: Parser, timeout: str = DRAIN_TIMEOUT) -> None:
+    """Add the options of every playbook. `timeout` is the help for --timeout."""
+    common.add_timeout(parser, timeout)
+    common.add_check(parser)
+    parser.add_argument("-v", "--verbose", action="store_true", help="Also show Ansible's output")
+
+
+def add_nodes(parser: Parser) -> None:
+    parser.add_argument("nodes", nargs="+", metavar="NODE", help="Hostname, instance ID, slot or node ID")
+
+
+def add_interrupt(parser: Parser) -> None:
+    parser.add_argument(
+        "--interrupt",
+        action="store_true",
+        help="Allow brief downtime for services that cannot run an extra task, and for a listener that "
+        "loses its last target. Does not allow deleting volumes",
+    )
+
+
+def add_force(parser: Parser) -> None:
+    parser.add_argument("--force", action="store_true", help="Stop tasks that cannot run on any other node")
+
+
+def add_delete_volumes(parser: Parser) -> None:
+    parser.add_argument(
+        "--delete-volumes",
+        type=_volume,
+        nargs="*",
+        action="extend",
+        metavar="NAME",
+        help="Permanently delete local data on the terminated nodes: the named volumes and bind mounts, "
+        "or all of them if you give no name",
+    )
+
+
+def volume_consent(arguments: argparse.Namespace) -> dict[str, Any]:
+    """Return the playbook variables for --delete-volumes."""
+    names = getattr(arguments, "delete_volumes", None)
+    if names is None:
+        return {}
+    return {"delete_volumes": names} if names else {"delete_all_volumes": True}
+
+
+def execute(name: str, arguments: argparse.Namespace, *, resume_hint: str = "", **variables: Any) -> int:
+    """Run a playbook, print its result and return the exit code.
+
+    `resume_hint` is the message after Ctrl-C for an operation that stops with this process.
+    """
+    from quorate.operations.cluster.run_playbook import run_playbook
+
+    cluster, region = common.target(arguments)
+    try:
+        result, error = run_playbook(
+            name,
+            {**variables, "cluster": cluster, "region": region or "", "seconds": arguments.timeout},
+            check=arguments.check,
+            verbose=arguments.verbose,
+            say=lambda line: print(line, file=sys.stderr, flush=True),
+        )
+    except KeyboardInterrupt as interrupt:
+        message = resume_hint or str(interrupt) or common.REQUEST_CONTINUES
+        raise KeyboardInterrupt("Nothing was changed" if arguments.check else message) from None
+    document = result and (result.get("forecast") or result.get("answer"))
+    code = _print_result(result, document, as_json=arguments.json) if result and document else HOLDS
+    if error is not None and code == HOLDS:
+        raise error
+    return code
+
+
+def _print_result(result: Mapping[str, Any], document: Mapping[str, Any], *, as_json: bool) -> int:
+    from quorate.cli.cluster.render.forecast import shown
+    from quorate.contract.forecasts import read_forecast
+
+    code: int = result["exit_code"]
+    if as_json:
+        print(json.dumps({"schema": 1, **document}))
+    else:
+        outcome = result["msg"].split("\n") if code == HOLDS else []
+        forecast = shown(read_forecast(json.dumps(document))) if "forecast" in result else []
+        for line in (*outcome, *forecast):
+            print(printable(line), flush=True)
+    if code != HOLDS:
+        complain(common.PROGRAM, result["msg"])
+    return code
+
+
+def _volume(text: str) -> str:
+    if not text.strip():
+        raise invalid_value(text, "expected a volume name or the path of a bind mount")
+    return text

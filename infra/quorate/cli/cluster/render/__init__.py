@@ -1,0 +1,1 @@
+"""Formats status reports, forecasts and autoscaling replays for `quorate cluster`."""

@@ -1,0 +1,38 @@
+"""Format the forecast that `--check` prints."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from quorate.contract.forecasts import DrainForecast
+
+FATES = {
+    "moves": "would move without downtime",
+    "interrupted": "would stop briefly (--interrupt)",
+    "waits": "would have to finish first",
+    "ends": "would stop with the node",
+    "blocked": "would block the drain",
+    "nowhere": "would stop (--force)",
+}
+
+
+def shown(forecast: DrainForecast) -> list[str]:
+    """Return one line per service, followed by the notes and the effects of a zone outage."""
+    lines = [
+        f"{one.service}: {one.tasks} task{'s' * (one.tasks != 1)} {FATES.get(one.fate, one.fate)}"
+        + (f": {one.reason}" if one.reason else "")
+        for one in forecast.services
+    ]
+    if forecast.left_out:
+        lines.append(f"and {forecast.left_out} more services")
+    lines += forecast.notes
+    lines += [
+        f"After the drain, an outage of {zone} would leave tasks of {', '.join(names)} unschedulable"
+        for zone, names in forecast.unplaced.items()
+    ]
+    if any(one.fate == "moves" for one in forecast.services):
+        lines.append(
+            "A move updates the service, so `docker service rollback` will no longer undo your last update"
+        )
+    return lines

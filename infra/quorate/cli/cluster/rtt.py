@@ -1,0 +1,76 @@
+"""`quorate cluster rtt`: show the round-trip times between zones."""
+
+from __future__ import annotations
+
+import argparse
+import json
+import shlex
+import time
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from quorate.cli import output
+from quorate.cli.cluster import common
+from quorate.cli.command import (
+    Parser,
+)
+from quorate.errors import HOLDS, Unknown
+
+if TYPE_CHECKING:
+    from quorate.operations.cluster.latencies import ZoneLatencies
+    from quorate.operations.cluster.request_table import RequestTable
+
+DESCRIPTION = "Show the round-trip times between zones, as measured by the managers."
+EXAMPLES = """\
+quorate cluster rtt --out rtt.json
+quorate layout plan --managers 3-7 --from-aws --rtt rtt.json"""
+
+
+def parser() -> Parser:
+    parser = common.new_parser("rtt", rtt, DESCRIPTION, EXAMPLES)
+    parser.add_argument("--out", metavar="FILE", help="Also write the times to FILE, for the planner's --rtt")
+    return parser
+
+
+def run(argv: Sequence[str]) -> int:
+    return rtt(parser().parse_args(argv))
+
+
+def rtt(arguments: argparse.Namespace) -> int:
+    return report_latencies(common.open_table(arguments), arguments.out, as_json=arguments.json)
+
+
+def report_latencies(table: RequestTable, out: str | None, *, as_json: bool) -> int:
+    """Print the measurements and write them to the file `out`. Raises Unknown if any are missing."""
+    from quorate.cli.planner.files import write_whole
+    from quorate.operations.cluster.group_states import group_states
+    from quorate.operations.cluster.latencies import zone_latencies
+
+    report = table.report()
+    if report is None:
+        raise Unknown("no leader has reported yet, so the managers are unknown. Run `quorate cluster status`")
+    # Workers can write node reports too, so trust only the instances in manager slots.
+    groups = group_states(table.cluster, table.session)
+    slots = {table.names.slot_group(manager.slot) for manager in report.managers}
+    instances = [instance for group in groups if group.name in slots for instance in group.ids]
+    found = zone_latencies((one.zone for one in report.managers if one.zone), table.round_trips(instances))
+    document = json.dumps(found.to_json())
+    if out is not None:
+        write_whole(out, f"{document}\n")
+    print(document if as_json else _shown(found, out))
+    return HOLDS
+
+
+def _shown(found: ZoneLatencies, out: str | None) -> str:
+    rows = [
+        [zone, *(f"{one:.3f}" for one in times)]
+        for zone, times in zip(found.zones, found.milliseconds, strict=True)
+    ]
+    minutes = max(0.0, time.time() - found.at) / 60
+    lines = [f"Round-trip times in milliseconds, measured at most {minutes:.0f} min ago:", ""]
+    lines += output.table([["zone", *found.zones], *rows])
+    if found.assumed:
+        lines.append(f"estimated, because no pair of managers measured it: within {', '.join(found.assumed)}")
+    if out is not None:
+        lines.append(f"next: quorate layout plan --managers 3-7 --from-aws --rtt {shlex.quote(out)}")
+    return "\n".join(lines)

@@ -1,0 +1,141 @@
+"""`quorate cluster status`: show the health of the cluster."""
+
+from __future__ import annotations
+
+import argparse
+import json
+import sys
+import time
+from collections.abc import Iterator, Sequence
+from dataclasses import asdict, replace
+from typing import TYPE_CHECKING
+
+from quorate.cli import output
+from quorate.cli.cluster import common
+from quorate.cli.cluster.render.scaling import NO_LEADER, is_present, scaling_lines
+from quorate.cli.command import (
+    Parser,
+    complain,
+    printable,
+)
+from quorate.cli.options import duration
+from quorate.errors import DOES_NOT_HOLD, HOLDS, NOT_KNOWN, Unknown
+
+if TYPE_CHECKING:
+    from quorate.cli.cluster.render.status import ClusterState
+    from quorate.contract.scaling_reports import ScalingReport
+    from quorate.operations.cluster.request_table import RequestTable
+
+DESCRIPTION = """\
+Show managers, fault tolerance, pools and warnings from the leader's latest
+report, and the current state of the Auto Scaling groups."""
+EXAMPLES = """\
+quorate cluster status
+quorate cluster status --watch 10s
+quorate cluster status --scaling --json"""
+NOTES = """\
+exit codes: 0 the managers are healthy; 1 they are not; 3 no recent report.
+Warnings do not change the exit code."""
+
+
+def parser() -> Parser:
+    parser = common.new_parser("status", status, DESCRIPTION, EXAMPLES, NOTES)
+    parser.add_argument("--scaling", action="store_true", help="Show only autoscaling and its decisions")
+    parser.add_argument(
+        "--watch",
+        type=duration(),
+        nargs="?",
+        const=5.0,
+        metavar="INTERVAL",
+        help="Refresh until interrupted (default interval: 5s)",
+    )
+    return parser
+
+
+def run(argv: Sequence[str]) -> int:
+    return status(parser().parse_args(argv))
+
+
+def status(arguments: argparse.Namespace) -> int:
+    from quorate.cli.cluster.render.status import shown
+
+    table = common.open_table(arguments)
+    if arguments.scaling:
+        return show_scaling(table, watch=arguments.watch, as_json=arguments.json)
+    for clear in _refreshes(arguments.watch):
+        state = _state(table)
+        print(json.dumps(state.to_json()) if arguments.json else clear + shown(state), flush=True)
+    if state.unknown:
+        complain(common.PROGRAM, state.unknown)
+        return NOT_KNOWN
+    if state.trouble:
+        complain(common.PROGRAM, state.trouble)
+    return DOES_NOT_HOLD if state.trouble else HOLDS
+
+
+def show_scaling(table: RequestTable, *, watch: float | None, as_json: bool) -> int:
+    """Run `status --scaling`. The exit code is NOT_KNOWN if there is no current report."""
+    for clear in _refreshes(watch):
+        now = time.time()
+        report = table.scaling_report()
+        unknown = _scaling_unknown(table, report, now)
+        if report is not None and not unknown and not is_present(report, now):
+            report = None  # Autoscaling was turned off after this report.
+        if as_json:
+            document = {"schema": 1, "cluster": table.cluster, "known": not unknown}
+            age = round(max(0.0, now - report.at), 1) if report else None
+            print(json.dumps({**document, "report_age_seconds": age, "scaling": report and asdict(report)}))
+        else:
+            print(clear + "\n".join(map(printable, scaling_lines(table.cluster, report, now, unknown))))
+        sys.stdout.flush()
+    if unknown:
+        complain(common.PROGRAM, unknown)
+    return NOT_KNOWN if unknown else HOLDS
+
+
+def _refreshes(interval: float | None) -> Iterator[str]:
+    """Yield once, or at every `interval`. The value clears the screen when watching on a terminal."""
+    clear = "\033[2J\033[H" if interval and output.is_terminal(sys.stdout) else ""
+    yield clear
+    while interval:
+        time.sleep(interval)
+        yield clear
+
+
+def _state(table: RequestTable) -> ClusterState:
+    from quorate.cli.cluster.render.status import ClusterState
+    from quorate.operations.cluster.follow import find_open
+    from quorate.operations.cluster.group_states import group_states
+    from quorate.operations.cluster.roll_pool import outdated_by_pool
+
+    groups = group_states(table.cluster, table.session)
+    state = ClusterState(table.cluster, time.time(), table.report(), groups, find_open(table) or table.roll())
+    instances = [instance for group in groups for instance in group.ids]
+    # A failed read must not hide the rest of the status, which matters most during an outage.
+    try:
+        state = replace(state, complaints=table.node_reports(instances))
+    except Unknown as error:
+        state = replace(state, complaints_unknown=str(error))
+    try:
+        state = replace(state, scaling=table.scaling_report())
+    except Unknown as error:
+        state = replace(state, scaling_unknown=str(error))
+    try:
+        return replace(state, outdated=outdated_by_pool(table.cluster, table.session, groups))
+    except Unknown as error:
+        return replace(state, outdated_unknown=str(error))
+
+
+def _scaling_unknown(table: RequestTable, report: ScalingReport | None, now: float) -> str:
+    """Return why the autoscaling state is unknown. A leader with nothing to scale writes no such report."""
+    from quorate.contract.reports import OLD_SECONDS
+
+    if report is not None and is_present(report, now):
+        return ""
+    general = table.report()
+    if general is None or general.age(now) > OLD_SECONDS:
+        return f"no recent report: {NO_LEADER}"
+    # A leader that stops autoscaling writes a final empty report, unless it was replaced first.
+    if report is not None and not report.empty and report.epoch >= general.epoch:
+        return f"the last scaling report is {now - report.at:.0f} s old; check the leader's journal"
+    return ""

@@ -1,0 +1,31 @@
+"""`quorate cluster undrain`: make drained nodes schedulable again."""
+
+from __future__ import annotations
+
+import argparse
+from collections.abc import Sequence
+
+from quorate.cli.cluster import common, playbook
+from quorate.cli.command import (
+    Parser,
+)
+
+DESCRIPTION = """\
+Make drained nodes schedulable again. Running tasks do not move back until you
+run `quorate cluster rebalance`."""
+EXAMPLES = "quorate cluster undrain ip-10-0-4-7"
+
+
+def parser() -> Parser:
+    parser = common.new_parser("undrain", undrain, DESCRIPTION, EXAMPLES)
+    playbook.add_nodes(parser)
+    playbook.add_options(parser, "Time to wait for the nodes")
+    return parser
+
+
+def run(argv: Sequence[str]) -> int:
+    return undrain(parser().parse_args(argv))
+
+
+def undrain(arguments: argparse.Namespace) -> int:
+    return playbook.execute("undrain", arguments, nodes=arguments.nodes)

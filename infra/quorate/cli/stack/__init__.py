@@ -1,0 +1,1 @@
+"""`quorate stack`: one module per subcommand, registered in `main`."""

@@ -1,0 +1,76 @@
+"""`quorate stack adopt`: import the resources that a killed `pulumi up` created."""
+
+from __future__ import annotations
+
+import argparse
+import json
+import shutil
+import tempfile
+from collections.abc import Sequence
+from pathlib import Path
+
+from quorate.cli.command import Parser, new_parser, on_interrupt
+from quorate.errors import HOLDS, Failed
+
+DESCRIPTION = """\
+Find the resources that a killed `pulumi up` created but did not record, and
+import them into the stack's state so that `pulumi up` can continue. Nothing is
+changed without --yes."""
+EXAMPLES = """\
+quorate stack adopt --stack prod
+quorate stack adopt --stack prod --yes"""
+
+
+def parser() -> Parser:
+    parser = new_parser("quorate stack adopt", DESCRIPTION, EXAMPLES)
+    parser.set_defaults(handler=adopt)
+    parser.add_argument("--stack", metavar="NAME", help="Pulumi stack (default: the selected stack)")
+    parser.add_argument("--yes", action="store_true", help="Update the stack's state and refresh it")
+    parser.add_argument("--region", help="AWS region (default: the stack's aws:region)")
+    parser.add_argument("--json", action="store_true", help="Print the resource IDs by URN as JSON")
+    return parser
+
+
+def run(argv: Sequence[str]) -> int:
+    with on_interrupt("The stack's state is either unchanged or fully imported"):
+        return adopt(parser().parse_args(argv))
+
+
+def adopt(arguments: argparse.Namespace) -> int:
+    from boto3.session import Session
+
+    from quorate.operations.programs import output_of
+    from quorate.operations.stack.created_resources import CreatedResources
+    from quorate.operations.stack.interrupted_creates import name_of, repair
+
+    if shutil.which("pulumi") is None:
+        raise Failed("`pulumi` is not on PATH. Install it from https://www.pulumi.com/docs/install/")
+    pulumi = ["pulumi", "--non-interactive"]
+    stack = ["--stack", arguments.stack] if arguments.stack else []
+    state = json.loads(output_of([*pulumi, "stack", "export", *stack]))
+    region = arguments.region or output_of([*pulumi, "config", "get", "aws:region", *stack]).strip()
+    repaired = repair(state, CreatedResources(Session(region_name=region).client).find)
+    if arguments.json:
+        print(json.dumps({"schema": 1, "found": dict(repaired.found), "absent": list(repaired.absent)}))
+    else:
+        for urn, id_ in repaired.found.items():
+            print(f"{name_of(urn)}: found in AWS as {id_}")
+        for urn in repaired.absent:
+            print(f"{name_of(urn)}: not found in AWS; the next `pulumi up` creates it")
+        if not (repaired.found or repaired.absent):
+            print("No interrupted create operations found. Run `pulumi up`")
+    if not (repaired.found or repaired.absent):
+        return HOLDS
+    if not arguments.yes:
+        if not arguments.json:
+            print("Nothing was changed. Pass --yes to update and refresh the stack's state")
+        return HOLDS
+    with tempfile.TemporaryDirectory(prefix="quorate-stack-") as folder:
+        file = Path(folder) / "state.json"
+        file.touch(mode=0o600)
+        file.write_text(json.dumps(repaired.state))
+        output_of([*pulumi, "stack", "import", *stack, "--file", file])
+    output_of([*pulumi, "refresh", *stack, "--yes", "--skip-preview"])
+    if not arguments.json:
+        print("The stack's state was updated. Run `pulumi up`")
+    return HOLDS
