@@ -1,14 +1,22 @@
-"""A stack that an older program laid out is taken over by this one as it is."""
+"""`pulumi up` on the stack of a released version replaces nothing, and its nodes can still read it."""
 
 from __future__ import annotations
 
+import json
+from base64 import b64decode
 from collections.abc import Callable
+from functools import partial
 from pathlib import Path
 from typing import Any
 
-from ....older_programs import program_of
+import pytest
+
+from quorate_lab.cloud import Cloud
+
+from .... import recorded_stacks
 from .conftest import Stack
 from .living_cluster import LivingCluster
+from .node_calls import SESSION
 
 ROOT = Path(__file__).resolve().parents[4]
 SLOTS = [f"manager-use1-az{number}" for number in ("1-1", "1-2", "2-1", "2-2", "4-1")]
@@ -25,30 +33,43 @@ CHANGED = {
         [*SLOTS, "rendezvous-table", "network-dynamodb", "network-s3", *UPDATED_SINCE_SHARED_ROLE]
     ),
 }
-"""What CHANGELOG.md names since then: hooks as resources, retained managers, reports of nodes."""
+"""Changes since 87ab50c: hooks as resources, retained managers, node reports."""
+CHANGED_SINCE_299A3EC = {}
 
 
-def test_nothing_is_replaced_and_nothing_changes_but_what_the_changelog_names(
-    tmp_path: Path, cloud: Any, boto: Callable[[str], Any]
-) -> None:
-    """Given a stack that two older programs laid out, before and after it has lived and was refreshed."""
-    state = tmp_path / "state.json"
-    assert set(Stack(program_of("87ab50c", tmp_path / "first"), state, cloud).up()) == {"create"}
-    older = Stack(program_of("52d9d71", tmp_path / "second"), state, cloud)
-    assert older.up() == {"update": ["identity-manager"]}
-    today = Stack(ROOT, state, cloud)
-    assert today.preview() == CHANGED
+@pytest.mark.parametrize(("release", "expected"), [("87ab50c", CHANGED), ("299a3ec", CHANGED_SINCE_299A3EC)])
+def test_an_upgrade_makes_only_the_documented_changes(release, expected, tmp_path):
+    with Cloud() as cloud:
+        keys = {"aws_access_key_id": "witness", "aws_secret_access_key": "witness"}
+        boto = partial(SESSION.client, region_name=cloud.region, endpoint_url=cloud.endpoint, **keys)
+        stack = Stack(ROOT, tmp_path / "state.json", cloud)
+        config = recorded_stacks.provision(release, stack.state, cloud.endpoint, cloud.nonce)
+        assert stack.preview(**config) == expected
+        LivingCluster(boto).write(1)
+        stack.run().refresh()
+        nodes, documents = instances(boto), node_documents(boto)
 
-    LivingCluster(boto).write(1)
-    older.run().refresh()
-    nodes = instances(boto)
+        assert stack.up(**config) == expected
 
-    assert today.up() == CHANGED
-    assert today.preview() == {}
-    assert instances(boto) == nodes
-    # The lab's stack is not protected, and others are unless they say so.
-    protected = ["identity-token", "identity-volumes", "rendezvous-table"]
-    assert today.preview(quorate__protect="true") == {"update": protected}
+        assert stack.preview(**config) == {}
+        assert instances(boto) == nodes
+        # Running nodes keep the released agent, which must find the documents that it knows.
+        assert node_documents(boto) == documents
+        unprotected = [] if config else ["identity-token", "identity-volumes", "rendezvous-table"]
+        protecting = stack.preview(**config | {"quorate:protect": "true"})
+        assert protecting == ({"update": unprotected} if unprotected else {})
+
+
+def node_documents(boto):
+    """Return the plan, and the user data of each launch template."""
+    ec2 = boto("ec2")
+    plan = boto("dynamodb").get_item(TableName="quorate-lab", Key={"id": {"S": "plan"}})["Item"]
+    documents = {"plan": json.loads(plan["document"]["S"])}
+    for template in ec2.describe_launch_templates()["LaunchTemplates"]:
+        name = template["LaunchTemplateName"]
+        latest = ec2.describe_launch_template_versions(LaunchTemplateName=name, Versions=["$Latest"])
+        documents[name] = b64decode(latest["LaunchTemplateVersions"][0]["LaunchTemplateData"]["UserData"])
+    return documents
 
 
 def instances(boto: Callable[[str], Any]) -> dict[str, str]:

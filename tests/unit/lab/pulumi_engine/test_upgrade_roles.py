@@ -2,28 +2,19 @@
 
 from __future__ import annotations
 
-import json
 from pathlib import Path
 
 import pytest
 
 from quorate_lab.cloud import Cloud
 
-from ....older_programs import program_of
+from ....recorded_stacks import provision
 from .conftest import Stack
 from .node_calls import SESSION, NodeCalls
 
 ROOT = Path(__file__).resolve().parents[4]
-SHARED_ROLE = "2d09a20"
-"""The last commit whose launch templates named the shared role."""
 POOL = "quorate-lab-worker-general"
 IDLE_ENDPOINTS = [f"endpoints-{name}" for name in ("ec2messages", "ecr-api", "ecr-dkr", "kms", "logs", "sqs")]
-SMALL = {
-    "quorate__managers": "1",
-    "quorate__survive": "none",
-    "quorate__zones": '["use1-az1"]',
-    "quorate__workers": json.dumps([{"name": "general", "min": 1, "max": 2, "instanceTypes": ["t3.small"]}]),
-}
 
 
 @pytest.mark.parametrize(
@@ -34,10 +25,10 @@ SMALL = {
 def test_an_old_worker_still_answers_its_hook_and_a_new_one_has_its_pool_s_role(
     tmp_path: Path, egress: str, deleted: list[str]
 ) -> None:
-    config, state = {**SMALL, "quorate__egress": egress}, tmp_path / "state.json"
+    state = tmp_path / "state.json"
     with Cloud() as cloud:
         calls, today = NodeCalls(cloud), Stack(ROOT, state, cloud)
-        Stack(program_of(SHARED_ROLE, tmp_path / "program"), state, cloud).up(**config)
+        config = provision(f"87ab50c-{egress}", state, cloud.endpoint, cloud.nonce)
         (old,) = calls.waiting(POOL)
 
         changed = today.up(**config)

@@ -1,0 +1,2 @@
+name: quorate
+runtime: python
