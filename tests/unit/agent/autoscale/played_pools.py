@@ -17,14 +17,17 @@ from quorate.agent.steward.actions import Memory
 from quorate.agent.steward.apply import Applier, Leadership
 from quorate.agent.steward.autoscale.pool_scaler import PoolScaler
 from quorate.agent.steward.autoscale.scaling_report import DecisionLog
+from quorate.agent.steward.data.collector import InventoryCollector
 from quorate.agent.steward.decide import decide
+from quorate.contract.inventory import LocalMount, MountKind, write_inventory
 from quorate.contract.listeners import PlannedListener
-from quorate.contract.plan import Plan, PlannedPool, PlannedSlot
+from quorate.contract.plan import Plan, PlannedPool, PlannedSlot, PoolVolumes
 from quorate.contract.pool_scaling import AutoscaledPool, NodeType, PoolHold
 from quorate.contract.requests import Request, StewardAnswer
 from quorate.errors import Unknown
 from quorate.swarm.demand import Demand, PendingTask, read_demand, read_pending
 from quorate.swarm.engine import read_node
+from quorate.swarm.http_pages import FetchedPage
 from quorate.swarm.ingress_state import IngressState
 from quorate.swarm.services import SwarmService, Workload, read_service, read_task
 from quorate.swarm.snapshot import Group, GroupInstance, Instance, Node, Requests, Snapshot
@@ -61,6 +64,8 @@ class Fleet:
     fault: str = ""
     suspended: frozenset[str] = frozenset()
     failed_at: float = -1.0
+    disposable: tuple[str, ...] = ()
+    replicated: tuple[str, ...] = ()
 
     @property
     def group(self) -> str:
@@ -109,6 +114,8 @@ class PlayedPools:
         self.aws_answers, self.cut_off = True, False
         self.stale_groups: dict[str, Group] | None = None
         self.passes_check: Callable[[Member], bool] | None = None  # None: there is no load balancer
+        self.stored = {}
+        self.deleted: list[str] = []  # the volumes of the instances that the leader terminated
         self._numbers, self._news = count(1), False
         for zone in ZONES:
             self._join(self._launch(f"q-manager-{zone}-1", zone), Fleet()).manager = True
@@ -126,6 +133,7 @@ class PlayedPools:
         journal, clock = Journal("steward", quiet=True), lambda: self.now
         self.log, self.memory = DecisionLog(journal), Memory()
         self.scaler = PoolScaler(me, me, me, self.log, clock)
+        self.collector = InventoryCollector(me, me, journal, clock, self._fetch, lambda work: work())
         self._applier = Applier(me, me, me, me, journal, Leadership(me, me, journal), clock)
         self._next_look = self._next_wake = self.now
 
@@ -217,7 +225,14 @@ class PlayedPools:
         for one in self.fleets.values():
             group = Group(one.group, one.desired, listed(one.group), largest=one.most, smallest=one.least)
             stopped = "by a user" if "Launch" in one.suspended else None
-            groups.append(replace(group, suspended=one.suspended, launches_nothing=stopped))
+            groups.append(
+                replace(
+                    group,
+                    suspended=one.suspended | {"AZRebalance"},
+                    zones=one.zones,
+                    launches_nothing=stopped,
+                )
+            )
         return {group.name: group for group in groups}
 
     # The leader's loop
@@ -257,6 +272,7 @@ class PlayedPools:
             slots=tuple(PlannedSlot(f"manager-{zone}-1", zone, f"q-manager-{zone}-1") for zone in ZONES),
             pools=tuple(PlannedPool(one.name, one.group, one.labels) for one in self.fleets.values()),
             autoscaled=tuple(one.planned() for one in self.fleets.values() if one.autoscale),
+            pool_volumes=tuple(PoolVolumes(f.name, f.disposable, f.replicated) for f in self.fleets.values()),
             drain_seconds=120,
             listeners=(LISTENER,) if self.passes_check else (),
             launch_hook="launch",
@@ -282,10 +298,13 @@ class PlayedPools:
         return Workload(tuple(read_service(app.raw()) for app in apps), tuple(tasks))
 
     def _make_pass(self) -> None:
-        self._last = self.scaler.with_demand(self.snapshot())
+        self._last = self.scaler.with_demand(self.collector.attach(self.snapshot()))
         decision = decide(self._last, self.memory)
         self._applier.apply(self._last, decision)
-        self.scaler.record(decision, self._applier.done)
+        self.scaler.record(decision, self._applier.applied)
+        self.collector.step(self._last, decision.refresh_inventories, 1)
+        self.warnings = "\n".join(one.message for one in decision.warnings)
+        assert "skipped" not in self.warnings, self.warnings
         self.memory = decision.memory
         self._next_look, self._next_wake = self.now + decision.look_again, self.now + WAKE_SECONDS
 
@@ -295,7 +314,31 @@ class PlayedPools:
         self._next_wake = self.now + WAKE_SECONDS
         return self.scaler.step(self._last)
 
+    # The nodes' inventories, and their store
+
+    def _fetch(self, addresses):
+        pages = {}
+        for node in self.swarm.nodes.values():
+            mounts = [LocalMount(MountKind.VOLUME, name, (user,)) for name, user in node.volumes.items()]
+            trouble = node.sampler if node.ready else "timed out"
+            pages[node.address] = FetchedPage(
+                b"" if trouble else write_inventory(mounts).encode(), 0, trouble
+            )
+        return [pages.get(address, FetchedPage(trouble="timed out")) for address in addresses]
+
+    def load(self):
+        return dict(self.stored)
+
+    def save(self, nodes, epoch):
+        self.stored = dict(nodes)
+
     # The engine, as the leader calls it
+
+    def services(self):
+        return [read_service(app.raw()) for app in self.swarm.apps.values()]
+
+    def tasks(self, *, services):
+        return [read_task(task.raw()) for name in services for task in self.swarm.apps[name].tasks]
 
     def demand(self) -> Demand:
         apps = self.swarm.apps.values()
@@ -337,7 +380,7 @@ class PlayedPools:
     # AWS and the table, as the leader calls them
 
     def set_desired(self, group: str, desired: int) -> None:
-        (fleet,) = (one for one in self.fleets.values() if one.group == group and one.autoscale)
+        (fleet,) = (one for one in self.fleets.values() if one.group == group)
         assert fleet.least <= desired <= fleet.most
         assert desired >= len(self.staying(fleet.name)), "AWS would choose an instance that ends"
         fleet.desired = desired
@@ -345,10 +388,12 @@ class PlayedPools:
 
     def end_instance(self, instance: str, *, replaced: bool) -> None:
         machine, node = self.machines[instance], self.swarm.nodes.get(instance)
-        (fleet,) = (one for one in self.fleets.values() if one.group == machine.group and one.autoscale)
+        (fleet,) = (one for one in self.fleets.values() if one.group == machine.group)
         assert machine.lifecycle != "Terminating:Wait" and not machine.protected
         assert "Terminate" not in fleet.suspended and (replaced or fleet.desired > fleet.least)
-        assert node is None or (node.availability == "drain" and not node.tasks), "it ends before its drain"
+        if node is not None:
+            assert not node.tasks and (node.availability == "drain" or not node.ready), "it was not drained"
+            self.deleted += node.volumes
         machine.lifecycle, machine.fault = "Terminating:Wait", ""
         fleet.desired -= not replaced
         self.calls.append((self.now, fleet.name, instance))
@@ -364,6 +409,8 @@ class PlayedPools:
     def heartbeat(self, hook: str, group: str, instance: str) -> None: ...
 
     def mark_unhealthy(self, instance: str) -> None:
+        assert not self.machines[instance].protected
+        self.deleted += self.swarm.nodes[instance].volumes if instance in self.swarm.nodes else ()
         self.machines[instance].lifecycle = "Terminating:Wait"
 
     def read_holds(self, pools: Sequence[str]) -> tuple[dict[str, PoolHold], Request | None]:

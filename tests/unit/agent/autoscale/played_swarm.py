@@ -32,6 +32,8 @@ class Member:
     tasks: list[Replica] = field(default_factory=list)
     used_cpus: float = 0.0
     used_memory: float = 0.0
+    volumes: dict[str, str] = field(default_factory=dict)  # by name, the service that wrote to each
+    sampler: str = ""  # why it returns no inventory
 
     def raw(self) -> dict[str, Any]:
         resources = {"NanoCPUs": int(self.cpus * 1e9), "MemoryBytes": int(self.memory * GIB)}
@@ -141,6 +143,7 @@ class PlayedSwarm:
         host_port: int = 0,
         order: str = "start-first",
         labels: dict[str, str] | None = None,
+        mounts: tuple[dict[str, Any], ...] = (),
     ) -> App:
         """Creates a service, a global one without `replicas`, or gives one another spec."""
         placement = {"Constraints": [constraint] if constraint else [], "MaxReplicas": most_a_node}
@@ -151,6 +154,8 @@ class PlayedSwarm:
             "TaskTemplate": {**reservations(cpus, memory), "Placement": placement},
             "UpdateConfig": {"Order": order},
         }
+        if mounts:
+            spec["TaskTemplate"]["ContainerSpec"] = {"Mounts": list(mounts)}
         if host_port:
             spec["EndpointSpec"] = {"Ports": [{"PublishMode": "host", "PublishedPort": host_port}]}
         app = self.apps.setdefault(name, App(name, spec))
@@ -254,5 +259,8 @@ class PlayedSwarm:
     def _run(task: Replica, node: Member) -> None:
         task.node, (task.cpus, task.memory) = node, task.app.reserved
         node.tasks.append(task)
+        for mount in task.app.spec["TaskTemplate"].get("ContainerSpec", {}).get("Mounts", ()):
+            if mount["Type"] == "volume":
+                node.volumes[mount["Source"]] = task.app.name
         node.used_cpus += task.cpus
         node.used_memory += task.memory

@@ -81,6 +81,45 @@ def test_after_any_load_nothing_curable_is_pending_no_task_was_stopped_and_the_p
     assert cluster.swarm.stopped == 0
 
 
+EVENTS = ["volume", "protect", "sampler fails", "node fails", "election", "load", "zones"]
+
+
+@settings(max_examples=settings().max_examples // 5)
+@given(
+    autoscale=st.booleans(),
+    events=st.lists(
+        st.tuples(st.sampled_from(EVENTS), st.integers(0, 11), st.sampled_from([1, 4, 50, 150])), max_size=8
+    ),
+)
+def test_the_leader_never_terminates_an_instance_with_data_or_protection(autoscale, events) -> None:
+    cluster = PlayedPools(Fleet(desired=7, least=2, unneeded=20, autoscale=autoscale))
+    cluster.swarm.deploy("web", 4, cpus=0.5)
+    cluster.workers()[0].volumes["first"] = "removed"
+    cluster.run(75)
+    for event, number, seconds in events:
+        if not (ready := [node for node in cluster.workers() if node.ready and not node.sampler]):
+            break
+        node = ready[number % len(ready)]
+        if event == "volume":
+            node.volumes[f"data-{number}"] = "removed"
+        elif event == "protect":
+            cluster.machines[node.id].protected = True
+        elif event == "sampler fails":
+            node.sampler, node.volumes["unseen"] = "connection refused", "removed"
+        elif event == "node fails":
+            cluster.run(45)  # a volume that no task uses is known from the next routine poll
+            cluster.silence([node])
+        elif event == "election":
+            cluster.elect()
+        elif event == "load":
+            cluster.swarm.scale("web", 2 * number + 2)
+        else:
+            cluster.fleets["web"].zones = ("a", "b", "c")[number % 3 :]
+        cluster.run(seconds)
+    cluster.run(300)
+    assert not cluster.deleted and cluster.swarm.stopped == 0
+
+
 def thousand_nodes(seed: int) -> PlayedPools:
     """Returns 1,000 workers with 20,000 tasks of 200 services, under a leader that may act."""
     draw = random.Random(seed)

@@ -195,8 +195,29 @@ def test_an_instance_is_ended_once_although_aws_shows_it_in_service_for_a_while(
     assert [call[2] for call in cluster.calls].count(instance) == 1
 
 
-def open_request(cluster: PlayedPools) -> None:
-    cluster.roll = Request("r", "roll", ("other",), by="ana", at="noon")
+def test_a_roll_halts_scale_in_only_in_its_own_pool() -> None:
+    cluster = PlayedPools(Fleet("rolled", 3, unneeded=30), Fleet(desired=6, least=3, unneeded=30))
+    cluster.swarm.deploy(
+        "job", 1, constraint="node.labels.quorate.pool==rolled", labels={"quorate.drain": "hold"}
+    )
+    cluster.run(5)
+    cluster.roll = Request("r", "roll", ("rolled",), by="ana", at="noon")
+    cluster.requests = Requests(Request("d", "drain", (cluster.swarm.apps["job"].tasks[0].node.id,)))
+    cluster.run(150)
+    assert cluster.requests.open and cluster.sizes() == {"rolled": 3, "web": 3}
+    cluster.requests = Requests()
+    cluster.run(100)
+    assert cluster.sizes()["rolled"] == 3 and "the roll of rolled by ana is open since noon" in cluster.said()
+
+
+def test_failed_drains_back_off_and_scale_in_resumes_once_they_can_succeed() -> None:
+    cluster = half_empty(Fleet(desired=6, unneeded=30), tasks=6)
+    cluster.swarm.apps["shop"].refused = True
+    cluster.run(1900)
+    assert cluster.said().count("its tasks move") == 2 and "after a failed drain" in cluster.said()
+    cluster.swarm.apps["shop"].refused = False
+    cluster.until(lambda: cluster.calls, 600)
+    assert not cluster.memory.pools.scale_in_retry
 
 
 def silence_three(cluster: PlayedPools) -> None:
@@ -208,10 +229,9 @@ def silence_three(cluster: PlayedPools) -> None:
     ("trouble", "words"),
     [
         (lambda cluster: cluster.lose_zone("c"), "zone c is out"),
-        (open_request, "the roll of other by ana is open since noon"),
         (silence_three, "3 of 8 workers are silent"),
     ],
-    ids=["zone", "request", "silent"],
+    ids=["zone", "silent"],
 )
 def test_giving_back_halts_and_says_why(trouble: Callable[[PlayedPools], None], words: str) -> None:
     cluster = half_empty(Fleet(desired=8, unneeded=60), tasks=2)

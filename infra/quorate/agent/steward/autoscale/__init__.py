@@ -14,6 +14,8 @@ scale_pools.py     the rule: buying, then giving back, and what halts each
 pool_view.py       what a pool has, what it expects, and what it can deliver
 buy_nodes.py       nodes asked for, and launches taken back that failed
 give_back_nodes.py  unneeded nodes, from the first look to the end of their instances
+rebalance.py       evens out every pool across its zones
+removal.py         the checks that scale-in and rebalancing share
 explain_pools.py   the lines about all of it
 
 The arithmetic is in `quorate.scaling` and `quorate.placement`.

@@ -8,6 +8,8 @@ from dataclasses import replace
 from quorate.agent.steward.actions import Draft, EndInstance, SetDesired
 from quorate.agent.steward.autoscale.explain_pools import explain_purchase
 from quorate.agent.steward.autoscale.pool_view import PoolView
+from quorate.agent.steward.autoscale.removal import may_lower_capacity
+from quorate.agent.steward.data.gate import Gate
 from quorate.agent.steward.pool_memory import PoolMemory
 from quorate.contract.hook_times import LAUNCH_SECONDS
 from quorate.placement.purchase import NodePurchase
@@ -34,7 +36,11 @@ def buy_nodes(
 
 
 def take_back_launches(
-    pools: Sequence[PoolView], purchase: NodePurchase, memory: PoolMemory, draft: Draft
+    pools: Sequence[PoolView],
+    purchase: NodePurchase,
+    memory: PoolMemory,
+    draft: Draft,
+    gate: Gate | None = None,
 ) -> PoolMemory:
     """End instances that never became nodes, and stop asking a failing pool for what others have delivered.
 
@@ -44,12 +50,14 @@ def take_back_launches(
     for pool in pools:
         if pool.hold or pool.in_doubt or purchase.nodes or pool.name in memory.asked:
             continue
-        size, needed = pool.size, pool.name in purchase.short
+        size, needed = pool.size, pool.name in {*purchase.short, *(draft.before.awaited_successors or ())}
         if pool.failure and not needed and size.launched < size.desired:
             reason = f"{size.desired} -> {size.launched} nodes: no task waits for them, and {pool.failure}"
-            draft.do(SetDesired(pool.name, pool.group.name, size.launched, reason))
+            if gate is None or may_lower_capacity(gate, size.unprotected):
+                draft.do(SetDesired(pool.name, pool.group.name, size.launched, reason))
             continue
         late = sorted(pool.newcomers if pool.stalled and not needed else pool.overdue)
+        late = [one for one in late if gate is None or gate.check(one).allowed]
         for number, instance in enumerate(one for one in late if one in size.unprotected):
             # What is still needed is launched anew, and so is what the group's min asks for.
             replaced = needed or number >= size.above_minimum

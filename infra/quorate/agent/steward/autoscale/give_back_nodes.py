@@ -1,6 +1,6 @@
 """Gives back nodes that have been unneeded for long enough, in the order of `scripts/cluster scale`.
 
-The group is asked first whether it lets the node go. Then the node is drained as any other, and once it is
+The group and the termination gate are asked first. Then the node is drained as any other, and once it is
 empty, and still unneeded, exactly its instance ends. Whatever comes between gives the node its tasks back.
 
 A label marks the node meanwhile. By it a new leader tells such a node from one that a person has drained,
@@ -9,29 +9,26 @@ and makes it active again: it has not seen the node unneeded itself.
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
+from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from quorate.agent.steward.actions import Draft, EndInstance, MarkUnneeded
 from quorate.agent.steward.autoscale.explain_pools import counted, explain_shortage
 from quorate.agent.steward.autoscale.pool_view import PoolView, is_ending
-from quorate.agent.steward.ingress.targets_view import TargetsView, leaving_seconds
+from quorate.agent.steward.autoscale.removal import FORCE_SECONDS, Removal
 from quorate.agent.steward.move_tasks import Moves, drain_until
-from quorate.agent.steward.pool_memory import PoolMemory
+from quorate.agent.steward.pool_memory import PoolMemory, Retry
 from quorate.agent.steward.view import ClusterView
 from quorate.contract.labels import LABEL_POOL, LABEL_UNNEEDED
 from quorate.errors import Failed
 from quorate.placement.purchase import NodePurchase
 from quorate.placement.simulation import Simulation
 from quorate.placement.unneeded import UnneededNodes, find_unneeded, shortage_without
-from quorate.swarm.ingress_state import HEALTHY
-from quorate.swarm.services import HALTED, UPDATING, Leaving, SwarmService, fate_on_drain
 from quorate.swarm.snapshot import Node
 
 SHARE_AT_ONCE = 10  # one of so many workers leaves at a time
 MOST_AT_ONCE = 10
-FORCE_SECONDS = 60.0  # after its time, at which `Moves` would drain a node by force: it is called off before
 
 
 class GivingBack:
@@ -39,17 +36,16 @@ class GivingBack:
 
     def __init__(self, view: ClusterView, moves: Moves, draft: Draft) -> None:
         self._view, self._moves, self._draft = view, moves, draft
-        self._nodes = {node.id: node for node in view.snapshot.nodes}
-        self._drain_seconds = view.plan.drain_seconds + leaving_seconds(view.plan)
-        self._pinned: dict[str, str] = {}
-        self._updating: set[str] = set()
+        self._removal = Removal(view, moves, draft)
+        self._nodes = self._removal.nodes
+        self._refused: dict[str, str] = {}
         self._barred: dict[str, str] = {}
 
     def find(self, pools: Sequence[PoolView], purchase: NodePurchase, memory: PoolMemory) -> PoolMemory:
         """Go on with the search for unneeded nodes, and remember since when each has been one."""
-        self._read_services()
-        self._read_targets()
-        self._barred = {pool.name: words for pool in pools if (words := _reason_to_stay(pool, purchase))}
+        for pool in pools:
+            if reason := self.busy(pool.name, memory) or _reason_to_stay(pool, purchase):
+                self._barred[pool.name] = reason
         most = {pool.name: pool.size.above_minimum for pool in pools if pool.name not in self._barred}
         movable = [node for pool in pools if pool.name in most for node in self._movable(pool, memory)]
         search = UnneededNodes(verified=True)
@@ -64,17 +60,20 @@ class GivingBack:
         by_name, leaving = {pool.name: pool for pool in pools}, dict(memory.leaving)
         workers = sum(not node.member for node in self._nodes.values())
         most = max(1, min(MOST_AT_ONCE, workers // SHARE_AT_ONCE))
-        waiting: set[str] = set()
+        waiting = {pool for pool, retry in memory.scale_in_retry.items() if retry.at > self._draft.now}
         for node in (self._nodes[one] for one in memory.search.nodes if one not in leaving):
             pool = by_name[node.labels[LABEL_POOL]]
             left = memory.unneeded_since[node.id] + pool.planned.unneeded_seconds - self._draft.now
             if left > 0 or not memory.search.verified:
                 self._draft.look_within(max(left, 1.0))
-            if left > 0 or node.id in self._updating:
+            if left > 0 or node.id in self._removal.updating:
                 # Those after it wait as well: zones stay level only in this order.
                 waiting.add(pool.name)
             if memory.search.verified and pool.name not in waiting and len(leaving) < most:
-                leaving[node.id] = self._view.snapshot.utc + self._drain_seconds
+                if self._removal.check(node, memory, leaving).allowed:
+                    leaving[node.id] = self._view.snapshot.utc + self._removal.drain_seconds
+                else:
+                    waiting.add(pool.name)
         return replace(memory, leaving=leaving)
 
     def end_drained(
@@ -98,21 +97,27 @@ class GivingBack:
                 f"{node.hostname_or_id} ({instance}, {self._view.zone_of(node)}) is drained and ends, "
                 f"after {seconds:.0f} s in which it was not needed, also with a zone lost"
             )
+            if note := self._removal.preview(node).note:
+                reason += f". It holds no data {note}"
             self._draft.do(EndInstance(pool, instance, False, reason))
             desired[pool], ended_at[instance] = desired[pool] - 1, self._draft.now
         leaving = {node: until for node, until in memory.leaving.items() if node not in ids}
-        return replace(memory, leaving=leaving, ended_at=ended_at)
+        retry = {pool: one for pool, one in memory.scale_in_retry.items() if pool not in dict(drained)}
+        return replace(memory, leaving=leaving, ended_at=ended_at, scale_in_retry=retry)
 
     def carry_on(self, memory: PoolMemory, halt: str) -> PoolMemory:
         """Take the next step of each drain, and give back the nodes whose drain is called off."""
         if halt:
             memory = replace(memory, search=UnneededNodes(), unneeded_since={})
-        leaving, called_off = {}, {}
+        leaving, called_off, retry = {}, {}, dict(memory.scale_in_retry)
         for node_id, until in memory.leaving.items():
             node = self._nodes.get(node_id)
             if node is None:
                 continue
-            if reason := halt or self._reason_to_call_off(node, until, memory):
+            pool = node.labels.get(LABEL_POOL, "")
+            if failure := self._removal.drain_failure(node, until):
+                retry[pool] = memory.scale_in_retry.get(pool, Retry()).failed(self._draft.now, failure)
+            if reason := halt or failure or self._reason_to_call_off(node, pool, memory):
                 called_off[node_id] = reason
                 continue
             leaving[node_id] = until
@@ -122,53 +127,54 @@ class GivingBack:
             else:
                 seconds = self._draft.now - memory.unneeded_since[node_id]
                 reason = f"{node.hostname_or_id} has been unneeded for {seconds:.0f} s: its tasks move"
-                self._draft.do(MarkUnneeded(node.labels.get(LABEL_POOL, ""), node_id, True, reason))
+                self._draft.do(MarkUnneeded(pool, node_id, True, reason))
+        in_progress = {*leaving, *(one.node for one in memory.rebalancing.values())}
         called_off = {
             node.id: called_off.get(node.id) or memory.called_off.get(node.id) or "its drain was not finished"
             for node in self._nodes.values()
-            if LABEL_UNNEEDED in node.labels and node.id not in leaving and self._stays(node, memory)
+            if LABEL_UNNEEDED in node.labels and node.id not in in_progress and self._stays(node, memory)
         }
         for node_id, reason in called_off.items():
             self._reinstate(self._nodes[node_id], reason)
         # Such a node has its whole time anew.
         since = {one: at for one, at in memory.unneeded_since.items() if one not in called_off}
         search = replace(memory.search, nodes=tuple(one for one in memory.search.nodes if one in since))
-        return replace(memory, leaving=leaving, called_off=called_off, search=search, unneeded_since=since)
+        return replace(
+            memory,
+            leaving=leaving,
+            called_off=called_off,
+            search=search,
+            unneeded_since=since,
+            scale_in_retry=retry,
+        )
 
     def explain(self, pool: PoolView, memory: PoolMemory) -> str:
         """Return why the pool does not get smaller now, or how far it is."""
         members = pool.offer.members
         if leaving := [self._nodes[one].hostname_or_id for one in memory.leaving if one in members]:
             return f"it gives back {', '.join(leaving)}"
+        if (retry := memory.scale_in_retry.get(pool.name)) and retry.at > self._draft.now:
+            return f"retrying in {retry.at - self._draft.now:.0f} s after a failed drain: {retry.reason}"
         if since := [at for node, at in memory.unneeded_since.items() if node in members]:
             seconds = f"{self._draft.now - min(since):.0f} of {pool.planned.unneeded_seconds} s"
             return f"{counted(len(since), 'node')} unneeded, the first for {seconds}"
-        if pool.name in self._barred:
-            return self._barred[pool.name]
+        return self._barred.get(pool.name) or self._why_all_needed(pool, memory)
+
+    def _why_all_needed(self, pool: PoolView, memory: PoolMemory) -> str:
+        members = pool.offer.members
+        if refused := sorted(reason for node, reason in self._refused.items() if node in members):
+            return f"{counted(len(refused), 'node')} cannot be terminated: {refused[0]}"
         if shortage := memory.search.shortages.get(pool.name):
             return f"with a node less, {explain_shortage(shortage)}"
-        if pinned := sorted(words for node, words in self._pinned.items() if node in members):
+        if pinned := sorted(words for node, words in self._removal.pinned.items() if node in members):
             return f"{counted(len(pinned), 'node')} cannot be emptied without a gap: {pinned[0]}"
         return "no node of its fullest zone may go"
 
-    def _read_services(self) -> None:
-        demand = self._view.snapshot.demand
-        assert demand is not None
-        nodes_of: dict[str, set[str]] = defaultdict(set)
-        for task in demand.occupancy.tasks:
-            nodes_of[task.service].add(task.node)
-        for service in demand.services:
-            if words := _reason_not_to_move(service):
-                self._pinned |= dict.fromkeys(nodes_of[service.id], words)
-            elif service.update in UPDATING and not service.touched:
-                self._updating |= nodes_of[service.id]
-
-    def _read_targets(self) -> None:
-        targets = TargetsView(self._view)
-        for listener in targets.listeners:
-            healthy = [one for one, state in (targets.states(listener) or {}).items() if state == HEALTHY]
-            for node in self._view.nodes_labelled.get(healthy[0], ()) if len(healthy) == 1 else ():
-                self._pinned[node.id] = f"listener {listener.name}, as it has no other healthy target"
+    def busy(self, pool: str, memory: PoolMemory) -> str:
+        """Describe the rebalancing or the operation that is changing the pool; empty if there is none."""
+        if pool in memory.rebalancing and memory.rebalancing[pool].node:
+            return "it is being rebalanced across its zones"
+        return self._removal.operation_on(pool)
 
     def _movable(self, pool: PoolView, memory: PoolMemory) -> Iterable[str]:
         """Yield the pool's nodes that could be given back. One that a person has drained is theirs."""
@@ -180,14 +186,18 @@ class GivingBack:
                 (at_work or node.id in memory.leaving)
                 and node.ready
                 and not node.member
-                and node.id not in self._pinned
                 and node.labels.get(LABEL_POOL) == pool.name
                 and one is not None
                 and one.id in free
                 and one.listed.in_service
                 and self._stays(node, memory)
             ):
-                yield node.id
+                verdict = self._removal.preview(node)
+                # A replicated service is briefly unhealthy while its own node is drained.
+                if verdict.refused or not (verdict.allowed or node.id in memory.leaving):
+                    self._refused[node.id] = str(verdict)
+                elif node.id not in self._removal.pinned:
+                    yield node.id
 
     def _drained(self, pools: Sequence[PoolView], memory: PoolMemory) -> Iterable[tuple[str, Node]]:
         """Yield the leaving nodes that are empty and whose turn it is, each with its pool's name."""
@@ -195,9 +205,12 @@ class GivingBack:
             sizes = Counter(pool.offer.sizes)
             for node in (self._nodes[one] for one in memory.search.nodes if one in pool.offer.members):
                 zone = f"{self._view.zone_of(node)}"
-                empty = node.availability == "drain" and not self._moves.tasks_on(node)
-                # Auto Scaling would even the zones out by itself, and end a node of its own choice for it.
-                if node.id in memory.leaving and empty and sizes[zone] == max(sizes.values()):
+                if (
+                    node.id in memory.leaving
+                    and self._removal.is_empty(node)
+                    and sizes[zone] == max(sizes.values())
+                    and self._removal.check(node, memory).allowed
+                ):
                     sizes[zone] -= 1
                     yield pool.name, node
 
@@ -215,21 +228,12 @@ class GivingBack:
             if drain_until(node) is not None or not self._stays(node, memory)
         }
 
-    def _reason_to_call_off(self, node: Node, until: float, memory: PoolMemory) -> str:
-        workload = self._view.snapshot.workload
-        there = {task.service for task in workload.tasks if task.alive and task.node == node.id}
-        # By this pass's own services: one may have come to the node since every task was read.
-        pinned = (_reason_not_to_move(service) for service in workload.services if service.id in there)
-        if reason := self._moves.failure([node.id]) or next(filter(None, pinned), ""):
-            return reason
-        for service in workload.services:
-            if service.id in there and self._moves.moved_too_often(service):
-                return f"somebody else's writes to {service.name} undo each of its moves"
-        if self._view.snapshot.utc >= until:
-            return f"it is not empty after {self._drain_seconds:.0f} s"
+    def _reason_to_call_off(self, node: Node, pool: str, memory: PoolMemory) -> str:
+        if (verdict := self._removal.check(node, memory)).refused:
+            return f"it {verdict.reason}"
         if node.id not in memory.unneeded_since:
-            return self._barred.get(node.labels.get(LABEL_POOL, ""), "it is needed again")
-        return ""
+            return self._barred.get(pool, "it is needed again")
+        return self._removal.operation_on(pool)
 
     def _stays(self, node: Node, memory: PoolMemory) -> bool:
         one = self._view.assignment_of.get(node.instance or "")
@@ -238,7 +242,7 @@ class GivingBack:
     def _reinstate(self, node: Node, reason: str) -> None:
         """Let a marked node take tasks again, and then remove its mark."""
         snapshot = self._view.snapshot
-        if snapshot.requests is None:
+        if snapshot.requests is None or not snapshot.workload_known:
             return
         self._draft.look_within(1.0)
         request = snapshot.requests.open
@@ -264,12 +268,3 @@ def _reason_to_stay(pool: PoolView, purchase: NodePurchase) -> str:
     except Failed as refusal:
         return str(refusal)
     return "" if pool.size.unprotected else "all its instances are protected from scale-in"
-
-
-def _reason_not_to_move(service: SwarmService) -> str:
-    """Return why a drain would interrupt the service, or wait for it; empty if it would do neither."""
-    fate, reason = fate_on_drain(service)
-    if fate in {Leaving.INTERRUPTED, Leaving.WAITS}:
-        return f"{service.name}, as {reason}"
-    halted = fate is Leaving.MOVES and service.update in HALTED and not service.touched
-    return f"{service.name}, as its last update failed" if halted else ""

@@ -1,6 +1,6 @@
 """Reads what `scale_pools.py` decides on, wakes the leader for a pending task, and reports the outcome.
 
-Without a pool with `autoscale` it asks nobody anything.
+It makes no calls unless a pool has `autoscale` or is being rebalanced.
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ import time
 from collections.abc import Callable, Collection
 from dataclasses import dataclass, field, replace
 
-from quorate.agent.steward.actions import Decision, PoolAction
+from quorate.agent.steward.actions import Action, Decision, PoolAction
 from quorate.agent.steward.apply import describe
 from quorate.agent.steward.autoscale.scaling_report import DecisionLog
 from quorate.contract.plan import Plan
@@ -46,6 +46,7 @@ class PoolScaler:
     _pending: frozenset[str] = frozenset()
     _complete_at: dict[str, float] = field(default_factory=dict)
     _not_done: dict[str, tuple[str, float]] = field(default_factory=dict)
+    _rebalancing: bool = False
 
     def __post_init__(self) -> None:
         self._began = self.clock()
@@ -53,7 +54,7 @@ class PoolScaler:
     def with_demand(self, snapshot: Snapshot) -> Snapshot:
         """Return the snapshot with the swarm's demand, if there are pools to scale and a read is due."""
         plan, began = snapshot.plan, self.clock()
-        if plan is None or not plan.autoscaled or snapshot.groups is None:
+        if plan is None or not (plan.autoscaled or self._rebalancing) or snapshot.groups is None:
             self._left_unread, self._trouble = False, ""
             return snapshot
         self._left_unread = began < self._next_read
@@ -69,10 +70,15 @@ class PoolScaler:
         self._pending = frozenset(task.id for task in demand.pending)
         return replace(snapshot, demand=demand)
 
-    def record(self, decision: Decision, done: Collection[str]) -> None:
-        """Take what a pass has decided for the report; `done`: the actions that succeeded, in words."""
+    def record(self, decision: Decision, done: Collection[Action | str]) -> None:
+        """Record a pass for the report. `done` has the actions that succeeded."""
+        # Callers written for earlier releases pass descriptions.
+        described = {one for one in done if isinstance(one, str)}
+        self._rebalancing = any(
+            one.node or one.searching for one in decision.memory.pools.rebalancing.values()
+        )
         for action in decision.actions:
-            if isinstance(action, PoolAction) and describe(action) in done:
+            if isinstance(action, PoolAction) and (action in done or describe(action) in described):
                 self.log.decided(f"pool {action.pool}", action.reason)
                 self._not_done.pop(action.pool, None)
             elif isinstance(action, PoolAction):

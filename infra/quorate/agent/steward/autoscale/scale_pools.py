@@ -13,9 +13,12 @@ from quorate.agent.steward.autoscale.buy_nodes import buy_nodes, take_back_launc
 from quorate.agent.steward.autoscale.explain_pools import counted, explain_lacks, explain_pool
 from quorate.agent.steward.autoscale.give_back_nodes import GivingBack
 from quorate.agent.steward.autoscale.pool_view import PoolView, is_ending, view_pools
+from quorate.agent.steward.autoscale.rebalance import rebalance_pools
+from quorate.agent.steward.data.gate import Gate
 from quorate.agent.steward.move_tasks import Moves
 from quorate.agent.steward.pool_memory import PoolMemory
 from quorate.agent.steward.view import ClusterView
+from quorate.agent.timers import DEFAULT_TIMERS
 from quorate.contract.labels import LABEL_UNNEEDED
 from quorate.placement import Occupancy
 from quorate.placement.purchase import plan_purchase
@@ -24,31 +27,33 @@ from quorate.swarm.demand import Demand
 from quorate.swarm.services import constraint_against
 
 PENDING_SECONDS = 5.0  # for which a task has been pending before nodes are bought for it
-FIRST_SECONDS = (
-    60.0  # of a leader, in which Swarm has not yet heard every node and the former one's calls end
-)
+FIRST_SECONDS = DEFAULT_TIMERS.autoscale_warmup
 LAUNCH_LOOK_SECONDS = 5.0  # between two looks at a group that has not launched all that it was asked for
 
 
 def scale_pools(view: ClusterView, moves: Moves, draft: Draft) -> None:
-    """Take the next step for every pool with `autoscale`, and for each node that was to be given back."""
-    before, demand = draft.before.pools, view.snapshot.demand
+    """Take the next step of autoscaling and of zone rebalancing in every pool."""
+    before, demand, warmup = draft.before.pools, view.snapshot.demand, draft.timers.autoscale_warmup
     giving = GivingBack(view, moves, draft)
-    if not view.plan.autoscaled:
-        draft.remember_pools(giving.carry_on(PoolMemory(), ""))
-        return
     zones_out = _zones_out(view)
-    halt = _reason_not_to_give_back(view, zones_out)
+    halt = _reason_not_to_give_back(view, zones_out, warmup)
+
+    def continue_drains(memory: PoolMemory) -> PoolMemory:
+        return giving.carry_on(rebalance_pools(view, moves, draft, memory, halt), halt)
+
+    if not view.plan.autoscaled:
+        draft.remember_pools(continue_drains(PoolMemory(rebalancing=before.rebalancing)))
+        return
     if demand is None:
         # Every task of a large swarm is not read at each look. A drain goes on meanwhile, and ends nothing.
-        draft.remember_pools(giving.carry_on(before, halt))
+        draft.remember_pools(continue_drains(before))
         return
     pools, memory = view_pools(view, demand, before, zones_out)
-    if demand.leading_seconds < FIRST_SECONDS:
-        draft.look_within(FIRST_SECONDS - demand.leading_seconds)
-        words = f"buying and giving back halt: the leader is younger than {FIRST_SECONDS:.0f} s"
+    if demand.leading_seconds < warmup:
+        draft.look_within(warmup - demand.leading_seconds)
+        words = f"buying and giving back halt: the leader is younger than {warmup:.0f} s"
         reported = tuple(explain_pool(view, pool, memory, words) for pool in pools)
-        draft.remember_pools(giving.carry_on(replace(memory, reported=reported, notes=(words,)), halt))
+        draft.remember_pools(continue_drains(replace(memory, reported=reported, notes=(words,))))
         return
 
     pending, young = _pending(view, demand, draft)
@@ -60,11 +65,12 @@ def scale_pools(view: ClusterView, moves: Moves, draft: Draft) -> None:
         draft.look_within(LAUNCH_LOOK_SECONDS)
 
     if not halt:
-        memory = take_back_launches(pools, purchase, memory, draft)
+        idle = [pool for pool in pools if not giving.busy(pool.name, memory)]
+        memory = take_back_launches(idle, purchase, memory, draft, Gate(view, draft))
         memory = giving.find(pools, purchase, memory)
         # A task that has just become pending may be one that needs the node.
         memory = memory if young else giving.end_drained(pools, purchase, giving.begin(pools, memory))
-    memory = giving.carry_on(memory, halt)
+    memory = continue_drains(memory)
 
     halted = [f"giving back halts: {halt}"] if halt else []
     notes = (*halted, *explain_lacks(demand, pending, pools, purchase))
@@ -92,16 +98,14 @@ def _zones_out(view: ClusterView) -> frozenset[str]:
     )
 
 
-def _reason_not_to_give_back(view: ClusterView, zones_out: frozenset[str]) -> str:
+def _reason_not_to_give_back(view: ClusterView, zones_out: frozenset[str], warmup: float) -> str:
     requests, demand = view.snapshot.requests, view.snapshot.demand
     if zones_out:
         return f"zone {', '.join(sorted(zones_out))} is out"
-    if demand and demand.leading_seconds < FIRST_SECONDS:
-        return f"the leader is younger than {FIRST_SECONDS:.0f} s"
+    if demand and demand.leading_seconds < warmup:
+        return f"the leader is younger than {warmup:.0f} s"
     if requests is None:
         return "the table does not say whether an operator's request is open"
-    if request := requests.open or (demand.roll if demand else None):
-        return f"the {request.subject} by {request.by} is open since {request.at}"
     workers = [one for one in view.assignments if one.pool and one.listed.in_service]
     silent = sum(not any(node.ready for node in view.nodes_of(one)) for one in workers)
     return f"{silent} of {len(workers)} workers are silent" if 3 * silent > len(workers) else ""

@@ -10,13 +10,14 @@ from __future__ import annotations
 import math
 import time
 from collections import defaultdict
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 
 from quorate.agent.steward.autoscale.collect_samples import SampleCollector
 from quorate.agent.steward.autoscale.leave_alone import reason_to_leave
 from quorate.agent.steward.autoscale.scaling_report import DecisionLog
 from quorate.agent.steward.autoscale.service_load import for_report, rule_of, task_loads, unsampled_signals
+from quorate.agent.steward.failures import describe_error
 from quorate.contract.samples import TaskSample
 from quorate.contract.scaling_reports import ScaledService
 from quorate.errors import Failed, Unknown
@@ -105,7 +106,17 @@ class ServiceScaler:
             if not changed and self._look_at <= self._looked_at + CHANGE_SECONDS:
                 self._look()  # a service was written within the last second
             self._writes, samples = 0, dict(self.collector.latest()) if services else {}
-            self.reported = tuple(self._scale(one, samples) for one in self._followed.values())
+            self.reported = tuple(self._scale_each(samples))
+
+    def _scale_each(self, samples: dict[str, TaskSample]) -> Iterator[ScaledService]:
+        for key, one in self._followed.items():
+            try:
+                yield self._scale(one, samples)
+            except Unknown:
+                # The engine is not responding, so every further write would wait for its timeout.
+                raise
+            except Exception as error:  # noqa: BLE001 - one service must not stop the others
+                self._note(key, f"service {one.service.name} is not scaled: {describe_error(error)}")
 
     def _look_soon(self) -> None:
         self._look_at = min(self._look_at, self._looked_at + CHANGE_SECONDS)
@@ -119,6 +130,11 @@ class ServiceScaler:
                 rule = rule_of(service)
             except WrongLabel as error:
                 wrong[f"label {service.id}"] = f"service {service.name} is not scaled: its {error}"
+                continue
+            except Exception as error:  # noqa: BLE001 - one service must not stop the others
+                wrong[f"label {service.id}"] = (
+                    f"service {service.name} is not scaled: {describe_error(error)}"
+                )
                 continue
             if rule is not None:
                 before = self._followed.get(service.id) or FollowedService(service, rule)

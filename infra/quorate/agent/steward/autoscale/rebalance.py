@@ -1,0 +1,310 @@
+"""Evens out each pool across its zones, in place of Auto Scaling's AZRebalance, which ignores volumes.
+
+One node per pool moves at a time: label it, raise the desired capacity by one, wait for the successor, drain
+the node, and terminate it. Auto Scaling launches into the emptiest zone. A pool at its maximum has no room
+for a successor, so there the node is drained first, provided that its tasks fit elsewhere.
+
+The label records the pool's original size, so that a new leader can finish the move.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterable
+from dataclasses import replace
+
+from quorate.agent.steward.actions import Draft, EndInstance, Label, SetDesired
+from quorate.agent.steward.autoscale.pool_view import SHOWN_SECONDS, is_ending
+from quorate.agent.steward.autoscale.removal import FORCE_SECONDS, Removal, may_lower_capacity
+from quorate.agent.steward.move_tasks import Moves
+from quorate.agent.steward.pool_memory import PoolMemory, Rebalancing
+from quorate.agent.steward.view import ClusterView
+from quorate.contract.hook_times import LAUNCH_SECONDS
+from quorate.contract.labels import LABEL_UNNEEDED
+from quorate.contract.plan import PlannedPool
+from quorate.placement.simulation import Simulation
+from quorate.swarm.snapshot import Node
+
+SIZE_LABEL = re.compile(r"pool-size=([0-9]{1,6})")
+POLL_SECONDS = 3.0
+RECHECK_SECONDS = 120.0  # between searches for a movable node, each of which reads all tasks
+MAX_TRIALS = 5  # placement simulations per search
+
+
+def rebalance_pools(
+    view: ClusterView, moves: Moves, draft: Draft, memory: PoolMemory, halt: str
+) -> PoolMemory:
+    """Take the next step in each pool. Nothing is launched, drained or terminated while `halt` is set."""
+    removal = Removal(view, moves, draft)
+    pools = {
+        pool.name: pool
+        for pool in view.plan.pools
+        if (group := view.groups.get(pool.group))
+        and "AZRebalance" in group.suspended
+        and group.zones
+        and not group.emptying
+    }
+    memory = replace(memory, rebalancing={k: one for k, one in memory.rebalancing.items() if k in pools})
+    for name, pool in pools.items():
+        state = _Pool(view, draft, removal, memory, pool).step(halt)
+        memory = replace(memory, rebalancing={**memory.rebalancing, name: state})
+        if state.until and not state.terminated_at:
+            moves.empty(removal.nodes[state.node], state.until + FORCE_SECONDS)
+        if state.node or state.searching:
+            draft.look_within(1.0 if state.until else POLL_SECONDS)
+    return memory
+
+
+class _Pool:
+    """One pool in one pass."""
+
+    def __init__(
+        self, view: ClusterView, draft: Draft, removal: Removal, memory: PoolMemory, pool: PlannedPool
+    ) -> None:
+        self._view, self._draft, self._removal, self._memory = view, draft, removal, memory
+        self._name, self._group = pool.name, view.groups[pool.group]
+        listed = (view.assignment_of[one.id] for one in self._group.instances if one.stays)
+        staying = [one for one in listed if not is_ending(view, one, memory)]
+        self._zone_of = {one.id: one.listed.zone for one in staying}
+        self._counts = Counter(self._zone_of.values())
+        self._fewest = min(self._counts[zone] for zone in self._group.zones)
+        self._ready = [
+            node
+            for one in staying
+            if one.listed.in_service and (node := view.only_ready_node(one)) and node.instance == one.id
+        ]
+
+    def step(self, halt: str) -> Rebalancing:
+        state = replace(self._memory.rebalancing.get(self._name) or self._recover(), searching=False)
+        if state.retry.reason and (state.node or self._crowded()):
+            zones = ", ".join(f"{z}: {self._counts[z]}" for z in sorted({*self._counts, *self._group.zones}))
+            message = f"pool {self._name} is not balanced across its zones ({zones}): {state.retry.reason}"
+            self._draft.warn("zone-imbalance", self._name, message)
+        if not state.node:
+            self._replace_stranded()
+            return self._start(state, halt)
+        if state.terminated_at:
+            return self._confirm(state)
+        # Somebody else has resized the pool or taken it over, so its size is no longer ours to restore.
+        if self._group.desired not in {state.size, state.size + 1} or self._taken_over():
+            return Rebalancing(retry=state.retry)
+        if halt or self._removal.operation_on(self._name):
+            return replace(state, until=0.0)
+        return self._continue(state)
+
+    def _recover(self) -> Rebalancing:
+        """Resume the move of an earlier leader, if it had already raised the desired capacity."""
+        for instance in self._zone_of:
+            for node in self._view.nodes_labelled.get(instance, ()):
+                label = SIZE_LABEL.fullmatch(node.labels.get(LABEL_UNNEEDED, ""))
+                if label and self._group.desired == int(label[1]) + 1:
+                    return Rebalancing(node.id, int(label[1]), since=self._draft.now)
+        return Rebalancing()
+
+    def _replace_stranded(self) -> None:
+        """Replace the down nodes of a zone that was removed from the pool, typically during its outage."""
+        for instance, zone in self._zone_of.items():
+            nodes = self._view.nodes_labelled.get(instance, ())
+            if zone not in self._group.zones and nodes and all(one.down and not one.member for one in nodes):
+                verdict = self._removal.gate.check(instance)
+                if verdict.allowed:
+                    reason = f"replacing {verdict.name}: it is down, and the pool no longer uses {zone}"
+                    self._draft.do(EndInstance(self._name, instance, True, reason))
+                    return
+                if not verdict.pending:
+                    self._draft.warn("zone-imbalance", instance, f"{verdict}, so it stays in zone {zone}")
+
+    def _crowded(self) -> list[Node]:
+        """Return the nodes outside the pool's zones, and those in zones at least two above the emptiest."""
+        zones = {
+            zone
+            for zone, count in self._counts.items()
+            if zone not in self._group.zones or count >= self._fewest + 2
+        }
+        return [node for node in self._ready if self._zone_of[f"{node.instance}"] in zones]
+
+    def _taken_over(self) -> bool:
+        demand = self._view.snapshot.demand
+        if demand is None:
+            return False
+        hold, roll = demand.holds.get(self._name), demand.roll
+        return bool((hold and hold.until > self._view.snapshot.utc) or (roll and self._name in roll.nodes))
+
+    def _start(self, state: Rebalancing, halt: str) -> Rebalancing:
+        now, crowded, group = self._draft.now, self._crowded(), self._group
+        settled = (
+            len(self._zone_of) == group.desired and self._zone_of.keys() <= self._view.nodes_labelled.keys()
+        )
+        if not crowded and settled:
+            return Rebalancing()
+        if (
+            halt
+            or not settled
+            or group.suspended & {"Launch", "Terminate"}
+            or self._name in {*self._memory.asked, *(self._draft.before.awaited_successors or ())}
+            or self._removal.operation_on(self._name)
+            # Scale-in takes nodes from the fullest zone, so it evens out the pool without a launch.
+            or any(node.id in self._memory.unneeded_since for node in crowded)
+            or any(LABEL_UNNEEDED in node.labels for node in self._ready)
+        ):
+            return Rebalancing(retry=state.retry)
+        state = replace(state, since=state.since or now)
+        if now < max(state.retry.at, state.since + self._draft.timers.autoscale_warmup):
+            return state
+        return self._launch(state, crowded)
+
+    def _launch(self, state: Rebalancing, crowded: list[Node]) -> Rebalancing:
+        now, group = self._draft.now, self._group
+        if self._view.snapshot.demand is None:
+            return replace(state, searching=True)
+        surge = group.desired < group.largest
+        node, obstacle = (None, "") if self._taken_over() else self._choose(crowded, must_fit=not surge)
+        if node is None:
+            return replace(state, retry=replace(state.retry, at=now + RECHECK_SECONDS, reason=obstacle))
+        if not self._removal.check(node, self._memory).allowed:
+            return replace(state, searching=True)
+        state = Rebalancing(
+            node.id, group.desired, surge, now, self._excess, retry=replace(state.retry, reason="")
+        )
+        self._label(state)
+        if surge:
+            reason = (
+                f"{state.size} -> {state.size + 1} nodes: replacing {node.hostname_or_id} to balance zones"
+            )
+            self._draft.do(SetDesired(self._name, group.name, state.size + 1, reason))
+        return state
+
+    def _label(self, state: Rebalancing) -> None:
+        self._draft.do(Label(state.node, {LABEL_UNNEEDED: f"pool-size={state.size}"}))
+
+    def _choose(self, nodes: Iterable[Node], *, must_fit: bool) -> tuple[Node | None, str]:
+        """Return the node that is cheapest to remove, or why none can be."""
+        demand = self._view.snapshot.demand
+        assert demand is not None
+        tasks = Counter(task.node for task in demand.occupancy.tasks)
+
+        def cost(node: Node) -> tuple[bool, int, int, str]:
+            zone = self._zone_of[f"{node.instance}"]
+            return zone in self._group.zones, -self._counts[zone], tasks[node.id], node.id
+
+        obstacles = {node.id: self._obstacle(node) for node in sorted(nodes, key=cost)}
+        for node in [self._removal.nodes[key] for key, found in obstacles.items() if not found][:MAX_TRIALS]:
+            obstacles[node.id] = self._shortage(node) if must_fit else ""
+            if not obstacles[node.id]:
+                return node, ""
+        return None, next(filter(None, obstacles.values()), "no other node can be removed")
+
+    def _obstacle(self, node: Node) -> str:
+        if not (verdict := self._removal.preview(node)).allowed:
+            return str(verdict)
+        if node.member or node.availability != "active":
+            return f"{node.hostname_or_id} is not an active worker"
+        if node.id in self._removal.updating:
+            return f"a service on {node.hostname_or_id} is being updated"
+        pinned = self._removal.pinned.get(node.id)
+        return f"draining {node.hostname_or_id} would interrupt {pinned}" if pinned else ""
+
+    def _shortage(self, node: Node) -> str:
+        demand = self._view.snapshot.demand
+        assert demand is not None
+        now = Simulation.of(demand.occupancy)
+        names = ", ".join(sorted(now.services[key].name for key in now.without({node.id})[1]))
+        return names and f"the tasks of {names} on {node.hostname_or_id} do not fit on other nodes"
+
+    def _continue(self, state: Rebalancing) -> Rebalancing:
+        if self._group.desired != state.size + state.surge:
+            if self._draft.now - state.since < SHOWN_SECONDS:
+                return state
+            return self._give_up(state, "the desired capacity was not raised, or was changed again")
+        node = next((node for node in self._ready if node.id == state.node), None)
+        if state.until and node:
+            return self._drain(state, node)
+        state = replace(state, until=0.0)
+        if self._view.snapshot.demand is None:
+            return state
+        joining = sorted(self._zone_of.keys() - self._view.nodes_labelled.keys())
+        if joining or len(self._zone_of) < self._group.desired:
+            late = self._draft.now - state.since >= LAUNCH_SECONDS
+            return self._withdraw_launch(state, joining) if late else state
+        return self._begin_drain(state, node)
+
+    def _begin_drain(self, state: Rebalancing, node: Node | None) -> Rebalancing:
+        if node is None or state.failure:
+            return self._undo(state, state.failure or "the node to be replaced is no longer ready")
+        verdict = self._removal.check(node, self._memory)
+        if verdict.pending:
+            return state
+        if reason := self._shortage(node) if verdict.allowed else str(verdict):
+            return self._undo(state, reason)
+        if LABEL_UNNEEDED not in node.labels:
+            self._label(state)
+            return state
+        return replace(state, until=self._view.snapshot.utc + self._removal.drain_seconds)
+
+    def _drain(self, state: Rebalancing, node: Node) -> Rebalancing:
+        verdict = self._removal.check(node, self._memory)
+        if reason := str(verdict) if verdict.refused else self._removal.drain_failure(node, state.until):
+            return self._undo(state, f"the drain of {node.hostname_or_id} was cancelled: {reason}")
+        if verdict.allowed and self._removal.is_empty(node) and self._view.snapshot.demand is not None:
+            return self._terminate(state, verdict.instance, f"terminating {verdict.name} to balance zones")
+        return state
+
+    def _withdraw_launch(self, state: Rebalancing, joining: list[str]) -> Rebalancing:
+        reason, gate = f"no successor joined within {LAUNCH_SECONDS} s", self._removal.gate
+        if not state.surge:
+            return self._give_up(state, reason)
+        state = replace(state, retry=replace(state.retry, reason=reason))
+        if len(self._zone_of) <= state.size and may_lower_capacity(gate, self._group.size.unprotected):
+            self._draft.do(SetDesired(self._name, self._group.name, state.size, reason))
+        elif joining and gate.check(joining[0]).allowed:
+            return self._terminate(state, joining[0], f"terminating {joining[0]}: {reason}")
+        return state
+
+    def _terminate(self, state: Rebalancing, instance: str, reason: str) -> Rebalancing:
+        self._draft.do(EndInstance(self._name, instance, not state.surge, reason))
+        return replace(state, terminated=instance, terminated_at=self._draft.now)
+
+    def _confirm(self, state: Rebalancing) -> Rebalancing:
+        """Wait until the group shows the termination and any successor, then judge the result."""
+        elapsed = self._draft.now - state.terminated_at
+        if state.terminated in self._group.size.staying:
+            return state if elapsed < SHOWN_SECONDS else replace(state, until=0.0, terminated_at=0.0)
+        if len(self._zone_of) < self._group.desired and elapsed < LAUNCH_SECONDS:
+            return state
+        if self._excess >= state.excess:
+            return self._give_up(state, "Auto Scaling did not launch into the emptiest zone")
+        return Rebalancing(since=state.since)
+
+    @property
+    def _excess(self) -> int:
+        """A measure of imbalance that every successful move lowers."""
+        outside = 2 * len(self._zone_of) + 1
+        return sum(n * (n if zone in self._group.zones else outside) for zone, n in self._counts.items())
+
+    def _undo(self, state: Rebalancing, reason: str) -> Rebalancing:
+        """Keep the node, and restore the pool's size by removing another one, usually the successor."""
+        if not state.surge:
+            return self._give_up(state, reason)
+        if (demand := self._view.snapshot.demand) is None:
+            # Stop the drain now; choosing another node needs a pass that has read the tasks.
+            return replace(state, until=0.0, failure=reason)
+        tasks = Counter(task.node for task in demand.occupancy.tasks)
+        others = [node for node in self._ready if node.id != state.node and not self._obstacle(node)]
+        if state.undoing or not others:
+            advice = f"The pool keeps an extra node: remove it with `scale {self._name}={state.size}`"
+            return Rebalancing(retry=state.retry.failed(self._draft.now, f"{reason}. {advice}"))
+        node = min(others, key=lambda node: tasks[node.id])
+        state = replace(
+            state,
+            node=node.id,
+            until=0.0,
+            undoing=True,
+            failure="",
+            retry=replace(state.retry, reason=reason),
+        )
+        self._label(state)
+        return state
+
+    def _give_up(self, state: Rebalancing, reason: str) -> Rebalancing:
+        return Rebalancing(retry=state.retry.failed(self._draft.now, state.retry.reason or reason))

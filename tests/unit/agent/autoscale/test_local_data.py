@@ -1,0 +1,91 @@
+"""Automatic scale-in leaves nodes with data alone, and removes the others."""
+
+import pytest
+
+from .played_pools import Fleet, PlayedPools
+
+VOLUME = ({"Type": "volume", "Source": "data", "Target": "/data"},)
+
+
+def idle(nodes=4, **fleet):
+    return PlayedPools(Fleet(desired=nodes, zones=("a",), unneeded=20, **fleet))
+
+
+def test_a_global_service_keeps_its_volumes():
+    cluster = idle()
+    cluster.swarm.deploy("db", None, mounts=VOLUME)
+    cluster.run(200)
+    assert not cluster.calls
+    assert "4 nodes cannot be terminated: i-0004 holds volume data" in cluster.said()
+
+
+@pytest.mark.parametrize("sampler", ["", "HTTP status 404"], ids=["inventory", "older agent"])
+@pytest.mark.parametrize("removed", [False, True], ids=["scaled to 0", "removed"])
+def test_a_volume_outlives_its_tasks(sampler, removed):
+    cluster = idle()
+    for node in cluster.workers():
+        node.sampler = sampler
+    cluster.swarm.deploy("db", 1, constraint="node.id==i-0005", mounts=VOLUME)
+    cluster.run(45)
+    cluster.swarm.scale("db", 0)
+    cluster.run(1)
+    if removed:
+        del cluster.swarm.apps["db"]
+    cluster.run(200)
+    assert [node.id for node in cluster.workers()] == ["i-0005"]
+
+
+def test_a_volume_created_during_the_drain_cancels_it():
+    cluster = idle(2, least=1)
+    cluster.swarm.deploy("web", 2)
+    cluster.until(lambda: cluster.workers("pause"))
+    (node,) = cluster.workers("pause")
+    node.volumes["late"] = ""
+    cluster.run(100)
+    assert cluster.workers() == [node] and not cluster.deleted
+
+
+@pytest.mark.parametrize("trouble", ["connection refused", "timed out", "HTTP status 503"])
+def test_a_node_whose_sampler_fails_is_not_taken_for_empty(trouble):
+    cluster = idle()
+    cluster.run(10)
+    node = cluster.workers()[0]
+    node.sampler = trouble
+    cluster.elect()
+    cluster.run(200)
+    assert cluster.workers() == [node] and "may hold data" in cluster.said()
+
+
+@pytest.mark.parametrize(
+    ("labels", "patterns"),
+    [({"quorate.volumes.disposable": "true"}, ()), ({}, ("da*",))],
+    ids=["label", "pool"],
+)
+def test_disposable_volumes_do_not_keep_nodes(labels, patterns):
+    cluster = idle(least=1, disposable=patterns)
+    cluster.swarm.deploy("cache", None, mounts=VOLUME, labels=labels)
+    cluster.until(lambda: cluster.sizes() == {"web": 1}, 200)
+
+
+def test_a_read_only_bind_mount_does_not_keep_nodes():
+    cluster = idle()
+    cluster.swarm.deploy("web", 4, mounts=({"Type": "bind", "Source": "/etc/localtime", "ReadOnly": True},))
+    cluster.until(lambda: cluster.sizes() == {"web": 1}, 200)
+    assert cluster.swarm.stopped == 0
+
+
+@pytest.mark.parametrize(
+    ("labels", "patterns"),
+    [({"quorate.volumes.replicated": "data"}, ()), ({}, ("data",))],
+    ids=["label", "pool"],
+)
+def test_replicas_go_one_at_a_time_and_two_copies_remain(labels, patterns):
+    cluster = idle(20, replicated=patterns)  # enough nodes for two drains at once
+    cluster.swarm.deploy("db", None, mounts=VOLUME, labels=labels)
+    cluster.run(5)
+
+    def at_most_one_is_leaving():
+        assert len(cluster.workers("drain") + cluster.workers("pause")) <= 1
+
+    cluster.run(900, at_most_one_is_leaving)
+    assert cluster.sizes() == {"web": 2}

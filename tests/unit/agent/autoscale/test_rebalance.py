@@ -1,0 +1,134 @@
+"""Pools even out after a zone outage: successor first, and never at the cost of data."""
+
+from collections import Counter
+
+import pytest
+
+from quorate.contract.requests import Request
+
+from .played_pools import ZONES, Fleet, PlayedPools
+
+
+def after_outage(**fleet):
+    """Return a pool of six that was launched while zone c was unavailable."""
+    cluster = PlayedPools(Fleet(desired=6, least=6, zones=("a", "b"), **{"autoscale": False, **fleet}))
+    cluster.fleets["web"].zones = ZONES
+    cluster.swarm.deploy("shop", 6, cpus=1)
+    cluster.run(5)
+    return cluster
+
+
+def zones(cluster):
+    return "".join(sorted(one.zone for one in cluster.staying()))
+
+
+def assert_at_rest(cluster):
+    assert cluster.sizes() == {"web": 6} and len(cluster.workers()) == 6
+    assert not [node for node in cluster.workers() if "quorate.unneeded" in node.labels]
+    assert cluster.swarm.stopped == 0 and not cluster.deleted
+
+
+@pytest.mark.parametrize("autoscale", [False, True])
+def test_each_successor_is_ready_before_a_node_is_drained(autoscale):
+    cluster = after_outage(autoscale=autoscale)
+    cluster.run(600, lambda: len(cluster.workers()) >= 6 or pytest.fail("capacity fell"))
+    assert zones(cluster) == "aabbcc" and len(cluster.calls) == 4
+    assert_at_rest(cluster)
+
+
+def test_a_pool_at_its_maximum_drains_first_if_its_tasks_fit():
+    cluster = after_outage(most=6)
+    cluster.swarm.scale("shop", 12)
+    cluster.run(200)
+    assert not cluster.calls and "do not fit on other nodes" in cluster.warnings
+    cluster.swarm.scale("shop", 6)
+    cluster.run(700)
+    assert zones(cluster) == "aabbcc"
+    assert_at_rest(cluster)
+
+
+def test_nodes_with_data_or_protection_stay_and_status_says_why():
+    cluster = after_outage()
+    for one in cluster.staying():
+        if one.zone == "a":
+            cluster.swarm.nodes[one.id].volumes["db"] = ""
+        else:
+            one.protected = True
+    cluster.run(300)
+    assert (
+        not cluster.calls
+        and "pool web is not balanced across its zones (a: 3, b: 3, c: 0)" in cluster.warnings
+    )
+
+
+@pytest.mark.parametrize("moment", ["launch", "pause", "drain"])
+def test_a_new_leader_finishes_the_move(moment):
+    cluster = after_outage()
+    cluster.until(lambda: cluster.calls)
+    (node,) = (node for node in cluster.workers() if "quorate.unneeded" in node.labels)
+    cluster.until(lambda: moment in {"launch", node.availability})
+    cluster.elect()
+    cluster.run(600)
+    assert zones(cluster) == "aabbcc"
+    assert_at_rest(cluster)
+
+
+@pytest.mark.parametrize("trouble", ["data", "stuck drain"])
+def test_a_move_that_fails_restores_the_size(trouble):
+    cluster = after_outage()
+    cluster.until(lambda: cluster.calls)
+    (node,) = (node for node in cluster.workers() if "quorate.unneeded" in node.labels)
+    if trouble == "data":
+        node.volumes["late"] = ""
+    else:
+        cluster.swarm.apps["shop"].refused = True
+    cluster.run(500)
+    assert node in cluster.workers() and node.id in cluster.warnings
+    assert_at_rest(cluster)
+
+
+@pytest.mark.parametrize("fault", ["no capacity", "no join"])
+def test_a_successor_that_never_arrives_costs_no_node(fault):
+    cluster = after_outage(fault=fault)
+    before = cluster.workers()
+    cluster.until(lambda: len(cluster.calls) == 2)
+    cluster.run(100)
+    assert cluster.workers() == before and "no successor joined" in cluster.warnings
+    assert_at_rest(cluster)
+
+
+def test_moves_back_off_while_auto_scaling_avoids_the_empty_zone():
+    cluster = after_outage()
+    cluster.zones_down.add("c")
+    cluster.run(1800)
+    assert Counter(call[2] for call in cluster.calls)[7] == 2 and "emptiest zone" in cluster.warnings
+    assert_at_rest(cluster)
+
+
+@pytest.mark.parametrize("down", [False, True])
+def test_nodes_leave_a_zone_that_was_removed_from_the_pool(down):
+    cluster = PlayedPools(Fleet(desired=6, autoscale=False))
+    cluster.run(5)
+    if down:
+        cluster.lose_zone("c")
+    cluster.fleets["web"].zones = ("a", "b")
+    cluster.run(600)
+    assert zones(cluster) == "aaabbb"
+    assert_at_rest(cluster)
+
+
+def test_nothing_moves_during_the_outage_or_a_roll():
+    outage, roll = after_outage(), after_outage()
+    outage.lose_zone("c")
+    roll.roll = Request("r", "roll", ("web",))
+    for cluster in (outage, roll):
+        cluster.run(300)
+        assert not cluster.calls
+
+
+def test_a_size_set_by_an_operator_during_a_move_is_kept():
+    cluster = after_outage()
+    cluster.until(lambda: cluster.calls)
+    cluster.fleets["web"].desired = 9
+    cluster.run(400)
+    assert zones(cluster) == "aaabbbccc" and len(cluster.calls) == 1
