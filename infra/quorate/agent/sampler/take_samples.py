@@ -9,6 +9,7 @@ from __future__ import annotations
 import math
 import threading
 import time
+from array import array
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
@@ -33,11 +34,30 @@ MOST_METRIC_BYTES = 2_000_000
 
 @dataclass(frozen=True)
 class MetricReading:
-    """The value of a task's own metric at `at`, by the monotonic clock."""
+    """A task's own metric at `at`, by the monotonic clock. `value` is the sum of its series.
+
+    `series` and `values` hold each series' label hash and value, packed because a page may have thousands.
+    """
 
     asked: OwnMetric
     at: float
     value: float
+    series: Sequence[int] = ()
+    values: Sequence[float] = ()
+
+    def rate_since(self, earlier: MetricReading) -> float | None:
+        """Sum the rates of the series that both readings have, as `sum(rate(...))` does in Prometheus."""
+        before = earlier._by_series()
+        # A counter that fell was reset to 0.
+        increases = [
+            value - before[key] if value >= before[key] else value
+            for key, value in self._by_series().items()
+            if key in before
+        ]
+        return sum(increases) / (self.at - earlier.at) if increases else None
+
+    def _by_series(self) -> dict[int, float]:
+        return dict(zip(self.series, self.values, strict=True)) or {0: self.value}
 
 
 @dataclass(frozen=True)
@@ -154,12 +174,15 @@ class Sampler:
 
 
 def _with_metric(reading: TaskReading, metric: OwnMetric, page: FetchedPage) -> TaskReading:
-    values = [value for _, _, value in read_series(page.body.decode(errors="replace"), {metric.name})]
+    series, values = array("q"), array("d")
+    for _, labels, value in read_series(page.body.decode(errors="replace"), {metric.name}):
+        series.append(hash(frozenset(labels.items())))
+        values.append(value)
     if not values:
         return replace(reading, trouble=page.trouble or f"the page has no series {metric.name}")
     if not math.isfinite(sum(values)):
         return replace(reading, trouble=f"{metric.name} is {sum(values)}")
-    return replace(reading, metric=MetricReading(metric, page.at, sum(values)))
+    return replace(reading, metric=MetricReading(metric, page.at, sum(values), series, values))
 
 
 def sample_between(earlier: Sequence[TaskReading], reading: TaskReading, seconds: float) -> TaskSample:
@@ -183,9 +206,7 @@ def sample_between(earlier: Sequence[TaskReading], reading: TaskReading, seconds
     )
     if base is None or base.metric is None:
         return sample
-    # A counter that fell has begun at 0 again, as Prometheus takes it.
-    grown = metric.value - base.metric.value if metric.value >= base.metric.value else metric.value
-    return replace(sample, metric=grown / (metric.at - base.metric.at))
+    return replace(sample, metric=metric.rate_since(base.metric))
 
 
 def _base(earlier: Sequence[TaskReading], now: float, seconds: float) -> TaskReading | None:

@@ -20,6 +20,7 @@ import quorate
 from quorate.agent.sampler.cgroups import CgroupCounters
 from quorate.agent.sampler.take_samples import MetricReading, TaskReading, sample_between
 from quorate.contract.samples import OwnMetric, SampleQuestion, TaskSample
+from quorate.swarm.http_pages import FetchedPage
 
 from .played_node import MIB, PlayedNode, handler, serving
 
@@ -168,6 +169,23 @@ def test_a_counter_becomes_a_rate_for_each_second(before: float, after: float, r
 
     assert sample_between([first, other], last, 7.5).metric == rate
     assert sample_between([other], last, 7.5).metric is None
+
+
+@pytest.mark.parametrize(
+    ("others", "rate"),
+    [(b"", 50), (b'n{code="404"} 150', 60), (b'n{code="404"} 9000\nn{code="500"} 777777', 50)],
+    ids=["a series expires", "a series is reset", "a series appears"],
+)
+def test_rates_are_computed_per_series_before_they_are_summed(node, monkeypatch, others, rate) -> None:
+    pages = [b'n{code="404"} 9000\nn{code="200",a="b"} 5000000', b'n{a="b",code="200"} 5000750\n' + others]
+    fetch = "quorate.agent.sampler.take_samples.fetch_pages"
+    monkeypatch.setattr(fetch, lambda *_: [FetchedPage(pages.pop(0), node.now)])
+    metric = OwnMetric(80, "/", "n", "rate")
+    node.start("a", networks={"bridge": {"IPAddress": "127.0.0.7"}})
+    asked(node, web=metric)
+    node.work(15)
+
+    assert asked(node, web=metric)["a"].metric == rate
 
 
 def test_the_last_leader_s_metrics_are_read_for_the_next_one_and_not_for_ever(
