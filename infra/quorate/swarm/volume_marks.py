@@ -37,10 +37,9 @@ def classify_mount(mount: Mapping[str, Any], spec: Mapping[str, Any]) -> MountCl
 def marked_class(mount: LocalMount, spec: Mapping[str, Any]) -> MountClass:
     """Return how a service's labels classify a local mount. With an invalid mark, everything is data."""
     labels = spec.get("Labels") or {}
-    try:
-        patterns = {marked: read_patterns(labels[key]) for key, marked in MARKS.items() if key in labels}
-    except ValueError:
+    if invalid_marks(labels):
         return MountClass.DATA
+    patterns = {marked: read_patterns(labels[key]) for key, marked in MARKS.items() if key in labels}
     # A compose file names a volume without its stack's prefix, and an anonymous volume by its target.
     prefix = f"{spec.get('Name')}:" if mount.kind is MountKind.ANONYMOUS else f"{labels.get(LABEL_STACK)}_"
     for marked, wanted in patterns.items():

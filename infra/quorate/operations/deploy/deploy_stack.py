@@ -15,6 +15,7 @@ from typing import TypeVar
 
 from quorate.errors import Failed, QuorateError, UsageError
 from quorate.operations.deploy.convergence import Convergence, ServiceProgress, found_whole
+from quorate.operations.deploy.data_warnings import data_warnings
 from quorate.operations.deploy.deploy_lock import DeployLock
 from quorate.operations.deploy.docker_stack import stack_deploy
 from quorate.operations.deploy.leader_calls import LeaderCalls
@@ -97,6 +98,10 @@ class StackDeploy:
             self._record_before(before)
             names, fingerprints = self._write(source)
             written = self._look()
+            if self.outcome.preview is None:
+                # An old docker CLI cannot print the file, so the specs are known only now.
+                for warning in data_warnings(written.specs.values()):
+                    self.say("warning", warning)
             # A spec that Swarm has taken back already is not the file's.
             taken_back = {one.name for one in written.services if one.update.startswith("rollback")}
             fingerprints = {name: known for name, known in fingerprints.items() if name not in taken_back}
@@ -177,12 +182,14 @@ class StackDeploy:
         specs = before.specs
         if isinstance(source, Revision):
             wanted = source.specs
+            warnings = data_warnings(wanted.values())
             arriving = [read_service({"ID": name, "Spec": spec}) for name, spec in wanted.items()]
             changes = [change_by_spec(spec, specs.get(name)) for name, spec in sorted(wanted.items())]
         elif (services := source.services) is not None:
             last = next(reversed(self._ask(partial(read_revisions, stack=self.stack))), None)
             images = {one.image for name, one in services.items() if ask_registries and name in specs}
             digests = {image: self._ask(partial(StackEngine.digest, image=image)) for image in images}
+            warnings = data_warnings(one.storage for one in services.values())
             arriving = [one.demands for one in services.values()]
             changes = [
                 change_by_file(one, specs.get(name), last, digests.get(one.image))
@@ -194,7 +201,8 @@ class StackDeploy:
             if all(node.state != "unknown" for node in self._ask(StackEngine.nodes)):
                 break
         now = self._ask(StackEngine.occupancy)
-        self.outcome.preview = preview(now, arriving, changes, prune=self.prune, stack=list(specs))
+        found = preview(now, arriving, changes, prune=self.prune, stack=list(specs))
+        self.outcome.preview = replace(found, warnings=warnings)
 
     def _record_before(self, before: StackState) -> None:
         """Stores what stands, whoever has written it, and notes the way back before anything is changed."""

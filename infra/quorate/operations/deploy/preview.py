@@ -36,6 +36,7 @@ class DeployPreview:
     changes: tuple[ServiceChange, ...]
     unplaced: tuple[PlacementOutcome, ...]
     zone_loss: Mapping[str, tuple[PlacementOutcome, ...]]
+    warnings: tuple[str, ...] = ()
 
 
 def preview(

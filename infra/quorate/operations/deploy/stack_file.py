@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 import json
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from decimal import Decimal
 
 import yaml  # type: ignore[import-untyped]
@@ -13,6 +13,7 @@ import yaml  # type: ignore[import-untyped]
 from quorate.placement import Service
 from quorate.swarm.services import Raw
 from quorate.swarm.stack_state import by_path
+from quorate.swarm.volume_marks import LABEL_STACK
 
 Fingerprints = Mapping[str, str]
 """A digest for each setting of a service, by its path in the file, as `deploy.replicas`."""
@@ -26,6 +27,8 @@ class FileService:
     image: str
     fingerprints: Fingerprints
     labels: Mapping[str, str]
+    storage: Raw = field(default_factory=dict)
+    """The parts of its service spec that determine where its data is stored."""
 
 
 def read_stack_file(stack: str, printed: str) -> dict[str, FileService]:
@@ -37,6 +40,7 @@ def read_stack_file(stack: str, printed: str) -> dict[str, FileService]:
             raw.get("image", ""),
             _fingerprints(raw, document),
             (raw.get("deploy") or {}).get("labels") or {},
+            _storage(stack, name, raw, document),
         )
         for name, raw in (document.get("services") or {}).items()
     }
@@ -79,6 +83,26 @@ def _demands(name: str, raw: Raw) -> Service:
         ),
         max_per_node=int(placement.get("max_replicas_per_node", 0)),
     )
+
+
+def _storage(stack: str, name: str, raw: Raw, document: Raw) -> Raw:
+    deploy, mounts = raw.get("deploy") or {}, []
+    for entry in raw.get("volumes") or ():
+        source = entry.get("source", "")
+        mount = {"Type": entry.get("type"), "Source": source, "Target": entry.get("target")}
+        if entry.get("type") == "volume" and source:
+            volume = (document.get("volumes") or {}).get(source) or {}
+            mount["Source"] = volume.get("name") or f"{stack}_{source}"
+            driver = {"Name": volume.get("driver"), "Options": volume.get("driver_opts")}
+            mount["VolumeOptions"] = {"DriverConfig": driver}
+        mounts.append({**mount, "ReadOnly": entry.get("read_only") == "true"})
+    replicas = _demands(name, raw).replicas
+    return {
+        "Name": f"{stack}_{name}",
+        "Labels": {**(deploy.get("labels") or {}), LABEL_STACK: stack},
+        "Mode": {"Global": {}} if replicas is None else {"Replicated": {"Replicas": replicas}},
+        "TaskTemplate": {"ContainerSpec": {"Mounts": mounts}},
+    }
 
 
 def _billionths(cpus: str) -> int:

@@ -1,0 +1,30 @@
+"""Warns before a deploy about data that will exist on one node's disk only."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_REPLICATED
+from quorate.swarm.services import Raw, SwarmService
+from quorate.swarm.volume_marks import MountClass, invalid_marks, marked_class
+from quorate.swarm.volumes import local_mounts
+
+
+def data_warnings(specs: Iterable[Raw]) -> tuple[str, ...]:
+    """Return one warning for each service with unreplicated local data, and one for each invalid mark."""
+    warnings = []
+    for service in (SwarmService("", 0, spec) for spec in specs):
+        warnings += [f"{service.name}: {message}" for message in invalid_marks(service.labels)]
+        classes = {mount: marked_class(mount, service.spec) for mount in local_mounts(service.spec)}
+        advice = {
+            MountClass.DATA: f"Use shared storage, or label it {LABEL_DISPOSABLE} or {LABEL_REPLICATED}"
+        }
+        if service.replicas == 1:
+            advice[MountClass.REPLICATED] = "It is marked as replicated but has only one replica"
+        for kind, next_step in advice.items():
+            if mounts := ", ".join(str(mount) for mount, found in classes.items() if found is kind):
+                warnings.append(
+                    f"{service.name} stores data on one disk only ({mounts}), "
+                    f"which is lost if the instance fails. {next_step}"
+                )
+    return tuple(warnings)
