@@ -40,8 +40,8 @@ services:
     deploy:
       replicas: ${DB_REPLICAS:-1}
       endpoint_mode: ${DB_ENDPOINT_MODE:-vip}
-      # The data is on the node. A drain waits until a person has moved the member.
-      labels: {quorate.drain: hold}
+      # Every member has a full copy, so `roll` may replace their nodes one at a time.
+      labels: {quorate.volumes.replicated: data}
       placement:
         # Two tasks on one node would share its volume.
         max_replicas_per_node: 1
