@@ -119,7 +119,11 @@ class Gate:
         verdict = self.preview(
             instance, delete_volumes=delete_volumes, leaving=leaving, keep_copies=keep_copies
         )
-        needs_poll = verdict.pending or verdict.replicated or self._responds(instance)
+        one = self._view.assignment_of.get(instance)
+        # A worker that has just failed may have started a task since its last inventory. A manager is
+        # replaced minutes after it fails, and quorum repair never waits for a poll.
+        just_failed = one is not None and one.pool and instance not in self._known.errors
+        needs_poll = verdict.pending or verdict.replicated or just_failed or self._responds(instance)
         if instance in self._known.fresh or not needs_poll or verdict.outcome is Outcome.PROTECTED:
             return verdict
         self._draft.refresh_inventories.add(instance)
@@ -212,9 +216,13 @@ class Gate:
 
     def _why_wait(self, instance: str, service: str, leaving: Collection[str], keep_copies: int) -> str:
         for other in sorted({*leaving, *self._terminating} - {instance}):
-            if any(service in mount.services for mount in self.holdings(other)[1]):
+            if self._has_replica(other, service):
                 return f"{other}, which also holds a replica of {service}, is leaving"
         replicas, own = self._known.replicas[service], {node.id for node in self._nodes(instance)}
+        # Swarm wants no global task on a node that is down, so the counts below would hide that member.
+        for other in self._unresponsive if replicas.is_global and self._responds(instance) else ():
+            if self._has_replica(other, service):
+                return f"{other}, which also holds a replica of {service}, is unresponsive"
         running = [node for node in replicas.running_on if node in self._serving]
         # The task of an unresponsive node may have nowhere to run until that node is replaced.
         excused = not replicas.is_global and not self._responds(instance)
@@ -225,6 +233,13 @@ class Gate:
         if (copies := len(set(running) - own)) < keep_copies:
             return f"the number of other nodes that run {service} is {copies}, below {keep_copies}"
         return ""
+
+    def _has_replica(self, instance: str, service: str) -> bool:
+        return any(service in mount.services for mount in self.holdings(instance)[1])
+
+    @cached_property
+    def _unresponsive(self) -> list[str]:
+        return [one.id for one in self._view.assignments if not self._responds(one.id)]
 
     @cached_property
     def _terminating(self) -> set[str]:

@@ -1,0 +1,195 @@
+"""The termination gate, fed by the real collector."""
+
+from dataclasses import replace
+from threading import Event
+
+import pytest
+
+from quorate.agent.steward.actions import Draft, Memory
+from quorate.agent.steward.choose_instances import choose_instances
+from quorate.agent.steward.data.collector import in_thread
+from quorate.agent.steward.data.gate import Gate, Outcome, raise_if_refused
+from quorate.agent.steward.view import ClusterView
+from quorate.contract.requests import Request
+from quorate.errors import Refused, Unknown
+from quorate.swarm.snapshot import Requests
+
+from ..autoscale.played_pools import Fleet, PlayedPools
+
+VOLUME = ({"Type": "volume", "Source": "rows", "Target": "/data"},)
+REPLICATED = {"quorate.volumes.replicated": "true"}
+
+
+@pytest.fixture
+def cluster():
+    cluster = PlayedPools(Fleet(desired=3, autoscale=False))
+    cluster.run(20)
+    return cluster
+
+
+@pytest.fixture
+def node(cluster):
+    return cluster.workers()[0]
+
+
+def one_pass(cluster, node, **options):
+    snapshot, draft = cluster.collector.attach(cluster.snapshot()), Draft(cluster.now, Memory())
+    verdict = Gate(ClusterView(snapshot, snapshot.plan, snapshot.groups), draft).check(node.id, **options)
+    cluster.collector.step(snapshot, draft.refresh_inventories, 1)
+    return verdict
+
+
+def check(cluster, node, **options):
+    """Return the verdict for a new check by an operator."""
+    cluster.swarm.schedule(cluster.now)
+    cluster.requests = Requests(last_check=cluster.requests.last_check + "+")
+    first = one_pass(cluster, node, **options)
+    return one_pass(cluster, node, **options) if first.pending else first
+
+
+def fail(*_, **__):
+    raise Unknown("timed out")
+
+
+@pytest.mark.parametrize(
+    ("consent", "reason"),
+    [(None, "holds volume a, volume b"), (["a", "*"], "holds volume b"), (["a", "b"], ""), ([], "")],
+)
+def test_only_consent_lets_data_go(cluster, node, consent, reason):
+    assert check(cluster, node).allowed
+    node.volumes = {"a": "", "b": ""}
+    verdict = check(cluster, node, delete_volumes=consent)
+    assert (verdict.reason, verdict.allowed, len(verdict.data)) == (reason, not reason, 2)
+
+
+def test_no_consent_overrides_scale_in_protection(cluster, node):
+    cluster.machines[node.id].protected = True
+    assert check(cluster, node, delete_volumes=[]).outcome is Outcome.PROTECTED
+
+
+def test_a_refusal_lists_every_node_and_volume(cluster):
+    cluster.swarm.deploy("db", None, mounts=VOLUME)
+    with pytest.raises(Refused, match=r"(i-000\d holds volume rows.*){3}--delete-volumes"):
+        raise_if_refused([check(cluster, node) for node in cluster.workers()])
+
+
+def test_unknown_volumes_need_consent_to_everything(cluster, node):
+    node.sampler = "timed out"
+    assert check(cluster, node, delete_volumes=["a"]).outcome is Outcome.UNKNOWN
+    assert check(cluster, node, delete_volumes=[]).allowed
+
+
+@pytest.mark.parametrize("response", ["HTTP status 404", "connection refused"])
+def test_an_older_agent_is_judged_by_service_specs_and_the_verdict_says_so(cluster, node, response):
+    node.sampler, cluster.stored = response, {}
+    cluster.elect()
+    cluster.swarm.deploy("db", 0, mounts=VOLUME, constraint=f"node.id!={node.id}")
+    assert (verdict := check(cluster, node)).allowed and "older agent" in verdict.note
+    cluster.swarm.deploy("db", 0, mounts=VOLUME)
+    assert "holds volume rows (according to service specs" in str(check(cluster, node))
+
+
+def test_a_new_leader_knows_the_last_inventory_of_unresponsive_nodes(cluster, node):
+    empty = cluster.workers()[1]
+    node.volumes["left"] = "removed"
+    cluster.run(45)
+    cluster.silence([node, empty])
+    cluster.elect()
+    assert "holds volume left (according to its last inventory)" in str(check(cluster, node))
+    assert check(cluster, empty).allowed
+
+
+def test_a_task_that_started_after_the_last_inventory_counts(cluster, node):
+    cluster.swarm.deploy("db", None, mounts=VOLUME)
+    cluster.swarm.schedule(cluster.now)
+    node.ready = False
+    assert check(cluster, node).outcome is Outcome.DATA
+
+
+def test_an_unreadable_store_is_not_overwritten_and_does_not_count_as_empty(cluster, node):
+    stored, cluster.load = cluster.stored, fail
+    cluster.silence([node])
+    cluster.elect()
+    assert check(cluster, node).outcome is Outcome.UNKNOWN and cluster.stored is stored
+    del cluster.load
+    cluster.run(45)
+    assert check(cluster, node).allowed
+
+
+def test_a_dead_stateless_worker_can_go_while_services_cannot_be_read(cluster, node):
+    cluster.services = fail
+    cluster.silence([node])
+    cluster.elect()
+    assert check(cluster, node).allowed
+
+
+def test_a_hung_manager_needs_no_inventory_and_a_stuck_poll_delays_no_pass(cluster, node):
+    manager, release = cluster.swarm.nodes["i-0002"], Event()
+    cluster.elect()
+    cluster.collector.spawn, cluster.load = in_thread, lambda: release.wait() and {}
+    cluster.silence([manager])
+    try:
+        assert check(cluster, node).pending and one_pass(cluster, manager).allowed
+    finally:
+        release.set()
+
+
+def test_a_leader_with_very_slow_passes_still_gets_a_verdict(cluster, node):
+    assert one_pass(cluster, node).pending
+    cluster.now += 60
+    assert one_pass(cluster, node).allowed
+
+
+def test_replicas_go_one_at_a_time_and_only_while_the_service_is_healthy(cluster, node):
+    other = cluster.workers()[1]
+    cluster.swarm.deploy("db", 3, most_a_node=1, mounts=VOLUME, labels=REPLICATED)
+    cluster.run(45)
+    assert check(cluster, node).allowed
+    assert check(cluster, node, leaving=[other.id]).outcome is Outcome.WAIT
+    cluster.silence([other])
+    assert "db has 2 of 3 healthy tasks" in check(cluster, node, delete_volumes=[]).reason
+    assert check(cluster, other).allowed, "the dead member's node has to be replaced first"
+
+
+def test_a_global_service_with_a_dead_member_is_not_healthy(cluster, node):
+    dead = cluster.workers()[1]
+    cluster.swarm.deploy("db", None, mounts=VOLUME, labels=REPLICATED)
+    cluster.run(45)
+    cluster.silence([dead])
+    assert check(cluster, node).outcome is Outcome.WAIT and check(cluster, dead).allowed
+
+
+@pytest.mark.parametrize("replicas", [1, 0])
+def test_a_replicated_mark_means_nothing_without_a_second_replica(cluster, node, replicas):
+    node.volumes["rows"] = "db"
+    cluster.swarm.deploy("db", replicas, mounts=VOLUME, labels=REPLICATED)
+    assert check(cluster, node).outcome is Outcome.DATA
+
+
+def test_one_service_cannot_mark_the_volume_of_another_as_disposable(cluster, node):
+    node.volumes["rows"] = "db"
+    cluster.swarm.deploy("backup", 0, mounts=VOLUME, labels={"quorate.volumes.disposable": "true"})
+    assert check(cluster, node).outcome is Outcome.DATA
+
+
+@pytest.mark.parametrize("consent", [None, []])
+@pytest.mark.parametrize("state", [{"availability": "drain"}, {"ready": False}])
+def test_scale_prefers_nodes_without_data_even_to_drained_and_down_ones(cluster, node, consent, state):
+    workers = cluster.workers()
+    node.volumes["rows"] = "db"
+    cluster.run(45)
+    vars(node).update(state)
+    verdicts = {one.id: check(cluster, one, delete_volumes=consent) for one in workers}
+    snapshot = replace(cluster.snapshot(), occupancy=cluster.demand().occupancy)
+    chosen = choose_instances(snapshot, Request("r", "scale-in", tuple(verdicts), count=2), verdicts)
+    assert set(chosen) == verdicts.keys() - {node.id}
+
+
+def test_status_warns_about_data_on_one_disk_failed_samplers_and_invalid_marks(cluster, node):
+    node.volumes["left"], cluster.workers()[1].sampler = "removed", "timed out"
+    cluster.swarm.deploy("db", None, mounts=VOLUME, labels=REPLICATED)
+    cluster.swarm.deploy("cache", 1, labels={"quorate.volumes.disposable": ""})
+    cluster.run(60)
+    assert f"volume left on {node.id} exists on one disk only" in cluster.warnings
+    assert "the volumes on i-0005 are unknown" in cluster.warnings and "rows" not in cluster.warnings
+    assert cluster.warnings.count("invalid label quorate.volumes.disposable") == 1

@@ -1,0 +1,48 @@
+"""The inventories of a large cluster fit into one table item, and invalid input gives a clean error."""
+
+import base64
+import json
+import random
+import zlib
+from contextlib import suppress
+
+from hypothesis import given
+from hypothesis import strategies as st
+
+from quorate.agent.steward.data.store import decode, encode
+from quorate.contract.inventory import LocalMount, MountKind, read_inventory
+from quorate.swarm.inventories import NodeInventory
+from quorate.swarm.volume_marks import MARKS, MountClass, invalid_marks, marked_class
+
+KEYS = st.sampled_from(["kind", "name", "services", "data", "replicated", "disposable", "from_specs"])
+JSON = st.recursive(
+    st.none() | st.integers() | st.text(), lambda x: st.lists(x) | st.dictionaries(KEYS, x), max_leaves=8
+)
+
+
+def test_a_thousand_nodes_fit_and_only_an_oversized_inventory_is_truncated():
+    draw = random.Random(1)
+
+    def volumes(count, length):
+        names = (draw.randbytes(length).hex() for _ in range(count))
+        return NodeInventory(tuple(LocalMount(MountKind.VOLUME, name, ("db",)) for name in names))
+
+    nodes = {f"i-{draw.getrandbits(68):017x}": volumes(5, 8) for _ in range(1000)}
+    document = encode({**nodes, "i-large": volumes(3000, 100)})
+    stored = decode(document)
+    assert len(document) < 400_000 and stored.pop("i-large").truncated and stored == nodes
+
+
+@given(st.text() | JSON.map(lambda value: json.dumps({"schema": 1, "mounts": value, "nodes": value})))
+def test_any_document_is_parsed_or_raises_value_error(text):
+    with suppress(ValueError):
+        assert all(isinstance(mount, LocalMount) for mount in read_inventory(text))
+    for document in (text, base64.b64encode(zlib.compress(text.encode())).decode()):
+        with suppress(ValueError):
+            assert all(isinstance(one, NodeInventory) for one in decode(document).values())
+
+
+@given(st.dictionaries(st.sampled_from(list(MARKS)), st.text() | st.text("/*?[]!-,a ")))
+def test_an_invalid_mark_never_makes_data_deletable(labels):
+    found = marked_class(LocalMount(MountKind.BIND, "/a"), {"Labels": labels})
+    assert found is MountClass.DATA or not invalid_marks(labels)
