@@ -2,30 +2,33 @@
 
 from __future__ import annotations
 
-import io
+import argparse
+import os
 import re
-import subprocess
 from collections.abc import Iterator
-from contextlib import redirect_stdout, suppress
+from fnmatch import fnmatch
 from functools import cache
-from importlib import import_module
 from pathlib import Path
 
 import pytest
 
-from quorate.errors import QuorateError
+from quorate.cli.main import parser
 
 ROOT = Path(__file__).parents[2]
-ROOMS_PAGES = (ROOT / "lab/README.md", ROOT / "ansible/README.md", *ROOT.glob("examples/**/README.md"))
-PAGES = sorted([*ROOT.glob("*.md"), *ROOMS_PAGES, *(ROOT / "docs").glob("*.md")])
+READMES = (ROOT / "lab/README.md", ROOT / "ansible/README.md", *ROOT.glob("examples/**/README.md"))
+PAGES = sorted([*ROOT.glob("*.md"), *READMES, *(ROOT / "docs").rglob("*.md")])
 
-# Commands with verbs, and the module that each script starts.
-SCRIPTS = {
-    "cluster": "quorate.cli.cluster_command",
-    "lab": "quorate_lab.cli.__main__",
-    "quorum-layout": "quorate.cli.quorum_layout",
-    "build-image": "quorate.cli.image",
+# Other names of `quorate` subcommands.
+ALIASES = {
+    "scripts/cluster": "cluster",
+    "scripts/lab": "lab",
+    "scripts/stack": "stack",
+    "scripts/build-image": "image",
+    "quorum-layout": "layout",
 }
+
+# Files that `quorate init` creates in the user's project.
+PROJECT_FILES = {"Pulumi.prod.yaml", "image.pkrvars.hcl"}
 
 # Flags of other programs that the pages speak of.
 FOREIGN_FLAGS = {"--dispatcher-heartbeat", "--network"}
@@ -50,40 +53,46 @@ def code(page: Path) -> list[str]:
 
 
 @cache
-def help_of(script: str, verb: str) -> str:
-    """The usage of a verb, or of the script itself without one; nothing where there is no such verb."""
-    run = import_module(SCRIPTS[script]).run
-    output = io.StringIO()
-    with redirect_stdout(output), suppress(SystemExit, QuorateError):
-        run([verb, "--help"] if verb else ["--help"])
-    return output.getvalue()
+def command_tree() -> dict[tuple[str, ...], set[str]]:
+    """Return the flags of each command, such as ("cluster", "drain")."""
+
+    def walk(path, command):
+        yield path, {flag for action in command._actions for flag in action.option_strings}
+        for action in command._actions:
+            if isinstance(action, argparse._SubParsersAction):
+                for name, child in action.choices.items():
+                    yield from walk((*path, name), child)
+
+    return dict(walk((), parser()))
 
 
-def test_a_script_starts_the_module_whose_help_is_read() -> None:
-    for script, module in SCRIPTS.items():
-        assert module.removesuffix(".__main__") in (ROOT / "scripts" / script).read_text()
-
-
-def commands(page: Path) -> Iterator[tuple[str, str, list[str]]]:
-    """Each call of a command of ours with verbs: the script, its verb, its flags."""
+def commands(page: Path) -> Iterator[list[str]]:
+    """Yield the arguments of each `quorate` call on a page."""
     for piece in code(page):
         for call in re.split(r"[;|)]| && |  +| # ", piece):
-            found = re.search(
-                r"(?:^|[\s/])(?:scripts/(lab|cluster|build-image)|(quorum-layout))((?: +\S+)*)", call
-            )
-            if found:
-                words = found[3].split(" -- ")[0].split()
-                verb = next((word for word in words if not word.startswith("-")), "")
-                yield found[1] or found[2], verb, re.findall(r"--[a-z][\w-]*", " ".join(words))
+            if found := re.search(rf"(?:^|[\s/(])(quorate|{'|'.join(ALIASES)})((?: +\S+)+)", call):
+                yield ALIASES.get(found[1], "").split() + found[2].split(" -- ")[0].split()
+
+
+def exists(arguments: list[str]) -> bool:
+    tree, path = command_tree(), ()
+    for previous, argument in zip(["", *arguments], arguments, strict=False):
+        if (*path, argument) in tree:
+            path = (*path, argument)
+        elif re.match(r"[a-z]", argument) and previous[:1] != "-" and any(one[:-1] == path for one in tree):
+            return False
+    return set(re.findall(r"(?<!\w)--[a-z][\w-]*", " ".join(arguments))) <= tree[path]
+
+
+def test_a_wrong_subcommand_or_flag_is_noticed() -> None:
+    assert exists(["cluster", "--region", "eu-west-1", "drain", "node", "--check"])
+    assert not exists(["cluster", "drian"])
+    assert not exists(["cluster", "drain", "--surge"])
 
 
 @pytest.mark.parametrize("page", PAGES, ids=relative)
 def test_the_commands_of_a_page_exist(page: Path) -> None:
-    wrong = [
-        " ".join([script, verb, *flags])
-        for script, verb, flags in commands(page)
-        if not (usage := help_of(script, verb)) or any(flag not in usage for flag in flags)
-    ]
+    wrong = [" ".join(arguments) for arguments in commands(page) if not exists(arguments)]
     targets = re.findall(r"^([a-z][\w-]*):", (ROOT / "Makefile").read_text(), re.MULTILINE)
     verbs = re.findall(r"^#   setup (\w+)", (ROOT / "scripts/setup").read_text(), re.MULTILINE)
     for piece in code(page):
@@ -97,23 +106,18 @@ def test_the_commands_of_a_page_exist(page: Path) -> None:
 def test_the_flags_of_a_page_exist(page: Path) -> None:
     """A flag that stands alone in the text belongs to one of our commands."""
     alone = {flag for piece in code(page) for flag in re.findall(r"^(--[a-z][\w-]*)", piece)} - FOREIGN_FLAGS
-    if not alone:
-        return
-    known = "".join(help_of(script, verb) for script in SCRIPTS for verb in verbs_of(script))
-    assert [flag for flag in sorted(alone) if flag not in known] == []
-
-
-def verbs_of(script: str) -> list[str]:
-    return sorted(set(re.findall(r"^ {2,4}([a-z][a-z-]+) {2,}\S", help_of(script, ""), re.MULTILINE)))
+    assert alone.difference(*command_tree().values()) == set()
 
 
 @cache
 def repository() -> frozenset[str]:
-    """Every file and folder that is, or is about to be, under version control."""
-    command = ["git", "ls-files", "-co", "--exclude-standard"]
-    listed = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True).stdout.splitlines()
-    files = [file for file in listed if (ROOT / file).exists()]
-    return frozenset({*files, *(str(folder) for file in files for folder in Path(file).parents)} - {"."})
+    """Return every file and folder that .gitignore does not exclude. This works without git."""
+    ignored = [".git", *(line.strip("/") for line in (ROOT / ".gitignore").read_text().split())]
+    found = set()
+    for parent, folders, files in os.walk(ROOT):
+        folders[:] = [name for name in folders if not any(fnmatch(name, pattern) for pattern in ignored)]
+        found.update(relative(Path(parent, name)) for name in folders + files)
+    return frozenset(found)
 
 
 @pytest.mark.parametrize("page", PAGES, ids=relative)
@@ -123,7 +127,7 @@ def test_the_paths_of_a_page_exist(page: Path) -> None:
     text = re.sub(r"\]\([^)]*\)|https?://\S+", "", page.read_text())
     named = [found.rstrip("./") for found in re.findall(rf"(?<![\w./:$~-])((?:{tops})/[\w./*-]+)", text)]
     wrong = [path for path in named if path not in paths and not ("*" in path and any(ROOT.glob(path)))]
-    names = {Path(path).name for path in paths}
+    names = {Path(path).name for path in paths} | PROJECT_FILES
     wrong += [
         name for name in re.findall(r"`([\w-]+\.(?:py|md|sh|toml|yaml|yml|hcl))`", text) if name not in names
     ]
