@@ -21,7 +21,7 @@ pytest := $(python) -m pytest -q
 
 # The end-to-end test mostly waits, so it starts first and gets a worker of its own.
 test: venv       ## unit and contract tests, and one end-to-end test on real engines
-	@if tests/can-run-engines; then scripts/setup system && $(pytest) tests/e2e $(unit) -m 'not slow' -n 3 --dist worksteal; \
+	@if tests/can-run-engines; then scripts/setup tests && $(pytest) tests/e2e $(unit) -m 'not slow' -n 3 --dist worksteal; \
 	else $(MAKE) -s test-unit && echo "Not run: tests/e2e, which needs root and Linux namespaces." && [ -z "$$CI" ]; fi
 
 test-unit: venv  ## the same without the end-to-end test; needs no root
@@ -29,6 +29,9 @@ test-unit: venv  ## the same without the end-to-end test; needs no root
 
 test-lab: venv engines  ## tests on real engines, and the slow unit tests
 	@scripts/setup tests && $(pytest) tests/lab $(unit) -m slow -n 3 --dist loadfile --no-loadscope-reorder
+
+test-package: venv engines  ## install from a wheel and from a git URL, and use the result as a new user
+	@scripts/setup package && $(pytest) tests/package
 
 test-pulumi: venv engines  ## create, change and destroy a cluster with the real Pulumi CLI
 	@scripts/setup system && scripts/setup pulumi && $(pytest) tests/lab/cluster/test_pulumi_cli.py --part pulumi-cli
@@ -48,6 +51,7 @@ lint: venv       ## style, types, import rules, shell
 	@$(python) -m mypy
 	@PYTHONPATH=infra:lab .venv/bin/lint-imports --no-logo | tail -n 12
 	@scripts/lint-shell
+	@actionlint=$$(scripts/setup actionlint | tail -n 1) && "$$actionlint" .github/workflows/*.yml
 
 format: venv
 	@$(python) -m ruff check -q --fix infra lab tests benchmarks ansible
@@ -59,9 +63,8 @@ bench: venv system  ## the figures of docs/benchmarks.md, as ratios measured sid
 reference: venv  ## docs/configuration.md and the keys in Pulumi.yaml, from the settings' types
 	@PYTHONPATH=infra $(python) -m quorate.settings.reference
 
-lock: venv       ## write the locks again from requirements/*.in
-	@cd requirements && for name in program agent dev uv ansible; do \
-	  ../.venv/bin/uv pip compile -q --universal --python-version 3.11 --generate-hashes --no-header --no-emit-index-url $$name.in -o $$name.txt; done
+lock: venv       ## regenerate the hash locks from pyproject.toml
+	@scripts/lock
 
 image: venv      ## the node images as disks for local VMs, in .images (AMIs: scripts/build-image ami)
 	@scripts/setup image && scripts/build-image disk

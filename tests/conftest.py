@@ -69,8 +69,8 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:
-    """Mark everything in tests/lab as slow, so that one marker selects `make test-lab`."""
-    if item.nodeid.startswith("tests/lab/"):
+    """Mark the tests on engines and those of the lab itself as slow: that marker selects `make test-lab`."""
+    if item.nodeid.startswith(("tests/lab/", "tests/unit/lab/")):
         item.add_marker("slow")
 
 
