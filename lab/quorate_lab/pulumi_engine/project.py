@@ -51,13 +51,20 @@ class Project:
         path = self.directory / f"Pulumi.{stack}.yaml"
         given = _mapping(path).get("config") or {} if path.exists() else {}
         flat = {self._key(key): _text(path, key, value) for key, value in given.items() if value is not None}
-        flat |= overrides or {}
+        for key, value in (overrides or {}).items():
+            flat[self._override_key(flat, key)] = value
         for key, about in self.declared.items():
             self._declare(flat, self._key(key), about)
         return flat
 
     def _key(self, key: str) -> str:
         return key if ":" in str(key) else f"{self.name}:{key}"
+
+    def _override_key(self, flat: Mapping[str, str], key: str) -> str:
+        """Move a `quorate:` key to the project's namespace if the stack configures its cluster there."""
+        if "quorate:zones" not in flat and self._key("zones") in flat:
+            return self._key(key.removeprefix("quorate:"))
+        return key
 
     def _declare(self, flat: dict[str, str], key: str, about: Any) -> None:
         if not isinstance(about, dict):

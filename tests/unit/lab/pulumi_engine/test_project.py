@@ -118,3 +118,10 @@ def test_a_malformed_stack_file_is_a_usage_error(project: Path, content: bytes) 
     (project / "Pulumi.lab.yaml").write_bytes(content)
     with pytest.raises(UsageError, match=r"Pulumi\.lab\.yaml"):
         config(project, "lab")
+
+
+@pytest.mark.parametrize("namespace", ["test", "quorate"])
+def test_an_override_applies_to_the_namespace_that_the_stack_uses(project: Path, namespace: str) -> None:
+    (project / "Pulumi.lab.yaml").write_text(f"config:\n  {namespace}:zones: [a]")
+    found = Project.read(project).configuration("lab", {"quorate:managers": "7"})
+    assert found[f"{namespace}:managers"] == "7"
