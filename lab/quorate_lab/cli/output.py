@@ -6,6 +6,8 @@ import json
 from collections.abc import Sequence
 from typing import Any
 
+from quorate.cli.output import table
+
 
 def print_json(document: Any) -> None:
     """Prints one JSON document."""
@@ -14,6 +16,5 @@ def print_json(document: Any) -> None:
 
 def print_table(rows: Sequence[Sequence[str]]) -> None:
     """Prints rows of equal length, each column as wide as its longest word."""
-    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-    for row in rows:
-        print("  ".join(word.ljust(width) for word, width in zip(row, widths, strict=True)).rstrip())
+    for line in table(rows):
+        print(line)
