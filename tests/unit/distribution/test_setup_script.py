@@ -1,0 +1,64 @@
+"""scripts/setup in an empty checkout, with only POSIX tools on PATH, as on macOS."""
+
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+
+ROOT = Path(__file__).parents[3]
+RECORDING_TOOL = '#!/bin/sh\necho "$*" >>calls\n[ ! -e offline ] || [ "$2" != sync ]\n'
+
+
+@pytest.fixture
+def setup(tmp_path):
+    for folder in ("scripts", "requirements"):
+        shutil.copytree(ROOT / folder, tmp_path / folder)
+    shutil.copy(ROOT / "pyproject.toml", tmp_path)
+    tools = tmp_path / ".venv/bin"
+    tools.mkdir(parents=True)
+    for name in ("cat", "cksum", "dirname", "rm", "sed"):
+        (tools / name).symlink_to(shutil.which(name))
+    for name in ("python", "python3", "pip", "uv"):
+        (tools / name).write_text(RECORDING_TOOL)
+        (tools / name).chmod(0o755)
+
+    def run(*arguments):
+        argv = [tmp_path / "scripts/setup", *arguments]
+        return subprocess.run(argv, env={"PATH": str(tools)}, capture_output=True, text=True, check=False)
+
+    return run
+
+
+@pytest.mark.parametrize("command", ["venv", "ansible"])
+def test_packages_are_installed_once_and_again_when_the_lock_changes(setup, tmp_path, command):
+    def installs_so_far():
+        assert setup(command).returncode == 0
+        return (tmp_path / "calls").read_text().count("--editable")
+
+    assert installs_so_far() == 1
+    assert installs_so_far() == 1
+    (tmp_path / "requirements/dev.txt").write_text("changed")
+    assert installs_so_far() == 2
+
+
+def test_a_failed_install_is_not_recorded_as_done(setup, tmp_path):
+    (tmp_path / "offline").touch()
+
+    assert [setup("venv").returncode for _ in range(2)] == [1, 1]
+
+
+@pytest.mark.parametrize("arguments", [["--help"], ["venv", "-h"]])
+def test_help_succeeds_and_installs_nothing(setup, tmp_path, arguments):
+    done = setup(*arguments)
+
+    assert done.returncode == 0
+    assert "setup venv" in done.stdout
+    assert not (tmp_path / "calls").exists()
+
+
+def test_an_unknown_command_is_a_usage_error(setup):
+    done = setup("vnev")
+
+    assert done.returncode == 2
+    assert "unknown command 'vnev'" in done.stderr
