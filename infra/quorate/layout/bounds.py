@@ -12,7 +12,7 @@ Spread = tuple[int, ...]
 MAX_MANAGERS = 99
 MAX_ZONES = 16
 MAX_NAME = 64
-SEPARATORS = " ,+="
+SEPARATORS = ",+="
 
 
 def whole(value: object, what: str, low: int, high: int) -> int:
@@ -72,7 +72,7 @@ def names(zone_names: Sequence[str], count: int) -> tuple[str, ...]:
     if len(given) != count:
         raise LayoutError(f"{len(given)} zone names for a layout over {count} zones: name each zone once")
     for name in given:
-        if not name or given.count(name) > 1:
+        if not name.strip() or given.count(name) > 1:
             raise LayoutError(f"zone name {name[:40]!r}: zone names must be unique and not empty")
         if len(name) > MAX_NAME or not name.isprintable() or any(sign in name for sign in SEPARATORS):
             raise LayoutError(

@@ -23,6 +23,8 @@ from quorate.layout.survival import tolerance
 
 SCHEMA = 1
 KIND = "quorate-move"
+LATER_FIELDS = frozenset({"replace_slots", "replacements", "digest"})
+"""The first release wrote schema 1 without any of these fields."""
 
 
 @dataclass(frozen=True)
@@ -104,7 +106,7 @@ def read_move(document: object) -> MovePlan:
         )
     most = bounds.managers(raw.get("max_managers"))
     replaced = tuple(_index(zones, name) for name in _list(raw.get("replace"), "replace"))
-    slots = tuple(as_slot(zones, name) for name in _list(raw.get("replace_slots"), "replace_slots"))
+    slots = tuple(as_slot(zones, name) for name in _list(raw.get("replace_slots", []), "replace_slots"))
     move = Move(start, end, goal, most, raw.get("spare_zone") is True, replaced, tuple(steps), slots)
     plan = MovePlan(move, zones)
     _require_unchanged(raw, plan.to_json())
@@ -113,8 +115,9 @@ def read_move(document: object) -> MovePlan:
 
 def _require_unchanged(raw: Mapping[str, object], expected: Mapping[str, object]) -> None:
     """Raises LayoutError unless the document is the one that its own plan is written as."""
+    absent = LATER_FIELDS if LATER_FIELDS.isdisjoint(raw) else ()
     for key, value in expected.items():
-        if _canonical(raw.get(key)) != _canonical(value):
+        if key not in absent and _canonical(raw.get(key)) != _canonical(value):
             what = "it" if key == "digest" else f"{key!r} in it"
             raise LayoutError(
                 f"the plan was changed after it was written: {what} does not fit. Plan the move anew"

@@ -1,0 +1,45 @@
+"""Released functions that Quorate no longer uses. `names` serves each under its old import path."""
+
+# Imports are local because the planner runs without Pulumi, and the product without the lab.
+# ruff: noqa: PLC0415
+
+from __future__ import annotations
+
+from importlib import import_module
+from typing import TYPE_CHECKING, Any
+
+if TYPE_CHECKING:
+    import pulumi
+
+    from quorate.errors import QuorateError
+    from quorate.layout import Verdict, ZoneView
+    from quorate.settings import Region, Settings
+
+
+def gate(members: int, reachable: int, target: str, view: ZoneView | None = None) -> Verdict:
+    """Use `quorate.layout.may_remove`, which takes a bool instead of "up" or "down"."""
+    from quorate.layout import LayoutError, may_remove
+
+    if target not in ("up", "down"):
+        raise LayoutError(f"invalid target {target!r}: expected 'up' or 'down'")
+    return may_remove(members, reachable, target == "up", view)
+
+
+def settled() -> tuple[Settings, Region]:
+    """Use `quorate.components.load_settings`, which also returns the existing VPC."""
+    from quorate.components import load_settings
+
+    settings, region, _ = load_settings()
+    return settings, region
+
+
+def refused(error: QuorateError) -> pulumi.RunError:
+    """Use `quorate.components.refuse`, which ends the program itself."""
+    import pulumi
+
+    return pulumi.RunError(str(error))
+
+
+def asks(call: Any, stored: Any, known: Any) -> Any:
+    """Use `quorate_lab.cloud.judge.needs.access_requests`."""
+    return import_module("quorate_lab.cloud.judge.needs").access_requests(call, stored, known)
