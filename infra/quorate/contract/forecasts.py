@@ -62,6 +62,8 @@ class DrainForecast:
     """The instances that hold replicated data, and have to be terminated one at a time."""
     starting: Mapping[str, str] = field(default_factory=dict)
     """By name, services with a task that is not running yet and that no drain waits for."""
+    active: tuple[str, ...] = ()
+    """The chosen instances whose nodes take tasks now."""
     protocol: int = PROTOCOL
 
     def to_json(self) -> str:
@@ -117,6 +119,7 @@ def read_forecast(document: str) -> DrainForecast:
             volumes={str(one): tuple(map(str, names)) for one, names in raw.get("volumes", {}).items()},
             replicated=tuple(map(str, raw.get("replicated", ()))),
             starting={str(service): str(task) for service, task in raw.get("starting", {}).items()},
+            active=tuple(map(str, raw.get("active", ()))),
             protocol=int(raw.get("protocol", 1)),
         )
     except (AttributeError, KeyError, OverflowError, TypeError, ValueError) as error:

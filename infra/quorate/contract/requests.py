@@ -49,6 +49,7 @@ class ReasonCode(StrEnum):
     PROTECTED = "protected"
     REPLICAS_UNHEALTHY = "replicas-unhealthy"
     OLD_CLIENT = "old-client"
+    OLD_LEADER = "old-leader"
     TASK_FAILED = "task-failed"
     TIMED_OUT = "timed-out"
     CANCELLED = "cancelled"

@@ -54,6 +54,7 @@ def check_termination(view: ClusterView, check: Request, draft: Draft) -> DrainF
         code=code,
         refused=refused,
         chosen={instance: node.id if node else "" for instance, node in chosen.items()},
+        active=tuple(one for one, node in chosen.items() if node and node.availability == "active"),
         starting=starting_services(global_services, snapshot.workload.tasks, snapshot.nodes),
     )
 

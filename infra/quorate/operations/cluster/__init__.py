@@ -13,6 +13,8 @@ roll_pool.py      the nodes of a pool replaced by ones as its group launches the
 time_window.py    the hours of a week in which nodes may be replaced
 hold_pool.py      a pool with autoscale, kept from the leader while an operator changes it
 scale_pool.py     a pool made larger or smaller, from the first call to its end
+termination.py    drains and terminates instances, asking the termination gate before each step
+older_leader.py   the same checks from service specs, for a leader that has no gate
 read_balancers.py   load balancers, their targets and the rules between them, as AWS has them now
 compare_ingress.py  what is missing between these and the ports that services publish
 

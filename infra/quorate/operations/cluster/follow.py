@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
+from contextlib import suppress
 from datetime import UTC, datetime
 
 from quorate.contract.forecasts import DrainForecast
@@ -12,8 +13,23 @@ from quorate.errors import Failed, Unknown
 from quorate.operations.cluster.request_table import RequestTable
 
 TAKEN_SECONDS = 45.0  # for which a request waits to be taken: an election, and a steward's next look
+OVERDUE_SECONDS = 300.0  # past its timeout, after which a request is no longer followed
 TABLE_SECONDS = 0.25  # between two looks at the table
-NO_STEWARD = "Either the swarm has no leader, or its image is too old to read requests"
+NO_STEWARD = (
+    "Either the swarm has no leader, the leader cannot list services and tasks, "
+    "or its image is too old to read requests. See `status`"
+)
+
+Say = Callable[[str, str], None]
+"""Prints one line of progress, given its subject and its text."""
+
+
+class RequestFailed(Failed):
+    """An operation was refused or has failed. `code` is a `ReasonCode`, or empty if the leader gave none."""
+
+    def __init__(self, message: str, code: str = "") -> None:
+        super().__init__(message)
+        self.code = str(code)
 
 
 def submit(table: RequestTable, request: Request) -> tuple[Request, bool]:
@@ -68,11 +84,30 @@ def follow(table: RequestTable, request: Request, show: Callable[[ProgressEvent]
                     show(event)
             if answer.finished:
                 return answer
+            if (
+                answer.until
+                and time.time() > answer.until + OVERDUE_SECONDS
+                and time.monotonic() - began > TAKEN_SECONDS
+            ):
+                raise Unknown(
+                    f"{request.subject} has timed out, but the leader has not ended it. It stays open until "
+                    "a leader with a current agent does: see `status`"
+                )
         time.sleep(TABLE_SECONDS)
 
 
 def forecast(table: RequestTable, request: Request) -> DrainForecast:
     """Asks what a drain would do, and waits for the answer. Raises Unknown if no steward gives one."""
+    try:
+        return _await_forecast(table, request)
+    except (Unknown, KeyboardInterrupt):
+        # An open check makes the leader list every task. An older stack's policy does not allow the delete.
+        with suppress(Unknown):
+            table.withdraw_check(request)
+        raise
+
+
+def _await_forecast(table: RequestTable, request: Request) -> DrainForecast:
     end = time.monotonic() + TAKEN_SECONDS
     table.post_check(request)
     while time.monotonic() < end:

@@ -9,9 +9,10 @@ from contextlib import contextmanager, suppress
 from quorate.contract.pool_scaling import PoolHold
 from quorate.contract.requests import Request
 from quorate.errors import Failed, Unknown
+from quorate.operations.cluster.follow import Say
 from quorate.operations.cluster.pool_group import PoolGroup
 from quorate.operations.cluster.request_table import RequestTable
-from quorate.operations.cluster.scale_pool import Say, require_size
+from quorate.operations.cluster.scale_pool import require_size
 
 
 def require_hold(pool: PoolGroup, size: int, seconds: float | None) -> None:

@@ -12,11 +12,11 @@ from quorate.contract.forecasts import DrainForecast
 from quorate.contract.requests import Request
 from quorate.errors import DOES_NOT_HOLD, HOLDS, QuorateError
 from quorate.operations.cluster.find_cluster import find_cluster, find_region
-from quorate.operations.cluster.follow import follow, forecast, now, submit, succeeded
+from quorate.operations.cluster.follow import RequestFailed, follow, forecast, now, submit, succeeded
 from quorate.operations.cluster.hold_pool import holding, require_hold
 from quorate.operations.cluster.pool_group import PoolGroup
 from quorate.operations.cluster.request_table import RequestTable
-from quorate.operations.cluster.roll_pool import Pace, outdated, require_named, roll_pool
+from quorate.operations.cluster.roll_pool import Pace, outdated, plan_roll, require_named, roll_pool
 from quorate.operations.cluster.scale_pool import foresee_scale_in, require_size, scale_pool
 from quorate.operations.cluster.time_window import read_time_window
 
@@ -82,14 +82,16 @@ def run_task(
         table = RequestTable(find_cluster(cluster), find_region(region))
         return run_operation(table, Operation(request, check, pool, size, hold_seconds, pace), say)
     except QuorateError as error:
-        return _result(error.exit_code, str(error))
+        return _result(
+            error.exit_code, str(error), code=error.code if isinstance(error, RequestFailed) else ""
+        )
 
 
 def run_operation(table: RequestTable, operation: Operation, say: Callable[[str], None]) -> dict[str, Any]:
     """Run an operation, pass each progress line to `say`, and return the result in Ansible's format.
 
-    The result has `changed`, `failed`, `exit_code` and `msg`, and the steward's `answer` or `forecast` if
-    there is one. A check writes only its own table item.
+    The result has `changed`, `failed`, `exit_code`, `msg` and a reason `code`, and the steward's `answer` or
+    `forecast` if there is one. A check writes only its own table item.
     """
     request = replace(operation.request, id=secrets.token_hex(8), by=table.caller(), at=now())
     if request.kind not in {"scale", "roll"}:
@@ -102,7 +104,7 @@ def run_operation(table: RequestTable, operation: Operation, say: Callable[[str]
     if operation.check and request.kind == "scale":
         return _foresee_scaling(table, request, pool, operation.size)
     if operation.check:
-        return _foresee_roll(pool, pace.only)
+        return _foresee_roll(table, request, pool, pace)
 
     def show(about: str, text: str) -> None:
         say(f"{now()}  {about}  {text}")
@@ -121,7 +123,7 @@ def _foresee(table: RequestTable, request: Request) -> dict[str, Any]:
     document = json.loads(found.to_json())
     if found.refused:
         refusal = f"the {request.kind} would be refused: {found.refused}"
-        return _result(DOES_NOT_HOLD, refusal, forecast=document)
+        return _result(DOES_NOT_HOLD, refusal, code=found.code, forecast=document)
     words = f"{request.kind} would change {', '.join(found.changes) or 'nothing'}"
     return _result(HOLDS, words, changed=bool(found.changes), forecast=document)
 
@@ -137,7 +139,9 @@ def _carry_out(table: RequestTable, request: Request, say: Callable[[str], None]
     code, outcome = HOLDS, answer.state
     if not succeeded(answer):
         code, outcome = DOES_NOT_HOLD, f"{answer.state}: {answer.reason}"
-    return _result(code, f"{request.subject}: {outcome}", changed=answer.changed, answer=document)
+    return _result(
+        code, f"{request.subject}: {outcome}", changed=answer.changed, code=answer.code, answer=document
+    )
 
 
 def _foresee_scaling(table: RequestTable, request: Request, pool: PoolGroup, size: int) -> dict[str, Any]:
@@ -150,15 +154,26 @@ def _foresee_scaling(table: RequestTable, request: Request, pool: PoolGroup, siz
     would = foresee_scale_in(table, pool, found, size, request)
     document = json.loads(would.to_json())
     if would.refused:
-        return _result(DOES_NOT_HOLD, f"the scaling would be refused: {would.refused}", forecast=document)
+        return _result(
+            DOES_NOT_HOLD,
+            f"the scaling would be refused: {would.refused}",
+            code=would.code,
+            forecast=document,
+        )
     words = f"{change}: {', '.join(would.chosen)} would end"
     return _result(HOLDS, words, changed=True, forecast=document)
 
 
-def _foresee_roll(pool: PoolGroup, only: Sequence[str]) -> dict[str, Any]:
-    behind = outdated(pool, only)
+def _foresee_roll(table: RequestTable, request: Request, pool: PoolGroup, pace: Pace) -> dict[str, Any]:
+    plan = plan_roll(table, pool, pace, request)
+    document = json.loads(plan.to_json())
+    if plan.refused:
+        return _result(
+            DOES_NOT_HOLD, f"the roll would be refused: {plan.refused}", code=plan.code, forecast=document
+        )
+    behind = [one for one in outdated(pool, pace.only) if one.id in plan.chosen]
     if not behind:
-        which = "each of these nodes" if only else "every node"
+        which = "each of these nodes" if pace.only else "every node"
         words = f"{which} of pool {pool.pool} is as its group would launch it now: nothing would change"
     else:
         wanted = pool.next_launch()
@@ -167,9 +182,9 @@ def _foresee_roll(pool: PoolGroup, only: Sequence[str]) -> dict[str, Any]:
             f"{len(behind)} nodes of pool {pool.pool} would be replaced: {', '.join(now_as)}. "
             f"Its group launches {wanted.image} by template {wanted.template} now"
         )
-    return _result(HOLDS, words, changed=bool(behind), forecast=json.loads(DrainForecast("").to_json()))
+    return _result(HOLDS, words, changed=bool(behind), forecast=document)
 
 
 def _result(exit_code: int, message: str, **more: Any) -> dict[str, Any]:
     failed = exit_code != HOLDS
-    return {"changed": False, "failed": failed, "exit_code": exit_code, "msg": message, **more}
+    return {"changed": False, "failed": failed, "exit_code": exit_code, "msg": message, "code": "", **more}

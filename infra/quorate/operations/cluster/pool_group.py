@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any
 
 from boto3.session import Session
 
 from quorate.contract.cluster_names import TAG_AUTOSCALE, ClusterNames
-from quorate.errors import Unknown, UsageError
+from quorate.errors import Failed, Unknown, UsageError
 from quorate.operations.cluster.group_states import group_states
 from quorate.operations.cluster.request_table import CALLS, asking
 from quorate.swarm.pool_size import PoolSize, failed_launch
@@ -39,6 +39,8 @@ class PoolInstance:
     zone: str
     since: datetime
     launch: Launch
+    zone_removed: bool = False
+    """The group no longer launches in this zone."""
 
 
 class PoolGroup:
@@ -95,7 +97,10 @@ class PoolGroup:
 
     def instances(self) -> tuple[PoolInstance, ...]:
         """Returns the instances that AWS does not end already, the oldest first."""
-        return self._with_launch(self._describe()["Instances"])
+        group = self._describe()
+        zones = group.get("AvailabilityZones") or ()
+        instances = self._with_launch(group["Instances"])
+        return tuple(replace(one, zone_removed=bool(zones) and one.zone not in zones) for one in instances)
 
     def warm_instances(self) -> tuple[PoolInstance, ...]:
         """Returns the instances that stand by in the warm pool, if the group has one, the oldest first."""
@@ -166,6 +171,11 @@ class PoolGroup:
         found = self.size()
         if instance not in found.staying:
             return
+        if instance in found.protected:
+            # AWS ignores the protection when an instance is terminated by ID.
+            raise Failed(
+                f"{instance} is protected from scale-in. See `aws autoscaling set-instance-protection`"
+            )
         fewer = not replaced and found.above_minimum > 0
         with asking(f"autoscaling TerminateInstanceInAutoScalingGroup of {instance}"):
             self._client.terminate_instance_in_auto_scaling_group(

@@ -169,6 +169,10 @@ class RequestTable:
         """Deletes a request that nobody has taken, so that none is carried out when nobody expects it."""
         self._delete(request, REQUEST_ITEM)
 
+    def withdraw_check(self, request: Request) -> None:
+        """Delete a check whose answer is no longer awaited, unless another one has replaced it."""
+        self._delete(request, CHECK_ITEM)
+
     def _delete(self, request: Request, name: str) -> None:
         """Deletes an item if it still holds this request."""
         with asking(f"dynamodb DeleteItem in {self._table}"):

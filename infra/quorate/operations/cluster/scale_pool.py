@@ -7,35 +7,29 @@ the table and the swarm say is enough to go on with a scaling that was interrupt
 
 from __future__ import annotations
 
-import secrets
 import time
-from collections.abc import Callable, Iterable, Mapping
-from dataclasses import dataclass, replace
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
 from datetime import UTC, datetime
 
 from quorate.contract.forecasts import DrainForecast
 from quorate.contract.reports import OLD_SECONDS, Report
-from quorate.contract.requests import SCALE_IN, Request
+from quorate.contract.requests import SCALE_IN, ReasonCode, Request
 from quorate.errors import Failed, Unknown
 from quorate.operations.cluster.follow import (
     TABLE_SECONDS,
+    RequestFailed,
+    Say,
     find_open,
-    follow,
-    forecast,
-    now,
-    submit,
-    succeeded,
 )
 from quorate.operations.cluster.pool_group import PoolGroup
 from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.cluster.termination import ask_gate, empty_and_end
 from quorate.swarm.pool_size import PoolSize
 
 LOOK_SECONDS = 1.0  # between two questions to Auto Scaling, which slows down whoever asks more often
 MOST_FAILED = 3
 """Newcomers that end by themselves before a pool stops growing: each costs money, and its image is broken."""
-
-Say = Callable[[str, str], None]
-"""Shows one line of progress: about what, and the text."""
 
 
 @dataclass(frozen=True)
@@ -53,6 +47,10 @@ class NotReady(Failed):
     """New nodes have not come, or have not stayed."""
 
 
+class Resized(Failed):
+    """Another operator has changed the pool's size, which therefore must not be restored."""
+
+
 def require_size(pool: PoolGroup, size: int) -> PoolSize:
     """Returns the pool's present size; Failed where its group does not let it become the new one."""
     found = pool.size()
@@ -68,10 +66,11 @@ def require_size(pool: PoolGroup, size: int) -> PoolSize:
 def scale_pool(table: RequestTable, pool: PoolGroup, size: int, request: Request, say: Say) -> Scaling:
     """Gives the pool this size, whatever it was to have before; a roll that was interrupted is forgotten."""
     found = require_size(pool, size)
+    plan = _plan_scale_in(table, pool, size, request)
     if (roll := table.roll()) and roll.nodes == (pool.pool,):
         table.end_roll(roll)
     if size < max(found.desired, len(found.staying)):
-        return scale_in(table, pool, size, request, say)
+        return scale_in(table, pool, size, request, say, plan=plan)
     done = scale_out(table, pool, size, request, say)
     # All of them: the newcomers of a command that was interrupted take tasks already.
     await_targets(table, pool, done.came or found.staying, request.seconds, say)
@@ -133,7 +132,7 @@ def scale_out(
     while True:
         found, states = pool.size(), reported_nodes(table, pool)
         if found.desired != size:
-            raise Failed(f"somebody else has given pool {pool.pool} {found.desired} nodes meanwhile")
+            raise Resized(f"somebody else has given pool {pool.pool} {found.desired} nodes meanwhile")
         new = found.staying - old
         arrived = {one for one in new if states.get(one)}
         for instance in sorted(arrived - shown):
@@ -153,8 +152,13 @@ def scale_out(
         _wait_for_news(table, pool, states)
     late = sorted(new - arrived)
     ended |= {one: _reason_given(table, one) for one in late}
-    left = _take_back(pool, late)
     reasons = [f"{instance} {reason}" for instance, reason in ended.items()]
+    # An instance that was launched just now and never joined has no data. Any other one may have some.
+    for instance in sorted({*shown, *states, *before.staying, *found.protected}.intersection(late)):
+        if refused := ask_gate(table, pool, request, [instance]).refused:
+            late.remove(instance)
+            reasons.append(refused)
+    left = _take_back(pool, late)
     if failure:
         reasons.append(f"AWS said: {failure}")
     spent = request.seconds - max(0.0, end - time.monotonic())
@@ -207,9 +211,10 @@ def foresee_scale_in(
     count = len(found.staying) - size
     free = found.unprotected
     if len(free) < count:
-        raise Failed(
+        raise RequestFailed(
             f"pool {pool.pool}: {count} nodes are to end, and {len(free)} may: the others are protected from "
-            f"scale-in. See `aws autoscaling set-instance-protection`"
+            f"scale-in. See `aws autoscaling set-instance-protection`",
+            ReasonCode.PROTECTED,
         )
     return foresee_end(table, pool, free, count, request)
 
@@ -218,24 +223,44 @@ def foresee_end(
     table: RequestTable, pool: PoolGroup, instances: Iterable[str], count: int, request: Request
 ) -> DrainForecast:
     """Asks the steward which `count` of the instances may end, and what would become of their services."""
-    pool.size().require_endable(pool.name)
-    nodes = tuple(sorted(instances))
-    return forecast(table, replace(request, id=secrets.token_hex(8), kind=SCALE_IN, nodes=nodes, count=count))
+    return ask_gate(table, pool, request, sorted(instances), kind=SCALE_IN, count=count)
 
 
-def scale_in(table: RequestTable, pool: PoolGroup, size: int, request: Request, say: Say) -> Scaling:
-    """Has the steward empty the nodes that it chooses, and ends exactly these."""
-    before = found = pool.size()
-    if len(found.staying) < found.desired:
-        # These were never launched: nobody has to go for them.
-        pool.set_desired(max(size, len(found.staying)))
-        found = pool.size()
+def _plan_scale_in(table: RequestTable, pool: PoolGroup, size: int, request: Request) -> DrainForecast | None:
+    """Return the steward's choice, or None if no instance has to go. Raises Failed if it refuses."""
+    found = pool.size()
     if len(found.staying) <= size:
+        return None
+    plan = foresee_scale_in(table, pool, found, size, request)
+    chosen_nodes(pool, plan)
+    return plan
+
+
+def scale_in(
+    table: RequestTable,
+    pool: PoolGroup,
+    size: int,
+    request: Request,
+    say: Say,
+    *,
+    plan: DrainForecast | None = None,
+) -> Scaling:
+    """Drain and terminate the nodes that the steward chooses, or has chosen in `plan`."""
+    plan = plan or _plan_scale_in(table, pool, size, request)
+    before = pool.size()
+    if len(before.staying) < before.desired:
+        # These were never launched: nobody has to go for them.
+        pool.set_desired(max(size, len(before.staying)))
+    if len(before.staying) - size > (len(plan.chosen) if plan else 0):
+        # Auto Scaling has launched a missing instance since the plan was made.
+        plan = _plan_scale_in(table, pool, size, request)
+    if plan is None:
         return Scaling(pool.pool, before.desired, size)
-    say(pool.pool, f"{found.desired} nodes become {size}")
-    nodes = chosen_nodes(pool, foresee_scale_in(table, pool, found, size, request))
-    empty_and_end(table, pool, nodes, request, say)
-    return Scaling(pool.pool, before.desired, size, went=tuple(nodes))
+    say(pool.pool, f"{len(before.staying)} nodes become {size}")
+    for note in plan.notes:
+        say(pool.pool, note)
+    empty_and_end(table, pool, plan.chosen, request, say, plan=plan, just_checked=True)
+    return Scaling(pool.pool, before.desired, size, went=tuple(plan.chosen))
 
 
 def chosen_nodes(pool: PoolGroup, foreseen: DrainForecast) -> Mapping[str, str]:
@@ -244,32 +269,8 @@ def chosen_nodes(pool: PoolGroup, foreseen: DrainForecast) -> Mapping[str, str]:
     Raises Failed where it refuses.
     """
     if foreseen.refused:
-        raise Failed(f"no node of pool {pool.pool} ends: {foreseen.refused}")
+        raise RequestFailed(f"pool {pool.pool} cannot be scaled in: {foreseen.refused}", foreseen.code)
     return foreseen.chosen
-
-
-def empty_and_end(
-    table: RequestTable,
-    pool: PoolGroup,
-    going: Mapping[str, str],
-    request: Request,
-    say: Say,
-    *,
-    replaced: bool = False,
-) -> None:
-    """Has the steward drain these instances' nodes, and ends the instances.
-
-    `going`: a name of each one's node, empty where there is nothing to drain. `replaced`: the group launches
-    others in their place. Raises Failed, and ends none, where the steward refuses or the drain fails.
-    """
-    if nodes := tuple(node for node in going.values() if node):
-        drain = replace(request, id=secrets.token_hex(8), kind="drain", nodes=nodes, at=now())
-        answer = follow(table, submit(table, drain)[0], lambda event: say(event.about, event.text))
-        if not succeeded(answer):
-            raise Failed(f"no node of pool {pool.pool} ends: the drain was {answer.state}: {answer.reason}")
-    for instance in going:
-        pool.end(instance, replaced=replaced)
-        say(instance, "ends")
 
 
 def reported_nodes(table: RequestTable, pool: PoolGroup) -> Mapping[str, bool]:
