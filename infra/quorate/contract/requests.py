@@ -93,9 +93,14 @@ class Request:
     protocol: int = PROTOCOL
 
     @property
+    def command(self) -> str:
+        """The name of the subcommand that posts this kind of request."""
+        return "rebalance" if self.kind == "level" else self.kind
+
+    @property
     def subject(self) -> str:
-        """The request in words: `drain of web-1`, `level of all services`."""
-        return f"{self.kind} of {', '.join((*self.nodes, *self.services)) or 'all services'}"
+        """The request in words: `drain of web-1`, `rebalance of all services`."""
+        return f"{self.command} of {', '.join((*self.nodes, *self.services)) or 'all services'}"
 
     def to_json(self) -> str:
         return json.dumps(asdict(self))

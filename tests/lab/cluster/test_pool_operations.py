@@ -93,10 +93,11 @@ def pool(started):
 def test_a_timeout_names_the_stuck_task_and_keeps_every_healthy_one(pool):
     # A task that starts after the flag file is written never becomes healthy.
     check = "[ ! -e /flags/closed ] || [ -e /healthy ] && /bin/busybox touch /healthy"
+    flags = "--mount source=files,target=/flags --label quorate.volumes.disposable=true"
     health = "--health-interval 1s --health-start-period 1h --health-cmd"
     pool.create(
         "web",
-        f"--replicas 6 --mount source=files,target=/flags --label quorate.volumes.disposable=true --update-parallelism 3 {health}",
+        f"--replicas 6 {flags} --update-parallelism 3 {health}",
         check,
         tasks=6,
     )

@@ -4,9 +4,9 @@ It follows what engines were seen to do (SwarmKit's orchestrators), not what the
 
 - a new task goes to an active node that meets the constraints, and takes a while to run;
 - an update replaces the tasks whose node does not meet the constraints any more, so many at a time;
-- any write to a service while a slot has two tasks ends the old one at once;
+- any write to a service while a slot has two tasks ends the old one at once, unless only that one fits;
 - a write to an active node ends the tasks there that no longer fit;
-- a drained node's tasks end at once, and others are started elsewhere;
+- a drained node's tasks end at once, and others are started elsewhere if the restart policy allows it;
 - of too many tasks those go first that do not run, and then those on the node with the most.
 """
 
@@ -54,6 +54,10 @@ class Deployed:
     crashes: bool = False
     """Whether a new task ends as soon as it runs: Swarm has ended the old one by then, and stops there."""
     halted: bool = False
+    hangs: bool = False
+    """Whether new tasks never finish starting."""
+    lost: int = 0
+    """Slots that Swarm does not fill again. Any limit on restart attempts counts as used up."""
 
     @property
     def replicas(self) -> int:
@@ -112,11 +116,12 @@ class Scheduler:
         service = self.services[service_id]
         if service.version != version:
             return False
+        service.spec, service.version, service.updating = spec, version + 1, True
         for slot in service.slots():
             there = service.in_slot(slot)
             if len(there) > 1:
-                service.tasks.remove(there[0])  # the trap: the new one may not even run
-        service.spec, service.version, service.updating = spec, version + 1, True
+                keeps_old = service.fits(there[0].node) and not service.fits(there[1].node)
+                service.tasks.remove(there[keeps_old])  # the trap: the new one may not even run
         service.halted = False
         return True
 
@@ -124,6 +129,9 @@ class Scheduler:
         for service in self.services.values():
             ends = availability == "drain" or (availability == "active" and not service.fits(node))
             if ends:
+                policy = service.spec["TaskTemplate"].get("RestartPolicy", {})
+                if policy.get("Condition") == "none" or policy.get("MaxAttempts"):
+                    service.lost += sum(task.node == node for task in service.tasks)
                 service.tasks = [task for task in service.tasks if task.node != node]
         self.available[node] = availability
 
@@ -137,7 +145,7 @@ class Scheduler:
             while len(slots := service.slots()) > service.replicas:
                 service.tasks.remove(self._surplus(service))
             free = (slot for slot in count(1) if slot not in slots)
-            for _ in range(service.replicas - len(slots)):
+            for _ in range(service.replicas - service.lost - len(slots)):
                 self._start(service, next(free))
 
     def _surplus(self, service: Deployed) -> Running:
@@ -171,9 +179,11 @@ class Scheduler:
     def _start(self, service: Deployed, slot: int) -> None:
         load = Counter(task.node for task in service.tasks)
         free = [node for node, state in self.available.items() if state == "active" and service.fits(node)]
-        if free:
+        platforms = (service.spec["TaskTemplate"].get("Placement") or {}).get("Platforms")
+        if free and (not platforms or any(platform["OS"] == "linux" for platform in platforms)):
             node = min(free, key=lambda one: (load[one], self.random.random()))
-            service.tasks.append(Running(f"t{next(self._ids)}", slot, node, self.random.randint(1, 4)))
+            starts_in = NEVER if service.hangs else self.random.randint(1, 4)
+            service.tasks.append(Running(f"t{next(self._ids)}", slot, node, starts_in))
 
     # What is seen
 

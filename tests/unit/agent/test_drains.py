@@ -57,6 +57,7 @@ class Cluster:
         self.request: Request | None = None
         self.answer: StewardAnswer | None = None
         self.check: Request | None = None
+        self.forecast: DrainForecast | None = None
         self.instances: dict[str, dict[str, object]] = {}
         self.ended: list[str] = []
 
@@ -111,16 +112,16 @@ class Cluster:
                     self.swarm.write_service(service, seen.version, restored_spec(seen))
                 case WriteAnswer(answer):
                     self.answer = answer
+                case WriteForecast(found):
+                    self.forecast, self.check = found, None
                 case Remove(node):
                     assert self.swarm.tasks_on(node) == 0
                     self.instances[node.removeprefix("n-")]["node"] = None
                 case CompleteHook(_, instance):
                     self.instances[instance.removeprefix("i-")] |= {"lifecycle": None, "ec2": "terminated"}
                     self.ended.append(instance)
-                case Heartbeat():
-                    pass
                 case _:
-                    pytest.fail(f"a drain is no reason for {action}")
+                    assert isinstance(action, Heartbeat), f"a drain is no reason for {action}"
         self.now += 0.5
         self.swarm.tick()
 

@@ -24,7 +24,7 @@ from quorate.swarm.ingress_state import DEREGISTERED, HEALTHY, INITIAL
 
 REPAIR = "Run pulumi up --refresh"
 CONSTRAINT = f"node.labels.{LABEL_INGRESS}=={INGRESS_IN}"
-STEWARD = "`scripts/cluster status` shows what the steward waits for"
+STEWARD = "`quorate cluster status` shows what the steward waits for"
 
 
 @dataclass(frozen=True)

@@ -10,6 +10,7 @@ from typing import Any
 
 from quorate.contract.cluster_names import TAG_CLUSTER, TAG_PREFIX
 from quorate.errors import Unknown, UsageError
+from quorate.operations.aws_errors import describe_clusters
 from quorate.operations.cluster.request_table import CALLS, RequestTable, asking
 
 LEADER = "leader"
@@ -38,8 +39,8 @@ def running_nodes(table: RequestTable) -> list[RunningNode]:
         found = [_read(raw) for page in pages for one in page["Reservations"] for raw in one["Instances"]]
     if not found:
         raise Unknown(
-            f"cluster {table.cluster}: none of its instances runs in {table.session.region_name}. "
-            "Name another by --cluster or --region"
+            f"cluster {table.cluster} has no running instances in {table.session.region_name}. "
+            f"{describe_clusters(table.session)}. Check --cluster and --region"
         )
     return sorted(found, key=lambda node: node.name)
 
@@ -48,7 +49,7 @@ def managers_leader_first(table: RequestTable) -> list[RunningNode]:
     """Returns the slots' instances: the last report's leader, its reachable managers, then the others."""
     managers = [node for node in running_nodes(table) if node.slot]
     if not managers:
-        raise Unknown(f"cluster {table.cluster}: no manager runs. `scripts/cluster status` shows its groups")
+        raise Unknown(f"cluster {table.cluster}: no manager runs. `quorate cluster status` shows its groups")
     report = None
     # The report only saves attempts, and the way in is wanted most when the table is in trouble.
     with suppress(Unknown):
@@ -69,7 +70,7 @@ def named_node(word: str, nodes: Sequence[RunningNode]) -> RunningNode:
         near = "".join(f" (did you mean {name!r}?)" for name in get_close_matches(word, known, n=1))
         raise UsageError(
             f"node {word!r:.80}: no running instance of the cluster has this host name, id, address or slot"
-            f"{near}. `scripts/cluster docker -- node ls` lists the nodes"
+            f"{near}. `quorate cluster docker -- node ls` lists the nodes"
         )
     return found[0]
 

@@ -48,7 +48,7 @@ def leader_engine(table: RequestTable, patience: float = PATIENCE) -> Iterator[E
             if time.monotonic() >= deadline:
                 raise Unknown(
                     f"cluster {table.cluster}: no leader was reached in {patience:.0f} s ({found}). "
-                    "`scripts/cluster shell NODE` and `scripts/cluster docker --node NODE` need none"
+                    "`quorate cluster shell NODE` and `quorate cluster docker --node NODE` need none"
                 )
             time.sleep(PAUSE_SECONDS)
         yield found

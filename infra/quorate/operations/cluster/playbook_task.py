@@ -122,9 +122,9 @@ def _foresee(table: RequestTable, request: Request) -> dict[str, Any]:
     found = forecast(table, request)
     document = json.loads(found.to_json())
     if found.refused:
-        refusal = f"the {request.kind} would be refused: {found.refused}"
+        refusal = f"the {request.command} would be refused: {found.refused}"
         return _result(DOES_NOT_HOLD, refusal, code=found.code, forecast=document)
-    words = f"{request.kind} would change {', '.join(found.changes) or 'nothing'}"
+    words = f"{request.command} would change {', '.join(found.changes) or 'nothing'}"
     return _result(HOLDS, words, changed=bool(found.changes), forecast=document)
 
 
@@ -132,7 +132,7 @@ def _carry_out(table: RequestTable, request: Request, say: Callable[[str], None]
     request, before = submit(table, request)
     if before:
         by = f"the same was asked for by {request.by} at {request.at}"
-        say(f"{now()}  {request.kind}  {by}: following that request")
+        say(f"{now()}  {request.command}  {by}: following that request")
     answer = follow(table, request, lambda event: say(f"{event.at}  {event.about}  {event.text}"))
     named = request.nodes or request.services
     document = {**json.loads(answer.to_json()), "kind": request.kind, "named": named}

@@ -32,6 +32,7 @@ from quorate.contract.requests import Request, StewardAnswer, read_answer, read_
 from quorate.contract.round_trips import ROUND_TRIPS, RoundTrips, read_round_trips
 from quorate.contract.scaling_reports import ScalingReport, read_scaling_report
 from quorate.errors import Failed, Unknown
+from quorate.operations.aws_errors import describe_missing_cluster, describe_setup_error
 
 T = TypeVar("T")
 
@@ -126,7 +127,7 @@ class RequestTable:
         while names:
             asked, names = names[:MOST_ITEMS], names[MOST_ITEMS:]
             keys = [{ITEM_KEY: {"S": name}} for name in asked]
-            with asking(f"dynamodb BatchGetItem in {self._table}"):
+            with asking(f"dynamodb BatchGetItem in {self._table}", self._not_found):
                 answer = self._dynamodb.batch_get_item(RequestItems={self._table: {"Keys": keys}})
             for item in answer["Responses"].get(self._table, []):
                 # Whoever has taken over a node can write anything there.
@@ -162,7 +163,7 @@ class RequestTable:
     def write_hold(self, pool: str, hold: PoolHold) -> None:
         """Holds a pool, in place of any former hold."""
         item = {ITEM_KEY: {"S": hold_item(pool)}, DOCUMENT: {"S": hold.to_json()}}
-        with asking(f"dynamodb PutItem in {self._table}"):
+        with asking(f"dynamodb PutItem in {self._table}", self._not_found):
             self._dynamodb.put_item(TableName=self._table, Item=item)
 
     def withdraw(self, request: Request) -> None:
@@ -173,9 +174,12 @@ class RequestTable:
         """Delete a check whose answer is no longer awaited, unless another one has replaced it."""
         self._delete(request, CHECK_ITEM)
 
+    def _not_found(self) -> str:
+        return describe_missing_cluster(self.session, self.cluster)
+
     def _delete(self, request: Request, name: str) -> None:
         """Deletes an item if it still holds this request."""
-        with asking(f"dynamodb DeleteItem in {self._table}"):
+        with asking(f"dynamodb DeleteItem in {self._table}", self._not_found):
             try:
                 self._dynamodb.delete_item(
                     TableName=self._table,
@@ -190,7 +194,7 @@ class RequestTable:
 
     def _read(self, name: str, read: Callable[[str], T]) -> T | None:
         """Returns what `read` makes of the item's document; None if there is no such item."""
-        with asking(f"dynamodb GetItem in {self._table}"):
+        with asking(f"dynamodb GetItem in {self._table}", self._not_found):
             answer = self._dynamodb.get_item(
                 TableName=self._table, Key={ITEM_KEY: {"S": name}}, ConsistentRead=True
             )
@@ -209,7 +213,7 @@ class RequestTable:
             REQUEST_ID: {"S": request.id},
             DOCUMENT: {"S": request.to_json()},
         }
-        with asking(f"dynamodb PutItem in {self._table}"):
+        with asking(f"dynamodb PutItem in {self._table}", self._not_found):
             try:
                 self._dynamodb.put_item(TableName=self._table, Item=item, **condition)
             except ClientError as error:
@@ -220,15 +224,14 @@ class RequestTable:
 
 
 @contextmanager
-def asking(what: str) -> Iterator[None]:
+def asking(what: str, not_found: Callable[[], str] | None = None) -> Iterator[None]:
     """Raises AWS's errors as Unknown: what was asked, what AWS said, and what to look at."""
     try:
         yield
     except ClientError as error:
         said = error.response.get("Error", {})
-        hint = ""
-        if said.get("Code") == "ResourceNotFoundException":
-            hint = ". This region and account have no such cluster: name another by --cluster or --region"
-        raise Unknown(f"{what}: AWS said {said.get('Code')}: {said.get('Message')}{hint}") from error
+        if not_found and said.get("Code") == "ResourceNotFoundException":
+            raise Unknown(not_found()) from error
+        raise Unknown(f"{what}: AWS said {said.get('Code')}: {said.get('Message')}") from error
     except BotoCoreError as error:
-        raise Unknown(f"{what}: AWS did not answer ({error}). Look at your credentials and region") from error
+        raise Unknown(describe_setup_error(error) or f"{what}: no response from AWS ({error})") from error

@@ -95,7 +95,7 @@ def await_targets(
             reasons = "; ".join(f"{instance}: {reason}" for instance, reason in waiting.items())
             raise NotReady(
                 f"nodes of pool {pool.pool} take tasks and are no healthy targets after {seconds:.0f} s "
-                f"({reasons}): `scripts/cluster ingress` says more"
+                f"({reasons}): `quorate cluster ingress` says more"
             )
         time.sleep(LOOK_SECONDS)
     if shown and (gone := sorted(shown.keys() - pool.size().staying)):

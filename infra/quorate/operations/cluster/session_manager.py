@@ -105,6 +105,6 @@ def _opening(call: str, node: RunningNode) -> Iterator[None]:
             if said.get("Code") == "TargetNotConnected":
                 raise Unknown(
                     f"{node.name} is not connected to Session Manager: it is starting or cut off, its image "
-                    "has no SSM agent, or the stack says `access: none`. `scripts/cluster status` shows more"
+                    "has no SSM agent, or the stack says `access: none`. `quorate cluster status` shows more"
                 ) from error
             raise

@@ -96,5 +96,5 @@ def test_a_hold_is_refused_where_nobody_would_change_the_size_or_where_it_is_no_
     make_pool("web", autoscale=False)
     with pytest.raises(Failed, match="has no autoscale"):
         cluster("scale", "web=4", "--hold", "1h")
-    with pytest.raises(UsageError, match="'31d' is no time from 0 to 30d"):
+    with pytest.raises(UsageError, match="'31d': expected a duration from 0s to 30d"):
         cluster("scale", "web=4", "--hold", "31d")

@@ -7,12 +7,17 @@ import time
 from collections.abc import Callable, Iterator
 from threading import Thread
 from typing import Any
+from unittest.mock import Mock
 
 import boto3
 import pytest
 from moto import mock_aws
 
+from quorate.contract.requests import Request, StewardAnswer
+from quorate.errors import Unknown
+from quorate.operations.cluster import follow
 from quorate.operations.cluster.playbook_task import run_task
+from quorate.operations.cluster.request_table import RequestTable
 
 CLUSTER, REGION = "quorate-prod", "eu-central-1"
 EVENT = {"at": "2026-12-21T03:47:50Z", "about": "ip-1", "text": "it is drained and empty"}
@@ -94,4 +99,24 @@ def test_a_cluster_that_is_not_there_is_one_line_and_not_known() -> None:
     with mock_aws():
         result = run()
     assert (result["failed"], result["exit_code"]) == (True, 3)
-    assert "This region and account have no such cluster" in result["msg"]
+    assert CLUSTER in result["msg"] and REGION in result["msg"]
+
+
+def test_an_unanswered_check_is_withdrawn(table, monkeypatch):
+    monkeypatch.setattr(follow, "TAKEN_SECONDS", 0.0)
+    assert run(check=True)["exit_code"] == 3
+    assert table.documents() == {}
+
+
+def test_an_interrupted_check_is_withdrawn(table, monkeypatch):
+    monkeypatch.setattr(RequestTable, "forecast", Mock(side_effect=KeyboardInterrupt))
+    with pytest.raises(KeyboardInterrupt):
+        run(check=True)
+    assert table.documents() == {}
+
+
+def test_the_command_ends_when_the_leader_leaves_a_request_open_past_its_timeout(table, monkeypatch):
+    monkeypatch.setattr(follow, "TAKEN_SECONDS", 0.0)
+    monkeypatch.setattr(RequestTable, "answer", lambda _: StewardAnswer("r", until=1.0))
+    with pytest.raises(Unknown, match="the leader has not ended it"):
+        follow.follow(RequestTable(CLUSTER, REGION), Request("r", "drain"), print)

@@ -10,6 +10,7 @@ from typing import Any
 
 import pytest
 
+from quorate.contract.forecasts import DrainForecast
 from quorate.contract.reports import Report, ReportedPool
 from quorate.contract.requests import Request
 from quorate.errors import Failed
@@ -20,6 +21,16 @@ from quorate.swarm.pool_size import PoolSize
 
 OLD, NEW = Launch("ami-old", "1"), Launch("ami-new", "2")
 BEGIN = datetime(2026, 1, 1, tzinfo=UTC)
+
+
+@pytest.fixture(autouse=True)
+def _no_data(monkeypatch):
+    """Allow every roll. test_pool_safety.py runs the real checks."""
+
+    def allow(table, pool, request, instances, **_):
+        return DrainForecast("", chosen={one: one for one in instances})
+
+    monkeypatch.setattr(roll_pool, "ask_gate", allow)
 
 
 class Table:
@@ -89,7 +100,9 @@ def test_a_node_that_the_leader_had_not_reported_before_a_roll_is_replaced_like_
     def states(*_: object) -> Mapping[str, bool]:
         return reported.pop() if reported else dict.fromkeys(pool.there, True)
 
-    def drained(_: object, group: Pool, going: Mapping[str, str], *_more: object, replaced: bool) -> None:
+    def drained(
+        _: object, group: Pool, going: Mapping[str, str], *_more: object, replaced=False, plan=None
+    ) -> None:
         for one in going:
             group.end(one, replaced=replaced)
 
@@ -127,7 +140,9 @@ def balanced(monkeypatch: pytest.MonkeyPatch, looks: int) -> tuple[Any, Any]:
     pool = Pool(3)
     table = BalancedTable(pool, looks)
 
-    def drained(_: object, group: Pool, going: Mapping[str, str], *_more: object, replaced: bool) -> None:
+    def drained(
+        _: object, group: Pool, going: Mapping[str, str], *_more: object, replaced=False, plan=None
+    ) -> None:
         for one in going:
             table.went[one] = [other for other in pool.there if other not in {one, *table.unhealthy()}]
             group.end(one, replaced=replaced)

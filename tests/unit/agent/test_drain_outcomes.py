@@ -1,0 +1,173 @@
+"""Every drain ends, reports what really happened, and leaves the user's settings as the user set them."""
+
+import json
+from copy import deepcopy
+from dataclasses import replace
+
+import pytest
+
+from quorate.contract.requests import Request, read_request
+from quorate.swarm.services import SwarmService, Workload, fate_on_drain
+from quorate.swarm.start_first import moved_spec, restored_spec, widened_spec
+
+from .test_drains import Cluster, forecast
+
+VOLUME = {"Type": "volume", "Source": "pgdata", "Target": "/data"}
+
+
+def add_service(cluster, replicas=1, labels=None, **template):
+    """Add the service `db` with its first task on w1."""
+    cluster.swarm.create("db", replicas)
+    service = cluster.swarm.services["s-db"]
+    service.spec["TaskTemplate"] |= template
+    service.spec["Labels"] |= labels or {}
+    service.tasks[0].node = "n-w1"
+    cluster.wanted[service.id] = deepcopy(service.spec)
+    return service
+
+
+def run_to_end(cluster):
+    while not (cluster.answer and cluster.answer.finished):
+        cluster.look()
+        assert cluster.now < 100, cluster.answer
+    return cluster.answer
+
+
+@pytest.mark.parametrize(("cancel", "code"), [(False, "timed-out"), (True, "cancelled")])
+def test_a_stuck_replacement_is_named_and_discarded_without_losing_a_task(cancel, code):
+    cluster = Cluster(1)
+    service = add_service(cluster, 8, Placement={"Platforms": [{"OS": "linux"}]})
+    service.hangs, before = True, list(service.tasks)
+    cluster.ask("drain", "w1", seconds=900 if cancel else 20)
+    while cluster.now < 15:
+        cluster.look()
+    stuck = service.tasks[-1]
+    cluster.request = replace(cluster.request, cancel=cancel)
+
+    answer = cluster.finish(60)
+
+    assert answer.code == code
+    assert f"task db.{stuck.slot} ({stuck.id}) is starting on {stuck.node[2:]}" in answer.reason
+    assert (cluster.swarm.available["n-w1"], service.tasks) == ("active", before)
+
+
+@pytest.mark.parametrize("polls", [0, 1, 2])
+def test_an_unknown_workload_is_not_an_empty_node_and_the_drain_still_ends(polls):
+    cluster = Cluster(1)
+    cluster.ask("drain", "w1", seconds=5, at="1970-01-01T00:16:40Z")
+    for _ in range(polls):
+        cluster.look()
+    known = cluster.snapshot
+    cluster.snapshot = lambda: replace(known(), workload=Workload(), workload_known=False, occupancy=None)
+    answer = run_to_end(cluster)
+    assert answer.state == "failed" and "cannot read services and tasks" in answer.reason
+    assert cluster.swarm.available["n-w1"] != "drain" and not cluster.short()
+
+
+@pytest.mark.parametrize("labels", [{}, {"quorate.drain": "ignore"}])
+@pytest.mark.parametrize("policy", [{"Condition": "none"}, {"Condition": "on-failure", "MaxAttempts": 1}])
+def test_a_task_that_swarm_would_not_restart_is_replaced_and_never_runs_twice(policy, labels):
+    cluster = Cluster(1)
+    service = add_service(cluster, labels=labels, RestartPolicy=policy)
+    cluster.ask("drain", "w1", interrupt=True)
+    while cluster.now < 20:
+        cluster.look()
+        assert len(service.tasks) <= 1
+    assert (cluster.answer.state, service.running(), service.spec) == ("done", 1, cluster.wanted["s-db"])
+
+
+def test_a_drain_fails_if_an_interrupted_service_does_not_come_back():
+    cluster = Cluster(1)
+    add_service(cluster).hangs = True
+    cluster.ask("drain", "w1", interrupt=True, seconds=20)
+    answer = run_to_end(cluster)
+    assert answer.state == "failed" and "db: 0 of 1 tasks are running; task db.1" in answer.reason
+
+
+def test_a_service_that_was_already_down_does_not_fail_a_drain():
+    cluster = Cluster(1)
+    service = add_service(cluster)
+    service.hangs, service.tasks[0].starts_in = True, 1000
+    cluster.ask("drain", "w1", interrupt=True, seconds=20)
+    assert run_to_end(cluster).state == "done"
+
+
+def test_an_error_about_one_service_keeps_its_task_and_moves_the_others():
+    cluster = Cluster(1)
+    service = add_service(cluster, ContainerSpec={"Env": [7]})
+    cluster.ask("drain", "w1", seconds=20)
+    answer = cluster.finish()
+    assert answer.state == "failed" and any("db is skipped" in event.text for event in answer.events)
+    assert (cluster.swarm.tasks_on("n-w1"), service.tasks[0].node) == (1, "n-w1")
+
+
+@pytest.mark.parametrize(
+    ("suffix", "value"), [("", "keep"), (".order", "start_first"), (".parallel", "²"), (".paralel", "2")]
+)
+def test_an_invalid_label_is_reported_as_invalid(suffix, value):
+    cluster = Cluster(1)
+    service = add_service(cluster, 10, {f"quorate.drain{suffix}": value})
+    found = forecast(cluster, "w1")
+    assert "db has an invalid label" in " ".join(found.notes) and "one replica" not in found.refused
+    update = moved_spec(SwarmService("s", 1, service.spec), ["n"], 1)["UpdateConfig"]
+    assert update["Parallelism"] == 2 and update["Order"] in {"start-first", "stop-first"}
+
+
+def volume_of_type(kind):
+    return {**VOLUME, "VolumeOptions": {"DriverConfig": {"Options": {"type": kind}}}}
+
+
+@pytest.mark.parametrize(
+    ("mount", "labels", "fate"),
+    [
+        ({"Type": "bind", "Source": "/etc/localtime", "ReadOnly": True}, {}, "moves"),
+        ({"Type": "bind", "Source": "/var/run/docker.sock"}, {}, "moves"),
+        (volume_of_type("tmpfs"), {}, "moves"),
+        (volume_of_type("nfs"), {}, "moves"),
+        (VOLUME, {"quorate.volumes.disposable": "true"}, "moves"),
+        (VOLUME, {"quorate.volumes.replicated": "true"}, "interrupted"),
+        ({"Type": "bind", "Source": "/srv/data"}, {}, "interrupted"),
+    ],
+)
+def test_only_mounts_that_store_data_need_an_interruption(mount, labels, fate):
+    service = add_service(Cluster(1), 3, labels, ContainerSpec={"Mounts": [mount]})
+    assert fate_on_drain(SwarmService("s", 1, service.spec))[0] == fate
+
+
+def test_the_check_and_the_drain_say_that_a_moved_task_starts_with_an_empty_volume():
+    cluster = Cluster(1)
+    add_service(cluster, ContainerSpec={"Mounts": [VOLUME]})
+    warning = "A moved task of db starts with an empty volume: the data in volume pgdata"
+    assert warning in " ".join(forecast(cluster, "w1").notes)
+    cluster.ask("drain", "w1", interrupt=True)
+    assert warning in run_to_end(cluster).events[0].text
+
+
+OWN = {"Parallelism": 1, "FailureAction": "rollback"}
+WEB = SwarmService("s", 1, {"Mode": {"Replicated": {"Replicas": 8}}, "UpdateConfig": OWN})
+
+
+@pytest.mark.parametrize("change", [{"Delay": 30}, {"Parallelism": 0}, {"FailureAction": "continue"}])
+@pytest.mark.parametrize("write", [widened_spec, lambda service: moved_spec(service, ["n"], 2)])
+def test_a_change_to_update_settings_survives_one_move_and_a_second(write, change):
+    spec = write(WEB)
+    spec["UpdateConfig"] |= change
+    edited = replace(WEB, spec=spec)
+    for service in (edited, replace(WEB, spec=moved_spec(edited, ["n", "m"], 3))):
+        assert restored_spec(service)["UpdateConfig"] == OWN | change
+
+
+def test_a_move_that_an_older_agent_recorded_is_restored():
+    spec = moved_spec(WEB, ["n"], 2)
+    spec["Labels"]["quorate.moving"] = json.dumps({"nodes": ["n"], "update": OWN})
+    assert restored_spec(replace(WEB, spec=spec))["UpdateConfig"] == OWN
+
+
+def test_a_hurried_move_does_not_let_a_users_update_replace_all_tasks_at_once():
+    assert moved_spec(WEB, ["n"], 3, at_once=True)["UpdateConfig"]["Parallelism"] == 3
+
+
+@pytest.mark.parametrize("value", [None, "", {}, False, 0, True])
+def test_only_a_list_is_consent_to_delete_volumes(value):
+    document = json.loads(Request("r", "terminate").to_json()) | {"delete_volumes": value}
+    assert read_request(json.dumps(document)).delete_volumes is None
