@@ -28,7 +28,7 @@ DISTRIBUTIONS = {
     "yaml": "pyyaml",
 }
 """The import names that differ from their distribution's name."""
-RUN_AS_PROGRAMS = {"pip"}
+RUN_AS_PROGRAMS = {"ansible-runner", "pip"}
 ON_NODES = ("agent", "compat", "contract", "layout", "placement", "scaling", "swarm")
 
 
