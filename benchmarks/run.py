@@ -28,10 +28,12 @@ import load_step
 import logins
 import pools
 import sampler
+import steward_pass
 import throughput
 import writes
 import zone_lost
 from aws_calls import recorded, replay
+from older_programs import program_of
 from pairs import HEAD, Figure, paired
 from quorate_lab.lab import PROGRAM_MODULES, Lab
 from quorate_lab.pulumi_engine import Run
@@ -111,8 +113,6 @@ def _preflight_calls() -> Figure:
 
 def _preview_without_changes() -> Figure:
     """Previews a living stack, beside the program that did not look at one before it declared anything."""
-    sys.path.append(str(ROOT / "tests"))
-    program_of = importlib.import_module("older_programs").program_of
 
     def previewing(project: Path, folder: Path, aws: dict[str, str]) -> Callable[[], float]:
         run = Run(project, "lab", state_path=folder / "state.json", **aws)
@@ -183,6 +183,7 @@ PARTS: dict[str, Callable[[], list[Figure]]] = {
     "planner": planner,
     "layout": layout_search.figures,
     "decide": decide_thousand.figures,
+    "steward-pass": steward_pass.figures,
     "program": program,
     "swarm": swarm,
     "healing": healing.figures,
