@@ -16,10 +16,6 @@ class Timers:
     """Until an in-service instance without a responsive node is replaced."""
     handover: float = 180.0
     """Until a leader that cannot reach AWS offers the leadership to another manager."""
-    unfinished_join: float = 120.0
-    """Until the node entry of an interrupted join is removed."""
-    launch_hook: float = 60.0
-    """Until the steward completes the launch hook of a node that has not completed it itself."""
     autoscale_warmup: float = 60.0
     """Until a new leader starts to resize pools."""
 

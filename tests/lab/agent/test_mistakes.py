@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 import pytest
 
+from ..timers import shorten_timers
 from ..waiting import eventually
 from .boots import Boots
 from .cluster import MemberWatch, cluster_in
@@ -23,6 +24,7 @@ def living(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Boots]:
     with cluster_in(tmp_path_factory.mktemp("lab")) as cluster:
         boots = Boots(cluster, with_mistakes=True)
         boots.prepare()
+        shorten_timers(cluster.lab, cluster.layout.image, unresponsive=45, handover=30)
         cluster.layout.launch()
         yield boots
 

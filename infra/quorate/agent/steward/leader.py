@@ -16,7 +16,7 @@ from quorate.agent.environment import Environment
 from quorate.agent.journal import Journal
 from quorate.agent.metadata import InstanceIdentity, Metadata
 from quorate.agent.steward.actions import Decision, Draft, HandOver, Memory, MoveService, Promote
-from quorate.agent.steward.apply import Applier, Leadership
+from quorate.agent.steward.apply import Applier, Leadership, describe
 from quorate.agent.steward.autoscale.autoscaler import Autoscaler
 from quorate.agent.steward.autoscale.collect_samples import SampleCollector
 from quorate.agent.steward.autoscale.pool_scaler import PoolScaler
@@ -149,7 +149,7 @@ class Leader:
         snapshot = self._inventories.attach(snapshot)
         draft = Draft(snapshot.now, self._memory, timers=self._timers)
         with_workload = self._repair_membership(snapshot, draft)
-        done, began = list(self._applier.done), time.monotonic()
+        done, began = list(self._applier.applied), time.monotonic()
         if began < self._yield_until and _is_repairing(snapshot, draft.after):
             # A repair takes several passes, and each would wait for the slow reads.
             draft.keep_unwritten_memory()
@@ -158,7 +158,7 @@ class Leader:
             return
         if with_workload:
             snapshot = self._manage_workload(snapshot, draft)
-            done += self._applier.done
+            done += self._applier.applied
         self._memory = draft.after
         requested, epoch = draft.refresh_inventories, self._applier.leadership.epoch
         self._isolation.run("volume inventories", lambda: self._inventories.step(snapshot, requested, epoch))
@@ -166,7 +166,7 @@ class Leader:
         self._renew_logins(snapshot)
         draft.notes += self._logins.notes
         draft.warnings += self._isolation.warnings
-        report_due = self._publish(snapshot, draft.decision(), done)
+        report_due = self._publish(snapshot, draft.decision(), list(map(describe, done)))
         pause = draft.look_again
         if len(done) < len(draft.actions):
             pause = max(pause, FAILED_WRITE_SECONDS)

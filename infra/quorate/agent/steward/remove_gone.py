@@ -4,13 +4,12 @@ from __future__ import annotations
 
 from quorate.agent.steward.actions import Draft, Remove
 from quorate.agent.steward.view import ClusterView
-from quorate.agent.timers import DEFAULT_TIMERS
 from quorate.swarm.snapshot import Node
 
 GONE_SECONDS = 2.0  # between the first look that finds an instance gone and the one that acts on it
 ENDED_SECONDS = 0.5  # the same where EC2 itself says that it has ended, which is never taken back
 MISSED_SECONDS = 5.0  # after which a leader has missed a member that died; engines took two to three
-UNFINISHED_SECONDS = DEFAULT_TIMERS.unfinished_join
+UNFINISHED_SECONDS = 120.0  # after which the entry of a join that was cut short is removed
 
 
 def record_gone(view: ClusterView, draft: Draft) -> None:
@@ -72,6 +71,4 @@ def remove_gone_nodes(view: ClusterView, draft: Draft) -> None:
         if not node.member and not node.ready and not node.address and not node.hostname
     ]
     since = draft.remember("unfinished_since", unfinished)
-    draft.do(
-        *(Remove(node) for node in unfinished if draft.now - since[node] >= draft.timers.unfinished_join)
-    )
+    draft.do(*(Remove(node) for node in unfinished if draft.now - since[node] >= UNFINISHED_SECONDS))

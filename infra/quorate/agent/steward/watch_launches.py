@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from quorate.agent.steward.actions import CompleteLaunch, Draft
 from quorate.agent.steward.view import ClusterView
-from quorate.agent.timers import DEFAULT_TIMERS
 
-LAUNCH_SECONDS = DEFAULT_TIMERS.launch_hook
+LAUNCH_SECONDS = 60.0  # for which a labelled node has time to complete its launch hook itself
 
 
 def note_suspended_launches(view: ClusterView, draft: Draft) -> None:
@@ -33,5 +32,5 @@ def complete_launches(view: ClusterView, draft: Draft) -> None:
     }
     since = draft.remember("launching_since", waiting)
     for one in waiting.values():
-        if draft.now - since[one.id] >= draft.timers.launch_hook:
+        if draft.now - since[one.id] >= LAUNCH_SECONDS:
             draft.do(CompleteLaunch(one.group.name, one.id))

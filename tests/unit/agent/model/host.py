@@ -171,7 +171,7 @@ class Host:
         if node not in nodes:
             raise EngineSaid(404, f"node {node} not found")
         if nodes[node].raft:
-            raise EngineSaid(500, "node is a cluster manager and is a member of the raft cluster")
+            raise EngineSaid(400, "node is a cluster manager and is a member of the raft cluster")
         self.world.witness.removed(swarm, nodes[node])
         del nodes[node]
 

@@ -337,6 +337,8 @@ class Witness:
             self.record.looks[-1].being_replaced = {service for service, count in counted.items() if count}
 
     def wrote_service(self, service: str) -> None:
+        if self._process is None:
+            return
         seen = self.record.looks[-1].being_replaced
         law(service not in seen, f"{service} is written to while a task of it is being replaced")
 

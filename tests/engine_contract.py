@@ -1,0 +1,97 @@
+"""Engine behaviour that the steward relies on. It runs against the fault model's engine and a real one.
+
+A subclass provides the fixture `swarm`, with:
+
+- `leader` and `follower`: an `Engine` on each of two managers, and `worker`: one on a worker;
+- `deploy(replicas)`, which returns the service ID, and `remove(service)`;
+- `power_off(node)`, for one of the two workers;
+- `wait(condition)`, which returns the condition's first true value.
+"""
+
+from dataclasses import replace
+
+import pytest
+
+from quorate.errors import Failed
+from quorate.swarm.engine import EngineRefused
+
+UNKNOWN = "z" * 25
+
+
+def status_of(call, *arguments, **options):
+    with pytest.raises(EngineRefused) as refusal:
+        call(*arguments, **options)
+    return refusal.value.status
+
+
+def raw_tasks(engine, **filters):
+    return engine._ask("task list", lambda api: api.tasks(filters=filters))
+
+
+def workers(engine):
+    return sorted((node for node in engine.nodes() if node.ready and not node.member), key=lambda n: n.id)
+
+
+def running_service(swarm):
+    service = swarm.deploy(2)
+    swarm.wait(lambda: swarm.leader.demand().running.get(service) == 2)
+    return next(one for one in swarm.leader.services() if one.id == service)
+
+
+class EngineContract:
+    def test_a_worker_refuses_every_list(self, swarm):
+        worker = swarm.worker
+        for call in (worker.swarm, worker.nodes, worker.services, worker.tasks, worker._summarize_tasks):
+            assert status_of(call) == 503
+
+    def test_a_follower_can_write_but_cannot_prove_leadership(self, swarm):
+        before = workers(swarm.follower)[0]
+        swarm.follower.update_node(before)
+        assert workers(swarm.leader)[0].version > before.version
+        with pytest.raises(Failed, match="is not the leader"):
+            swarm.follower.prove_leadership(swarm.follower.membership().node_id)
+        swarm.wait(lambda: swarm.leader.prove_leadership(swarm.leader.membership().node_id) is None)
+
+    def test_a_write_to_a_stale_or_unknown_node_is_refused(self, swarm):
+        engine = swarm.leader
+        node = workers(engine)[0]
+        engine.update_node(node, labels={"rack": "1"})
+        assert status_of(engine.update_node, node, labels={"rack": "2"}) == 500
+        assert workers(engine)[0].labels == {**node.labels, "rack": "1"}
+        assert status_of(engine.update_node, replace(node, id=UNKNOWN)) == 404
+
+    def test_a_voter_cannot_be_removed_and_removing_an_unknown_node_succeeds(self, swarm):
+        assert status_of(swarm.leader.remove_node, swarm.follower.membership().node_id) == 400
+        swarm.leader.remove_node(UNKNOWN)
+
+    def test_a_write_to_a_stale_or_removed_service_is_refused(self, swarm):
+        engine, service = swarm.leader, running_service(swarm)
+        assert not engine.services(label="marked")
+        engine.update_service(service, {**service.spec, "Labels": {"marked": ""}})
+        assert [one.id for one in engine.services(label="marked")] == [service.id]
+        assert status_of(engine.update_service, service, service.spec) == 500
+        swarm.remove(service.id)
+        assert status_of(engine.update_service, service, service.spec) == 404
+
+    def test_task_filters_intersect_and_one_unknown_id_fails_the_request(self, swarm):
+        engine, service = swarm.leader, running_service(swarm).id
+        node = workers(engine)[0].id
+        assert len(raw_tasks(engine, service=[service])) == 2
+        assert len(raw_tasks(engine, service=[service], node=[node])) == 1
+        assert not engine.tasks(services=[service], wanted="shutdown")
+        assert status_of(raw_tasks, engine, service=[service, UNKNOWN]) == 404
+        assert status_of(raw_tasks, engine, node=[node, UNKNOWN]) == 404
+        # The gateway retries without the unknown IDs, but never with an empty filter.
+        assert len(engine.tasks(services=[service, UNKNOWN], nodes=[node, UNKNOWN])) == 1
+        assert engine.tasks(services=[UNKNOWN]) == engine.tasks(nodes=[UNKNOWN]) == []
+
+    def test_a_task_on_a_dead_node_stays_running_and_outlives_its_service(self, swarm):
+        engine, service = swarm.leader, running_service(swarm).id
+        node = workers(engine)[0]
+        swarm.power_off(node)
+        (task,) = swarm.wait(lambda: engine.tasks(nodes=[node.id], services=[service], wanted="shutdown"))
+        assert task.state == "running"
+        assert node.id not in {one.node for one in engine.occupancy().tasks if one.service == service}
+        swarm.remove(service)
+        swarm.wait(lambda: replace(task, wanted="remove") in engine.tasks(nodes=[node.id]))
+        assert status_of(raw_tasks, engine, service=[service]) == 404
