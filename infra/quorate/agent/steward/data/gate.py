@@ -142,7 +142,7 @@ class Gate:
         name, one = self.name(instance), self._view.assignment_of.get(instance)
         data, replicated = self.holdings(instance)
         unknown = self._why_unknown(instance)
-        note = "its volumes are unknown" if unknown else self._note(instance)
+        note = "according to incomplete information" if unknown else self._note(instance)
         verdict = Verdict(instance, name, data=data, replicated=replicated, note=note, complete=not unknown)
         if one is not None and one.listed.protected:
             reason = "is protected from scale-in" + (f" and holds {_listed(data)}" if data else "")
