@@ -31,8 +31,8 @@ class Prices(NamedTuple):
     disk_gib: float
     nat_gateway: float
     interface_endpoint: float
-    load_balancer: float
-    public_address: float
+    load_balancer: float = 0.0
+    public_address: float = 0.0
 
 
 LIST_PRICES = Prices(
@@ -118,9 +118,10 @@ def monthly(spread: Spread, bill: Bill = USUAL, prices: Prices = LIST_PRICES) ->
     endpoints = bill.endpoints + bool(public or internal)
     manager = prices.instances[bill.instance_type] * prices.hours + prices.disk_gib * bill.disk_gib
     zones = len(checked)
+    gateway = prices.nat_gateway + prices.public_address
     ways_out = {
-        PER_ZONE: zones * prices.nat_gateway,
-        SINGLE: prices.nat_gateway,
+        PER_ZONE: zones * gateway,
+        SINGLE: gateway,
         ENDPOINTS: zones * endpoints * prices.interface_endpoint,
     }
     way_in = (public + internal) * prices.load_balancer + public * zones * prices.public_address

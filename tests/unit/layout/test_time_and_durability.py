@@ -194,8 +194,12 @@ def test_the_chance_of_loss_is_the_sum_over_every_destruction(zone, node):
 
 def test_a_month_is_managers_with_their_disks_and_a_way_out_of_each_zone():
     # t3.small 0.0208 and a NAT gateway 0.045 an hour, gp3 0.08 a GiB and month, 730 hours
-    assert round(monthly((2, 2, 1)), 2) == round(5 * (0.0208 * 730 + 30 * 0.08) + 3 * 0.045 * 730, 2)
-    assert round(monthly((3,), Bill(egress="single")), 2) == round(3 * (0.0208 * 730 + 2.4) + 0.045 * 730, 2)
+    assert round(monthly((2, 2, 1)), 2) == round(
+        5 * (0.0208 * 730 + 30 * 0.08) + 3 * (0.045 + 0.005) * 730, 2
+    )
+    assert round(monthly((3,), Bill(egress="single")), 2) == round(
+        3 * (0.0208 * 730 + 2.4) + (0.045 + 0.005) * 730, 2
+    )
 
 
 def test_the_price_table_is_dated():
