@@ -107,12 +107,15 @@ build {
     user             = var.ssh_username
     use_proxy        = false
     ansible_env_vars = ["ANSIBLE_CONFIG=${path.root}/../../ansible/ansible.cfg"]
-    extra_arguments = [
-      "--extra-vars", "image_role=${var.role}",
-      "--extra-vars", "engine_source=${var.engine_source} engine_package=${var.engine_package} engine_version=${var.engine_version}",
-      "--extra-vars", "image_bundle=${var.bundle}",
-      "--extra-vars", "access_ssm_agent_package=${var.ssm_agent_package}",
-    ]
+    # JSON keeps paths with spaces intact.
+    extra_arguments = ["--extra-vars", jsonencode({
+      image_role               = var.role
+      image_bundle             = var.bundle
+      engine_source            = var.engine_source
+      engine_package           = var.engine_package
+      engine_version           = var.engine_version
+      access_ssm_agent_package = var.ssm_agent_package
+    })]
   }
 
   # What its bill of materials is made of; a disk has both itself, an AMI could not be looked into later.

@@ -7,7 +7,7 @@ variable "role" {
 
 variable "revision" {
   type        = string
-  description = "Git revision of the sources, with -dirty when the checkout was."
+  description = "Quorate's version, or the git revision of a checkout (with -dirty if files changed)."
 }
 
 variable "build_time" {
@@ -42,7 +42,7 @@ variable "installed" {
 
 variable "imds_v2_command" {
   type        = string
-  default     = "echo 'Error: AMIs are built by scripts/build-image ami' >&2; exit 1"
+  default     = "echo 'Error: AMIs are built by quorate image ami' >&2; exit 1"
   description = "Has the builder answer IMDSv2 only, and fails if it does not."
 }
 

@@ -1,4 +1,4 @@
-# The SSM agent: version and checksum are written together by `scripts/build-image pin`.
+# The SSM agent: version and checksum are written together by `quorate image pin`.
 # Empty: not pinned yet, and no AMI is built without saying --without-ssm-agent.
 ssm_agent_version = ""
 ssm_agent_sha256  = ""

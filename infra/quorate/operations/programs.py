@@ -8,7 +8,6 @@ import re
 import shutil
 import signal
 import subprocess
-import sys
 import threading
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -20,8 +19,6 @@ PREFIX = re.compile(r"^(==> |--> |\s)*([\w-]+\.[\w-]+:)?")
 """What Packer puts before a line: arrows, and the build's name."""
 CAUSE = re.compile(r"\bmsg: |No AMI|No space|stderr:")
 OUTCOME = re.compile(r"[Ee]rror|errored|Timeout")
-HEARS_INTERRUPTS = ("env", "--default-signal=INT") if sys.platform == "linux" else ()
-"""Begins a command line; BSD's `env` has no such option."""
 PATIENCE = 30.0
 """Seconds for a program that was told to end."""
 KILLED_WITHIN = 5.0
@@ -100,18 +97,27 @@ def _started(
     A shell's background job ignores interrupts, and so would all that it starts.
     """
     if shutil.which(words[0], path=(os.environ if env is None else env).get("PATH")) is None:
-        raise Failed(f"`{words[0]}` is not installed. Run: scripts/setup image")
-    return subprocess.Popen(
-        [*HEARS_INTERRUPTS, *words],
-        stdout=subprocess.PIPE,
-        stderr=stderr,
-        stdin=subprocess.DEVNULL,
-        text=True,
-        errors="replace",
-        cwd=cwd,
-        env=env,
-        start_new_session=True,
-    )
+        raise Failed(f"`{words[0]}` is not installed or not on PATH. Install it and try again")
+    ignored = signal.getsignal(signal.SIGINT) is signal.SIG_IGN
+    try:
+        return subprocess.Popen(
+            words,
+            stdout=subprocess.PIPE,
+            stderr=stderr,
+            stdin=subprocess.DEVNULL,
+            text=True,
+            errors="replace",
+            cwd=cwd,
+            env=env,
+            start_new_session=True,
+            preexec_fn=_restore_interrupts if ignored else None,  # noqa: PLW1509 - it takes no lock
+        )
+    except OSError as error:
+        raise Failed(f"cannot run `{words[0]}`: {error.strerror}") from error
+
+
+def _restore_interrupts() -> None:
+    signal.signal(signal.SIGINT, signal.SIG_DFL)
 
 
 def _interrupt(process: subprocess.Popen[str]) -> Callable[[], str]:

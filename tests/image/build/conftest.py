@@ -3,12 +3,8 @@ from __future__ import annotations
 import contextlib
 import json
 import os
-import signal
-import socket
 import subprocess
-import time
-from collections.abc import Callable, Collection, Iterator
-from dataclasses import dataclass
+from collections.abc import Collection, Iterator
 from pathlib import Path
 from typing import Any
 
@@ -19,8 +15,11 @@ from quorate.operations.image.amis import ImageRegion
 from quorate.operations.image.base import BaseDisk, base_disk
 from quorate.operations.image.build import Workshop
 from quorate.operations.image.build_paths import BuildPaths
-from quorate.operations.image.packer import Packer, read_variables
+from quorate.operations.image.packer import Packer
+from quorate.operations.image.variables import read_variables
 from quorate.operations.programs import output_of
+
+from .host import DebianHost, free_port, listens, running_host, wait_until
 
 AMI = "ami-00000000000000001"
 CALLER = "203.0.113.7/32"
@@ -28,46 +27,6 @@ PACKER = os.environ.get("QUORATE_PACKER", "packer")
 """Debian's, unless another is named: the template is for current ones too."""
 
 MOTO = Path(__file__).with_name("moto_server.py")
-
-HOST = """
-set -e
-cd "$1"; hostname build
-mount -t proc proc proc; mount -t sysfs -o ro sysfs sys; mount -t tmpfs tmpfs run; mount -t tmpfs tmpfs dev
-for name in null zero random urandom tty ptmx; do touch dev/$name; mount --bind /dev/$name dev/$name; done
-mkdir dev/pts dev/shm; mount --bind /dev/pts dev/pts
-mkdir -p run/sshd run/systemd/resolve
-cp /etc/resolv.conf run/systemd/resolve/resolv.conf; cp /etc/resolv.conf run/systemd/resolve/stub-resolv.conf
-printf '127.0.0.1 localhost build\\n' >etc/hosts
-exec chroot . /usr/sbin/sshd -D -e -p "$2" -o ListenAddress=127.0.0.1
-"""
-
-
-@dataclass(frozen=True)
-class DebianHost:
-    """Debian 12 behind an sshd on loopback, as a fresh instance of its AMI is; `root` is its disk."""
-
-    root: Path
-    port: int
-    key: Path
-
-
-def free_port() -> int:
-    with socket.socket() as taken:
-        taken.bind(("127.0.0.1", 0))
-        return int(taken.getsockname()[1])
-
-
-def wait_until(done: Callable[[], object], seconds: float, what: str) -> None:
-    deadline = time.monotonic() + seconds
-    while not done():
-        assert time.monotonic() < deadline, f"{what}: not within {seconds} s"
-        time.sleep(0.1)
-
-
-def listens(port: int) -> bool:
-    with socket.socket() as asking:
-        asking.settimeout(1)
-        return asking.connect_ex(("127.0.0.1", port)) == 0
 
 
 @pytest.fixture(scope="session")
@@ -92,22 +51,10 @@ def debian_host(base: BaseDisk, tmp_path: Path) -> Iterator[DebianHost]:
     output_of(["mount", "-o", "loop,ro,noload", raw, lower])
     layers = f"lowerdir={lower},upperdir={tmp_path / 'upper'},workdir={tmp_path / 'work'}"
     output_of(["mount", "-t", "overlay", "overlay", "-o", layers, merged])
-    port = free_port()
-    process = subprocess.Popen(
-        [
-            *("unshare", "-m", "-u", "-i", "-p", "-f", "--kill-child"),
-            *("sh", "-c", HOST, "host", str(merged), str(port)),
-        ],
-        stdout=(tmp_path / "host.log").open("wb"),
-        stderr=subprocess.STDOUT,
-        start_new_session=True,
-    )
     try:
-        wait_until(lambda: listens(port), 120, "the host's sshd")
-        yield DebianHost(merged, port, base.key)
+        with running_host(merged, base.key, tmp_path / "host.log") as host:
+            yield host
     finally:
-        process.send_signal(signal.SIGKILL)
-        process.wait()
         for mounted in (merged, lower):
             output_of(["umount", mounted])
         raw.unlink()

@@ -15,10 +15,11 @@ import boto3
 
 from quorate.operations.image.amis import ImageRegion
 from quorate.operations.image.build import Workshop, build_ami
-from quorate.operations.image.build_paths import REPOSITORY, digest
-from quorate.operations.image.pin import write_variables
+from quorate.operations.image.build_paths import digest
 from quorate.operations.image.publish import publish, roll_back
+from quorate.operations.image.variables import write_variables
 from quorate.operations.programs import output_of
+from quorate.resources import resource_path
 
 from .conftest import AMI, CALLER, DebianHost
 from .packages import make_package, served
@@ -28,7 +29,7 @@ def test_an_ami_is_built_tagged_published_and_rolled_back(
     tmp_path: Path, aws: ImageRegion, debian_host: DebianHost, shop: Workshop
 ) -> None:
     # given a Debian host that is the instance, and nothing published
-    folder = Path(shutil.copytree(REPOSITORY / "images/packer/vars", tmp_path / "vars"))
+    folder = Path(shutil.copytree(resource_path("images/packer/vars"), tmp_path / "vars"))
     shop = replace(shop, packer=replace(shop.packer, vars_folder=folder))
     ec2 = boto3.client("ec2", endpoint_url=os.environ["AWS_ENDPOINT_URL"], region_name="us-east-1")
 

@@ -15,17 +15,18 @@ import pytest
 from quorate.errors import Failed, QuorateError, Refused
 from quorate.operations.image.base import BaseDisk
 from quorate.operations.image.build import Workshop, build_ami, build_disk
-from quorate.operations.image.build_paths import REPOSITORY, BuildPaths
+from quorate.operations.image.build_paths import BuildPaths
 from quorate.operations.image.packer import Packer
-from quorate.operations.image.pin import write_variables
+from quorate.operations.image.variables import write_variables
 from quorate.operations.programs import output_of
+from quorate.resources import resource_path
 
 from .conftest import PACKER, assert_machine_is_clean, assert_nothing_is_left
 
 
 @pytest.fixture
 def vars_folder(tmp_path: Path) -> Path:
-    return Path(shutil.copytree(REPOSITORY / "images/packer/vars", tmp_path / "vars"))
+    return Path(shutil.copytree(resource_path("images/packer/vars"), tmp_path / "vars"))
 
 
 def failure(shop: Workshop) -> str:
@@ -92,7 +93,7 @@ def small(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[BuildPath
     top = tmp_path / "small"
     top.mkdir()
     output_of(["mount", "-t", "tmpfs", "-o", "size=1G", "small", top])
-    monkeypatch.setattr(BuildPaths, "require_room", lambda _: None)
+    monkeypatch.setattr(BuildPaths, "require_room", lambda *_: None)
     try:
         yield BuildPaths(top / "images")
     finally:

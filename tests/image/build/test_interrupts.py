@@ -14,7 +14,9 @@ import pytest
 
 from quorate.operations.image.base import BaseDisk
 from quorate.operations.image.build import Workshop
-from quorate.operations.image.build_paths import REPOSITORY, BuildPaths
+from quorate.operations.image.build_paths import BuildPaths
+from quorate.operations.image.packer import find_ansible_playbook
+from quorate.resources import resource_path, source_checkout
 
 from .conftest import PACKER, assert_machine_is_clean, assert_nothing_is_left, wait_until
 
@@ -90,7 +92,7 @@ def build(
 ) -> subprocess.CompletedProcess[str]:
     argv = [sys.executable, "-c", AT_STEP, step, str(playbook), *map(str, words), "--packer", PACKER]
     return subprocess.run(
-        argv, cwd=REPOSITORY / "infra", capture_output=True, text=True, check=False, timeout=timeout
+        argv, cwd=resource_path("infra"), capture_output=True, text=True, check=False, timeout=timeout
     )
 
 
@@ -98,7 +100,7 @@ def ends_as_interrupted(done: subprocess.CompletedProcess[str], steps: Sequence[
     assert done.returncode == 130, done.stderr[-3000:]
     assert all(step in done.stderr for step in steps)
     assert "Traceback" not in done.stderr
-    assert "build-image: interrupted." in done.stderr.splitlines()[-1]
+    assert "quorate image: interrupted." in done.stderr.splitlines()[-1]
 
 
 @pytest.mark.parametrize("step", ON_AWS)
@@ -153,7 +155,7 @@ def test_a_build_in_a_folder_with_a_long_name_ends_with_an_ami(
 def test_an_ami_build_interrupted_in_the_middle_of_the_real_provisioning_leaves_nothing(
     shop: Workshop, ec2: Any, tmp_path: Path
 ) -> None:
-    playbook = REPOSITORY / ".venv-image/bin/ansible-playbook"
+    playbook = find_ansible_playbook()
     words = ("ami", "worker", "--without-ssm-agent", "--directory", shop.paths.top)
     done = build("Engine, and what it needs", playbook, *words)
     ends_as_interrupted(done, ["Engine's files"])
@@ -182,7 +184,7 @@ def test_a_base_disk_interrupted_while_packages_are_unpacked_leaves_nothing(tmp_
     with output.open("wb") as log:
         process = subprocess.Popen(
             ["scripts/build-image", "base", "--directory", str(paths.top)],
-            cwd=REPOSITORY,
+            cwd=source_checkout(),
             stdout=log,
             stderr=log,
         )

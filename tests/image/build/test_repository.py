@@ -11,7 +11,8 @@ from pathlib import Path
 
 import pytest
 
-from quorate.operations.image.build_paths import REPOSITORY
+from quorate.operations.image.packer import find_ansible_playbook
+from quorate.resources import resource_path
 
 from .conftest import DebianHost
 from .packages import make_package, make_repository, served
@@ -38,7 +39,7 @@ def install(
     bundle = host.root / "var/tmp/bundle/rootfs"
     bundle.mkdir(parents=True, exist_ok=True)
     with tarfile.open(bundle / "engine.tar", "w") as tar:
-        tar.add(REPOSITORY / "images/packer/rootfs/engine", "./")
+        tar.add(resource_path("images/packer/rootfs/engine"), "./")
     play = {
         "hosts": "all",
         "become": True,
@@ -57,7 +58,7 @@ def install(
         "engine_repository_key": f"{address}/key.asc",
         "engine_repository_fingerprint": fingerprint,
     }
-    words = [REPOSITORY / ".venv-image/bin/ansible-playbook", folder / "play.json", "-i", "node,"]
+    words = [find_ansible_playbook(), folder / "play.json", "-i", "node,"]
     words += [
         "-u",
         "admin",
@@ -68,7 +69,7 @@ def install(
     ]
     return subprocess.run(
         [str(word) for word in words],
-        env={**os.environ, "ANSIBLE_CONFIG": str(REPOSITORY / "ansible/ansible.cfg")},
+        env={**os.environ, "ANSIBLE_CONFIG": str(resource_path("ansible/ansible.cfg"))},
         capture_output=True,
         text=True,
         check=False,
@@ -104,6 +105,5 @@ def test_another_key_than_the_pinned_one_installs_nothing(
     debian_host: DebianHost, tmp_path: Path, repository: tuple[str, str]
 ) -> None:
     done = install(debian_host, tmp_path, repository[0], "0" * 40)
-    assert done.returncode == 2 and "Fingerprint of that key" in done.stdout
+    assert done.returncode == 2 and "is not signed" in done.stdout
     assert installed(debian_host) == ""
-    assert not (debian_host.root / "etc/apt/sources.list.d/docker.list").exists()

@@ -10,9 +10,10 @@ from pathlib import Path
 
 import pytest
 
-from quorate.operations.image.build_paths import REPOSITORY
 from quorate.operations.image.bundle import make_bundle
-from quorate.operations.image.packer import read_variables
+from quorate.operations.image.packer import find_ansible_playbook
+from quorate.operations.image.variables import read_variables
+from quorate.resources import resource_path
 
 from .conftest import DebianHost
 
@@ -25,7 +26,7 @@ SUDO_WAS_USED = "home/admin/.sudo_as_admin_successful"
 
 @pytest.fixture(scope="module")
 def bundle(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    return make_bundle(tmp_path_factory.mktemp("bundle") / "work", REPOSITORY / ".venv-image/bin/pip").archive
+    return make_bundle(tmp_path_factory.mktemp("bundle") / "work").archive
 
 
 def play(host: DebianHost, bundle: Path, role: str, *words: str) -> tuple[int, str]:
@@ -39,12 +40,12 @@ def play(host: DebianHost, bundle: Path, role: str, *words: str) -> tuple[int, s
         "access_ssm_agent_package": "",
         **{name: engine[name] for name in ("engine_source", "engine_package", "engine_version")},
     }
-    argv = [str(REPOSITORY / ".venv-image/bin/ansible-playbook"), "-i", "node,", "-u", "admin"]
+    argv = [str(find_ansible_playbook()), "-i", "node,", "-u", "admin"]
     argv += ["--private-key", str(host.key), *words]
     argv += [word for name, value in given.items() for word in ("-e", f"{name}={value}")]
     done = subprocess.run(
-        [*argv, str(REPOSITORY / "ansible/playbooks/image.yml")],
-        env={**os.environ, "ANSIBLE_CONFIG": str(REPOSITORY / "ansible/ansible.cfg")},
+        [*argv, str(resource_path("ansible/playbooks/image.yml"))],
+        env={**os.environ, "ANSIBLE_CONFIG": str(resource_path("ansible/ansible.cfg"))},
         capture_output=True,
         text=True,
         check=False,

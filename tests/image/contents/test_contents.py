@@ -11,14 +11,15 @@ from cyclonedx.schema import SchemaVersion
 from cyclonedx.validation.json import JsonStrictValidator
 from testinfra.host import Host
 
-from quorate.operations.image.build_paths import REPOSITORY, NodeDisk
+from quorate.operations.image.build_paths import NodeDisk
+from quorate.resources import resource_path
 
 PRIVATE_KEY = re.compile(rb"-----BEGIN [A-Z ]*PRIVATE KEY-----")
 ACCESS_KEY = re.compile(rb"\b(AKIA|ASIA)[0-9A-Z]{16}\b")
 
 
 def pinned(name: str) -> str:
-    text = (REPOSITORY / "images/packer/vars/engine.pkrvars.hcl").read_text()
+    text = resource_path("images/packer/vars/engine.pkrvars.hcl").read_text()
     found = re.search(rf'^{name}\s*=\s*"(.*)"', text, re.MULTILINE)
     assert found
     return found[1]
@@ -70,7 +71,7 @@ def test_the_account_of_people_may_use_the_engine(root: Path) -> None:
 
 
 def test_the_agent_is_the_locked_one(root: Path) -> None:
-    lock = (REPOSITORY / "requirements/agent.txt").read_text()
+    lock = resource_path("requirements/agent.txt").read_text()
     locked = dict(re.findall(r"^([a-z0-9-]+)==([^ ;\\]+)(?![^\\]*win32)", lock, re.MULTILINE))
     packages = next(root.glob("opt/quorate/lib/python3*/site-packages"))
     there = {}

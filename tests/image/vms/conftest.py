@@ -14,7 +14,8 @@ from typing import Any
 import pytest
 
 from quorate.errors import Failed
-from quorate.operations.image.build_paths import REPOSITORY, BuildPaths
+from quorate.operations.image.build_paths import BuildPaths
+from quorate.resources import source_checkout
 from quorate_lab.clients import OperatorClients
 from quorate_lab.cloud import Cloud
 from quorate_lab.cloud.faults import Fault
@@ -128,7 +129,7 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
     names = Names.of(tmp_path_factory.mktemp("vms"))
     with Cloud() as cloud, Fleet(names, cloud, image_of, Moody) as fleet:
         run = Run(
-            REPOSITORY,
+            source_checkout(),
             "lab",
             CONFIG,
             state_path=names.directory / "state.json",

@@ -11,7 +11,8 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, TypeVar
 
-from quorate.operations.image.build_paths import REPOSITORY, BuildPaths
+from quorate.operations.image.build_paths import BuildPaths
+from quorate.resources import resource_path, source_checkout
 from quorate_lab.clients import CREDENTIALS, REGION
 from quorate_lab.cloud import Cloud
 from quorate_lab.cloud.views import InstanceView
@@ -126,7 +127,7 @@ class VmCluster:
         """Runs `scripts/cluster` to its end; its exit code is not judged."""
         account = {name.upper(): value for name, value in CREDENTIALS.items()}
         account |= {"AWS_ENDPOINT_URL": self.fleet.cloud.endpoint, "AWS_REGION": REGION}
-        command = [REPOSITORY / "scripts/cluster", *words, "--cluster", "quorate-lab"]
+        command = [resource_path("scripts/cluster"), *words, "--cluster", "quorate-lab"]
         return subprocess.run(
             command, env=os.environ | account, capture_output=True, text=True, timeout=PATIENCE, check=False
         )
@@ -162,7 +163,7 @@ def vm_cluster(folder: Path, workers: int, **keys: object) -> Iterator[VmCluster
     with Cloud() as cloud, Fleet(names, cloud, _spec_of, filtered=True) as fleet, ExitStack() as stack:
         stack.callback(fleet.save_logs, BuildPaths().top / "vm-logs")
         where = {"state_path": folder / "state.json", "endpoint": cloud.endpoint, "nonce": cloud.nonce}
-        outputs = Run(REPOSITORY, "lab", _config(workers, keys), **where).up()
+        outputs = Run(source_checkout(), "lab", _config(workers, keys), **where).up()
         wait(lambda: len(fleet.vms()) == workers + 1)
         vms = sorted(fleet.vms().values(), key=lambda vm: not _is_manager(vm.view))
         manager, *others = (VmNode(vm, stack.enter_context(engine_socket(fleet, vm))) for vm in vms)

@@ -12,8 +12,8 @@ from pathlib import Path
 
 import pytest
 
-from quorate.operations.image.build_paths import REPOSITORY
 from quorate.operations.programs import run_logged
+from quorate.resources import resource_path
 
 SLOW = """
 trap 'echo cleaned up >"$1"; exit 1' INT
@@ -147,7 +147,7 @@ signal.signal(signal.SIGINT, signal.default_int_handler)
 output_of(["sh", "-c", 'sleep 1000 & echo $! >"$1.new"; mv "$1.new" "$1"; wait', "asks", {str(number)!r}])
 """
     asking = subprocess.Popen(
-        [sys.executable, "-c", script], cwd=REPOSITORY / "infra", stderr=subprocess.DEVNULL
+        [sys.executable, "-c", script], cwd=resource_path("infra"), stderr=subprocess.DEVNULL
     )
     while not number.exists():
         assert asking.poll() is None

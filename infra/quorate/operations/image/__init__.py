@@ -8,6 +8,8 @@ engine_versions.py  the engine's versions: those that are tested, and those that
 ssm_agent.py        the SSM agent's package, by its pinned checksum
 downloads.py        files from the web
 packer.py           Packer with the template's variables
+variables.py        Packer variable files
+workspace.py        the project that a command applies to
 contents.py         what is on a finished disk: kernel, bill of materials
 build_paths.py      folders and files of a build
 leftovers.py        what a failed build left on AWS, removed

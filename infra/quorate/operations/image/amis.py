@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import time
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime
@@ -11,8 +12,9 @@ from typing import TYPE_CHECKING, Any
 import boto3
 from botocore.exceptions import BotoCoreError, ClientError
 
-from quorate.contract.cluster_names import ClusterNames
+from quorate.contract.cluster_names import TAG_CLUSTER, ClusterNames
 from quorate.errors import Unknown
+from quorate.operations.aws_errors import describe_setup_error
 
 if TYPE_CHECKING:
     from mypy_boto3_ec2 import EC2Client
@@ -25,6 +27,8 @@ TAG_BUILD = "quorate:build"
 ENDING: WaiterConfigTypeDef = {"Delay": 5, "MaxAttempts": 60}
 """Five minutes for an instance to end, a look every five seconds."""
 CURRENT_VERSIONS = ["$Latest", "$Default"]
+VALIDATION_TIMEOUT_SECONDS = 120.0
+POLL_SECONDS = 1.0
 
 
 @dataclass(frozen=True)
@@ -106,6 +110,17 @@ class ImageRegion:
             version["LaunchTemplateData"].get("ImageId", "") for version in answer["LaunchTemplateVersions"]
         )
         return {image: f"launch template {name}" for image in images if image.startswith("ami-")}
+
+    def has_cluster(self, cluster: str) -> bool:
+        """Return whether the cluster has an instance in this region."""
+        with asking(f"instances of cluster {cluster} in {self.name}"):
+            pages = self._ec2.get_paginator("describe_instances").paginate(
+                Filters=[
+                    {"Name": f"tag:{TAG_CLUSTER}", "Values": [cluster]},
+                    {"Name": "instance-state-name", "Values": ["pending", "running", "stopping", "stopped"]},
+                ]
+            )
+            return any(page["Reservations"] for page in pages)
 
     def require_imds_v2(self, image: str) -> None:
         """Makes instances of this AMI take IMDSv2 only, whatever their launch template says."""
@@ -263,6 +278,15 @@ class ImageRegion:
             self._ssm.put_parameter(
                 Name=parameter, Value=image, Type="String", DataType="aws:ec2:image", Overwrite=True
             )
+        # SSM validates an aws:ec2:image value asynchronously, and serves the old version until then.
+        deadline = time.monotonic() + VALIDATION_TIMEOUT_SECONDS
+        while (self._parameter(parameter) or {}).get("Value") != image:
+            if time.monotonic() > deadline:
+                raise Unknown(
+                    f"timed out waiting for SSM to accept {image} for {parameter} in {self.name}. "
+                    "Check that the image is available, then publish again"
+                )
+            time.sleep(POLL_SECONDS)
 
 
 @contextlib.contextmanager
@@ -271,9 +295,8 @@ def asking(what: str) -> Iterator[None]:
     try:
         yield
     except (BotoCoreError, ClientError) as error:
-        raise Unknown(
-            f"{what}: AWS gave no answer to rely on: {error}. Nothing further was changed"
-        ) from error
+        message = describe_setup_error(error) or f"{what}: {error}. Nothing further was changed"
+        raise Unknown(message) from error
 
 
 def _before(stack: str) -> str:

@@ -58,14 +58,14 @@ def base_disk(paths: BuildPaths, say: Callable[[str], None], *, fresh: bool = Fa
     if not fresh and base.recipe.exists() and base.recipe.read_text() == recipe:
         return base
     if os.geteuid() != 0:
-        raise Failed("a base disk is made as root. Run: sudo scripts/build-image base")
+        raise Failed("a base disk is made as root. Run: sudo quorate image base")
     say(f"base disk: {SUITE} from {MIRROR}")
     making = BaseDisk(paths.work / "base")
     making.folder.mkdir(parents=True)
     root = making.folder / "root"
     install_debian(root, SUITE, PACKAGES)
     output_of(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "build", "-f", making.key])
-    _write_files(root, making.key.with_suffix(".pub").read_text())
+    configure_root(root, making.key.with_suffix(".pub").read_text())
     shutil.copy(next(root.glob("boot/vmlinuz-*")), making.kernel)
     shutil.copy(next(root.glob("boot/initrd.img-*")), making.initrd)
     raw = making.folder / "base.raw"
@@ -108,7 +108,8 @@ def install_debian(root: Path, suite: str, packages: Iterable[str]) -> None:
         ) from error
 
 
-def _write_files(root: Path, public_key: str) -> None:
+def configure_root(root: Path, public_key: str) -> None:
+    """Set up networking and the login account in a Debian root filesystem, as in Debian's AMIs."""
     for path, text in FILES.items():
         (root / path).parent.mkdir(parents=True, exist_ok=True)
         (root / path).write_text(text)

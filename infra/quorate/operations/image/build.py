@@ -11,18 +11,21 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
+from quorate._version import __version__
 from quorate.errors import Failed
 from quorate.operations.image import contents
 from quorate.operations.image.amis import ImageRegion
 from quorate.operations.image.base import USER, base_disk
-from quorate.operations.image.build_paths import REPOSITORY, BuildPaths, NodeDisk, digest
+from quorate.operations.image.build_paths import AMI_BYTES, BuildPaths, NodeDisk, digest
 from quorate.operations.image.builder import caller_network, imds_v2_command
 from quorate.operations.image.bundle import make_bundle
 from quorate.operations.image.engine_versions import require_tested_engine
 from quorate.operations.image.leftovers import remove_leftovers
-from quorate.operations.image.packer import Packer, read_list, read_variables
+from quorate.operations.image.packer import Packer
 from quorate.operations.image.ssm_agent import fetch_ssm_agent
+from quorate.operations.image.variables import read_list, read_variables
 from quorate.operations.programs import output_of
+from quorate.resources import source_checkout
 
 ROLES = ("manager", "worker")
 SSH_TIMEOUT = "30m"
@@ -37,7 +40,7 @@ class Workshop:
     paths: BuildPaths
     packer: Packer
     say: Say
-    pip: Path = REPOSITORY / ".venv-image/bin/pip"
+    pip: Path | None = None
 
 
 def build_disk(
@@ -91,7 +94,7 @@ def build_ami(shop: Workshop, role: str, *, without_ssm_agent: bool = False) -> 
     Nothing is published here.
     """
     require_tested_engine(read_variables("engine", shop.packer.vars_folder)["engine_version"])
-    with shop.paths.one_build():
+    with shop.paths.one_build(AMI_BYTES):
         _require_base_ami(shop)
         settings = shop.packer.given("region")
         caller = caller_network(settings.get("caller_cidr", ""), settings.get("ssh_interface", ""))
@@ -126,7 +129,7 @@ def _require_base_ami(shop: Workshop) -> None:
     if region.newest_name(owner, name) is None:
         raise Failed(
             f"no base image: account {owner} has no available AMI {name} in {region.name}. "
-            "Pin another: scripts/build-image pin base"
+            "Pin another: quorate image pin base"
         )
 
 
@@ -154,10 +157,11 @@ def _variables(shop: Workshop, role: str, *, without_ssm_agent: bool) -> dict[st
 
 
 def revision() -> str:
-    """Returns the checkout's git revision, `-dirty` when files differ from it; `unknown` outside of git."""
-    git = ["git", "-C", str(REPOSITORY)]
-    if not (REPOSITORY / ".git").exists():
-        return "unknown"
+    """Return the checkout's git revision, with `-dirty` if files changed, or else Quorate's version."""
+    checkout = source_checkout()
+    if checkout is None or not (checkout / ".git").exists() or not shutil.which("git"):
+        return __version__
+    git = ["git", "-C", str(checkout)]
     found = output_of([*git, "rev-parse", "--short=12", "HEAD"]).strip()
     return found + ("-dirty" if output_of([*git, "status", "--porcelain"]).strip() else "")
 

@@ -8,13 +8,15 @@ import fcntl
 import hashlib
 import shutil
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 
 from quorate.errors import Failed, QuorateError, Refused
+from quorate.resources import source_checkout
 
-REPOSITORY = Path(__file__).resolve().parents[4]
 NEEDED_BYTES = 6 * 2**30
+AMI_BYTES = 2**29
+"""An AMI build stores only the bundle, the SSM agent and logs on this machine."""
 FULL_BYTES = 8 * 2**20
 """With less than this free whatever fails has failed of it: not every program says so."""
 
@@ -29,7 +31,7 @@ def digest(path: Path) -> str:
 class BuildPaths:
     """Names the folders of builds; everything that a build writes is below `top`."""
 
-    top: Path = REPOSITORY / ".images"
+    top: Path = field(default_factory=lambda: (source_checkout() or Path.cwd()) / ".images")
 
     @property
     def base(self) -> Path:
@@ -43,34 +45,40 @@ class BuildPaths:
         return NodeDisk(self.top / role)
 
     @contextlib.contextmanager
-    def one_build(self) -> Iterator[None]:
+    def one_build(self, needed: int = NEEDED_BYTES) -> Iterator[None]:
         """Lets one build run at a time, with room for it; removes what a killed one left in `work`."""
-        self.top.mkdir(parents=True, exist_ok=True)
-        with (self.top / "lock").open("w") as lock:
+        try:
+            self.top.mkdir(parents=True, exist_ok=True)
+            lock = (self.top / "lock").open("w")
+        except OSError as error:
+            raise Failed(
+                f"cannot write to {self.top}: {error.strerror}. Choose another --directory"
+            ) from error
+        with lock:
             try:
                 fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
             except BlockingIOError as error:
                 raise Failed(f"another build is running in {self.top}. Wait for its end") from error
             shutil.rmtree(self.work, ignore_errors=True)
-            self.require_room()
+            self.require_room(needed)
             self.work.mkdir()
             try:
                 yield
             except (OSError, QuorateError) as error:
-                if full := self._full(error):
+                if full := self._full(error, needed):
                     raise full from error
                 raise
             finally:
                 shutil.rmtree(self.work, ignore_errors=True)
 
-    def _full(self, error: Exception) -> Failed | None:
+    def _full(self, error: Exception, needed: int) -> Failed | None:
         """Returns the real reason of a failure if nothing more could be written, None if there is room."""
         free = shutil.disk_usage(self.top).free
         if free >= FULL_BYTES and getattr(error, "errno", None) != errno.ENOSPC:
             return None
         return Failed(
             f"{self.top} ran full in the middle of the build: {free / 2**20:.0f} MiB are free. Nothing of "
-            f"it was kept. Free some (it takes {NEEDED_BYTES / 2**30:.1f} GiB), or build elsewhere with "
+            f"it was kept. Free some (it takes {needed / 2**30:.1f} GiB), or build elsewhere with "
             f"--directory ({error})"
         )
 

@@ -16,7 +16,6 @@ from ipaddress import IPv4Address, IPv4Network
 
 from quorate.errors import Failed, QuorateError, Refused
 from quorate.operations.image.amis import ImageRegion
-from quorate.operations.image.build_paths import REPOSITORY
 from quorate.operations.image.downloads import download
 
 CHECK_IP = "https://checkip.amazonaws.com"
@@ -25,7 +24,7 @@ WIDEST = 16
 """The prefix length of the largest VPC: a caller's network is no larger."""
 APPLIED_WITHIN = 120.0  # seconds
 PAUSE = 2.0
-SET_IT = "Set caller_cidr in images/packer/vars/region.pkrvars.hcl to this machine's address, as a /32"
+SET_IT = "Set caller_cidr in the image variables to this machine's address, as a /32"
 
 
 def caller_network(given: str, ssh_interface: str, check_ip: str = CHECK_IP) -> IPv4Network:
@@ -66,8 +65,7 @@ def _given_network(given: str) -> IPv4Network:
 
 def imds_v2_command(region: str, build: str) -> str:
     """Returns the shell command by which Packer has `require_tokens` called for this build."""
-    path = f"PYTHONPATH={REPOSITORY / 'infra'}"
-    return shlex.join(["env", path, sys.executable, "-P", "-m", __name__, region, build])
+    return shlex.join([sys.executable, "-P", "-m", __name__, region, build])
 
 
 def require_tokens(region: ImageRegion, build: str) -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import re
 import shutil
 import tarfile
 import uuid
@@ -37,7 +38,16 @@ def unpacked(lists: Path) -> Path:
     """Unpacks a node's lists of installed packages as a root folder with nothing else."""
     root = lists.with_suffix("")
     with tarfile.open(lists) as tar:
-        tar.extractall(root, filter="data")
+        # Debian 12's Python predates the extraction filters of tarfile.
+        for member in tar:
+            target = (root / member.name).resolve()
+            if (
+                member.isfile()
+                and target.is_relative_to(root.resolve())
+                and (body := tar.extractfile(member))
+            ):
+                target.parent.mkdir(parents=True, exist_ok=True)
+                target.write_bytes(body.read())
     return root
 
 
@@ -70,11 +80,11 @@ def write_json(path: Path, document: Mapping[str, Any]) -> None:
 
 def debian_packages(root: Path) -> Iterator[dict[str, Any]]:
     """Yields the packages that dpkg lists as installed, from the disk's own database."""
-    fields = "${db:Status-Abbrev}|${Package}|${Version}|${Architecture}\n"
-    listing = output_of(["dpkg-query", f"--admindir={root / 'var/lib/dpkg'}", "-W", "-f", fields])
-    for line in listing.splitlines():
-        status, package, version, architecture = line.split("|")
-        if status[1] == "i":
+    database = (root / "var/lib/dpkg/status").read_text(encoding="utf-8", errors="replace")
+    for paragraph in database.split("\n\n"):
+        fields = dict(re.findall(r"^([\w-]+): (.*)$", paragraph, re.MULTILINE))
+        if fields.get("Status", "").endswith(" installed"):
+            package, version, architecture = fields["Package"], fields["Version"], fields["Architecture"]
             release = quote(version, safe="")
             purl = f"pkg:deb/debian/{quote(package)}@{release}?arch={architecture}&distro=debian-12"
             yield {"type": "library", "name": package, "version": version, "purl": purl, "bom-ref": purl}

@@ -45,7 +45,7 @@ def require_tested_engine(version: str) -> None:
             f"engine_version {version!r:.60}",
             f"images take {' or '.join(TESTED_ENGINES)}",
             "drains are not tested on any other engine",
-            "Set one of these in images/packer/vars/engine.pkrvars.hcl",
+            "Run `quorate image pin engine`",
         )
 
 

@@ -9,38 +9,50 @@ import shutil
 import tempfile
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
+from importlib import metadata
 from pathlib import Path
 
 from quorate.errors import Failed
-from quorate.operations.image.build_paths import REPOSITORY
+from quorate.operations.image.variables import read_variables, variable_files
 from quorate.operations.programs import failure_in, output_of, run_logged
+from quorate.resources import resource_path
 
-CONCERNS = ("base", "engine", "region", "encryption", "access")
-"""images/packer/vars/<concern>.pkrvars.hcl"""
 OLDEST = (1, 6, 6)
 WITH_PLUGINS = (1, 7, 0)
 """From here on Packer reads required_plugins, and `packer init` exists."""
 BUILDER_MARK = "  # current/builder.hcl stands here for a Packer that knows it\n"
+INSTALL = "Install Packer 1.6.6 or later: https://developer.hashicorp.com/packer/install"
+
+
+def find_ansible_playbook() -> Path:
+    """Return the ansible-playbook that was installed with Quorate. pipx and uv do not put it on PATH."""
+    with contextlib.suppress(metadata.PackageNotFoundError):
+        for file in metadata.files("ansible-core") or ():
+            if file.name == "ansible-playbook":
+                return Path(file.locate()).resolve()
+    raise Failed("ansible-playbook is missing from this installation. Reinstall Quorate")
 
 
 @dataclass(frozen=True)
 class Packer:
-    """Runs one Packer: `program` is the packer to run, `ansible_playbook` the one that provisions."""
+    """Runs the Packer at `program`. `vars_folder` is a folder of variable files, or a project's file."""
 
     program: str = "packer"
-    ansible_playbook: Path = REPOSITORY / ".venv-image/bin/ansible-playbook"
-    images: Path = REPOSITORY / "images/packer"
+    ansible_playbook: Path = field(default_factory=find_ansible_playbook)
+    images: Path = field(default_factory=lambda: resource_path("images/packer"))
     vars_folder: Path | None = None
     log: Path | None = None
     environment: Mapping[str, str] = field(default_factory=lambda: dict(os.environ))
 
     def version(self) -> tuple[int, ...]:
         """Returns Packer's version; raises Failed when it is missing or too old for the template."""
-        words = output_of([self.program, "version"])
+        if shutil.which(self.program) is None:
+            raise Failed(f"`{self.program}` was not found. {INSTALL}")
+        words = output_of([self.program, "version"], env={**os.environ, "CHECKPOINT_DISABLE": "1"})
         found = re.search(r"v(\d+)\.(\d+)\.(\d+)", words)
         version = tuple(int(part) for part in found.groups()) if found else ()
         if version < OLDEST:
-            raise Failed(f"Packer {words.strip()!r} is too old; 1.6.6 is the first that will do")
+            raise Failed(f"Packer {words.strip()!r:.60} is too old. {INSTALL}")
         return version
 
     def build(
@@ -85,7 +97,7 @@ class Packer:
             shutil.copy(self.images / "current/plugins.pkr.hcl", copy)
             node, builder = copy / "node.pkr.hcl", (self.images / "current/builder.hcl").read_text()
             node.write_text(node.read_text().replace(BUILDER_MARK, builder))
-            (work / "template/ansible").symlink_to(REPOSITORY / "ansible")
+            (work / "template/ansible").symlink_to(resource_path("ansible"))
             output_of([self.program, "init", copy], env=environment)
         return copy
 
@@ -96,8 +108,11 @@ class Packer:
 
         A socket's path has 107 bytes at most (unix(7)).
         """
+        # Packer 1.6.6 ignores these variables, and would build on AWS while boto3 calls another endpoint.
+        endpoint = self.environment.get("AWS_ENDPOINT_URL_EC2") or self.environment.get("AWS_ENDPOINT_URL")
         with tempfile.TemporaryDirectory(prefix="quorate-") as scratch:
             yield {
+                "PKR_VAR_endpoint_ec2": endpoint or "",
                 **self.environment,
                 "CHECKPOINT_DISABLE": "1",
                 "PACKER_CACHE_DIR": str(work / "cache"),
@@ -106,23 +121,9 @@ class Packer:
             }
 
     def _variables(self, variables: Mapping[str, str]) -> list[str | Path]:
-        folder = self.vars_folder or self.images / "vars"
-        words: list[str | Path] = [f"-var-file={folder / f'{concern}.pkrvars.hcl'}" for concern in CONCERNS]
+        words: list[str | Path] = [f"-var-file={path}" for path in variable_files(self.vars_folder)]
         given = {"ansible_playbook": str(self.ansible_playbook), **variables}
         return words + [word for name, value in given.items() for word in ("-var", f"{name}={value}")]
-
-
-def read_variables(concern: str, folder: Path | None = None) -> dict[str, str]:
-    """Returns the texts of a var file; what is not a text (lists, maps) is left to Packer."""
-    path = (folder or REPOSITORY / "images/packer/vars") / f"{concern}.pkrvars.hcl"
-    return dict(re.findall(r'^(\w+)\s*=\s*"([^"]*)"', path.read_text(), re.MULTILINE))
-
-
-def read_list(name: str, concern: str, folder: Path | None = None) -> list[str]:
-    """Returns the texts of one list of a var file."""
-    path = (folder or REPOSITORY / "images/packer/vars") / f"{concern}.pkrvars.hcl"
-    found = re.search(rf"^{name}\s*=\s*\[(.*?)\]", path.read_text(), re.MULTILINE | re.DOTALL)
-    return re.findall(r'"([^"]*)"', found[1]) if found else []
 
 
 def _progress(line: str) -> str | None:

@@ -11,10 +11,38 @@ from quorate.errors import Failed
 from quorate.operations.image.amis import ImageRegion
 from quorate.operations.image.downloads import download
 from quorate.operations.image.engine_versions import INDEXES, TESTED_ENGINES, is_tested, offered_versions
-from quorate.operations.image.packer import read_variables
+from quorate.operations.image.variables import own_variables, read_variables, write_variables
 
 PATTERN = "debian-12-amd64-*"
 PIN_STAYS = "The SSM agent's pin stays"
+PINS = {
+    "base": ("base", ("source_ami_name",)),
+    "engine": ("engine", ("engine_version",)),
+    "ssm-agent": ("access", ("ssm_agent_version", "ssm_agent_sha256")),
+}
+"""The concern and the variables of each pin."""
+
+
+def missing_pins(source: Path) -> list[str]:
+    """Return the pins that `source` does not set. A project does not inherit Quorate's, which go stale."""
+    return [
+        pin
+        for pin, (concern, names) in PINS.items()
+        if not all(map(own_variables(concern, source).get, names))
+    ]
+
+
+def update_pin(pin: str, source: Path, region: str, *, keep_version: bool = False) -> tuple[str, str]:
+    """Update one of PINS, and return its old and new value.
+
+    With `keep_version`, an SSM agent version that the user chose only gets its checksum.
+    """
+    if pin == "base":
+        return pin_base(ImageRegion.of(region), source)
+    if pin == "engine":
+        return pin_engine(source)
+    chosen = own_variables("access", source).get("ssm_agent_version", "")
+    return pin_ssm_agent(source, chosen if keep_version else "")
 
 
 def pin_base(region: ImageRegion, vars_folder: Path, pattern: str = PATTERN) -> tuple[str, str]:
@@ -48,31 +76,17 @@ def pin_engine(vars_folder: Path, indexes: Mapping[str, Sequence[str]] = INDEXES
     return before, tested[-1]
 
 
-def pin_ssm_agent(vars_folder: Path) -> tuple[str, str]:
-    """Pins AWS's latest SSM agent with its checksum; returns the version before and the one now."""
+def pin_ssm_agent(vars_folder: Path, version: str = "") -> tuple[str, str]:
+    """Pin `version` of the SSM agent, or the latest, with its checksum. Return the old and new version."""
     pinned = read_variables("access", vars_folder)
     address = pinned["ssm_agent_url"]
-    latest = download(address.split("{version}")[0] + "latest/VERSION", PIN_STAYS).decode().strip()
-    if not re.fullmatch(r"[0-9]+(\.[0-9]+)+", latest):
+    latest_url = address.split("{version}")[0] + "latest/VERSION"
+    version = version or download(latest_url, PIN_STAYS).decode(errors="replace").strip()
+    if not re.fullmatch(r"[0-9]+(\.[0-9]+)+", version):
         raise Failed(
-            f"{address}: {latest!r:.60} is no version; the pin stays {pinned['ssm_agent_version']!r}"
+            f"{address}: invalid version {version!r:.60}; the pin stays {pinned['ssm_agent_version']!r}"
         )
-    package = download(address.replace("{version}", latest), PIN_STAYS)
+    package = download(address.replace("{version}", version), PIN_STAYS)
     checksum = hashlib.sha256(package).hexdigest()
-    write_variables("access", vars_folder, {"ssm_agent_version": latest, "ssm_agent_sha256": checksum})
-    return pinned["ssm_agent_version"], latest
-
-
-def write_variables(concern: str, vars_folder: Path, values: Mapping[str, str]) -> None:
-    """Puts new texts into a var file, whole or not at all; everything else of it stays."""
-    path = vars_folder / f"{concern}.pkrvars.hcl"
-    text = path.read_text()
-    for name, value in values.items():
-        if '"' in value or "\\" in value or "\n" in value:
-            raise Failed(f"{name}: {value!r:.60} cannot stand in {path.name}")
-        text, count = re.subn(rf'^({name}\s*=\s*)"[^"]*"', rf'\g<1>"{value}"', text, flags=re.MULTILINE)
-        if count != 1:
-            raise Failed(f"{path} does not set {name} once; put it back as it was")
-    new = path.with_name(f".{path.name}.new")
-    new.write_text(text)
-    new.replace(path)
+    write_variables("access", vars_folder, {"ssm_agent_version": version, "ssm_agent_sha256": checksum})
+    return pinned["ssm_agent_version"], version

@@ -28,36 +28,48 @@ def parameter_of(prefix: str, role: str) -> str:
 def read_manifest(path: Path) -> dict[str, Any]:
     """Returns a build's manifest with its AMIs; raises Failed when it is not there or is none."""
     try:
-        document = json.loads(path.read_text())
-    except FileNotFoundError as error:
-        raise Failed(f"{path} is not there: no AMI was built. Run: scripts/build-image ami") from error
-    except ValueError as error:
-        raise Failed(f"{path} is no manifest: {error}") from error
-    if not isinstance(document, dict) or document.get("schema") != 1 or not document.get("amis"):
-        raise Failed(f"{path} is no manifest of an AMI. Run: scripts/build-image ami")
+        document = json.loads(path.read_bytes())
+    except OSError as error:
+        raise Failed(f"cannot read {path}: {error.strerror}. Run `quorate image ami` to build one") from error
+    except (ValueError, RecursionError) as error:
+        raise Failed(f"{path} is not a valid manifest: {error}") from error
+    if not (
+        isinstance(document, dict)
+        and document.get("schema") == 1
+        and isinstance(document.get("role"), str)
+        and isinstance(document.get("amis"), dict)
+        and document["amis"]
+    ):
+        raise Failed(f"{path} is not an AMI manifest. Run `quorate image ami` to build one")
     return document
 
 
 def publish(
-    manifests: Sequence[Path], regions: Regions, prefix: str = PREFIX, stacks: Sequence[str] = ()
+    manifests: Sequence[Path],
+    regions: Regions,
+    prefix: str = PREFIX,
+    stacks: Sequence[str] = (),
+    *,
+    check: bool = False,
 ) -> list[dict[str, Any]]:
     """Publishes the manifests' AMIs under their roles' parameters; none if one of them is not ready.
 
-    A stack's next instances boot them only if it is among `stacks`.
+    A stack's next instances boot them only if it is among `stacks`. `check` changes nothing.
     """
     wanted = [
         (document, *pair) for document in map(read_manifest, manifests) for pair in document["amis"].items()
     ]
     for document, name, image in wanted:
         _require_ready(regions(name), image, document["role"])
+    step = _preview_one if check else _publish_one
     return [
-        _publish_one(regions(name), parameter_of(prefix, document["role"]), image, stacks)
+        step(regions(name), parameter_of(prefix, document["role"]), image, stacks)
         for document, name, image in wanted
     ]
 
 
 def roll_back(
-    roles: Sequence[str], region: ImageRegion, prefix: str = PREFIX, stack: str = ""
+    roles: Sequence[str], region: ImageRegion, prefix: str = PREFIX, stack: str = "", *, check: bool = False
 ) -> list[dict[str, Any]]:
     """Gives each role's parameter its value before, or a stack the image that it had before.
 
@@ -76,12 +88,13 @@ def roll_back(
             )
         _require_ready(region, was.previous, role)
         steps.append((parameter, was, was.previous))
-    if not stack:
-        return [_change(region, parameter, was, image) for parameter, was, image in steps]
-    for parameter, was, _ in steps:
-        region.give_to_stack(parameter, was.previous_version, stack, was)
+    for parameter, was, image in [] if check else steps:
+        if stack:
+            region.give_to_stack(parameter, was.previous_version, stack, was)
+        else:
+            region.publish(parameter, image, was)
     return [
-        _outcome(region, parameter, image, was.current, changed=True, stacks=[stack])
+        _outcome(region, parameter, image, was.current, changed=True, stacks=[stack] if stack else [])
         for parameter, was, image in steps
     ]
 
@@ -121,6 +134,14 @@ def _require_ready(region: ImageRegion, image: str, role: str) -> None:
             f"it is {state}",
             "Build it again, or wait until AWS has it ready",
         )
+
+
+def _preview_one(region: ImageRegion, parameter: str, image: str, stacks: Sequence[str]) -> dict[str, Any]:
+    was = region.published(parameter)
+    changed = was.current != image
+    moved = [one for one in stacks if changed or region.published(parameter, one).version != was.version]
+    previous = was.current if changed else was.previous
+    return _outcome(region, parameter, image, previous, changed=changed, stacks=moved)
 
 
 def _publish_one(region: ImageRegion, parameter: str, image: str, stacks: Sequence[str]) -> dict[str, Any]:

@@ -18,16 +18,16 @@ def fetch_ssm_agent(pin: Mapping[str, str], folder: Path) -> Path:
     if not version or not checksum:
         raise Refused(
             "an image with the SSM agent",
-            "its version and checksum must be pinned in images/packer/vars/access.pkrvars.hcl",
-            "what is not pinned may be anything",
-            "Run scripts/build-image pin, or build with --without-ssm-agent",
+            "its version and checksum must be pinned in the image variables",
+            "the download cannot be verified otherwise",
+            "Run quorate image pin, or build with --without-ssm-agent",
         )
     body = download(pin["ssm_agent_url"].replace("{version}", version), NOT_BUILT)
     found = hashlib.sha256(body).hexdigest()
     if found != checksum:
         raise Failed(
             f"the SSM agent {version} is not the one that was pinned: its SHA-256 is {found}, pinned is "
-            f"{checksum}. Find out why before you run scripts/build-image pin"
+            f"{checksum}. Find out why before you run quorate image pin"
         )
     folder.mkdir(parents=True, exist_ok=True)
     package = folder / "amazon-ssm-agent.deb"

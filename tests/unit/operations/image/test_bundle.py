@@ -14,6 +14,7 @@ import tarfile
 import pytest
 
 from quorate.operations.image.bundle import make_bundle
+from quorate.operations.image.contents import unpacked
 from quorate.resources import resource_path
 
 ROOTFS = resource_path("images/packer/rootfs")
@@ -27,9 +28,7 @@ def node(tmp_path_factory):
     pip = folder / "pip"
     pip.write_text('#!/bin/sh\necho "$@" >"$0.arguments"\n')
     pip.chmod(0o755)
-    with tarfile.open(make_bundle(folder / "work", pip).archive) as tar:
-        tar.extractall(folder / "node", filter="data")
-    return folder / "node"
+    return unpacked(make_bundle(folder, pip).archive)
 
 
 def run_on(node, *argv):

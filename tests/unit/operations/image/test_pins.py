@@ -13,17 +13,17 @@ from threading import Thread
 import pytest
 
 from quorate.errors import Failed, Refused
-from quorate.operations.image.build_paths import REPOSITORY
-from quorate.operations.image.packer import CONCERNS, read_variables
-from quorate.operations.image.pin import pin_engine, pin_ssm_agent, write_variables
+from quorate.operations.image.pin import pin_engine, pin_ssm_agent
 from quorate.operations.image.ssm_agent import fetch_ssm_agent
+from quorate.operations.image.variables import CONCERNS, read_variables, write_variables
+from quorate.resources import resource_path
 
 BODY = b"!<arch>\na package\n"
 
 
 @pytest.fixture
 def folder(tmp_path: Path) -> Path:
-    return Path(shutil.copytree(REPOSITORY / "images/packer/vars", tmp_path / "vars"))
+    return Path(shutil.copytree(resource_path("images/packer/vars"), tmp_path / "vars"))
 
 
 @pytest.fixture

@@ -11,10 +11,11 @@ import pytest
 
 from quorate.errors import Refused
 from quorate.operations.image.build import Workshop, build_ami, build_disk
-from quorate.operations.image.build_paths import REPOSITORY, BuildPaths
+from quorate.operations.image.build_paths import BuildPaths
 from quorate.operations.image.engine_versions import require_tested_engine
 from quorate.operations.image.packer import Packer
-from quorate.operations.image.pin import write_variables
+from quorate.operations.image.variables import write_variables
+from quorate.resources import resource_path
 
 
 @pytest.mark.parametrize("version", ["20.10.24+dfsg1-1+deb12u1+b6", "5:26.1.5-1~debian.12~bookworm"])
@@ -34,7 +35,7 @@ def test_any_other_is_refused_in_one_line_that_names_what_can_be_had(version: st
 def test_a_build_with_another_engine_is_refused_before_it_makes_anything(
     build: Callable[..., Any], tmp_path: Path
 ) -> None:
-    variables = Path(shutil.copytree(REPOSITORY / "images/packer/vars", tmp_path / "vars"))
+    variables = Path(shutil.copytree(resource_path("images/packer/vars"), tmp_path / "vars"))
     write_variables("engine", variables, {"engine_version": "5:27.5.1-1~debian.12~bookworm"})
     shop = Workshop(BuildPaths(tmp_path / "images"), Packer(vars_folder=variables), print)
     with pytest.raises(Refused, match=r"27\.5\.1"):

@@ -1,0 +1,82 @@
+"""`quorate image build`: pin, build and publish in one step."""
+
+from __future__ import annotations
+
+import argparse
+import json
+from collections.abc import Sequence
+
+from quorate.cli.command import Parser, new_parser, on_interrupt
+from quorate.cli.image import options, publish_images
+from quorate.cli.image.target import select_target
+from quorate.errors import UsageError
+from quorate.operations.image.variables import own_variables, read_list, write_variables
+
+DESCRIPTION = """\
+Pin the versions that are not pinned yet, build the AMIs, and publish them for
+the project's cluster. Existing pins and running nodes do not change."""
+EXAMPLES = """\
+quorate image build
+quorate image build --check
+quorate image build worker --stack staging"""
+
+
+def parser() -> Parser:
+    """Describe the command's arguments."""
+    command = new_parser("quorate image build", DESCRIPTION, EXAMPLES)
+    options.add_roles(command, "those that the stack uses")
+    options.add_target(command, repeatable=True)
+    options.add_build_options(command)
+    options.add_without_ssm_agent(command)
+    options.add_parameter_options(command)
+    return command
+
+
+def run(argv: Sequence[str]) -> int:
+    """Parse the arguments and run the command."""
+    with on_interrupt(options.BUILD_INTERRUPTED):
+        return _build(parser().parse_args(argv))
+
+
+def _build(arguments: argparse.Namespace) -> int:
+    from quorate.operations.image.build import build_ami
+    from quorate.operations.image.pin import missing_pins, update_pin
+
+    target = select_target(arguments)
+    if not target.clusters and not arguments.no_cluster:
+        raise UsageError("no cluster selected. Run this in a project from `quorate init`, or pass --cluster")
+    source = options.variables(arguments)
+    configured_region = own_variables("region", source).get("region")
+    region = configured_region or target.region(arguments)
+    regions = [region, *read_list("copy_to_regions", "region", source)]
+    target.require_regions(regions)
+    roles = list(dict.fromkeys(arguments.roles or target.roles))
+    pins = [pin for pin in missing_pins(source) if pin != "ssm-agent" or not arguments.without_ssm_agent]
+    shop = options.workshop(arguments)
+    shop.packer.version()
+    if arguments.check:
+        plan = {"pins": pins, "roles": roles, "regions": regions, "clusters": target.clusters}
+        _print_plan(plan, as_json=arguments.json)
+        return 0
+
+    if not configured_region:
+        write_variables("region", source, {"region": region})
+    for pin in pins:
+        _, version = update_pin(pin, source, region, keep_version=True)
+        shop.say(f"pinned {pin} to {version} in {source.name}")
+    manifests = []
+    for role in roles:
+        shop.say(f"building the {role} AMI in {region}")
+        manifests.append(build_ami(shop, role, without_ssm_agent=arguments.without_ssm_agent))
+    with on_interrupt(publish_images.INTERRUPTED):
+        publish_images.publish_for(target, manifests, arguments)
+    return 0
+
+
+def _print_plan(plan: dict[str, list[str]], *, as_json: bool) -> None:
+    if as_json:
+        print(json.dumps({"schema": 1, "check": True, **plan}))
+        return
+    print(f"Would pin: {', '.join(plan['pins']) or 'nothing'}")
+    print(f"Would build: {', '.join(plan['roles'])} in {', '.join(plan['regions'])}")
+    print(f"Would publish for: {', '.join(plan['clusters']) or 'no cluster'}")

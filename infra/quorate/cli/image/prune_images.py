@@ -1,0 +1,56 @@
+"""`quorate image prune`: list or delete old, unused AMIs."""
+
+from __future__ import annotations
+
+import argparse
+import json
+from collections.abc import Sequence
+
+from quorate.cli.command import Parser, new_parser, on_interrupt
+from quorate.cli.image import options
+from quorate.cli.image.target import select_account
+
+DESCRIPTION = """\
+List old AMIs that are not published, in use or shared.
+With --yes, delete them and their snapshots."""
+EXAMPLES = """\
+quorate image prune
+quorate image prune --newest 1 --days 7 --yes"""
+
+
+def parser() -> Parser:
+    """Describe the command's arguments."""
+    command = new_parser("quorate image prune", DESCRIPTION, EXAMPLES)
+    options.add_region(command)
+    options.add_parameter_options(command)
+    command.add_argument("--newest", type=int, default=3, help="Images to keep per role (default: 3)")
+    command.add_argument("--days", type=int, default=14, help="Keep images younger than this (default: 14)")
+    command.add_argument("--yes", action="store_true", help="Delete the images")
+    return command
+
+
+def run(argv: Sequence[str]) -> int:
+    """Parse the arguments and run the command."""
+    with on_interrupt("Run the command again to see which images remain"):
+        return prune(parser().parse_args(argv))
+
+
+def prune(arguments: argparse.Namespace) -> int:
+    """Apply the retention rule and print the decision for each image."""
+    from quorate.operations.image import publish
+    from quorate.operations.image.amis import ImageRegion
+    from quorate.operations.image.retention import RetentionRule
+
+    rule = RetentionRule(arguments.newest, arguments.days)
+    region = ImageRegion.of(select_account().region(arguments))
+    delete = arguments.yes and not getattr(arguments, "check", False)
+    verdicts = publish.prune(region, options.ROLES, rule, prefix=arguments.prefix, really=delete)
+    if arguments.json:
+        images = [{"image": one.image.id, "name": one.image.name, "stays": one.stays} for one in verdicts]
+        print(json.dumps({"schema": 1, "removed": delete, "images": images}))
+        return 0
+    action = "deleted" if delete else "would be deleted by --yes"
+    for verdict in verdicts:
+        print(f"{verdict.image.id}  {verdict.image.name}  {verdict.stays or action}")
+    print(f"{sum(one.stays is None for one in verdicts)} of {len(verdicts)} images {action}")
+    return 0

@@ -1,0 +1,113 @@
+"""`quorate image publish`: publish built AMIs."""
+
+from __future__ import annotations
+
+import argparse
+import json
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+from typing import Any
+
+from quorate.cli.command import Parser, complain, new_parser, on_interrupt
+from quorate.cli.image import options
+from quorate.cli.image.target import Target, select_target
+from quorate.errors import Unknown, UsageError
+from quorate.operations.image.workspace import images_of
+
+INTERRUPTED = "Some images may not be published. Run `quorate image publish` to finish"
+
+DESCRIPTION = """\
+Write built AMIs to the SSM parameters, and make the cluster's new instances
+boot them. Running nodes and other clusters do not change."""
+EXAMPLES = """\
+quorate image publish --check
+quorate image publish --cluster shop-staging --cluster shop-prod"""
+
+
+def parser() -> Parser:
+    """Describe the command's arguments."""
+    command = new_parser("quorate image publish", DESCRIPTION, EXAMPLES)
+    command.add_argument(
+        "manifests", nargs="*", metavar="MANIFEST", help="Build manifest (default: the latest of each role)"
+    )
+    options.add_target(command, repeatable=True)
+    options.add_directory(command)
+    options.add_parameter_options(command)
+    return command
+
+
+def run(argv: Sequence[str]) -> int:
+    """Parse the arguments and run the command."""
+    with on_interrupt(INTERRUPTED):
+        return publish(parser().parse_args(argv))
+
+
+def publish(arguments: argparse.Namespace) -> int:
+    """Publish the given manifests, or those of the last build."""
+    output = options.output_directory(arguments)
+    built = [path for role in options.ROLES if (path := output / f"ami-{role}.json").exists()]
+    manifests = [Path(name) for name in arguments.manifests] or built
+    if not manifests:
+        raise UsageError(f"no AMI manifest was found in {output}. Run `quorate image build`")
+    publish_for(select_target(arguments), manifests, arguments)
+    return 0
+
+
+def publish_for(target: Target, manifests: Sequence[Path], arguments: argparse.Namespace) -> None:
+    """Publish, print the result, and warn about each cluster that the images will not reach."""
+    from quorate.operations.image.amis import ImageRegion
+    from quorate.operations.image.publish import publish as publish_manifests
+    from quorate.operations.image.publish import read_manifest
+
+    regions: set[str] = set()
+    for manifest in map(read_manifest, manifests):
+        target.require_regions(manifest["amis"])
+        regions.update(manifest["amis"])
+    check = getattr(arguments, "check", False)
+    outcomes = publish_manifests(manifests, ImageRegion.of, arguments.prefix, target.clusters, check=check)
+    print_outcomes(outcomes, as_json=arguments.json, check=check)
+    for warning in _warnings(target, sorted(regions), arguments.prefix):
+        complain("quorate image", warning)
+
+
+def print_outcomes(outcomes: list[dict[str, Any]], *, as_json: bool, check: bool) -> None:
+    """Print the change to each parameter and cluster."""
+    if as_json:
+        print(json.dumps({"schema": 1, "parameters": outcomes, "check": check}))
+        return
+    for one in outcomes:
+        change = f"previously {one['previous'] or 'unset'}" if one["changed"] else "unchanged"
+        print(f"{one['region']} {one['parameter']}: {one['image']} ({change})")
+        for cluster in one["stacks"]:
+            print(
+                f"{one['region']} {cluster}: new instances {'would' if check else 'will'} boot {one['image']}"
+            )
+    if check:
+        print("Nothing was changed (--check).")
+
+
+def _warnings(target: Target, regions: list[str], prefix: str) -> Iterator[str]:
+    from quorate.operations.image.amis import ImageRegion
+
+    if not target.clusters:
+        yield "no cluster was selected. To use these images, run `quorate image publish --cluster NAME`"
+        return
+    for stack in target.stacks:
+        for image in images_of(stack).values():
+            if image not in [f"resolve:ssm:{prefix}/{role}" for role in options.ROLES]:
+                yield f"warning: {stack.file.name} uses {image}, which does not follow this publication"
+    stacks = {stack.cluster: stack.name for stack in target.stacks}
+    for cluster in target.clusters:
+        try:
+            if any(ImageRegion.of(region).has_cluster(cluster) for region in regions):
+                continue
+        except Unknown as error:
+            yield f"warning: could not verify that cluster {cluster} exists: {error}"
+            continue
+        if cluster in stacks:
+            yield f"cluster {cluster} is not running yet. Next: pulumi up --stack {stacks[cluster]}"
+        else:
+            yield (
+                f"warning: no cluster named {cluster} is running in {', '.join(regions)}. Unless you are "
+                "about to create it, publish again with the name from `pulumi stack output cluster`"
+            )

@@ -1,0 +1,98 @@
+"""Select the clusters, the account and the region of an image subcommand."""
+
+from __future__ import annotations
+
+import argparse
+import os
+from collections.abc import Collection
+from contextlib import suppress
+from dataclasses import dataclass
+
+from quorate.cli.image import options
+from quorate.errors import UsageError
+from quorate.operations.image.variables import read_variables
+from quorate.operations.image.workspace import find_workspace, images_of, use_account_of
+from quorate.project import Project, Stack
+
+
+@dataclass(frozen=True)
+class Target:
+    """The selected clusters, and the project's stacks that describe them."""
+
+    clusters: list[str]
+    stacks: list[Stack]
+
+    @property
+    def roles(self) -> list[str]:
+        """The roles for which the clusters need an image."""
+        used = {role for stack in self.stacks for role in images_of(stack)}
+        all_known = used and len(self.stacks) == len(self.clusters)
+        return [role for role in options.ROLES if role in used or not all_known]
+
+    def region(self, arguments: argparse.Namespace) -> str:
+        return (
+            getattr(arguments, "region", None)
+            or next((stack.region for stack in self.stacks), None)
+            or os.environ.get("AWS_REGION")
+            or read_variables("region", options.variables(arguments))["region"]
+        )
+
+    def require_regions(self, regions: Collection[str]) -> None:
+        """Raise UsageError if a cluster cannot use images that exist only in `regions`."""
+        for stack in self.stacks if self.clusters else ():
+            if stack.region and stack.region not in regions:
+                raise UsageError(
+                    f"stack {stack.name} is in {stack.region}, but the images are for {', '.join(regions)}. "
+                    "Change region or copy_to_regions in the image variables, then run `quorate image build`"
+                )
+
+
+def select_target(arguments: argparse.Namespace) -> Target:
+    """Resolve --cluster, --stack and --no-cluster, and switch to the stack's AWS profile."""
+    given = vars(arguments)
+    if given.get("no_cluster"):
+        return select_account()
+    value = given.get("cluster") or given.get("stack") or []
+    names = list(dict.fromkeys([value] if isinstance(value, str) else value))
+    project = find_workspace().project
+    if project is None:
+        return Target(names, [])
+    if not names:
+        stack = project.stack()
+        return _activate(Target([stack.cluster], [stack]))
+    found = {name: _find_stack(project, name, by_name=not given.get("cluster")) for name in names}
+    clusters = [stack.cluster if stack else name for name, stack in found.items()]
+    return _activate(Target(clusters, [stack for stack in found.values() if stack]))
+
+
+def select_account() -> Target:
+    """Switch to the account of the project's current stack, without selecting its cluster."""
+    project = find_workspace().project
+    if project is None or not project.stacks():
+        return Target([], [])
+    try:
+        stack = project.stack()
+    except UsageError as error:
+        raise UsageError(str(error).replace("Pass --stack NAME", "Set PULUMI_STACK")) from error
+    return _activate(Target([], [stack]))
+
+
+def _find_stack(project: Project, name: str, *, by_name: bool) -> Stack | None:
+    if by_name and name in project.stacks():
+        return project.stack(name)
+    owners = []
+    for candidate in project.stacks():
+        with suppress(UsageError):  # An unrelated stack may be unreadable.
+            if (stack := project.stack(candidate)).cluster == name:
+                owners.append(stack)
+    if len(owners) > 1:
+        raise UsageError(f"several stacks have a cluster named {name}. Select one with --stack")
+    return owners[0] if owners else None
+
+
+def _activate(target: Target) -> Target:
+    if len({stack.profile for stack in target.stacks}) > 1:
+        raise UsageError("the selected stacks use different AWS profiles. Run the command once for each")
+    for stack in target.stacks:
+        use_account_of(stack)
+    return target

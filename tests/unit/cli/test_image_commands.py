@@ -1,0 +1,125 @@
+"""`quorate image` in a generated project. moto is AWS; tests/package runs the real Packer."""
+
+import json
+import os
+from pathlib import Path
+from unittest import mock
+
+import boto3
+import pytest
+from moto import mock_aws
+
+from quorate.cli import image, init
+from quorate.errors import Failed, UsageError
+from quorate.operations.image import amis, build
+from quorate.operations.image.packer import Packer
+
+PINS = 'source_ami_name = "chosen"\nengine_version = "20.10.24"\n'
+
+
+@pytest.fixture(autouse=True)
+def project(tmp_path, monkeypatch, capsys):
+    init.run([str(tmp_path / "shop"), "--region=eu-west-1", "--zones=euw1-az1"])
+    monkeypatch.chdir(tmp_path / "shop")
+    monkeypatch.setattr(Packer, "version", lambda _: (1, 6, 6))
+    capsys.readouterr()
+    environment = {"HOME": str(tmp_path), "MOTO_EC2_LOAD_DEFAULT_AMIS": "false", "AWS_REGION": "us-west-2"}
+    with mock.patch.dict(os.environ, environment, clear=True), mock_aws():
+        yield
+
+
+def register(role="manager"):
+    """Create an AMI and its manifest, as a build does."""
+    ec2 = boto3.client("ec2", "eu-west-1")
+    image_id = ec2.register_image(Name=os.urandom(4).hex())["ImageId"]
+    ec2.create_tags(Resources=[image_id], Tags=[{"Key": "quorate:image", "Value": role}])
+    Path(".images").mkdir(exist_ok=True)
+    manifest = {"schema": 1, "role": role, "amis": {"eu-west-1": image_id}}
+    Path(f".images/ami-{role}.json").write_text(json.dumps(manifest))
+    return image_id
+
+
+def boots(cluster="shop-trial"):
+    return amis.ImageRegion.of("eu-west-1").published("/quorate/images/manager", cluster).current
+
+
+@pytest.mark.parametrize("options", ["", "--cluster shop-trial", "--stack shop-trial", "--stack trial"])
+def test_publish_finds_the_projects_cluster(options, capsys):
+    built = register()
+    image.run(["publish", *options.split()])
+    assert boots() == built
+    assert "warning" not in capsys.readouterr().err
+
+
+def test_publishing_for_an_unknown_cluster_warns(capsys):
+    built = register()
+    tags = [{"ResourceType": "instance", "Tags": [{"Key": "quorate:cluster", "Value": "other"}]}]
+    boto3.client("ec2", "eu-west-1").run_instances(
+        ImageId=built, MinCount=1, MaxCount=1, TagSpecifications=tags
+    )
+
+    image.run(["publish", "--stack", "prod", "--stack", "other"])
+
+    (warning,) = capsys.readouterr().err.splitlines()
+    assert "no cluster named prod is running in eu-west-1" in warning
+
+
+@pytest.mark.parametrize("option", ["--check", "--no-cluster"])
+def test_these_options_leave_the_cluster_alone(option):
+    built = register()
+    image.run(["publish", option])
+    assert boots() is None
+    assert boots("") == (built if option == "--no-cluster" else None)
+
+
+def test_roll_back_uses_the_stacks_region_cluster_and_roles():
+    first = register()
+    image.run(["publish"])
+    second = register()
+    image.run(["publish"])
+
+    image.run(["roll-back", "--check"])
+    assert boots() == second
+    image.run(["roll-back"])
+    assert boots() == first
+
+
+def test_publish_waits_for_ssm_to_validate_the_image(monkeypatch):
+    region = amis.ImageRegion.of("eu-west-1")
+    put, pending = region._ssm.put_parameter, []
+    monkeypatch.setattr(amis.ImageRegion, "of", lambda _: region)
+    monkeypatch.setattr(region._ssm, "put_parameter", lambda **request: pending.append(request))
+    monkeypatch.setattr(amis, "time", mock.Mock(monotonic=lambda: 0, sleep=lambda _: put(**pending.pop())))
+    built = register()
+    image.run(["publish"])
+    assert boots() == built
+
+
+def test_build_check_lists_only_missing_pins_and_writes_nothing(capsys):
+    Path("image.pkrvars.hcl").write_text(PINS)
+    image.run(["build", "--check", "--json"])
+    plan = json.loads(capsys.readouterr().out)
+    assert (plan["pins"], plan["roles"], plan["regions"]) == (["ssm-agent"], ["manager"], ["eu-west-1"])
+    assert Path("image.pkrvars.hcl").read_text() == PINS and not Path(".images").exists()
+
+
+def test_nothing_is_published_unless_every_role_builds(monkeypatch):
+    Path("image.pkrvars.hcl").write_text(PINS)
+    register()
+    outcomes = [Path(".images/ami-manager.json"), Failed("packer failed")]
+    monkeypatch.setattr(build, "build_ami", mock.Mock(side_effect=outcomes))
+    with pytest.raises(Failed, match="packer failed"):
+        image.run(["build", "manager", "worker", "--without-ssm-agent"])
+    assert boots() is None
+
+
+def test_a_build_for_another_region_than_the_stacks_is_refused():
+    Path("image.pkrvars.hcl").write_text('region = "us-east-1"')
+    with pytest.raises(UsageError, match="stack trial is in eu-west-1"):
+        image.run(["build", "--check"])
+
+
+def test_a_lab_project_does_not_build_on_aws():
+    Path("Pulumi.trial.yaml").rename("Pulumi.lab.yaml")
+    with pytest.raises(UsageError, match="does not need AMIs"):
+        image.run(["build", "--check"])
