@@ -1,0 +1,108 @@
+"""`quorate doctor`: check tools, credentials and the AWS account before anything is built."""
+
+from __future__ import annotations
+
+import argparse
+import json
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import asdict
+from importlib import import_module
+from importlib.util import find_spec
+
+from quorate._version import __version__
+from quorate.cli import lab_extra
+from quorate.cli.command import Parser, new_parser, printable
+from quorate.errors import DOES_NOT_HOLD, HOLDS, NOT_KNOWN, QuorateError, UsageError
+from quorate.operations.doctor.check import Check, Status
+from quorate.project import find_project
+
+DESCRIPTION = """\
+Check tools, credentials, the stack's configuration and the AWS account, and
+print the fix for each problem. No image or Pulumi stack has to exist yet.
+In a lab project, check this machine instead of AWS."""
+EXAMPLES = """\
+quorate doctor
+quorate doctor --fix
+quorate doctor --stack prod --json"""
+NOTES = "exit codes: 0 no check failed, 1 a check failed, 3 AWS did not respond"
+
+
+def parser() -> Parser:
+    """Describe the command's arguments."""
+    command = new_parser("quorate doctor", DESCRIPTION, EXAMPLES, NOTES)
+    add = command.add_argument
+    add("--stack", help="Stack to check (default: the only or the selected one)")
+    add("--region", help="AWS region (default: the stack's)")
+    add(
+        "--fix", action="store_true", help="Create Auto Scaling's service-linked role if the account lacks it"
+    )
+    add("--json", action="store_true", help="Print the result as JSON")
+    return command
+
+
+def run(argv: Sequence[str]) -> int:
+    """Print each check as it completes, then a summary."""
+    arguments = parser().parse_args(argv)
+    checks = []
+    for check in _checks(arguments):
+        checks.append(check)
+        if not arguments.json:
+            print(printable(f"{check.status:<8} {check.name}: {check.message}"), flush=True)
+            if check.fix:
+                print(printable(f"{'':<8} -> {check.fix}"), flush=True)
+    counts = Counter(check.status for check in checks)
+    code = DOES_NOT_HOLD if counts[Status.FAILED] else NOT_KNOWN if counts[Status.UNKNOWN] else HOLDS
+    if arguments.json:
+        print(json.dumps({"schema": 1, "ok": code == HOLDS, "checks": [asdict(check) for check in checks]}))
+    else:
+        print("\n" + ", ".join(f"{status}: {counts[status]}" for status in Status if counts[status]))
+    return code
+
+
+def _checks(arguments: argparse.Namespace) -> Iterator[Check]:
+    from quorate.operations.doctor.diagnose import diagnose_machine, diagnose_stack
+    from quorate.operations.doctor.project_files import check_configuration
+
+    yield Check("quorate", Status.OK, __version__)
+    try:
+        project = find_project()
+        if project is None and arguments.stack:
+            yield Check(
+                "project", Status.FAILED, "no Pulumi.yaml was found", "Run this in the project directory"
+            )
+        elif project is None:
+            yield from diagnose_machine(arguments.region)
+        elif (stack := project.stack(arguments.stack)).is_lab:
+            yield from _lab_checks()
+            yield from check_configuration(stack)
+        else:
+            yield from diagnose_stack(project, stack, arguments.region, fix=arguments.fix)
+    except UsageError as error:
+        yield Check("project", Status.FAILED, str(error), "Correct this, then run `quorate doctor` again")
+
+
+def _lab_checks() -> Iterator[Check]:
+    from quorate.operations.doctor.tools import Tool, check_tool
+
+    if not all(map(find_spec, lab_extra.REQUIRED)):
+        yield Check(
+            "lab extra",
+            Status.FAILED,
+            "not installed",
+            f"Run `{lab_extra.INSTALL}`, where {lab_extra.SOURCE}",
+        )
+        return
+    requirements = import_module("quorate_lab.hosts.requirements")
+    try:
+        requirements.check_root()
+    except QuorateError as error:
+        yield Check("host", Status.FAILED, str(error), "Run the lab as root on Linux")
+    else:
+        yield Check("host", Status.OK, "Linux, running as root")
+    if missing := requirements.describe_missing(requirements.PACKAGES | requirements.ACCESS_PACKAGES):
+        message, _, fix = missing.partition(". ")
+        yield Check("system packages", Status.FAILED, message, fix)
+    else:
+        yield Check("system packages", Status.OK, "all installed")
+        yield check_tool(Tool("docker", "--version", (20, 10), "run the lab", "Upgrade Docker"))

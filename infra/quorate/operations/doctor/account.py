@@ -1,0 +1,135 @@
+"""Check the credentials, run the Pulumi program's preflight, and check the build instance's network."""
+
+from __future__ import annotations
+
+from collections.abc import Generator, Iterator, Mapping
+from dataclasses import replace
+
+from botocore.exceptions import BotoCoreError, ClientError
+
+from quorate.contract.cluster_names import TAG_CLUSTER
+from quorate.operations.aws_errors import LOG_IN, describe_setup_error
+from quorate.operations.doctor.account_facts import AwsReader, read_account
+from quorate.operations.doctor.check import Check, Status
+from quorate.operations.doctor.project_files import namespace_of, refusals
+from quorate.operations.doctor.vpc_facts import read_vpc
+from quorate.project import Stack
+from quorate.settings import Region, Settings, SettingsRefused, check_image_keys, check_policies, check_zones
+from quorate.settings.keys import PreflightMode
+from quorate.settings.preflight.check_account import SCALING_ROLE, account_findings
+from quorate.settings.preflight.check_vpc import vpc_findings
+from quorate.settings.preflight.findings import Finding
+
+RETRY = "Check the region and your network connection, then run this again"
+
+
+def check_credentials(region: str) -> Generator[Check, None, str | None]:
+    """Verify the credentials with STS. Return the caller's ARN if they work."""
+    try:
+        arn: str = AwsReader(region).client("sts").get_caller_identity()["Arn"]
+    except (BotoCoreError, ClientError, ValueError) as error:
+        if described := describe_setup_error(error):
+            message, _, fix = described.rpartition(". ")
+            yield Check("credentials", Status.FAILED, message, fix)
+        elif _is_denied(error):
+            yield Check("credentials", Status.FAILED, str(error), f"{LOG_IN}. Check that {region} is enabled")
+        else:
+            yield Check("credentials", Status.UNKNOWN, str(error), RETRY)
+        return None
+    yield Check("credentials", Status.OK, f"{arn} in {region}")
+    return arn
+
+
+def check_preflight(
+    aws: AwsReader, caller: str, stack: Stack, settings: Settings, *, fix: bool
+) -> Iterator[Check]:
+    """Report what `pulumi up` would refuse or warn about, except for images that are not built yet."""
+    zones = aws.describe("availability_zones", {})
+    if zones is None:
+        yield Check(
+            "preflight", Status.UNKNOWN, "the region's zones could not be listed", "See the error below"
+        )
+        return
+    _, partition, _, _, account, *_ = caller.split(":")
+    region = Region(aws.region, partition, account, {zone["ZoneId"]: zone["ZoneName"] for zone in zones})
+    try:
+        for check in (check_zones, check_policies, check_image_keys):
+            check(settings, region, namespace_of(stack))
+    except SettingsRefused as error:
+        yield from refusals(error, stack)
+        return
+
+    facts = read_account(aws, settings, zones)
+    if fix and facts.has_scaling_role is False and _create_scaling_role(aws):
+        facts = replace(facts, has_scaling_role=True)
+        yield Check("service role", Status.OK, f"created {SCALING_ROLE}")
+    built = {name: image for name, image in facts.images.items() if image.id}
+    findings = [*account_findings(settings, region, replace(facts, images=built)), *_vpc(aws, settings)]
+    for finding in findings:
+        yield _report(finding, stack, settings)
+    if not findings and not aws.errors:
+        yield Check("preflight", Status.OK, "zones, instance types, quotas and the service-linked role")
+    if built != facts.images:
+        yield Check("images", Status.SKIPPED, "not built yet", "Run `quorate image build`")
+
+
+def check_build_network(aws: AwsReader, variables: Mapping[str, str]) -> Iterator[Check]:
+    """Check that Packer has a subnet in which this machine can reach the build instance."""
+    subnet = variables.get("subnet_id")
+    found = aws.describe("subnets", {"subnet-id": [subnet]} if subnet else {"default-for-az": ["true"]})
+    if found is None:
+        return
+    name = f"subnet {subnet}" if subnet else "default subnet"
+    fix = "Set subnet_id in the image variables to a public subnet that assigns public addresses"
+    is_private = variables.get("ssh_interface", "").startswith("private")
+    if not found:
+        yield Check("build network", Status.FAILED, f"{aws.region} has no {name}", fix)
+    elif not is_private and not any(one["MapPublicIpOnLaunch"] for one in found):
+        yield Check("build network", Status.FAILED, f"{name} does not assign public addresses", fix)
+    else:
+        yield Check("build network", Status.OK, name)
+
+
+def report_errors(aws: AwsReader) -> Iterator[Check]:
+    """Report the calls that failed. As in the preflight, a missing permission is only a warning."""
+    for action, error in aws.errors.items():
+        if _is_denied(error):
+            yield Check("permissions", Status.WARNING, str(error), f"Allow {action}, then run this again")
+        else:
+            yield Check("aws", Status.UNKNOWN, f"{action}: {error}", RETRY)
+
+
+def _is_denied(error: Exception) -> bool:
+    code = error.response.get("Error", {}).get("Code", "") if isinstance(error, ClientError) else ""
+    return code.startswith(
+        ("AccessDenied", "Unauthorized", "ExpiredToken", "InvalidClientToken", "Signature")
+    )
+
+
+def _create_scaling_role(aws: AwsReader) -> bool:
+    return bool(aws.call("iam", "create_service_linked_role", AWSServiceName="autoscaling.amazonaws.com"))
+
+
+def _vpc(aws: AwsReader, settings: Settings) -> Iterator[Finding]:
+    if (network := settings.network) is None:
+        return
+    found = aws.describe("vpcs", {"vpc-id": [network.vpc_id]})
+    if found:
+        # A running cluster already holds its addresses.
+        first_up = aws.describe("launch_templates", {f"tag:{TAG_CLUSTER}": [settings.cluster]}) == []
+        yield from vpc_findings(
+            settings, network, read_vpc(aws, settings, network, found[0]), first_up=first_up
+        )
+    elif found is not None:
+        yield Finding("network.vpcId", network.vpc_id, f"must be a VPC in {aws.region}", "it was not found")
+
+
+def _report(finding: Finding, stack: Stack, settings: Settings) -> Check:
+    reason, _, step = finding.reason.partition("; ")
+    blocks = finding.blocking and settings.preflight is PreflightMode.REFUSE
+    return Check(
+        "preflight",
+        Status.FAILED if blocks else Status.WARNING,
+        replace(finding, reason=reason).line(namespace_of(stack)),
+        step[:1].upper() + step[1:] or f"Edit {stack.file.name}",
+    )

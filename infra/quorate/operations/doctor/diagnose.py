@@ -1,0 +1,73 @@
+"""Select and run the checks for a cluster on AWS."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator
+from contextlib import suppress
+
+import boto3
+from botocore.exceptions import BotoCoreError
+
+from quorate.operations.doctor import account, project_files, tools
+from quorate.operations.doctor.account_facts import AwsReader
+from quorate.operations.doctor.check import Check, Status
+from quorate.operations.image.packer import Packer
+from quorate.operations.image.variables import own_variables
+from quorate.operations.image.workspace import find_workspace, use_account_of
+from quorate.project import Project, Stack
+
+PROVIDER_ONLY_KEYS = {"aws:assumeRole", "aws:assumeRoles", "aws:assumeRoleWithWebIdentity", "aws:accessKey"}
+"""With these, Pulumi may use another account than boto3 does."""
+
+
+def diagnose_machine(region: str | None) -> Iterator[Check]:
+    """Run the checks that need no project."""
+    yield from _check_tools()
+    yield from account.check_credentials(region or _configured_region() or "us-east-1")
+    fix = "Run `quorate init DIR`, then run this again in DIR"
+    yield Check("preflight", Status.SKIPPED, "not in a project", fix)
+
+
+def diagnose_stack(project: Project, stack: Stack, region: str | None, *, fix: bool) -> Iterator[Check]:
+    """Run every check for a stack. `fix` creates Auto Scaling's service-linked role if it is missing."""
+    use_account_of(stack)
+    region = region or stack.region or _configured_region()
+    source = find_workspace().variables
+    yield from _check_tools()
+    yield from project_files.check_environment(project.root)
+    settings = yield from project_files.check_configuration(stack)
+    yield (variables := project_files.check_image_variables(source, region))
+    if not region:
+        yield Check("region", Status.FAILED, "no region is set", f"Set aws:region in {stack.file.name}")
+        return
+    if keys := PROVIDER_ONLY_KEYS & {*stack.config, *stack.defaults}:
+        message = f"not run, because {min(keys)} applies only to Pulumi"
+        yield Check("preflight", Status.WARNING, message, "Run `pulumi preview`, or use aws:profile instead")
+        return
+    caller = yield from account.check_credentials(region)
+    if caller is None or settings is None:
+        message = "needs credentials and a valid configuration"
+        yield Check("preflight", Status.SKIPPED, message, "Fix the problems above")
+        return
+
+    aws = AwsReader(region)
+    yield from account.check_preflight(aws, caller, stack, settings, fix=fix)
+    yield from account.report_errors(aws)
+    if variables.status is Status.OK:
+        builder = AwsReader(own_variables("region", source).get("region", region))
+        yield from account.check_build_network(builder, Packer(vars_folder=source).given("region"))
+        yield from account.report_errors(builder)
+
+
+def _check_tools() -> Iterator[Check]:
+    for tool in tools.TOOLS:
+        yield (check := tools.check_tool(tool))
+        if tool is tools.PULUMI and check.status is Status.OK:
+            yield tools.check_pulumi_login()
+
+
+def _configured_region() -> str | None:
+    with suppress(BotoCoreError):  # The credentials check reports an invalid profile.
+        return os.environ.get("AWS_REGION") or boto3.Session().region_name
+    return None

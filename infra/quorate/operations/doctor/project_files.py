@@ -1,0 +1,87 @@
+"""Check a project's own files, without calling AWS."""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Generator, Iterator
+from dataclasses import replace
+from pathlib import Path
+from urllib.parse import unquote
+
+from quorate.errors import QuorateError
+from quorate.operations.doctor.check import Check, Status
+from quorate.operations.doctor.tools import PYTHON, check_tool
+from quorate.operations.image.engine_versions import require_tested_engine
+from quorate.operations.image.variables import CONCERNS, own_variables, read_list, read_variables
+from quorate.operations.init.requirement import UNKNOWN_SOURCE
+from quorate.project import Stack
+from quorate.settings import Settings, SettingsRefused, config_namespace, parse
+
+
+def namespace_of(stack: Stack) -> str:
+    return config_namespace(stack.config, stack.project)
+
+
+def check_configuration(stack: Stack) -> Generator[Check, None, Settings | None]:
+    """Validate the stack as the Pulumi program does. Return its settings if they can be used."""
+    prefix = f"{namespace_of(stack)}:"
+    merged = {**stack.defaults, **stack.config}
+    config = {key: value for key, value in merged.items() if key.startswith(prefix) and value is not None}
+    preview = "Run `pulumi preview`, which includes the preflight"
+    if not config:
+        yield Check("configuration", Status.WARNING, f"{stack.file.name} has no {prefix} keys", preview)
+        return None
+    try:
+        settings = parse(config, project=stack.project, stack=stack.name)
+    except SettingsRefused as error:
+        if any(_is_encrypted(value) for value in config.values()):
+            yield Check("configuration", Status.WARNING, "encrypted values cannot be checked", preview)
+        else:
+            yield from refusals(error, stack)
+        return None
+    yield Check("configuration", Status.OK, f"{stack.file.name}, cluster {stack.cluster}")
+    return settings.model_copy(update={"cluster": stack.cluster})
+
+
+def refusals(error: SettingsRefused, stack: Stack) -> Iterator[Check]:
+    """Report each invalid setting."""
+    for line in str(error).splitlines():
+        yield Check("configuration", Status.FAILED, line, f"Edit {stack.file.name}")
+
+
+def check_environment(root: Path) -> Iterator[Check]:
+    """Check that Pulumi can create the project's virtual environment, unless it exists."""
+    if (root / ".venv/bin/python").exists() or not (root / "requirements.txt").is_file():
+        return
+    yield check_tool(replace(PYTHON, name=os.environ.get("PULUMI_PYTHON_CMD") or PYTHON.name))
+    text = (root / "requirements.txt").read_text(encoding="utf-8-sig", errors="replace")
+    active = re.sub(r"#.*", "", text)
+    fix = "Put Quorate's git URL or wheel in requirements.txt"
+    if UNKNOWN_SOURCE.line in text and not active.strip():
+        yield Check("requirements", Status.FAILED, "requirements.txt does not install Quorate", fix)
+    for path in map(unquote, re.findall(r"file://(/[^\s@]+)", active)):
+        if not os.path.lexists(path):
+            yield Check("requirements", Status.FAILED, f"{path} does not exist", fix)
+
+
+def check_image_variables(source: Path, region: str | None) -> Check:
+    """Check that the variables can be read and produce images for `region`."""
+    fix = f"Edit {source}"
+    try:
+        variables = {concern: read_variables(concern, source) for concern in CONCERNS}
+        require_tested_engine(variables["engine"]["engine_version"])
+    except QuorateError as error:
+        return Check("image variables", Status.FAILED, str(error), fix)
+    built_in = own_variables("region", source).get("region", region)
+    if region and region not in (built_in, *read_list("copy_to_regions", "region", source)):
+        message = f"images are built in {built_in}, but the stack is in {region}"
+        return Check("image variables", Status.FAILED, message, f'{fix}: set region = "{region}"')
+    return Check("image variables", Status.OK, source.name if source.exists() else "defaults")
+
+
+def _is_encrypted(value: object, depth: int = 4) -> bool:
+    if isinstance(value, dict) and set(value) == {"secure"}:
+        return True
+    children = value.values() if isinstance(value, dict) else value if isinstance(value, list) else ()
+    return depth > 0 and any(_is_encrypted(child, depth - 1) for child in children)

@@ -1,0 +1,102 @@
+"""Check the programs that an operator needs."""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import subprocess
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from quorate.operations.cluster import session_manager
+from quorate.operations.doctor.check import Check, Status
+from quorate.operations.image import packer
+
+TIMEOUT_SECONDS = 30
+NO_UPDATE_CHECKS = {"CHECKPOINT_DISABLE": "1", "PULUMI_SKIP_UPDATE_CHECK": "true"}
+
+
+@dataclass(frozen=True)
+class Tool:
+    """A program, and the status to report if it is missing or older than `minimum`."""
+
+    name: str
+    version_argument: str
+    minimum: tuple[int, ...]
+    purpose: str
+    fix: str
+    severity: Status = Status.FAILED
+
+
+PULUMI = Tool(
+    "pulumi", "version", (3,), "create a cluster", "Install it: https://www.pulumi.com/docs/install/"
+)
+PYTHON = Tool(
+    "python3",
+    "--version",
+    (3, 11),
+    "create the project's .venv",
+    "Install Python 3.11 or later, and put it first on PATH or set PULUMI_PYTHON_CMD",
+)
+TOOLS = (
+    PULUMI,
+    Tool("packer", "version", packer.OLDEST, "build images", packer.INSTALL),
+    Tool("ssh", "-V", (), "build images and reach nodes", "Install the OpenSSH client"),
+    Tool(
+        "docker",
+        "--version",
+        (20, 10),
+        "deploy services",
+        "Install the Docker CLI: https://docs.docker.com/get-docker/",
+        Status.WARNING,
+    ),
+    Tool(
+        session_manager.PLUGIN,
+        "--version",
+        (*session_manager.LAST_WITHOUT_VARIABLE[:-1], session_manager.LAST_WITHOUT_VARIABLE[-1] + 1),
+        "deploy services and reach nodes",
+        f"Install it: {session_manager.INSTALL_PLUGIN}",
+        Status.WARNING,
+    ),
+)
+
+
+def check_tool(tool: Tool) -> Check:
+    """Run the tool and compare its version with the minimum."""
+    if shutil.which(tool.name) is None:
+        return Check(tool.name, tool.severity, f"not on PATH; needed to {tool.purpose}", tool.fix)
+    succeeded, output = _run([tool.name, tool.version_argument])
+    version = re.search(r"\d{1,9}(\.\d{1,9})+", output)
+    if not succeeded or version is None:
+        return Check(tool.name, tool.severity, f"did not report a version: {output:.200}", tool.fix)
+    if tuple(map(int, version[0].split("."))) < tool.minimum:
+        minimum = ".".join(map(str, tool.minimum))
+        message = f"{version[0]} is too old; {minimum} or later is needed to {tool.purpose}"
+        return Check(tool.name, tool.severity, message, tool.fix)
+    return Check(tool.name, Status.OK, version[0])
+
+
+def check_pulumi_login() -> Check:
+    """Check that Pulumi has a backend for the stack's state."""
+    succeeded, output = _run([PULUMI.name, "whoami", "--non-interactive"])
+    if succeeded:
+        return Check("pulumi login", Status.OK, f"logged in as {output:.200}")
+    fix = "Run `pulumi login`, `pulumi login s3://BUCKET` or `pulumi login --local`"
+    return Check("pulumi login", Status.FAILED, f"no usable state backend: {output:.200}", fix)
+
+
+def _run(argv: Sequence[str]) -> tuple[bool, str]:
+    try:
+        result = subprocess.run(
+            argv,
+            env=os.environ | NO_UPDATE_CHECKS,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            errors="replace",
+            timeout=TIMEOUT_SECONDS,
+            check=False,
+        )
+    except (OSError, subprocess.TimeoutExpired) as error:
+        return False, str(error)
+    return result.returncode == 0, " ".join((result.stdout or result.stderr).split())

@@ -1,0 +1,110 @@
+"""Read the preflight's facts about an existing VPC with boto3."""
+
+from __future__ import annotations
+
+from ipaddress import IPv4Network
+
+from quorate.operations.doctor.account_facts import AwsReader, Item
+from quorate.settings import Egress, Settings
+from quorate.settings.network_keys import ExistingNetwork
+from quorate.settings.preflight.vpc_facts import EndpointFacts, NatFacts, RouteFacts, SubnetFacts, VpcFacts
+from quorate.settings.ways_in import Scheme, schemes
+from quorate.settings.ways_out import GATEWAY_SERVICES, interface_services
+
+ROUTE_TARGETS = (
+    *("NatGatewayId", "GatewayId", "TransitGatewayId", "NetworkInterfaceId", "InstanceId"),
+    *("CoreNetworkArn", "LocalGatewayId", "CarrierGatewayId"),
+)
+
+
+def read_vpc(aws: AwsReader, settings: Settings, network: ExistingNetwork, vpc: Item) -> VpcFacts:
+    """Return the facts that could be read. `vpc` is the result of DescribeVpcs."""
+    in_vpc = {"vpc-id": [network.vpc_id]}
+    named = {zone: network.subnets[zone] for zone in settings.zones}
+    tables = aws.describe("route_tables", in_vpc) or []
+    routes = {zone: found for zone, pair in named.items() if (found := _routes(tables, pair.private))}
+    public = {zone: found for zone, pair in named.items() if (found := _routes(tables, pair.public))}
+    associated = [
+        one["CidrBlock"]
+        for one in vpc["CidrBlockAssociationSet"]
+        if one["CidrBlockState"]["State"] in ("associating", "associated")
+    ]
+    by_endpoints = settings.egress is Egress.ENDPOINTS
+    gateways = sorted({route.target for route in routes.values() if route.target.startswith("nat-")})
+    return VpcFacts(
+        blocks=tuple(map(IPv4Network, dict.fromkeys([vpc["CidrBlock"], *sorted(associated)]))),
+        resolves_names=_is_enabled(aws, network.vpc_id, "DnsSupport"),
+        has_host_names=_is_enabled(aws, network.vpc_id, "DnsHostnames"),
+        prefix_lists=_prefix_lists(aws) if by_endpoints else {},
+        subnets=_subnets(aws, [one for pair in named.values() for one in (pair.private, pair.public) if one]),
+        routes=routes,
+        public_routes=public if Scheme.INTERNET_FACING in schemes(settings) else {},
+        nat_gateways={} if by_endpoints else _nat_gateways(aws, gateways),
+        endpoints=_endpoints(aws, settings, in_vpc) if by_endpoints else {},
+    )
+
+
+def _is_enabled(aws: AwsReader, vpc_id: str, name: str) -> bool:
+    """An attribute that cannot be read is not reported as disabled."""
+    response = aws.call("ec2", "describe_vpc_attribute", VpcId=vpc_id, Attribute=f"enable{name}")
+    return not response or bool(response[f"Enable{name}"]["Value"])
+
+
+def _prefix_lists(aws: AwsReader) -> dict[str, str]:
+    names = [f"com.amazonaws.{aws.region}.{service}" for service in GATEWAY_SERVICES]
+    found = aws.describe("prefix_lists", {"prefix-list-name": names}) or []
+    return {one["PrefixListName"].rpartition(".")[2]: one["PrefixListId"] for one in found}
+
+
+def _routes(tables: list[Item], subnet_id: str) -> RouteFacts | None:
+    """Return the default route of the subnet's table, or of the main table if it has none."""
+    for key, value in (("SubnetId", subnet_id), ("Main", True)):
+        for table in tables:
+            if any(association.get(key) == value for association in table["Associations"]):
+                default = [one for one in table["Routes"] if one.get("DestinationCidrBlock") == "0.0.0.0/0"]
+                targets = (route[kind] for route in default for kind in ROUTE_TARGETS if route.get(kind))
+                return RouteFacts(table["RouteTableId"], next(targets, ""))
+    return None
+
+
+def _subnets(aws: AwsReader, ids: list[str]) -> dict[str, SubnetFacts | None]:
+    if not ids or (found := aws.describe("subnets", {"subnet-id": ids})) is None:
+        return {}
+    return dict.fromkeys(ids) | {
+        one["SubnetId"]: SubnetFacts(
+            one["VpcId"],
+            one["AvailabilityZoneId"],
+            IPv4Network(one.get("CidrBlock") or "0.0.0.0/32"),  # An IPv6-only subnet has no block.
+            one["AvailableIpAddressCount"],
+        )
+        for one in found
+    }
+
+
+def _nat_gateways(aws: AwsReader, ids: list[str]) -> dict[str, NatFacts | None]:
+    if not ids or (found := aws.describe("nat_gateways", {"nat-gateway-id": ids})) is None:
+        return {}
+    subnets = _subnets(aws, [one["SubnetId"] for one in found if one.get("SubnetId")])
+    zones = {subnet_id: subnet.zone for subnet_id, subnet in subnets.items() if subnet}
+    return dict.fromkeys(ids) | {
+        one["NatGatewayId"]: NatFacts(one["State"], zones.get(one.get("SubnetId", ""))) for one in found
+    }
+
+
+def _endpoints(
+    aws: AwsReader, settings: Settings, in_vpc: dict[str, list[str]]
+) -> dict[str, EndpointFacts | None]:
+    if (found := aws.describe("vpc_endpoints", in_vpc)) is None:
+        return {}
+    available = {
+        (one["ServiceName"], one["VpcEndpointType"]): EndpointFacts(
+            frozenset(one.get("RouteTableIds", ())), bool(one.get("PrivateDnsEnabled"))
+        )
+        for one in found
+        if one["State"].lower() == "available"
+    }
+    return {
+        service: available.get((f"com.amazonaws.{aws.region}.{service}", kind))
+        for kind, services in (("Interface", interface_services(settings)), ("Gateway", GATEWAY_SERVICES))
+        for service in services
+    }

@@ -1,0 +1,184 @@
+"""`quorate doctor` in generated projects, against the lab's cloud and tools that only print a version."""
+
+import json
+import os
+from pathlib import Path
+from unittest import mock
+
+import boto3
+import pytest
+import yaml
+from tests.existing_vpc import ZONES, ForeignVpc
+
+from quorate.cli import doctor, init
+from quorate_lab.cloud import Cloud
+from quorate_lab.cloud.faults import Fault
+
+VERSIONS = {
+    "pulumi": "v3.274.1",
+    "packer": "Packer v1.6.6",
+    "ssh": "OpenSSH_9.2p1",
+    "docker": "Docker version 20.10.24+dfsg1",
+    "session-manager-plugin": "1.2.650.0",
+    "python3": "Python 3.11.2",
+}
+
+
+def install(tool, script):
+    path = Path(os.environ["PATH"], tool)
+    path.write_text(f"#!/bin/sh\n{script}\n")
+    path.chmod(0o755)
+
+
+def configure(**keys):
+    path = Path("Pulumi.prod.yaml")
+    config = yaml.safe_load(path.read_text())["config"]
+    config |= {key if ":" in key else f"quorate:{key}": value for key, value in keys.items()}
+    path.write_text(json.dumps({"config": config}))
+
+
+def client(service):
+    return boto3.Session(region_name="us-east-1").client(service)
+
+
+@pytest.fixture(autouse=True)
+def project(tmp_path, monkeypatch):
+    environment = {"PATH": str(tmp_path), "HOME": str(tmp_path), "AWS_MAX_ATTEMPTS": "1"}
+    environment |= {"AWS_ENDPOINT_URL": "http://127.0.0.1:1", "AWS_EC2_METADATA_DISABLED": "true"}
+    with mock.patch.dict(os.environ, environment, clear=True):
+        for tool, version in VERSIONS.items():
+            install(tool, f"echo '{version}'")
+        init.run(
+            [str(tmp_path / "shop"), "--size=production", "--region=us-east-1", "--zones", ",".join(ZONES)]
+        )
+        monkeypatch.chdir(tmp_path / "shop")
+        yield
+
+
+@pytest.fixture
+def cloud(project):
+    with Cloud() as running:
+        os.environ.update(AWS_ENDPOINT_URL=running.endpoint)
+        os.environ.update(dict.fromkeys(["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"], "lab"))
+        yield running
+
+
+@pytest.fixture
+def problems(capsys):
+    """Run doctor, and return the checks that did not pass as lines of text."""
+
+    def run(*options, code=1):
+        capsys.readouterr()
+        exit_code = doctor.run([*options, "--json"])
+        result = json.loads(capsys.readouterr().out)
+        found = [check for check in result["checks"] if check["status"] != "ok"]
+        assert (exit_code, result["ok"], result["schema"]) == (code, code == 0, 1), found
+        assert all(check["fix"] for check in found)
+        return "\n".join("{status} {name}: {message} -> {fix}".format(**check) for check in found)
+
+    return run
+
+
+def test_a_new_project_passes_before_any_image_exists(cloud, problems):
+    assert problems(code=0) == "skipped images: not built yet -> Run `quorate image build`"
+
+
+def test_a_new_accounts_quota_is_reported_with_the_command_that_raises_it(cloud, problems):
+    quota = {"ServiceCode": "ec2", "QuotaCode": "L-1216C47A", "DesiredValue": 5}
+    client("service-quotas").request_service_quota_increase(**quota)
+    assert "-> Run `aws service-quotas request-service-quota-increase" in problems()
+    configure(preflight="warn")
+    assert "warning preflight" in problems(code=0)
+
+
+def test_the_service_linked_role_is_created_only_with_fix(cloud, problems):
+    client("iam").delete_service_linked_role(RoleName="AWSServiceRoleForAutoScaling")
+    assert "quorate doctor --fix" in problems()
+    assert not client("iam").list_roles()["Roles"]
+    problems("--fix", code=0)
+    assert len(client("iam").list_roles()["Roles"]) == 1
+
+
+@pytest.mark.parametrize(
+    ("keys", "expected"),
+    [
+        ({"zones": ["euw1-az1", "euw1-az2", "euw1-az3"]}, "must be a zone of us-east-1"),
+        ({"image": "ami-00000000"}, "failed preflight: quorate:image"),
+    ],
+)
+def test_settings_are_checked_against_the_account(cloud, problems, keys, expected):
+    configure(**keys)
+    assert expected in problems()
+
+
+@pytest.mark.slow
+def test_an_existing_vpc_needs_nat_gateways_or_endpoints(cloud, problems):
+    vpc = ForeignVpc(client("ec2"))
+    configure(network=vpc.network)
+    assert problems().count("failed preflight: quorate:network") == 3
+    vpc.with_nat_gateways()
+    assert "preflight" not in problems(code=0)
+
+    configure(egress="endpoints")
+    assert "must have endpoints of" in problems()
+    for service in ("autoscaling", "ec2", "ssm", "ssmmessages", "dynamodb", "s3"):
+        vpc.endpoint(service)
+    assert "preflight" not in problems(code=0)
+
+
+@pytest.mark.parametrize(
+    ("action", "error", "code", "expected"),
+    [
+        ("iam:GetRole", "AccessDenied", 0, "-> Allow iam:GetRole"),
+        ("iam:GetRole", "InternalFailure", 3, "unknown aws"),
+        ("sts:*", "ExpiredToken", 1, "failed credentials"),
+        ("sts:*", "InternalFailure", 3, "unknown credentials"),
+    ],
+)
+def test_a_failed_call_is_never_a_pass(cloud, problems, *, action, error, code, expected):
+    cloud.faults.add(Fault("error", action, code=error, status=403))
+    assert expected in problems("--fix", code=code)
+
+
+def test_a_missing_build_subnet_is_reported(cloud, problems):
+    Path("image.pkrvars.hcl").write_text('subnet_id = "subnet-00000000"')
+    assert "failed build network" in problems()
+
+
+def test_all_local_problems_are_reported_in_one_run(problems):
+    install("packer", "echo Packer v1.5.0")
+    install("python3", "echo Python 3.9.6")
+    install("pulumi", '[ "$1" = version ] && echo v3.274.1')
+    Path("../docker").unlink()
+    Path("image.pkrvars.hcl").write_text('region = "eu-west-1"')
+    Path("requirements.txt").write_text("quorate-swarm @ file:///deleted/quorate.whl")
+    configure(managers=4)
+
+    assert [line.partition(":")[0] for line in problems().splitlines()] == [
+        *("failed pulumi login", "failed packer", "warning docker", "failed python3", "failed requirements"),
+        *("failed configuration", "failed image variables", "failed credentials", "skipped preflight"),
+    ]
+
+
+def test_the_stacks_profile_is_used(problems):
+    configure(**{"aws:profile": "nope"})
+    assert "(nope) could not be found" in problems()
+
+
+def test_encrypted_values_are_not_reported_as_invalid(problems):
+    configure(engine={"proxy": {"secure": "v1:abc"}})
+    assert "warning configuration: encrypted" in problems()
+
+
+def test_outside_a_project_only_tools_and_credentials_are_checked(cloud, problems, monkeypatch):
+    monkeypatch.chdir("..")
+    assert problems(code=0).startswith("skipped preflight: not in a project -> Run `quorate init")
+
+
+def test_a_lab_project_needs_root_but_no_aws_tools(problems, monkeypatch):
+    init.run(["../local", "--lab"])
+    monkeypatch.chdir("../local")
+    monkeypatch.setattr(os, "geteuid", lambda: 1000)
+    Path("../packer").unlink()
+    found = problems()
+    assert "failed host" in found and "packer" not in found and "credentials" not in found
