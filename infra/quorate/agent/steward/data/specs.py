@@ -19,6 +19,15 @@ UNKNOWN_ATTRIBUTES = ("engine.", "node.platform.")
 """A snapshot lacks these, so constraints on them are assumed to be met."""
 
 
+def may_run_on(service: SwarmService, node: Node) -> bool:
+    """Return whether the node meets the service's constraints and is not a drained manager."""
+    if node.member and node.availability == "drain":
+        return False
+    info = NodeInfo(node.id, node.hostname, node.address, node.role, labels=node.labels)
+    constraints = (one.strip() for one in constraints_of(service.spec))
+    return all(one.lower().startswith(UNKNOWN_ATTRIBUTES) or satisfies(info, one) for one in constraints)
+
+
 class ServiceSpecs:
     """An index over all services and the tasks of those that have local mounts."""
 
@@ -65,13 +74,9 @@ class ServiceSpecs:
 
     def possibly_left_on(self, node: Node) -> Iterator[LocalMount]:
         """Yield the mounts of the node's former tasks, and of idle services that may have run there."""
-        info = NodeInfo(node.id, node.hostname, node.address, node.role, labels=node.labels)
         services = {task.service for task in self._tasks_on[node.id]}
         # Scaling to 0 deletes a service's task history, so only its constraints limit where it has run.
-        for service in () if node.member and node.availability == "drain" else self._idle:
-            constraints = (one.strip() for one in constraints_of(service.spec))
-            if all(one.lower().startswith(UNKNOWN_ATTRIBUTES) or satisfies(info, one) for one in constraints):
-                services.add(service.id)
+        services |= {service.id for service in self._idle if may_run_on(service, node)}
         for key in services:
             yield from (one for one in self._mounts.get(key, ()) if one.kind is not MountKind.ANONYMOUS)
 

@@ -1,0 +1,41 @@
+"""Applies the pools' disposable patterns to services, so that their tasks move like stateless ones."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from quorate.agent.steward.data.specs import may_run_on
+from quorate.contract.labels import LABEL_POOL
+from quorate.swarm.services import SwarmService
+from quorate.swarm.snapshot import Snapshot
+from quorate.swarm.volume_marks import MountClass, marked_class, matches
+from quorate.swarm.volumes import local_mounts
+
+
+def with_pool_marks(snapshot: Snapshot) -> Snapshot:
+    """Flag each service whose data is disposable in every pool that it can run in."""
+    if snapshot.plan is None or not snapshot.plan.pool_volumes:
+        return snapshot
+    pools = snapshot.plan.pool_volumes
+
+    def flag(service: SwarmService) -> SwarmService:
+        classes = {mount.name: marked_class(mount, service.spec) for mount in local_mounts(service.spec)}
+        names = [name for name, found in classes.items() if found is MountClass.DATA]
+        marked = {
+            pool.pool
+            for pool in pools
+            if all(matches(name, pool.disposable) and not matches(name, pool.replicated) for name in names)
+        }
+        if not names or not marked or MountClass.REPLICATED in classes.values():
+            return service
+        others = (
+            node for node in snapshot.nodes if node.instance and node.labels.get(LABEL_POOL) not in marked
+        )
+        return replace(service, disposable=not any(may_run_on(service, node) for node in others))
+
+    workload, demand = snapshot.workload, snapshot.demand
+    return replace(
+        snapshot,
+        workload=replace(workload, services=tuple(map(flag, workload.services))),
+        demand=replace(demand, services=tuple(map(flag, demand.services))) if demand else None,
+    )
