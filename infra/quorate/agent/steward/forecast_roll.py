@@ -9,12 +9,12 @@ from quorate.agent.steward.actions import Draft
 from quorate.agent.steward.forecast_drain import forecast_services, service_notes
 from quorate.agent.steward.request_rules import node_refusals, service_refusals
 from quorate.agent.steward.view import ClusterView
-from quorate.contract.forecasts import DrainForecast
+from quorate.contract.forecasts import DrainForecast, ServiceForecast
 from quorate.contract.labels import LABEL_INSTANCE, LABEL_POOL, LABEL_PREFIX
 from quorate.contract.requests import ReasonCode, Request, RequestRefused
 from quorate.errors import Refused
 from quorate.placement import NodeInfo, Occupancy
-from quorate.swarm.services import HALTED, Leaving
+from quorate.swarm.services import HALTED, Leaving, fate_on_drain
 from quorate.swarm.snapshot import Node
 
 
@@ -37,6 +37,15 @@ def forecast_roll(
             refusals += node_refusals(view, check, [nodes[index]])
     forecasts = tuple(services.values())
     refusals += service_refusals(check, forecasts)
+    # A service that fits nowhere in the end may first be interrupted by a move to another old node.
+    nowhere = (
+        one
+        for one in workload.services
+        if one.name in services and services[one.name].fate == Leaving.NOWHERE
+    )
+    refusals += service_refusals(
+        check, [ServiceForecast(one.name, 0, *fate_on_drain(one)) for one in nowhere]
+    )
     blocked = {one.service for one in forecasts if one.fate == Leaving.BLOCKED}
     # These stop by an update too, although their fate says only that they stop.
     blocked |= {one.name for one in workload.services if one.name in services and one.limits_restarts}

@@ -124,6 +124,7 @@ def test_the_check_names_manual_labels_and_the_services_that_need_them(world):
     plan = world.check_roll(interrupt=True)
     assert plan.notes[0].startswith("w1 has labels that its replacement will not get: disk=ssd. ")
     assert plan.code == "no-capacity" and "node.labels.disk==ssd" in plan.refused
+    assert world.check_roll(force=True).code == "needs-interrupt"
 
 
 @pytest.mark.parametrize(("largest", "code"), [(4, "no-capacity"), (5, "")])
