@@ -9,6 +9,7 @@ import os
 import re
 import shutil
 import subprocess
+import sys
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -52,6 +53,7 @@ class Operator:
         real = shutil.which("aws")
         assert real, "the AWS CLI is missing: scripts/setup tests"
         self._program("aws", f'exec {real} --endpoint-url {self.lab.endpoint} "$@"')
+        self._program("quorate", f'exec {sys.executable} -m quorate "$@"')
         # No registry has the Pulumi CLI: the lab's own engine runs the same program.
         (self.folder / "outputs").mkdir()
         for name, value in self.outputs.items():
