@@ -93,6 +93,8 @@ class SwarmService:
     update: str = ""
     update_says: str = ""
     former_image: str = ""
+    disposable: bool = False
+    """Whether pool patterns mark all of its local data as disposable."""
 
     @property
     def name(self) -> str:
@@ -259,7 +261,7 @@ def _bound_to_place(service: SwarmService) -> str | None:
     for mount in container.get("Mounts") or ():
         source, place = mount.get("Source") or "without a name", volume_place(mount)
         stores_data = classify_mount(mount, service.spec) in {MountClass.DATA, MountClass.REPLICATED}
-        if stores_data or place is VolumePlace.ATTACHED:
+        if (stores_data and not service.disposable) or place is VolumePlace.ATTACHED:
             return f"its volume {source} is {place}" if place else f"it mounts {source} of its node"
     named = [container.get("Hostname", ""), *(container.get("Env") or ())]
     named += [mount.get("Source") or "" for mount in container.get("Mounts") or ()]
