@@ -6,6 +6,7 @@ Never edit a recording to make a test pass. Add a row to a table in `quorate.com
 """
 
 import argparse
+import ast
 import contextlib
 import enum
 import functools
@@ -117,6 +118,21 @@ def config_keys():
     return set(walk(schema, ""))
 
 
+def json_keys(module):
+    """Map each function that builds a JSON document to the keys that it spells out.
+
+    Most commands need a cluster to print theirs. Documents made from dataclasses are covered by signatures.
+    """
+    found = {}
+    for function in ast.walk(ast.parse(Path(module.__file__).read_text())):
+        if isinstance(function, ast.FunctionDef):
+            literals = [key for node in ast.walk(function) if isinstance(node, ast.Dict) for key in node.keys]
+            keys = {str(key.value) for key in literals if isinstance(key, ast.Constant)}
+            if keys - {"schema"} and ("schema" in keys or function.name.endswith(("json", "document"))):
+                found[f"{module.__name__}:{function.lineno}"] = keys - {"schema"}
+    return found
+
+
 def module_paths(tree):
     for root in (tree / "infra", tree / "lab"):
         for file in sorted(root.glob("quorate*/**/*.py")):
@@ -138,6 +154,7 @@ def record(tree):
     return {
         "config": joined(config_keys()),
         "flags": {key: {name: joined(one) for name, one in found.items()} for key, found in parsers.items()},
+        "json": {at: joined(keys) for path in modules for at, keys in json_keys(import_module(path)).items()},
         "layout_json": {call: joined(layout_fields(call)) for call in calls},
         "modules": modules,
     }

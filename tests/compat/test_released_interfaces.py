@@ -1,5 +1,7 @@
 """Everything in the recordings of earlier releases still works."""
 
+import re
+from fnmatch import fnmatch
 from importlib import import_module
 from operator import attrgetter
 from pathlib import Path
@@ -7,14 +9,16 @@ from pkgutil import resolve_name
 
 import pytest
 import yaml
-from tests.compat import interface
+
+from . import interface
 
 
 @pytest.fixture(
     scope="module", params=sorted(Path(__file__).with_name("releases").glob("*.yaml")), ids=attrgetter("stem")
 )
 def release(request):
-    return yaml.load(request.param.read_text(), yaml.CSafeLoader)
+    lost = yaml.safe_load(Path(__file__).with_name("known_breaks.yaml").read_text())
+    return yaml.load(request.param.read_text(), yaml.CSafeLoader) | {"lost": lost.get(request.param.stem, {})}
 
 
 def accepts_old_calls(old, new):
@@ -39,16 +43,23 @@ def broken_names(path, names):
         if member in getattr(getattr(module, owner, None), "__dataclass_fields__", ()) and old is None:
             continue  # a property that became a field
         try:
-            new = interface.parameters(attrgetter(name)(module))
+            value = attrgetter(name)(module)
         except AttributeError:
             yield f"{path}:{name} is missing"
             continue
-        if old is not None and (new is None or not accepts_old_calls(old, new)):
+        new, earlier = interface.parameters(value), interface.parameters(getattr(value, "earlier_form", None))
+        if old is not None and not any(
+            accepts_old_calls(old, one) for one in (new, earlier) if one is not None
+        ):
             yield f"{path}:{name}({old}) is now ({new})"
 
 
 def test_modules_names_and_signatures_are_kept(release):
-    broken = [line for path, names in release["modules"].items() for line in broken_names(path, names)]
+    broken = []
+    for path, names in release["modules"].items():
+        lost = release["lost"].get(path, ())
+        kept = {name: old for name, old in names.items() if not any(fnmatch(name, one) for one in lost)}
+        broken += broken_names(path, kept)
     assert not broken, "\n".join(["Restore these, or add rows to quorate.compat:", *broken])
 
 
@@ -63,6 +74,16 @@ def test_subcommands_and_flags_are_kept(release):
 def test_json_fields_of_the_planner_are_kept(release):
     for call, fields in release["layout_json"].items():
         assert set(fields.split()) <= interface.layout_fields(call), call
+
+
+def test_the_fields_of_each_other_document_are_still_spelled_out_in_one_module(release):
+    roots = [Path(import_module(package).__path__[0]) for package in ("quorate", "quorate_lab")]
+    pattern = re.compile(r'(?<=")[\w:-]+(?=")|(?<=    )\w+(?=: )')  # a string or a dataclass field
+    modules = [set(pattern.findall(file.read_text())) for root in roots for file in root.rglob("*.py")]
+    lost = {
+        at: min((set(keys.split()) - one for one in modules), key=len) for at, keys in release["json"].items()
+    }
+    assert not {at: keys for at, keys in lost.items() if keys and at not in release["lost"].get("json", ())}
 
 
 def test_config_keys_are_kept(release):

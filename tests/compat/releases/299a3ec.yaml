@@ -61,6 +61,35 @@ flags:
       =interrupt =kill =start =stop, hosts: --directory --json, image: --directory =all =busybox =web, outside: --address
       --directory, start: --directory, status: --directory --json, up: --config --directory --patience, zone: --directory
       --partition =down =up}
+json: {'quorate.agent.steward.status_file:30': leads node swarm, 'quorate.agent.steward.status_file:34': about cluster_id
+    done epoch leads managers node notes reachable spread text tone troubles, 'quorate.cli.cluster_access:87': changes
+    check context, 'quorate.cli.cluster_advise:190': advice command outcome service since until, 'quorate.cli.cluster_advise:65': error
+    missing services, 'quorate.cli.cluster_deploy:226': changes error former_revision revision services stack unplaced
+    way_back written zone_loss, 'quorate.cli.cluster_ingress:75': cluster dns_name gaps listeners published services
+    targets whole, 'quorate.cli.cluster_scaling:77': file reports, 'quorate.cli.cluster_scaling:97': cluster known
+    report_age_seconds scaling, 'quorate.cli.cluster_status:94': cluster complaints full groups known outdated report
+    report_age_seconds request scaling tolerance, 'quorate.cli.image:134': image images name removed stays, 'quorate.cli.image:184': parameters,
+  'quorate.cli.planner.figures:61': amount currency durability egress ingress instance_type leader_zone loss_probability
+    monthly_cost prices_of region whole zone_lost, 'quorate.cli.planner.frontier:104': amount currency layout meets_goal
+    monthly_cost prices_of slowest_commit_ms tolerates unavailability, 'quorate.cli.planner.words:93': question,
+  'quorate.cli.replay_scaling:124': at before changes from labels name reason recorded_replica_hours replica_hours
+    replicas seconds_above_target to, 'quorate.cli.replay_scaling:26': --replay --svg nodes recorded_nodes services,
+  'quorate.components.living_stack:115': S, 'quorate.components.policy_grammar:21': Statement Version, 'quorate.contract.compatibility:53': requires,
+  'quorate.contract.node_reports:34': failure, 'quorate.layout.checks:44': advice failing_zones goal layout managers
+    meets_goal outages quorum tolerates unavailability zone_outages zones, 'quorate.layout.durability:30': copies
+    last_copy_zones nodes zones, 'quorate.layout.live_tolerance:45': fatal kind name slack, 'quorate.layout.live_tolerance:57': found
+    planned zone, 'quorate.layout.live_tolerance:87': differences failures goal has_quorum layout managers meets_goal
+    quorum reachable tolerates unlabelled unreachable zones zones_lost, 'quorate.layout.membership_rules:31': allowed
+    reason slack, 'quorate.layout.move_files:35': digest, 'quorate.layout.move_files:39': from goal kind max_managers
+    replace replace_slots replacements spare_zone steps to unsafe_catch_ups unsafe_steps zones, 'quorate.layout.plans:29': layouts,
+  'quorate.layout.survival:23': nodes zone_plus_nodes zones, 'quorate.layout.survival:34': survived total zones_lost,
+  'quorate.operations.cluster.latencies:26': assumed_within measured_at rtt_ms zones, 'quorate.operations.image.build:165': name,
+  'quorate.placement.scheduler:30': nodes placed reason reasons service waiting wanted, 'quorate_lab.cli.drill_verb:34': holds
+    outages, 'quorate_lab.cloud.control_paths:56': calls denials instances nonce, 'quorate_lab.cloud.denials:48': call
+    count first last principal, 'quorate_lab.cloud.faults:115': faults id, 'quorate_lab.daemon.outages:141': cut_off
+    switched_off unpowered, 'quorate_lab.drill.rehearse:54': as_predicted, 'quorate_lab.pulumi_engine.state:98': nonce
+    project stack, 'quorate_lab.status:103': cluster_id healthy leader managers node reachability spread state tolerates
+    workers zone}
 layout_json: {'check 2,2,1 --survive zone': advice durability durability.copies durability.last_copy_zones durability.nodes
     durability.zones failing_zones goal layout managers meets_goal monthly_cost monthly_cost.amount monthly_cost.currency
     monthly_cost.egress monthly_cost.ingress monthly_cost.instance_type monthly_cost.prices_of monthly_cost.region
