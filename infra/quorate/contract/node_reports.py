@@ -9,6 +9,7 @@ from __future__ import annotations
 import json
 from dataclasses import asdict, dataclass
 
+from quorate.contract.numbers import finite
 from quorate.contract.requests import MOST_CHARACTERS, SCHEMA, read_document
 from quorate.errors import Unknown
 
@@ -47,6 +48,6 @@ def read_node_report(document: str) -> NodeReport:
         printable = "".join(
             one if one.isprintable() else " " for one in str(raw["failure"])[:MOST_CHARACTERS]
         )
-        return NodeReport(float(raw["at"]), printable, int(raw["free_disk"]), int(raw["free_inodes"]))
+        return NodeReport(finite(raw["at"]), printable, int(raw["free_disk"]), int(raw["free_inodes"]))
     except (KeyError, TypeError, ValueError, OverflowError) as error:
         raise Unknown(f"report of a node: it cannot be read ({error})") from error

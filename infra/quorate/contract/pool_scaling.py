@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import json
-import math
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass
 from datetime import UTC, datetime
 from typing import Any
 
 from quorate.contract.items import HOLD_PREFIX
+from quorate.contract.numbers import finite
 from quorate.contract.requests import SCHEMA, read_document
 from quorate.contract.zone_types import ZoneId
 from quorate.errors import Unknown
@@ -57,7 +57,7 @@ class AutoscaledPool:
 def read_autoscaled_pool(raw: Mapping[str, Any]) -> AutoscaledPool:
     """Reads one entry of the plan's `autoscaled`; KeyError, TypeError or ValueError if it is none."""
     types = tuple(
-        NodeType(str(one["name"]), int(one["cpus"]), int(one["memory"]), float(one["price"]))
+        NodeType(str(one["name"]), int(one["cpus"]), int(one["memory"]), finite(one["price"]))
         for one in raw["types"]
     )
     if not types or not raw["zones"]:
@@ -99,8 +99,8 @@ def read_hold(document: str) -> PoolHold:
     """Returns the hold in an item's document; Unknown if somebody has edited it into something else."""
     raw = read_document(document, "hold")
     try:
-        hold = PoolHold(str(raw["by"])[:200], float(raw["until"]))
-        if not math.isfinite(hold.until) or not 0 <= hold.until < 1e11:
+        hold = PoolHold(str(raw["by"])[:200], finite(raw["until"]))
+        if not 0 <= hold.until < 1e11:
             raise ValueError(f"until is {hold.until}, which is no time")
     except (KeyError, TypeError, ValueError) as error:
         raise Unknown(f"hold: the table's item cannot be read ({error}). Delete it") from error

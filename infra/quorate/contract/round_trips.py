@@ -9,6 +9,7 @@ import json
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass
 
+from quorate.contract.numbers import finite
 from quorate.contract.requests import SCHEMA, read_document
 from quorate.errors import Unknown
 
@@ -37,6 +38,6 @@ def read_round_trips(document: str) -> RoundTrips:
         times = {str(zone): float(time) for zone, time in raw["milliseconds"].items()}
         if not all(0 <= time <= LONGEST_MILLISECONDS for time in times.values()):
             raise ValueError(f"a time is not from 0 to {LONGEST_MILLISECONDS:g} ms")
-        return RoundTrips(float(raw["at"]), str(raw["zone"]), times)
+        return RoundTrips(finite(raw["at"]), str(raw["zone"]), times)
     except (AttributeError, KeyError, TypeError, ValueError, OverflowError) as error:
         raise Unknown(f"round trips of a manager: they cannot be read ({error})") from error
