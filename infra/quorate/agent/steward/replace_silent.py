@@ -1,17 +1,25 @@
-"""Has instances replaced that are in service and have no node that answers."""
+"""Replaces in-service instances whose node is unresponsive, unless that would do more harm than good."""
 
 from __future__ import annotations
 
-from quorate.agent.steward.actions import Draft, MarkUnhealthy
-from quorate.agent.steward.quorum import verdict_on_demotion
-from quorate.agent.steward.view import Assignment, ClusterView
+from collections.abc import Collection
 
-HANG_SECONDS = 120.0  # for which an instance in service may have no node that answers
-MARK_AGAIN_SECONDS = 900.0  # after which an instance that is still there may be marked unhealthy again
+from quorate.agent.steward.actions import Draft, MarkUnhealthy
+from quorate.agent.steward.data.gate import Gate, Outcome
+from quorate.agent.steward.quorum import verdict_on_demotion
+from quorate.agent.steward.replacement_brake import ReplacementBrake
+from quorate.agent.steward.view import Assignment, ClusterView
+from quorate.agent.timers import DEFAULT_TIMERS
+from quorate.contract.labels import LABEL_SCHEDULABLE, LABEL_UNNEEDED
+
+HANG_SECONDS = DEFAULT_TIMERS.unresponsive
+MARK_AGAIN_SECONDS = 900.0  # for which the steward remembers its own mark
+RETRY_SECONDS = 45.0  # until a mark is repeated that the group does not show: the call may have failed
+BRAKE_REMEDY = "Check the pool's Auto Scaling activity, and that workers reach the managers on TCP port 2377"
 
 
 def replace_silent_instance(view: ClusterView, draft: Draft) -> None:
-    """Have one instance replaced that is in service and has had no node that answers for long."""
+    """Mark at most one unresponsive instance unhealthy, and explain why each of the others stays."""
     silent = {
         one.id: (one, trouble)
         for one in view.assignments
@@ -24,45 +32,85 @@ def replace_silent_instance(view: ClusterView, draft: Draft) -> None:
     }
     since = draft.remember("silent_since", (_silence_key(view, one) for one, _ in silent.values()))
     marked = {i: at for i, at in draft.before.marked_at.items() if draft.now - at < MARK_AGAIN_SECONDS}
-    # A manager that waits for its successor is no loss yet, and may wait for this very instance.
-    in_turn = [
-        one
+    # Group listings lag, so the steward's own marks count. A reachable manager that waits for its successor
+    # does not: it may be waiting for the very instance that is unresponsive.
+    busy_roles = {
+        _role(one)
         for one in view.assignments
-        if (not one.listed.healthy or one.listed.terminating)
+        if (not one.listed.healthy or one.listed.terminating or (one.id in marked and one.id in silent))
         and not any(node.reachable for node in view.nodes_of(one))
-    ]
-    may_replace = draft.may_change_membership
+    }
+    gate, brake = Gate(view, draft), ReplacementBrake(view, draft, silent, marked)
+    may_replace, timeout = draft.may_change_membership, draft.timers.unresponsive
+    pauses: set[str] = set()
     for one, trouble in silent.values():
-        if one.id in marked:
-            # Auto Scaling has been told and is at it.
+        repeat = one.id in marked
+        if repeat and draft.now - marked[one.id] < RETRY_SECONDS:
             continue
-        if draft.now - since[_silence_key(view, one)] < draft.timers.unresponsive:
-            # It may come back by itself.
-            left = f"replaced if it stays so for {draft.timers.unresponsive:.0f} s"
-            draft.waits(one.id, f"{one.id} runs, and {trouble}: {left}")
+        spared = _reason_to_spare(view, gate, one, marked)
+        if draft.now - since[_silence_key(view, one)] < timeout:
+            outlook = f"not replaced: {spared}" if spared else f"replaced if it stays so for {timeout:.0f} s"
+            draft.waits(one.id, f"{one.id} runs, and {trouble}: {outlook}")
             continue
-        text = f"{one.id} runs, and for {draft.timers.unresponsive:.0f} s {trouble}"
+        text = f"{one.id} runs, and for {timeout:.0f} s {trouble}"
         zone = one.ec2.zone if one.ec2 else "unknown"
         if zone not in view.answering_zones and view.nodes_of(one):
-            # An outage of the zone looks like this, and an instance that is ended in it does not come back.
-            # One whose node has left the list is of no use after it, either.
+            # The node may return with its zone. An instance without a node is useless either way.
             draft.waits(
                 one.id,
                 f"{text}, and so it is with every node of zone {zone}: taken for an outage of the "
                 f"zone, nothing is done. If the zone is well, terminate the instance",
             )
-        elif not may_replace or any((other.slot is None) == (one.slot is None) for other in in_turn):
-            # One manager, and one worker, at a time: a fault of many engines must not end them all at once.
+        elif spared:
+            draft.refuses(one.id, f"{text}: not replaced: {spared}")
+            draft.warn("node-not-replaced", one.id, f"unresponsive node is not replaced: {spared}")
+        elif not may_replace or (not repeat and _role(one) in busy_roles):
+            # One manager and one worker at a time.
             draft.waits(one.id, f"{text}: its turn comes when no other instance is being replaced")
-        elif (reason := _reason_against_replacing(view, one)) is not None:
-            # It may be alive after all, and nothing forces it out: the zone goal holds it back as well.
+        elif not repeat and _is_worker(view, one) and (reason := brake.reason_to_wait(one)):
+            draft.waits(one.id, f"{text}: {reason}")
+            pauses.add(reason)
+        elif reason := _reason_against_replacing(view, one):
+            # It may still be alive, so the zone goal applies as well.
             draft.refuses(one.id, f"{text}: not replaced: {reason}")
+        elif not (verdict := gate.check(one.id, leaving=marked)).allowed:
+            draft.waits(one.id, f"{text}: {verdict}")
         else:
             draft.do(MarkUnhealthy(one.id))
             draft.waits(one.id, f"{text}: Auto Scaling is told to replace it")
             marked[one.id] = draft.now
             may_replace = False
+            if _is_worker(view, one):
+                brake.record_replacement(one)
+    for reason in sorted(pauses):
+        draft.warn("replacement-paused", "workers", f"{reason}. {BRAKE_REMEDY}")
     draft.record("marked_at", marked)
+
+
+def _role(one: Assignment) -> str:
+    return "worker" if one.slot is None else "manager"
+
+
+def _is_worker(view: ClusterView, one: Assignment) -> bool:
+    """Return whether the brake applies. It never delays the removal of a voter, even one from a pool."""
+    return one.pool is not None and not any(node.member for node in view.nodes_of(one))
+
+
+def _reason_to_spare(view: ClusterView, gate: Gate, one: Assignment, marked: Collection[str]) -> str | None:
+    """Return why only an operator may terminate this instance, with the remedy, or None."""
+    verdict = gate.preview(one.id, leaving=marked)
+    if verdict.outcome is Outcome.PROTECTED:
+        return f"{verdict}. {verdict.remedy}"
+    if verdict.refused:
+        return f"{verdict}. Reboot the instance, or terminate it yourself to give up its data"
+    for node in view.nodes_of(one):
+        # Quorate itself drains new nodes, unschedulable managers and nodes that it scales in.
+        takes_tasks = one.slot is None or node.labels.get(LABEL_SCHEDULABLE) == "true"
+        by_operator = node.instance is not None and takes_tasks and LABEL_UNNEEDED not in node.labels
+        if node.availability == "drain" and by_operator and not view.superseded(node):
+            remedy = f"Restart its engine, or run `quorate cluster undrain {one.id}` to have it replaced"
+            return f"{verdict.name} was drained by an operator. {remedy}"
+    return None
 
 
 def _silence_key(view: ClusterView, one: Assignment) -> str:

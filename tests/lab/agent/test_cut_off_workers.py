@@ -1,0 +1,55 @@
+"""Workers that cannot reach the managers are not replaced one after the other."""
+
+import os
+import signal
+import time
+
+import pytest
+
+from quorate_lab.hosts.units import TIMERS
+
+from ..waiting import eventually
+
+UNRESPONSIVE_SECONDS = 20
+PAUSED = "automatic replacement is paused"
+
+
+@pytest.mark.part("safety")
+def test_a_cut_off_fleet_loses_one_worker_whoever_leads_and_then_heals(cluster):
+    timers = cluster.lab.names.image(cluster.layout.image) / TIMERS.removeprefix("/")
+    timers.parent.mkdir(parents=True, exist_ok=True)
+    timers.write_text(f"unresponsive={UNRESPONSIVE_SECONDS}")
+    cluster.layout.spread = (1, 1, 1)
+    fleet = [node.instance for node in cluster.form() if not node.member]
+    managers = cluster.managers()
+
+    def firewall(action):
+        """Add or delete rules that open the Swarm port to managers only."""
+        for host in managers:
+            rules = [*(["-s", one.address, "-j", "ACCEPT"] for one in managers), ["-j", "DROP"]]
+            for rule in rules:
+                command = ["iptables", action, "INPUT", "-p", "tcp", "--dport", "2377", *rule]
+                cluster.lab.exec(host.instance_id, command).check_returncode()
+
+    def lost():
+        return set(fleet) - {host.instance_id for host in cluster.lab.hosts()}
+
+    def expect_pause(leader):
+        eventually(lambda: PAUSED in cluster.log(leader.instance, "steward"), seconds=240)
+        time.sleep(UNRESPONSIVE_SECONDS)
+        assert PAUSED in str(cluster.layout.item("report"))
+        assert len(lost()) == 1
+
+    firewall("-A")
+    expect_pause(first := cluster.leader())
+
+    host = cluster.leading_host()
+    cluster.freeze(host)
+    second = eventually(lambda: node if (node := cluster.leader()).id != first.id else None)
+    for pid in cluster.processes(host, "dockerd"):
+        os.kill(pid, signal.SIGCONT)
+    expect_pause(second)
+
+    firewall("-D")
+    eventually(cluster.is_whole, seconds=240)
+    assert len(lost()) == 1
