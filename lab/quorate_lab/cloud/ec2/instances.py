@@ -21,7 +21,7 @@ class LaunchLocation:
     vpc_id: str
     subnet_id: str
     subnet_cidr: str
-    vpc_cidrs: tuple[str, ...]
+    vpc_cidrs: tuple[str, ...] = ()
 
 
 class ComputeInstance(MotoInstance):
