@@ -5,11 +5,12 @@ A new kind of resource gets a file beside this one, and is declared here.
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, Unpack
 
 import pulumi
 
 from quorate.components import policies
+from quorate.components.arguments import ClusterArgs
 from quorate.components.arns import Arns
 from quorate.components.destroy_commands import destroy_commands
 from quorate.components.endpoints import InterfaceEndpoints
@@ -23,9 +24,13 @@ from quorate.components.managers import Managers
 from quorate.components.naming import Naming, child
 from quorate.components.network import Network
 from quorate.components.network_ids import existing_ids
+from quorate.components.program_end import refuse
+from quorate.components.records import stack_records
 from quorate.components.roles_and_keys import Identity, VpcOnly
+from quorate.components.stack_settings import CheckedSettings, check_arguments
 from quorate.components.table_and_token import TableAndToken
 from quorate.components.workers import Workers
+from quorate.errors import QuorateError
 from quorate.layout import slots, tolerance
 from quorate.settings import Egress, Region, Settings
 from quorate.settings.egress_keys import FlowLogTarget
@@ -33,34 +38,80 @@ from quorate.settings.preflight.vpc_facts import VpcFacts
 
 
 class Cluster(pulumi.ComponentResource):
-    """All resources of one swarm. `exports` are the outputs of the stack."""
+    """A Docker Swarm cluster on AWS.
 
+    Args:
+        name: The cluster name. AWS resources are named after it, so it must be unique in the account.
+        settings: Settings from `load_settings`, or built in Python. Keyword arguments override them.
+        region: The region from `load_settings`. If omitted, it is read from the provider and preflight runs.
+        existing_vpc: The VPC from `load_settings`. For compatibility, `opts` is accepted in this position.
+        opts: Resource options. Lookups use the same AWS provider as the resources.
+        **args: The configuration keys in snake_case.
+
+    Invalid arguments and unsafe changes end the program with an error.
+    """
+
+    cluster_name: pulumi.Output[str]
+    region: pulumi.Output[str]
+    layout: pulumi.Output[dict[str, int]]
+    """The number of managers by zone ID."""
+    vpc_id: pulumi.Output[str]
+    private_subnet_ids: pulumi.Output[list[str]]
+    public_subnet_ids: pulumi.Output[list[str]]
+    node_security_group_id: pulumi.Output[str]
+    manager_security_group_id: pulumi.Output[str]
+    manager_role_name: pulumi.Output[str]
+    pool_role_names: pulumi.Output[dict[str, str]]
+    pool_group_names: pulumi.Output[dict[str, str]]
+    operator_policy: pulumi.Output[str]
+    ingress_dns_name: pulumi.Output[str] | None = None
+    ingress_zone_id: pulumi.Output[str] | None = None
+    file_system_id: pulumi.Output[str] | None = None
     exports: dict[str, Any]
+    """Everything that `run_program` exports as stack outputs."""
 
     def __init__(
         self,
         name: str,
-        settings: Settings,
-        region: Region,
-        existing_vpc: VpcFacts | None = None,
+        settings: Settings | None = None,
+        region: Region | None = None,
+        existing_vpc: VpcFacts | pulumi.ResourceOptions | None = None,
         opts: pulumi.ResourceOptions | None = None,
+        **args: Unpack[ClusterArgs],
     ) -> None:
+        if isinstance(existing_vpc, pulumi.ResourceOptions):
+            existing_vpc, opts = None, existing_vpc
+        try:
+            checked = check_arguments(name, settings, region, existing_vpc, opts=opts, arguments=args)
+            # Earlier versions required `region`, and their resources have no prefix.
+            prefix = stack_records().declare(name, prefer_unprefixed=region is not None)
+        except QuorateError as error:
+            refuse(str(error))
         super().__init__("quorate:components:Cluster", name, None, opts)
-        # the outputs say zones and layout as they are listed; no resource depends on that order
-        listed, settings = settings, settings.in_order_of_zone_ids()
-        naming = Naming(name, settings.tags)
+        self._declare(checked, Naming(name, checked.settings.tags, prefix, checked.outputs))
+        stack_records().export(name, self.exports)
+        self.register_outputs(self.exports)
+
+    def _declare(self, checked: CheckedSettings, naming: Naming) -> None:
+        region, existing_vpc = checked.region, checked.vpc
+        # Outputs keep the configured zone order. No resource depends on that order.
+        listed, settings = checked.settings, checked.settings.in_order_of_zone_ids()
         manager_slots = slots(settings.zones, settings.spread)
         prerequisites: list[pulumi.Resource] = []
         if existing_vpc is None:
-            network = Network("network", settings=settings, region=region, naming=naming, opts=child(self))
+            network = Network(
+                naming.logical("network"), settings=settings, region=region, naming=naming, opts=child(self)
+            )
             ids = network.ids
             prerequisites.append(network)
         else:
-            network, ids = None, existing_ids(settings, existing_vpc)
-        firewall = Firewall("firewall", settings=settings, network=ids, naming=naming, opts=child(self))
+            network, ids = None, existing_ids(settings, existing_vpc, naming.input)
+        firewall = Firewall(
+            naming.logical("firewall"), settings=settings, network=ids, naming=naming, opts=child(self)
+        )
         if network is not None and firewall.endpoints is not None:
             endpoints = InterfaceEndpoints(
-                "endpoints",
+                naming.logical("endpoints"),
                 settings=settings,
                 network=network,
                 security_group=firewall.endpoints,
@@ -75,21 +126,37 @@ class Cluster(pulumi.ComponentResource):
         if network is not None and settings.flow_logs is not FlowLogTarget.NONE:
             arns = Arns(naming, region)
             prerequisites.append(
-                FlowLogs("flow-logs", settings=settings, vpc=network.vpc.id, arns=arns, opts=child(self))
+                FlowLogs(
+                    naming.logical("flow-logs"),
+                    settings=settings,
+                    vpc=network.vpc.id,
+                    arns=arns,
+                    opts=child(self),
+                )
             )
         files = None
         if settings.efs:
             files = SharedFileSystem(
-                "efs", settings=settings, network=ids, nodes=firewall.nodes, naming=naming, opts=child(self)
+                naming.logical("efs"),
+                settings=settings,
+                network=ids,
+                nodes=firewall.nodes,
+                naming=naming,
+                opts=child(self),
             )
             # Nodes end before their mount targets do: a mount without its server holds a shutdown up.
             prerequisites.append(files)
         identity = Identity(
-            "identity", settings=settings, region=region, naming=naming, only_from=only_from, opts=child(self)
+            naming.logical("identity"),
+            settings=settings,
+            region=region,
+            naming=naming,
+            only_from=only_from,
+            opts=child(self),
         )
         target_groups = declare_target_groups(self, settings, ids, naming)
         table_and_token = TableAndToken(
-            "rendezvous",
+            naming.logical("rendezvous"),
             settings=settings,
             region=region,
             slots=manager_slots,
@@ -100,8 +167,8 @@ class Cluster(pulumi.ComponentResource):
         )
         prerequisites += [firewall, identity, table_and_token]
         dependencies = GroupDependencies(settings, region, naming, ids, firewall, identity, prerequisites)
-        managers = Managers("managers", dependencies, manager_slots, child(self))
-        workers = Workers("workers", dependencies, child(self))
+        managers = Managers(naming.logical("managers"), dependencies, manager_slots, child(self))
+        workers = Workers(naming.logical("workers"), dependencies, child(self))
         self.exports = {
             "cluster": naming.cluster,
             "region": region.name,
@@ -127,7 +194,11 @@ class Cluster(pulumi.ComponentResource):
             "existingVpc": network is None,
             "operatorPolicy": policies.operator_policy(Arns(naming, region), settings),
             "destroy": destroy_commands(
-                naming, region.name, pools=bool(settings.workers), protect=settings.protect
+                naming,
+                region.name,
+                pools=bool(settings.workers),
+                protect=settings.protect,
+                namespace=checked.namespace,
             ),
         }
         if files is not None:
@@ -136,6 +207,36 @@ class Cluster(pulumi.ComponentResource):
             groups = {naming.slot_group(slot): group for slot, group in managers.groups.items()}
             groups |= {naming.pool_group(pool): group for pool, group in workers.groups.items()}
             self.exports["ingress"] = IngressBalancers(
-                "ingress", dependencies, target_groups=target_groups, groups=groups, opts=child(self)
+                naming.logical("ingress"),
+                dependencies,
+                target_groups=target_groups,
+                groups=groups,
+                opts=child(self),
             ).output
-        self.register_outputs(self.exports)
+        self._set_outputs(identity, workers)
+
+    def _set_outputs(self, identity: Identity, workers: Workers) -> None:
+        def output(value: Any) -> pulumi.Output[Any]:
+            return pulumi.Output.from_input(value)
+
+        exports = self.exports
+        self.cluster_name = output(exports["cluster"])
+        self.region = output(exports["region"])
+        self.layout = output(dict(zip(exports["zones"], exports["layout"], strict=True)))
+        self.vpc_id = output(exports["vpc"])
+        self.private_subnet_ids = output(list(exports["subnets"]["private"].values()))
+        self.public_subnet_ids = output(list(exports["subnets"]["public"].values()))
+        self.node_security_group_id = exports["securityGroups"]["nodes"]
+        self.manager_security_group_id = exports["securityGroups"]["managers"]
+        # These names come from the resources, so that anything using them waits until they exist.
+        self.manager_role_name = output(identity.manager_profile.role)
+        self.pool_role_names = output(
+            {pool: profile.role for pool, profile in identity.pool_profiles.items()}
+        )
+        self.pool_group_names = output({pool: group.name for pool, group in workers.groups.items()})
+        self.operator_policy = output(exports["operatorPolicy"])
+        if "ingress" in exports:
+            balancer = next(iter(exports["ingress"]["loadBalancers"].values()))
+            self.ingress_dns_name, self.ingress_zone_id = balancer["dnsName"], balancer["zoneId"]
+        if "efs" in exports:
+            self.file_system_id = exports["efs"]["id"]

@@ -13,9 +13,12 @@ from __future__ import annotations
 from quorate.components.naming import Naming
 from quorate.contract.cluster_names import TAG_CLUSTER, TERMINATION_HOOK
 from quorate.contract.items import CLAIM_ITEM, DISSOLVE_ITEM, ITEM_KEY
+from quorate.settings.problems import is_configuration
 
 
-def destroy_commands(naming: Naming, region: str, *, pools: bool, protect: bool) -> str:
+def destroy_commands(
+    naming: Naming, region: str, *, pools: bool, protect: bool, namespace: str = "quorate"
+) -> str:
     """Returns the commands, each on one line below the comment that says when it is needed.
 
     Whoever runs all of it unprotects nothing: that takes a `pulumi up`, so it is a comment.
@@ -31,8 +34,9 @@ def destroy_commands(naming: Naming, region: str, *, pools: bool, protect: bool)
             *lines,
         ]
     if protect:
-        unprotect = "pulumi config set protect false && pulumi up"
-        lines = [f"# Before pulumi destroy, as the stack is protected, by hand: {unprotect}", *lines]
+        configured = is_configuration(namespace)
+        step = f"pulumi config set {namespace}:protect false &&" if configured else "pass protect=False, then"
+        lines = [f"# The stack is protected. Before pulumi destroy: {step} pulumi up", *lines]
     return "\n".join(lines)
 
 

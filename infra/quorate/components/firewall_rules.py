@@ -127,12 +127,12 @@ class Firewall(pulumi.ComponentResource):
 
     def _samples_to(self, reader: str) -> None:
         """Lets one of metricsFrom in. Should its network hold workers: no rule lets them out to this port."""
-        is_group = reader.startswith("sg-")
+        is_group, source = reader.startswith("sg-"), self._naming.input(reader)
         vpc.SecurityGroupIngressRule(
             f"{self._name}-samples-from-{reader}",
             security_group_id=self.nodes.id,
-            cidr_ipv4=None if is_group else reader,
-            referenced_security_group_id=reader if is_group else None,
+            cidr_ipv4=None if is_group else source,
+            referenced_security_group_id=source if is_group else None,
             ip_protocol="tcp",
             from_port=SAMPLES_PORT,
             to_port=SAMPLES_PORT,
@@ -165,13 +165,13 @@ class Firewall(pulumi.ComponentResource):
         """Declares one of egressRules under a name that says what it opens, as its position may change."""
         first, last = rule.ports
         part = f"{rule.protocol}-{first}-{last}-to-{rule.to}"
-        kind = rule.to.partition("-")[0]
+        kind, destination = rule.to.partition("-")[0], self._naming.input(rule.to)
         vpc.SecurityGroupEgressRule(
             f"{self._name}-{part}",
             security_group_id=self.nodes.id,
-            cidr_ipv4=rule.to if kind not in ("pl", "sg") else None,
-            prefix_list_id=rule.to if kind == "pl" else None,
-            referenced_security_group_id=rule.to if kind == "sg" else None,
+            cidr_ipv4=destination if kind not in ("pl", "sg") else None,
+            prefix_list_id=destination if kind == "pl" else None,
+            referenced_security_group_id=destination if kind == "sg" else None,
             ip_protocol=rule.protocol,
             from_port=first,
             to_port=last,

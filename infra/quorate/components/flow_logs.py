@@ -18,6 +18,12 @@ RETENTION_DAYS = 90
 WRITING = ("logs:CreateLogGroup", "logs:CreateLogStream", "logs:DescribeLogStreams", "logs:PutLogEvents")
 
 
+def delivery_policy(arns: Arns, group: str) -> str:
+    """Return the policy that lets AWS deliver flow logs to a log group."""
+    write = allow("Write", WRITING, f"{arns.regional('logs')}:log-group:{group}:*")
+    return policy_document([write, allow("Look", ["logs:DescribeLogGroups"], "*")])
+
+
 class FlowLogs(pulumi.ComponentResource):
     """A record of accepted and rejected connections in the whole VPC, with what its delivery needs."""
 
@@ -37,7 +43,8 @@ class FlowLogs(pulumi.ComponentResource):
         destination: pulumi.Input[str]
         if settings.flow_logs is FlowLogTarget.S3:
             kind, role = "s3", None
-            destination = f"arn:{arns.region.partition}:s3:::{settings.flow_logs_bucket}"
+            bucket = arns.naming.input(settings.flow_logs_bucket)
+            destination = pulumi.Output.concat(f"arn:{arns.region.partition}:s3:::", bucket)
         else:
             group = cloudwatch.LogGroup(
                 name, name=full, retention_in_days=RETENTION_DAYS, tags=self._tags, opts=named_child(self)
@@ -74,15 +81,11 @@ class FlowLogs(pulumi.ComponentResource):
             name=full,
             description=f"The delivery of the flow logs of {arns.naming.cluster}",
             assume_role_policy=policy_document([trust]),
-            permissions_boundary=boundary or None,
+            permissions_boundary=arns.naming.input(boundary) if boundary else None,
             tags=self._tags,
             opts=named_child(self),
         )
-        rights = [
-            allow("Write", WRITING, f"{arns.regional('logs')}:log-group:{group}:*"),
-            allow("Look", ["logs:DescribeLogGroups"], "*"),
-        ]
         policy = iam.RolePolicy(
-            self._name, name=full, role=role.name, policy=policy_document(rights), opts=named_child(self)
+            self._name, name=full, role=role.name, policy=delivery_policy(arns, group), opts=named_child(self)
         )
         return policy.id.apply(lambda _: role.arn)

@@ -43,7 +43,7 @@ class IngressBalancers(pulumi.ComponentResource):
         self._dependencies = dependencies
         settings, naming = dependencies.settings, dependencies.naming
         self._firewall = IngressFirewall(
-            "ingress-firewall",
+            naming.logical("ingress-firewall"),
             settings=settings,
             network=dependencies.network,
             nodes=dependencies.firewall.nodes,
@@ -81,7 +81,7 @@ class IngressBalancers(pulumi.ComponentResource):
         settings, naming = self._dependencies.settings, self._dependencies.naming
         name = naming.balancer(scheme)
         return lb.LoadBalancer(
-            f"ingress-{scheme}",
+            naming.logical(f"ingress-{scheme}"),
             name=name,
             load_balancer_type="network",
             internal=scheme is Scheme.INTERNAL,
@@ -111,7 +111,7 @@ class IngressBalancers(pulumi.ComponentResource):
         naming = self._dependencies.naming
         attachments = [
             autoscaling.Attachment(
-                f"ingress-{listener.name}/{name.removeprefix(f'{naming.cluster}-')}",
+                naming.logical(f"ingress-{listener.name}/{name.removeprefix(f'{naming.cluster}-')}"),
                 autoscaling_group_name=group.name,
                 lb_target_group_arn=target_group.arn,
                 opts=child(self),
@@ -121,11 +121,11 @@ class IngressBalancers(pulumi.ComponentResource):
         # Named by its port: one that is renamed would otherwise be made while the former still has the port.
         part = f"ingress-{scheme_of(listener)}-{listener.port}"
         lb.Listener(
-            part,
+            naming.logical(part),
             load_balancer_arn=balancer.arn,
             port=listener.port,
             protocol=listener.protocol.upper(),
-            certificate_arn=listener.certificate or None,
+            certificate_arn=naming.input(listener.certificate) if listener.certificate else None,
             ssl_policy=TLS_POLICY if listener.certificate else None,
             default_actions=[lb.ListenerDefaultActionArgs(type="forward", target_group_arn=target_group.arn)],
             tags=naming.tags(f"{naming.cluster}-{part}", listener=listener.name),

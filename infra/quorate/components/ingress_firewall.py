@@ -35,7 +35,7 @@ class IngressFirewall(pulumi.ComponentResource):
         self._naming = naming
         full = f"{naming.cluster}-ingress"
         self.group = ec2.SecurityGroup(
-            "ingress",
+            naming.logical("ingress"),
             name=full,
             description="The load balancers in front of the nodes",
             vpc_id=network.vpc,
@@ -54,7 +54,7 @@ class IngressFirewall(pulumi.ComponentResource):
     def _from_clients(self, protocol: str, port: int, source: str) -> None:
         part = f"ingress-{protocol}-{port}-from-{source}"
         vpc.SecurityGroupIngressRule(
-            part,
+            self._naming.logical(part),
             security_group_id=self.group.id,
             cidr_ipv4=source,
             ip_protocol=protocol,
@@ -68,7 +68,7 @@ class IngressFirewall(pulumi.ComponentResource):
     def _to_nodes(self, protocol: str, port: int, nodes: ec2.SecurityGroup) -> None:
         part = f"ingress-{protocol}-{port}"
         vpc.SecurityGroupEgressRule(
-            f"{part}-out",
+            self._naming.logical(f"{part}-out"),
             security_group_id=self.group.id,
             referenced_security_group_id=nodes.id,
             ip_protocol=protocol,
@@ -79,7 +79,7 @@ class IngressFirewall(pulumi.ComponentResource):
             opts=child(self),
         )
         vpc.SecurityGroupIngressRule(
-            f"{part}-in",
+            self._naming.logical(f"{part}-in"),
             security_group_id=nodes.id,
             referenced_security_group_id=self.group.id,
             ip_protocol=protocol,

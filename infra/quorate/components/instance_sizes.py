@@ -32,7 +32,7 @@ def read_instance_sizes(settings: Settings, namespace: str) -> dict[str, tuple[i
 
 async def _read(names: list[str]) -> dict[str, tuple[int, int]]:
     found = await asyncio.gather(
-        *(require_answer(f"how large a {name} is", GET_TYPE, instanceType=name) for name in names)
+        *(require_answer(f"the instance type {name}", GET_TYPE, instanceType=name) for name in names)
     )
     return {
         name: (int(one["defaultVcpus"]), int(one["memorySize"]) * 2**20)

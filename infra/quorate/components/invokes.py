@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Iterator, Mapping
+from contextlib import contextmanager
+from contextvars import ContextVar
 from typing import Any, TypeVar
 
 import pulumi
@@ -19,6 +21,31 @@ ABSENT = re.compile(
     re.I,
 )
 """How AWS says that something is not there, or the provider does (terraform-provider-aws, tfresource)."""
+_PROVIDER: ContextVar[pulumi.ProviderResource | None] = ContextVar("provider", default=None)
+
+
+def aws_provider(opts: pulumi.ResourceOptions | None) -> pulumi.ProviderResource | None:
+    """Return the AWS provider that a component with these options uses, or None for the default."""
+    if opts is None:
+        return None
+    listed = opts.providers.values() if isinstance(opts.providers, Mapping) else opts.providers or ()
+    inherited = opts.parent.get_provider("aws:ec2/vpc:Vpc") if opts.parent else None
+    return next((one for one in (*listed, opts.provider) if one and one.package == "aws"), inherited)
+
+
+@contextmanager
+def using_provider(opts: pulumi.ResourceOptions | None) -> Iterator[None]:
+    """Send every lookup in the block to the AWS provider of `opts`."""
+    token = _PROVIDER.set(aws_provider(opts))
+    try:
+        yield
+    finally:
+        _PROVIDER.reset(token)
+
+
+def invoke_options() -> pulumi.InvokeOptions:
+    """Return the options for a lookup with the current provider."""
+    return get_invoke_opts_defaults().merge(pulumi.InvokeOptions(provider=_PROVIDER.get()))
 
 
 def is_absent(error: Exception) -> bool:
@@ -81,7 +108,7 @@ async def _invoke(function: str, arguments: Mapping[str, Any]) -> Mapping[str, A
     # The typed functions of pulumi_aws either block or, as outputs, end the program with their failure.
     # Without their options, which name the version, Pulumi would start a second provider.
     try:
-        return await pulumi.runtime.invoke_async(function, arguments, get_invoke_opts_defaults()) or {}
+        return await pulumi.runtime.invoke_async(function, arguments, invoke_options()) or {}
     except Exception as error:  # as in ask_aws
         if not is_absent(error):
             raise
@@ -90,8 +117,8 @@ async def _invoke(function: str, arguments: Mapping[str, Any]) -> Mapping[str, A
 
 def _not_said(what: str, error: Exception) -> Unknown:
     return Unknown(
-        f"AWS did not say {what}: {_one_line(error)}; nothing was changed. "
-        "Check credentials, aws:region and the network, then run it again"
+        f"could not read {what}: {_one_line(error)}; nothing was changed. "
+        "Check credentials, aws:region and the network, then retry"
     )
 
 

@@ -73,7 +73,7 @@ def _target_group(
     question = health_question(listener)
     keep_connections = lb.TargetGroupTargetHealthStateArgs(enable_unhealthy_connection_termination=False)
     return lb.TargetGroup(
-        f"ingress-{listener.name}",
+        naming.logical(f"ingress-{listener.name}"),
         name=name,
         vpc_id=network.vpc,
         target_type="instance",

@@ -11,7 +11,8 @@ from typing import Any
 import pulumi
 import pulumi_aws as aws
 
-from quorate.components.invokes import ask_aws, is_absent
+from quorate.components.invokes import ask_aws, invoke_options, is_absent
+from quorate.components.records import stack_records
 from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.items import DOCUMENT, ITEM_KEY, PLAN_ITEM, REPORT_ITEM
 from quorate.contract.plan import Plan, read_plan
@@ -25,8 +26,6 @@ from quorate.settings.ways_in import Scheme
 
 FRESH_SECONDS = 120.0
 """For which a leader's report says how its managers are."""
-OWN_OUTPUTS = "pulumi:pulumi:readStackOutputs"
-"""A function of Pulumi's engine itself (pkg/resource/deploy/builtins.go)."""
 
 
 def read_living_stack(cluster: str) -> LivingStack:
@@ -35,7 +34,7 @@ def read_living_stack(cluster: str) -> LivingStack:
     `cluster` is its configured name; the outputs tell whether it had another one. A plan that somebody has
     deleted or edited is taken from the outputs: this very run writes it anew.
     """
-    outputs = _read_outputs()
+    outputs = stack_records().previous.get(cluster, {})
     known = LivingStack(
         cluster=str(outputs.get("cluster", "")),
         region=str(outputs.get("region", "")),
@@ -45,9 +44,9 @@ def read_living_stack(cluster: str) -> LivingStack:
         existing_subnets=outputs["subnets"]["private"] if outputs.get("existingVpc") else {},
         protected_files=str(outputs["efs"]["id"]) if outputs.get("efs", {}).get("protected") else "",
         ingress=LivingIngress(_balancers_in(outputs)),
+        pools=tuple(outputs.get("groups", {}).get("workers", ())),
+        zones=tuple(outputs.get("zones", ())),
     )
-    if known.cluster not in {"", cluster}:
-        return known
     plan = _read_plan(cluster)
     if plan is None:
         return known
@@ -67,15 +66,9 @@ def read_living_stack(cluster: str) -> LivingStack:
         existing_subnets=known.existing_subnets,
         protected_files=known.protected_files,
         ingress=replace(known.ingress, listeners=plan.listeners),
+        pools=tuple(sorted({*known.pools, *(pool.name for pool in plan.pools)})),
+        zones=tuple(sorted({*known.zones, *plan.zones})),
     )
-
-
-def _read_outputs() -> Mapping[str, Any]:
-    """Returns the outputs of the stack's last `up`; none before the first."""
-    name = f"{pulumi.get_organization()}/{pulumi.get_project()}/{pulumi.get_stack()}"
-    answer = ask_aws("its own last outputs", lambda: pulumi.runtime.invoke(OWN_OUTPUTS, {"name": name}))
-    found: Mapping[str, Any] = (answer.value or {}).get("outputs") or {}
-    return found
 
 
 def _slots_in(outputs: Mapping[str, Any]) -> Mapping[str, ZoneId]:
@@ -118,11 +111,11 @@ def _read_document(cluster: str, item: str) -> str | None:
 
     def ask() -> str | None:
         try:
-            found = aws.dynamodb.get_table_item(table_name=table, key=key).item
+            found = aws.dynamodb.get_table_item(table_name=table, key=key, opts=invoke_options()).item
         except Exception as error:  # as in ask_aws
             if not is_absent(error):
                 raise
             return None
         return str(json.loads(found or "{}").get(DOCUMENT, {}).get("S", "")) or None
 
-    return ask_aws(f"whether the table {table} has a {item}", ask)
+    return ask_aws(f"the {item} in the table {table}", ask)

@@ -43,7 +43,7 @@ class Managers(pulumi.ComponentResource):
         """Declares one placement group for all zones, so that no change of the layout touches it."""
         name = f"{dependencies.naming.cluster}-managers"
         return ec2.PlacementGroup(
-            "managers",
+            dependencies.naming.logical("managers"),
             name=name,
             strategy="spread",
             spread_level="rack",
@@ -57,7 +57,7 @@ class Managers(pulumi.ComponentResource):
         tags = dependencies.naming.tags(group, role="manager", slot=slot.name, zone=slot.zone)
         template = groups.launch_template(
             self,
-            slot.name,
+            dependencies.naming.logical(slot.name),
             dependencies,
             group=group,
             role="manager",
@@ -74,7 +74,7 @@ class Managers(pulumi.ComponentResource):
         )
         return groups.node_group(
             self,
-            slot.name,
+            dependencies.naming.logical(slot.name),
             dependencies,
             group=group,
             size=Size(min=1, max=1, desired=1),

@@ -23,6 +23,16 @@ class Naming(ClusterNames):
     """The names of one cluster's resources, and the tags that each of them carries."""
 
     own_tags: Mapping[str, str] = field(default_factory=dict)
+    prefix: str = ""
+    outputs: Mapping[str, pulumi.Output[str]] = field(default_factory=dict)
+
+    def logical(self, name: str) -> str:
+        """Return a Pulumi name that is unique among the clusters of a program."""
+        return self.prefix + name
+
+    def input(self, value: str) -> pulumi.Input[str]:
+        """Return the Output that a setting was passed as, or the plain value."""
+        return self.outputs.get(value, value)
 
     def pool_role(self, pool: str) -> str:
         """Returns the name of a pool's IAM role, its policy and its profile."""
@@ -44,10 +54,10 @@ class Naming(ClusterNames):
         stem = re.sub("^internal-", "internal", words)[: LONGEST_BALANCER - DIGEST_LETTERS - 1]
         return f"{stem.rstrip('-')}-{digest}"
 
-    def tags(self, name: str, **quorate: str) -> dict[str, str]:
+    def tags(self, name: str, **quorate: str) -> dict[str, pulumi.Input[str]]:
         """Returns the operator's tags, then Name, quorate:cluster and quorate:<key> for each of `quorate`."""
         return {
-            **self.own_tags,
+            **{key: self.input(value) for key, value in self.own_tags.items()},
             "Name": name,
             TAG_CLUSTER: self.cluster,
             **{f"{TAG_PREFIX}{key}": value for key, value in quorate.items()},

@@ -103,7 +103,7 @@ class Network(pulumi.ComponentResource):
             prefix_lists={service: gateway.prefix_list_id for service, gateway in self.gateways.items()},
         )
 
-    def _tags(self, part: str, **quorate: str) -> dict[str, str]:
+    def _tags(self, part: str, **quorate: str) -> dict[str, pulumi.Input[str]]:
         return self._naming.tags(f"{self._naming.cluster}-{part}", **quorate)
 
     def _public_route_table(self) -> ec2.RouteTable:

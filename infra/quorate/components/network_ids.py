@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from ipaddress import IPv4Network
 
@@ -29,15 +29,17 @@ class NetworkIds:
     """The addresses of each service behind a gateway endpoint."""
 
 
-def existing_ids(settings: Settings, vpc: VpcFacts) -> NetworkIds:
+def existing_ids(
+    settings: Settings, vpc: VpcFacts, as_input: Callable[[str], pulumi.Input[str]] = str
+) -> NetworkIds:
     """Returns the ids of the VPC that `network` names. No resource stands for it, so none can change it."""
     assert settings.network is not None
     subnets = {zone: settings.network.subnets[zone] for zone in settings.zones}
     return NetworkIds(
-        vpc=settings.network.vpc_id,
+        vpc=as_input(settings.network.vpc_id),
         blocks=vpc.blocks,
-        private={zone: named.private for zone, named in subnets.items()},
-        public={zone: named.public for zone, named in subnets.items() if named.public},
+        private={zone: as_input(named.private) for zone, named in subnets.items()},
+        public={zone: as_input(named.public) for zone, named in subnets.items() if named.public},
         route_tables={},
         prefix_lists=vpc.prefix_lists,
     )

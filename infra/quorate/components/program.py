@@ -10,14 +10,14 @@ from quorate.components.stack_settings import load_settings
 from quorate.errors import QuorateError
 
 
-def run_program() -> Cluster:
+def run_program(opts: pulumi.ResourceOptions | None = None) -> Cluster:
     """Declare the cluster that the stack configuration describes, and export its outputs."""
     end_when_interrupted()
     try:
-        settings, region, existing_vpc = load_settings()
+        settings, region, existing_vpc = load_settings(opts)
     except QuorateError as error:
         refuse(str(error))
-    cluster = Cluster(settings.cluster, settings, region, existing_vpc)
+    cluster = Cluster(settings.cluster, settings, region, existing_vpc, opts)
     for name, value in cluster.exports.items():
         pulumi.export(name, value)
     return cluster

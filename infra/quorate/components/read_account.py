@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 
+from quorate.components.instance_sizes import GET_TYPE
 from quorate.components.invokes import Questions
 from quorate.contract.zone_types import ZoneId
 from quorate.settings import Settings
@@ -18,14 +19,23 @@ BY_PARAMETER = "resolve:ssm:"
 
 async def read_account(settings: Settings, questions: Questions) -> AccountFacts:
     """Returns what AWS has said; `questions` remembers what it has not."""
-    offerings, images, role, quotas, constrained = await asyncio.gather(
+    offerings, images, role, quotas, constrained, memory = await asyncio.gather(
         _offerings(settings, questions),
         _images(settings, questions),
         questions.ask("Auto Scaling's role", "aws:iam/getRole:getRole", name=SCALING_ROLE),
         _quotas(settings, questions),
         _constrained_zones(settings, questions),
+        _manager_memory(settings, questions),
     )
-    return AccountFacts(offerings, images, None if role is None else bool(role), quotas, constrained)
+    return AccountFacts(offerings, images, None if role is None else bool(role), quotas, constrained, memory)
+
+
+async def _manager_memory(settings: Settings, questions: Questions) -> dict[str, int]:
+    types = settings.manager_types
+    found = await asyncio.gather(
+        *(questions.ask("instance types", GET_TYPE, instanceType=name) for name in types)
+    )
+    return {name: int(one["memorySize"]) for name, one in zip(types, found, strict=True) if one}
 
 
 async def _constrained_zones(settings: Settings, questions: Questions) -> frozenset[ZoneId]:

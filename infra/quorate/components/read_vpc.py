@@ -26,18 +26,18 @@ ROUTE_TARGETS = (
 
 
 async def read_vpc(
-    settings: Settings, network: ExistingNetwork, region: str, questions: Questions
+    settings: Settings, network: ExistingNetwork, region: str, questions: Questions, namespace: str = ""
 ) -> VpcFacts:
     """Returns what AWS has said; `questions` remembers what it has not.
 
     Resources are made from the VPC's blocks and from prefix lists, so it raises Unknown without these, and
     SettingsRefused where there is no such VPC.
     """
-    vpc = await require_answer(f"what {network.vpc_id} is", "aws:ec2/getVpc:getVpc", id=network.vpc_id)
+    vpc = await require_answer(f"the VPC {network.vpc_id}", "aws:ec2/getVpc:getVpc", id=network.vpc_id)
     if not vpc:
         reason = "this account sees none of that id there; `aws ec2 describe-vpcs` lists them"
         problem = Problem("network.vpcId", network.vpc_id, f"must be a VPC in {region}", reason)
-        raise SettingsRefused(pulumi.get_project(), [problem])
+        raise SettingsRefused(namespace or pulumi.get_project(), [problem])
     reader = _VpcReader(network, region, vpc["mainRouteTableId"], questions)
     asked = [reader.zone(zone, settings.egress) for zone in settings.zones]
     if Scheme.INTERNET_FACING in schemes(settings):

@@ -58,7 +58,7 @@ class Identity(pulumi.ComponentResource):
         self.volume_key = self._key("volumes", "The nodes' volumes")
         self._grant_to_auto_scaling("volumes", "auto-scaling", self.volume_key.key_id)
         for key in settings.image_keys:
-            self._grant_to_auto_scaling(f"image-{key.rpartition('/')[2]}", "images", key)
+            self._grant_to_auto_scaling(f"image-{key.rpartition('/')[2]}", "images", naming.input(key))
         self.manager_profile = self._role("manager", policies.manager_policy, settings.manager_policies)
         self.pool_profiles = {
             pool.name: self._role(
@@ -109,12 +109,13 @@ class Identity(pulumi.ComponentResource):
         naming, logical = self._naming, "-".join(filter(None, (self._name, role, pool)))
         full = naming.pool_role(pool) if pool else naming.role(role)
         tags = naming.tags(full, role=role, **({"pool": pool} if pool else {}))
+        boundary = self._settings.permissions_boundary
         resource = iam.Role(
             logical,
             name=full,
             description=f"The {role}s of {naming.cluster}{f' in the pool {pool}' if pool else ''}",
             assume_role_policy=policies.trust_ec2(),
-            permissions_boundary=self._settings.permissions_boundary or None,
+            permissions_boundary=naming.input(boundary) if boundary else None,
             tags=tags,
             opts=named_child(self),
         )
@@ -135,6 +136,6 @@ class Identity(pulumi.ComponentResource):
             # Pulumi parts its URNs by ::, which every ARN of IAM has.
             part = arn.partition("::")[2].replace(":policy", "")
             iam.RolePolicyAttachment(
-                f"{logical}/{part}", role=resource.name, policy_arn=arn, opts=child(self)
+                f"{logical}/{part}", role=resource.name, policy_arn=naming.input(arn), opts=child(self)
             )
         return iam.InstanceProfile(logical, name=full, role=resource.name, tags=tags, opts=named_child(self))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Sequence
 
 import pulumi
 
@@ -17,27 +18,32 @@ from quorate.settings.preflight.findings import conclude
 from quorate.settings.preflight.vpc_facts import VpcFacts
 
 
-def run_preflight(settings: Settings, region: Region, *, first_up: bool) -> VpcFacts | None:
+def run_preflight(
+    settings: Settings, region: Region, *, first_up: bool, namespace: str = "", unchecked: Sequence[str] = ()
+) -> VpcFacts | None:
     """Returns the VPC of `network`, None without that key. Raises PreflightRefused with all that is lacking.
 
     Whatever AWS has denied or not answered is one warning together.
     """
+    namespace = namespace or pulumi.get_project()
     questions = Questions()
-    account, vpc = wait_for_answers(_read(settings, region, questions))
+    account, vpc = wait_for_answers(_read(settings, region, questions, namespace))
     if questions.unanswered:
         pulumi.log.warn(questions.warning())
-    findings = list(account_findings(settings, region, account))
+    findings = [one for one in account_findings(settings, region, account) if one.value not in unchecked]
     if settings.network is not None and vpc is not None:
         findings += vpc_findings(settings, settings.network, vpc, first_up=first_up)
-    for line in conclude(findings, settings.preflight, pulumi.get_project()):
+    for line in conclude(findings, settings.preflight, namespace):
         pulumi.log.warn(line)
     return vpc
 
 
 async def _read(
-    settings: Settings, region: Region, questions: Questions
+    settings: Settings, region: Region, questions: Questions, namespace: str
 ) -> tuple[AccountFacts, VpcFacts | None]:
     account = read_account(settings, questions)
     if settings.network is None:
         return await account, None
-    return await asyncio.gather(account, read_vpc(settings, settings.network, region.name, questions))
+    return await asyncio.gather(
+        account, read_vpc(settings, settings.network, region.name, questions, namespace)
+    )

@@ -3,19 +3,26 @@
 from __future__ import annotations
 
 import re
-from dataclasses import replace
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from weakref import WeakKeyDictionary
 
 import pulumi
 import pulumi_aws as aws
 from pulumi.runtime.config import CONFIG, get_config_env
 
+from quorate.components.inputs import InputResolver
 from quorate.components.instance_sizes import read_instance_sizes
-from quorate.components.invokes import ask_aws, is_absent
+from quorate.components.invokes import ask_aws, aws_provider, invoke_options, is_absent, using_provider
 from quorate.components.living_stack import read_living_stack
+from quorate.components.read_pools import read_pools
+from quorate.components.records import StackRecords, stack_records
 from quorate.components.run_preflight import run_preflight
 from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.zone_types import ZoneId, ZoneName
+from quorate.errors import UsageError
 from quorate.settings import (
+    LivingStack,
     Region,
     Settings,
     check_changes,
@@ -23,42 +30,134 @@ from quorate.settings import (
     check_names,
     check_policies,
     check_zones,
+    config_namespace,
     parse,
 )
 from quorate.settings.ingress_changes import check_ingress_changes
+from quorate.settings.parsing import KEYS, NAMESPACE, parse_arguments
+from quorate.settings.pool_changes import check_pool_changes
 from quorate.settings.preflight.vpc_facts import VpcFacts
+from quorate.settings.problems import argument_namespace
 
 UNVERSIONED = re.compile(r"resolve:ssm:([^:]+)")
 """An image that is named by a parameter, without a label or version of it."""
 
 
-def load_settings() -> tuple[Settings, Region, VpcFacts | None]:
-    """Returns the stack's settings, its region and the VPC of `network`, if any.
+@dataclass(frozen=True)
+class CheckedSettings:
+    """Settings that passed validation and the change guard, with the facts that were read for them."""
 
-    They are checked against one another, against the living stack, and by preflight.
-    Every refusal is raised here, as an error after the first declared resource leaves that resource behind.
+    settings: Settings
+    region: Region
+    vpc: VpcFacts | None
+    namespace: str
+    outputs: Mapping[str, pulumi.Output[str]] = field(default_factory=dict)
+
+
+# What `load_settings` checked in each run and with which provider, so that `Cluster` does not repeat it.
+_LOADED: WeakKeyDictionary[StackRecords, tuple[CheckedSettings, pulumi.ProviderResource | None]] = (
+    WeakKeyDictionary()
+)
+
+
+def load_settings(opts: pulumi.ResourceOptions | None = None) -> tuple[Settings, Region, VpcFacts | None]:
+    """Return the stack's settings, its region, and the existing VPC if `network` names one.
+
+    Runs validation, the change guard and preflight, using the AWS provider of `opts`. Raises `QuorateError`.
     """
-    project = "quorate"
-    # the CLI hands the configuration over in the environment, an embedding program through the runtime
+    project, stack = pulumi.get_project(), pulumi.get_stack()
+    # The CLI passes the configuration in the environment; the Automation API passes it to the runtime.
     config = {**get_config_env(), **CONFIG.get()}
-    if f"{project}:zones" not in config:
-        project = pulumi.get_project()
-    settings = parse(config, project=project, stack=pulumi.get_stack())
-    region = _read_region()
-    check_zones(settings, region, project)
-    check_policies(settings, region, project)
-    check_image_keys(settings, region, project)
-    cluster = settings.cluster or f"{pulumi.get_project()}-{pulumi.get_stack()}"
-    living = read_living_stack(cluster)
-    check_names(living, cluster, region.name, project)
-    for line in check_changes(settings, living, project):
+    settings, namespace = parse(config, project=project, stack=stack), config_namespace(config, project)
+    for other in {project, NAMESPACE} - {namespace}:
+        for key in KEYS:
+            if f"{other}:{key}" in config:
+                pulumi.log.warn(
+                    f"Quorate ignores {other}:{key}; to configure the cluster, set {namespace}:{key}"
+                )
+    name = settings.cluster or f"{project}-{stack}"
+    settings = settings.model_copy(update={"cluster": name})
+    with using_provider(opts):
+        region, records = _read_region(), stack_records()
+        if name not in records.previous:
+            check_names(LivingStack(records.unprefixed_cluster()), name, region.name, namespace)
+        checked = _look_up(settings, region, namespace, _guard(settings, region, namespace))
+    _LOADED[records] = checked, aws_provider(opts)
+    return checked.settings, checked.region, checked.vpc
+
+
+def check_arguments(
+    name: str,
+    settings: Settings | None,
+    region: Region | None,
+    vpc: VpcFacts | None,
+    *,
+    opts: pulumi.ResourceOptions | None,
+    arguments: Mapping[str, object],
+) -> CheckedSettings:
+    """Validate the arguments of a `Cluster` and run the change guard.
+
+    Preflight runs too, unless the caller supplies all the facts about the region and the VPC.
+    """
+    loaded, provider = _LOADED.get(stack_records(), (None, None))
+    if (
+        loaded
+        and not arguments
+        and provider is aws_provider(opts)
+        and (name, settings, region) == (loaded.settings.cluster, loaded.settings, loaded.region)
+    ):
+        return loaded
+    namespace = argument_namespace(name)
+    if not isinstance(settings, Settings | None) or not isinstance(region, Region | None):
+        raise UsageError(f"{namespace}: pass settings as keyword arguments, and the region in a provider")
+    if "cluster" in arguments:
+        raise UsageError(f"{namespace}: unexpected argument cluster; the first argument names the cluster")
+    with using_provider(opts):
+        actual = region or _read_region()
+        inputs = InputResolver(actual, namespace)
+        # A `Settings` object is validated again: neither its constructor nor `model_copy` applies the rules.
+        given = settings.model_dump(warnings=False) if settings else {}
+        settings = parse_arguments(inputs.resolve({**given, **arguments, "cluster": name}), name)
+        living = _guard(settings, actual, namespace)
+        if region is None or (settings.network is not None and vpc is None):
+            checked = _look_up(settings, actual, namespace, living, inputs.placeholders)
+            return replace(checked, outputs=inputs.outputs)
+        types = {one for pool in settings.workers if pool.autoscale for one in pool.instance_types}
+        if types - region.instance_sizes.keys():
+            region = replace(region, instance_sizes=read_instance_sizes(settings, namespace))
+        return CheckedSettings(settings, region, vpc, namespace, inputs.outputs)
+
+
+def _guard(settings: Settings, region: Region, namespace: str) -> LivingStack:
+    """Check the settings against the region and the deployed cluster, and return the latter."""
+    check_zones(settings, region, namespace)
+    check_policies(settings, region, namespace)
+    check_image_keys(settings, region, namespace)
+    living = read_living_stack(settings.cluster)
+    check_names(living, settings.cluster, region.name, namespace)
+    for line in check_changes(settings, living, namespace):
         pulumi.log.info(line)
-    for line in check_ingress_changes(settings, living.ingress, project):
+    for line in (
+        *check_ingress_changes(settings, living.ingress, namespace),
+        *check_pool_changes(settings, read_pools(settings, living, region), namespace),
+    ):
         pulumi.log.warn(line)
-    images = {key: _published_for(cluster, getattr(settings, key)) for key in ("image", "worker_image")}
-    settings = settings.model_copy(update={"cluster": cluster, **images})
-    vpc = run_preflight(settings, region, first_up=not living.cluster)
-    return settings, replace(region, instance_sizes=read_instance_sizes(settings, project)), vpc
+    return living
+
+
+def _look_up(
+    settings: Settings, region: Region, namespace: str, living: LivingStack, unchecked: Sequence[str] = ()
+) -> CheckedSettings:
+    """Pin the images, run preflight, and read the instance sizes."""
+    images = {
+        key: _published_for(settings.cluster, getattr(settings, key)) for key in ("image", "worker_image")
+    }
+    settings = settings.model_copy(update=images)
+    vpc = run_preflight(
+        settings, region, first_up=not living.cluster, namespace=namespace, unchecked=unchecked
+    )
+    region = replace(region, instance_sizes=read_instance_sizes(settings, namespace))
+    return CheckedSettings(settings, region, vpc, namespace)
 
 
 def _published_for(cluster: str, image: str) -> str:
@@ -71,9 +170,9 @@ def _published_for(cluster: str, image: str) -> str:
     if unversioned is None:
         return image
     parameter, label = unversioned[1], ClusterNames(cluster).image_label
-    if _read_parameter(f"{parameter}:{label}", f"whether {parameter} has the label {label}") is not None:
+    if _read_parameter(f"{parameter}:{label}") is not None:
         return f"{image}:{label}"
-    found = _read_parameter(parameter, f"what {parameter} names")
+    found = _read_parameter(parameter)
     if found is None:
         # Preflight says so, together with whatever else is lacking.
         return image
@@ -84,24 +183,30 @@ def _published_for(cluster: str, image: str) -> str:
     return f"{image}:{found.version}"
 
 
-def _read_parameter(name: str, what: str) -> aws.ssm.GetParameterResult | None:
+def _read_parameter(name: str) -> aws.ssm.GetParameterResult | None:
     def ask() -> aws.ssm.GetParameterResult | None:
         try:
-            return aws.ssm.get_parameter(name=name)
+            return aws.ssm.get_parameter(name=name, opts=invoke_options())
         except Exception as error:  # as in ask_aws
             if not is_absent(error):
                 raise
             return None
 
-    return ask_aws(what, ask)
+    return ask_aws(f"the parameter {name}", ask)
 
 
 def _read_region() -> Region:
-    zones = ask_aws("which zones there are", aws.get_availability_zones)
+    opts = invoke_options()
+    zones = ask_aws("the availability zones", lambda: aws.get_availability_zones(opts=opts))
+    if zones.zone_ids is None:
+        raise UsageError(
+            "the AWS provider's configuration must be known during a preview, because Quorate checks the "
+            "account first; create the resources that the provider depends on in an earlier update"
+        )
     return Region(
         name=zones.region,
-        partition=ask_aws("its partition", aws.get_partition).partition,
-        account=ask_aws("whose account this is", aws.get_caller_identity).account_id,
+        partition=ask_aws("the partition", lambda: aws.get_partition(opts=opts)).partition,
+        account=ask_aws("the account ID", lambda: aws.get_caller_identity(opts=opts)).account_id,
         zones={
             ZoneId(zone_id): ZoneName(name) for zone_id, name in zip(zones.zone_ids, zones.names, strict=True)
         },

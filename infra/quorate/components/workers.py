@@ -25,8 +25,9 @@ class Workers(pulumi.ComponentResource):
         self.register_outputs({})
 
     def _pool(self, dependencies: GroupDependencies, pool: Pool) -> autoscaling.Group:
-        group, logical = dependencies.naming.pool_group(pool.name), f"worker-{pool.name}"
-        tags = dependencies.naming.tags(group, role="worker", pool=pool.name)
+        naming = dependencies.naming
+        group, logical = naming.pool_group(pool.name), naming.logical(f"worker-{pool.name}")
+        tags = naming.tags(group, role="worker", pool=pool.name)
         template = groups.launch_template(
             self,
             logical,
@@ -37,7 +38,7 @@ class Workers(pulumi.ComponentResource):
             tags=tags,
             user_data=dependencies.user_data(group, "worker", pool=pool.name),
             disk=dependencies.settings.disk_of(pool),
-            further_security_groups=pool.security_groups,
+            further_security_groups=list(map(naming.input, pool.security_groups)),
         )
         return groups.node_group(
             self,

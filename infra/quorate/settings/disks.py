@@ -10,10 +10,9 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Annotated, Literal
 
-from pydantic import BaseModel, ConfigDict, Field
-from pydantic.alias_generators import to_camel
+from pydantic import BaseModel, Field
 
-from quorate.settings.key_types import Bound, Count
+from quorate.settings.key_types import KEY_MODEL, Bound, Count
 from quorate.settings.problems import Problem
 
 SMALLEST_GIB, LARGEST_GIB = 8, 16_384
@@ -41,7 +40,7 @@ A_DISK = Bound("must be an object {gib, type, iops, throughput}", "it describes 
 class Disk(BaseModel):
     """The root volume of a node: system, container images, and the volumes of its tasks."""
 
-    model_config = ConfigDict(frozen=True, extra="forbid", alias_generator=to_camel)
+    model_config = KEY_MODEL
 
     gib: Annotated[
         Count,

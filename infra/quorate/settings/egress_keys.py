@@ -7,10 +7,9 @@ from enum import StrEnum
 from ipaddress import IPv4Network
 from typing import Annotated, Literal
 
-from pydantic import AfterValidator, BaseModel, ConfigDict, Field, StringConstraints
-from pydantic.alias_generators import to_camel
+from pydantic import AfterValidator, BaseModel, Field, StringConstraints
 
-from quorate.settings.key_types import Bound, Count, Text, check_unique
+from quorate.settings.key_types import KEY_MODEL, Bound, Count, Text, check_unique
 
 MOST_RULES = 40
 MOST_RESOURCES = 40
@@ -56,7 +55,7 @@ A_PORT = Bound(f"must be a whole number from 1 to {LAST_PORT}", "TCP and UDP hav
 class OutboundRule(BaseModel):
     """A destination that every node, and so every task, may open connections to."""
 
-    model_config = ConfigDict(frozen=True, extra="forbid", alias_generator=to_camel)
+    model_config = KEY_MODEL
 
     to: Annotated[
         Text,

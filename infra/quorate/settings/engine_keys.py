@@ -13,11 +13,10 @@ import ssl
 from collections.abc import Iterator
 from typing import Annotated
 
-from pydantic import AfterValidator, BaseModel, ConfigDict, Field, StringConstraints
-from pydantic.alias_generators import to_camel
+from pydantic import AfterValidator, BaseModel, Field, StringConstraints
 
 from quorate.contract.user_data import DIRECT_HOST, LONGEST_CA, LONGEST_TEXT, SERVER_URL
-from quorate.settings.key_types import Bound, Text
+from quorate.settings.key_types import KEY_MODEL, Bound, Text
 from quorate.settings.problems import Problem
 
 MOST_DIRECT_HOSTS = 20
@@ -68,7 +67,7 @@ def _check_driver(driver: str) -> str:
 class RegistryKeys(BaseModel):
     """A registry of one's own."""
 
-    model_config = ConfigDict(frozen=True, extra="forbid", alias_generator=to_camel)
+    model_config = KEY_MODEL
 
     mirror: Annotated[
         Text,
@@ -91,7 +90,7 @@ class RegistryKeys(BaseModel):
 class EngineKeys(BaseModel):
     """Logs and the way out of every node's engine."""
 
-    model_config = ConfigDict(frozen=True, extra="forbid", alias_generator=to_camel)
+    model_config = KEY_MODEL
 
     log_driver: Annotated[
         Text,

@@ -6,11 +6,10 @@ from enum import StrEnum
 from ipaddress import IPv4Network
 from typing import Annotated, Any, Literal
 
-from pydantic import AfterValidator, BaseModel, BeforeValidator, ConfigDict, Field, StringConstraints
-from pydantic.alias_generators import to_camel
+from pydantic import AfterValidator, BaseModel, BeforeValidator, Field, StringConstraints
 
 from quorate.settings.egress_keys import A_PORT, LAST_PORT
-from quorate.settings.key_types import Bound, Count, Text, check_unique
+from quorate.settings.key_types import KEY_MODEL, Bound, Count, Text, check_unique
 from quorate.settings.pool_keys import POOL_NAME
 
 MOST_LISTENERS = 20
@@ -46,7 +45,7 @@ def _check_source(source: str) -> str:
 class HealthKeys(BaseModel):
     """A health check of the operator's own."""
 
-    model_config = ConfigDict(frozen=True, extra="forbid", alias_generator=to_camel)
+    model_config = KEY_MODEL
 
     path: Annotated[
         Text,
@@ -67,7 +66,7 @@ class HealthKeys(BaseModel):
 class ListenerKeys(BaseModel):
     """One port of a load balancer, and the port on the nodes that it leads to."""
 
-    model_config = ConfigDict(frozen=True, extra="forbid", alias_generator=to_camel)
+    model_config = KEY_MODEL
 
     name: Annotated[
         Text,

@@ -6,12 +6,16 @@ import re
 from dataclasses import dataclass
 from typing import Annotated, Any, get_args
 
-from pydantic import AfterValidator, BaseModel, BeforeValidator, Field, StringConstraints
+from pydantic import AfterValidator, BaseModel, BeforeValidator, ConfigDict, Field, StringConstraints
+from pydantic.alias_generators import to_camel
 
 from quorate.contract.zone_types import ZoneId
 
 ZONE_ID = re.compile(r"[a-z]+[0-9]+-az([1-7])")
 INSTANCE_TYPE = r"^[a-z][a-z0-9-]*\.[a-z0-9-]+$"
+
+KEY_MODEL = ConfigDict(frozen=True, extra="forbid", alias_generator=to_camel, validate_by_name=True)
+"""Keys are camelCase in a stack file. Python code can also use snake_case."""
 
 
 @dataclass(frozen=True, slots=True)

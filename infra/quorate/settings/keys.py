@@ -10,8 +10,7 @@ from enum import StrEnum
 from ipaddress import IPv4Network
 from typing import Annotated
 
-from pydantic import AfterValidator, BaseModel, ConfigDict, Field, StringConstraints
-from pydantic.alias_generators import to_camel
+from pydantic import AfterValidator, BaseModel, Field, StringConstraints
 
 from quorate.contract.hook_times import DRAIN_SECONDS, TERMINATION_SECONDS, longest_wait
 from quorate.contract.listeners import DEREGISTRATION_SECONDS
@@ -30,6 +29,7 @@ from quorate.settings.engine_keys import EngineKeys, RegistryKeys
 from quorate.settings.ingress_keys import CrossZoneSetting, DeregistrationDelaySetting, IngressSetting
 from quorate.settings.key_types import (
     A_TYPE,
+    KEY_MODEL,
     ZONE_ID,
     Bound,
     Count,
@@ -106,7 +106,7 @@ def _check_tags(tags: dict[str, str]) -> dict[str, str]:
 class Settings(BaseModel):
     """One stack's configuration; there the keys are these names in camelCase."""
 
-    model_config = ConfigDict(frozen=True, extra="forbid", alias_generator=to_camel)
+    model_config = KEY_MODEL
 
     cluster: Annotated[
         Text,

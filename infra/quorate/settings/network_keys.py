@@ -4,10 +4,9 @@ from __future__ import annotations
 
 from typing import Annotated
 
-from pydantic import BaseModel, ConfigDict, Field, StringConstraints
-from pydantic.alias_generators import to_camel
+from pydantic import BaseModel, Field, StringConstraints
 
-from quorate.settings.key_types import Bound, Text, ZoneIdText
+from quorate.settings.key_types import KEY_MODEL, Bound, Text, ZoneIdText
 
 ID_DIGITS = "([0-9a-f]{8}|[0-9a-f]{17})"
 
@@ -15,7 +14,7 @@ ID_DIGITS = "([0-9a-f]{8}|[0-9a-f]{17})"
 class ZoneSubnets(BaseModel):
     """The subnets of one zone."""
 
-    model_config = ConfigDict(frozen=True, extra="forbid", alias_generator=to_camel)
+    model_config = KEY_MODEL
 
     private: Annotated[
         Text,
@@ -37,7 +36,7 @@ class ZoneSubnets(BaseModel):
 class ExistingNetwork(BaseModel):
     """A VPC that belongs to somebody else: the stack uses it, and changes nothing of it."""
 
-    model_config = ConfigDict(frozen=True, extra="forbid", alias_generator=to_camel)
+    model_config = KEY_MODEL
 
     vpc_id: Annotated[
         Text,

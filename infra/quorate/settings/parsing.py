@@ -14,10 +14,11 @@ from pydantic_core import ErrorDetails
 from quorate.settings import rules
 from quorate.settings.key_types import Bound, model_within
 from quorate.settings.keys import CLUSTER, LONGEST_CLUSTER, Settings
-from quorate.settings.problems import Problem, SettingsRefused
+from quorate.settings.problems import Problem, SettingsRefused, argument_namespace, is_configuration
 
 NAMESPACE = "quorate"
 MISSING = "(not set)"
+KEYS = [str(field.alias) for field in Settings.model_fields.values()]
 STRUCTURED = {
     field.alias
     for field in Settings.model_fields.values()
@@ -44,6 +45,9 @@ def parse(config: Mapping[str, object], *, project: str, stack: str) -> Settings
     namespace = config_namespace(config, project)
     prefix = f"{namespace}:"
     own = {key.removeprefix(prefix): value for key, value in config.items() if key.startswith(prefix)}
+    if namespace != NAMESPACE:
+        # The program's own keys share this namespace. Likely misspellings are still reported.
+        own = {key: value for key, value in own.items() if difflib.get_close_matches(key, KEYS, cutoff=0.85)}
     found = [] if own.get("cluster") else _cluster_name(f"{project}-{stack}")
     raw: dict[str, object] = {}
     for key, value in own.items():
@@ -52,10 +56,20 @@ def parse(config: Mapping[str, object], *, project: str, stack: str) -> Settings
         except ValueError:
             found.append(Problem(key, value, *_bound((key,))))
     raw = {key: value for key, value in raw.items() if key not in OPTIONAL or value != {}}
+    return _validate(raw, namespace, found)
+
+
+def parse_arguments(arguments: Mapping[str, object], cluster: str) -> Settings:
+    """Validate the snake_case arguments of a `Cluster` with the same rules as `parse`."""
+    return _validate(arguments, argument_namespace(cluster), [])
+
+
+def _validate(raw: Mapping[str, object], namespace: str, found: list[Problem]) -> Settings:
+    by_name = not is_configuration(namespace)
     try:
-        settings = Settings.model_validate(raw)
+        settings = Settings.model_validate(raw, by_alias=True, by_name=by_name)
     except ValidationError as error:
-        found += [_problem(details) for details in error.errors(include_url=False)]
+        found += [_problem(details, by_name=by_name) for details in error.errors(include_url=False)]
     else:
         found += rules.problems(settings)
         if not found:
@@ -87,17 +101,18 @@ def _innermost(problems: Sequence[Problem]) -> list[Problem]:
     ]
 
 
-def _problem(details: ErrorDetails) -> Problem:
+def _problem(details: ErrorDetails, *, by_name: bool) -> Problem:
     where = details["loc"]
     if details["type"] == "missing":
         return Problem(_path(where), MISSING, *_bound(where))
     if details["type"] == "extra_forbidden":
-        return _unknown_key(where, details["input"])
+        return _unknown_key(where, details["input"], by_name=by_name)
     return Problem(_path(where), details["input"], *_bound(where))
 
 
-def _unknown_key(where: Sequence[int | str], value: object) -> Problem:
-    known = [field.alias or name for name, field in _model_at(where[:-1]).model_fields.items()]
+def _unknown_key(where: Sequence[int | str], value: object, *, by_name: bool) -> Problem:
+    fields = _model_at(where[:-1]).model_fields
+    known = list(fields) if by_name else [str(field.alias) for field in fields.values()]
     given = str(where[-1])
     nearest = difflib.get_close_matches(given, known, n=1, cutoff=0.0)[0]
     return Problem(

@@ -5,14 +5,14 @@ from __future__ import annotations
 import re
 from typing import Annotated
 
-from pydantic import AfterValidator, BaseModel, ConfigDict, Field, StringConstraints
-from pydantic.alias_generators import to_camel
+from pydantic import AfterValidator, BaseModel, Field, StringConstraints
 
 from quorate.contract.labels import LABEL_PREFIX
 from quorate.contract.pool_scaling import UNNEEDED_SECONDS
 from quorate.settings.disks import A_DISK, Disk
 from quorate.settings.key_types import (
     A_COUNT,
+    KEY_MODEL,
     Bound,
     Count,
     InstanceType,
@@ -52,7 +52,7 @@ MountPatterns = Annotated[
 class VolumeKeys(BaseModel):
     """Patterns for mounts that do not prevent Quorate from terminating a node."""
 
-    model_config = ConfigDict(frozen=True, extra="forbid", alias_generator=to_camel)
+    model_config = KEY_MODEL
 
     disposable: Annotated[
         MountPatterns, Field(description="Mounts that can be deleted with their node, such as caches.")
@@ -69,7 +69,7 @@ class VolumeKeys(BaseModel):
 class Pool(BaseModel):
     """A pool of workers: one Auto Scaling group over all zones."""
 
-    model_config = ConfigDict(frozen=True, extra="forbid", alias_generator=to_camel)
+    model_config = KEY_MODEL
 
     name: Annotated[
         Text,

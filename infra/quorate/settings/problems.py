@@ -3,12 +3,30 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 
 from quorate.errors import UsageError
 
 LONGEST_VALUE = 80
+
+
+def argument_namespace(cluster: str) -> str:
+    """Return the namespace for messages about a cluster that is configured in Python."""
+    return f'Cluster("{cluster}")'
+
+
+def is_configuration(namespace: str) -> bool:
+    """Return whether the keys of a namespace are set with `pulumi config`."""
+    return not namespace.startswith("Cluster(")
+
+
+def qualified_key(namespace: str, key: str) -> str:
+    """Spell a key as the user does: `quorate:vpcCidr` or `Cluster("blue").vpc_cidr`."""
+    if is_configuration(namespace):
+        return f"{namespace}:{key}"
+    return f"{namespace}." + re.sub("(?<=[a-z])[A-Z]", lambda match: f"_{match[0].lower()}", key)
 
 
 @dataclass(frozen=True, slots=True)
@@ -22,7 +40,7 @@ class Problem:
 
     def line(self, namespace: str) -> str:
         """Returns the line of one refusal, with control characters spelled out."""
-        line = f"{namespace}:{self.key} = {_quoted(self.value)}: {self.bound}; {self.reason}"
+        line = f"{qualified_key(namespace, self.key)} = {_quoted(self.value)}: {self.bound}; {self.reason}"
         return "".join(letter if letter.isprintable() else f"\\x{ord(letter):02x}" for letter in line)
 
 

@@ -17,7 +17,7 @@ from quorate.layout.spreads import LOSSES
 from quorate.layout.transitions import exposed_layout, replaces_quorum
 from quorate.settings.ingress_changes import LivingIngress
 from quorate.settings.keys import MOST_MANAGERS, MOST_ZONES, Settings
-from quorate.settings.problems import Problem, SettingsRefused
+from quorate.settings.problems import Problem, SettingsRefused, is_configuration, qualified_key
 
 
 @dataclass(frozen=True)
@@ -41,6 +41,8 @@ class LivingStack:
     existing_subnets: Mapping[ZoneId, str] = field(default_factory=dict)
     protected_files: str = ""
     ingress: LivingIngress = field(default_factory=LivingIngress)
+    pools: tuple[str, ...] = ()
+    zones: tuple[ZoneId, ...] = ()
 
 
 class ExposureRefused(UsageError):
@@ -92,12 +94,10 @@ def check_changes(settings: Settings, living: LivingStack, namespace: str) -> tu
         way = _steps(settings, living, planned, namespace)
         raise ExposureRefused("\n".join([problem.line(namespace), *way]))
     if settings.accept_exposure and living.whole and not (reason or leaving or coming):
-        problem = Problem(
-            "acceptExposure",
-            True,
-            "must be taken out",
-            f"it holds for one change, and that is over; run `pulumi config rm {namespace}:acceptExposure`",
-        )
+        reason = "it applies to a single change, which is complete"
+        if is_configuration(namespace):
+            reason += f"; run `pulumi config rm {namespace}:acceptExposure`"
+        problem = Problem("acceptExposure", True, "must be removed", reason)
         raise SettingsRefused(namespace, [problem])
     if not (leaving or coming) or not living.slots:
         return ()
@@ -193,9 +193,9 @@ def _steps(
         yield f"No way in these zones does without. One by a zone more: quorum-layout move {words}"
         return
     yield "Without it, one `pulumi up` for each of these values, and the next once all managers are there:"
-    yield f"  {namespace}:zones = [{', '.join(zones)}]"
+    yield f"  {qualified_key(namespace, 'zones')} = [{', '.join(zones)}]"
     for layout in dict.fromkeys(move.config_layouts()):
-        yield f"  {namespace}:layout = [{', '.join(map(str, layout))}]"
+        yield f"  {qualified_key(namespace, 'layout')} = [{', '.join(map(str, layout))}]"
     yield "and then the configuration as it is now."
 
 

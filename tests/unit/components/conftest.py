@@ -61,6 +61,8 @@ class Stack:
     resources: list[Recorded] = field(default_factory=list)
     outputs: dict[str, Any] = field(default_factory=dict)
     calls: list[str] = field(default_factory=list)
+    providers: set[str] = field(default_factory=set)
+    """The providers of all AWS lookups and resources; "" is the default one."""
 
     def of(self, type_: str) -> list[Recorded]:
         return [item for item in self.resources if item.type == type_]
@@ -134,6 +136,8 @@ class Answers(Mocks):
                 return {"partition": "aws", "dnsSuffix": "", "reverseDnsPrefix": "", "id": "aws"}
             case "getAmi":
                 return {"state": "available", "architecture": "x86_64", "rootDeviceName": "/dev/xvda"}
+            case "getGroup":
+                raise InvokeRefused("no matching Auto Scaling Group found")
             case "getRole":
                 return {"name": args.args["name"]}
             case "getServiceQuota":
@@ -167,6 +171,8 @@ class Recorder(MockMonitor):
 
     def Invoke(self, request: Any) -> Any:
         self.stack.calls.append(request.tok)
+        if request.tok.startswith("aws:"):
+            self.stack.providers.add(request.provider)
         return super().Invoke(request)
 
     def RegisterResource(self, request: Any) -> Any:
@@ -174,6 +180,8 @@ class Recorder(MockMonitor):
             response = super().RegisterResource(request)
             if request.type == "pulumi:pulumi:Stack":
                 return response
+            if request.type.startswith("aws:"):
+                self.stack.providers.add(request.provider)
             self.stack.resources.append(
                 Recorded(
                     type=request.type,
@@ -200,32 +208,40 @@ def stack_file(name: str) -> dict[str, str]:
 
 
 def run(
-    config: Mapping[str, str], *, stack: str = "lab", answers: Mocks | None = None
+    config: Mapping[str, str],
+    *,
+    stack: str = "lab",
+    answers: Mocks | None = None,
+    program: Callable[[], Any] | None = None,
+    project: str = "quorate",
 ) -> tuple[Stack, Exception | None]:
     """Runs the program to its end: what it left behind, and the error that it ended with."""
     recorder = Recorder(answers or Answers())
     # For each resource Pulumi reads the whole call stack, a quarter of the time, and nobody looks at it.
     with patch.object(resource, "_get_stack_trace", StackTrace):
         # Pulumi keeps its settings in context variables
-        return recorder.stack, contextvars.Context().run(_run, recorder, config, stack)
+        return recorder.stack, contextvars.Context().run(
+            _run, recorder, config, stack, program or _program, project
+        )
 
 
-def _run(recorder: Recorder, config: Mapping[str, str], stack: str) -> Exception | None:
+def _run(
+    recorder: Recorder, config: Mapping[str, str], stack: str, program: Callable[[], Any], project: str
+) -> Exception | None:
     loop = asyncio.new_event_loop()
     asyncio.set_event_loop(loop)
     loop.set_exception_handler(lambda loop, context: None)
     try:
-        mocks.set_mocks(recorder.mocks, project="quorate", stack=stack, preview=False, monitor=recorder)
+        mocks.set_mocks(recorder.mocks, project=project, stack=stack, preview=False, monitor=recorder)
         # outputs that an earlier run never resolved, as after a refusal
         SETTINGS.outputs.clear()
         set_all_config(dict(config))
         try:
-            loop.run_until_complete(run_pulumi_func(_program))
+            loop.run_until_complete(run_pulumi_func(lambda: program() and None))
+            outputs = get_root_resource().outputs
+            recorder.stack.outputs = {key: _plain(loop, value) for key, value in outputs.items()}
         except Exception as error:  # noqa: BLE001 - the tests say which error it has to be
             return error
-        root = get_root_resource()
-        assert root is not None
-        recorder.stack.outputs = {key: _plain(loop, value) for key, value in root.outputs.items()}
         return None
     finally:
         loop.close()

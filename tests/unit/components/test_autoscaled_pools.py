@@ -55,7 +55,7 @@ def test_autoscale_changes_the_plan_and_a_tag_and_leaves_the_size_alone(
         ("Group", "worker-web", "tags"),
     }
     assert "desiredCapacity" in after.one("aws:autoscaling/group:Group", "worker-web").ignored
-    assert "autoscaled" not in plan_of(before) and "getInstanceType:" not in "".join(before.calls)
+    assert "autoscaled" not in plan_of(before)
 
 
 def test_managers_may_size_every_pool_and_no_slot(deploy: Any) -> None:

@@ -11,7 +11,7 @@ import botocore.session
 from botocore import xform_name
 
 from quorate.contract import items
-from quorate.operations.image.bundle import ROOMS
+from quorate.operations.image.bundle import OPERATOR_ONLY
 
 ROOT = Path(__file__).resolve().parents[3]
 PACKAGE = ROOT / "infra/quorate"
@@ -132,7 +132,11 @@ def test_only_items_that_there_are_may_be_read_or_written(deploy: Any) -> None:
 
 
 def test_nodes_call_aws_through_the_gateway_alone() -> None:
-    files = [path for path in PACKAGE.rglob("*.py") if path.relative_to(PACKAGE).parts[0] in ROOMS]
+    files = [
+        path
+        for path in PACKAGE.rglob("*.py")
+        if path.relative_to(PACKAGE).parts[0] not in (*OPERATOR_ONLY, "cli")
+    ]
     using = {
         path
         for path in files

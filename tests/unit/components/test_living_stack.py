@@ -85,5 +85,5 @@ def test_a_table_that_does_not_answer_ends_the_program(refusal: Any, living: Any
             return super().call(args)
 
     said, recorded = refusal(answers=Silent(outputs=living._outputs))
-    assert "AWS did not say whether the table quorate-lab has a plan" in said
+    assert "could not read the plan in the table quorate-lab" in said
     assert "nothing was changed" in said and recorded.resources == []

@@ -259,7 +259,7 @@ def test_what_cannot_be_had_back_is_protected_and_no_group_is(deploy: Any) -> No
         "rendezvous-worker-token",
     }
     assert not any(item.protected for item in open_.resources)
-    assert "pulumi config set protect false" in stack.outputs["destroy"]
+    assert "pulumi config set quorate:protect false" in stack.outputs["destroy"]
     table, days = "aws:dynamodb/table:Table", "deletionWindowInDays"
     assert stack.one(table, "rendezvous-table").inputs["deletionProtectionEnabled"]
     assert {key.inputs[days] for key in stack.of("aws:kms/key:Key")} == {30}

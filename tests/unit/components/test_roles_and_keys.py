@@ -213,7 +213,14 @@ def test_the_largest_policies_fit_into_what_iam_takes_for_a_role(deploy: Any) ->
         for n in range(20)
     ]
 
-    stack = deploy(stack="s" * 48, managers=7, workers=pools)
+    stack = deploy(
+        stack="s" * 48,
+        managers=7,
+        workers=[pool | {"autoscale": True} for pool in pools],
+        ecr=True,
+        ingress=[{"name": "web", "port": 80}],
+        sessionLog="arn:aws:s3:::sessions",
+    )
 
     names = [role.inputs["name"] for role in stack.of("aws:iam/role:Role")]
     assert len(set(names)) == 22 and max(map(len, names)) == 64

@@ -31,3 +31,5 @@ class AccountFacts:
     """By their code; None for one that Service Quotas does not know."""
     constrained: frozenset[ZoneId] = frozenset()
     """The zones that EC2 is known to call constrained; asked only with `ingress`."""
+    memory_mib: Mapping[str, int] = field(default_factory=dict)
+    """The memory of each manager instance type."""

@@ -8,6 +8,7 @@ from quorate.settings.keys import Settings
 from quorate.settings.preflight.account_facts import AccountFacts
 from quorate.settings.preflight.check_balancers import balancer_findings
 from quorate.settings.preflight.check_images import image_findings
+from quorate.settings.preflight.check_managers import manager_memory_findings
 from quorate.settings.preflight.check_quotas import quota_findings
 from quorate.settings.preflight.check_zones import nat_findings, offering_findings
 from quorate.settings.preflight.findings import Finding
@@ -32,3 +33,4 @@ def account_findings(settings: Settings, region: Region, facts: AccountFacts) ->
             "`aws iam create-service-linked-role --aws-service-name autoscaling.amazonaws.com`",
         )
     yield from quota_findings(settings, region.name, facts.quotas)
+    yield from manager_memory_findings(settings, facts.memory_mib)

@@ -1,0 +1,155 @@
+"""`Cluster` in a program that is not Quorate's own."""
+
+import pulumi
+import pulumi_aws as aws
+import pytest
+
+from quorate.components import Cluster, ClusterArgs, arguments, load_settings, run_program
+from quorate.settings import Region, Settings
+from quorate.settings.key_types import model_within
+
+from .conftest import ACCOUNT, ZONES, Answers, changed, run
+
+REGION = Region("us-east-1", "aws", ACCOUNT, {zone: name for name, zone in ZONES.items()})
+POOL = {"name": "web", "min": 1, "max": 2, "instance_types": ["t3.small"]}
+TRIAL = {
+    "zones": ["use1-az1"],
+    "image": "ami-12345678",
+    "managers": 1,
+    "survive": "none",
+    "managers_schedulable": True,
+}
+UNSAFE = TRIAL | {"zones": ["use1-az1", "use1-az2"], "layout": [3, 2], "survive": "zone"}
+
+
+def deployed(program, outputs=None, config=None):
+    stack, error = run(config or {}, program=program, project="shop", answers=Answers(outputs=outputs))
+    if error:
+        raise error
+    return stack
+
+
+def urns(stack):
+    return {one.urn for one in stack.resources}
+
+
+def test_every_configuration_key_has_a_typed_argument():
+    def key_sets(model):
+        yield set(model.model_fields) - {"cluster"}
+        for field in model.model_fields.values():
+            if inner := model_within(field.annotation):
+                yield from key_sets(inner)
+
+    typed = [set(one.__annotations__) for one in vars(arguments).values() if type(one) is type(ClusterArgs)]
+    assert set(map(frozenset, key_sets(Settings))) == set(map(frozenset, typed))
+
+
+@pytest.mark.parametrize(
+    "program",
+    [
+        lambda: Cluster("blue", **UNSAFE),
+        lambda: Cluster("blue", Settings(**UNSAFE)),
+        lambda: Cluster("blue", Settings(**UNSAFE), REGION),
+        lambda: Cluster("blue", Settings(**TRIAL).model_copy(update=UNSAFE), REGION),
+        lambda: Cluster("shop-lab", *load_settings(), layout=[3, 2, 0]),
+    ],
+)
+def test_quorum_rules_apply_on_every_path(program):
+    stack, error = run(changed(), program=program, project="shop")
+    assert "must meet survive: zone" in str(error)
+    assert stack.resources == []
+
+
+@pytest.mark.parametrize(
+    ("keys", "message"),
+    [
+        (lambda: {"vpc_cdir": "x"}, r"vpc_cdir = x: .* vpc_cidr"),
+        (lambda: {"vpc_cidr": "10.0.0.0/28"}, r'Cluster\("blue"\).vpc_cidr = 10.0.0.0/28'),
+        (lambda: {"image": None}, r"image = \(not set\)"),
+        (lambda: {"image": pulumi.Output.from_input("debian")}, "image = debian"),
+        (lambda: {"tags": {"a": pulumi.Output.secret("b")}}, r"tags.a = \(secret\)"),
+        (lambda: {"region": "us-east-1"}, "region in a provider"),
+        (lambda: {"cluster": "green"}, "first argument"),
+        (lambda: {"ingress": [{"name": "a", "port": 80, "sources": ["x"]}]}, r"sources\[0\] = x"),
+    ],
+)
+def test_an_invalid_argument_is_named(keys, message):
+    with pytest.raises(pulumi.RunError, match=message):
+        deployed(lambda: Cluster("blue", **TRIAL | keys()))
+
+
+def test_two_clusters_with_every_feature_share_no_pulumi_name():
+    keys = TRIAL | {"workers": [POOL], "ingress": [{"name": "web", "port": 80}], "efs": True}
+    keys |= {"egress": "endpoints", "flow_logs": "cloudwatch", "manager_placement_group": True}
+    stack = deployed(lambda: [Cluster(name, Settings(**keys), REGION) for name in ("blue", "green")])
+    assert len(urns(stack)) == len(stack.resources) > 100
+
+
+@pytest.mark.parametrize(
+    "declare",
+    [
+        lambda mine: Cluster("blue", **TRIAL, opts=pulumi.ResourceOptions(provider=mine)),
+        lambda mine: Cluster("blue", Settings(**TRIAL), REGION, pulumi.ResourceOptions(providers=[mine])),
+        lambda mine: Cluster(
+            "blue", Settings(**TRIAL), REGION, None, pulumi.ResourceOptions(providers={"aws": mine})
+        ),
+        lambda mine: Cluster(
+            "blue",
+            **TRIAL,
+            opts=pulumi.ResourceOptions(
+                parent=pulumi.ComponentResource("a:b:C", "c", opts=pulumi.ResourceOptions(providers=[mine]))
+            ),
+        ),
+        lambda mine: run_program(pulumi.ResourceOptions(provider=mine)),
+    ],
+    ids=["keywords", "opts fourth", "opts fifth", "inherited", "run_program"],
+)
+def test_every_lookup_and_resource_uses_the_explicit_provider(declare):
+    stack = deployed(lambda: declare(aws.Provider("mine")), config=changed(image="resolve:ssm:/image"))
+    (provider,) = stack.providers
+    assert "::mine::" in provider
+
+
+def test_the_guard_ignores_the_programs_own_exports():
+    outputs = deployed(lambda: Cluster("blue", **TRIAL)).outputs | {"cluster": "eks", "efs": 1}
+    with pytest.raises(pulumi.RunError, match=r"must stay 10\.20\.0\.0/16"):
+        deployed(lambda: Cluster("blue", **TRIAL, vpc_cidr="10.30.0.0/16"), outputs)
+    with pytest.raises(pulumi.RunError, match="green would replace blue"):
+        deployed(lambda: Cluster("green", **TRIAL), outputs)
+
+
+def test_a_stack_without_records_keeps_its_names_in_a_new_program():
+    before = deployed(lambda: pulumi.export("all", Cluster("blue", Settings(**TRIAL), REGION).exports))
+    after = deployed(lambda: [Cluster(name, **TRIAL) for name in ("green", "blue")], before.outputs["all"])
+    assert before.one("aws:ec2/vpc:Vpc", "network-vpc").urn in urns(before) < urns(after)
+
+
+@pytest.mark.parametrize("namespace", ["quorate", "shop"])
+def test_the_program_can_have_its_own_configuration_keys(namespace):
+    config = {key.replace("quorate:", f"{namespace}:"): value for key, value in changed().items()}
+    stack = deployed(
+        lambda: pulumi.export("name", load_settings()[0].cluster), config=config | {"shop:domain": "a"}
+    )
+    assert stack.outputs == {"name": "shop-lab"}
+    with pytest.raises(pulumi.RunError, match=f"{namespace}:manager = 3"):
+        deployed(run_program, config=config | {f"{namespace}:manager": "3"})
+
+
+@pytest.mark.parametrize(("workers", "warned"), [(100, False), (1000, True)])
+def test_preflight_warns_about_small_managers(monkeypatch, workers, warned):
+    warnings = []
+    monkeypatch.setattr(pulumi.log, "warn", warnings.append)
+    pool = {"name": "web", "min": 0, "max": workers, "instanceTypes": ["t3.small"]}
+    deployed(load_settings, config=changed(workers=[pool]))
+    assert ["t3.small: should have at least 3200 MiB" in line for line in warnings] == [True] * warned
+
+
+def test_a_trial_cluster_and_a_replacement_manager_fit_a_quota_of_five_vcpus(monkeypatch):
+    class NewAccount(Answers):
+        def call(self, args):
+            return {"value": 5} if "getServiceQuota" in args.token else super().call(args)
+
+    warnings = []
+    monkeypatch.setattr(pulumi.log, "warn", warnings.append)
+    stack, error = run({}, program=lambda: Cluster("trial", **TRIAL, egress="single"), answers=NewAccount())
+    assert (error, warnings, len(stack.of("aws:autoscaling/group:Group"))) == (None, [], 1)
