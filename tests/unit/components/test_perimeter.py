@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 
+from quorate.components.iam_reference import FEATURES, with_tables
 from quorate.layout.cost import LIST_PRICES, Bill, monthly
 from quorate.settings import parse
 from quorate.settings.ways_out import interface_services
@@ -84,11 +85,15 @@ def test_a_key_that_has_nodes_call_a_service_brings_its_endpoint(
     assert services(**keys) ^ services() == differing
 
 
+def test_the_iam_tables_are_up_to_date() -> None:
+    page = (ROOT / "docs/rights.md").read_text()
+    assert page == with_tables(page), "run: make reference"
+
+
 def test_the_page_lists_what_a_boundary_has_to_allow_and_no_more(deploy: Any) -> None:
-    ingress = [{"name": "web", "port": 80}]
-    stack = deploy(flowLogs="cloudwatch", sessionLog="arn:aws:s3:::logs/sessions", ecr=True, ingress=ingress)
+    stack = deploy(**{key: value for _, keys in reversed(FEATURES.values()) for key, value in keys.items()})
     documents = [json.loads(one.inputs["policy"]) for one in stack.of("aws:iam/rolePolicy:RolePolicy")]
-    table = (ROOT / "docs/rights.md").read_text().partition("| Service | Actions |")[2].split("\n\n")[0]
+    table = (ROOT / "docs/rights.md").read_text().partition("generated: boundary")[2].partition("<!--")[0]
     rows = re.findall(r"^\| `(\w+)`.* \| (.*) \|$", table, re.MULTILINE)
 
     listed = {f"{service}:{name}" for service, names in rows for name in re.findall(r"\w+", names)}
