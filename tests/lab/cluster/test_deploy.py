@@ -46,8 +46,8 @@ def deployer(operator: Operator, tmp_path: Path) -> Iterator[Deployer]:
 
 def go_back(deployer: Deployer, command: str) -> None:
     """Runs the command that a deploy has named as its way back."""
-    script, verb, stack, *words = shlex.split(command)
-    assert (script, verb) == ("scripts/cluster", "deploy")
+    program, group, verb, stack, *words = shlex.split(command)
+    assert (program, group, verb) == ("quorate", "cluster", "deploy")
     ended = deployer.deploy(*words, stack=stack)
     assert ended.code == 0, ended.said
 
@@ -55,7 +55,7 @@ def go_back(deployer: Deployer, command: str) -> None:
 def test_the_first_service_of_the_readme_answers_and_each_bad_one_beside_it_is_named(
     deployer: Deployer,
 ) -> None:
-    assert f"scripts/cluster deploy hello {HELLO}" in (REPOSITORY / "README.md").read_text()
+    assert f"cluster deploy hello {HELLO}" in (REPOSITORY / "README.md").read_text()
     broken = deployer.file(
         crashes=deployer.service(script="exit 3", restart_policy=ONCE),
         missing={**deployer.service(restart_policy=ONCE), "image": f"{deployer.image}:no-such-tag"},
@@ -95,7 +95,7 @@ def test_the_first_service_of_the_readme_answers_and_each_bad_one_beside_it_is_n
         ("shop", "services: {web: {image: a, deploy: {replicas: many}}}", "replicas"),
         ("shop", "services: {web: {image: '${TAG:?set TAG}'}}", "set TAG"),
         ("shop", "services: {web: {build: .}}", "has no image"),
-        ("shop", "services: {}", "has no service"),
+        ("shop", "services: {}", "defines no services"),
         ("shop", None, "is no file"),
         ("shop.yaml", "", "is no stack name"),
         ("s" * 41, "", "at most 40"),
@@ -173,8 +173,8 @@ def test_a_check_writes_nothing_and_the_way_back_outlives_swarm_s_own(deployer: 
     checked = deployer.deploy(second, "--check")
 
     assert checked.code == 0, checked.said
-    assert "shop_web is updated: replicas 2 -> 3; command; environment.VERSION\n" in checked.printed
-    assert re.findall(r"The loss of (\S+) would stop 1 of 1 tasks of (\S+)", checked.printed) == [
+    assert "shop_web will be updated: replicas 2 -> 3; command; environment.VERSION\n" in checked.printed
+    assert re.findall(r"An outage of (\S+) would stop 1 of 1 tasks of (\S+)", checked.printed) == [
         ("use1-az2", "shop_db")
     ]
     assert (deployer.tasks(), deployer.configs()) == (before, configs)

@@ -89,7 +89,7 @@ def test_a_node_whose_disk_stays_full_says_so_to_whoever_looks(shared: Witness, 
     program = f"set -a; . /etc/quorate/environment; exec {sys.executable} -m quorate.agent.report_node"
     done = shared.lab.exec(name, ["sh", "-c", f"{program} its disk is 93 % full"])
     assert (done.returncode, done.stderr) == (0, "")
-    assert "says: its disk is 93 % full" in operator.cluster("status").stdout
+    assert "reports: its disk is 93 % full" in operator.cluster("status").stdout
 
 
 @pytest.mark.parametrize("by", ["hand", pytest.param("the stewards", marks=pytest.mark.part("account"))])
@@ -137,8 +137,8 @@ def test_a_drain_goes_on_when_its_command_is_interrupted_and_can_be_cancelled(
         code, said = operator.interrupt("drain", name)
         assert (code, said.splitlines()[-1]) == (
             130,
-            "cluster: interrupted. The request goes on without this command: "
-            "`follow` shows it, `cancel` takes it back",
+            "quorate cluster: interrupted. The request continues. "
+            "Watch it with `quorate cluster follow`, or stop it with `quorate cluster cancel`",
         )
         assert json.loads(operator.cluster("status", "--json").stdout)["request"]["nodes"] == [name]
         cancelled = operator.cluster("cancel")
@@ -269,7 +269,7 @@ def images_of_pool(shared: Witness) -> dict[str, str]:
 
 def test_a_roll_to_an_image_that_does_not_join_costs_no_old_node(shared: Witness, operator: Operator) -> None:
     before = images_of_pool(shared)
-    assert "former image" not in operator.cluster("status").stdout
+    assert "outdated image" not in operator.cluster("status").stdout
     broken = "ami-0bad0bad0bad0bad0"
     break_engine(shared.lab.names.image(broken))
     try:
@@ -292,7 +292,7 @@ def test_a_roll_replaces_a_node_by_one_of_another_image_and_goes_on_after_an_int
     before, mended = images(), "ami-0900d0900d0900d09"
     try:
         shared.lab.deploy({"quorate:workerImage": mended})
-        assert f"{len(before)} nodes of pool general from a former" in operator.cluster("status").stdout
+        assert f"{len(before)} nodes in pool general with an outdated" in operator.cluster("status").stdout
         checked = operator.cluster("roll", "general", "--check")
         assert all(one in checked.stdout for one in before)
         code, said = operator.interrupt("roll", "general", "--bake-time", "2")

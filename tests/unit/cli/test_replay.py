@@ -79,7 +79,7 @@ def test_people_get_each_change_with_its_numbers(replay: Replay) -> None:
         in said
     )
     assert "1 to 6 replicas, 3 changes, 1.80 replica hours (recorded: 1.00), 30 s above the target" in said
-    assert "that are no report, left out: 1" in said
+    assert "invalid lines skipped" in said
 
 
 def test_the_series_of_a_range_query_are_added_by_service(replay: Replay) -> None:
@@ -117,22 +117,22 @@ def test_the_picture_has_load_replicas_and_nodes_at_their_heights(replay: Replay
 @pytest.mark.parametrize(
     ("content", "words", "said"),
     [
-        ("", [], "neither a file of --record nor"),
-        ("[" * 100_000, [], "neither a file of --record nor"),
+        ("", [], "expected a file from --record"),
+        ("[" * 100_000, [], "expected a file from --record"),
         ("[]", [], "no answer to Prometheus's"),
-        ('{"schema": 1}', [], "the load of no service"),
+        ('{"schema": 1}', [], "no service load"),
         ('{"status": "error", "error": "too many points"}', [], "Prometheus said 'too many points'"),
         (QUERY.replace("matrix", "vector"), ["--label", "cpu=50%"], "matrix is needed"),
         (QUERY.replace(str(BEGIN), f"{BEGIN}000"), ["--label", "cpu=50%"], "no time in seconds"),
-        (QUERY, ["--label", "max=9"], "Name it by one --label"),
+        (QUERY, ["--label", "max=9"], "Name it with --label"),
         (QUERY, ["--label", "cpu=50%"], "max is missing"),
-        (RECORD, ["--label", "cpu"], "no KEY=VALUE"),
+        (RECORD, ["--label", "cpu"], "expected KEY=VALUE"),
         (RECORD, ["--label", "cpu=50"], "service web: label quorate.scale.cpu is '50'"),
-        (RECORD, ["--label", "memory=50%"], "no sample of its memory"),
+        (RECORD, ["--label", "memory=50%"], "no memory samples"),
         (RECORD, ["--service", "webb"], "did you mean 'web'"),
-        (RECORD, ["--per-task", "2"], "Leave --per-task out"),
-        (RECORD, ["--per-task", "nan"], "no number"),
-        (RECORD, ["--timeout", "5"], "belongs to --record"),
+        (RECORD, ["--per-task", "2"], "Omit --per-task"),
+        (RECORD, ["--per-task", "nan"], "expected a number"),
+        (RECORD, ["--timeout", "5"], "requires --record"),
     ],
     ids=lambda value: value[:20] if isinstance(value, str) else " ".join(value),
 )

@@ -251,9 +251,7 @@ def _show_revisions(revisions: list[Revision], arguments: argparse.Namespace) ->
             {"revision": one.number, "created": one.created, "converged": one.converged, "images": images}
         )
         if not arguments.json:
-            print(
-                f"{one.number}  {one.created}  {'converged' if one.converged else 'convergence not confirmed'}"
-            )
+            print(f"{one.number}  {one.created}  {'converged' if one.converged else 'not seen to converge'}")
             print("".join(f"    {name}  {image}\n" for name, image in images.items()), end="")
     if arguments.json:
         print(json.dumps(listed))

@@ -26,8 +26,7 @@ EXAMPLES = "quorate cluster follow"
 
 
 def parser() -> Parser:
-    parser = common.new_parser("follow", follow, DESCRIPTION, EXAMPLES)
-    return parser
+    return common.new_parser("follow", follow, DESCRIPTION, EXAMPLES)
 
 
 def run(argv: Sequence[str]) -> int:

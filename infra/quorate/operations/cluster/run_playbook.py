@@ -9,6 +9,7 @@ import shlex
 import shutil
 import sys
 from collections.abc import Callable, Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from importlib.util import find_spec
 from pathlib import Path
@@ -16,7 +17,7 @@ from tempfile import TemporaryDirectory
 from typing import Any
 from urllib.request import getproxies
 
-import yaml
+import yaml  # type: ignore[import-untyped]
 
 from quorate.errors import Failed, QuorateError, Unknown, UsageError
 from quorate.operations.programs import run_logged
@@ -161,11 +162,19 @@ def _command(name: str, folder: Path, check: bool) -> list[str]:
         # On Linux, also stop tasks other than `quorate_request` if this process is killed.
         *(["setpriv", "--pdeathsig=INT"] if shutil.which("setpriv") else []),
         *(sys.executable, "-P", "-m", "ansible_runner", "run", str(folder), "--json", "--omit-env-files"),
-        f"--project-dir={Path.cwd()}",  # keeps relative paths such as AWS_CONFIG_FILE valid
+        f"--project-dir={_working_directory(folder)}",
         f"--playbook={name}.yml",  # required, but not passed to a custom binary
         f"--binary={sys.executable}",
         f"--cmdline={shlex.join([*playbook, '--check'] if check else playbook)}",
     ]
+
+
+def _working_directory(fallback: Path) -> Path:
+    """Stay in the current directory if possible, so that a relative AWS_CONFIG_FILE remains valid."""
+    with suppress(OSError):
+        if os.access(Path.cwd(), os.X_OK):
+            return Path.cwd()
+    return fallback
 
 
 def _environment(folder: Path) -> dict[str, str]:

@@ -99,17 +99,17 @@ def test_the_advice_names_its_hours_its_numbers_and_the_command() -> None:
     arguments = argparse.Namespace(cluster="prod", region=None, hours=3, apply=False, check=False)
 
     assert shown(found, arguments) == [
-        "web, by the 2.1 h from 2027-01-15 06:00 to 08:05 UTC:",
+        "web, based on the 2.1 h from 2027-01-15 06:00 to 08:05 UTC:",
         "  memory: the kernel ended 2 processes of it for memory, the last in the five minutes from 08:00",
-        "  memory of one task: 95th percentile 200 MiB, at most 250 MiB",
+        "  memory per task: 95th percentile 200 MiB, peak 250 MiB",
         "  memory reservation: none -> 240 MiB",
         "  memory limit: 256 MiB -> 384 MiB",
-        "  scripts/cluster docker --cluster prod -- service update "
+        "  quorate cluster docker --cluster prod -- service update "
         "--reserve-memory 240M --limit-memory 384M web",
         "",
-        "Big enough by the 0.1 h from 2027-01-15 06:00 to 06:05 UTC: api",
+        "No change needed, based on the 0.1 h from 2027-01-15 06:00 to 06:05 UTC: api",
         "Not measured in the last 3 h: job",
-        "An update replaces every task. With --apply each new one runs before the old one stops",
+        "An update replaces every task. With --apply, new tasks start before old ones stop",
     ]
     assert found[0].resources == {
         "Limits": {"NanoCPUs": 500_000_000, "MemoryBytes": 384 * MIB, "Pids": 50},
@@ -119,7 +119,7 @@ def test_the_advice_names_its_hours_its_numbers_and_the_command() -> None:
 
 @pytest.mark.parametrize(
     ("words", "said"),
-    [("--hours 25", "nodes store one day"), ("--hours nan", "0.1 to 24"), ("--force", "--apply")],
+    [("--hours 25", "nodes keep one day"), ("--hours nan", "0.1 to 24"), ("--force", "--apply")],
 )
 def test_bad_words_are_refused_before_anybody_is_asked(words: str, said: str) -> None:
     with pytest.raises(UsageError, match=said):

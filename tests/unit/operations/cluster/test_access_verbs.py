@@ -98,7 +98,7 @@ def test_a_plugin_that_would_show_the_token_is_refused(machine: Path, version: s
 
 @pytest.mark.parametrize("words", [["docker"], ["docker", "--"], ["docker", "node", "ls"]])
 def test_docker_without_words_of_its_own_says_where_they_go(words: list[str]) -> None:
-    assert "scripts/cluster docker -- node ls" in refusal(UsageError, *words)
+    assert "quorate cluster docker -- node ls" in refusal(UsageError, *words)
 
 
 def test_a_node_is_found_by_each_of_its_names_and_a_wrong_one_gets_the_nearest() -> None:
@@ -131,7 +131,7 @@ def test_a_context_is_written_once_above_the_operator_s_own_hosts(
     assert own.read_text().startswith("Include ~/.ssh/quorate/*.conf\n")
     written = (machine / ".ssh/quorate/prod.conf").read_text()
     assert "Host prod.quorate\n" in written
-    assert f"scripts/cluster proxy leader --cluster {CLUSTER} --region us-east-1\n" in written
+    assert f"-m quorate cluster proxy leader --cluster {CLUSTER} --region us-east-1\n" in written
 
 
 @pytest.mark.usefixtures("account")
@@ -141,7 +141,7 @@ def test_no_context_is_written_over_another_or_for_a_cluster_that_is_not_there(m
     )
     assert "docker context rm old" in refusal(Refused, "context", "--name", "old")
     for name in ("default", "a b", "../up", ""):
-        assert "Give another by --name" in refusal(UsageError, "context", "--name", name)
+        assert "Choose another with --name" in refusal(UsageError, "context", "--name", name)
     assert "none of its instances runs" in refusal(Unknown, "context", "--cluster", "other")
     assert not (machine / ".ssh").exists()
 

@@ -118,11 +118,11 @@ def test_where_nothing_is_missing_it_shows_each_listener_with_its_service_and_ta
     assert cluster_command.run(["ingress", "--cluster", CLUSTER]) == 0
     assert site.output.readouterr().out.splitlines() == [
         f"web: {balancer['DNSName']}:80/tcp from 203.0.113.0/24",
-        "  port 8080 of the nodes: proxy (host mode)",
-        "  health at port 8404 /health: the health service",
+        "  node port 8080: proxy (host mode)",
+        "  health check on port 8404 /health: the health service",
         f"  targets in {balancer['AvailabilityZones'][0]['ZoneName']}: 2 healthy",
         "",
-        "Nothing is missing.",
+        "No problems found.",
     ]
     assert site.account.writes() == before
 
@@ -169,7 +169,7 @@ def test_a_port_may_be_meant_for_the_nodes_themselves_and_a_service_may_have_no_
     site.specs.append(service("db", 3306))
     site.swarm = replace(site.swarm, without_tasks=("proxy",))
     assert site.gaps("--ignore", "3306") == ["service: proxy publishes 8080/tcp and has no task"]
-    with pytest.raises(UsageError, match="'70000' is no port from 1 to 65535"):
+    with pytest.raises(UsageError, match="'70000': expected a port from 1 to 65535"):
         site.gaps("--ignore", "70000")
 
 

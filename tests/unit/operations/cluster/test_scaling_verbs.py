@@ -127,9 +127,9 @@ def test_status_shows_each_service_pool_note_and_decision_in_a_line(
     leader.at(0, WEB, pools=[POOL], notes=["big needs 12 GiB\033[2J"])
     assert cluster("status", "--scaling") == 0
     first, _, service, pool, _, note, decision = capsys.readouterr().out.splitlines()
-    assert first.startswith("quorate-test, as host-n1 found it ")
-    assert service == f"service web: 3 of 4 replicas run; {WEB.reason}"
-    assert pool == "pool general: 2 of 3 nodes take tasks (2 to 6); one more is on its way"
+    assert first.startswith("quorate-test, reported by host-n1 ")
+    assert service == f"service web: 3 of 4 replicas running; {WEB.reason}"
+    assert pool == "pool general: 2 of 3 nodes schedulable (2 to 6); one more is on its way"
     assert note == "scaling: big needs 12 GiB [2J"
     assert decision.endswith("Z  service web: 2 -> 4 replicas: why")
 
@@ -162,10 +162,10 @@ def test_status_tells_a_cluster_in_which_nothing_scales_from_one_of_which_that_i
     leader: PlayedLeader, capsys: pytest.CaptureFixture[str]
 ) -> None:
     assert cluster("status", "--scaling") == 3
-    assert "nobody leads" in capsys.readouterr().err
+    assert "no leader" in capsys.readouterr().err
     leader.report_cluster()
     assert cluster("status", "--scaling") == 0
-    assert "no service and no pool follows its load" in capsys.readouterr().out
+    assert "no service or pool uses autoscaling" in capsys.readouterr().out
     leader.late = 600
     leader.at(0, WEB)
     assert cluster("status", "--scaling") == 3

@@ -16,7 +16,7 @@ from moto import mock_aws
 
 from quorate.cli.cluster import main as cluster_command
 from quorate.contract.node_reports import NodeReport
-from quorate.contract.reports import Report, ReportedManager
+from quorate.contract.reports import Report, ReportedManager, ReportedWarning
 from quorate.contract.requests import DONE, OPEN, Request, StewardAnswer
 from quorate.contract.round_trips import RoundTrips
 from quorate.errors import Failed, QuorateError, Unknown, UsageError
@@ -157,7 +157,7 @@ def test_cancel_and_follow_without_an_open_request_say_so() -> None:
 @pytest.mark.parametrize(
     ("words", "said"),
     [
-        (("drain", "w1", "--timeout", "0"), "'0' is no time from 1 to 86400 seconds"),
+        (("drain", "w1", "--timeout", "0"), "'0': expected a duration from 1s to 1d"),
         (("drain",), "NODE"),
         (("polish",), "polish"),
     ],
@@ -167,9 +167,34 @@ def test_words_that_cannot_be_used_are_named(words: tuple[str, ...], said: str) 
         cluster(*words)
 
 
-def test_a_cluster_that_is_not_there_is_named_with_what_to_look_at() -> None:
-    with pytest.raises(Unknown, match="This region and account have no such cluster"):
-        cluster_command.run(["follow", "--cluster", "quorate-elsewhere"])
+@pytest.mark.parametrize("command", ["status", "drain w1"])
+def test_a_missing_cluster_error_names_the_region_and_its_clusters(command):
+    launch_pool(boto3.client("ec2", region_name=REGION).register_image(Name="one")["ImageId"])
+    with pytest.raises(Unknown, match=f"other not found in {REGION}. Clusters in this region: {CLUSTER}"):
+        cluster_command.run([*command.split(), "--cluster", "other"])
+
+
+def test_status_prints_warnings_without_changing_its_exit_code(capsys):
+    warning = ReportedWarning("local_data", "db", "volume db\x1b[2J exists on one disk only")
+    table().write_report(replace(report(10, 3), warnings=(warning,)))
+    assert cluster("status") == 0
+    assert r"warning: volume db\x1b[2J exists on one disk only" in capsys.readouterr().out
+    assert cluster("status", "--json") == 0
+    assert [one["code"] for one in json.loads(capsys.readouterr().out)["warnings"]] == ["local_data"]
+
+
+@pytest.mark.parametrize("name", ["rebalance", "level"])
+def test_rebalance_sends_the_request_kind_that_older_stewards_know(name):
+    with steward(done) as seen:
+        assert cluster(name, "web", "--timeout", "1h30m") == 0
+    assert [(one.kind, one.services, one.seconds) for one in seen] == [("level", ("web",), 5400)]
+
+
+def test_cancel_with_check_leaves_the_request_active(capsys):
+    request, _ = follow.submit(RequestTable(CLUSTER, REGION), Request("first", "drain", ("w1",)))
+    assert cluster("cancel", "--check") == 0
+    assert "would cancel drain of w1" in capsys.readouterr().out
+    assert table().read_asked().request == request
 
 
 def report(seconds_ago: float, reachable: int) -> Report:
@@ -226,7 +251,7 @@ def test_nodes_that_their_group_would_launch_otherwise_now_are_named(
 
     launch_by(template, "3", "resolve:ssm:/quorate/gone")
     assert cluster("status") == 0
-    assert "is not known: /quorate/gone" in capsys.readouterr().out
+    assert "outdated nodes: /quorate/gone" in capsys.readouterr().out
 
 
 def test_round_trips_that_a_worker_reports_are_not_believed() -> None:
@@ -253,7 +278,7 @@ def test_what_a_node_says_of_its_disk_is_shown_for_two_hours(capsys: pytest.Capt
     table().write_node_report(item, NodeReport(time.time() - 3600, "its disk is 93 % full", 7, 60))
     table().write_round_trips(item, RoundTrips(time.time(), "z0", {"z1": 1, "z2": 1}))
     cluster("status")
-    assert f"{instance} says: its disk is 93 % full (60 min ago)" in capsys.readouterr().out
+    assert f"{instance} reports: its disk is 93 % full (60 min ago)" in capsys.readouterr().out
     table().write_node_report(item, NodeReport(time.time() - 3 * 3600, "its disk is 93 % full", 7, 60))
     cluster("status")
     assert "its disk" not in capsys.readouterr().out
@@ -265,8 +290,8 @@ def test_what_a_node_says_of_its_disk_is_shown_for_two_hours(capsys: pytest.Capt
         (None, 0, 3, "no leader has reported yet"),
         (10, 3, 0, ""),
         (-30, 3, 0, ""),  # the leader's clock is half a minute ahead
-        (10, 2, 1, "m2 does not answer"),
-        (1000, 3, 3, "the last report is 17 min old: nobody leads"),
+        (10, 2, 1, "m2 is unreachable"),
+        (1000, 3, 3, "the last report is 17 min old: the swarm has no leader"),
     ],
 )
 def test_a_state_is_shown_as_old_as_it_is_and_an_old_one_is_no_answer(

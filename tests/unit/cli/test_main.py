@@ -1,0 +1,168 @@
+"""The `quorate` command tree: help, versions, common options, completion and lazy imports."""
+
+import argparse
+import os
+import shlex
+import subprocess
+import sys
+
+import pytest
+
+from quorate import __version__
+from quorate.cli import lab_extra, main, output
+from quorate.errors import Failed, UsageError
+from quorate.operations.cluster import run_playbook
+from quorate.resources import source_checkout
+
+
+def walk(parser, path=()):
+    yield path, parser
+    for action in parser._actions:
+        if isinstance(action, argparse._SubParsersAction):
+            for name, child in action.choices.items():
+                yield from walk(child, (*path, name))
+
+
+@pytest.fixture(scope="module")
+def commands():
+    return dict(walk(main.parser()))
+
+
+@pytest.fixture
+def printed(capsys):
+    def run(*argv):
+        try:
+            code = main.run(argv)
+        except SystemExit as end:
+            code = end.code
+        assert code == 0
+        return capsys.readouterr().out
+
+    return run
+
+
+def test_every_command_has_a_version_and_an_example(commands, printed):
+    for path in (one for one in commands if len(one) <= 2):
+        assert printed(*path, "--version") == f"quorate {__version__}\n", path
+        assert "quor" in printed(*path, "--help").partition("examples:")[2], path
+
+
+def test_the_examples_of_cluster_commands_are_valid(commands):
+    lines = [line for one in commands.values() for line in (one.epilog or "").splitlines()]
+    examples = [shlex.split(line.split(" -- ")[0]) for line in lines if line.startswith("  quorate cluster ")]
+    assert len(examples) > 30
+    for _, _, *argv in examples:
+        options, (name, *rest) = main.split_common_options(argv)
+        commands["cluster", name].parse_args([*options, *rest])
+
+
+def test_help_is_a_command(printed):
+    assert printed("cluster", "help") == printed("cluster", "--help")
+    assert printed("help", "cluster", "drain") == printed("cluster", "drain", "--help")
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "cluster drain w1 --cluster status --region eu-west-1 --check",
+        "cluster --cluster status --check drain w1 --region eu-west-1",
+        "--region=eu-west-1 --check cluster --cluster status drain w1",
+    ],
+)
+def test_common_options_may_come_before_or_after_the_subcommand(line, monkeypatch):
+    calls = []
+
+    def record(name, variables, *, check, **_):
+        calls.append((name, variables["nodes"], variables["cluster"], variables["region"], check))
+        return None, None
+
+    monkeypatch.setattr(run_playbook, "run_playbook", record)
+    assert main.run(line.split()) == 0
+    assert calls == [("drain", ["w1"], "status", "eu-west-1", True)]
+
+
+@pytest.mark.parametrize(
+    ("line", "message"),
+    [
+        ("clutser", "did you mean 'cluster'"),
+        ("cluster --clustr x status", "did you mean '--cluster'"),
+        ("cluster --check docker -- stack rm shop", "unrecognized arguments: --check"),
+        ("cluster roll general --delete-volumes=", "expected a volume name"),
+        ("cluster drain w1 --timeout 10x", "'10x': expected a duration from 1s to 1d"),
+    ],
+)
+def test_usage_errors(line, message):
+    with pytest.raises(UsageError, match=message):
+        main.run(line.split())
+
+
+@pytest.mark.parametrize("script", ["quorate", "cluster", "stack", "build-image", "lab", "quorum-layout"])
+def test_scripts_run_from_any_directory(script, tmp_path):
+    command = [source_checkout() / "scripts" / script, "--version"]
+    assert subprocess.check_output(command, cwd=tmp_path, text=True) == f"quorate {__version__}\n"
+
+
+@pytest.mark.parametrize("line", ["--help", "cluster drain --help", "layout check 2,2,1"])
+def test_only_the_selected_subcommand_is_imported(line):
+    code = "import atexit, sys; atexit.register(lambda: print(*sys.modules)); import quorate.cli.main as m; m.main()"
+    loaded = set(subprocess.check_output([sys.executable, "-c", code, *line.split()], text=True).split())
+    assert "quorate.cli.main" in loaded
+    assert not loaded & {"botocore", "yaml", "shtab", "quorate_lab", "quorate.cli.cluster.roll"}
+
+
+@pytest.mark.parametrize(
+    ("typed", "expected"),
+    [
+        ("clu", "cluster"),
+        ("cluster reb", "rebalance"),
+        ("cluster roll --del", "--delete-volumes"),
+        ("cluster deploy shop sh", "shop.yaml"),
+        ("layout plan --survive 2", "2-zones"),
+    ],
+)
+def test_bash_completion(typed, expected, printed, tmp_path):
+    (tmp_path / "shop.yaml").touch()
+    script = printed("completion", "bash")
+    script += f"COMP_WORDS=(quorate {typed}); COMP_CWORD={len(typed.split())}; _shtab_quorate\n"
+    script += 'echo "${COMPREPLY[@]}"'
+    assert subprocess.check_output(["bash"], input=script, cwd=tmp_path, text=True).strip() == expected
+
+
+def test_without_the_lab_extra_only_the_lab_fails(monkeypatch, printed):
+    monkeypatch.setattr(lab_extra, "REQUIRED", ["no_such_package"])
+    with pytest.raises(Failed, match=r"quorate-swarm\[lab\]"):
+        main.run(["lab", "up"])
+    assert "not installed" in printed("lab", "--help")
+    assert "rebalance" in printed("completion", "fish")
+
+
+@pytest.mark.parametrize(
+    ("line", "variables", "message"),
+    [
+        (
+            "image prune --region us-east-1",
+            {"AWS_PROFILE": "nope"},
+            "(nope) could not be found. Set AWS_PROFILE",
+        ),
+        ("cluster status --cluster abc --region us-east-1", {}, "no AWS credentials found"),
+        ("cluster status --cluster abc", {}, "no AWS region is set"),
+    ],
+)
+def test_aws_setup_errors_name_the_fix(line, variables, message, tmp_path):
+    isolated = {"AWS_EC2_METADATA_DISABLED": "true", "AWS_ENDPOINT_URL": "http://127.0.0.1:9"}
+    env = {"PATH": os.defpath, "HOME": str(tmp_path), **isolated, **variables}
+    command = [sys.executable, "-m", "quorate", *line.split()]
+    done = subprocess.run(command, cwd=tmp_path, env=env, capture_output=True, text=True, check=False)
+    assert (done.returncode, len(done.stderr.splitlines())) == (3, 1)
+    assert message in done.stderr
+
+
+@pytest.mark.parametrize(
+    ("term", "no_color", "color"), [("xterm", "", True), ("dumb", "", False), ("xterm", "1", False)]
+)
+def test_color_requires_a_capable_terminal(term, no_color, color, monkeypatch):
+    monkeypatch.setenv("TERM", term)
+    monkeypatch.setenv("NO_COLOR", no_color)
+    controller, device = os.openpty()
+    with os.fdopen(controller), os.fdopen(device, "w") as terminal:
+        assert output.use_color(terminal) is color

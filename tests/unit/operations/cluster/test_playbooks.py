@@ -1,0 +1,150 @@
+"""Commands run through real Ansible, with `run_task` replaced by a function that records its arguments."""
+
+import json
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from quorate.errors import UsageError
+from quorate.operations.cluster import run_playbook
+from quorate.operations.cluster.node_ssh import proxy_command
+from quorate.resources import resource_path
+
+TEMPLATE = "{{ 6*7 }}{{ lookup('pipe', 'echo > $HOME/evaluated') }}"
+NAMES = [
+    TEMPLATE,
+    "{% if",
+    "$(echo > $HOME/evaluated)",
+    "no",
+    "010",
+    "null",
+    "a,b",
+    "[1]",
+    "a\nb: 'c",
+    "\x1b[K🐳",
+]
+RECORDER = """\
+import json, pathlib, sys, time, types
+
+def run_task(say, **options):
+    with (pathlib.Path.home() / "calls").open("a") as calls:
+        print(json.dumps(options), file=calls, flush=True)
+        if options["pool"] == "endless":
+            time.sleep(300)
+    services = [{"service": name} for name in options["nodes"]]
+    say(" ".join(["started", *options["nodes"]]))
+    return {"exit_code": 0, "msg": "done", "forecast": {"services": services}}
+
+sys.modules["quorate.operations.cluster.playbook_task"] = types.SimpleNamespace(run_task=run_task)
+"""
+COMMAND = [sys.executable, "-m", "quorate", "cluster", "--cluster", "abc", "--region", "us-east-1", "--json"]
+
+
+@pytest.fixture
+def environment(tmp_path):
+    """A minimal environment: no UTF-8 locale, and neither the virtual environment nor setpriv on PATH."""
+    (tmp_path / "sitecustomize.py").write_text(RECORDER)
+    (tmp_path / "env").symlink_to("/usr/bin/env")
+    isolated = {"AWS_EC2_METADATA_DISABLED": "true", "AWS_ENDPOINT_URL": "http://127.0.0.1:9"}
+    return {
+        **dict.fromkeys(["HOME", "PATH", "PYTHONPATH", "TMPDIR"], str(tmp_path)),
+        "LC_ALL": "C",
+        **isolated,
+    }
+
+
+@pytest.fixture
+def cluster(tmp_path, environment):
+    def run(*argv):
+        done = subprocess.run([*COMMAND, *argv], env=environment, capture_output=True, text=True, check=False)
+        assert done.returncode == 0, done.stderr
+        assert not (tmp_path / "evaluated").exists()
+        assert "\x1b" not in done.stderr
+        return [json.loads(line) for line in (tmp_path / "calls").read_text().splitlines()], json.loads(
+            done.stdout
+        )
+
+    return run
+
+
+def test_node_names_and_results_are_not_templated(cluster):
+    [options], result = cluster("drain", *NAMES, "--check")
+    assert (options["nodes"], options["check"]) == (NAMES, True)
+    assert [one["service"] for one in result["services"]] == NAMES
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("argv", "expected"),
+    [
+        (["undrain", *NAMES], [{"nodes": NAMES, "check": False}]),
+        (["level", *NAMES], [{"kind": "level", "services": NAMES}]),
+        (["scale", f"{TEMPLATE}=0", "--interrupt"], [{"pool": TEMPLATE, "delete_volumes": None}]),
+        (
+            ["scale", "no=1", "--delete-volumes", "--rebalance"],
+            [{"pool": "no", "delete_volumes": []}, {"kind": "level"}],
+        ),
+        (["scale", "a=1", "--delete-volumes", *NAMES], [{"delete_volumes": NAMES}]),
+        (
+            ["roll", "a", "--window", TEMPLATE, "--only", *NAMES, "--delete-volumes"],
+            [{"window": TEMPLATE, "only": NAMES, "delete_volumes": []}],
+        ),
+        (
+            ["roll", "a", "--force", "--delete-volumes", "x", "--delete-volumes", "y"],
+            [{"force": True, "delete_volumes": ["x", "y"]}],
+        ),
+    ],
+)
+def test_options_reach_the_task_unchanged(cluster, argv, expected):
+    calls, _ = cluster(*argv)
+    assert [{key: call[key] for key in keys} for call, keys in zip(calls, expected, strict=True)] == expected
+
+
+@pytest.mark.slow
+@pytest.mark.timeout(120)
+def test_the_task_stops_when_the_command_is_killed(environment, tmp_path):
+    os.mkfifo(tmp_path / "calls")
+    with (
+        subprocess.Popen([*COMMAND, "roll", "endless"], env=environment) as command,
+        (tmp_path / "calls").open() as task,
+    ):
+        assert task.readline()
+        command.kill()
+        assert task.read() == ""  # returns when the task's process exits
+
+
+@pytest.mark.slow
+def test_the_status_playbook_does_not_expand_variables(environment):
+    playbook = resource_path("ansible/playbooks/status.yml")
+    command = [Path(sys.executable).with_name("ansible-playbook"), playbook, "-e", "cluster=$HOME"]
+    env = {**environment, "PATH": os.defpath, "LC_ALL": "C.UTF-8"}
+    done = subprocess.run(command, env=env, input="", capture_output=True, text=True, check=False)
+    assert "invalid cluster name '$HOME'" in done.stdout
+
+
+@pytest.mark.parametrize("names", [[], [""], None])
+def test_an_empty_volume_list_in_a_playbook_is_not_consent(names):
+    assert run_playbook.task_options({"kind": "scale", "delete_volumes": names})["delete_volumes"] is None
+
+
+def test_an_argument_that_is_not_utf8_is_a_usage_error():
+    with pytest.raises(UsageError, match="expected UTF-8"):
+        run_playbook.run_playbook("drain", {"nodes": ["\udcff"]}, check=True, verbose=False, say=print)
+
+
+@pytest.mark.parametrize(
+    ("proxies", "expected"), [({}, {"no_proxy": "*"}), ({"https": "http://p"}, {"https_proxy": "http://p"})]
+)
+def test_on_macos_proxies_are_resolved_before_ansible_forks(proxies, expected, monkeypatch, tmp_path):
+    monkeypatch.setattr(sys, "platform", "darwin")
+    monkeypatch.setattr(run_playbook, "getproxies", lambda: proxies)
+    assert expected.items() <= run_playbook._environment(tmp_path).items()
+
+
+def test_a_value_cannot_add_an_ssh_directive_or_a_shell_command():
+    assert proxy_command(["env", "AWS_PROFILE=$(id) %h"]) == "env 'AWS_PROFILE=$(id) %%h'"
+    with pytest.raises(UsageError, match="control characters"):
+        proxy_command(["env", "AWS_PROFILE=a\nUser root"])
