@@ -92,7 +92,7 @@ def test_plan_names_the_cheapest_that_does_where_none_here_does():
     assert ran.returncode == 1
     assert "no spread of 5 managers over 2 zones survives the loss of any one zone" in ran.stderr
     said = " ".join(ran.stdout.split())
-    assert "the cheapest that survives the loss of any one zone: 3 over 3 (1,1,1), 151.30 USD a month" in said
+    assert "the cheapest that survives the loss of any one zone: 3 over 3 (1,1,1), 162.25 USD a month" in said
 
 
 def test_move_answers_in_the_keys_that_scripts_rely_on():

@@ -30,7 +30,7 @@ zones lost  1: survived 3 of 3   2: survived 0 of 3   3: survived 0 of 1
 fails with  a+b, a+c, b+c
 no quorum   4.27e-06 of the time (2 min 14 s a year)
 durable     every write through 2 nodes or 1 zone destroyed
-cost        186.47 USD a month (t3.small, egress per-zone, us-east-1, prices of
+cost        197.42 USD a month (t3.small, egress per-zone, us-east-1, prices of
             2026-06-17)
 """,
     ),
@@ -45,7 +45,7 @@ zones lost  1: survived 1 of 2   2: survived 0 of 1
 fails with  a
 no quorum   0.000103 of the time (54 min 1 s a year)
 durable     every write through 2 nodes or no zone destroyed
-cost        153.62 USD a month (t3.small, egress per-zone, us-east-1, prices of
+cost        160.92 USD a month (t3.small, egress per-zone, us-east-1, prices of
             2026-06-17)
 advice      no spread of 5 over 2 survives the loss of any one zone: use 5 over
             3 (2,2,1) or 5 over 4 (2,1,1,1) or 3 over 3 (1,1,1)

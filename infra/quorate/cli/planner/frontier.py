@@ -29,9 +29,9 @@ EXAMPLES: tuple[tuple[str, str], ...] = (
 1,1,1,0,0 is the cheapest that survives the loss of any one zone.
 
 layout     goal   tolerates                               no quorum  USD/month
-1,1,1,0,0  holds  1 node, or 1 zone                       7.77e-05      151.30
-2,2,1,0,0  holds  2 nodes, or 1 zone                      4.27e-06      186.47
-1,1,1,1,1  holds  2 nodes, 2 zones, or 1 zone and 1 node  1.32e-06      252.17
+1,1,1,0,0  holds  1 node, or 1 zone                       7.77e-05      162.25
+2,2,1,0,0  holds  2 nodes, or 1 zone                      4.27e-06      197.42
+1,1,1,1,1  holds  2 nodes, 2 zones, or 1 zone and 1 node  1.32e-06      270.42
 prices of 2026-06-17, us-east-1
 """,
     ),

@@ -36,9 +36,9 @@ EXAMPLES: tuple[tuple[str, str], ...] = (
 Best: 2,2,1 keeps its quorum through the loss of any one zone.
 
 layout  goal   tolerates            no quorum  USD/month
-2,2,1   holds  2 nodes, or 1 zone   4.27e-06   186.47
-3,1,1   fails  2 nodes, or no zone  0.000101   186.47
-3,2,0   fails  2 nodes, or no zone  0.000103   186.47
+2,2,1   holds  2 nodes, or 1 zone   4.27e-06   197.42
+3,1,1   fails  2 nodes, or no zone  0.000101   197.42
+3,2,0   fails  2 nodes, or no zone  0.000103   197.42
 ties: more zones tolerated, fewer managers, then the fuller zones first; prices
   of 2026-06-17, us-east-1
 """,
@@ -49,9 +49,9 @@ ties: more zones tolerated, fewer managers, then the fuller zones first; prices
 Best: 1,1,1 keeps its quorum through the loss of any one zone.
 
 layout  goal   tolerates           no quorum  USD/month
-1,1,1   holds  1 node, or 1 zone   7.77e-05   151.30
-2,2,1   holds  2 nodes, or 1 zone  4.27e-06   186.47
-2,2,2   holds  2 nodes, or 1 zone  8.46e-06   204.05
+1,1,1   holds  1 node, or 1 zone   7.77e-05   162.25
+2,2,1   holds  2 nodes, or 1 zone  4.27e-06   197.42
+2,2,2   holds  2 nodes, or 1 zone  8.46e-06   215.00
 ties: more zones tolerated, fewer managers, then the fuller zones first; prices
   of 2026-06-17, us-east-1
 """,
@@ -62,8 +62,8 @@ ties: more zones tolerated, fewer managers, then the fuller zones first; prices
 Best: 1,2,2 keeps its quorum through the loss of any one zone.
 
 layout  goal   tolerates           no quorum  USD/month
-1,2,2   holds  2 nodes, or 1 zone  7.68e-06   186.47
-2,2,1   holds  2 nodes, or 1 zone  0.000154   186.47
+1,2,2   holds  2 nodes, or 1 zone  7.68e-06   197.42
+2,2,1   holds  2 nodes, or 1 zone  0.000154   197.42
 ties: more zones tolerated, fewer managers, then the fuller zones first; prices
   of 2026-06-17, us-east-1
 """,
