@@ -39,10 +39,10 @@ class Stack:
     def cluster(self) -> str:
         """The cluster's name. Raises UsageError if the configuration does not describe a cluster."""
         keys = {*self.config, *self.defaults}
-        if any(key.startswith(f"{NAMESPACE}:") for key in keys):
+        if f"{self.project}:zones" in keys and f"{NAMESPACE}:zones" not in keys:
+            namespace = self.project  # as in `settings.config_namespace`, which is slow to import
+        elif any(key.startswith(f"{NAMESPACE}:") for key in keys):
             namespace = NAMESPACE
-        elif f"{self.project}:zones" in keys:
-            namespace = self.project
         else:
             raise UsageError(f"{self.file} has no `{NAMESPACE}:` settings. Name the cluster with --cluster")
         return self._string(f"{namespace}:cluster") or f"{self.project}-{self.name}"

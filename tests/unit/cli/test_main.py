@@ -104,7 +104,8 @@ def test_scripts_run_from_any_directory(script, tmp_path):
 
 @pytest.mark.parametrize("line", ["--help", "cluster drain --help", "layout check 2,2,1"])
 def test_only_the_selected_subcommand_is_imported(line):
-    code = "import atexit, sys; atexit.register(lambda: print(*sys.modules)); import quorate.cli.main as m; m.main()"
+    code = "import atexit, sys; atexit.register(lambda: print(*sys.modules))"
+    code += "; import quorate.cli.main as m; m.main()"
     loaded = set(subprocess.check_output([sys.executable, "-c", code, *line.split()], text=True).split())
     assert "quorate.cli.main" in loaded
     assert not loaded & {"botocore", "yaml", "shtab", "quorate_lab", "quorate.cli.cluster.roll"}

@@ -176,6 +176,7 @@ def _approve(preview: DeployPreview, arguments: argparse.Namespace) -> None:
         for zone, short in preview.zone_loss.items()
         for one in short
     ]
+    lines += [f"warning: {warning}" for warning in preview.warnings]
     print(*map(printable, lines), sep="\n", file=sys.stderr if arguments.json else sys.stdout, flush=True)
     if preview.unplaced and not arguments.force:
         raise Failed(
@@ -237,6 +238,7 @@ def _document(
         "services": [asdict(progress) for progress in outcome.services],
         "former_revision": outcome.former and outcome.former.number,
         "way_back": back,
+        "warnings": preview and list(preview.warnings),
     }
 
 

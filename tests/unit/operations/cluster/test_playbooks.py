@@ -113,6 +113,7 @@ def test_the_task_stops_when_the_command_is_killed(environment, tmp_path):
     ):
         assert task.readline()
         command.kill()
+        command.wait()
         assert task.read() == ""  # returns when the task's process exits
 
 
