@@ -11,6 +11,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import asdict, dataclass, field
 from typing import Any
 
+from quorate.contract.numbers import finite
 from quorate.contract.requests import MOST_CHARACTERS, SCHEMA, read_document
 from quorate.errors import Unknown
 
@@ -135,7 +136,7 @@ def read_report(document: str) -> Report:
     try:
         fragile = raw["fragile"]
         return Report(
-            at=float(raw["at"]),
+            at=finite(raw["at"]),
             cluster_id=str(raw["cluster_id"]),
             leader=str(raw["leader"]),
             epoch=int(raw["epoch"]),
@@ -154,7 +155,7 @@ def read_report(document: str) -> Report:
             notes=tuple(map(str, raw["notes"])),
             troubles=tuple(map(str, raw["troubles"])),
             fragile=FragileServices(
-                float(fragile["at"]),
+                finite(fragile["at"]),
                 tuple(map(str, fragile["one_replica"])),
                 tuple(map(str, fragile["one_zone"])),
             ),

@@ -15,6 +15,7 @@ from dataclasses import replace
 
 from quorate.agent.steward.actions import Decision, Draft, Memory
 from quorate.agent.steward.autoscale.scale_pools import note_silence, scale_pools
+from quorate.agent.steward.data.pool_marks import with_pool_marks
 from quorate.agent.steward.data.warnings import warn_about_data
 from quorate.agent.steward.dissolve import being_deleted, dissolve, note_closing_slots
 from quorate.agent.steward.drain_leaving_nodes import (
@@ -128,6 +129,8 @@ def decide_workload(snapshot: Snapshot, draft: Draft) -> None:
         # A forecast or a scale-in would treat every node as empty.
         snapshot = replace(snapshot, occupancy=None, demand=None)
         draft.look_within(UNKNOWN_WORKLOAD_SECONDS)
+    with draft.isolated("pool volume patterns"):
+        snapshot = with_pool_marks(snapshot)
     view = ClusterView(snapshot, plan, groups)
     moves = Moves(view, draft)
 

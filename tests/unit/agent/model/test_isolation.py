@@ -5,12 +5,14 @@ from contextlib import closing
 import pytest
 
 from quorate.agent.steward import apply, decide, leader, read_workload, report
+from quorate.agent.steward.observe import Observer
 from quorate.contract.items import DOCUMENT, FORECAST_ITEM, REPORT_ITEM
 from quorate.contract.reports import read_report
 from quorate.errors import Unknown
 
+from . import traces
 from .gateways import ModelAws, ModelEngine
-from .processes import InjectedBug
+from .processes import InjectedBug, Violation
 from .world import World
 
 
@@ -189,3 +191,43 @@ def test_a_failing_write_backs_off_and_recovers(world, monkeypatch, failing):
     assert 5 < raft_entries < 30
     monkeypatch.undo()
     world.do(do="expect whole", seconds=35)
+
+
+def test_a_slow_workload_read_does_not_delay_every_step_of_a_repair(world, monkeypatch):
+    read = read_workload.WorkloadReader.read
+    monkeypatch.setattr(read_workload.WorkloadReader, "read", lambda *a: world.clock.sleep(30) or read(*a))
+    assert_replaces_a_manager(world)
+
+
+def test_one_failed_request_to_replace_a_hung_manager_is_retried(world, monkeypatch):
+    mark, attempts = ModelAws.mark_unhealthy, []
+
+    def fail_once(aws, instance):
+        attempts.append(instance)
+        if len(attempts) == 1:
+            raise Unknown("timed out")
+        mark(aws, instance)
+
+    monkeypatch.setattr(ModelAws, "mark_unhealthy", fail_once)
+    hung = follower(world)
+    hung.powered = False
+    wait_until(world, lambda: not world.cloud.instances[hung.instance].stays, 260)
+    assert attempts == [hung.instance] * 2
+
+
+def test_the_model_detects_a_membership_poll_that_reads_tasks(world, monkeypatch):
+    monkeypatch.setattr(Observer, "_token_published", lambda observer, _: observer.engine.tasks())
+    with pytest.raises(Violation, match="the poll for membership reads tasks"):
+        world.pass_by(20)
+
+
+def test_the_model_detects_a_workload_fault_that_stops_repair(world, monkeypatch):
+    repair = leader.Leader._repair_membership
+    monkeypatch.setattr(
+        leader.Leader, "_repair_membership", lambda *a: not world.workload_faults and repair(*a)
+    )
+    monkeypatch.setattr(traces, "HEALING_SECONDS", 120)
+    world.do(do="workload fault", listing="tasks", kind="error")
+    world.do(do="terminate", where=follower(world).instance)
+    with pytest.raises(AssertionError, match="a workload fault stops membership repair"):
+        traces.heal(world)

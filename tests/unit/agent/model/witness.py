@@ -21,6 +21,7 @@ from quorate.contract.hook_times import DRAIN_SECONDS
 from .cloud import CLUSTER
 from .processes import Process, Violation
 from .raft import Node, Swarm
+from .replacement_law import ReplacementLaw
 
 if TYPE_CHECKING:
     from .world import World
@@ -154,6 +155,7 @@ class Witness:
     changes: int = 0
     listed: dict[str, float] = field(default_factory=dict)  # when AWS last listed an instance that asked
     handovers: list[float] = field(default_factory=list)
+    replacements: ReplacementLaw = field(default_factory=ReplacementLaw)
 
     @property
     def _process(self) -> Process | None:
@@ -186,6 +188,8 @@ class Witness:
         """Note a call that has taken effect, whatever answer the caller gets."""
         if operation == "put_item":
             self._wrote(arguments["Item"])
+        if operation == "set_instance_health" and not self.record.held:
+            self.replacements.marked(self.world, arguments["InstanceId"])
         if operation == "describe_auto_scaling_groups":
             own = self.world.running_host().instance
             if any(line["InstanceId"] == own for g in answer["AutoScalingGroups"] for line in g["Instances"]):

@@ -14,6 +14,7 @@ from functools import cached_property
 from quorate.agent.steward.view import Assignment, ClusterView
 from quorate.contract.labels import INGRESS_IN, LABEL_INGRESS, LABEL_INGRESS_LEFT
 from quorate.contract.listeners import PlannedListener
+from quorate.contract.numbers import finite
 from quorate.contract.plan import Plan
 from quorate.swarm.ingress_state import DEREGISTERED, HEALTHY, INITIAL
 from quorate.swarm.snapshot import Node
@@ -44,7 +45,7 @@ def left_at(node: Node) -> float | None:
     if has_label(node) or LABEL_INGRESS_LEFT not in node.labels:
         return None
     try:
-        return float(int(node.labels[LABEL_INGRESS_LEFT]))
+        return finite(int(node.labels[LABEL_INGRESS_LEFT]))
     except ValueError:
         return None
 
