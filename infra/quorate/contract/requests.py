@@ -13,6 +13,7 @@ from dataclasses import asdict, dataclass, field
 from enum import StrEnum
 from typing import Any
 
+from quorate.contract.numbers import finite
 from quorate.errors import Refused, Unknown
 
 SCHEMA = 1
@@ -174,7 +175,7 @@ def read_request(document: str) -> Request:
             nodes=_texts(raw.get("nodes", ())),
             by=str(raw.get("by", "")),
             at=str(raw.get("at", "")),
-            seconds=float(raw.get("seconds", Request.seconds)),
+            seconds=finite(raw.get("seconds", Request.seconds)),
             interrupt=raw.get("interrupt") is True,
             force=raw.get("force") is True,
             cancel=raw.get("cancel") is True,
@@ -197,7 +198,7 @@ def read_answer(document: str) -> StewardAnswer:
         return StewardAnswer(
             request=str(raw["request"]),
             state=str(raw["state"]),
-            until=float(raw["until"]),
+            until=finite(raw["until"]),
             nodes=_texts(raw["nodes"]),
             reason=str(raw["reason"]),
             events=tuple(ProgressEvent(str(e["at"]), str(e["about"]), str(e["text"])) for e in raw["events"]),
@@ -208,7 +209,7 @@ def read_answer(document: str) -> StewardAnswer:
             code=str(raw.get("code", "")),
             counts={str(service): int(count) for service, count in raw.get("counts", {}).items()},
             stuck=_texts(raw.get("stuck", ())),
-            rollback_until=float(raw.get("rollback_until", 0.0)),
+            rollback_until=finite(raw.get("rollback_until", 0.0)),
         )
     except (AttributeError, KeyError, OverflowError, TypeError, ValueError) as error:
         raise Unknown(

@@ -34,6 +34,7 @@ from quorate.agent.steward.ingress.targets_view import TARGET_LOOK_SECONDS, Targ
 from quorate.agent.steward.login_rules import lies_in
 from quorate.agent.steward.view import ClusterView
 from quorate.contract.labels import LABEL_DRAIN_UNTIL
+from quorate.contract.numbers import finite
 from quorate.swarm.ingress_state import serves_on_its_node
 from quorate.swarm.services import (
     HALTED,
@@ -323,7 +324,7 @@ def drain_until(node: Node) -> float | None:
     None for any other node: a person may have made it active again, and the label of then is still there.
     """
     try:
-        return float(node.labels[LABEL_DRAIN_UNTIL]) if _is_being_left(node) else None
+        return finite(node.labels[LABEL_DRAIN_UNTIL]) if _is_being_left(node) else None
     except ValueError:
         return None
 
