@@ -22,7 +22,7 @@ CONFIG = {
     "quorate:survive": "none",
     "quorate:workers": json.dumps([{"name": "general", "min": 1, "max": 5, "instanceTypes": ["t3.small"]}]),
 }
-IMAGES = (f"ami-0900d0900d0900d{number:02}" for number in itertools.count())
+IMAGES = itertools.cycle(["ami-0900d0900d0900d09", "ami-785db401"])
 
 
 class Pool:

@@ -33,7 +33,13 @@ def check_termination(view: ClusterView, check: Request, draft: Draft) -> DrainF
     by_instance = {one: gate.check(one, delete_volumes=check.delete_volumes) for one in check.nodes}
     if any(verdict.pending for verdict in by_instance.values()):
         return None
-    chosen = _choose(view, check, by_instance)
+    try:
+        chosen = _choose(view, check, by_instance)
+    except Refused as shortage:
+        blocked = [verdict for verdict in by_instance.values() if verdict.refused]
+        unavoidable = blocked if len(by_instance) - len(blocked) < check.count else []
+        code, refused = summarize([*gate_refusals(unavoidable), shortage])
+        return DrainForecast(check.id, refused, code=code if unavoidable else ReasonCode.NO_CAPACITY)
     verdicts, nodes = [by_instance[one] for one in chosen], [node for node in chosen.values() if node]
     forecast, refusals = DrainForecast(check.id), list[Refused]()
     if check.kind == ROLL:
@@ -117,10 +123,7 @@ def _choose(view: ClusterView, check: Request, verdicts: Mapping[str, Verdict]) 
     if check.kind != SCALE_IN:
         nodes = {node.instance: node for node in view.snapshot.nodes if not node.down}
         return {instance: nodes.get(instance) for instance in check.nodes}
-    try:
-        return choose_instances(view.snapshot, check, verdicts)
-    except Refused as no:
-        raise RequestRefused(ReasonCode.NO_CAPACITY, no.given, no.bound, no.reason, no.next_step) from no
+    return choose_instances(view.snapshot, check, verdicts)
 
 
 def _replica_refusals(

@@ -197,7 +197,12 @@ def _drain(
     answer = _with(view, answer, {node.hostname_or_id: reason or EMPTY for node, reason in waits})
     if any(reason for _, reason in waits) or not view.snapshot.workload_known:
         return answer
-    return _with(view, answer, short) if short else replace(answer, state=DONE)
+    mentioned = {event.about for event in answer.events}
+    counted = (one.name for one in view.snapshot.workload.services if one.id in answer.counts)
+    answer = _with(
+        view, answer, {name: "is back at its count" for name in counted if name in mentioned} | short
+    )
+    return answer if short else replace(answer, state=DONE)
 
 
 def _below_count(view: ClusterView, answer: StewardAnswer, moves: Moves, draft: Draft) -> dict[str, str]:

@@ -65,6 +65,14 @@ def test_with_consent_each_deleted_volume_is_named(world, run, consent):
     assert all(f"({one}) deletes volume pgdata" in " ".join(world.lines) for one in went)
 
 
+def test_a_lack_of_capacity_does_not_hide_the_volumes(world):
+    add_service(world, 4, Placement={"MaxReplicas": 2})
+    world.store("i-w1", "pgdata")
+    world.store("i-w2", "pgdata")
+    with pytest.raises(Failed, match=r"holds volume pgdata.*would have no place"):
+        world.scale(1)
+
+
 def test_scale_prefers_nodes_without_data(world):
     world.store("i-w2", "pgdata")
     world.scale(1)
