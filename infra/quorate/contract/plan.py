@@ -12,6 +12,7 @@ from quorate.contract.compatibility import SCHEMA, Document, added_key, older_th
 from quorate.contract.hook_times import DRAIN_SECONDS
 from quorate.contract.items import DOCUMENT, ITEM_KEY, PLAN_ITEM
 from quorate.contract.listeners import DEREGISTRATION_SECONDS, PlannedListener, read_listener
+from quorate.contract.numbers import finite
 from quorate.contract.pool_scaling import AutoscaledPool, read_autoscaled_pool
 from quorate.contract.zone_types import ZoneId
 from quorate.errors import Failed
@@ -112,7 +113,7 @@ def write_plan(plan: Plan) -> str:
 def read_plan(document: str) -> Plan:
     """Returns the plan in the item's document; Failed if this version cannot act on it."""
     try:
-        raw: dict[str, Any] = json.loads(document)
+        raw: dict[str, Any] = json.loads(document, parse_float=finite, parse_constant=finite)
         if raw["schema"] != SCHEMA:
             raise Failed(
                 f"plan: schema {raw['schema']!r}; this steward reads schema {SCHEMA}. "
@@ -147,7 +148,7 @@ def read_plan(document: str) -> Plan:
             pool_zones=tuple((str(pool), tuple(zones)) for pool, zones in raw.get("pool_zones", ())),
             ignored_keys=unknown_keys(raw, Plan.keys()),
         )
-    except (ValueError, KeyError, TypeError, AttributeError) as error:
+    except (ValueError, KeyError, TypeError, AttributeError, RecursionError) as error:
         raise Failed(
             f"plan: the table's item cannot be read ({type(error).__name__}: {error}). Run pulumi up again"
         ) from error
