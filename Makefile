@@ -61,7 +61,8 @@ bench: venv system  ## the figures of docs/benchmarks.md, as ratios measured sid
 	@PYTHONPATH=infra:lab $(python) benchmarks/run.py $(ONLY)
 
 reference: venv  ## docs/configuration.md and the keys in Pulumi.yaml, from the settings' types
-	@PYTHONPATH=infra $(python) -m quorate.settings.reference
+	@$(python) -m quorate.settings.reference
+	@$(python) -m quorate.components.iam_reference
 
 lock: venv       ## regenerate the hash locks from pyproject.toml
 	@scripts/lock

@@ -153,10 +153,9 @@ def test_a_session_without_a_key_of_instance_connect_opens_nothing(
 def test_an_operator_s_own_play_reaches_the_nodes_of_the_inventory(
     shared: Witness, operator: Operator, home: Path
 ) -> None:
-    subprocess.run([REPOSITORY / "scripts/setup", "ansible"], check=True)
     (home / "play.yml").write_text(PLAY)
     done = subprocess.run(
-        [REPOSITORY / ".venv-ansible/bin/ansible-playbook", "-i", "inventory", home / "play.yml"],
+        [REPOSITORY / ".venv/bin/ansible-playbook", "-i", "inventory", home / "play.yml"],
         cwd=REPOSITORY / "ansible",
         env={**operator.environment, "HOME": str(home), "QUORATE_CLUSTER": CLUSTER},
         stdin=subprocess.DEVNULL,

@@ -206,7 +206,7 @@ def test_the_steward_completes_a_resize_whose_command_was_interrupted(
 
         with never_fewer(shared, "killed", 3):
             code, said = operator.interrupt("advise", "killed", "--apply")
-            assert code == 130 and "Swarm goes on" in said, said
+            assert code == 130 and "Swarm continues" in said, said
             assert "quorate.moving" in spec(shared, "killed")["Labels"]
             eventually(lambda: but_for_resources(spec(shared, "killed")) == but_for_resources(before))
 
