@@ -10,6 +10,7 @@ import pytest
 from quorate.swarm.engine import Engine
 from quorate.swarm.snapshot import Node
 
+from ..timers import shorten_timers
 from ..waiting import eventually
 from .cluster import Cluster, MemberWatch
 
@@ -22,7 +23,7 @@ def test_silent_instances_are_replaced_while_another_manager_ends(cluster: Clust
     """Given a manager to which no big packet gets, and a worker whose node somebody removed.
 
     The manager's agent goes on reporting Ready. When one more manager is terminated beside them, all three
-    are replaced, and the quorum stands.
+    are replaced, and the quorum stands. This test waits for the real timer.
     """
     cluster.form()
     leader, *others = sorted((n for n in cluster.nodes() if n.member), key=lambda node: not node.leader)
@@ -51,6 +52,7 @@ def test_silent_instances_are_replaced_while_another_manager_ends(cluster: Clust
 @pytest.mark.part("replacements")
 def test_a_voter_that_hears_the_leader_and_cannot_answer_is_replaced(cluster: Cluster) -> None:
     """Given a manager whose own connection to the leader is cut: Swarm goes on listing it as reachable."""
+    shorten_timers(cluster.lab, cluster.layout.image, unresponsive=30)
     cluster.layout.pools.clear()
     cluster.form()
     leader = cluster.leader()
@@ -73,6 +75,7 @@ def test_a_voter_that_hears_the_leader_and_cannot_answer_is_replaced(cluster: Cl
 @pytest.mark.part("replacements")
 def test_a_manager_is_not_given_up_for_a_successor_that_cannot_answer_the_leader(cluster: Cluster) -> None:
     """Given a successor that is cut off as soon as it is a member, before the steward's next look."""
+    shorten_timers(cluster.lab, cluster.layout.image, unresponsive=30)
     cluster.layout.pools.clear()
     before = {node.id for node in cluster.form()}
     leader, host = cluster.leader(), cluster.leading_host()

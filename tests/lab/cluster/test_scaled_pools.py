@@ -17,6 +17,7 @@ from .. import engine_api
 from ..agent.cluster import BackgroundLoop
 from ..apache_bench import run_ab
 from ..example_stacks import deploy_ingress, deploy_stack, wait_running
+from ..timers import shorten_timers
 from ..waiting import eventually
 from .conftest import Witness
 from .operator_user import CLUSTER, operator_of
@@ -55,6 +56,8 @@ def test_under_ab_a_pool_goes_from_two_nodes_to_four_and_back_and_no_request_fai
     empty: Lab, tmp_path: Path
 ) -> None:
     config = with_pools({**POOL, "name": "general", "desired": 2})
+    empty.start()
+    shorten_timers(empty, autoscale_warmup=10)
     empty.up(config)
     cluster = Witness(empty)
     engine, image = cluster.manager(), empty.image("web")
@@ -119,6 +122,8 @@ def test_under_ab_a_pool_goes_from_two_nodes_to_four_and_back_and_no_request_fai
 def test_a_launch_that_fails_falls_over_to_the_next_pool_and_an_operator_holds_that_one(empty: Lab) -> None:
     cheap = {**POOL, "name": "cheap", "min": 0, "zones": ["use1-az4"], "prices": {"t3.small": 0.001}}
     config = with_pools(cheap, {**POOL, "name": "general", "zones": ["use1-az1"]})
+    empty.start()
+    shorten_timers(empty, autoscale_warmup=10)
     empty.up(config)
     cluster = Witness(empty)
     engine, image = cluster.manager(), empty.image()
