@@ -32,6 +32,7 @@ class Instance:
     ending_since: float | None = None
     visible: bool = True
     detached: bool = False
+    protected: bool = False
     request: str = "fulfilled"  # the status code of its spot request
     taken_at: float | None = None  # when EC2 takes its capacity back
     shutting_since: float | None = None
@@ -237,6 +238,7 @@ class Cloud:
                     "InstanceId": one.id,
                     "LifecycleState": one.lifecycle,
                     "HealthStatus": "Healthy" if one.healthy else "Unhealthy",
+                    "ProtectedFromScaleIn": one.protected,
                     "AvailabilityZone": f"n{one.zone}",
                 }
                 for one in self.instances.values()

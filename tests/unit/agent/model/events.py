@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from quorate.contract.inventory import LocalMount, MountKind
 from quorate.contract.items import CHECK_ITEM, DOCUMENT, REQUEST_ID, REQUEST_ITEM
 from quorate.contract.requests import Request
 from quorate.swarm.coordination import TableItems
@@ -197,6 +198,18 @@ class Events:
             if services.wanted:
                 services.remove(next(iter(services.wanted)))
 
+    def write_volume(self, where: str) -> None:
+        if host := self._world.in_slot(where):
+            host.mounts = (LocalMount(MountKind.VOLUME, "db"),)
+
+    def protect(self, where: str) -> None:
+        if host := self._world.in_slot(where):
+            self._world.cloud.instances[host.instance].protected = True
+
+    def cut_off_workers(self) -> None:
+        """Block all traffic between managers and workers, including workers that launch later."""
+        self._world.workers_cut_off = True
+
     def workload_fault(self, listing: str, kind: str) -> None:
         """Make every list of "services" or "tasks" fail with an "error", a "timeout" or a "bug"."""
         self._world.workload_faults[listing] = kind
@@ -351,6 +364,10 @@ class Events:
         self.hosts_start()
         self.thaw()
         self.well()
+        self._world.workers_cut_off = False
+        # The operator follows the remedy for spared nodes: move the data and remove the protection.
+        for host in self._world.hosts.values():
+            host.mounts, self._world.cloud.instances[host.instance].protected = (), False
         for swarm in self._world.swarms.values():
             for node in swarm.nodes.values():
                 node.unaddressed = False

@@ -261,6 +261,17 @@ class Life(RuleBasedStateMachine):
     def the_workload_cannot_be_read(self, listing: str, kind: str) -> None:
         self.do(do="workload fault", listing=listing, kind=kind)
 
+    @precondition(lambda self: self.world.in_slot("worker"))
+    @rule(event=st.sampled_from(["write volume", "protect"]), then=THEN)
+    def a_worker_gets_data_or_protection(self, event: str, then: float) -> None:
+        self.do(do=event, where="worker")
+        self._then(then)
+
+    @rule(seconds=PAUSES)
+    def the_workers_are_cut_off(self, seconds: float) -> None:
+        self.do(do="cut off workers")
+        self._then(seconds)
+
     @rule()
     def a_check_is_abandoned(self) -> None:
         self.do(do="check", where="worker")

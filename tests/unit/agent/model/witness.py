@@ -5,7 +5,7 @@ nobody is taken for gone who was not seen gone twice, and is gone; nothing outsi
 without a fresh proof of leadership; no leader gives up the lead unless AWS answers another manager; nobody
 makes a node active that an operator has drained; no worker is emptied whose instance is to stay and that no
 operator wants drained; no write of a steward ends a task that runs, but for one that is being replaced; the
-poll for membership reads no service and no task.
+poll for membership reads no service and no task; no instance with known data or protection is replaced.
 """
 
 from __future__ import annotations
@@ -16,7 +16,9 @@ from dataclasses import dataclass, field
 from itertools import takewhile
 from typing import TYPE_CHECKING, Any
 
+from quorate.agent.steward.data.store import decode
 from quorate.contract.hook_times import DRAIN_SECONDS
+from quorate.contract.items import DOCUMENT, INVENTORY_ITEM
 
 from .cloud import CLUSTER
 from .processes import Process, Violation
@@ -376,6 +378,8 @@ class Witness:
         process = self._process
         if process is None or not process.name.startswith("steward"):
             return
+        if operation == "set_instance_health" and not self.record.held:
+            self._may_be_terminated(arguments["InstanceId"])
         what = self._change(operation, arguments)
         if what is None or self._ends_itself(operation, arguments):
             return
@@ -390,6 +394,17 @@ class Witness:
             epoch == self.record.epoch,
             f"{process.name}: {what} in epoch {self.record.epoch} while {epoch} runs",
         )
+
+    def _may_be_terminated(self, instance: str) -> None:
+        """Check the termination gate against the group's listing and the inventory that leaders stored."""
+        listing = self.record.looks[-1].listing(instance)
+        law(
+            not (listing and listing[1]["ProtectedFromScaleIn"]), f"{instance} is terminated though protected"
+        )
+        item = self.world.cloud.table.get(INVENTORY_ITEM)
+        stored = decode(item[DOCUMENT]["S"]).get(instance) if item else None
+        holds_data = stored and stored.data and self.world.hosts[instance].mounts
+        law(not holds_data, f"{instance} is terminated with its volume")
 
     def _ends_itself(self, operation: str, arguments: Mapping[str, Any]) -> bool:
         """Say whether a host completes its own hook at the end of a cluster without a leader."""

@@ -62,6 +62,7 @@ class World:
         self.cut: dict[str, bool] = {}  # partitioned zones: whether AWS is reached from there
         self.faults: list[Mapping[str, str]] = []
         self.workload_faults: dict[str, str] = {}  # by listing: "services" or "tasks"
+        self.workers_cut_off = False
         self.cuts_init = False
         self.nonces = 0
         self.destroyed = False
@@ -121,6 +122,8 @@ class World:
 
     def connected(self, one: Host, other: Host) -> bool:
         if not (one.on and other.on):
+            return False
+        if self.workers_cut_off and one.user_data.manages != other.user_data.manages:
             return False
         return one.zone == other.zone or not ({one.zone, other.zone} & self.cut.keys())
 

@@ -1,0 +1,27 @@
+"""The termination gate holds across a change of leader, and the model notices if the gate is removed."""
+
+import pytest
+
+from quorate.agent.steward.data.gate import Gate, Verdict
+
+from .processes import Violation
+from .traces import replay
+
+
+@pytest.mark.parametrize(("event", "law"), [("write volume", "with its volume"), ("protect", "protected")])
+def test_a_new_leader_spares_an_unreachable_worker_only_because_of_the_gate(monkeypatch, event, law):
+    events = [
+        {"do": "launch"},
+        {"do": "expect whole"},
+        {"do": event, "where": "worker"},
+        {"do": "wait", "seconds": 50},
+        {"do": "cut off workers"},
+        {"do": "terminate", "where": "leader"},
+        {"do": "wait", "seconds": 240},
+    ]
+    world = replay({"layout": (1, 1, 1)}, events)
+    assert sum(not host.user_data.manages for host in world.hosts.values()) == 1
+
+    monkeypatch.setattr(Gate, "preview", lambda _, instance, **__: Verdict(instance, instance))
+    with pytest.raises(Violation, match=law):
+        replay({"layout": (1, 1, 1)}, events)
