@@ -150,7 +150,9 @@ class _Pool:
         ):
             return Rebalancing(retry=state.retry)
         state = replace(state, since=state.since or now)
-        if now < max(state.retry.at, state.since + self._draft.timers.autoscale_warmup):
+        # An imbalance may be transient, but `pulumi up` is waiting for a removed zone's subnet.
+        delay = self._draft.timers.autoscale_warmup if self._counts.keys() <= set(group.zones) else 0.0
+        if now < max(state.retry.at, state.since + delay):
             return state
         return self._launch(state, crowded)
 
