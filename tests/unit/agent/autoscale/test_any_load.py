@@ -6,7 +6,7 @@ import random
 from typing import Any
 
 import pytest
-from hypothesis import given, settings
+from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from .played_pools import BOOT_SECONDS, Fleet, PlayedPools
@@ -91,6 +91,8 @@ EVENTS = ["volume", "protect", "sampler fails", "node fails", "election", "load"
         st.tuples(st.sampled_from(EVENTS), st.integers(0, 11), st.sampled_from([1, 4, 50, 150])), max_size=8
     ),
 )
+@example(autoscale=False, events=[("node fails", 0, 1), ("election", 0, 1)])
+@example(autoscale=True, events=[("sampler fails", 3, 1), ("protect", 4, 1), ("zones", 2, 150)])
 def test_the_leader_never_terminates_an_instance_with_data_or_protection(autoscale, events) -> None:
     cluster = PlayedPools(Fleet(desired=7, least=2, unneeded=20, autoscale=autoscale))
     cluster.swarm.deploy("web", 4, cpus=0.5)

@@ -61,9 +61,10 @@ def test_a_node_whose_sampler_fails_is_not_taken_for_empty(trouble):
     [({"quorate.volumes.disposable": "true"}, ()), ({}, ("da*",))],
     ids=["label", "pool"],
 )
-def test_disposable_volumes_do_not_keep_nodes(labels, patterns):
+@pytest.mark.parametrize("replicas", [None, 4])
+def test_disposable_volumes_do_not_keep_nodes(labels, patterns, replicas):
     cluster = idle(least=1, disposable=patterns)
-    cluster.swarm.deploy("cache", None, mounts=VOLUME, labels=labels)
+    cluster.swarm.deploy("cache", replicas, mounts=VOLUME, labels=labels)
     cluster.until(lambda: cluster.sizes() == {"web": 1}, 200)
 
 
@@ -79,6 +80,7 @@ def test_a_read_only_bind_mount_does_not_keep_nodes():
     [({"quorate.volumes.replicated": "data"}, ()), ({}, ("data",))],
     ids=["label", "pool"],
 )
+@pytest.mark.slow
 def test_replicas_go_one_at_a_time_and_two_copies_remain(labels, patterns):
     cluster = idle(20, replicated=patterns)  # enough nodes for two drains at once
     cluster.swarm.deploy("db", None, mounts=VOLUME, labels=labels)

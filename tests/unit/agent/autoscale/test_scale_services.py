@@ -8,6 +8,7 @@ from typing import Any
 
 import pytest
 
+from quorate.agent.steward.autoscale import scale_services
 from quorate.agent.steward.autoscale.scale_services import MOST_WRITES
 from quorate.agent.steward.autoscale.service_load import task_loads
 from quorate.contract.samples import TaskSample
@@ -263,3 +264,19 @@ def test_load_is_a_share_of_the_limit_else_of_the_reservation_and_counts_after_t
     young, grown = task_loads(tasks, {"a": TaskSample(age=59), "b": TaskSample(0.5, 300, 7, age=60)})
     assert young.young and not grown.young
     assert grown.samples == {"cpu": 0.25, "memory": 0.75, "metric": 7}
+
+
+@pytest.mark.parametrize("step", ["rule_of", "reason_to_leave"])
+def test_an_unexpected_error_skips_only_its_own_service(monkeypatch, step):
+    original = getattr(scale_services, step)
+
+    def crash_on_one(one, *arguments):
+        if one.name == "odd":
+            raise KeyError("secret")
+        return original(one, *arguments)
+
+    monkeypatch.setattr(scale_services, step, crash_on_one)
+    swarm = PlayedSwarm(monkeypatch, service(replicas=6), service("odd"))
+    assert swarm.run(60, demand=5.4) == 9
+    (note,) = swarm.scaler.notes
+    assert note.startswith("service odd is not scaled: unexpected KeyError") and "secret" not in note
