@@ -68,10 +68,10 @@ def test_with_round_trips_the_zones_are_those_that_were_timed(
             "offers t3.small in use1-az1, use1-az2, use1-az4",
         ),
         ("--from-aws --region us-east-1 --zones 6", Failed, "6 or more are needed"),
-        ("--from-aws --region Frankfurt", UsageError, "is no region"),
+        ("--from-aws --region Frankfurt", UsageError, "invalid --region"),
         ("--from-aws --region us-east-1 --together a+b=0.1", UsageError, "--from-aws"),
-        ("--region us-east-1 --zones 3", UsageError, "--region without --from-aws"),
-        ("--from-aws", Unknown, "Look at your credentials and region"),
+        ("--region us-east-1 --zones 3", UsageError, "--region has no effect without --from-aws"),
+        ("--from-aws", Unknown, "no AWS region is set"),
     ],
 )
 def test_what_the_account_cannot_answer_is_one_line(words: str, error: type[Exception], said: str) -> None:

@@ -58,7 +58,7 @@ def refusal(monkeypatch, capfd):
 def test_words_that_cannot_be_used_end_the_process_with_2_and_one_line():
     ran = call("check", "2,2,x")
     assert (ran.returncode, ran.stdout) == (2, "")
-    assert ran.stderr.startswith("quorum-layout: layout '2,2,x' is no list of whole numbers")
+    assert ran.stderr.startswith("quorum-layout: invalid layout '2,2,x': expected the number of managers")
     assert len(ran.stderr.splitlines()) == 1
 
 
@@ -150,12 +150,12 @@ BAD = [
     (["check", "-2"], "number 1 of the layout is -2"),
     (["check", "2,2", "--strict"], "4 managers with --strict"),
     (["check", "1000000000"], "is 1000000000: the bound is 0 to 99"),
-    (["check", "9" * 5000], "is no list of whole numbers"),
-    (["check", "2,2,x"], "layout '2,2,x' is no list of whole numbers"),
-    (["check", ""], "layout '' is no list of whole numbers"),
-    (["check", "2,,1"], "layout '2,,1' is no list of whole numbers"),
+    (["check", "9" * 5000], "invalid layout"),
+    (["check", "2,2,x"], "layout '2,2,x': expected the number of managers"),
+    (["check", ""], "layout '': expected the number of managers"),
+    (["check", "2,,1"], "layout '2,,1': expected the number of managers"),
     (["check", "0,0,0"], "the count of managers in layout 0,0,0 is 0"),
-    (["check", "2,2,1", "--node-outage", "1.5"], "probability '1.5': a probability lies between 0 and 1"),
+    (["check", "2,2,1", "--node-outage", "1.5"], "probability '1.5': expected a number between 0 and 1"),
     (["check", "2,2,1", "--zone-outage", "-0.1"], "probability '-0.1'"),
     (["check", "2,2,1", "--zone-outage", "nan"], "probability 'nan'"),
     (["check", "2,2,1", "--zone", "a=2", "--zone", "b", "--zone", "c"], "probability '2'"),
@@ -165,13 +165,13 @@ BAD = [
     (["check", "2,2,1", "--survive", "galaxy"], "goal 'galaxy' is unknown"),
     (["check", "2,2,1", "--instance-type", "t9.huge"], "instance type 't9.huge' is not in the price table"),
     (["check", "2,2,1", "--node-mtbf", "100"], "needs all four rates"),
-    (["check", "2,2,1", "--node-mtbf", "0"], "hours '0': a number above 0"),
+    (["check", "2,2,1", "--node-mtbf", "0"], "hours '0': expected a number above 0"),
     (["check", "2,2,1", "--rtt", "/nonexistent"], "cannot be read"),
     (["check", "2,2,1", "--prices", "/nonexistent"], "cannot be read"),
     (["check", "2,2,1", "--bananas"], "unrecognized arguments: --bananas"),
-    (["check"], "required: layout"),
+    (["check"], "pass either a layout"),
     (["plan", "--managers", "5", "--zones", "0"], "the count of zones is 0: the bound is 1 to 16"),
-    (["plan", "--managers", "5"], "over which zones?"),
+    (["plan", "--managers", "5"], "zones are required"),
     (["plan", "--managers", "0", "--zones", "3"], "the count of managers is 0"),
     (["plan", "--managers", "-5", "--zones", "3"], "the count of managers is -5"),
     (["plan", "--managers", "-5", "--zones", "3", "--strict"], "the count of managers is -5"),
@@ -179,8 +179,8 @@ BAD = [
     (["plan", "--managers", "9-3", "--zones", "3"], "the range starts above its end"),
     (["plan", "--managers", "3-1000000000", "--zones", "3"], "the count of managers is 1000000000"),
     (["plan", "--managers", "4", "--zones", "3", "--strict"], "4 managers with --strict"),
-    (["plan", "--managers", "5", "--zones", "2.5"], "zones '2.5' is no whole number"),
-    (["move", "1,1,1"], "from which layout to which?"),
+    (["plan", "--managers", "5", "--zones", "2.5"], "zones '2.5': expected an integer"),
+    (["move", "1,1,1"], "FROM and TO are required"),
     (["move", "1,1,1", "2,2"], "3 zones and 2"),
     (["move", "1,1,1", "2,2,1", "--replace", "z9"], "zone 'z9' is unknown"),
     (["move", "2,2,1", "3,3,3", "--max-managers", "5"], "an end itself has 9"),
@@ -189,7 +189,10 @@ BAD = [
     (["gate", "--members", "3", "--reachable", "4", "--target", "up"], "the bound is 0 to 3"),
     (["gate", "--members", "3", "--reachable", "3", "--target", "sideways"], "invalid choice: 'sideways'"),
     (["gate", "--members", "0", "--reachable", "0", "--target", "up"], "the count of members is 0"),
-    (["gate", "--layout", "2,2,1", "--target", "up", "--leaves", "q"], "name the zone of the one to go"),
+    (
+        ["gate", "--layout", "2,2,1", "--target", "up", "--leaves", "q"],
+        "name the zone of the member to remove",
+    ),
     (
         ["gate", "--layout", "1,1", "--zone", "x", "--zone", "y", "--leaves", "y", "--target", "down"],
         "with all 2 members reachable",
@@ -203,20 +206,20 @@ BAD = [
     ),
     (["check", "2,2,1", "--svg", ""], "--svg is empty"),
     (["check", "2,2,1", "--zone", ""], "--zone is empty"),
-    (["check", "1", "--zone", "a=0.1", "--zone-outage", "0.2"], "--zone-outage would change nothing"),
+    (["check", "1", "--zone", "a=0.1", "--zone-outage", "0.2"], "--zone-outage has no effect"),
     (
         [
             *("check", "1", "--zone", "a=0.1", "--node-mtbf", "9", "--node-mttr", "1"),
             *("--zone-mtbf", "9", "--zone-mttr", "1"),
         ],
-        "the rates say for all zones",
+        "apply to all zones",
     ),
     (["check", "1", "--svg", "/tmp/one", "--html", "/tmp/one"], "--html and --svg name the same file"),
-    (["gate", "--node", "m", "--members", "3"], "--members beside --node would change nothing"),
-    (["gate", "--survive", "zone", "--members", "3"], "--survive without --layout would change nothing"),
-    (["move", "1,1,1", "2,2,1", "--step", "2"], "--step without --verify would change nothing"),
-    (["move", "--verify", "/nonexistent", "--survive", "zone"], "--survive beside --verify"),
-    (["move", "1", "1", "--replace", "a", "--replace-all"], "--replace beside --replace-all"),
+    (["gate", "--node", "m", "--members", "3"], "--members has no effect with --node"),
+    (["gate", "--survive", "zone", "--members", "3"], "--survive has no effect without --layout"),
+    (["move", "1,1,1", "2,2,1", "--step", "2"], "--step has no effect without --verify"),
+    (["move", "--verify", "/nonexistent", "--survive", "zone"], "--survive has no effect with --verify"),
+    (["move", "1", "1", "--replace", "a", "--replace-all"], "--replace has no effect with --replace-all"),
     (["move", "1,1", "2,1", "--zone", "a=5", "--zone", "b"], "zone name 'a=5'"),
     (["check", "1", "--zone", "a\u2028b"], "at most 64 printable characters"),
     (["check", "1", "--zone", "a\x1b[31m"], "at most 64 printable characters"),
@@ -339,7 +342,9 @@ def test_the_tables_that_a_person_gives_are_used(tmp_path):
     # the table's own order of zones does not matter
     rtt.write_text(json.dumps({"zones": ["b", "a"], "rtt_ms": [[0.1, 2], [2, 0.3]]}))
     prices.write_text(
-        json.dumps({"date": "2030-01-01", "instances": {"x1": 1}, "hours": 10, "nat_gateway": 0})
+        json.dumps(
+            {"date": "2030-01-01", "instances": {"x1": 1}, "hours": 10, "nat_gateway": 0, "public_address": 0}
+        )
     )
     words = ["check", "1,2", "--survive", "none", "--rtt", str(rtt), "--prices", str(prices)]
     found = json.loads(call(*words, "--instance-type", "x1", "--json").stdout)
@@ -354,8 +359,8 @@ def test_the_tables_that_a_person_gives_are_used(tmp_path):
 @pytest.mark.parametrize(
     ("option", "content", "said"),
     [
-        ("--rtt", "{", "is no JSON"),
-        ("--rtt", "[]", "is no JSON object"),
+        ("--rtt", "{", "is not valid JSON"),
+        ("--rtt", "[]", "is not a JSON object"),
         pytest.param("--rtt", "[" * 100_000, "is nested too deeply", id="deep"),
         (
             "--rtt",
@@ -367,7 +372,7 @@ def test_the_tables_that_a_person_gives_are_used(tmp_path):
         ("--rtt", '{"zones": ["a", "b"], "rtt_ms": [[1, 2]]}', "2 zones need 2 rows"),
         ("--rtt", '{"zones": ["x"], "rtt_ms": [[1]]}', "has no zone 'a'"),
         ("--prices", "{}", "has no date"),
-        ("--prices", '{"date": "2030", "colour": 1}', "'colour' is no field of it"),
+        ("--prices", '{"date": "2030", "colour": 1}', "unknown field 'colour'"),
         ("--prices", '{"date": "2030", "nat_gateway": -1}', "nat_gateway is '-1'"),
         ("--prices", '{"date": "2030", "instances": []}', "instances must map"),
     ],

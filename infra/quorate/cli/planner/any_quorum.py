@@ -69,7 +69,7 @@ def gate(asked: argparse.Namespace) -> Verdict:
     _refuse_others(asked, ("--survive", "--node", "--members", *arguments.LISTED, *arguments.HEALTH))
     system = _with_health(asked)
     if not asked.node:
-        raise UsageError("which member of the file is to go? Give --node NAME")
+        raise UsageError("--node NAME is required: it selects the member to remove")
     return system.may_remove(_peer(system, asked.node), asked.survive)
 
 
@@ -77,7 +77,7 @@ def voters_by_zone(asked: argparse.Namespace, zones: Sequence[str]) -> tuple[dic
     """Counts for `move` the voters in each of `zones`, or of their own, and those of them that answer."""
     system = _with_health(asked) if asked.verify else read_system(asked)
     if implied_rule(system.peers) is not QuorumRule.MAJORITY or any(peer.arbiter for peer in system.peers):
-        raise UsageError("a move takes voters that are alike. With weights, groups or arbiters ask `gate`")
+        raise UsageError("move requires equal voters. With weights, groups or arbiters, use `gate`")
     voters = [peer for peer in system.peers if peer.weight]
     zones = zones or system.zones
     _require_zones([peer.zone for peer in voters], zones)
@@ -164,11 +164,11 @@ def _with_health(asked: argparse.Namespace) -> QuorumSystem:
     down = {_peer(system, name) for name in asked.down or ()}
     for peer in system.peers:
         if asked.all_up and (peer in down or peer.reachable is False):
-            raise UsageError(f"--all-up, and {peer.name!r} is said to be down: leave --all-up out")
+            raise UsageError(f"--all-up conflicts with {peer.name!r} being listed as down: omit --all-up")
         if peer.reachable is None and not (down or asked.all_up):
             raise UsageError(
-                f"the file does not say whether {peer.name!r} answers: give --down NAME for each member that "
-                f"does not, or --all-up"
+                f"the file does not say whether {peer.name!r} is reachable: pass --down NAME for each "
+                "unreachable member, or --all-up"
             )
     peers = [p._replace(reachable=p.reachable is not False and p not in down) for p in system.peers]
     return QuorumSystem(peers, system.rule)
@@ -183,15 +183,13 @@ def _peer(system: QuorumSystem, name: str) -> Peer:
 
 def _refuse_others(asked: argparse.Namespace, allowed: Sequence[str]) -> None:
     for option in sorted(asked.given - {"--json", *allowed}):
-        raise UsageError(
-            f"{option} cannot be answered beside {arguments.beyond_layouts(asked)}: leave it out"
-        )
+        raise UsageError(f"{option} cannot be combined with {arguments.beyond_layouts(asked)}: omit it")
 
 
 def _require_zones(names: Sequence[str], zones: Sequence[str]) -> None:
     for name in names:
         if name not in zones:
-            raise UsageError(f"zone {arguments.shortened(name)} is none of {', '.join(zones)}")
+            raise UsageError(f"unknown zone {arguments.shortened(name)}: expected one of {', '.join(zones)}")
 
 
 def _model(asked: argparse.Namespace, zones: Sequence[Zone]) -> FailureModel:
@@ -203,7 +201,8 @@ def _model(asked: argparse.Namespace, zones: Sequence[Zone]) -> FailureModel:
         shared = tuple(dict.fromkeys(joined.split("+")))
         if len(shared) < 2 or not outage:
             raise UsageError(
-                f"--together {arguments.shortened(given)}: write two zones or more, as a+b=0.001"
+                f"invalid --together {arguments.shortened(given)}: expected two or more zones, such as "
+                "a+b=0.001"
             )
         _require_zones(shared, names)
         causes.append(CommonCause(shared, arguments.probability(outage)))

@@ -1,4 +1,4 @@
-"""Reads layouts, zones and probabilities as they are typed; one clear line for what cannot be read."""
+"""Options and argument types that the planner's subcommands share."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ def read(parser: Parser, words: Sequence[str]) -> argparse.Namespace:
     asked.given = frozenset(word.partition("=")[0] for word in words if word.startswith("--"))
     for name, value in vars(asked).items():
         if any(one == "" for one in (value if isinstance(value, list) else [value])):
-            raise UsageError(f"--{name.replace('_', '-')} is empty: give it a value, or leave it out")
+            raise UsageError(f"--{name.replace('_', '-')} is empty: give it a value, or omit it")
     if not isinstance(getattr(asked, "members", None), str):
         refuse_without(asked, "--members FILE", (*LISTED, *HEALTH))
     if asked.given & set(WRITTEN):
@@ -67,19 +67,19 @@ def question(asked: argparse.Namespace) -> dict[str, object]:
 def refuse_beside(asked: argparse.Namespace, chosen: str, allowed: Sequence[str]) -> None:
     """Raises UsageError for an option that has no meaning beside `chosen`; `allowed` are those that have."""
     for option in sorted(asked.given - {chosen, "--json", *allowed}):
-        raise UsageError(f"{option} beside {chosen} would change nothing: leave one of them out")
+        raise UsageError(f"{option} has no effect with {chosen}: omit one of them")
 
 
 def refuse_without(asked: argparse.Namespace, needed: str, options: Sequence[str]) -> None:
     """Raises UsageError for one of `options` where `needed`, which gives it a meaning, is missing."""
     for option in options:
         if option in asked.given and needed not in asked.given:
-            raise UsageError(f"{option} without {needed} would change nothing: give both, or leave it out")
+            raise UsageError(f"{option} has no effect without {needed}: pass both, or omit it")
 
 
 def add_zones(parser: Parser) -> None:
     """Adds the options that describe zones and their outages, the same for every verb."""
-    parser.add_argument("--zones", type=counted("zones"), metavar="K", help="over K alike zones")
+    parser.add_argument("--zones", type=counted("zones"), metavar="K", help="Number of identical zones")
     add_outages(parser)
 
 
@@ -89,19 +89,19 @@ def add_outages(parser: Parser) -> None:
         "--zone",
         action="append",
         metavar="NAME[=P]",
-        help="one zone by name, P the probability that it is out; repeat for each zone",
+        help="Zone name, with an optional outage probability P; repeat for each zone",
     )
     parser.add_argument(
         "--zone-outage",
         type=probability,
         metavar="P",
-        help=f"probability at an instant that a zone is out (default {ZONE_OUTAGE})",
+        help=f"Probability that a zone is down at any moment (default: {ZONE_OUTAGE})",
     )
     parser.add_argument(
         "--node-outage",
         type=probability,
         metavar="P",
-        help=f"probability at an instant that a node is out by itself (default {NODE_OUTAGE})",
+        help=f"Probability that a node is down independently of its zone (default: {NODE_OUTAGE})",
     )
 
 
@@ -111,13 +111,13 @@ def add_causes(parser: Parser) -> None:
         "--region-outage",
         type=probability,
         metavar="P",
-        help="probability that a whole region is out; name zones as --zone eu/a",
+        help="Probability that a whole region is down; name zones like --zone eu/a",
     )
     parser.add_argument(
         "--together",
         action="append",
         metavar="A+B=P",
-        help="these zones also fail together, with probability P; may be repeated",
+        help="Zones that also fail together, with probability P; repeatable",
     )
 
 
@@ -127,16 +127,19 @@ def add_members(parser: Parser, *, health: bool, countable: bool = False) -> Non
         "--members",
         type=_count_or_file if countable else str,
         metavar="N|FILE" if countable else "FILE",
-        help="the count of all managers, or " * countable
-        + "the members of etcd, ZooKeeper, Consul, Nomad, Vault, Galera or Swarm: see docs/systems.md",
+        help=("Number of managers, or a member list" if countable else "Member list")
+        + " from etcd, ZooKeeper, Consul, Nomad, Vault, Galera or Swarm",
     )
-    parser.add_argument("--zone-of", metavar="FILE", help="their zones, as lines `MEMBER ZONE`")
+    parser.add_argument("--zone-of", metavar="FILE", help="Zone of each member, as `MEMBER ZONE` lines")
     parser.add_argument(
-        "--rule", choices=RULES, metavar="RULE", help=f"{', '.join(RULES)} (default: as the file implies)"
+        "--rule",
+        choices=RULES,
+        metavar="RULE",
+        help=f"Quorum rule: {', '.join(RULES)} (default: inferred from the file)",
     )
     if health:
-        parser.add_argument("--down", action="append", metavar="NAME", help="a member that is down; repeat")
-        parser.add_argument("--all-up", action="store_true", help="none is, where the file does not say")
+        parser.add_argument("--down", action="append", metavar="NAME", help="Member that is down; repeatable")
+        parser.add_argument("--all-up", action="store_true", help="Assume that all members are up")
 
 
 def _count_or_file(text: str) -> int | str:
@@ -156,21 +159,21 @@ def add_goal(parser: Parser, *, regions: bool = False) -> None:
         type=goal_or_region if regions else goal,
         default=Goal.ZONE,
         metavar="GOAL",
-        help=f"what the quorum must survive: {', '.join(GOALS)}{', region' * regions} (default %(default)s)",
+        help=f"Failure to survive: {', '.join(GOALS)}{', region' * regions} (default: %(default)s)",
     )
     vars(survive)["suggestions"] = (*GOALS, REGION) if regions else GOALS
-    parser.add_argument("--strict", action="store_true", help="refuse an even number of managers")
+    parser.add_argument("--strict", action="store_true", help="Reject an even number of managers")
 
 
 def add_pictures(parser: Parser) -> None:
     """Adds --svg and --html."""
-    parser.add_argument("--svg", metavar="FILE", help="draw the (best) layout into FILE")
-    parser.add_argument("--html", metavar="FILE", help="write one self-contained page to FILE to try changes")
+    parser.add_argument("--svg", metavar="FILE", help="Draw the best layout as SVG")
+    parser.add_argument("--html", metavar="FILE", help="Write a self-contained interactive page")
 
 
 def add_json(parser: Parser) -> None:
     """Adds --json."""
-    parser.add_argument("--json", action="store_true", help="one JSON document on stdout, for scripts")
+    parser.add_argument("--json", action="store_true", help="Print the result as JSON")
 
 
 def layout(text: str) -> Spread:
@@ -178,7 +181,7 @@ def layout(text: str) -> Spread:
     words = text.strip().split(",")
     if not all(re.fullmatch(r"[+-]?\d{1,30}", word.strip()) for word in words):
         raise UsageError(
-            f"layout {shortened(text)} is no list of whole numbers: write managers per zone, as 2,2,1"
+            f"invalid layout {shortened(text)}: expected the number of managers per zone, such as 2,2,1"
         )
     return as_spread(int(word) for word in words)
 
@@ -194,7 +197,10 @@ def counts(text: str, what: str = "managers", most: int = MAX_MANAGERS) -> list[
     for part in text.strip().split(","):
         match = re.fullmatch(r"([+-]?\d{1,30})(?:(?:-|\.\.)(\d{1,30}))?", part.strip())
         if not match:
-            raise UsageError(f"{what} {shortened(text)}: write a number, a range as 3-9, or a list as 3,5,7")
+            raise UsageError(
+                f"invalid {what} {shortened(text)}: expected a number, a range such as 3-9, or a list "
+                "such as 3,5,7"
+            )
         low = whole(int(match[1]), f"the count of {what}", 1, most)
         high = whole(int(match[2] or match[1]), f"the count of {what}", 1, most)
         if low > high:
@@ -217,7 +223,7 @@ def counted(what: str, low: int = 1, high: int = MAX_ZONES) -> Callable[[str], i
 
     def convert(text: str) -> int:
         if not re.fullmatch(r"[+-]?\d{1,30}", text.strip()):
-            raise UsageError(f"{what} {shortened(text)} is no whole number: the bound is {low} to {high}")
+            raise UsageError(f"invalid {what} {shortened(text)}: expected an integer from {low} to {high}")
         return whole(int(text), f"the count of {what}", low, high)
 
     return convert
@@ -229,10 +235,10 @@ def probability(text: str) -> float:
         value = float(text)
     except ValueError:
         raise UsageError(
-            f"probability {shortened(text)} is no number: write one from 0 to 1, as 0.0001"
+            f"invalid probability {shortened(text)}: expected a number between 0 and 1, such as 0.0001"
         ) from None
     if not 0 <= value <= 1:
-        raise UsageError(f"probability {shortened(text)}: a probability lies between 0 and 1")
+        raise UsageError(f"invalid probability {shortened(text)}: expected a number between 0 and 1")
     return value
 
 
@@ -243,14 +249,14 @@ def hours(text: str) -> float:
     except ValueError:
         value = 0.0
     if not 0 < value < float("inf"):
-        raise UsageError(f"hours {shortened(text)}: a number above 0 is needed")
+        raise UsageError(f"invalid hours {shortened(text)}: expected a number above 0")
     return value
 
 
 def goal(text: str) -> Goal:
     if text.strip() == REGION:
         raise UsageError(
-            "goal 'region' is known to check, plan and --members: here give each region as a zone"
+            "goal 'region' is supported only by check, plan and --members: pass each region as a zone instead"
         )
     return as_goal(text.strip())
 
@@ -263,15 +269,17 @@ def zones(words: argparse.Namespace, needed: int | None = None) -> tuple[Zone, .
     """Returns the zones of a call: named ones, or `--zones` alike ones, or as many as `needed`."""
     usual = ZONE_OUTAGE if words.zone_outage is None else words.zone_outage
     if words.zone and words.zones is not None and len(words.zone) != words.zones:
-        raise UsageError(f"--zones {words.zones} with {len(words.zone)} named zones: give one of the two")
+        raise UsageError(
+            f"--zones {words.zones} conflicts with {len(words.zone)} named zones: use --zones or --zone"
+        )
     if words.zone:
         if words.zone_outage is not None and all("=" in text for text in words.zone):
-            raise UsageError("--zone-outage would change nothing: each --zone has a probability of its own")
+            raise UsageError("--zone-outage has no effect: each --zone has its own probability")
         named = as_zones([_zone(text, usual) for text in words.zone])
     elif words.zones is not None or needed is not None:
         named = as_zones(words.zones or needed or 0, usual)
     else:
-        raise UsageError("over which zones? Give --zones K, or --zone NAME for each")
+        raise UsageError("zones are required: pass --zones K, or --zone NAME for each zone")
     if needed is not None and len(named) != needed:
         raise UsageError(
             f"{len(named)} zones for a layout of {needed} numbers: give one number for each zone"
@@ -288,7 +296,7 @@ def refuse_even(managers: int, strict: bool) -> None:
     """Raises UsageError for an even number of managers with --strict."""
     if strict and managers % 2 == 0:
         raise UsageError(
-            f"{managers} managers with --strict: an even one tolerates no more than {managers - 1} do"
+            f"{managers} managers with --strict: an even number tolerates no more than {managers - 1} do"
         )
 
 

@@ -1,4 +1,4 @@
-"""Runs `quorum-layout check LAYOUT`: one layout against a goal."""
+"""`quorum-layout check`: check a layout against a goal."""
 
 from __future__ import annotations
 
@@ -14,9 +14,9 @@ from quorate.layout.durability import durability
 from quorate.layout.spreads import LOSSES
 
 ABOUT = """\
-One layout against a goal: what it survives, which zones take its quorum, how
-likely that is, and what it costs. Exit code 1 if it does not meet the goal,
-with the zones named."""
+Check a layout against a goal. Shows which failures it survives, which zone
+outages cause quorum loss, how likely that is, and the cost. Exits with 1 if
+the layout does not meet the goal."""
 SETS_SHOWN = 12
 EXAMPLES: tuple[tuple[str, str], ...] = (
     (
@@ -56,12 +56,12 @@ advice      no spread of 5 over 2 survives the loss of any one zone: use 5 over
 
 def parser() -> Parser:
     parser = arguments.new_parser("check", ABOUT, EXAMPLES)
-    parser.add_argument("layout", nargs="?", type=arguments.layout, help="managers per zone, as 2,2,1")
+    parser.add_argument("layout", nargs="?", type=arguments.layout, help="Managers per zone, such as 2,2,1")
     arguments.add_goal(parser, regions=True)
     arguments.add_zones(parser)
     arguments.add_causes(parser)
     parser.add_argument(
-        "--arbiter", action="append", metavar="ZONE", help="its members vote and hold no data"
+        "--arbiter", action="append", metavar="ZONE", help="Zone whose members vote but store no data"
     )
     arguments.add_members(parser, health=False)
     figures.add_options(parser)
@@ -73,7 +73,7 @@ def parser() -> Parser:
 def run(given: Sequence[str]) -> int:
     asked = arguments.read(parser(), given)
     if bool(asked.layout) == bool(asked.members):
-        raise UsageError("one of the two is required: layout, as 2,2,1, or --members FILE")
+        raise UsageError("pass either a layout, such as 2,2,1, or --members FILE")
     if asked.layout:
         arguments.refuse_even(sum(asked.layout), asked.strict)
     if arguments.beyond_layouts(asked):

@@ -33,7 +33,9 @@ def read_services(name: str) -> list[Service]:
     except UsageError as error:
         raise UsageError(f"{name[:80]!r}, {where}: {error}") from None
     except (yaml.YAMLError, AttributeError, LookupError, RecursionError, TypeError, ValueError):
-        raise UsageError(f"{name[:80]!r}: {where} cannot be read. `docker stack config` says why") from None
+        raise UsageError(
+            f"{name[:80]!r}: {where} cannot be read. Run `docker stack config` for details"
+        ) from None
     return services
 
 
@@ -74,4 +76,4 @@ def _match(value: object, pattern: str, what: str) -> re.Match[str]:
     if found := re.fullmatch(pattern, written):
         return found
     hint = ". Give what `docker stack config` prints, which fills in variables" if "$" in written else ""
-    raise UsageError(f"{shortened(written)} where {what} is needed{hint}")
+    raise UsageError(f"invalid value {shortened(written)}: expected {what}{hint}")

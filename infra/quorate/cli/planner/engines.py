@@ -1,4 +1,4 @@
-"""Reads the members of a living swarm from an engine: DOCKER_HOST's, or the lab's."""
+"""Read the members of a running swarm, and the layout that a stack configures."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def engine(docker_host: str | None) -> Engine:
     host = docker_host or os.environ.get("DOCKER_HOST") or _lab_manager()
     if host is None:
         raise UsageError(
-            "DOCKER_HOST is not set and no lab runs here: export DOCKER_HOST, or give --docker-host"
+            "DOCKER_HOST is not set and no lab is running: set DOCKER_HOST, or pass --docker-host"
         )
     return Engine(host, timeout=PATIENCE)
 
@@ -65,7 +65,7 @@ def steady_members(asked: Engine) -> tuple[Member, ...]:
     moving = [node.hostname_or_id for node in found if node.role_changing]
     if moving:
         raise Failed(
-            f"{', '.join(moving)}: a promotion or demotion is under way. Wait for it, then ask again"
+            f"{', '.join(moving)}: a promotion or demotion is in progress. Try again when it has finished"
         )
     return tuple(_member(node) for node in found)
 
@@ -77,7 +77,8 @@ def by_zone(zones: tuple[str, ...], found: tuple[Member, ...]) -> tuple[Spread, 
     ]
     if strays:
         raise Failed(
-            f"{', '.join(strays)} in none of the plan's zones {', '.join(zones)}. Plan from what is there"
+            f"{', '.join(strays)}: outside the plan's zones {', '.join(zones)}. Plan again from the "
+            "current layout"
         )
     counted = [[member.reachable for member in found if member.zone == zone] for zone in zones]
     return tuple(len(zone) for zone in counted), tuple(sum(zone) for zone in counted)
@@ -111,12 +112,12 @@ def planned(stack: str) -> Planned:
 def _managers(asked: Engine) -> list[Node]:
     membership = asked.membership()
     if not membership.active:
-        raise Unknown("the engine is in no swarm. Point DOCKER_HOST at one of the swarm's managers")
+        raise Unknown("the engine is not part of a swarm. Point DOCKER_HOST at a manager")
     if not membership.manages:
         raise Unknown("the engine is a worker and cannot list nodes. Point DOCKER_HOST at a manager")
     found = [node for node in asked.nodes() if node.member]
     if not found:
-        raise Unknown("the engine lists no manager at all. Ask another manager")
+        raise Unknown("the engine lists no managers. Try another manager")
     return found
 
 

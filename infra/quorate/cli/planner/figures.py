@@ -93,27 +93,29 @@ def add_tables(parser: Parser) -> None:
         "--instance-type",
         default=USUAL.instance_type,
         metavar="TYPE",
-        help="of the managers, for the cost (default %(default)s)",
+        help="Manager instance type, for the cost (default: %(default)s)",
     )
     parser.add_argument(
         "--egress",
         choices=EGRESS,
         default=USUAL.egress,
         metavar="KIND",
-        help=f"way out of the zones, for the cost: {', '.join(EGRESS)} (default %(default)s)",
+        help=f"Egress mode, for the cost: {', '.join(EGRESS)} (default: %(default)s)",
     )
     parser.add_argument(
         "--ingress",
         choices=INGRESS,
         default=USUAL.ingress,
         metavar="FROM",
-        help=f"clients of load balancers, for the cost: {', '.join(INGRESS)} (default %(default)s)",
+        help=f"Load balancers, for the cost: {', '.join(INGRESS)} (default: %(default)s)",
     )
     parser.add_argument(
-        "--prices", metavar="FILE", help=f"a JSON table instead of the list prices of {LIST_PRICES.date}"
+        "--prices", metavar="FILE", help=f"JSON price table (default: list prices of {LIST_PRICES.date})"
     )
     parser.add_argument(
-        "--rtt", metavar="FILE", help="a JSON matrix of round trips between zones in ms: adds commit latency"
+        "--rtt",
+        metavar="FILE",
+        help="JSON matrix of round-trip times between zones in ms; adds commit latency",
     )
 
 
@@ -125,7 +127,7 @@ def add_options(parser: Parser) -> None:
             f"--{which}-loss",
             type=arguments.probability,
             metavar="P",
-            help=f"chance that a {which} is destroyed for good: adds the chance of losing a committed write",
+            help=f"Probability of permanent {which} loss; adds the risk of losing a committed write",
         )
     for rate in RATES:
         which, _, kind = rate.partition("_")
@@ -134,7 +136,7 @@ def add_options(parser: Parser) -> None:
             f"--{which}-{kind}",
             type=arguments.hours,
             metavar="H",
-            help=f"mean hours {what} of one {which}; all four add the mean time to quorum loss",
+            help=f"Mean hours {what} of one {which}; all four add the mean time to quorum loss",
         )
 
 
@@ -180,14 +182,15 @@ def set_outages(asked: argparse.Namespace) -> Rates | None:
         name = f"{which}_outage"
         if getattr(asked, name) is not None:
             raise UsageError(
-                f"--{which}-outage beside --{which}-mtbf and --{which}-mttr: the rates say it already"
+                f"--{which}-outage conflicts with --{which}-mtbf and --{which}-mttr, which determine it: "
+                "omit it"
             )
         setattr(asked, name, share)
     for zone in asked.zone or ():
         if "=" in zone:
             raise UsageError(
-                f"--zone {arguments.shortened(zone)} beside --zone-mtbf and --zone-mttr: the rates "
-                f"say for all zones how often they are out. Leave out the probability"
+                f"--zone {arguments.shortened(zone)} conflicts with --zone-mtbf and --zone-mttr, which "
+                "apply to all zones: omit the probability"
             )
     return found
 

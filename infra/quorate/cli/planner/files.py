@@ -35,7 +35,7 @@ def read_text(name: str, what: str) -> str:
     except OSError as error:
         raise UsageError(f"{what} {name[:80]!r} cannot be read: {error.strerror}") from None
     except ValueError:
-        raise UsageError(f"{what} {name[:80]!r} cannot be read: it is no text in UTF-8") from None
+        raise UsageError(f"{what} {name[:80]!r} cannot be read: it is not UTF-8 text") from None
     if len(content) > LONGEST:
         raise UsageError(f"{what} {name[:80]!r} has more than {LONGEST:,} characters: is it the right file?")
     return content
@@ -50,7 +50,7 @@ def read_json(name: str, what: str) -> object:
         return json.loads(content)
     except (ValueError, RecursionError) as error:
         said = "it is nested too deeply" if isinstance(error, RecursionError) else error
-        raise UsageError(f"{what} {name[:80]!r} is no JSON: {said}") from None
+        raise UsageError(f"{what} {name[:80]!r} is not valid JSON: {said}") from None
 
 
 def refuse_clashes(written: Mapping[str, str | None], read: Mapping[str, str | None]) -> None:
@@ -63,10 +63,10 @@ def refuse_clashes(written: Mapping[str, str | None], read: Mapping[str, str | N
         if not name:
             continue
         if _is_output(name):
-            raise UsageError(f"{option} {name}: the answer itself is written there. Name another file")
+            raise UsageError(f"{option} {name}: the command's output already goes there. Choose another file")
         other = taken.setdefault(os.path.realpath(name), option)
         if other != option:
-            raise UsageError(f"{option} and {other} name the same file {name!r}: give each its own")
+            raise UsageError(f"{option} and {other} name the same file {name!r}: use different files")
 
 
 def _is_output(name: str) -> bool:

@@ -20,7 +20,9 @@ def name_zones(asked: argparse.Namespace, most_managers: int) -> list[str]:
     and Unknown where AWS does not answer.
     """
     if asked.region is not None and not REGION.fullmatch(asked.region):
-        raise UsageError(f"--region {arguments.shortened(asked.region)} is no region: write as eu-central-1")
+        raise UsageError(
+            f"invalid --region {arguments.shortened(asked.region)}: expected a name such as eu-central-1"
+        )
     enable("boto3", "--from-aws")
     from quorate.operations.offered_zones import offered_zones
 

@@ -1,4 +1,4 @@
-"""Runs `quorum-layout frontier`: cost against tolerance against latency."""
+"""`quorum-layout frontier`: compare layouts by cost, fault tolerance and latency."""
 
 from __future__ import annotations
 
@@ -19,9 +19,9 @@ from quorate.layout.spreads import LOSSES
 from quorate.layout.zones import Zone
 
 ABOUT = """\
-The layouts that no other beats: none is as cheap, tolerates as much and, with
---rtt, commits as fast, and is better in one of these. A zone without managers
-is not paid for. Exit code 1 if none meets the goal."""
+List the Pareto-optimal layouts by cost, fault tolerance and, with --rtt,
+commit latency. Zones without managers add no cost. Exits with 1 if no layout
+meets the goal."""
 EXAMPLES: tuple[tuple[str, str], ...] = (
     (
         "quorum-layout frontier --managers 3-5 --zones 3-5",
@@ -40,17 +40,23 @@ prices of 2026-06-17, us-east-1
 
 def parser() -> Parser:
     parser = arguments.new_parser("frontier", ABOUT, EXAMPLES)
-    parser.add_argument("--managers", type=arguments.counts, required=True, metavar="N", help="3-9, or 3,5,7")
+    parser.add_argument(
+        "--managers",
+        type=arguments.counts,
+        required=True,
+        metavar="N",
+        help="Manager counts, such as 3-9 or 3,5,7",
+    )
     parser.add_argument(
         "--zones",
         type=partial(arguments.counts, what="zones", most=MAX_ZONES),
         metavar="K",
-        help="how many zones hold managers: 3, or 2-5 (default: any number of those that --zone names)",
+        help="Number of zones with managers, such as 3 or 2-5 (default: any subset of --zone)",
     )
     arguments.add_outages(parser)
     arguments.add_goal(parser)
     figures.add_tables(parser)
-    parser.add_argument("--svg", metavar="FILE", help="draw the frontier into FILE")
+    parser.add_argument("--svg", metavar="FILE", help="Draw the frontier as SVG")
     arguments.add_json(parser)
     parser.set_defaults(node_outage=NODE_OUTAGE, zone_loss=None, node_loss=None)
     return parser

@@ -1,4 +1,4 @@
-"""Runs `quorum-layout gate`: may one member leave the swarm now."""
+"""`quorum-layout gate`: check whether a member can be removed."""
 
 from __future__ import annotations
 
@@ -17,11 +17,10 @@ from quorate.layout.membership_rules import Verdict, ZoneView, may_remove
 UP, DOWN = "up", "down"
 
 ABOUT = """\
-May one member leave the swarm now, by removal, demotion or replacement?
-Swarm's own rule: those left that answer must be a quorum of those left. With
-the members by zone (--layout) the zone rule stands on top: a goal that holds
-now must hold afterwards. --node asks the living swarm about one of its
-managers, or --members FILE about one of any quorum. Exit code 1 for no."""
+Check whether a member can be removed, demoted or replaced now. The remaining
+reachable members must form a quorum. With --layout, a goal that is met now
+must also be met afterwards. Use --node for a manager of a running swarm, and
+add --members FILE for another system. Exits with 1 if removal is unsafe."""
 
 EXAMPLES: tuple[tuple[str, str], ...] = (
     (
@@ -45,31 +44,33 @@ def parser() -> Parser:
     parser = arguments.new_parser("gate", ABOUT, EXAMPLES)
     answering = arguments.counted("reachable members", 0, bounds.MAX_MANAGERS)
     arguments.add_members(parser, health=True, countable=True)
-    parser.add_argument("--reachable", type=answering, metavar="R", help="managers that answer, of all")
-    parser.add_argument("--target", choices=(UP, DOWN), metavar="up|down", help="does the one to go answer")
-    parser.add_argument("--layout", type=arguments.layout, metavar="LAYOUT", help="all managers by zone")
+    parser.add_argument("--reachable", type=answering, metavar="R", help="Number of reachable managers")
+    parser.add_argument(
+        "--target", choices=(UP, DOWN), metavar="up|down", help="State of the member to remove"
+    )
+    parser.add_argument("--layout", type=arguments.layout, metavar="LAYOUT", help="Managers per zone")
     parser.add_argument(
         "--reachable-layout",
         type=arguments.answering,
         metavar="LAYOUT",
-        help="managers that answer, by zone (default: all)",
+        help="Reachable managers per zone (default: all)",
     )
-    parser.add_argument("--zone", action="append", metavar="NAME", help="a zone's name; repeat in order")
-    parser.add_argument("--leaves", metavar="ZONE", help="the zone of the one to go")
+    parser.add_argument("--zone", action="append", metavar="NAME", help="Zone name; repeat in layout order")
+    parser.add_argument("--leaves", metavar="ZONE", help="Zone of the member to remove")
     parser.add_argument(
         "--node",
         metavar="NAME",
-        help="ask the living swarm whether this manager may go: its host name, node id or slot",
+        help="Manager to check in the running swarm: hostname, node ID or slot",
     )
     parser.add_argument(
-        "--docker-host", metavar="HOST", help="with --node: the engine to ask (default: DOCKER_HOST)"
+        "--docker-host", metavar="HOST", help="Engine to query for --node (default: DOCKER_HOST)"
     )
     parser.add_argument(
         "--survive",
         type=arguments.goal_or_region,
         default=Goal.ZONE,
         metavar="GOAL",
-        help=f"the goal of the zone rule: {', '.join(arguments.GOALS)} (default zone)",
+        help=f"Failure to survive: {', '.join(arguments.GOALS)} (default: zone)",
     )
     arguments.add_json(parser)
     return parser
@@ -98,11 +99,13 @@ def _judge(asked: argparse.Namespace) -> Verdict:
     arguments.refuse_without(asked, "--node", ("--docker-host",))
     arguments.refuse_without(asked, "--layout", ("--survive", "--reachable-layout", "--leaves", "--zone"))
     if asked.target is None:
-        raise UsageError(f"--target {UP} or {DOWN} is missing: it says whether the member to go answers")
+        raise UsageError(
+            f"--target {UP} or {DOWN} is missing: state whether the member to remove is reachable"
+        )
     if asked.layout:
         return _by_zone(asked)
     if asked.members is None or asked.reachable is None:
-        raise UsageError("how many members? Give --members and --reachable, or --layout by zone, or --node")
+        raise UsageError("members are required: pass --members and --reachable, or --layout, or --node")
     return may_remove(asked.members, asked.reachable, asked.target == UP)
 
 
@@ -118,11 +121,11 @@ def _by_zone(asked: argparse.Namespace) -> Verdict:
         (asked.reachable, sum(reachable), "--reachable"),
     ):
         if given not in (None, found):
-            raise UsageError(f"{what} {given} beside layouts that add up to {found}: leave it out")
+            raise UsageError(f"{what} {given} conflicts with layouts that add up to {found}: omit it")
     zones = bounds.names(asked.zone or bounds.letters(len(members)), len(members))
     if asked.leaves not in zones:
         raise UsageError(
-            f"--leaves {asked.leaves}: name the zone of the one to go, one of {', '.join(zones)}"
+            f"--leaves {asked.leaves}: name the zone of the member to remove, one of {', '.join(zones)}"
         )
     view = ZoneView(members, reachable, zones.index(asked.leaves), asked.survive, zones)
     return may_remove(sum(members), sum(reachable), asked.target == UP, view)

@@ -1,4 +1,4 @@
-"""Runs `quorum-layout live`: is the living swarm as good as its plan, and what is next to fatal."""
+"""`quorum-layout live`: check the fault tolerance of a running swarm."""
 
 from __future__ import annotations
 
@@ -20,14 +20,13 @@ if TYPE_CHECKING:
     from quorate.placement import PlacementOutcome
 
 ABOUT = """\
-Reads the swarm at DOCKER_HOST (or of the lab that runs here): how the
-managers stand by zone label and by reachability, what may still fail, which
-single failure is next to fatal, and what differs from the plan (--stack NAME:
-of Pulumi.NAME.yaml; --layout with --zone). Exit code 1 while the goal does
-not hold.
+Check the swarm at DOCKER_HOST, or the running lab. Shows the managers by zone,
+the remaining fault tolerance, the most dangerous single failures, and
+differences from the planned layout (--stack, or --layout with --zone). Exits
+with 1 if the goal is not met.
 
---zone-lost ZONE asks what may still fail with that zone away, and whether the
-services would still fit on the nodes that are left."""
+--zone-lost simulates a zone outage and checks whether all services fit on the
+remaining nodes."""
 
 EXAMPLES = (
     ("quorum-layout live --docker-host unix:///run/docker.sock", ""),
@@ -39,23 +38,23 @@ FAILURES_SHOWN = 4
 
 def parser() -> Parser:
     parser = arguments.new_parser("live", ABOUT, EXAMPLES)
-    parser.add_argument("--zone-lost", metavar="ZONE", help="suppose that this zone is away")
+    parser.add_argument("--zone-lost", metavar="ZONE", help="Simulate an outage of this zone")
     survive = parser.add_argument(
         "--survive",
         type=arguments.goal_or_region,
         metavar="GOAL",
-        help=f"{', '.join(arguments.GOALS)} (default: the plan's, else zone)",
+        help=f"Failure to survive: {', '.join(arguments.GOALS)} (default: from the stack, or zone)",
     )
     vars(survive)["suggestions"] = arguments.GOALS
-    parser.add_argument("--stack", metavar="NAME", help="compare with the plan in Pulumi.NAME.yaml")
+    parser.add_argument("--stack", metavar="NAME", help="Compare with the layout in Pulumi.NAME.yaml")
     parser.add_argument(
         "--layout",
         type=arguments.layout,
         metavar="LAYOUT",
-        help="compare with this layout, over the zones named by --zone",
+        help="Compare with this layout; requires --zone",
     )
-    parser.add_argument("--zone", action="append", metavar="NAME", help="a zone of --layout; repeat in order")
-    parser.add_argument("--docker-host", metavar="HOST", help="the engine to ask (default: DOCKER_HOST)")
+    parser.add_argument("--zone", action="append", metavar="NAME", help="Zone name; repeat in layout order")
+    parser.add_argument("--docker-host", metavar="HOST", help="Engine to query (default: DOCKER_HOST)")
     arguments.add_members(parser, health=True)
     arguments.add_json(parser)
     return parser
@@ -86,10 +85,12 @@ def run(given: Sequence[str]) -> int:
 
 def _planned(asked: argparse.Namespace) -> tuple[Mapping[str, int] | None, str]:
     if asked.stack and asked.layout:
-        raise UsageError("--stack and --layout both say what is planned: give one of them")
+        raise UsageError("--stack and --layout both set the planned layout: pass only one of them")
     if asked.layout:
         if len(asked.zone or ()) != len(asked.layout):
-            raise UsageError(f"--layout with {len(asked.layout)} numbers needs as many --zone NAME, in order")
+            raise UsageError(
+                f"--layout with {len(asked.layout)} numbers needs as many --zone NAME options, in order"
+            )
         zones = bounds.names(asked.zone, len(asked.layout))
         return dict(zip(zones, asked.layout, strict=True)), "zone"
     if asked.zone:
@@ -112,7 +113,7 @@ def shown(live: LiveTolerance, fates: Sequence[PlacementOutcome] = ()) -> str:
     ]
     lines = [words.paint(words.wrapped(answer(live)), words.GOOD if good else words.BAD), ""]
     lines += output.table(rows, right=(1, 2))
-    lines += [words.wrapped(f"next to fatal: {_failure(one)}") for one in live.failures[:FAILURES_SHOWN]]
+    lines += [words.wrapped(f"risk: {_failure(one)}") for one in live.failures[:FAILURES_SHOWN]]
     lines += [
         words.wrapped(f"differs from the plan: zone {d.zone} has {d.found}, planned {d.planned}")
         for d in live.differences
@@ -133,6 +134,8 @@ def answer(live: LiveTolerance) -> str:
         return f"No quorum{when}: too few of {total} managers answer."
     if live.lost:
         return f"The quorum stands{when}, and tolerates {words.tolerated(live.tolerates)} more."
+    if str(live.goal) == "none":
+        return "The swarm has a quorum. No fault tolerance is required (survive: none)."
     verb = "survives" if live.meets_goal else "does not survive"
     return (
         f"The swarm {verb} the loss of {LOSSES[as_goal(live.goal)]}; it tolerates "
@@ -142,7 +145,7 @@ def answer(live: LiveTolerance) -> str:
 
 def _failure(failure: SingleFailure) -> str:
     what = f"the loss of {failure.kind} {failure.name}"
-    return f"{what} takes the quorum" if failure.slack < 0 else f"{what} leaves {failure.slack} to spare"
+    return f"{what} breaks the quorum" if failure.slack < 0 else f"{what} leaves {failure.slack} to spare"
 
 
 def _fate(fate: PlacementOutcome) -> str:

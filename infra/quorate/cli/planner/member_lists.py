@@ -30,11 +30,15 @@ def read_peers(name: str, zone_file: str | None) -> list[Peer]:
         bounds.whole(len(peers), "the count of members", 1, bounds.MAX_MANAGERS)
         for peer in peers:
             if not 0 < len(peer.name) <= LONGEST_NAME or not (peer.name + peer.id + peer.zone).isprintable():
-                raise UsageError(f"{shortened(peer.name)}: names have 1 to {LONGEST_NAME} printable signs")
+                raise UsageError(
+                    f"{shortened(peer.name)}: names must have 1 to {LONGEST_NAME} printable characters"
+                )
     except UsageError as error:
         raise UsageError(f"the member list {name[:80]!r}: {error}") from None
     except (AttributeError, LookupError, RecursionError, TypeError, ValueError):
-        raise UsageError(f"the member list {name[:80]!r} is cut short or none of these: {FORMS}") from None
+        raise UsageError(
+            f"the member list {name[:80]!r} is truncated or not in a supported format: {FORMS}"
+        ) from None
     zones = _zones(zone_file) if zone_file else {}
     peers = [peer._replace(zone=zones.get(peer.id) or zones.get(peer.name, peer.zone)) for peer in peers]
     for peer in peers:
@@ -69,11 +73,11 @@ def _entries(content: str) -> Iterator[Any]:
 def _own(entry: Mapping[str, Any]) -> Peer:
     for key, value in entry.items():
         if key not in FIELDS:
-            raise UsageError(f"{shortened(key)} is no field{nearest(key, FIELDS)}: use {', '.join(FIELDS)}")
+            raise UsageError(f"unknown field {shortened(key)}{nearest(key, FIELDS)}: use {', '.join(FIELDS)}")
         if type(value) is not FIELDS[key]:
-            raise UsageError(f"{key} is {shortened(str(value))}: {KINDS[FIELDS[key]]} is needed")
+            raise UsageError(f"{key} is {shortened(str(value))}: expected {KINDS[FIELDS[key]]}")
     if "name" not in entry:
-        raise UsageError("a member has no name: give each one")
+        raise UsageError("a member has no name: every member needs one")
     return Peer(**entry)._replace(groups=tuple(sorted({str(group) for group in entry.get("groups", ())})))
 
 
@@ -102,7 +106,9 @@ def _swarm(entries: Sequence[Any]) -> Iterator[Peer]:
 
     for node in read_nodes(entries):
         if node.role_changing:
-            raise UsageError(f"{shortened(node.hostname_or_id)} is being promoted or demoted: list them anew")
+            raise UsageError(
+                f"{shortened(node.hostname_or_id)} is being promoted or demoted: list the members again"
+            )
         if node.member:
             zone = node.labels.get(LABEL_ZONE, "")
             yield Peer(node.hostname_or_id, zone, reachable=node.reachable, id=node.id)
@@ -125,7 +131,10 @@ def _zookeeper(content: str) -> Iterator[Peer]:
     voters = {n for n, value in addresses.items() if not re.search(r"(?i):observer(\||$)", value)}
     grouped = [(int(n), str(group)) for group, listed in found["group"].items() for n in listed.split(":")]
     if (grouped or found["weight"]) and sorted(n for n, _ in grouped) != sorted(voters):
-        raise UsageError("with groups or weights each participant, and nobody else, is in exactly one group")
+        raise UsageError(
+            "with groups or weights, each participant must be in exactly one group, and groups may "
+            "contain only participants"
+        )
     groups = {number: (group,) for number, group in grouped}
     for number, address in addresses.items():
         host = address[1 : address.index("]")] if address.startswith("[") else address[: address.index(":")]

@@ -1,4 +1,4 @@
-"""Runs `quorum-layout move FROM TO`: the safest, then shortest way from one layout to another."""
+"""`quorum-layout move`: plan and verify a migration between layouts."""
 
 from __future__ import annotations
 
@@ -20,16 +20,17 @@ from quorate.layout.moves import ADD, SlotNumber, plan_move
 from quorate.layout.spreads import LOSSES
 
 ABOUT = """\
-The safest, then shortest way from one layout to another: fewest layouts on
-the way that do not survive the goal, fewest exposed catch-ups (a member
-counts as soon as it is added and holds no log yet), fewest steps. One member
-is added or removed at a time.
+Plan the safest migration between two layouts, adding or removing one member at
+a time. The plan minimizes, in order: intermediate layouts that miss the goal,
+exposed catch-ups (a new member counts toward the quorum before it has the
+log), and steps.
 
-Each step is a value of the config key `layout`; where a member is replaced
-within its slot, the key keeps its value and the slot's instance is replaced:
-its successor joins, and then it leaves.
-With --out the plan is written to a file; --verify FILE asks the living swarm,
-before a step, whether it may go."""
+Each step is a value for the `layout` config key. To replace a member within
+its slot, keep the value and replace the instance: the old member leaves after
+its replacement joins.
+
+Save the plan with --out, and run --verify before each step to check it against
+the running swarm."""
 
 EXAMPLES: tuple[tuple[str, str], ...] = (
     (
@@ -73,54 +74,56 @@ def run(given: Sequence[str]) -> int:
 
 def parser() -> Parser:
     parser = arguments.new_parser("move", ABOUT, EXAMPLES)
-    parser.add_argument("start", nargs="?", type=arguments.layout, metavar="FROM", help="as 1,1,1")
-    parser.add_argument("end", nargs="?", type=arguments.layout, metavar="TO", help="as 2,2,1")
+    parser.add_argument(
+        "start", nargs="?", type=arguments.layout, metavar="FROM", help="Current layout, such as 1,1,1"
+    )
+    parser.add_argument(
+        "end", nargs="?", type=arguments.layout, metavar="TO", help="Target layout, such as 2,2,1"
+    )
     parser.add_argument(
         "--max-managers",
         type=arguments.counted("managers", 1, bounds.MAX_MANAGERS),
         metavar="N",
-        help="never more managers than this on the way (default: two more than either end)",
+        help="Maximum managers during the move (default: two more than the larger layout)",
     )
-    parser.add_argument(
-        "--spare-zone", action="store_true", help="one more zone, empty at both ends, may be used on the way"
-    )
+    parser.add_argument("--spare-zone", action="store_true", help="Allow temporary use of one extra zone")
     parser.add_argument(
         "--replace",
         action="append",
         default=[],
         metavar="WHICH",
-        help="replace every manager of a zone, or one by its slot, as manager-a-1; may be repeated",
+        help="Replace all managers in a zone, or one slot such as manager-a-1; repeatable",
     )
-    parser.add_argument("--replace-all", action="store_true", help="replace every manager")
+    parser.add_argument("--replace-all", action="store_true", help="Replace every manager")
     parser.add_argument(
         "--survive",
         type=arguments.goal,
         default=Goal.ZONE,
         metavar="GOAL",
-        help=f"what the quorum must survive: {', '.join(arguments.GOALS)} (default zone)",
+        help=f"Failure to survive: {', '.join(arguments.GOALS)} (default: zone)",
     )
     parser.add_argument(
         "--zone",
         action="append",
         metavar="NAME",
-        help="names of the zones, in order; with --spare-zone one more name may stand last",
+        help="Zone name; repeat in layout order, optionally followed by the spare zone",
     )
-    parser.add_argument("--out", metavar="FILE", help="write the plan to FILE")
+    parser.add_argument("--out", metavar="FILE", help="Write the plan to FILE")
     parser.add_argument(
-        "--verify", metavar="FILE", help="may the next step of the plan in FILE go, by the living swarm"
+        "--verify", metavar="FILE", help="Check the next step of a saved plan against the running swarm"
     )
     parser.add_argument(
         "--step",
         type=arguments.counted("steps", 1, 9999),
         metavar="N",
-        help="with --verify: the number of the step about to be taken",
+        help="Step number to check with --verify",
     )
     parser.add_argument(
         "--docker-host",
         metavar="HOST",
-        help="with --verify: the engine to ask (default: DOCKER_HOST, else the lab)",
+        help="Engine to query for --verify (default: DOCKER_HOST, or the lab)",
     )
-    parser.add_argument("--html", metavar="FILE", help="write a self-contained page to FILE")
+    parser.add_argument("--html", metavar="FILE", help="Write a self-contained interactive page")
     arguments.add_members(parser, health=True)
     arguments.add_json(parser)
     return parser
@@ -131,9 +134,9 @@ def _plan(asked: argparse.Namespace) -> int:
     if asked.members:
         _start_from_members(asked)
     if asked.replace_all and asked.replace:
-        raise UsageError("--replace beside --replace-all would change nothing: leave one of them out")
+        raise UsageError("--replace has no effect with --replace-all: omit one of them")
     if asked.start is None or asked.end is None:
-        raise UsageError("from which layout to which? quorum-layout move 1,1,1 2,2,1")
+        raise UsageError("FROM and TO are required, for example: quorum-layout move 1,1,1 2,2,1")
     zones = _zones(asked)
     replaced = (
         range(len(asked.start))
@@ -173,7 +176,7 @@ def _start_from_members(asked: argparse.Namespace) -> None:
     from quorate.cli.planner import any_quorum
 
     if asked.start is None or asked.end is not None:
-        raise UsageError("--members FILE says where the move begins: give one layout, the one to reach")
+        raise UsageError("--members FILE sets the current layout: pass only the target layout")
     named = _zones(asked)[: len(asked.start)] if asked.zone else ()
     voters, _ = any_quorum.voters_by_zone(asked, named)
     if len(voters) != len(asked.start):
@@ -243,8 +246,8 @@ def _slot(zones: Sequence[str], name: str) -> SlotNumber:
         return as_slot(zones, name)
     except LayoutError:
         raise UsageError(
-            f"zone {name[:80]!r} is unknown{nearest(name, zones)}: the zones are {', '.join(zones)}, and "
-            f"slots are called as {slot_name(zones[0], 1)}"
+            f"zone {name[:80]!r} is unknown{nearest(name, zones)}: the zones are {', '.join(zones)}, "
+            f"and slot names look like {slot_name(zones[0], 1)}"
         ) from None
 
 
@@ -268,7 +271,7 @@ def _verify(asked: argparse.Namespace) -> int:
     from quorate.cli.planner import any_quorum, engines
 
     if asked.start is not None:
-        raise UsageError("--verify FILE takes the layouts from the file: leave out FROM and TO")
+        raise UsageError("--verify FILE takes the layouts from the file: omit FROM and TO")
     source = ("--members", *arguments.LISTED, *arguments.HEALTH) if asked.members else ("--docker-host",)
     arguments.refuse_beside(asked, "--verify", ("--step", *source))
     plan = _read(asked.verify)

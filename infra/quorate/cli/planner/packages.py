@@ -1,4 +1,4 @@
-"""Finds the virtual environment's packages: `quorum-layout` starts without them, few verbs need any."""
+"""Enable third-party packages on demand: `scripts/quorum-layout` starts without them, for speed."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Runs `quorum-layout plan --managers N --zones K`: the best layouts, best first."""
+"""`quorum-layout plan`: find the best layouts."""
 
 from __future__ import annotations
 
@@ -22,9 +22,9 @@ from quorate.layout.spreads import LOSSES
 from quorate.layout.zones import Zone
 
 ABOUT = """\
-The best layouts of a number of managers over some zones: those that meet the
-goal first, then by the probability that no quorum stands. Exit code 1 if none
-meets the goal."""
+Find the best layouts for a number of managers and zones. Layouts that meet the
+goal come first, ordered by the probability of quorum loss. Exits with 1 if no
+layout meets the goal."""
 PATIENCE = 3.0
 """Seconds between two lines about a search that goes on."""
 CLOSE = 1.01
@@ -74,30 +74,34 @@ ties: more zones tolerated, fewer managers, then the fuller zones first; prices
 def parser() -> Parser:
     parser = arguments.new_parser("plan", ABOUT, EXAMPLES)
     parser.add_argument(
-        "--managers", type=arguments.counts, required=True, metavar="N", help="5, or a range 3-9, or 3,5,7"
+        "--managers",
+        type=arguments.counts,
+        required=True,
+        metavar="N",
+        help="Manager counts, such as 5, 3-9 or 3,5,7",
     )
     arguments.add_goal(parser, regions=True)
     arguments.add_zones(parser)
     parser.add_argument(
         "--from-aws",
         action="store_true",
-        help="take the zones from the account: those that offer --instance-type (and that --rtt has)",
+        help="Use the account's zones that offer --instance-type and, with --rtt, are in that table",
     )
-    parser.add_argument("--region", metavar="NAME", help="the account's region (default: AWS's own settings)")
+    parser.add_argument("--region", metavar="NAME", help="AWS region (default: from the AWS configuration)")
     arguments.add_causes(parser)
     parser.add_argument(
         "--top",
         type=arguments.counted("layouts", 1, 1000),
         default=TOP,
         metavar="K",
-        help="how many layouts to show (default %(default)s)",
+        help="Number of layouts to show (default: %(default)s)",
     )
     parser.add_argument(
         "--by",
         choices=("availability", "cost"),
         metavar="WHAT",
-        help="what ranks the layouts that meet the goal: availability, or cost (default: availability; over "
-        "several N the best layout of each, the smallest N first)",
+        help="Rank layouts that meet the goal by availability or cost (default: availability; with "
+        "several manager counts, the best layout of each, smallest first)",
     )
     figures.add_options(parser)
     arguments.add_pictures(parser)

@@ -1,4 +1,4 @@
-"""Runs `quorum-layout pool`: how many workers of which size per zone, before any is bought."""
+"""`quorum-layout pool`: size a worker pool for a zone outage."""
 
 from __future__ import annotations
 
@@ -18,10 +18,10 @@ from quorate.placement.filters import suits
 from quorate.placement.sizing import nodes_needed
 
 ABOUT = """\
-How many workers of which size each zone needs, so that every task still finds
-room with any one zone lost, in whichever order Swarm places them. It counts
-reservations, host ports, replicas per node and constraints, of a compose file
-or of the living swarm. Exit code 1 if no number of workers will do."""
+Calculate how many workers of each instance type a zone needs so that all tasks
+can be scheduled after any one zone fails, in any placement order. Uses the
+reservations, host ports, replicas per node and constraints of a Compose file
+or the running swarm. Exits with 1 if no number of workers is enough."""
 EXAMPLES: tuple[tuple[str, str], ...] = (
     (
         "quorum-layout pool --compose docs/examples/shop.yaml --zones 3 --top 3",
@@ -52,31 +52,31 @@ class PoolOffer(NamedTuple):
 
 def parser() -> Parser:
     parser = arguments.new_parser("pool", ABOUT, EXAMPLES)
-    parser.add_argument("--compose", metavar="FILE", help="the services (default: those of the living swarm)")
-    parser.add_argument("--docker-host", metavar="HOST", help="the engine to ask (default: DOCKER_HOST)")
-    parser.add_argument("--zones", type=arguments.counted("zones", 2), metavar="K", help="over K zones")
+    parser.add_argument("--compose", metavar="FILE", help="Compose file (default: use the running swarm)")
+    parser.add_argument("--docker-host", metavar="HOST", help="Engine to query (default: DOCKER_HOST)")
+    parser.add_argument("--zones", type=arguments.counted("zones", 2), metavar="K", help="Number of zones")
     parser.add_argument(
-        "--zone", action="append", metavar="NAME", help="a zone as constraints name it; repeat"
+        "--zone", action="append", metavar="NAME", help="Zone name as used in constraints; repeatable"
     )
-    parser.add_argument(
-        "--label", action="append", metavar="KEY=VALUE", help="a label of the workers; repeat"
-    )
+    parser.add_argument("--label", action="append", metavar="KEY=VALUE", help="Worker node label; repeatable")
     parser.add_argument(
         "--instance-type",
         action="append",
         metavar="TYPE[=CPUS,GIB]",
-        help="a type to consider; repeat (default: all of known size)",
+        help="Instance type to consider; repeatable (default: all known types)",
     )
-    parser.add_argument("--prices", metavar="FILE", help="a JSON table instead of the list prices")
+    parser.add_argument("--prices", metavar="FILE", help="JSON price table (default: list prices)")
     parser.add_argument(
         "--overhead",
         type=arguments.counted("percent", 0, 90),
         default=10,
         metavar="PERCENT",
-        help="memory that is left to kernel and engine (default %(default)s)",
+        help="Memory reserved for the kernel and Docker (default: %(default)s)",
     )
     top = arguments.counted("types", 1, 1000)
-    parser.add_argument("--top", type=top, default=5, metavar="K", help="how many types to show (default 5)")
+    parser.add_argument(
+        "--top", type=top, default=5, metavar="K", help="Number of types to show (default: 5)"
+    )
     arguments.add_json(parser)
     parser.set_defaults(zone_outage=None)
     return parser
@@ -92,7 +92,7 @@ def run(given: Sequence[str]) -> int:
     # a global service wants no task on a node that does not suit it
     zones = {service: count for service, count in zones.items() if count or service.replicas}
     if not zones:
-        raise UsageError("there is no service with tasks for workers: nothing to count")
+        raise UsageError("there is no service with tasks for workers, so there is no pool to size")
     notes = {
         "on managers, and not counted": managed,
         "without reservations, so taking no room": [s.name for s in zones if not (s.cpus or s.memory)],
@@ -144,7 +144,7 @@ def _offers(
 
 def _services(asked: argparse.Namespace) -> Sequence[Service]:
     if asked.compose and asked.docker_host:
-        raise UsageError("--compose and --docker-host both say which services: give one of them")
+        raise UsageError("--compose and --docker-host both select the services: pass only one of them")
     if asked.compose:
         return compose_files.read_services(asked.compose)
     return engines.engine(asked.docker_host).occupancy().services
@@ -156,11 +156,13 @@ def _nodes(asked: argparse.Namespace) -> list[NodeInfo]:
     for label in asked.label or ():
         key, sign, value = label.partition("=")
         if not key or not sign:
-            raise UsageError(f"--label {arguments.shortened(label)}: write KEY=VALUE")
+            raise UsageError(f"invalid --label {arguments.shortened(label)}: expected KEY=VALUE")
         labels[key] = value
     zones = arguments.zones(asked)
     if len(zones) < 2 or any("=" in zone for zone in asked.zone or ()):
-        raise UsageError("name two zones or more, without probabilities: any one of them is taken to be lost")
+        raise UsageError(
+            "name two zones or more, without probabilities: the pool is sized for an outage of any one"
+        )
     return [NodeInfo("", labels=labels | {LABEL_ZONE: zone.name}) for zone in zones]
 
 

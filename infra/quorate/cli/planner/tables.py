@@ -24,14 +24,14 @@ def read_prices(name: str) -> Prices:
     unknown = set(raw) - {"schema", "instances", *NUMBERS, *TEXTS}
     if unknown:
         raise UsageError(
-            f"price table {name!r}: {shortened(min(unknown))} is no field of it; fields are date, region, "
+            f"price table {name!r}: unknown field {shortened(min(unknown))}; fields are date, region, "
             f"currency, instances, {', '.join(NUMBERS)}"
         )
     if not isinstance(raw.get("date"), str):
-        raise UsageError(f"price table {name!r} has no date: say as a text of which day its prices are")
+        raise UsageError(f"price table {name!r} has no date: add the date of its prices as a string")
     instances = raw.get("instances", {})
     if not isinstance(instances, Mapping):
-        raise UsageError(f"price table {name!r}: instances must map instance types to prices an hour")
+        raise UsageError(f"price table {name!r}: instances must map instance types to hourly prices")
     return Prices(
         date=str(raw["date"]),
         region=str(raw.get("region", LIST_PRICES.region)),
@@ -76,7 +76,7 @@ def timed_zones(name: str) -> list[str]:
 def _read(name: str, what: str) -> Mapping[str, object]:
     raw = read_json(name, what)
     if not isinstance(raw, dict):
-        raise UsageError(f"{what} {name!r} is no JSON object")
+        raise UsageError(f"{what} {name!r} is not a JSON object")
     return raw
 
 

@@ -1,4 +1,4 @@
-"""Words answers for people: tolerance, probabilities, colour where a terminal reads."""
+"""Format the planner's results as text and JSON."""
 
 from __future__ import annotations
 
