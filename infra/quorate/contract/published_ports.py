@@ -1,4 +1,4 @@
-"""The swarm's side of ingress, as the leader's steward answers it to `scripts/cluster ingress`."""
+"""The swarm's side of ingress, as the leader's steward answers it to `quorate cluster ingress`."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 """The scaling report: the load that the leader measures, and what it decides for services and pools.
 
 The leader's steward writes it into the item `report#scaling` each SCALING_SECONDS and after a decision, for
-as long as a service or a pool follows its load. `scripts/cluster scaling --record` collects it in a file.
+as long as a service or a pool follows its load. `quorate cluster scaling --record` collects it in a file.
 """
 
 from __future__ import annotations

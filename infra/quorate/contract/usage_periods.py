@@ -1,7 +1,7 @@
 """The history of a node: how much each service used there in every five minutes of the last day.
 
 The sampler stores one JSON object a line. `GET /history?since=SECONDS&service=NAME` on SAMPLES_PORT answers
-with such lines, compressed by gzip; `scripts/cluster advise` reads them.
+with such lines, compressed by gzip; `quorate cluster advise` reads them.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Reads load of the past: a file of `scripts/cluster scaling --record`, or a range query's JSON."""
+"""Reads load of the past: a file of `quorate cluster scaling --record`, or a range query's JSON."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 """The size of a pool's group, and which changes of it the group allows.
 
-`scripts/cluster scale` and the leader both ask here before they drain a node for its end.
+`quorate cluster scale` and the leader both ask here before they drain a node for its end.
 """
 
 from __future__ import annotations

@@ -145,7 +145,7 @@ class ServiceResize:
         state = "It has its former size" if back else "The way back is not complete: `advise --apply` goes on"
         raise Failed(
             f"{service.name} was not resized: {failure}. {state}. See "
-            f"`scripts/cluster docker -- service ps --no-trunc {service.name}`"
+            f"`quorate cluster docker -- service ps --no-trunc {service.name}`"
         )
 
     def _follow(self, named: SwarmService, resources: Raw, deadline: Deadline) -> str | None:

@@ -60,7 +60,7 @@ class LeaderCalls:
                 if deadline.passed:
                     raise Unknown(
                         f"no leader has answered for {SUCCESSOR_SECONDS:g} s ({error}). "
-                        "`scripts/cluster status` shows the managers; the same command goes on where it was"
+                        "`quorate cluster status` shows the managers; the same command goes on where it was"
                     ) from error
                 if OVERTAKEN not in str(error):
                     self.close()

@@ -1,4 +1,4 @@
-"""Gives back nodes that have been unneeded for long enough, in the order of `scripts/cluster scale`.
+"""Gives back nodes that have been unneeded for long enough, in the order of `quorate cluster scale`.
 
 The group and the termination gate are asked first. Then the node is drained as any other, and once it is
 empty, and still unneeded, exactly its instance ends. Whatever comes between gives the node its tasks back.

@@ -1,4 +1,4 @@
-"""Describes the swarm's side of ingress for operators: for `scripts/cluster ingress`, and before a drain."""
+"""Describes the swarm's side of ingress for operators: for `quorate cluster ingress`, and before a drain."""
 
 from __future__ import annotations
 
