@@ -1,0 +1,131 @@
+"""An unprivileged user builds and publishes an AMI with the installed wheel.
+
+Real: the wheel, Packer, pip's downloads, Ansible over SSH, every role, Debian's packages and the agent's
+installation. Simulated: AWS is the lab's cloud, the build instance is a Debian 12 chroot behind sshd on
+loopback (set up as root), and the SSM agent is a dummy package. The AMI is only a record, so nothing boots.
+"""
+
+import json
+import os
+import shutil
+
+import boto3
+import pytest
+from moto.core import DEFAULT_ACCOUNT_ID
+from moto.ec2.models import ec2_backends
+from tests.image.build.host import running_host
+from tests.image.build.packages import make_package, served
+
+from quorate import __version__
+from quorate.operations.image import base
+from quorate.operations.image.variables import own_variables, read_variables, write_variables
+from quorate_lab.cloud import Cloud
+from quorate_lab.cloud.ec2.machine_images import PUBLIC_IMAGES, add_public_images
+
+from .installation import run
+
+USER = {"user": "nobody", "group": "nogroup", "extra_groups": []}
+BASE_AMI = "debian-12-amd64-20990101-1"
+TOOLS = ("packer", "ssh", "scp", "sftp")
+"""Everything on the user's PATH."""
+
+
+@pytest.fixture
+def home(workspace):
+    folder = workspace / "ami-user"
+    (folder / "bin").mkdir(parents=True)
+    for tool in TOOLS:
+        assert shutil.which(tool), f"{tool} is missing. Run scripts/setup package"
+        (folder / "bin" / tool).symlink_to(shutil.which(tool))
+    run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", folder / "key")
+    for path in (folder, folder / "key"):
+        shutil.chown(path, USER["user"])
+    return folder
+
+
+@pytest.fixture
+def instance(home, tmp_path):
+    root = tmp_path / "root"
+    only_for_booting = {"linux-image-cloud-amd64", "initramfs-tools", "udev", "kmod", "zstd"}
+    base.install_debian(root, base.SUITE, sorted(set(base.PACKAGES) - only_for_booting))
+    base.configure_root(root, (home / "key.pub").read_text())
+    (root / "etc/dpkg/dpkg.cfg.d/test").write_text("force-unsafe-io\n")
+    with running_host(root, home / "key", tmp_path / "sshd.log") as host:
+        yield host
+    shutil.rmtree(root)
+
+
+@pytest.fixture
+def aws():
+    """A factory of clients for the lab's cloud."""
+    session = boto3.Session("lab", "lab", region_name="us-east-1")
+    with Cloud() as cloud:
+        yield lambda service: session.client(service, endpoint_url=cloud.endpoint)
+
+
+@pytest.fixture
+def ssm_agent_url(tmp_path):
+    site = tmp_path / "site"
+    (site / "latest").mkdir(parents=True)
+    (site / "latest/VERSION").write_text("3.3.1.0\n")
+    unit = {"lib/systemd/system/amazon-ssm-agent.service": "[Service]\nExecStart=/bin/true\n"}
+    package = make_package(site / "3.3.1.0", "amazon-ssm-agent", "3.3.1.0-1", unit)
+    with served(site) as address:
+        yield f"{address}/{{version}}/{package.name}"
+
+
+@pytest.mark.timeout(1200)
+def test_one_command_pins_builds_and_publishes(without_extras, home, instance, aws, ssm_agent_url):
+    ec2 = aws("ec2")
+    backend = ec2_backends[DEFAULT_ACCOUNT_ID]["us-east-1"]
+    add_public_images(backend)
+    debian = backend.amis[PUBLIC_IMAGES[0]]
+    debian.name, debian.owner_id = BASE_AMI, read_variables("base")["source_ami_owner"]
+    ec2.import_key_pair(KeyName="build", PublicKeyMaterial=(home / "key.pub").read_bytes())
+    environment = {name: value for name, value in os.environ.items() if name.startswith("PIP_")} | {
+        "PATH": str(home / "bin"),
+        "HOME": str(home),
+        "AWS_ENDPOINT_URL": ec2.meta.endpoint_url,
+        "AWS_ACCESS_KEY_ID": "lab",
+        "AWS_SECRET_ACCESS_KEY": "lab",
+    }
+
+    def quorate(*arguments, cwd):
+        command = without_extras.commands / "quorate"
+        return without_extras.run(command, *arguments, cwd=cwd, env=environment, **USER)
+
+    project = home / "my projects/mine"
+    quorate("init", project, "--region", "us-east-1", cwd=home)
+    variables = project / "image.pkrvars.hcl"
+    write_variables(
+        "region",
+        variables,
+        {
+            "engine_version": read_variables("engine")["engine_version"],
+            "ssm_agent_url": ssm_agent_url,
+            "caller_cidr": "127.0.0.1/32",
+            "ssh_host": "127.0.0.1",
+            "ssh_port": str(instance.port),
+            "ssh_keypair_name": "build",
+            "ssh_private_key_file": str(instance.key),
+        },
+    )
+
+    build = quorate("image", "build", "--json", cwd=project)
+
+    pins = own_variables("base", variables)
+    assert (pins["source_ami_name"], pins["ssm_agent_version"]) == (BASE_AMI, "3.3.1.0")
+    (published,) = json.loads(build.stdout)["parameters"]
+    parameter = aws("ssm").get_parameter(Name="/quorate/images/manager:stack.mine-trial")["Parameter"]
+    assert parameter["Value"] == published["image"]
+    assert "pulumi up --stack trial" in build.stderr
+    (image,) = ec2.describe_images(ImageIds=[published["image"]])["Images"]
+    assert {"Key": "quorate:git", "Value": __version__} in image["Tags"]
+    (reservation,) = ec2.describe_instances()["Reservations"]
+    assert reservation["Instances"][0]["State"]["Name"] == "terminated"
+
+    run("chroot", instance.root, "/opt/quorate/bin/python", "-I", "-c", "import quorate.agent.steward.leader")
+    assert os.access(instance.root / "usr/lib/quorate/set-hostname", os.X_OK)
+    bill = json.loads((project / ".images/ami-manager.sbom.cdx.json").read_text())
+    listed = {component["name"] for component in bill["components"]}
+    assert {"docker.io", "amazon-ssm-agent", "botocore"} <= listed and "pydantic" not in listed
