@@ -100,6 +100,8 @@ def _load(concern: str, source: Path | None) -> tuple[str, dict[str, Tokens]]:
 
 def _parse(text: str, path: Path) -> dict[str, Tokens]:
     """Map each variable to the tokens of its value, which continues across lines inside brackets."""
+    if re.search(r"\r(?!\n)", text):
+        raise UsageError(f"{path} has CR line endings. Save it with LF or CRLF")
     statements: list[Tokens] = [[]]
     depth = 0
     for token in TOKEN.finditer(text):

@@ -44,6 +44,7 @@ def test_an_edited_file_is_read_and_updated_in_place(tmp_path, text):
         (b'\nregion: "eu-west-1"', "line 2"),
         (b'region = "a"\nregion = "b"', "line 2"),
         (b'copy_to_regions = [\nregion = "b"', "line 1"),
+        (b'# comment\rregion = "a"', "line endings"),
         ('region = "a"'.encode("utf-16"), "not UTF-8"),
     ],
 )
