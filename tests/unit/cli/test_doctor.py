@@ -102,7 +102,7 @@ def test_the_service_linked_role_is_created_only_with_fix(cloud, problems):
 @pytest.mark.parametrize(
     ("keys", "expected"),
     [
-        ({"zones": ["euw1-az1", "euw1-az2", "euw1-az3"]}, "must be a zone of us-east-1"),
+        ({"zones": ["euw1-az1", "euw1-az2", "euw1-az3"]}, "failed configuration: quorate:zones[0]"),
         ({"image": "ami-00000000"}, "failed preflight: quorate:image"),
     ],
 )
@@ -120,7 +120,7 @@ def test_an_existing_vpc_needs_nat_gateways_or_endpoints(cloud, problems):
     assert "preflight" not in problems(code=0)
 
     configure(egress="endpoints")
-    assert "must have endpoints of" in problems()
+    assert "ssmmessages" in problems()
     for service in ("autoscaling", "ec2", "ssm", "ssmmessages", "dynamodb", "s3"):
         vpc.endpoint(service)
     assert "preflight" not in problems(code=0)
@@ -138,6 +138,11 @@ def test_an_existing_vpc_needs_nat_gateways_or_endpoints(cloud, problems):
 def test_a_failed_call_is_never_a_pass(cloud, problems, *, action, error, code, expected):
     cloud.faults.add(Fault("error", action, code=error, status=403))
     assert expected in problems("--fix", code=code)
+
+
+def test_a_manager_with_too_little_memory_is_a_warning(cloud, problems):
+    configure(managerInstanceTypes=["t3.nano"])
+    assert "warning preflight: quorate:managerInstanceTypes" in problems(code=0)
 
 
 def test_a_missing_build_subnet_is_reported(cloud, problems):

@@ -63,12 +63,14 @@ def read_account(aws: AwsReader, settings: Settings, zones: list[Item]) -> Accou
     )
     offerings = frozenset((one["Location"], one["InstanceType"]) for one in found or ())
     role = aws.call("iam", "get_role", RoleName=SCALING_ROLE)
+    sizes = aws.describe("instance_types", {"instance-type": list(settings.manager_types)}) or []
     return AccountFacts(
         offerings=None if found is None else offerings,
         images={name: image for name in images_in_use(settings).values() if (image := _image(aws, name))},
         has_scaling_role=None if role is None else bool(role),
         quotas=_quotas(aws, settings),
         constrained=frozenset(zone["ZoneId"] for zone in zones if zone["State"] == "constrained"),
+        memory_mib={one["InstanceType"]: one["MemoryInfo"]["SizeInMiB"] for one in sizes},
     )
 
 
