@@ -1,0 +1,54 @@
+"""The real Pulumi engine runs a generated project, with the installed lab's provider."""
+
+import json
+import shlex
+
+import yaml
+
+from quorate_lab.lab import DEFAULT_PORT, Lab
+
+from ..pulumi_cli.command import built_program
+from .installation import CHECKOUT, SYSTEM_PATH, install_into_venv
+from .lab_project import lab_project
+
+
+def test_pulumi_creates_and_destroys_the_generated_cluster(from_wheel, tmp_path):
+    with lab_project(from_wheel, tmp_path) as mine:
+        install_into_venv(mine.root / ".venv", "--requirements", mine.root / "requirements.txt")
+        mine.quorate("lab start")
+        lab = Lab(mine.root / ".lab")
+        stack_file = mine.root / "Pulumi.lab.yaml"
+        # Another lab on this machine may have the default port.
+        stack_file.write_text(
+            stack_file.read_text().replace(f"http://127.0.0.1:{DEFAULT_PORT}", lab.endpoint)
+        )
+        environment = pulumi_environment(mine, tmp_path)
+
+        def pulumi(arguments):
+            return mine.shell(f"pulumi {arguments} --non-interactive", env=environment)
+
+        pulumi("stack init lab")
+        pulumi("up --yes --skip-preview")
+
+        assert sorted(lab.wait_healthy().spread.values()) == [1, 2, 2]
+        assert json.loads(pulumi("stack output --json"))["cluster"] == "mine-lab"
+        pulumi("preview --expect-no-changes")
+
+        pulumi("destroy --yes --skip-preview")
+
+        assert lab.aws.client("autoscaling").describe_auto_scaling_groups()["AutoScalingGroups"] == []
+        assert lab.aws.client("dynamodb").list_tables()["TableNames"] == []
+
+
+def pulumi_environment(project, directory):
+    """Put the Pulumi CLI on PATH, with the tests' language host in the project's virtual environment."""
+    runtime = yaml.safe_load((project.root / "Pulumi.yaml").read_text())["runtime"]
+    python = project.root / runtime["options"]["virtualenv"] / "bin/python"
+    command = shlex.join([str(python), "-P", str(CHECKOUT / "tests/pulumi_cli/language_host.py")])
+    host = directory / "pulumi-language-python"
+    host.write_text(f'#!/bin/sh\nexec {command} "$@"\n')
+    host.chmod(0o755)
+    return {
+        "PATH": f"{project.installation.commands}:{built_program()}:{directory}:{SYSTEM_PATH}",
+        "PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION": "true",
+    }
