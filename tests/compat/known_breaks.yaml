@@ -51,8 +51,6 @@
   quorate.components.rendezvous: [Rendezvous]
   quorate.components.workers: [Workers]
   quorate.lab.cloud: [InstanceView, Timing]
-  quorate.lab.cloud.ec2: [Home]
-  quorate.lab.cloud.ec2.instances: [Home]
   quorate.lab.cloud.front: [Front, Front.*]
   quorate.lab.cloud.judge.conditions: [Condition.holds, Outcome, Outcome.*, hold]
   quorate.lab.cloud.judge.decide: [Kind, Kind.*, decide, decide_key]

@@ -6,8 +6,7 @@ import time
 
 import pytest
 
-from quorate_lab.hosts.units import TIMERS
-
+from ..timers import shorten_timers
 from ..waiting import eventually
 
 UNRESPONSIVE_SECONDS = 20
@@ -16,9 +15,7 @@ PAUSED = "automatic replacement is paused"
 
 @pytest.mark.part("safety")
 def test_a_cut_off_fleet_loses_one_worker_whoever_leads_and_then_heals(cluster):
-    timers = cluster.lab.names.image(cluster.layout.image) / TIMERS.removeprefix("/")
-    timers.parent.mkdir(parents=True, exist_ok=True)
-    timers.write_text(f"unresponsive={UNRESPONSIVE_SECONDS}")
+    shorten_timers(cluster.lab, cluster.layout.image, unresponsive=UNRESPONSIVE_SECONDS)
     cluster.layout.spread = (1, 1, 1)
     fleet = [node.instance for node in cluster.form() if not node.member]
     managers = cluster.managers()
