@@ -1,0 +1,39 @@
+"""Workers keep running but cannot reach the managers, and neither can their successors."""
+
+from contextlib import closing
+
+import pytest
+
+from quorate.agent.steward.replacement_brake import ReplacementBrake
+
+from .processes import Violation
+from .world import World
+
+
+@pytest.fixture
+def world():
+    with closing(World((1, 1, 1), workers=6)) as world:
+        world.do(do="launch")
+        world.do(do="expect whole")
+        world.do(do="wait", seconds=20)
+        connected = world.connected
+        world.connected = lambda a, b: connected(a, b) and a.user_data.manages == b.user_data.manages
+        yield world
+
+
+def test_a_cut_off_fleet_loses_one_worker_whoever_leads_and_then_heals(world):
+    fleet = [one for one in world.cloud.instances.values() if "worker" in one.group]
+    world.do(do="wait", seconds=200)
+    assert sum(one.ended for one in fleet) == 1
+    world.do(do="terminate", where="leader")
+    world.do(do="wait", seconds=300)
+    assert "automatic replacement is paused" in world.cloud.table["report"]["document"]["S"]
+    del world.connected
+    world.do(do="expect whole")
+    assert sum(one.ended for one in fleet) == 1
+
+
+def test_the_law_catches_a_steward_without_the_brake(world, monkeypatch):
+    monkeypatch.setattr(ReplacementBrake, "reason_to_wait", lambda *_: None)
+    with pytest.raises(Violation, match="before a successor"):
+        world.do(do="wait", seconds=300)
