@@ -1,0 +1,205 @@
+"""Every parser of table items, labels and metrics returns a value or raises its documented error."""
+
+import base64
+import json
+import math
+import zlib
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import asdict
+from datetime import UTC, datetime
+from pathlib import Path
+from typing import NamedTuple, get_type_hints
+
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from quorate import contract
+from quorate.agent.steward.autoscale.collect_samples import FIELDS, read_samples
+from quorate.agent.steward.data.store import decode
+from quorate.agent.steward.handover import _recent_handover
+from quorate.agent.steward.ingress.targets_view import left_at
+from quorate.agent.steward.move_tasks import drain_until
+from quorate.contract import labels
+from quorate.contract.forecasts import read_forecast
+from quorate.contract.inventory import LocalMount, read_inventory
+from quorate.contract.node_reports import read_node_report
+from quorate.contract.plan import read_plan
+from quorate.contract.pool_scaling import read_hold
+from quorate.contract.reports import read_report
+from quorate.contract.requests import read_answer, read_request
+from quorate.contract.round_trips import read_round_trips
+from quorate.contract.samples import read_question
+from quorate.contract.scaling_reports import read_scaling_report
+from quorate.contract.usage_periods import UsagePeriod, read_period
+from quorate.errors import QuorateError, Unknown
+from quorate.scaling.recorded_load import read_range_query
+from quorate.scaling.scale_labels import KEYS, METRIC_EXAMPLE, WrongLabel, read_rule
+from quorate.swarm.coordination import TableItems, _epoch_in
+from quorate.swarm.drain_labels import invalid_labels
+from quorate.swarm.inventories import NodeInventory
+from quorate.swarm.services import ServiceTask, SwarmService, fate_on_drain
+from quorate.swarm.snapshot import Node
+from quorate.swarm.start_first import moved_spec, restored_spec, widened_spec
+from quorate.swarm.volume_marks import invalid_marks
+
+from .inputs import example_of, random_edits, single_faults
+
+
+class Parser(NamedTuple):
+    parse: Callable[[str], object]
+    valid: str
+    errors: tuple[type[Exception], ...] = ()
+
+
+def document(**fields):
+    return json.dumps({"schema": 1, **fields}, default=asdict)
+
+
+def item(read):
+    def parse(text):
+        # A deadline or an age that is not finite would never expire.
+        times = [value for name, value in vars(read(text)).items() if name in TIMES]
+        assert all(math.isfinite(one) for one in times if isinstance(one, float))
+
+    return Parser(parse, document(**asdict(example_of(get_type_hints(read)["return"]))), (QuorateError,))
+
+
+def service_with(key, value):
+    spec = {
+        "Labels": {key: value},
+        "Mode": {"Replicated": {"Replicas": 2}},
+        "UpdateConfig": {"Parallelism": 1, "Order": "stop-first", "Monitor": 5},
+        "TaskTemplate": {"ContainerSpec": {"Mounts": [{"Type": "volume", "Source": "db", "Target": "/db"}]}},
+    }
+    return SwarmService("s", 1, spec)
+
+
+def service_label(key, valid):
+    def parse(text):
+        service = service_with(key, text)
+        assert all(map(str.isprintable, invalid_labels(service.labels) + invalid_marks(service.labels)))
+        return (
+            fate_on_drain(service),
+            moved_spec(service, ["n"], 1),
+            widened_spec(service),
+            restored_spec(service),
+        )
+
+    return Parser(parse, valid)
+
+
+def node_with(key, value):
+    return Node("n", "10.0.0.1", availability="pause", labels={key: value})
+
+
+def time_label(key, read):
+    def parse(text):
+        assert math.isfinite(read(node_with(key, text)) or 0)
+
+    return Parser(parse, "1700000000")
+
+
+def scale_label(key):
+    return Parser(lambda text: read_rule(SCALE | {key: text}), SCALE[key], (WrongLabel,))
+
+
+def claim_expiry(text):
+    claim = {"state": {"S": "CREATING"}, "owner": {"S": "i"}, "nonce": {"S": "n"}, "expiry": {"N": text}}
+    return TableItems({"claim": claim}).claim()
+
+
+def range_query(text):
+    try:
+        response = json.loads(text)
+    except (ValueError, RecursionError):
+        response = text
+    return read_range_query(response, "cpu")
+
+
+TIMES = ("at", "seconds", "until", "rollback_until")
+SCALE = {
+    "min": "1",
+    "max": "9",
+    "cpu": "70%",
+    "memory": "80.5%",
+    "metric": METRIC_EXAMPLE,
+    "schedule": "*/5 7 1,2 jan mon-fri Europe/Berlin min=5 for=1h30m",
+    "down-window": "5m",
+}
+SERVICE_LABELS = {
+    labels.LABEL_DRAIN_RULE: "hold",
+    labels.LABEL_DRAIN_ORDER: "start-first",
+    labels.LABEL_DRAIN_PARALLEL: "2",
+    labels.LABEL_DISPOSABLE: "cache-*,/var/log",
+    labels.LABEL_REPLICATED: "true",
+    labels.LABEL_MOVING: moved_spec(service_with("a", "b"), ["n"], 1)["Labels"][labels.LABEL_MOVING],
+}
+ITEM_READERS = (
+    *(read_plan, read_request, read_answer, read_forecast, read_hold),
+    *(read_report, read_scaling_report, read_node_report, read_round_trips),
+)
+PARSERS = {
+    **{read.__name__: item(read) for read in ITEM_READERS},
+    "claim": Parser(claim_expiry, "1700000000", (Unknown,)),
+    "epoch": Parser(lambda text: _epoch_in({"number": {"N": text}}), "1", (Unknown,)),
+    "inventory": Parser(read_inventory, document(mounts=[example_of(LocalMount)]), (ValueError,)),
+    "stored inventories": Parser(
+        lambda text: decode(base64.b64encode(zlib.compress(text.encode())).decode()),
+        document(nodes={"i-1": example_of(NodeInventory)}),
+        (ValueError,),
+    ),
+    **{key: service_label(key, valid) for key, valid in SERVICE_LABELS.items()},
+    **{labels.LABEL_SCALE + key: scale_label(key) for key in KEYS},
+    labels.LABEL_DRAIN_UNTIL: time_label(labels.LABEL_DRAIN_UNTIL, drain_until),
+    labels.LABEL_INGRESS_LEFT: time_label(labels.LABEL_INGRESS_LEFT, left_at),
+    labels.LABEL_HANDED_OVER: Parser(
+        lambda text: _recent_handover([node_with(labels.LABEL_HANDED_OVER, text)], datetime.now(UTC)),
+        "2026-01-01T00:00:00Z",
+    ),
+    "samples": Parser(
+        lambda text: read_samples(text, {"t": ServiceTask("t", "s")}),
+        "".join(f'{name}{{task="t"}} 1 17\n' for name in FIELDS),
+    ),
+    "sample query": Parser(read_question, "seconds=5&metric=s+9100+/metrics+hits+rate", (ValueError,)),
+    "usage history": Parser(
+        lambda text: read_period(text.encode()), example_of(UsagePeriod).to_line().decode()
+    ),
+    "range query": Parser(
+        range_query,
+        document(
+            status="success",
+            data={"resultType": "matrix", "result": [{"metric": {}, "values": [[1, "2"], [9, "3"]]}]},
+        ),
+        (QuorateError,),
+    ),
+}
+each_parser = pytest.mark.parametrize("parser", PARSERS.values(), ids=PARSERS)
+
+
+@each_parser
+def test_every_single_fault_gives_a_value_or_a_clean_error(parser):
+    parser.parse(parser.valid)
+    for text in single_faults(parser.valid):
+        try:
+            with suppress(*parser.errors):
+                parser.parse(text)
+        except Exception as error:
+            error.add_note(f"input: {text!r:.2000}")
+            raise
+
+
+@each_parser
+@settings(max_examples=settings.default.max_examples // 2)
+@given(data=st.data())
+def test_any_string_gives_a_value_or_a_clean_error(parser, data):
+    text = data.draw(st.text() | random_edits(parser.valid))
+    with suppress(*parser.errors):
+        parser.parse(text)
+
+
+def test_every_module_of_the_contract_that_reads_an_item_is_covered():
+    files = Path(contract.__path__[0]).rglob("*.py")
+    readers = {file for file in files if "= read_document(" in file.read_text()}
+    assert readers <= {Path(read.__code__.co_filename) for read in ITEM_READERS}
