@@ -29,7 +29,7 @@ DISTRIBUTIONS = {
 }
 """The import names that differ from their distribution's name."""
 RUN_AS_PROGRAMS = {"ansible-runner", "pip"}
-ON_NODES = ("agent", "compat", "contract", "layout", "placement", "scaling", "swarm")
+ON_NODES = ("agent", "contract", "layout", "placement", "scaling", "swarm")
 
 
 def test_the_product_declares_exactly_what_it_imports():
