@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from quorate.agent.steward.actions import Draft
@@ -52,7 +52,7 @@ def check_termination(view: ClusterView, check: Request, draft: Draft) -> DrainF
             [one for one in verdicts if one.replicated or one.data], "Upgrade it"
         )
     refusals += _replica_refusals(view, check, forecast, verdicts, nodes)
-    code, refused = summarize([*gate_refusals(verdicts), *refusals])
+    code, refused = summarize([*gate_refusals(verdicts, by_instance.values()), *refusals])
     # Each drain waits for its own replicated services, but not for the global ones on a new node.
     global_services = [one for one in snapshot.workload.services if one.replicas is None and not one.is_job]
     return replace(
@@ -65,8 +65,13 @@ def check_termination(view: ClusterView, check: Request, draft: Draft) -> DrainF
     )
 
 
-def gate_refusals(verdicts: Sequence[Verdict]) -> Iterator[Refused]:
-    """Yield one refusal for each outcome that forbids a termination, with every node and volume."""
+def gate_refusals(verdicts: Sequence[Verdict], candidates: Iterable[Verdict] = ()) -> Iterator[Refused]:
+    """Yield one refusal for each outcome that forbids a termination, with every node and volume.
+
+    If one of `verdicts` is refused, so are the refused `candidates`: the operator may prefer one of those.
+    """
+    if any(verdict.refused for verdict in verdicts):
+        verdicts = list(dict.fromkeys([*verdicts, *(one for one in candidates if one.refused)]))
     for outcome, code in CODES.items():
         if found := [verdict for verdict in verdicts if verdict.outcome is outcome]:
             listed = "; ".join(map(str, found))

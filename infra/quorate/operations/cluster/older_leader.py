@@ -65,7 +65,7 @@ def check_for_older_leader(table: RequestTable, check: Request, protected: Colle
     elif check.kind == ROLL:
         found = _forecast_roll(table, check, found, [nodes[one] for one in check.nodes if one in nodes])
     verdicts = [by_instance[one] for one in found.chosen]
-    refusals = [*gate_refusals(verdicts), *_unsupported(check, swarm, found, verdicts)]
+    refusals = [*gate_refusals(verdicts, by_instance.values()), *_unsupported(check, swarm, found, verdicts)]
     code, refused = summarize([*refusals, *service_refusals(check, found.services)])
     services = [one for one in swarm.workload.services if not one.is_job]
     return replace(

@@ -50,7 +50,7 @@ def test_without_consent_every_volume_is_listed_and_nothing_changes(world, run, 
         world.store(instance, "pgdata")
     with pytest.raises(Failed, match="--delete-volumes") as refusal:
         run(world, **options)
-    assert str(refusal.value).count(") holds volume pgdata") == (4 if run is World.roll else 3)
+    assert str(refusal.value).count(") holds volume pgdata") == 4
     assert (refusal.value.exit_code, refusal.value.code) == (1, "holds-data")
     assert_untouched(world)
 
