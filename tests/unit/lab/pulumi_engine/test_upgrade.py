@@ -8,12 +8,15 @@ from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 from typing import Any
+from unittest.mock import patch
 
 import pytest
+import yaml
 
 from quorate_lab.cloud import Cloud
 
 from .... import recorded_stacks
+from ....pulumi_cli.command import PulumiCli
 from .conftest import Stack
 from .living_cluster import LivingCluster
 from .node_calls import SESSION
@@ -34,7 +37,14 @@ CHANGED = {
     ),
 }
 """Changes since 87ab50c: hooks as resources, retained managers, node reports."""
-CHANGED_SINCE_299A3EC = {}
+INGRESS_RULES = [f"ingress-tcp-{port}-{direction}" for port in (80, 8404) for direction in ("in", "out")]
+CHANGED_SINCE_299A3EC = {"update": ["identity-manager", *INGRESS_RULES, "worker-batch", "worker-general"]}
+"""Manager permissions, rule descriptions, and the suspension of AZRebalance."""
+
+
+def as_in_older_labs():
+    """Accept the invalid rule descriptions that 299a3ec wrote."""
+    return patch("quorate_lab.cloud.ec2.security_rules.check_description")
 
 
 @pytest.mark.parametrize(("release", "expected"), [("87ab50c", CHANGED), ("299a3ec", CHANGED_SINCE_299A3EC)])
@@ -43,7 +53,8 @@ def test_an_upgrade_makes_only_the_documented_changes(release, expected, tmp_pat
         keys = {"aws_access_key_id": "witness", "aws_secret_access_key": "witness"}
         boto = partial(SESSION.client, region_name=cloud.region, endpoint_url=cloud.endpoint, **keys)
         stack = Stack(ROOT, tmp_path / "state.json", cloud)
-        config = recorded_stacks.provision(release, stack.state, cloud.endpoint, cloud.nonce)
+        with as_in_older_labs():
+            config = recorded_stacks.provision(release, stack.state, cloud.endpoint, cloud.nonce)
         assert stack.preview(**config) == expected
         LivingCluster(boto).write(1)
         stack.run().refresh()
@@ -58,6 +69,29 @@ def test_an_upgrade_makes_only_the_documented_changes(release, expected, tmp_pat
         unprotected = [] if config else ["identity-token", "identity-volumes", "rendezvous-table"]
         protecting = stack.preview(**config | {"quorate:protect": "true"})
         assert protecting == ({"update": unprotected} if unprotected else {})
+
+
+@pytest.mark.part("preflight")
+@pytest.mark.timeout(900)
+@pytest.mark.parametrize(("release", "expected"), [("87ab50c", CHANGED), ("299a3ec", CHANGED_SINCE_299A3EC)])
+def test_the_pulumi_cli_plans_the_same_upgrade(release, expected, tmp_path):
+    with Cloud() as cloud:
+        old = PulumiCli(recorded_stacks.HERE / "replay", tmp_path / "old", cloud.endpoint, cloud.nonce)
+        old.configure({"quorate:recording": str(recorded_stacks.HERE / f"{release}.json")})
+        with as_in_older_labs():
+            old.up()
+        old("stack", "export", "--file", str(tmp_path / "state.json"))
+        new = PulumiCli(ROOT, tmp_path / "new", cloud.endpoint, cloud.nonce)
+        new("stack", "import", "--file", str(tmp_path / "state.json"))
+        new.configure(
+            {key: yaml.safe_load(text) for key, text in recorded_stacks.read(release)["config"].items()}
+        )
+
+        plan = {
+            action: sorted(urn.rpartition("::")[2] for urn in urns) for action, urns in new.plan().items()
+        }
+
+        assert plan == expected
 
 
 def node_documents(boto):
