@@ -1,7 +1,6 @@
-# A cluster on AWS: copy to Pulumi.<stack>.yaml, choose region, zones and image, then
-# `pulumi stack init <stack> && pulumi up`. In an account that has never had an Auto Scaling group, once before:
-# `aws iam create-service-linked-role --aws-service-name autoscaling.amazonaws.com`, since the volumes' key is
-# granted to that role.
+# Example AWS stack. Copy it to Pulumi.<stack>.yaml, set the region, zones and images, and run
+# `pulumi stack init <stack> && pulumi up`. In an account that has never used Auto Scaling, first run
+# `quorate doctor --fix` to create its service-linked role.
 config:
   # Images are regional: this is `region` or one of `copy_to_regions` in images/packer/vars/region.pkrvars.hcl.
   aws:region: us-east-1
@@ -15,10 +14,10 @@ config:
   quorate:egress: per-zone
   quorate:vpcCidr: 10.20.0.0/16
   quorate:overlayCidr: 10.128.0.0/12
-  # parameters that hold the ids of the images built from images/packer; scripts/build-image publish writes them
+  # SSM parameters with the AMI IDs, written by `quorate image build`.
   quorate:image: resolve:ssm:/quorate/images/manager
   quorate:workerImage: resolve:ssm:/quorate/images/worker
-  # a manager gets the first of these that EC2 has in its zone
+  # Each manager uses the first type that has capacity in its zone.
   quorate:managerInstanceTypes:
     - t3.small
     - t3a.small

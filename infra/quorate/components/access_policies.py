@@ -1,7 +1,7 @@
-"""The statements by which people reach nodes: those of the nodes' roles, and those of an operator.
+"""IAM statements for Session Manager access, for nodes and operators.
 
-AWS's managed policy for the SSM agent is not used: it reads every parameter of the account. docs/aws.md has
-the sources.
+AWS's managed policy for the SSM agent is avoided because it can read every parameter in the account. See
+docs/aws.md for sources.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ SSM_AGENT = (
 
 
 def node_sessions(settings: Settings) -> list[PolicyStatement]:
-    """Returns what the SSM agent of every node needs to carry sessions; nothing with `access: none`."""
+    """Return the SSM agent's permissions, or none with `access: none`."""
     if settings.access is Access.NONE:
         return []
     key = [allow("SessionKey", ["kms:Decrypt"], settings.session_key)] if settings.session_key else []
@@ -31,11 +31,11 @@ def node_sessions(settings: Settings) -> list[PolicyStatement]:
 
 
 def operator_sessions(arns: Arns, settings: Settings) -> list[PolicyStatement]:
-    """Returns what lets somebody log in to this cluster's nodes, and to no other instance."""
+    """Return the permissions to log in to this cluster's nodes only."""
     if settings.access is Access.NONE:
         return []
     instances, cluster = f"{arns.regional('ec2')}:instance/*", arns.naming.cluster
-    # AWS's own documents have no account in their ARN
+    # AWS-owned documents have no account ID in their ARN.
     document = f"arn:{arns.region.partition}:ssm:{arns.region.name}:*:document/{SSH_DOCUMENT}"
     key = [allow("SessionKey", ["kms:GenerateDataKey"], settings.session_key)] if settings.session_key else []
     return [
@@ -52,7 +52,7 @@ def operator_sessions(arns: Arns, settings: Settings) -> list[PolicyStatement]:
             StringEquals={f"ssm:resourceTag/{TAG_CLUSTER}": cluster},
         ),
         allow("BySsh", ["ssm:StartSession"], document),
-        # The plugin signs this call. It has no resource, and opens nothing without a session's token.
+        # Used by the plugin. It has no resource-level permissions, but requires a session token.
         allow("OpenSession", ["ssmmessages:OpenDataChannel"], "*"),
         *key,
     ]

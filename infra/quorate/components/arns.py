@@ -1,4 +1,4 @@
-"""The ARNs by which policies name a cluster's resources."""
+"""Resource ARNs for IAM policies."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from quorate.settings import Region
 
 @dataclass(frozen=True, slots=True)
 class Arns:
-    """The ARNs of one cluster's resources in one region and account, before they exist."""
+    """Builds the ARNs of a cluster's resources before they exist."""
 
     naming: Naming
     region: Region
@@ -36,13 +36,13 @@ class Arns:
         return self.parameter(self.naming.token_parameter)
 
     def parameter(self, name: str) -> str:
-        """Returns the ARN of a parameter by its name, with or without the slash that it may begin with."""
+        """Return a parameter's ARN. The leading slash in `name` is optional."""
         return f"{self.regional('ssm')}:parameter/{name.removeprefix('/')}"
 
     def group(self, name: str) -> str:
-        """Returns the ARN of a group by its name; the id that AWS gives it is a wildcard."""
+        """Return a group's ARN, with a wildcard for the ID that AWS assigns."""
         return f"{self.regional('autoscaling')}:autoScalingGroup:*:autoScalingGroupName/{name}"
 
     def regional(self, service: str) -> str:
-        """Returns how the ARNs of a service begin in this region and account."""
+        """Return a service's ARN prefix for this region and account."""
         return f"arn:{self.region.partition}:{service}:{self.region.name}:{self.region.account}"

@@ -1,7 +1,4 @@
-"""The whole cluster: its parts in the order of their dependencies, and the exports of the stack.
-
-A new kind of resource gets a file beside this one, and is declared here.
-"""
+"""The `Cluster` component, which declares all other components in dependency order."""
 
 from __future__ import annotations
 
@@ -144,7 +141,7 @@ class Cluster(pulumi.ComponentResource):
                 naming=naming,
                 opts=child(self),
             )
-            # Nodes end before their mount targets do: a mount without its server holds a shutdown up.
+            # Terminate nodes before mount targets, because an unreachable NFS server blocks shutdown.
             prerequisites.append(files)
         identity = Identity(
             naming.logical("identity"),

@@ -1,10 +1,10 @@
-"""The stack's output `destroy`: what an operator runs beside `pulumi destroy`, with the AWS CLI.
+"""The `destroy` stack output: AWS CLI commands that accompany `pulumi destroy`.
 
-The steward lets a cluster end once every slot's and every pool's group closes. In a stack without pools a
-replacement of all managers closes as much, so there the operator says in the table that the end is meant.
+The steward dissolves a cluster once all manager and pool groups are being deleted. Without pools, that looks
+the same as replacing every manager, so the operator must confirm it in the table.
 
-AWS deletes no group with a retained instance, and only a leader ends those. Where none is left, the
-termination hooks of the closing groups go first, which completes what waits for them, and then the retained
+AWS cannot delete a group with retained instances, and only a leader terminates those. If there is no leader,
+the commands delete the termination hooks, which completes pending actions, and then terminate the retained
 instances.
 """
 
@@ -19,17 +19,17 @@ from quorate.settings.problems import is_configuration
 def destroy_commands(
     naming: Naming, region: str, *, pools: bool, protect: bool, namespace: str = "quorate"
 ) -> str:
-    """Returns the commands, each on one line below the comment that says when it is needed.
+    """Return the commands, each preceded by a comment that explains when to run it.
 
-    Whoever runs all of it unprotects nothing: that takes a `pulumi up`, so it is a comment.
+    Disabling protection is only a comment, so running the entire output never disables it.
     """
     lines = [
-        "# If pulumi destroy waits for groups and no manager leads any more:",
+        "# If pulumi destroy is waiting for groups and the swarm has no leader:",
         _end_without_leader(naming, region),
     ]
     if not pools:
         lines = [
-            "# Before pulumi destroy, as this stack has no pool that closes with the managers:",
+            "# Before pulumi destroy, because this stack has no worker pools:",
             _ask_to_dissolve(naming, region),
             *lines,
         ]
@@ -41,7 +41,7 @@ def destroy_commands(
 
 
 def _ask_to_dissolve(naming: Naming, region: str) -> str:
-    """Writes the item `dissolve` with the swarm's id, which the claim has."""
+    """Return the command that writes the `dissolve` item, using the swarm ID from the claim."""
     table = f"--region {region} --table-name {naming.table}"
     key = f'{{"{ITEM_KEY}": {{"S": "{CLAIM_ITEM}"}}}}'
     item = f'{{{ITEM_KEY}: {{S: `"{DISSOLVE_ITEM}"`}}, cluster_id: Item.cluster_id}}'
@@ -50,7 +50,7 @@ def _ask_to_dissolve(naming: Naming, region: str) -> str:
 
 
 def _end_without_leader(naming: Naming, region: str) -> str:
-    """Deletes the termination hook of each closing group, and then ends its retained instances."""
+    """Return the command that removes termination hooks and retained instances from deleted groups."""
     retained = 'Instances[?LifecycleState==`"Terminating:Retained"`].InstanceId'
     query = f'AutoScalingGroups[?MaxSize==`0`].[AutoScalingGroupName, join(`" "`, {retained})]'
     return (

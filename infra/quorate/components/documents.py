@@ -1,4 +1,4 @@
-"""Which settings and names go into the two documents that nodes read; their form is `quorate.contract`'s."""
+"""Build the user data and the plan. `quorate.contract` defines their formats."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def user_data(
     pool: str | None = None,
     token_key: str | None = None,
 ) -> UserData:
-    """Returns what the nodes of a group find at boot; `token_key` is the key's ARN, for managers alone."""
+    """Return a group's user data. `token_key` is a KMS key ARN, set only for managers."""
     warm = next((one for one in settings.workers if one.name == pool and one.warm), None)
     registry, engine = settings.registry, settings.engine
     return UserData(
@@ -65,7 +65,7 @@ def plan(
     *,
     listeners: Sequence[PlannedListener] = (),
 ) -> Plan:
-    """Returns what the steward follows: the goal, every slot and every pool with its group."""
+    """Return the desired state that the steward reconciles."""
     return Plan(
         cluster=naming.cluster,
         region=region.name,

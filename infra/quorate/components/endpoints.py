@@ -13,7 +13,7 @@ from quorate.settings.ways_out import interface_services
 
 
 class InterfaceEndpoints(pulumi.ComponentResource):
-    """One endpoint for each service that nodes call or the settings name, under AWS's own names."""
+    """An endpoint with private DNS for each required or configured service."""
 
     def __init__(
         self,

@@ -1,7 +1,7 @@
-"""An Elastic File System for volumes that follow their tasks: a mount target in each zone, open to nodes.
+"""An EFS file system for shared volumes, with a mount target in each zone.
 
-Its name resolves to the mount target in the zone of whoever asks, so the loss of a zone takes no other zone's
-files. Source: Amazon EFS User Guide, "Mounting on Amazon EC2 with a DNS name".
+Its DNS name resolves to the client's own zone, so a zone outage does not affect mounts elsewhere. Source:
+Amazon EFS User Guide, "Mounting on Amazon EC2 with a DNS name".
 """
 
 from __future__ import annotations
@@ -19,10 +19,7 @@ NFS_PORT = 2049
 
 
 class SharedFileSystem(pulumi.ComponentResource):
-    """The file system, its mount targets and the rules between them and the nodes' group.
-
-    `exports` is the stack's output `efs`.
-    """
+    """The file system, mount targets and security group rules. `exports` is the `efs` stack output."""
 
     exports: dict[str, Any]
 
@@ -41,10 +38,10 @@ class SharedFileSystem(pulumi.ComponentResource):
         self._full = f"{naming.cluster}-efs"
         files = efs.FileSystem(
             name,
-            # EFS makes one file system for a token, and finds it by that after a killed `up`.
+            # The token makes creation idempotent after an interrupted update.
             creation_token=self._full,
             encrypted=True,
-            # With the default, bursting, a small file system is slow as soon as its first credits are spent.
+            # In the default bursting mode, a small file system is slow once its credits run out.
             throughput_mode="elastic",
             tags=naming.tags(self._full),
             opts=pulumi.ResourceOptions(parent=self, protect=settings.protect),
@@ -56,7 +53,7 @@ class SharedFileSystem(pulumi.ComponentResource):
                 file_system_id=files.id,
                 subnet_id=subnet,
                 security_groups=[group.id],
-                # A zone takes one mount target of a file system.
+                # A file system can have only one mount target per zone.
                 opts=named_child(self),
             )
             for zone, subnet in network.private.items()
@@ -71,7 +68,7 @@ class SharedFileSystem(pulumi.ComponentResource):
         self.register_outputs({})
 
     def _open_to(self, nodes: ec2.SecurityGroup, network: NetworkIds) -> ec2.SecurityGroup:
-        """Declares the group of the mount targets, which takes NFS from nodes and from nobody else."""
+        """Declare the mount targets' security group, which only accepts NFS from nodes."""
         group = ec2.SecurityGroup(
             self._name,
             name=self._full,

@@ -1,8 +1,8 @@
-"""Security groups: `nodes` on every node, `managers` on managers too, `endpoints` on interface endpoints.
+"""Security groups for all nodes, for managers, and for interface endpoints.
 
-Each rule is a resource of its own, so groups may name one another without a cycle. Nothing is open to an
-address from outside of the VPC, and what is not listed here or in `ingress_firewall` is closed in both
-directions. DNS, NTP and the metadata service of EC2 are not subject to security groups.
+Rules are separate resources so that groups can reference each other without a cycle. Traffic that no rule
+allows is blocked in both directions. Security groups do not filter Amazon's DNS, NTP or instance metadata
+services.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ HTTPS = 443
 
 @dataclass(frozen=True, slots=True)
 class Traffic:
-    """One kind of traffic from `source` to `to`: nodes or managers. A protocol without ports has None."""
+    """Traffic from `source` to `to`, each nodes or managers. `port` is None for protocols without ports."""
 
     name: str
     protocol: str
@@ -50,7 +50,7 @@ DESCRIPTIONS = {
 
 
 class Firewall(pulumi.ComponentResource):
-    """The groups and their rules; `endpoints` is None where the stack makes no interface endpoints."""
+    """The security groups and rules. `endpoints` is None if the stack creates no interface endpoints."""
 
     nodes: ec2.SecurityGroup
     managers: ec2.SecurityGroup
@@ -126,7 +126,7 @@ class Firewall(pulumi.ComponentResource):
         )
 
     def _samples_to(self, reader: str) -> None:
-        """Lets one of metricsFrom in. Should its network hold workers: no rule lets them out to this port."""
+        """Allow a `metricsFrom` source. Workers in that range still have no outbound rule for the port."""
         is_group, source = reader.startswith("sg-"), self._naming.input(reader)
         vpc.SecurityGroupIngressRule(
             f"{self._name}-samples-from-{reader}",
@@ -156,13 +156,13 @@ class Firewall(pulumi.ComponentResource):
         self._out("endpoints", "HTTPS to interface endpoints", referenced_security_group_id=endpoints.id)
 
     def _to_existing_endpoints(self, network: NetworkIds) -> None:
-        """Lets nodes reach endpoints whose groups are somebody else's, wherever they stand in the VPC."""
+        """Allow HTTPS to the entire VPC, because the existing endpoints' security groups are unknown."""
         for block in network.blocks:
             part = f"endpoints-{block.network_address}-{block.prefixlen}"
             self._out(part, "HTTPS to interface endpoints in the VPC", cidr_ipv4=str(block))
 
     def _further(self, rule: OutboundRule) -> None:
-        """Declares one of egressRules under a name that says what it opens, as its position may change."""
+        """Declare an `egressRules` entry, named by its content so that reordering changes nothing."""
         first, last = rule.ports
         part = f"{rule.protocol}-{first}-{last}-to-{rule.to}"
         kind, destination = rule.to.partition("-")[0], self._naming.input(rule.to)

@@ -1,6 +1,6 @@
-"""Flow logs of the VPC: to a log group of the stack's own, or to a bucket of the operator's.
+"""VPC flow logs, delivered to a new log group or an existing bucket.
 
-Sources: "Publish flow logs to CloudWatch Logs" and "Publish flow logs to Amazon S3" (VPC).
+Sources: "Publish flow logs to CloudWatch Logs" and "Publish flow logs to Amazon S3" (VPC User Guide).
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ def delivery_policy(arns: Arns, group: str) -> str:
 
 
 class FlowLogs(pulumi.ComponentResource):
-    """A record of accepted and rejected connections in the whole VPC, with what its delivery needs."""
+    """A flow log of accepted and rejected traffic, and the resources that deliver it."""
 
     def __init__(
         self,
@@ -64,13 +64,13 @@ class FlowLogs(pulumi.ComponentResource):
         self.register_outputs({})
 
     def _delivery_role(self, group: str, boundary: str) -> pulumi.Output[str]:
-        """Declares the role by which AWS writes into the group; returns its ARN, once it has its policy."""
+        """Declare the delivery role. The returned ARN resolves once the policy is attached."""
         arns, full = self._arns, fit_role_name(group)
         trust = {
             "Effect": "Allow",
             "Principal": {"Service": "vpc-flow-logs.amazonaws.com"},
             "Action": "sts:AssumeRole",
-            # not for a flow log of another account
+            # Prevent flow logs in other accounts from assuming the role.
             "Condition": {
                 "StringEquals": {"aws:SourceAccount": arns.region.account},
                 "ArnLike": {"aws:SourceArn": f"{arns.regional('ec2')}:vpc-flow-log/*"},

@@ -1,10 +1,10 @@
-"""The common part of all Auto Scaling groups of nodes: launch template, hooks, tags, timeouts.
+"""Launch templates, Auto Scaling groups and lifecycle hooks, shared by managers and workers.
 
-Hooks are made with their group, as one that is added later misses the first instance. Each is a resource of
-its own as well, as the provider would replace a living group to change those that it was made with.
+Hooks are created with the group, because a hook added later misses the first instance. They are also separate
+resources, because changing the initial hooks would replace the group.
 
-The order of the timeouts matters: a claim on the swarm's init expires before a join gives up, and a join
-before the launch hook does; a group's deletion waits longer than a termination can last.
+Timeouts must stay in this order: the swarm initialization claim, the join, the launch hook. A group's delete
+timeout must exceed the longest possible termination.
 """
 
 from __future__ import annotations
@@ -39,7 +39,7 @@ RETAIN = autoscaling.GroupInstanceLifecyclePolicyArgs(
 
 @dataclass(frozen=True)
 class GroupDependencies:
-    """The settings and resources that node groups are made from."""
+    """The settings and resources that node groups depend on."""
 
     settings: Settings
     region: Region
@@ -48,10 +48,10 @@ class GroupDependencies:
     firewall: Firewall
     identity: Identity
     prerequisites: Sequence[pulumi.Resource]
-    """Each group depends on all of these, so that its nodes keep their way to AWS until they are gone."""
+    """Every group depends on these, so nodes can reach AWS until they terminate."""
 
     def user_data(self, group: str, role: str, **assignment: str) -> pulumi.Output[str]:
-        """Returns the user-data of `group`; `assignment` is slot=… or pool=…."""
+        """Return a group's user data. `assignment` is either `slot` or `pool`."""
 
         def written(token_key: str | None) -> str:
             settings, region = self.settings, self.region.name
@@ -80,7 +80,7 @@ def launch_template(
     further_security_groups: Sequence[pulumi.Input[str]] = (),
     placement_group: ec2.PlacementGroup | None = None,
 ) -> ec2.LaunchTemplate:
-    """Declares a group's launch template: metadata v2 only, one hop, encrypted disk, no public address."""
+    """Declare a launch template with IMDSv2, a hop limit of 1, an encrypted disk and no public address."""
     firewall = dependencies.firewall
     security_groups = [firewall.nodes, *([firewall.managers] if role == "manager" else [])]
     return ec2.LaunchTemplate(
@@ -130,7 +130,7 @@ def launch_template(
 def mixed_instances(
     template: ec2.LaunchTemplate, types: Sequence[str], *, spot: bool = False
 ) -> autoscaling.GroupMixedInstancesPolicyArgs:
-    """Returns the policy of a group of several types: on demand the first that EC2 has, as spot any."""
+    """Return a mixed instances policy. On-Demand follows the order of `types`; Spot uses any of them."""
     return autoscaling.GroupMixedInstancesPolicyArgs(
         instances_distribution=autoscaling.GroupMixedInstancesPolicyInstancesDistributionArgs(
             on_demand_base_capacity=0,
@@ -154,7 +154,7 @@ def mixed_instances(
 
 @dataclass(frozen=True)
 class Size:
-    """The bounds of a group, and the number of instances that it starts with."""
+    """A group's minimum, maximum and initial size."""
 
     min: int
     max: int
@@ -178,14 +178,14 @@ def node_group(
     ignored: Sequence[str] = (),
     suspended: Sequence[str] = (),
 ) -> autoscaling.Group:
-    """Declares a group over the private subnets of `zones`, with its hooks.
+    """Declare a group in the private subnets of `zones`, with its lifecycle hooks.
 
-    `retain`: an instance whose termination nobody has vouched for is kept with its disk, outside of the
-    desired capacity. `warm` instances stand by, stopped. `ignored` are properties that belong to others once
-    the group is there.
+    With `retain`, an instance whose termination hook is not completed is kept, outside the desired capacity.
+    `warm` is the warm pool size. Pulumi sets `ignored` properties only at creation. `suspended` lists the
+    Auto Scaling processes to suspend.
     """
     hooks, settings = _hooks(retain=retain), dependencies.settings
-    # AWS takes an instance out of its target groups before the termination hook opens.
+    # AWS deregisters an instance from its target groups before the termination hook starts.
     departure_seconds = DEPARTURE_SECONDS + (settings.deregistration_delay if settings.ingress else 0)
     made = autoscaling.Group(
         logical,
@@ -209,13 +209,13 @@ def node_group(
         ],
         instance_lifecycle_policy=RETAIN if retain else None,
         warm_pool=_warm_pool(warm) if warm else None,
-        # an instance that stands by has no tasks that a termination hook would have to wait for
+        # Warm pool instances have no tasks to drain.
         force_delete_warm_pool=True if warm else None,
-        # never ELB: a service that fails its health check would have every node replaced
+        # With ELB health checks, one failing service would cause every node to be replaced.
         health_check_type="EC2",
         health_check_grace_period=WARMUP_SECONDS,
         default_instance_warmup=WARMUP_SECONDS,
-        # Pulumi does not wait for instances: whether nodes have joined is for the steward to find out
+        # Do not wait for instances. The steward verifies that they join.
         wait_for_capacity_timeout="0",
         force_delete=False,
         termination_policies=["OldestLaunchTemplate", "Default"],
@@ -227,7 +227,7 @@ def node_group(
             parent=parent,
             depends_on=list(dependencies.prerequisites),
             delete_before_replace=True,
-            # another set of initial hooks would replace the group, and its instances with it
+            # Changing the initial hooks would replace the group and its instances.
             ignore_changes=["initialLifecycleHooks", *ignored],
             custom_timeouts=pulumi.CustomTimeouts(delete=f"{departure_seconds}s"),
         ),
@@ -240,14 +240,14 @@ def node_group(
             lifecycle_transition=hook.transition,
             heartbeat_timeout=hook.seconds,
             default_result=hook.default_result,
-            # deleting a hook ends every instance that waits for it; so it stays, and goes with its group
+            # Deleting a hook terminates the instances waiting on it. AWS deletes it with the group.
             opts=pulumi.ResourceOptions(parent=parent, retain_on_delete=True, delete_before_replace=True),
         )
     return made
 
 
 def _warm_pool(size: int) -> autoscaling.GroupWarmPoolArgs:
-    """Returns a warm pool of this size, however large its group is: with equal bounds (PutWarmPool)."""
+    """Return a fixed-size warm pool. Equal limits make it independent of the group's size."""
     return autoscaling.GroupWarmPoolArgs(
         pool_state="Stopped", min_size=size, max_group_prepared_capacity=size
     )
@@ -255,7 +255,7 @@ def _warm_pool(size: int) -> autoscaling.GroupWarmPoolArgs:
 
 @dataclass(frozen=True)
 class _Hook:
-    """A lifecycle hook: `part` is its place in logical names, `default_result` that of a timeout."""
+    """A lifecycle hook. `part` is its Pulumi name suffix, and `default_result` applies on timeout."""
 
     part: str
     name: str
@@ -265,9 +265,9 @@ class _Hook:
 
 
 def _hooks(*, retain: bool) -> tuple[_Hook, _Hook]:
-    """Returns both lifecycle hooks: a launch that nobody completes is abandoned, a termination goes on.
+    """Return both lifecycle hooks. On timeout, a launch is abandoned and a termination continues.
 
-    With `retain` a termination is abandoned as well, which is what keeps the instance.
+    With `retain`, the termination is abandoned instead, which keeps the instance.
     """
     return (
         _Hook("launch", LAUNCH_HOOK, "autoscaling:EC2_INSTANCE_LAUNCHING", LAUNCH_SECONDS, "ABANDON"),

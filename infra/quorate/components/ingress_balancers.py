@@ -1,7 +1,7 @@
-"""The Network Load Balancers, their listeners, and the groups of nodes behind each listener.
+"""Network Load Balancers, listeners and target group attachments.
 
-Groups are attached by resources of their own, so a listener that comes or goes changes no group and no launch
-template. A group goes on judging its instances by EC2 alone: a load balancer's health check never ends one.
+Attachments are separate resources, so changing listeners does not modify groups or launch templates. Groups
+use only EC2 health checks, so a failed load balancer check never terminates an instance.
 """
 
 from __future__ import annotations
@@ -21,11 +21,11 @@ from quorate.settings.ingress_keys import ListenerKeys
 from quorate.settings.ways_in import Scheme, scheme_of, schemes
 
 TLS_POLICY = "ELBSecurityPolicy-TLS13-1-2-2021-06"
-"""TLS 1.2 and 1.3. The default of AWS's API takes TLS 1.0 as well."""
+"""TLS 1.2 and 1.3 only. The API's default policy also allows TLS 1.0."""
 
 
 class IngressBalancers(pulumi.ComponentResource):
-    """One load balancer for each scheme that a listener needs. `output` is the stack's output `ingress`."""
+    """One load balancer per required scheme. `output` is the `ingress` stack output."""
 
     output: dict[str, Any]
 
@@ -38,7 +38,7 @@ class IngressBalancers(pulumi.ComponentResource):
         groups: Mapping[str, autoscaling.Group],
         opts: pulumi.ResourceOptions | None = None,
     ) -> None:
-        """`target_groups` are by the listener's name, `groups` by their name on AWS."""
+        """`target_groups` is keyed by listener name, and `groups` by AWS name."""
         super().__init__("quorate:components:IngressBalancers", name, None, opts)
         self._dependencies = dependencies
         settings, naming = dependencies.settings, dependencies.naming
@@ -73,7 +73,7 @@ class IngressBalancers(pulumi.ComponentResource):
         self.register_outputs({})
 
     def _subnets(self, scheme: Scheme) -> dict[ZoneId, pulumi.Input[str]]:
-        """Returns a subnet of every zone, also of one without targets: none can leave a load balancer."""
+        """Return a subnet for every zone, even without targets, because subnets cannot be removed later."""
         network = self._dependencies.network
         return dict(network.private if scheme is Scheme.INTERNAL else network.public)
 
@@ -86,14 +86,14 @@ class IngressBalancers(pulumi.ComponentResource):
             load_balancer_type="network",
             internal=scheme is Scheme.INTERNAL,
             subnets=list(self._subnets(scheme).values()),
-            # One that is made without a security group can never get one.
+            # Security groups cannot be added to a load balancer that was created without one.
             security_groups=[self._firewall.group.id],
             enable_cross_zone_load_balancing=settings.cross_zone,
             enable_deletion_protection=settings.protect,
             tags=naming.tags(name),
             opts=pulumi.ResourceOptions(
                 parent=self,
-                # AWS refuses an internet-facing one in a VPC whose internet gateway is not there yet.
+                # An internet-facing load balancer requires the internet gateway to exist.
                 depends_on=list(self._dependencies.prerequisites),
                 # A target group serves one load balancer at a time.
                 delete_before_replace=True,
@@ -118,7 +118,7 @@ class IngressBalancers(pulumi.ComponentResource):
             )
             for name, group in groups.items()
         ]
-        # Named by its port: one that is renamed would otherwise be made while the former still has the port.
+        # Name it by port. Otherwise, a renamed listener would be created while the old one holds the port.
         part = f"ingress-{scheme_of(listener)}-{listener.port}"
         lb.Listener(
             naming.logical(part),
@@ -131,9 +131,9 @@ class IngressBalancers(pulumi.ComponentResource):
             tags=naming.tags(f"{naming.cluster}-{part}", listener=listener.name),
             opts=pulumi.ResourceOptions(
                 parent=self,
-                # It opens once its way to the nodes is there, and closes before that goes.
+                # Accept connections only while the rules and attachments exist.
                 depends_on=[self._firewall, *attachments],
-                # The provider would keep the TLS policy of a listener that no longer speaks TLS.
+                # An in-place update from TLS to TCP would keep the TLS policy.
                 replace_on_changes=["protocol"],
                 delete_before_replace=True,
             ),

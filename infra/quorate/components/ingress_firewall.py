@@ -1,8 +1,7 @@
-"""The load balancers' security group, and the rules that lead from it to the nodes.
+"""The load balancers' security group and its rules to the nodes.
 
-Nodes take published ports from this group alone. That holds with the client's address preserved as well: AWS
-judges such packets by the load balancer that they came through (docs/aws.md). So nobody reaches a node
-directly, and nothing outside of the swarm but a load balancer can send it a header of the PROXY protocol.
+Nodes accept published ports only from this group. The reference also works with client IP preservation
+(docs/aws.md). Clients therefore cannot reach a node directly or forge a PROXY protocol header.
 """
 
 from __future__ import annotations
@@ -17,7 +16,7 @@ from quorate.settings.ways_in import health_question, source_networks
 
 
 class IngressFirewall(pulumi.ComponentResource):
-    """The group and its rules. Each rule is named by what it opens, so a change never declares one twice."""
+    """The security group and its rules. Rules are named by content, so an update never duplicates one."""
 
     group: ec2.SecurityGroup
 

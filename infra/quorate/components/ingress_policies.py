@@ -1,6 +1,6 @@
-"""The statements about load balancers: those of the managers' role, and those of an operator.
+"""IAM statements for load balancers, for managers and operators.
 
-A stack without `ingress` has none of them. Nobody but Pulumi may change a listener.
+They are only added with `ingress`, and none of them allows changing a listener.
 """
 
 from __future__ import annotations
@@ -21,9 +21,9 @@ INGRESS_DESCRIBES = (
 
 
 def manager_ingress(arns: Arns, settings: Settings) -> list[PolicyStatement]:
-    """Returns what lets the leader take a node out of the cluster's target groups, and put it back.
+    """Return the permissions to register and deregister targets.
 
-    They are known by the cluster's tag, so that the right is there before a new target group is in the plan.
+    Target groups are matched by tag, so the permission exists before a new one appears in the plan.
     """
     if not settings.ingress:
         return []
@@ -31,11 +31,11 @@ def manager_ingress(arns: Arns, settings: Settings) -> list[PolicyStatement]:
     tagged = {f"aws:ResourceTag/{TAG_CLUSTER}": arns.naming.cluster}
     return [
         allow("Targets", TARGET_ACTIONS, target_groups, StringEquals=tagged),
-        # It cannot be limited to a resource.
+        # This action does not support resource-level permissions.
         allow("LookAtTargets", [TARGET_HEALTH], "*"),
     ]
 
 
 def operator_ingress(settings: Settings) -> list[PolicyStatement]:
-    """Returns what lets somebody compare listeners, rules and targets with what the swarm publishes."""
+    """Return read access to listeners, security group rules and target health."""
     return [allow("LookAtIngress", INGRESS_DESCRIBES, "*")] if settings.ingress else []

@@ -1,4 +1,4 @@
-"""Asks EC2 for the CPUs and the memory of the instance types of pools with `autoscale`."""
+"""Read the vCPUs and memory of the instance types in autoscaled pools."""
 
 from __future__ import annotations
 
@@ -11,15 +11,15 @@ GET_TYPE = "aws:ec2/getInstanceType:getInstanceType"
 
 
 def read_instance_sizes(settings: Settings, namespace: str) -> dict[str, tuple[int, int]]:
-    """Returns vCPUs and bytes by type. Raises Unknown without an answer, SettingsRefused for no such type."""
+    """Return (vCPUs, bytes) by type. Raise `Unknown` on failure, or `SettingsRefused` for an unknown type."""
     names = sorted({name for pool in settings.workers if pool.autoscale for name in pool.instance_types})
     sizes = wait_for_answers(_read(names)) if names else {}
     problems = [
         Problem(
             f"workers[{position}].instanceTypes[{nth}]",
             name,
-            "must be a type that EC2 describes in this region",
-            "with autoscale the leader has to know its CPUs and its memory",
+            "must be an instance type available in this region",
+            "the autoscaler needs its vCPU count and memory size",
         )
         for position, pool in enumerate(settings.workers)
         for nth, name in enumerate(pool.instance_types)

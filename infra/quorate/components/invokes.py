@@ -1,4 +1,4 @@
-"""Asks AWS by the provider's functions, before any resource is declared."""
+"""AWS lookups through provider functions, made before a cluster declares resources."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ ABSENT = re.compile(
     r"|empty result|query returned no results|no matching [\w ]+ found",
     re.I,
 )
-"""How AWS says that something is not there, or the provider does (terraform-provider-aws, tfresource)."""
+"""Matches not-found errors from AWS and from the provider (terraform-provider-aws, tfresource)."""
 _PROVIDER: ContextVar[pulumi.ProviderResource | None] = ContextVar("provider", default=None)
 
 
@@ -49,12 +49,12 @@ def invoke_options() -> pulumi.InvokeOptions:
 
 
 def is_absent(error: Exception) -> bool:
-    """Says whether a function of the provider failed because AWS has no such thing."""
+    """Return whether a provider function failed because the resource does not exist."""
     return ABSENT.search(str(error)) is not None
 
 
 def ask_aws(what: str, ask: Callable[[], Answer]) -> Answer:
-    """Returns AWS's answer; Unknown with `what` was not said where there is none."""
+    """Return the result of `ask`. On failure, raise `Unknown` with `what` as the subject."""
     try:
         return ask()
     except QuorateError:
@@ -64,7 +64,7 @@ def ask_aws(what: str, ask: Callable[[], Answer]) -> Answer:
 
 
 async def require_answer(what: str, function: str, **arguments: Any) -> Mapping[str, Any]:
-    """Returns a function's result, an empty one where AWS has no such thing. Raises as `ask_aws` does."""
+    """Return a function's result, which is empty if nothing was found. Raise `Unknown` on failure."""
     try:
         return await _invoke(function, arguments)
     except QuorateError:
@@ -74,14 +74,14 @@ async def require_answer(what: str, function: str, **arguments: Any) -> Mapping[
 
 
 class Questions:
-    """Asks what the program can do without, and remembers what AWS has denied or not answered."""
+    """Runs optional lookups and records those that fail."""
 
     def __init__(self) -> None:
         self.unanswered: dict[str, str] = {}
-        """The reason, by the subject of the question."""
+        """The error of each failed lookup, by subject."""
 
     async def ask(self, subject: str, function: str, **arguments: Any) -> Mapping[str, Any] | None:
-        """Returns a function's result, an empty one where AWS has no such thing, None without an answer."""
+        """Return a function's result: empty if nothing was found, or None if the request failed."""
         try:
             return await _invoke(function, arguments)
         except QuorateError:
@@ -91,22 +91,22 @@ class Questions:
             return None
 
     def warning(self) -> str:
-        """Returns one line with all subjects that went unanswered, and the reason for the first."""
+        """Return one line that lists the skipped checks and the first error."""
         subjects = sorted(self.unanswered)
         return (
-            f"preflight goes on without a check of {', '.join(subjects)}, as AWS did not answer "
-            f"({self.unanswered[subjects[0]]}); docs/aws.md lists the rights that it takes"
+            f"preflight could not check {', '.join(subjects)} ({self.unanswered[subjects[0]]}); docs/aws.md "
+            "lists the required permissions"
         )
 
 
 def wait_for_answers(questions: Awaitable[Answer]) -> Answer:
-    """Waits for questions that are asked side by side, as Pulumi's own functions wait for a single one."""
+    """Block until an awaitable completes, as Pulumi's synchronous functions do."""
     return _sync_await(questions)
 
 
 async def _invoke(function: str, arguments: Mapping[str, Any]) -> Mapping[str, Any]:
-    # The typed functions of pulumi_aws either block or, as outputs, end the program with their failure.
-    # Without their options, which name the version, Pulumi would start a second provider.
+    # The typed pulumi_aws functions either block or, in Output form, fail the whole program. Their default
+    # options include the provider version; without it, Pulumi would start a second provider.
     try:
         return await pulumi.runtime.invoke_async(function, arguments, invoke_options()) or {}
     except Exception as error:  # as in ask_aws

@@ -1,4 +1,4 @@
-"""One target group for each listener. They come before the plan, which names them to the steward."""
+"""One target group per listener, declared before the plan because the plan contains their ARNs."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from quorate.settings import Settings
 from quorate.settings.ingress_keys import ClientAddress, ListenerKeys
 from quorate.settings.ways_in import health_question, scheme_of, source_networks, target_pools
 
-# The least that AWS takes: a dead node gets connections until interval x threshold + timeout have passed.
+# The AWS minimums. A dead node receives connections for interval x threshold + timeout.
 CHECK_SECONDS = 5
 CHECK_TIMEOUT_SECONDS = 2
 CHECK_THRESHOLD = 2
@@ -25,12 +25,12 @@ PASSING_CODES = "200-399"
 def declare_target_groups(
     parent: pulumi.Resource, settings: Settings, network: NetworkIds, naming: Naming
 ) -> dict[str, lb.TargetGroup]:
-    """Declares the target groups, and returns each by the name of its listener."""
+    """Declare the target groups and return them by listener name."""
     return {one.name: _target_group(parent, one, settings, network, naming) for one in settings.ingress}
 
 
 def attached_groups(naming: Naming, settings: Settings, listener: ListenerKeys) -> tuple[str, ...]:
-    """Returns the names of the Auto Scaling groups whose instances are a listener's targets."""
+    """Return the names of the Auto Scaling groups whose instances are a listener's targets."""
     managers = slots(settings.zones, settings.spread) if settings.managers_schedulable else ()
     return (
         *(naming.slot_group(slot.name) for slot in managers),
@@ -41,7 +41,7 @@ def attached_groups(naming: Naming, settings: Settings, listener: ListenerKeys) 
 def planned_listeners(
     target_groups: Mapping[str, lb.TargetGroup], settings: Settings, network: NetworkIds, naming: Naming
 ) -> pulumi.Output[list[PlannedListener]]:
-    """Returns the listeners as the plan carries them, once their target groups are there."""
+    """Return the plan's listeners, which resolve once the target groups exist."""
 
     def planned(listener: ListenerKeys, arn: str) -> PlannedListener:
         question = health_question(listener)
@@ -60,7 +60,7 @@ def planned_listeners(
             own_health=listener.health is not None,
         )
 
-    # By port, so that another order in the configuration changes nothing.
+    # Sort by port so that reordering the configuration changes nothing.
     listeners = sorted(settings.ingress, key=lambda listener: listener.port)
     arns = pulumi.Output.all(*(target_groups[listener.name].arn for listener in listeners))
     return arns.apply(lambda known: list(map(planned, listeners, known)))
@@ -80,16 +80,16 @@ def _target_group(
         protocol=listener.transport.upper(),
         port=listener.target_port,
         deregistration_delay=settings.deregistration_delay,
-        # A flow of UDP never ends by itself, and would stay with a node that is gone.
+        # UDP flows never close, so they would stay pinned to a removed node.
         connection_termination=udp,
-        # A node that is about to be drained says "unhealthy" while it serves on. UDP has no such attribute.
+        # A draining node reports unhealthy but keeps serving. UDP does not support this attribute.
         target_health_states=None if udp else [keep_connections],
         preserve_client_ip="true" if listener.client_address is ClientAddress.PRESERVE else "false",
         proxy_protocol_v2=listener.client_address is ClientAddress.PROXY_PROTOCOL,
         health_check=lb.TargetGroupHealthCheckArgs(
             protocol="HTTP" if question.path else "TCP",
             port=str(question.port),
-            # Empty and not left out: the provider would keep those of a former HTTP check, and refuse them.
+            # Pass empty strings. If omitted, the provider keeps the old HTTP values and then rejects them.
             path=question.path,
             matcher=PASSING_CODES if question.path else "",
             interval=CHECK_SECONDS,
@@ -98,6 +98,6 @@ def _target_group(
             unhealthy_threshold=CHECK_THRESHOLD,
         ),
         tags=naming.tags(name, listener=listener.name),
-        # Its successor has another name and comes first: AWS deletes none that a listener leads to.
+        # Create a replacement first, under a new name: AWS cannot delete a target group that is in use.
         opts=child(parent),
     )

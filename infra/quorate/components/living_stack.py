@@ -1,4 +1,4 @@
-"""Reads how the stack stands: its own last outputs, and the plan and the leader's report in its table."""
+"""Read a cluster's deployed state from the stack outputs, the plan and the leader's report."""
 
 from __future__ import annotations
 
@@ -25,14 +25,13 @@ from quorate.settings.ingress_changes import LivingBalancer, LivingIngress
 from quorate.settings.ways_in import Scheme
 
 FRESH_SECONDS = 120.0
-"""For which a leader's report says how its managers are."""
+"""The maximum age of a usable report."""
 
 
 def read_living_stack(cluster: str) -> LivingStack:
-    """Returns the stack as it stands. Raises Unknown where AWS does not say whether the cluster is there.
+    """Return a cluster's deployed state. Raise `Unknown` if AWS does not respond.
 
-    `cluster` is its configured name; the outputs tell whether it had another one. A plan that somebody has
-    deleted or edited is taken from the outputs: this very run writes it anew.
+    If the plan is missing or invalid, the previous stack outputs are used instead.
     """
     outputs = stack_records().previous.get(cluster, {})
     known = LivingStack(
@@ -58,7 +57,7 @@ def read_living_stack(cluster: str) -> LivingStack:
         region=plan.region or known.region,
         vpc_cidr=known.vpc_cidr,
         overlay_cidr=plan.overlay_cidr,
-        # a slot whose manager is on its way counts as well, and so does one that a former change has left
+        # Include managers that have not joined yet, and those left over from an earlier change.
         slots=planned | members,
         silent=silent,
         whole=not silent and report is not None and members == planned == known.slots,
@@ -90,23 +89,23 @@ def _read_plan(cluster: str) -> Plan | None:
     try:
         return read_plan(document) if document else None
     except QuorateError as error:
-        pulumi.log.warn(f"{error}; this run writes it anew, and goes by the stack's last outputs")
+        pulumi.log.warn(f"{error}; using the previous stack outputs. `pulumi up --refresh` restores the plan")
         return None
 
 
 def _read_report(cluster: str) -> Report | None:
-    """Returns the leader's report if it is about the present."""
+    """Return the leader's report if it is recent."""
     document = _read_document(cluster, REPORT_ITEM)
     try:
         report = read_report(document) if document else None
     except QuorateError:
-        # Nobody but the steward writes it, and it will again within a minute.
+        # The steward overwrites the report within a minute.
         return None
     return report if report is not None and report.age(time.time()) < FRESH_SECONDS else None
 
 
 def _read_document(cluster: str, item: str) -> str | None:
-    """Returns the document of an item; None where there is no table, or no such item."""
+    """Return an item's document, or None if the table or the item does not exist."""
     table, key = ClusterNames(cluster).table, json.dumps({ITEM_KEY: {"S": item}})
 
     def ask() -> str | None:

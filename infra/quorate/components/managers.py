@@ -1,4 +1,4 @@
-"""Managers: one Auto Scaling group of one instance for each slot, in the subnet of the slot's zone."""
+"""Managers: a single-instance Auto Scaling group for each slot."""
 
 from __future__ import annotations
 
@@ -15,9 +15,9 @@ from quorate.layout import Slot
 
 
 class Managers(pulumi.ComponentResource):
-    """One group for each manager slot.
+    """One group per manager slot.
 
-    A group over several zones would rebalance managers against the plan; a group of one subnet cannot.
+    Each group has a single subnet, so Auto Scaling cannot move a manager to another zone.
     """
 
     groups: dict[str, autoscaling.Group]
@@ -40,7 +40,7 @@ class Managers(pulumi.ComponentResource):
         self.register_outputs({})
 
     def _declare_placement_group(self, dependencies: GroupDependencies) -> ec2.PlacementGroup:
-        """Declares one placement group for all zones, so that no change of the layout touches it."""
+        """Declare one placement group for all zones, so that layout changes do not affect it."""
         name = f"{dependencies.naming.cluster}-managers"
         return ec2.PlacementGroup(
             dependencies.naming.logical("managers"),

@@ -1,4 +1,4 @@
-"""Physical names and tags of a cluster's resources, and the options of a component's parts."""
+"""Resource names, tags and child resource options."""
 
 from __future__ import annotations
 
@@ -13,14 +13,14 @@ from quorate.contract.cluster_names import TAG_CLUSTER, TAG_PREFIX, ClusterNames
 from quorate.settings.ingress_keys import ListenerKeys
 from quorate.settings.ways_in import Scheme, target_group_key
 
-LONGEST_ROLE = 64  # letters that IAM takes
-LONGEST_BALANCER = 32  # letters that Elastic Load Balancing takes, also for a target group
+LONGEST_ROLE = 64  # IAM limit, in characters
+LONGEST_BALANCER = 32  # limit for load balancers and target groups
 DIGEST_LETTERS = 8
 
 
 @dataclass(frozen=True)
 class Naming(ClusterNames):
-    """The names of one cluster's resources, and the tags that each of them carries."""
+    """The names and tags of one cluster's resources."""
 
     own_tags: Mapping[str, str] = field(default_factory=dict)
     prefix: str = ""
@@ -35,27 +35,27 @@ class Naming(ClusterNames):
         return self.outputs.get(value, value)
 
     def pool_role(self, pool: str) -> str:
-        """Returns the name of a pool's IAM role, its policy and its profile."""
+        """Return the name of a pool's IAM role, its policy and its profile."""
         return fit_role_name(self.pool_group(pool))
 
     def balancer(self, scheme: Scheme) -> str:
-        """Returns the name of a load balancer, with which its DNS name begins."""
+        """Return a load balancer's name, which is also the start of its DNS name."""
         return self._balancing_name("private" if scheme is Scheme.INTERNAL else "public", scheme)
 
     def target_group(self, listener: ListenerKeys) -> str:
-        """Returns the name of a listener's target group; its successor has another."""
+        """Return a target group's name, which changes whenever the group must be replaced."""
         return self._balancing_name(listener.name, target_group_key(listener))
 
     def _balancing_name(self, part: str, key: str) -> str:
-        """Returns a name of letters, digits and single hyphens that ends in a digest of cluster and `key`."""
+        """Return a valid load balancing name that ends in a hash of the cluster name and `key`."""
         digest = hashlib.sha256(f"{self.cluster} {key}".encode()).hexdigest()[:DIGEST_LETTERS]
-        # AWS keeps the beginning internal- for the DNS names of internal load balancers.
+        # AWS reserves the prefix internal-.
         words = re.sub("[_-]+", "-", f"{self.cluster}-{part}").lower()
         stem = re.sub("^internal-", "internal", words)[: LONGEST_BALANCER - DIGEST_LETTERS - 1]
         return f"{stem.rstrip('-')}-{digest}"
 
     def tags(self, name: str, **quorate: str) -> dict[str, pulumi.Input[str]]:
-        """Returns the operator's tags, then Name, quorate:cluster and quorate:<key> for each of `quorate`."""
+        """Return the user's tags plus Name, quorate:cluster, and quorate:<key> for each keyword."""
         return {
             **{key: self.input(value) for key, value in self.own_tags.items()},
             "Name": name,
@@ -65,7 +65,7 @@ class Naming(ClusterNames):
 
 
 def fit_role_name(name: str) -> str:
-    """Returns `name`, or where IAM takes none so long its beginning and a digest of all of it."""
+    """Return `name`, truncated and suffixed with a hash if it exceeds the IAM limit."""
     if len(name) <= LONGEST_ROLE:
         return name
     digest = hashlib.sha256(name.encode()).hexdigest()[:DIGEST_LETTERS]
@@ -73,10 +73,10 @@ def fit_role_name(name: str) -> str:
 
 
 def child(parent: pulumi.Resource) -> pulumi.ResourceOptions:
-    """Returns the options of a part of `parent`."""
+    """Return the options for a child resource."""
     return pulumi.ResourceOptions(parent=parent)
 
 
 def named_child(parent: pulumi.Resource) -> pulumi.ResourceOptions:
-    """Returns the same for a part with a physical name, whose successor cannot exist beside it."""
+    """Return the options for a child with a fixed name, which must be deleted before it is replaced."""
     return pulumi.ResourceOptions(parent=parent, delete_before_replace=True)

@@ -1,7 +1,6 @@
-"""The VPC: a private and a public subnet in every zone, and the way out that the settings name.
+"""The VPC, with a private and a public subnet per zone and the configured outbound routes.
 
-A zone that leaves the configuration keeps its way out until the last node there has ended: its private subnet
-depends on it, and goes first.
+Each private subnet depends on its routes, so a removed zone stays connected until its last node terminates.
 """
 
 from __future__ import annotations
@@ -21,21 +20,22 @@ from quorate.settings import Egress, Problem, Region, Settings, private_subnet, 
 from quorate.settings.ways_out import GATEWAY_SERVICES
 
 ANYWHERE = "0.0.0.0/0"
-SHUTDOWN_SECONDS = 1800  # from the end of a termination hook until EC2 has ended the instance
+SHUTDOWN_SECONDS = 1800  # from the end of a termination hook until EC2 terminates the instance
 DEPARTURE_SECONDS = longest_wait(TERMINATION_SECONDS) + SHUTDOWN_SECONDS
-"""The longest that nodes take to leave. The steward keeps a termination hook waiting by heartbeats: until the
-tasks of a node have stopped, and for a manager whose vote is needed as long as AWS lets it."""
+"""The longest time that a node can take to terminate. The steward extends the termination hook until the
+tasks have stopped, or up to the AWS limit for a manager that the quorum still needs.
+"""
 
 
 def unchanged_network(current: str, configured: IPv4Network) -> IPv4Network:
-    """Returns the VPC's network, which stays for its life; refuses another configured one."""
+    """Return the VPC's CIDR block, and refuse the update if the configured one differs."""
     network = IPv4Network(current)
     if network != configured:
         problem = Problem(
             "vpcCidr",
             str(configured),
             f"must stay {current}",
-            "a VPC keeps its network and the cluster lives in it; set it back, or deploy another stack",
+            "a VPC's primary CIDR block cannot be changed; revert the change or create a new stack",
         )
         refuse(problem.line(pulumi.get_project()))
     return network
@@ -46,12 +46,12 @@ class Network(pulumi.ComponentResource):
 
     vpc: ec2.Vpc
     private: dict[ZoneId, ec2.Subnet]
-    """The nodes' subnet of each zone id."""
+    """The node subnets by zone ID."""
     public: dict[ZoneId, ec2.Subnet]
-    """The subnet of each zone id for NAT gateways and load balancers."""
+    """The subnets for NAT gateways and load balancers, by zone ID."""
     private_routes: dict[ZoneId, ec2.RouteTable]
     gateways: dict[str, ec2.VpcEndpoint]
-    """The gateway endpoint of each of GATEWAY_SERVICES."""
+    """The gateway endpoints by service."""
 
     def __init__(
         self,
@@ -70,11 +70,11 @@ class Network(pulumi.ComponentResource):
             enable_dns_support=True,
             enable_dns_hostnames=True,
             tags=self._tags("vpc"),
-            # a replaced VPC would take every node with it, so another network is refused below
+            # Replacing the VPC would terminate every node, so a CIDR change is refused below.
             opts=pulumi.ResourceOptions(parent=self, ignore_changes=["cidrBlock"], protect=settings.protect),
         )
         self._cidr = self.vpc.cidr_block.apply(lambda current: unchanged_network(current, settings.vpc_cidr))
-        # Whatever is launched here without a security group gets this one, in which all reach one another.
+        # Remove the default group's rules, which allow all traffic between its members.
         ec2.DefaultSecurityGroup(
             f"{name}-default",
             vpc_id=self.vpc.id,
@@ -93,7 +93,7 @@ class Network(pulumi.ComponentResource):
 
     @property
     def ids(self) -> NetworkIds:
-        """The ids of its parts."""
+        """The IDs of the network resources."""
         return NetworkIds(
             vpc=self.vpc.id,
             blocks=(self._settings.vpc_cidr,),
@@ -129,10 +129,11 @@ class Network(pulumi.ComponentResource):
         return subnet
 
     def _private_subnet(self, zone: ZoneId, way_out: ec2.Route | None) -> ec2.Subnet:
-        """Declares the subnet of a zone's nodes, and has it use the zone's routes."""
+        """Declare a zone's node subnet and associate it with the zone's route table."""
         cidr = self._cidr.apply(lambda network: str(private_subnet(network, zone)))
         table = self.private_routes[zone]
-        # Not as a list in each gateway: that would change first, while the nodes of a zone that leaves run.
+        # Use separate associations. A list on the endpoint would drop a removed zone while its nodes still
+        # run.
         to_gateways = [
             ec2.VpcEndpointRouteTableAssociation(
                 f"{self._name}-{service}-{zone}",
@@ -152,7 +153,7 @@ class Network(pulumi.ComponentResource):
                 custom_timeouts=pulumi.CustomTimeouts(delete=f"{DEPARTURE_SECONDS}s"),
             ),
         )
-        # deleted by itself it would cut off the zone's last nodes; it goes with its subnet
+        # Deleting the association would disconnect the remaining nodes. AWS deletes it with the subnet.
         retained = pulumi.ResourceOptions(parent=self, delete_before_replace=True, retain_on_delete=True)
         self._associate(f"private-{zone}", subnet, table, retained)
         return subnet
@@ -190,7 +191,7 @@ class Network(pulumi.ComponentResource):
         )
 
     def _ways_out(self) -> dict[ZoneId, ec2.Route]:
-        """Declares the NAT gateways, and returns the route to one for each zone; none with endpoints."""
+        """Declare the NAT gateways and return each zone's default route. There are none with endpoints."""
         zones = self._settings.zones
         match self._settings.egress:
             case Egress.ENDPOINTS:
@@ -222,7 +223,7 @@ class Network(pulumi.ComponentResource):
             allocation_id=address.id,
             subnet_id=self.public[zone].id,
             tags=self._tags(f"nat-{zone}", zone=zone),
-            # AWS refuses a NAT gateway in a VPC whose internet gateway is not there yet
+            # A NAT gateway requires the internet gateway to exist.
             opts=pulumi.ResourceOptions(parent=self, depends_on=[self._public_way_out]),
         )
 

@@ -1,4 +1,4 @@
-"""The ids by which the rest of a cluster names its network, be that the stack's own or one that exists."""
+"""Network resource IDs, for either a new or an existing VPC."""
 
 from __future__ import annotations
 
@@ -15,24 +15,24 @@ from quorate.settings.preflight.vpc_facts import VpcFacts
 
 @dataclass(frozen=True)
 class NetworkIds:
-    """A VPC to place things in. Whatever changes the VPC itself takes `Network`, which is the stack's own."""
+    """The IDs needed to place resources in a VPC. Components that modify the VPC take `Network` instead."""
 
     vpc: pulumi.Input[str]
     blocks: tuple[IPv4Network, ...]
-    """The addresses of the VPC, its primary block first."""
+    """The VPC's CIDR blocks, primary first."""
     private: Mapping[ZoneId, pulumi.Input[str]]
-    """The nodes' subnet of each zone id."""
+    """The node subnets by zone ID."""
     public: Mapping[ZoneId, pulumi.Input[str]]
     route_tables: Mapping[ZoneId, pulumi.Input[str]]
-    """The route table of each zone's nodes, where the stack has made it."""
+    """The private route tables by zone ID. Empty for an existing VPC."""
     prefix_lists: Mapping[str, pulumi.Input[str]]
-    """The addresses of each service behind a gateway endpoint."""
+    """The prefix list of each gateway endpoint service."""
 
 
 def existing_ids(
     settings: Settings, vpc: VpcFacts, as_input: Callable[[str], pulumi.Input[str]] = str
 ) -> NetworkIds:
-    """Returns the ids of the VPC that `network` names. No resource stands for it, so none can change it."""
+    """Return the IDs of an existing VPC. It is not a Pulumi resource, so the stack cannot modify it."""
     assert settings.network is not None
     subnets = {zone: settings.network.subnets[zone] for zone in settings.zones}
     return NetworkIds(

@@ -1,7 +1,7 @@
-"""Policies that draw a line around a cluster without a NAT gateway, in both directions.
+"""Data perimeter policies for clusters without a NAT gateway.
 
-Its endpoints let through what belongs to the account, and its roles' credentials work through them alone.
-Source: "AWS global condition context keys" (IAM).
+Endpoints only allow this account's resources, and node credentials only work through the endpoints. Source:
+"AWS global condition context keys" (IAM User Guide).
 """
 
 from __future__ import annotations
@@ -12,9 +12,9 @@ from quorate.settings.ways_out import leads_to
 
 
 def endpoint_policy(service: str, settings: Settings, region: Region) -> str:
-    """Returns the policy of the endpoint to a service. It grants nothing: callers still need their rights."""
+    """Return an endpoint's policy. Callers still need their own IAM permissions."""
     if settings.egress is not Egress.ENDPOINTS:
-        # Said and not left out: the provider leaves a policy as it is when the program no longer names one.
+        # Set it explicitly, because the provider keeps the previous policy if none is given.
         return _for_anybody([allow("Everything", ["*"], "*")])
     statements = [
         allow(
@@ -22,12 +22,12 @@ def endpoint_policy(service: str, settings: Settings, region: Region) -> str:
             ["*"],
             "*",
             StringEquals={"aws:PrincipalAccount": region.account},
-            # AWS promises this key for most actions, not for all.
+            # Some actions do not provide this key.
             StringEqualsIfExists={"aws:ResourceAccount": region.account},
         )
     ]
     if service == "s3":
-        # ECR answers a pull with addresses in a bucket of AWS's own, which it has signed itself.
+        # ECR redirects pulls to presigned URLs in an AWS-owned bucket.
         layers = f"arn:{region.partition}:s3:::prod-{region.name}-starport-layer-bucket/*"
         statements.append(allow("ImageLayers", ["s3:GetObject"], layers))
     if further := [arn for arn in settings.endpoint_resources if leads_to(service, arn)]:
@@ -36,11 +36,11 @@ def endpoint_policy(service: str, settings: Settings, region: Region) -> str:
 
 
 def vpc_only_policy(vpc: str) -> str:
-    """Returns a role's policy that denies every call which does not come through an endpoint of this VPC."""
+    """Return a role policy that denies requests which bypass this VPC's endpoints."""
     outside = {
-        # It also holds where the key is absent, as it is on every way but an endpoint.
+        # This also matches when the key is absent, as it is outside VPC endpoints.
         "StringNotEquals": {"aws:SourceVpc": vpc},
-        # Parameter Store opens the token in the node's name, from AWS's own network.
+        # Parameter Store decrypts the token on the node's behalf, from AWS's network.
         "BoolIfExists": {"aws:ViaAWSService": "false"},
     }
     return policy_document(
@@ -49,5 +49,5 @@ def vpc_only_policy(vpc: str) -> str:
 
 
 def _for_anybody(statements: list[PolicyStatement]) -> str:
-    # A gateway endpoint takes no other principal.
+    # Gateway endpoints require the principal "*".
     return policy_document([{**statement, "Principal": "*"} for statement in statements])

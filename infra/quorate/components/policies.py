@@ -1,7 +1,7 @@
-"""Policy documents of roles and keys: exact ARNs, and exactly the actions that the agent calls.
+"""Least-privilege policies for roles and keys.
 
-A worker may read the claim, read the worker token and answer its own pool's hooks. Nothing that it can
-read admits a manager: managers are workers that the leader promotes, and no manager token is stored.
+A worker can read the claim and the worker token, and complete its own pool's hooks. None of this lets it
+become a manager: the leader promotes nodes, and no manager token is stored.
 """
 
 from __future__ import annotations
@@ -56,9 +56,9 @@ SCALING = (
 )
 PULLS = ("ecr:BatchCheckLayerAvailability", "ecr:BatchGetImage", "ecr:GetDownloadUrlForLayer")
 OWN_REPORT = f"{NODE_REPORT}${{ec2:SourceInstanceARN}}"
-"""The item that names the instance which the role was given to: a node can write no other's."""
+"""The calling instance's report item. A node cannot write another node's report."""
 IMAGE_PARAMETER = re.compile(r"resolve:ssm:([^:]+)(:.+)?")
-"""An image that a parameter names, and a version or label of it."""
+"""Matches an SSM image reference with an optional version or label."""
 # https://docs.aws.amazon.com/autoscaling/ec2/userguide/key-policy-requirements-EBS-encryption.html
 AUTO_SCALING_GRANT = (
     "Encrypt",
@@ -74,7 +74,7 @@ AUTO_SCALING_GRANT = (
 
 @dataclass(frozen=True, slots=True)
 class RoleInputs:
-    """The values that the policies of nodes follow from. `token_key` is the ARN of the worker token's key."""
+    """Inputs for node policies. `token_key` is the ARN of the key that encrypts the worker token."""
 
     arns: Arns
     settings: Settings
@@ -82,7 +82,7 @@ class RoleInputs:
 
 
 def trust_ec2() -> str:
-    """Returns an assume-role document: EC2 hands the role to its instances."""
+    """Return the trust policy that lets EC2 assume a role."""
     statement = {
         "Effect": "Allow",
         "Principal": {"Service": "ec2.amazonaws.com"},
@@ -92,13 +92,13 @@ def trust_ec2() -> str:
 
 
 def key_policy(arns: Arns) -> str:
-    """Returns a key's policy: the account's IAM policies and grants decide, so nobody is locked out."""
+    """Return a key policy that delegates to IAM policies and grants, which prevents a lockout."""
     account = {"Effect": "Allow", "Principal": {"AWS": arns.account_root}, "Action": "kms:*", "Resource": "*"}
     return policy_document([{"Sid": "AccountDecides", **account}])
 
 
 def worker_policy(inputs: RoleInputs, pools: Sequence[str]) -> str:
-    """Returns the inline policy of the workers of these pools."""
+    """Return the inline policy of the workers of these pools."""
     arns = inputs.arns
     groups = [arns.naming.pool_group(pool) for pool in pools]
     return policy_document(
@@ -113,11 +113,10 @@ def worker_policy(inputs: RoleInputs, pools: Sequence[str]) -> str:
 
 
 def manager_policy(inputs: RoleInputs) -> str:
-    """Returns the managers' inline policy.
+    """Return the managers' inline policy.
 
-    Groups are named by how the cluster's names begin, not one by one: a slot or a pool that is taken out of
-    the program would lose its place in this policy before its group is deleted, while the leader still has
-    to complete the hooks of its instances.
+    Groups are matched by prefix. With an explicit list, a removed slot or pool would leave the policy while
+    the leader still had to complete its instances' hooks.
     """
     arns, token_key = inputs.arns, inputs.token_key
     written = [CLAIM_ITEM, EPOCH_ITEM, ANSWER_ITEM, FORECAST_ITEM, REPORT_ITEM, SCALING_ITEM, INVENTORY_ITEM]
@@ -132,24 +131,24 @@ def manager_policy(inputs: RoleInputs) -> str:
             _items(arns, "WriteItems", ["dynamodb:PutItem"], written),
             _items(arns, "ReportRoundTrips", ["dynamodb:UpdateItem"], [OWN_REPORT]),
             allow("Token", ["ssm:GetParameter", "ssm:PutParameter"], arns.token_parameter),
-            # GenerateDataKey serves accounts whose parameters are of the advanced tier by default
+            # GenerateDataKey is needed in accounts that default to advanced-tier parameters.
             _token_key(arns, "TokenKey", ["kms:Decrypt", "kms:Encrypt", "kms:GenerateDataKey"], token_key),
             _groups(arns, "Hooks", (*HOOK_ACTIONS, "autoscaling:SetInstanceHealth"), [slots, pools]),
-            # managers' groups alone retain instances
+            # Only manager groups retain instances.
             _groups(arns, "EndRetained", ["autoscaling:TerminateInstanceInAutoScalingGroup"], [slots]),
             *_pool_sizing(arns),
             *(_pulls(arns) if inputs.settings.ecr else []),
             *manager_ingress(arns, inputs.settings),
-            # None of these can be limited to a resource
+            # These actions do not support resource-level permissions.
             allow("Look", DESCRIBES, "*"),
         ]
     )
 
 
 def operator_policy(arns: Arns, settings: Settings) -> str:
-    """Returns a policy for an operator's role: the calls of `scripts/cluster` and of Ansible's inventory.
+    """Return the policy for `quorate cluster` and the Ansible inventory.
 
-    A roll reads the parameter that holds the workers' image, if one does.
+    `roll` also reads the worker image parameter, if there is one.
     """
     parameter = IMAGE_PARAMETER.fullmatch(settings.image_for("worker"))
     image = [allow("ReadImage", ["ssm:GetParameters"], arns.parameter(parameter[1]))] if parameter else []
@@ -168,14 +167,14 @@ def operator_policy(arns: Arns, settings: Settings) -> str:
             *operator_ingress(settings),
             *image,
             *operator_sessions(arns, settings),
-            # none of these can be limited to a resource
+            # These actions do not support resource-level permissions.
             allow("Look", OPERATOR_DESCRIBES, "*"),
         ]
     )
 
 
 def _every_node(inputs: RoleInputs) -> list[PolicyStatement]:
-    """Returns what managers and the workers of every pool may do alike."""
+    """Return the statements shared by managers and workers."""
     return [
         _items(inputs.arns, "ReportFailure", ["dynamodb:PutItem"], [OWN_REPORT]),
         *node_sessions(inputs.settings),
@@ -188,13 +187,13 @@ def _pool_sizing(arns: Arns) -> list[PolicyStatement]:
     return [
         _groups(arns, "SizePools", sizing, [arns.naming.pool_group("*")]),
         _items(arns, "ReadHolds", ["dynamodb:BatchGetItem"], [hold_item("*"), ROLL_ITEM]),
-        # It cannot be limited to a resource
+        # This action does not support resource-level permissions.
         allow("SeeLaunches", ["autoscaling:DescribeScalingActivities"], "*"),
     ]
 
 
 def _pulls(arns: Arns) -> list[PolicyStatement]:
-    """Allows a login to ECR. Its token carries the rights of whoever asked for it, so workers need none."""
+    """Allow ECR pulls. The login token carries the manager's permissions, so workers need none."""
     return [
         allow("EcrLogin", ["ecr:GetAuthorizationToken"], "*"),
         allow("EcrPull", PULLS, f"{arns.regional('ecr')}:repository/*"),
@@ -202,9 +201,9 @@ def _pulls(arns: Arns) -> list[PolicyStatement]:
 
 
 def _items(arns: Arns, sid: str, actions: Sequence[str], keys: Sequence[str]) -> PolicyStatement:
-    """Allows `actions` on the table's items of these ids.
+    """Allow `actions` on the table items with these keys.
 
-    `Null` is there because ForAllValues also holds where a request names no key at all.
+    The `Null` condition is required because `ForAllValues` also matches requests without a key.
     """
     condition = {
         "ForAllValues:StringLike": {"dynamodb:LeadingKeys": list(keys)},
@@ -214,15 +213,15 @@ def _items(arns: Arns, sid: str, actions: Sequence[str], keys: Sequence[str]) ->
 
 
 def _token_key(arns: Arns, sid: str, actions: Sequence[str], token_key: str) -> PolicyStatement:
-    """Allows `actions` with the key on the token's text alone, which SSM names in the encryption context."""
+    """Allow `actions` on the key, only with the token parameter's encryption context."""
     condition = {"StringEquals": {"kms:EncryptionContext:PARAMETER_ARN": arns.token_parameter}}
     return {**allow(sid, actions, token_key), "Condition": condition}
 
 
 def _groups(arns: Arns, sid: str, actions: Sequence[str], names: Sequence[str]) -> PolicyStatement:
-    """Allows `actions` on the groups of these names, or patterns of names, that have the cluster's tag.
+    """Allow `actions` on groups that match `names` and have the cluster's tag.
 
-    A name does not tell whose group it is: those of a cluster `prod-worker-eu` begin like pools of `prod`.
+    Names are ambiguous: the groups of a cluster `prod-worker-eu` look like pools of `prod`.
     """
     tagged = {f"autoscaling:ResourceTag/{TAG_CLUSTER}": arns.naming.cluster}
     return allow(sid, actions, [arns.group(name) for name in names], StringEquals=tagged)

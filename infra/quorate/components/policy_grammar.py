@@ -1,4 +1,4 @@
-"""Statements and documents in the JSON that IAM takes."""
+"""Helpers for building IAM policy documents."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ PolicyStatement = dict[str, Any]
 def allow(
     sid: str, actions: Sequence[str], resource: str | Sequence[str], **conditions: Mapping[str, Any]
 ) -> PolicyStatement:
-    """Returns a statement that allows `actions`; each of `conditions` is an operator with its keys."""
+    """Return an Allow statement. Each keyword in `conditions` is a condition operator."""
     resources = resource if isinstance(resource, str) else list(resource)
     statement = {"Sid": sid, "Effect": "Allow", "Action": list(actions), "Resource": resources}
     return {**statement, "Condition": conditions} if conditions else statement
 
 
 def policy_document(statements: Sequence[PolicyStatement]) -> str:
-    """Returns the text of a policy; the same statements always give the same text."""
+    """Serialize a policy deterministically."""
     return json.dumps({"Version": "2012-10-17", "Statement": list(statements)}, sort_keys=True)

@@ -1,7 +1,7 @@
-"""Ends a refused or interrupted program without the language host's own errors and tracebacks.
+"""Exit a refused or interrupted program without a traceback.
 
-Pulumi's language host runs a program in a process of its own. It reports each exit status but one as an
-unhandled error. Once a resource has failed it interrupts the program, which Python answers with a traceback.
+Pulumi's language host runs the program in a subprocess and reports every failure status except one as an
+unhandled error. It also interrupts the program when a resource fails, which makes Python print a traceback.
 """
 
 from __future__ import annotations
@@ -15,13 +15,13 @@ from typing import NoReturn
 import pulumi
 
 PROCESS = "pulumi-language-python-exec"
-"""What the host starts for a program, in sdk/python/cmd of Pulumi's repository."""
+"""The script that the language host runs (sdk/python/cmd in the Pulumi repository)."""
 REASON_SHOWN = 32
-"""The exit status by which the host knows that the reason has been shown: see main.go beside that."""
+"""The exit status that tells the language host that the error was already reported."""
 
 
 def refuse(reason: str) -> NoReturn:
-    """Ends the program and shows the reason; raises RunError in a process that is not the program's alone."""
+    """Log the reason and exit. If the program is embedded in another process, raise `RunError` instead."""
     if not _is_process_of_host():
         raise pulumi.RunError(reason) from None
     pulumi.log.error(reason)
@@ -29,7 +29,7 @@ def refuse(reason: str) -> NoReturn:
 
 
 def end_when_interrupted() -> None:
-    """Has an interrupt end the program's own process at once: by then Pulumi has shown what failed."""
+    """Exit immediately on SIGINT, because Pulumi has already reported the failure."""
     if _is_process_of_host():
         signal.signal(signal.SIGINT, lambda *_: os._exit(REASON_SHOWN))
 

@@ -1,4 +1,4 @@
-"""Asks AWS what preflight has to know of account and region, all questions side by side."""
+"""Read the account facts for preflight concurrently."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ BY_PARAMETER = "resolve:ssm:"
 
 
 async def read_account(settings: Settings, questions: Questions) -> AccountFacts:
-    """Returns what AWS has said; `questions` remembers what it has not."""
+    """Return the available facts. Failed lookups are recorded in `questions`."""
     offerings, images, role, quotas, constrained, memory = await asyncio.gather(
         _offerings(settings, questions),
         _images(settings, questions),
@@ -44,7 +44,7 @@ async def _constrained_zones(settings: Settings, questions: Questions) -> frozen
     found = await questions.ask(
         "constrained zones",
         "aws:index/getAvailabilityZones:getAvailabilityZones",
-        # The argument `state` takes only the values that the provider knows.
+        # The `state` argument does not accept this value, so use a filter.
         filters=[{"name": "state", "values": ["constrained"]}],
     )
     return frozenset((found or {}).get("zoneIds") or ())
@@ -78,14 +78,14 @@ async def _image(name: str, questions: Questions) -> ImageFacts | None:
         if not parameter:
             return None if parameter is None else ImageFacts()
         if parameter.get("type") == "SecureString":
-            # It is somebody's secret and no image's id: it goes into no call and no message.
-            return ImageFacts("image by an encrypted parameter")
+            # This may be a secret, so never include it in a request or message.
+            return ImageFacts("the image in an encrypted parameter")
         image_id = parameter["value"]
     found = await questions.ask(
         "images",
         "aws:ec2/getAmi:getAmi",
         filters=[{"name": "image-id", "values": [image_id]}],
-        # a deprecated image of another account is listed only on demand, and starts all the same
+        # Deprecated images from other accounts are hidden by default but can still be launched.
         includeDeprecated=True,
     )
     if not found:

@@ -1,4 +1,4 @@
-"""Asks AWS about the VPC of `network`: first the VPC itself, then its parts side by side."""
+"""Read the facts about an existing VPC."""
 
 from __future__ import annotations
 
@@ -22,20 +22,20 @@ ROUTE_TARGETS = (
     *("natGatewayId", "gatewayId", "transitGatewayId", "vpcEndpointId", "networkInterfaceId", "instanceId"),
     *("coreNetworkArn", "localGatewayId", "carrierGatewayId"),
 )
-"""Where a route may lead out. A peering connection is not among them: it reaches no gateway of its peer."""
+"""Targets that can provide outbound access. Peering is excluded because it is not transitive."""
 
 
 async def read_vpc(
     settings: Settings, network: ExistingNetwork, region: str, questions: Questions, namespace: str = ""
 ) -> VpcFacts:
-    """Returns what AWS has said; `questions` remembers what it has not.
+    """Return the available facts. Failed optional lookups are recorded in `questions`.
 
-    Resources are made from the VPC's blocks and from prefix lists, so it raises Unknown without these, and
-    SettingsRefused where there is no such VPC.
+    Raises `Unknown` if the CIDR blocks or prefix lists cannot be read, because resources depend on them.
+    Raises `SettingsRefused` if the VPC does not exist.
     """
     vpc = await require_answer(f"the VPC {network.vpc_id}", "aws:ec2/getVpc:getVpc", id=network.vpc_id)
     if not vpc:
-        reason = "this account sees none of that id there; `aws ec2 describe-vpcs` lists them"
+        reason = "it was not found in this account; `aws ec2 describe-vpcs` lists the VPCs"
         problem = Problem("network.vpcId", network.vpc_id, f"must be a VPC in {region}", reason)
         raise SettingsRefused(namespace or pulumi.get_project(), [problem])
     reader = _VpcReader(network, region, vpc["mainRouteTableId"], questions)
@@ -99,7 +99,7 @@ class _VpcReader:
         function = "aws:ec2/getRouteTable:getRouteTable"
         found = await self._ask("routes", function, subnetId=subnet_id)
         if found == {}:
-            # A subnet that is associated with no table uses the VPC's main one.
+            # A subnet without an explicit association uses the main route table.
             found = await self._ask("routes", function, routeTableId=self._main_table)
         if found:
             default = [route for route in found.get("routes") or () if route.get("cidrBlock") == ANYWHERE]
@@ -142,7 +142,7 @@ class _VpcReader:
 
 
 def _subnet_facts(found: Mapping[str, Any]) -> SubnetFacts:
-    # a subnet of IPv6 alone has no block, and so no address for a node
+    # An IPv6-only subnet has no IPv4 addresses for nodes.
     block = IPv4Network(found.get("cidrBlock") or "0.0.0.0/32")
     free = int(found.get("availableIpAddressCount") or 0)
     return SubnetFacts(found["vpcId"], ZoneId(found["availabilityZoneId"]), block, free)

@@ -17,21 +17,21 @@ from quorate.components.policies import RoleInputs
 from quorate.settings import Region, Settings
 
 DELETION_WINDOW_DAYS = 7
-PROTECTED_DELETION_WINDOW_DAYS = 30  # the most that KMS allows
+PROTECTED_DELETION_WINDOW_DAYS = 30  # the KMS maximum
 
 
 @dataclass(frozen=True)
 class VpcOnly:
-    """The id of the VPC that roles are bound to, and the components that hold its endpoints."""
+    """The VPC that roles are restricted to, and the components that contain its endpoints."""
 
     vpc: pulumi.Output[str]
     endpoints: Sequence[pulumi.Resource]
 
 
 class Identity(pulumi.ComponentResource):
-    """Roles with their inline policies and profiles, the key of the worker token and the key of volumes.
+    """IAM roles and instance profiles, and the KMS keys for the worker token and volumes.
 
-    With `only_from` the roles' credentials are good through the endpoints of that VPC alone.
+    With `only_from`, role credentials only work through that VPC's endpoints.
     """
 
     token_key: kms.Key
@@ -66,13 +66,12 @@ class Identity(pulumi.ComponentResource):
             )
             for pool in settings.workers
         }
-        # No launch template names this one. Workers that were launched with it keep it until they are
-        # replaced, and answer their hooks by it.
+        # Legacy role. Workers launched before pools had their own roles use it until they are replaced.
         self._role("worker", partial(policies.worker_policy, pools=list(self.pool_profiles)))
         self.register_outputs({})
 
     def _grant_to_auto_scaling(self, part: str, purpose: str, key: pulumi.Input[str]) -> None:
-        # KMS makes one grant of two equal requests: the name keeps apart those of clusters that share a key
+        # KMS deduplicates identical grants. The name separates clusters that share a key.
         kms.Grant(
             f"{self._name}-{part}",
             name=f"{self._naming.cluster}-{purpose}",
@@ -102,9 +101,9 @@ class Identity(pulumi.ComponentResource):
     def _role(
         self, role: str, policy: Callable[[RoleInputs], str], attached: Sequence[str] = (), pool: str = ""
     ) -> iam.InstanceProfile:
-        """Declares a role with its policies, and returns its profile.
+        """Declare a role with its policies and return its instance profile.
 
-        `role` is manager or worker, `attached` are ARNs of managed policies.
+        `role` is manager or worker. `attached` lists managed policy ARNs.
         """
         naming, logical = self._naming, "-".join(filter(None, (self._name, role, pool)))
         full = naming.pool_role(pool) if pool else naming.role(role)
@@ -122,7 +121,7 @@ class Identity(pulumi.ComponentResource):
         document = self.token_key.arn.apply(lambda key: policy(RoleInputs(self._arns, self._settings, key)))
         iam.RolePolicy(logical, name=full, role=resource.name, policy=document, opts=named_child(self))
         if self._only_from is not None:
-            # A policy of its own waits for the endpoints of a living cluster, and is deleted before them.
+            # As a separate policy, it is created after the endpoints and deleted before them.
             iam.RolePolicy(
                 f"{logical}/vpc-only",
                 name=f"{full}-vpc-only",
@@ -133,7 +132,7 @@ class Identity(pulumi.ComponentResource):
                 ),
             )
         for arn in attached:
-            # Pulumi parts its URNs by ::, which every ARN of IAM has.
+            # IAM ARNs contain ::, which is the separator in Pulumi URNs.
             part = arn.partition("::")[2].replace(":policy", "")
             iam.RolePolicyAttachment(
                 f"{logical}/{part}", role=resource.name, policy_arn=naming.input(arn), opts=child(self)

@@ -1,4 +1,4 @@
-"""Preflight: asks AWS, refuses what account, region or VPC lack, and warns of the rest."""
+"""Run the preflight checks in a Pulumi program."""
 
 from __future__ import annotations
 
@@ -21,9 +21,9 @@ from quorate.settings.preflight.vpc_facts import VpcFacts
 def run_preflight(
     settings: Settings, region: Region, *, first_up: bool, namespace: str = "", unchecked: Sequence[str] = ()
 ) -> VpcFacts | None:
-    """Returns the VPC of `network`, None without that key. Raises PreflightRefused with all that is lacking.
+    """Run preflight and return the existing VPC, if any. Raise `PreflightRefused` if a check fails.
 
-    Whatever AWS has denied or not answered is one warning together.
+    Failed lookups are combined into one warning. Findings about `unchecked` placeholder values are ignored.
     """
     namespace = namespace or pulumi.get_project()
     questions = Questions()

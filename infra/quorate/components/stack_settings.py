@@ -1,4 +1,4 @@
-"""Loads the stack's settings from Pulumi and AWS, before any resource is declared."""
+"""Load and check a cluster's settings before it declares any resource."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ from quorate.settings.preflight.vpc_facts import VpcFacts
 from quorate.settings.problems import argument_namespace
 
 UNVERSIONED = re.compile(r"resolve:ssm:([^:]+)")
-"""An image that is named by a parameter, without a label or version of it."""
+"""Matches an SSM image reference without a version or label."""
 
 
 @dataclass(frozen=True)
@@ -161,10 +161,10 @@ def _look_up(
 
 
 def _published_for(cluster: str, image: str) -> str:
-    """Returns the image as the launch templates name it: a parameter with the label of this cluster.
+    """Pin an SSM image reference to this cluster's label, which `quorate image publish` moves.
 
-    `scripts/build-image publish --stack` moves the label. Without it the next instance would boot whatever
-    was published last, be it for another stack. While there is no such label, the present version stays.
+    Otherwise, new instances would use the latest image, even one published for another cluster. If the label
+    does not exist yet, the current version is pinned.
     """
     unversioned = UNVERSIONED.fullmatch(image)
     if unversioned is None:
@@ -174,11 +174,11 @@ def _published_for(cluster: str, image: str) -> str:
         return f"{image}:{label}"
     found = _read_parameter(parameter)
     if found is None:
-        # Preflight says so, together with whatever else is lacking.
+        # Preflight reports the missing parameter with its other findings.
         return image
     pulumi.log.warn(
-        f"{parameter} has no label {label}: new nodes boot {found.value}, its version {found.version}, "
-        f"until you run `scripts/build-image publish --stack {cluster}` and then `pulumi up`"
+        f"{parameter} has no label {label}: new nodes use {found.value} (version {found.version}) until you "
+        f"run `quorate image publish --cluster {cluster}` and then `pulumi up`"
     )
     return f"{image}:{found.version}"
 

@@ -43,7 +43,7 @@ class TableAndToken(pulumi.ComponentResource):
             billing_mode="PAY_PER_REQUEST",
             hash_key=ITEM_KEY,
             attributes=[{"name": ITEM_KEY, "type": "S"}],
-            # without the claim, a second swarm could be made beside the first
+            # Losing the claim would allow a second swarm to be initialized.
             point_in_time_recovery={"enabled": True},
             deletion_protection_enabled=settings.protect,
             ttl={"attribute_name": EXPIRES, "enabled": True},
@@ -66,7 +66,7 @@ class TableAndToken(pulumi.ComponentResource):
             name=naming.token_parameter,
             description=f"The token with which workers join {naming.cluster}; its leader writes it",
             type="SecureString",
-            # by its ARN, as the leader names it: AWS answers with the name that was written last
+            # Use the ARN, as the leader does. AWS returns whichever form was written last.
             key_id=token_key.arn,
             value_wo=TOKEN_PLACEHOLDER,
             value_wo_version=1,
@@ -75,8 +75,7 @@ class TableAndToken(pulumi.ComponentResource):
                 parent=self,
                 delete_before_replace=True,
                 protect=settings.protect,
-                # Older stacks name the key by its id. An update would write a value as well, and the provider
-                # has none but the placeholder.
+                # Older stacks use the key ID. An update would overwrite the token with the placeholder.
                 ignore_changes=["keyId"],
             ),
         )

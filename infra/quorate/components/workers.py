@@ -12,7 +12,7 @@ from quorate.settings import Pool
 
 
 class Workers(pulumi.ComponentResource):
-    """Pools of mixed instance types. The desired count is set once, and belongs to scaling afterwards."""
+    """Mixed-instance pools. Pulumi sets the desired capacity only at creation."""
 
     groups: dict[str, autoscaling.Group]
     """The group of each pool."""
@@ -47,7 +47,7 @@ class Workers(pulumi.ComponentResource):
             group=group,
             size=Size(min=pool.min, max=pool.max, desired=pool.first_desired),
             zones=dependencies.settings.zones_of(pool),
-            # The template's tags stay as they are: a new version of it would make every node outdated.
+            # Tag only the group. A new template version would mark every node as outdated.
             tags={**tags, TAG_AUTOSCALE: "true"} if pool.autoscale else tags,
             mixed_instances_policy=groups.mixed_instances(template, pool.instance_types, spot=pool.spot),
             capacity_rebalance=pool.spot,

@@ -1,4 +1,4 @@
-"""The plan: what Pulumi laid out, as the steward reads it from the table."""
+"""The plan: the desired state that Pulumi writes to the table for the steward."""
 
 from __future__ import annotations
 

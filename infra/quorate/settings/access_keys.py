@@ -1,4 +1,4 @@
-"""The keys of access to nodes: whether Session Manager lets people in, and what its preferences need."""
+"""Keys for node access through Session Manager."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ _KEY = rf"arn:aws[a-z-]*:kms:{_REGIONAL}:key/[a-z0-9-]{{32,40}}"
 
 
 class Access(StrEnum):
-    """The way by which people and pipelines reach nodes."""
+    """How operators and pipelines connect to nodes."""
 
     SESSION_MANAGER = "session-manager"
     NONE = "none"
@@ -25,32 +25,32 @@ class Access(StrEnum):
 AccessSetting = Annotated[
     Access,
     Field(
-        description="Whether people and pipelines reach nodes through Session Manager. With none, neither "
-        "the nodes' roles nor operatorPolicy have a right for it, and nobody logs in or deploys."
+        description="How operators and pipelines connect to nodes. With none, the node roles and "
+        "operatorPolicy have no Session Manager permissions, so you cannot log in or deploy."
     ),
-    Bound(f"must be one of {', '.join(Access)}", "nodes have no open port and no other way in"),
+    Bound(f"must be one of {', '.join(Access)}", "nodes do not expose an SSH port"),
 ]
 SessionLogSetting = Annotated[
     Text,
     StringConstraints(pattern=f"^$|^{_LOG_GROUP}$|^{_BUCKET}$"),
     Field(
-        description="The log group or bucket that the account's Session Manager preferences name, if they "
-        "do. Nodes may write their sessions there; AWS logs no content of sessions that carry ssh."
+        description="The log group or bucket set in the account's Session Manager preferences, if any. "
+        "Nodes get permission to write to it. AWS does not log the content of SSH sessions."
     ),
     Bound(
-        "must be the ARN of a log group, or of a bucket with or without a prefix, or be left out",
-        "the nodes' policies name it",
+        "must be a log group ARN, or a bucket ARN with an optional prefix",
+        "it is used in the nodes' IAM policies",
     ),
 ]
 SessionKeySetting = Annotated[
     Text,
     StringConstraints(pattern=f"^$|^{_KEY}$"),
     Field(
-        description="The KMS key that the account's Session Manager preferences name, if they do. Nodes and "
-        "operators may use it for sessions."
+        description="The KMS key set in the account's Session Manager preferences, if any. Nodes and "
+        "operators get permission to use it."
     ),
     Bound(
-        "must be the ARN of a KMS key, arn:aws:kms:REGION:ACCOUNT:key/ID, or be left out",
-        "policies name it, and cannot name a key by an alias",
+        "must be a KMS key ARN (arn:aws:kms:REGION:ACCOUNT:key/ID)",
+        "IAM policies cannot use an alias as a resource",
     ),
 ]

@@ -1,4 +1,4 @@
-"""The rules between the keys of a pool with `autoscale`, and the prices by which pools are compared."""
+"""Validation rules and instance prices for autoscaled pools."""
 
 from __future__ import annotations
 
@@ -13,13 +13,13 @@ ONLY_WITH_AUTOSCALE = ("headroom", "zone_headroom", "unneeded_seconds", "prices"
 
 
 def prices_of(pool: Pool) -> dict[str, float]:
-    """Returns the price for an hour of each of the pool's types that has one: its own, or the list price."""
+    """Return the known hourly price of each instance type. Configured prices override list prices."""
     known = {**LIST_PRICES.instances, **pool.prices}
     return {name: known[name] for name in pool.instance_types if name in known}
 
 
 def autoscale_problems(settings: Settings) -> Iterator[Problem]:
-    """A pool with autoscale has a price for each type, and two zones or more if it has zoneHeadroom."""
+    """An autoscaled pool needs a price for each instance type. zoneHeadroom requires at least two zones."""
     for position, pool in enumerate(settings.workers):
         key = f"workers[{position}]"
         if not pool.autoscale:
@@ -29,23 +29,23 @@ def autoscale_problems(settings: Settings) -> Iterator[Problem]:
             yield Problem(
                 f"{key}.autoscale",
                 True,
-                f"needs a price of {', '.join(lacking)}",
-                f"the leader buys from the cheapest pool; add `prices: {{{lacking[0]}: PRICE}}` to the pool, "
-                f"in {LIST_PRICES.currency} for an hour",
+                f"requires a price for {', '.join(lacking)}",
+                f"the autoscaler prefers the cheapest pool; add `prices: {{{lacking[0]}: PRICE}}` to the "
+                f"pool, in {LIST_PRICES.currency} per hour",
             )
         if strangers := sorted(pool.prices.keys() - set(pool.instance_types)):
             yield Problem(
                 f"{key}.prices",
                 pool.prices,
-                "must name types of instanceTypes alone",
-                f"the pool has no {', '.join(strangers)}",
+                "must only contain types listed in instanceTypes",
+                f"the pool does not use {', '.join(strangers)}",
             )
         if pool.zone_headroom and len(settings.zones_of(pool)) < 2:
             yield Problem(
                 f"{key}.zoneHeadroom",
                 True,
-                "must be false for a pool of one zone",
-                "none of its nodes is left when that zone is lost; give it further zones",
+                "must be false for a single-zone pool",
+                "losing that zone would leave no nodes; add more zones",
             )
 
 
@@ -56,6 +56,6 @@ def _unused_keys(key: str, pool: Pool) -> Iterator[Problem]:
             yield Problem(
                 f"{key}.{field.alias}",
                 value,
-                "must be left out without autoscale: true",
-                "only the leader acts on it, and this pool's size is not the leader's",
+                "requires autoscale: true",
+                "only the autoscaler uses it; remove the key or enable autoscale",
             )

@@ -1,7 +1,7 @@
-"""The key `disk`: a node's root volume, and which of its values EBS takes together.
+"""The `disk` key and its EBS limits.
 
-Bounds: https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_LaunchTemplateEbsBlockDeviceRequest.html;
-docs/aws.md has the ratios. A launch template takes any values, and only its launches would fail.
+Launch templates accept invalid combinations and only fail at launch. See docs/aws.md for the ratios, and
+https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_LaunchTemplateEbsBlockDeviceRequest.html
 """
 
 from __future__ import annotations
@@ -16,9 +16,9 @@ from quorate.settings.key_types import KEY_MODEL, Bound, Count
 from quorate.settings.problems import Problem
 
 SMALLEST_GIB, LARGEST_GIB = 8, 16_384
-LEAST_THROUGHPUT, MOST_THROUGHPUT = 125, 1000  # MiB/s; pulumi_aws documents no more for a launch template
+LEAST_THROUGHPUT, MOST_THROUGHPUT = 125, 1000  # MiB/s; pulumi_aws's documented launch template range
 IOPS_PER_THROUGHPUT = 4
-"""A gp3 volume needs so many IOPS for each MiB/s."""
+"""The IOPS that a gp3 volume requires per MiB/s."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,14 +31,14 @@ class _IopsBounds:
 IOPS = {
     "gp3": _IopsBounds(3000, 80_000, 500),
     "io1": _IopsBounds(100, 64_000, 50),
-    # more is for some instance types only, and not for a volume from a shared image
+    # Higher values require specific instance types and do not work with shared images.
     "io2": _IopsBounds(100, 64_000, 500),
 }
 A_DISK = Bound("must be an object {gib, type, iops, throughput}", "it describes one EBS volume")
 
 
 class Disk(BaseModel):
-    """The root volume of a node: system, container images, and the volumes of its tasks."""
+    """A node's root volume, which holds the operating system, container images and local volumes."""
 
     model_config = KEY_MODEL
 
@@ -46,8 +46,8 @@ class Disk(BaseModel):
         Count,
         Field(ge=SMALLEST_GIB, le=LARGEST_GIB, description="The size in GiB."),
         Bound(
-            f"must be a whole number from {SMALLEST_GIB} to {LARGEST_GIB}",
-            f"the image's snapshot has {SMALLEST_GIB} GiB, and not every type of volume can be larger",
+            f"must be an integer from {SMALLEST_GIB} to {LARGEST_GIB}",
+            f"the image snapshot is {SMALLEST_GIB} GiB, and some volume types do not support larger sizes",
         ),
     ] = 30
     type: Annotated[
@@ -58,12 +58,13 @@ class Disk(BaseModel):
     iops: Annotated[
         Count | None,
         Field(
-            description="Operations per second. io1 and io2 need it, gp3 has 3000 without, gp2 takes none."
+            description="Provisioned IOPS. Required for io1 and io2, defaults to 3000 for gp3, and not "
+            "supported for gp2."
         ),
         Bound(
-            "must be a whole number: "
+            "must be an integer: "
             + ", ".join(f"{one.least} to {one.most} for {name}" for name, one in IOPS.items()),
-            "EBS provisions no others",
+            "these are EBS limits",
         ),
     ] = None
     throughput: Annotated[
@@ -71,26 +72,26 @@ class Disk(BaseModel):
         Field(
             ge=LEAST_THROUGHPUT,
             le=MOST_THROUGHPUT,
-            description="MiB/s, for gp3 alone, which has 125 without.",
+            description="Throughput in MiB/s, for gp3 only. Defaults to 125.",
         ),
         Bound(
-            f"must be a whole number from {LEAST_THROUGHPUT} to {MOST_THROUGHPUT}",
-            "a launch template provisions no others",
+            f"must be an integer from {LEAST_THROUGHPUT} to {MOST_THROUGHPUT}",
+            "launch templates only support this range",
         ),
     ] = None
 
 
 def disk_problems(key: str, disk: Disk) -> Iterator[Problem]:
-    """Yields the values of the disk at `key` that do not fit its type, its size or one another."""
+    """Check IOPS and throughput against each other and against the volume's type and size."""
     yield from _iops(f"{key}.iops", disk)
     if disk.throughput is None:
         return
     if disk.type != "gp3":
-        bound = f"must be left out with type {disk.type}"
-        yield Problem(f"{key}.throughput", disk.throughput, bound, "gp3 alone provisions it")
+        bound = f"must be omitted with type {disk.type}"
+        yield Problem(f"{key}.throughput", disk.throughput, bound, "only gp3 supports provisioned throughput")
     elif disk.throughput > (most := max(disk.iops or 0, IOPS["gp3"].least) // IOPS_PER_THROUGHPUT):
         needed = disk.throughput * IOPS_PER_THROUGHPUT
-        reason = f"each MiB/s takes {IOPS_PER_THROUGHPUT} IOPS; set iops to {needed}"
+        reason = f"each MiB/s requires {IOPS_PER_THROUGHPUT} IOPS; set iops to {needed}"
         yield Problem(f"{key}.throughput", disk.throughput, f"must be at most {most}", reason)
 
 
@@ -99,7 +100,10 @@ def _iops(key: str, disk: Disk) -> Iterator[Problem]:
     if bounds is None:
         if disk.iops is not None:
             yield Problem(
-                key, disk.iops, f"must be left out with type {disk.type}", "its size decides; take gp3"
+                key,
+                disk.iops,
+                f"must be omitted with type {disk.type}",
+                "its IOPS depend on its size; use gp3 to provision them",
             )
         return
     if disk.iops is None and disk.type == "gp3":
@@ -110,5 +114,5 @@ def _iops(key: str, disk: Disk) -> Iterator[Problem]:
             key,
             disk.iops,
             f"must be {bounds.least} to {most} for {disk.gib} GiB of {disk.type}",
-            f"EBS provisions at most {bounds.per_gib} for each GiB and {bounds.most} in all",
+            f"EBS allows at most {bounds.per_gib} per GiB and {bounds.most} in total",
         )

@@ -1,4 +1,4 @@
-"""The types of keys about what leaves the nodes: further rules, further endpoints, and flow logs."""
+"""Key types for outbound rules, VPC endpoints and flow logs."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ BUCKET = r"^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$"
 
 
 class EndpointService(StrEnum):
-    """The services that tasks may get an interface endpoint to."""
+    """Services for which an interface endpoint can be added."""
 
     ECR = "ecr"
     KMS = "kms"
@@ -35,7 +35,7 @@ class EndpointService(StrEnum):
 
 
 class FlowLogTarget(StrEnum):
-    """The place where the VPC's flow logs are stored."""
+    """The destination of VPC flow logs."""
 
     NONE = "none"
     CLOUDWATCH = "cloudwatch"
@@ -43,17 +43,17 @@ class FlowLogTarget(StrEnum):
 
 
 def _check_peer(peer: str) -> str:
-    # EC2 would store 10.0.0.7 or 10.0.0.0/255.0.0.0 in another form, or not at all.
+    # EC2 would rewrite or reject forms such as 10.0.0.7 and 10.0.0.0/255.0.0.0.
     if not PEER_ID.fullmatch(peer) and str(IPv4Network(peer)) != peer:
-        raise ValueError("not a network as EC2 writes it")
+        raise ValueError("not a canonical CIDR block")
     return peer
 
 
-A_PORT = Bound(f"must be a whole number from 1 to {LAST_PORT}", "TCP and UDP have no other ports")
+A_PORT = Bound(f"must be an integer from 1 to {LAST_PORT}", "this is the TCP and UDP port range")
 
 
 class OutboundRule(BaseModel):
-    """A destination that every node, and so every task, may open connections to."""
+    """A destination that all nodes and their tasks can connect to."""
 
     model_config = KEY_MODEL
 
@@ -64,7 +64,7 @@ class OutboundRule(BaseModel):
         Bound(
             "must be an IPv4 network such as 10.30.0.0/16 with no host bits set, a security group sg-… or a "
             "prefix list pl-…",
-            "a rule of a security group names one of these; for one address write it with /32",
+            "it becomes a security group rule; use /32 for a single address",
         ),
     ]
     port: Annotated[
@@ -78,14 +78,15 @@ class OutboundRule(BaseModel):
     protocol: Annotated[
         Literal["tcp", "udp"],
         Field(description="The protocol."),
-        Bound("must be tcp or udp", "only these have ports; write a rule for each"),
+        Bound("must be tcp or udp", "to allow both, add two rules"),
     ] = "tcp"
     description: Annotated[
         Text,
         StringConstraints(pattern=RULE_DESCRIPTION),
-        Field(description="The rule's purpose, which EC2 shows beside it."),
+        Field(description="The description of the security group rule."),
         Bound(
-            "must be at most 255 of letters, digits, spaces and ._-:/()#,@[]+=&;{}!$*", "EC2 takes no others"
+            "must be at most 255 characters from letters, digits, spaces and ._-:/()#,@[]+=&;{}!$*",
+            "EC2 rejects other characters",
         ),
     ] = ""
 
@@ -100,15 +101,15 @@ OutboundRules = Annotated[
     Field(max_length=MOST_RULES),
     Bound(
         f"must be a list of at most {MOST_RULES} rules {{to, port, lastPort, protocol, description}}",
-        "a security group has 60 outbound rules unless its quota was raised, and the swarm needs some",
+        "the default quota is 60 outbound rules per security group, and Quorate uses some of them",
     ),
 ]
 EndpointServices = Annotated[
     tuple[EndpointService, ...],
     AfterValidator(check_unique),
     Bound(
-        f"must be a list of different names out of {', '.join(EndpointService)}",
-        "the program knows the endpoints of these, and adds those that nodes need by itself",
+        f"must be a list of unique names from {', '.join(EndpointService)}",
+        "endpoints that the nodes require are added automatically",
     ),
 ]
 ResourceArns = Annotated[
@@ -116,15 +117,15 @@ ResourceArns = Annotated[
     Field(max_length=MOST_RESOURCES),
     AfterValidator(check_unique),
     Bound(
-        f"must be a list of at most {MOST_RESOURCES} different ARNs such as arn:aws:s3:::partner-data/*",
-        "each goes into the endpoints' policies, which have 20,480 letters",
+        f"must be a list of at most {MOST_RESOURCES} unique ARNs such as arn:aws:s3:::partner-data/*",
+        "endpoint policies are limited to 20,480 characters",
     ),
 ]
 BucketName = Annotated[
     Text,
     StringConstraints(pattern=f"^$|{BUCKET}"),
     Bound(
-        "must be a bucket's name, 3 to 63 of a-z, 0-9, . and -, or be left out",
-        "S3 has no other names; leave out s3:// and arn:aws:s3:::",
+        "must be a bucket name of 3 to 63 lowercase letters, digits, dots and hyphens",
+        "omit the s3:// or arn:aws:s3::: prefix",
     ),
 ]

@@ -1,7 +1,7 @@
-"""The keys `registry` and `engine`: what the nodes' engines have otherwise than their image, and their rules.
+"""The `registry` and `engine` keys, which override the image's Docker Engine settings.
 
-The values go into user-data, which everybody on a node can read. Whether one holds a secret is asked by the
-rules and not by the types, whose refusals would show it.
+The values go into user data, which any user on a node can read. Values that might contain a secret are
+checked by rules instead of types, because a type error would print the value.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ CERTIFICATES = re.compile(
     r"(\s*-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]+-----END CERTIFICATE-----)+\s*", re.ASCII
 )
 
-# https://docs.docker.com/engine/logging/configure/; tests/lab/cluster/test_registries.py asks the engine
+# From https://docs.docker.com/engine/logging/configure/ and tested against a real engine.
 _EVERY_DRIVER = "mode max-buffer-size cache-disabled cache-max-size cache-max-file cache-compress"
 _DETAILS = "labels labels-regex env env-regex tag"
 LOG_OPTIONS = {
@@ -45,16 +45,16 @@ LOG_OPTIONS = {
         "awslogs-max-buffered-events tag",
     }.items()
 }
-"""The options that each driver takes. Splunk's is not among them: its options need a token."""
+"""The options of each log driver. Splunk is excluded because it requires a secret token."""
 NEEDED_OPTION = {"gelf": "gelf-address", "awslogs": "awslogs-group"}
 
 A_SERVER = Bound(
-    "must be http://host or https://host, with or without a port, and no path and no login",
-    "the engine takes no path, and user-data must hold no secret",
+    "must be http://host or https://host, with an optional port and no path or credentials",
+    "Docker does not accept a path, and user data must not contain secrets",
 )
 A_CA = Bound(
-    f"must be certificates in PEM and nothing else, at most {LONGEST_CA} letters",
-    "they go into user-data, which is small and must hold no key",
+    f"must contain only PEM certificates, at most {LONGEST_CA} characters",
+    "user data is limited in size and must not contain private keys",
 )
 
 
@@ -65,65 +65,64 @@ def _check_driver(driver: str) -> str:
 
 
 class RegistryKeys(BaseModel):
-    """A registry of one's own."""
+    """A registry mirror and its certificate authority."""
 
     model_config = KEY_MODEL
 
     mirror: Annotated[
         Text,
         Field(
-            description="The registry that engines ask first for images of Docker Hub, and for no others. "
-            "What it does not have they ask Docker Hub for."
+            description="A mirror for Docker Hub images. Docker falls back to Docker Hub if the mirror "
+            "does not have an image. Other registries are not affected."
         ),
         A_SERVER,
     ] = ""
     ca: Annotated[
         Text,
         Field(
-            description="The authority that has signed the mirror's certificate. Engines trust it for that "
-            "host and port alone, also for images that are named by them."
+            description="The CA that signed the mirror's certificate. Docker trusts it only for the "
+            "mirror's host and port, including images pulled directly from there."
         ),
         A_CA,
     ] = ""
 
 
 class EngineKeys(BaseModel):
-    """Logs and the way out of every node's engine."""
+    """Docker Engine logging and proxy settings for all nodes."""
 
     model_config = KEY_MODEL
 
     log_driver: Annotated[
         Text,
         AfterValidator(_check_driver),
-        Field(description="The log driver of containers whose service names none."),
+        Field(description="The default log driver for containers."),
         Bound(
             f"must be one of {', '.join(LOG_OPTIONS)}",
-            "the engine does not start with a driver that it lacks, and these need no secret",
+            "these drivers are built into Docker and do not require a secret",
         ),
     ] = "json-file"
     log_options: Annotated[
         dict[Text, Text],
         Field(
-            description="The driver's options. With json-file they are laid over the image's, which are "
-            "3 files of 10 MB for each container."
+            description="Options for the log driver. With json-file, they override the image's default "
+            "of three 10 MB files per container."
         ),
         Bound(
-            "must be an object of texts, numbers in quotes too, with options of logDriver as keys",
-            "the engine does not start with anything else",
+            "must map logDriver options to strings (quote numbers)",
+            "Docker does not start with invalid log options",
         ),
     ] = {}
     proxy: Annotated[
         Text,
         Field(
-            description="The proxy through which engines reach registries and log services. The VPC with "
-            "all nodes, the metadata service and names that end in .internal are reached without it. The "
-            "agent and containers do not use it."
+            description="The proxy that Docker uses for registries and log services. The VPC, the "
+            "metadata service and .internal names bypass it. The agent and containers do not use it."
         ),
         A_SERVER,
     ] = ""
     no_proxy: Annotated[
         tuple[Annotated[Text, StringConstraints(pattern=f"^{DIRECT_HOST.pattern}$")], ...],
-        Field(max_length=MOST_DIRECT_HOSTS, description="Further hosts that are reached without the proxy."),
+        Field(max_length=MOST_DIRECT_HOSTS, description="Additional hosts that bypass the proxy."),
         Bound(
             f"must be a list of at most {MOST_DIRECT_HOSTS} names, domains such as .amazonaws.com, "
             "addresses or ranges",
@@ -133,39 +132,44 @@ class EngineKeys(BaseModel):
 
 
 def registry_problems(registry: RegistryKeys) -> Iterator[Problem]:
-    """Yields what is wrong with the mirror's address or its authority."""
+    """Check the mirror's URL and CA."""
     if registry.mirror:
         yield from _server_problems("registry.mirror", registry.mirror)
     if registry.ca and not _are_certificates(registry.ca):
         yield Problem("registry.ca", HIDDEN, A_CA.accepts, A_CA.reason)
     elif registry.ca and not registry.mirror.startswith("https://"):
         yield Problem(
-            "registry.ca", HIDDEN, "must go with a mirror at https://", "engines trust it for that host alone"
+            "registry.ca", HIDDEN, "requires an https:// mirror", "Docker trusts the CA only for that host"
         )
 
 
 def engine_problems(engine: EngineKeys) -> Iterator[Problem]:
-    """Yields what an engine would not start with, or what would have no effect."""
+    """Check for settings that would prevent Docker from starting or have no effect."""
     if engine.proxy:
         yield from _server_problems("engine.proxy", engine.proxy)
     elif engine.no_proxy:
         yield Problem(
-            "engine.noProxy", list(engine.no_proxy), "must be [] without proxy", "there is none to go past"
+            "engine.noProxy",
+            list(engine.no_proxy),
+            "must be [] without proxy",
+            "it has no effect; remove it or set proxy",
         )
     driver, known = engine.log_driver, LOG_OPTIONS[engine.log_driver]
     for option in sorted(engine.log_options.keys() - set(known)):
         nearest = difflib.get_close_matches(option, known, n=1, cutoff=0.0)[0]
-        bound = f"must be an option of {driver}, the nearest is {nearest}"
-        yield Problem(f"engine.logOptions.{option}", HIDDEN, bound, "the engine does not start with another")
+        bound = f"must be an option of {driver} (did you mean {nearest}?)"
+        yield Problem(
+            f"engine.logOptions.{option}", HIDDEN, bound, "Docker does not start with an unknown option"
+        )
     needed = NEEDED_OPTION.get(driver)
     if needed and not engine.log_options.get(needed):
         bound = f"must have {needed} with logDriver: {driver}"
         yield Problem(
-            "engine.logOptions", sorted(engine.log_options), bound, "the engine does not start without"
+            "engine.logOptions", sorted(engine.log_options), bound, "Docker does not start without it"
         )
     elif len(json.dumps(engine.log_options)) > LONGEST_TEXT:
-        bound = f"must be at most {LONGEST_TEXT} letters as JSON"
-        yield Problem("engine.logOptions", sorted(engine.log_options), bound, "they go into user-data")
+        bound = f"must be at most {LONGEST_TEXT} characters as JSON"
+        yield Problem("engine.logOptions", sorted(engine.log_options), bound, "user data is limited in size")
 
 
 def _server_problems(key: str, url: str) -> Iterator[Problem]:

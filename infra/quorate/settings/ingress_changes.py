@@ -1,7 +1,7 @@
-"""Says before an `up` what a change of `ingress` or of the zones does to the clients of a living stack.
+"""Detect changes to `ingress` or `zones` that affect clients.
 
-A load balancer that loses a subnet is replaced, and its DNS name with it. A listener with another target
-group starts without a healthy target. docs/aws.md has the sources.
+Removing a subnet replaces the load balancer and changes its DNS name. A new target group starts with no
+healthy targets. See docs/aws.md for sources.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from quorate.settings.ways_in import Scheme, scheme_for, scheme_of, schemes
 
 @dataclass(frozen=True)
 class LivingBalancer:
-    """A load balancer as the stack's last `up` has left it; `subnets` has the id of each zone's."""
+    """A deployed load balancer. `subnets` maps zone IDs to subnet IDs."""
 
     dns_name: str
     subnets: Mapping[ZoneId, str]
@@ -28,24 +28,24 @@ class LivingBalancer:
 
 @dataclass(frozen=True)
 class LivingIngress:
-    """The load balancers of a stack as it stands, by scheme, and the listeners of its plan."""
+    """The deployed load balancers by scheme, and the listeners in the current plan."""
 
     balancers: Mapping[Scheme, LivingBalancer] = field(default_factory=dict)
     listeners: tuple[PlannedListener, ...] = ()
 
 
 def check_ingress_changes(settings: Settings, living: LivingIngress, namespace: str) -> tuple[str, ...]:
-    """Returns a warning for each change that clients notice.
+    """Return a warning for each change that affects clients.
 
-    Raises SettingsRefused where a protected load balancer would be deleted: Pulumi would find that out only
-    after it has changed other things.
+    Raises `SettingsRefused` if a protected load balancer would be deleted. Pulumi would only detect that
+    after changing other resources.
     """
     lines = []
     for scheme, balancer in living.balancers.items():
         if scheme not in schemes(settings):
             key, value = "ingress", [listener.name for listener in settings.ingress]
             cause = f"no listener is left on the {scheme} load balancer"
-            effect = f"it is deleted, and {balancer.dns_name} with it"
+            effect = f"it is deleted along with {balancer.dns_name}"
         elif leaving := _leaving_subnets(settings, scheme, balancer):
             moved = [zone for zone in leaving if zone in settings.zones]
             key, value = "zones", list(settings.zones)
@@ -53,21 +53,21 @@ def check_ingress_changes(settings: Settings, living: LivingIngress, namespace: 
                 key, value = f"network.subnets.{moved[0]}.public", [settings.network.subnets[moved[0]].public]
             cause = f"the {scheme} load balancer loses its subnet in {', '.join(leaving)}"
             effect = (
-                f"it is replaced by one with another DNS name, and nobody answers at {balancer.dns_name} any "
-                "more; point your records to the output ingress afterwards"
+                f"it is replaced and {balancer.dns_name} stops resolving; point your DNS records to the new "
+                "name in the ingress output"
             )
         else:
             continue
         if balancer.protected:
-            step = f"to go on, set it back and run an `up` of its own with {namespace}:protect false first"
-            bound = "must not end a load balancer that is protected"
+            step = "to proceed, first set protect to false in a separate `pulumi up`"
+            bound = "must not delete a protected load balancer"
             raise SettingsRefused(namespace, [Problem(key, value, bound, f"{cause}, so {effect}; {step}")])
         lines.append(f"{cause}: {effect}")
     return (*lines, *_changed_listeners(settings, living))
 
 
 def _leaving_subnets(settings: Settings, scheme: Scheme, balancer: LivingBalancer) -> list[ZoneId]:
-    """Returns the zones whose subnet the load balancer loses. Those of an own VPC follow from the zone."""
+    """Return the zones whose subnet is removed from the load balancer."""
     named = settings.network.subnets if settings.network and scheme is Scheme.INTERNET_FACING else {}
     return [
         zone
@@ -84,11 +84,11 @@ def _changed_listeners(settings: Settings, living: LivingIngress) -> Iterator[st
             continue
         stays = (former.name, former.target, former.protocol == "udp")
         if (scheme := scheme_of(listener)) is not scheme_for(map(IPv4Network, former.sources)):
-            yield f"port {listener.port} moves to the {scheme} load balancer, which has another DNS name"
+            yield f"port {listener.port} moves to the {scheme} load balancer, which has a different DNS name"
         elif stays != (listener.name, listener.target_port, listener.protocol == "udp"):
             yield (
-                f"port {listener.port} gets another target group, whose targets AWS takes about three "
-                "minutes to count healthy: connections may fail until then"
+                f"port {listener.port} gets a new target group: connections may fail for about three "
+                "minutes, until its targets are healthy"
             )
         elif former.protocol != listener.protocol:
-            yield f"the listener on port {listener.port} is made anew, which ends its connections"
+            yield f"the listener on port {listener.port} is recreated, which closes its connections"

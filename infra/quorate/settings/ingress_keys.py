@@ -1,4 +1,4 @@
-"""The keys of the way in: the listeners of `ingress`, and what holds for all of them."""
+"""Keys for load balancers and their listeners."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ PortNumber = Annotated[Count, Field(ge=1, le=LAST_PORT)]
 
 
 class ClientAddress(StrEnum):
-    """The way in which a service learns the address of its client."""
+    """How the client's IP address is passed to a service."""
 
     PRESERVE = "preserve"
     PROXY_PROTOCOL = "proxy-protocol"
@@ -36,14 +36,14 @@ def _as_list(value: Any) -> Any:
 
 
 def _check_source(source: str) -> str:
-    # EC2 would store 10.0.0.7 or 10.0.0.0/255.0.0.0 in another form, or not at all.
+    # EC2 would rewrite or reject forms such as 10.0.0.7 and 10.0.0.0/255.0.0.0.
     if source not in (FROM_INTERNET, FROM_VPC) and str(IPv4Network(source)) != source:
-        raise ValueError("not a network as EC2 writes it")
+        raise ValueError("not a canonical CIDR block")
     return source
 
 
 class HealthKeys(BaseModel):
-    """A health check of the operator's own."""
+    """A custom health check."""
 
     model_config = KEY_MODEL
 
@@ -51,92 +51,96 @@ class HealthKeys(BaseModel):
         Text,
         StringConstraints(pattern=r"^(/[!-~]{0,1023})?$"),
         Field(
-            description="The path of an HTTP GET that 200 to 399 passes. Without it the check only connects."
+            description="The path for an HTTP check, which passes on status 200 to 399. If omitted, a "
+            "TCP check is used."
         ),
         Bound(
-            "must begin with / and be at most 1,024 letters without spaces, or be left out",
-            "a target group takes no other path",
+            "must start with / and have at most 1,024 characters and no spaces",
+            "target groups require this format",
         ),
     ] = ""
     port: Annotated[
-        PortNumber | None, Field(description="The TCP port that is checked, target if left out."), A_PORT
+        PortNumber | None, Field(description="The TCP port to check. Defaults to target."), A_PORT
     ] = None
 
 
 class ListenerKeys(BaseModel):
-    """One port of a load balancer, and the port on the nodes that it leads to."""
+    """A load balancer port and the node port that it forwards to."""
 
     model_config = KEY_MODEL
 
     name: Annotated[
         Text,
         StringConstraints(pattern=POOL_NAME),
-        Field(description="The listener's name, by which outputs and commands speak of it."),
+        Field(description="The listener name, used in outputs and commands."),
         Bound(
-            "must be 1 to 32 of a-z, 0-9 and -, a letter first and no - last",
+            "must be 1 to 32 lowercase letters, digits and hyphens, start with a letter, and not end with "
+            "a hyphen",
             "it becomes part of its target group's name",
         ),
     ]
     port: Annotated[PortNumber, Field(description="The port that clients connect to."), A_PORT]
     protocol: Annotated[
         Literal["tcp", "tls", "udp"],
-        Field(description="The protocol. With tls the load balancer ends TLS, and the nodes get plain TCP."),
-        Bound("must be tcp, tls or udp", "a Network Load Balancer knows nothing of HTTP; take tcp for it"),
+        Field(description="The protocol. With tls, the load balancer terminates TLS and forwards plain TCP."),
+        Bound("must be tcp, tls or udp", "a Network Load Balancer works at layer 4; use tcp for HTTP"),
     ] = "tcp"
     target: Annotated[
         PortNumber | None,
-        Field(description="The port that a service publishes on the nodes, port if left out."),
+        Field(description="The port that the service publishes on the nodes. Defaults to port."),
         A_PORT,
     ] = None
     pools: Annotated[
         tuple[Text, ...],
         Field(
-            description="The pools whose workers are targets, all if left out. With managersSchedulable the "
-            "managers are targets as well."
+            description="The pools to forward to. Defaults to all pools. With managersSchedulable, "
+            "managers are also targets."
         ),
         AfterValidator(check_unique),
-        Bound("must be a list of different names of pools", "their groups are attached to the target group"),
+        Bound("must be a list of unique pool names", "their groups are attached to the target group"),
     ] = ()
     sources: Annotated[
         tuple[Annotated[Text, AfterValidator(_check_source)], ...],
         Field(
             alias="from",
             min_length=1,
-            description="The clients that may connect. A listener that takes private addresses alone stands "
-            "on an internal load balancer, any other on an internet-facing one.",
+            description="The allowed client addresses. If all are private, the listener uses an "
+            "internal load balancer; otherwise it uses an internet-facing one.",
         ),
         BeforeValidator(_as_list),
         AfterValidator(check_unique),
         Bound(
             f"must be {FROM_INTERNET}, {FROM_VPC}, an IPv4 network such as 203.0.113.0/24 with no host bits "
-            "set, or a list of different ones",
-            "each is a rule of the load balancer's security group; for one address write it with /32",
+            "set, or a list of these without duplicates",
+            "each becomes a security group rule; use /32 for a single address",
         ),
     ] = (FROM_INTERNET,)
     health: Annotated[
         HealthKeys | None,
         Field(
-            description="A health check of your own. Left out, the load balancer asks the health service of "
-            "the ingress stack, which says no before a node is drained."
+            description="A custom health check. By default, the load balancer checks the ingress "
+            "stack's health service, which reports unhealthy before a node is drained."
         ),
-        Bound("must be an object {path, port}, or be left out", "it says what the load balancer asks a node"),
+        Bound("must be an object {path, port}", "omit it to use the default health check"),
     ] = None
     certificate: Annotated[
         Text,
         StringConstraints(pattern=CERTIFICATE),
         Field(description="The certificate of a tls listener."),
         Bound(
-            "must be the ARN of a certificate in ACM or IAM, or be left out",
+            "must be the ARN of a certificate in ACM or IAM",
             "`aws acm list-certificates` shows them",
         ),
     ] = ""
     client_address: Annotated[
         ClientAddress,
         Field(
-            description="Whether packets come with the client's address (preserve), each connection begins "
-            "with a header of PROXY protocol v2 that names it (proxy-protocol), or neither (none)."
+            description="How to pass on the client's IP address: as the source address (preserve), in "
+            "a PROXY protocol v2 header (proxy-protocol), or not at all (none)."
         ),
-        Bound(f"must be one of {', '.join(ClientAddress)}", "a load balancer has no other way to pass it on"),
+        Bound(
+            f"must be one of {', '.join(ClientAddress)}", "Network Load Balancers only support these modes"
+        ),
     ] = ClientAddress.PRESERVE
 
     @property
@@ -146,7 +150,7 @@ class ListenerKeys(BaseModel):
 
     @property
     def transport(self) -> str:
-        """The protocol of its packets, tcp or udp."""
+        """The transport protocol, tcp or udp."""
         return "udp" if self.protocol == "udp" else "tcp"
 
 
@@ -154,30 +158,29 @@ IngressSetting = Annotated[
     tuple[ListenerKeys, ...],
     Field(
         max_length=MOST_LISTENERS,
-        description="The ports that a Network Load Balancer opens in front of the nodes. Without any there "
-        "is no way in; docs/ingress.md has the whole.",
+        description="Network Load Balancer listeners that forward to the nodes. Without listeners, "
+        "services are not reachable from outside the cluster. See docs/ingress.md.",
     ),
     Bound(
         f"must be a list of at most {MOST_LISTENERS} listeners {{name, port, protocol, target, pools, from, "
         "health, certificate, clientAddress}",
-        "each may take two of the 60 inbound rules of the nodes' security group",
+        "each uses up to two of the 60 inbound rules in the nodes' security group",
     ),
 ]
 DeregistrationDelaySetting = Annotated[
     Count,
     Field(
         le=LONGEST_DELAY,
-        description="The seconds for which a node that leaves a load balancer goes on serving. AWS sends it "
-        "new connections for about 120 of them, so less than the default loses requests.",
+        description="How long a node keeps serving after it is deregistered, in seconds. AWS sends it "
+        "new connections for about 120 seconds, so values below the default drop requests.",
     ),
-    Bound(f"must be a whole number from 0 to {LONGEST_DELAY}", "a target group takes no other"),
+    Bound(f"must be an integer from 0 to {LONGEST_DELAY}", "target groups only support this range"),
 ]
 CrossZoneSetting = Annotated[
     bool,
     Field(
-        description="Whether a load balancer sends to the nodes of all zones. Then load is even however "
-        "nodes are spread; but the loss of a zone touches every client, and traffic between zones is paid "
-        "for."
+        description="Enables cross-zone load balancing. Load is spread evenly across nodes, but a zone "
+        "outage affects every client and AWS charges for traffic between zones."
     ),
-    Bound("must be true or false", "it holds for all listeners"),
+    Bound("must be true or false", "it applies to all listeners"),
 ]

@@ -1,4 +1,4 @@
-"""The types of keys' values, and the bound that a refusal names."""
+"""Shared value types and constraints for configuration keys."""
 
 from __future__ import annotations
 
@@ -20,21 +20,21 @@ KEY_MODEL = ConfigDict(frozen=True, extra="forbid", alias_generator=to_camel, va
 
 @dataclass(frozen=True, slots=True)
 class Bound:
-    """Says which values a key accepts and why; it becomes the line of a value that is refused."""
+    """The values that a key accepts and the reason, as shown in errors and the reference."""
 
     accepts: str
     reason: str
 
 
 def _refuse_bool(value: Any) -> Any:
-    # Python takes True for 1
+    # bool is a subclass of int.
     if isinstance(value, bool):
-        raise ValueError("true and false are no numbers")
+        raise ValueError("a boolean is not a number")
     return value
 
 
 def check_unique(values: tuple[Any, ...]) -> tuple[Any, ...]:
-    """Refuses a list that has a value twice."""
+    """Reject a list that contains duplicates."""
     if len(set(values)) != len(values):
         raise ValueError("repeated")
     return values
@@ -51,12 +51,12 @@ Text = Annotated[str, StringConstraints(strict=True)]
 InstanceType = Annotated[Text, StringConstraints(pattern=INSTANCE_TYPE)]
 ZoneIdText = Annotated[ZoneId, StringConstraints(strict=True), AfterValidator(_check_zone_id)]
 
-A_TYPE = Bound("must be an EC2 instance type such as t3.small", "AWS has no other names for them")
-A_COUNT = Bound("must be a whole number from 0", "it counts instances")
+A_TYPE = Bound("must be an EC2 instance type such as t3.small", "the format is family.size")
+A_COUNT = Bound("must be a non-negative integer", "it counts instances")
 
 
 def model_within(annotation: Any) -> type[BaseModel] | None:
-    """Returns the model of a key's objects: of the key itself, or of those in its list or map."""
+    """Return the model nested in a type annotation, if any."""
     if isinstance(annotation, type) and issubclass(annotation, BaseModel):
         return annotation
     return next(filter(None, map(model_within, get_args(annotation))), None)

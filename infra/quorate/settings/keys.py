@@ -1,6 +1,6 @@
-"""Every key of a stack's configuration: type, default, description, bound, and the reason for the bound.
+"""Stack configuration keys with their types, defaults, descriptions and constraints.
 
-`make reference` writes docs/configuration.md and the `config` section of Pulumi.yaml from here.
+`make reference` generates docs/configuration.md and the `config` section of Pulumi.yaml from this module.
 """
 
 from __future__ import annotations
@@ -50,7 +50,7 @@ MOST_POOLS = 20
 MOST_TAGS = 40
 MANAGER_TYPE = "t3.small"
 LONGEST_CLUSTER = 56
-"""Letters of a cluster's name: IAM allows 64 in a role's, and `-manager` is appended."""
+"""IAM role names are limited to 64 characters, including the `-manager` suffix."""
 SHORTEST_DRAIN, LONGEST_DRAIN = 60, 86_400  # seconds
 CLUSTER = re.compile(rf"(?!(?i:aws|ssm|sg-))[A-Za-z][A-Za-z0-9_-]{{1,{LONGEST_CLUSTER - 1}}}")
 IMAGE = r"^(ami-([0-9a-f]{8}|[0-9a-f]{17})|resolve:ssm:[A-Za-z0-9_./-]+(:[A-Za-z0-9_.-]+)?)$"
@@ -59,7 +59,7 @@ TAG_TEXT = re.compile(r"[\w .:/=+@-]*")
 
 
 class Egress(StrEnum):
-    """The way of private nodes to AWS and the world."""
+    """How nodes in private subnets reach AWS and the internet."""
 
     PER_ZONE = "per-zone"
     SINGLE = "single"
@@ -67,7 +67,7 @@ class Egress(StrEnum):
 
 
 class PreflightMode(StrEnum):
-    """The answer to something that account, region or VPC lack."""
+    """What to do when a preflight check fails."""
 
     REFUSE = "refuse"
     WARN = "warn"
@@ -87,7 +87,7 @@ def _check_total(spread: Spread) -> Spread:
 
 def _check_cluster(name: str) -> str:
     if name and not CLUSTER.fullmatch(name):
-        raise ValueError("no name of AWS resources")
+        raise ValueError("invalid cluster name")
     return name
 
 
@@ -104,7 +104,7 @@ def _check_tags(tags: dict[str, str]) -> dict[str, str]:
 
 
 class Settings(BaseModel):
-    """One stack's configuration; there the keys are these names in camelCase."""
+    """A cluster's configuration. Stack files use these field names in camelCase."""
 
     model_config = KEY_MODEL
 
@@ -112,12 +112,12 @@ class Settings(BaseModel):
         Text,
         AfterValidator(_check_cluster),
         Field(
-            description="The cluster's name, <project>-<stack> if left out. It stays for the life of a "
-            "cluster, also where the stack is renamed."
+            description="The cluster name. Defaults to <project>-<stack>. It cannot be changed later, "
+            "even if the stack is renamed."
         ),
         Bound(
-            f"must be at most {LONGEST_CLUSTER} of letters, digits, - and _, a letter first, and not start "
-            "with aws, ssm or sg-",
+            f"must be 2 to {LONGEST_CLUSTER} letters, digits, hyphens and underscores, start with a letter, "
+            "and not start with aws, ssm or sg-",
             "roles, keys and groups are named after it",
         ),
     ] = ""
@@ -127,16 +127,16 @@ class Settings(BaseModel):
         AfterValidator(_check_odd),
         Bound(
             "must be odd: 1, 3, 5 or 7",
-            "an even count survives no more losses than the odd one below it, and Swarm advises at most "
-            f"{MOST_MANAGERS} because each one slows down every write",
+            "an even count tolerates no more failures than the odd count below it, and Docker recommends "
+            f"at most {MOST_MANAGERS} because each manager slows down writes",
         ),
     ] = 3
     survive: Annotated[
         Goal,
-        Field(description="The loss that the cluster survives: the managers left are still a quorum."),
+        Field(description="The failure that the cluster must survive without losing quorum."),
         Bound(
             f"must be one of {', '.join(Goal)}",
-            "it names the loss after which the managers left must still be a quorum",
+            "the manager layout is validated against it",
         ),
     ] = Goal.ZONE
     zones: Annotated[
@@ -144,66 +144,65 @@ class Settings(BaseModel):
         Field(
             min_length=1,
             max_length=MOST_ZONES,
-            description="The availability zones of the nodes. Quorate chooses none by itself. Their order "
-            "matters to layout alone.",
+            description="The IDs of the availability zones to use. Their order only matters for layout.",
         ),
         AfterValidator(check_unique),
         Bound(
-            f"must be a list of 1 to {MOST_ZONES} different zone ids such as use1-az1",
-            "a zone's name (us-east-1a) means another place in every account, its id does not; "
-            "`aws ec2 describe-availability-zones` lists both",
+            f"must be a list of 1 to {MOST_ZONES} unique zone IDs such as use1-az1",
+            "zone names such as us-east-1a differ between accounts; `aws ec2 describe-availability-zones` "
+            "lists the IDs",
         ),
     ]
     layout: Annotated[
         tuple[Count, ...],
         Field(
-            description="Managers per zone, in the order of zones, for the steps of a move. The sum may be"
-            " even as long as it meets survive."
+            description="The number of managers in each zone, in the order of zones. Use it to move "
+            "managers step by step. The total can be even if it meets survive."
         ),
         AfterValidator(_check_total),
         Bound(
-            f"must be a list of managers per zone, 1 to {MOST_MANAGERS} in all, or [] for the best spread",
-            "it fixes the spread by hand, for the steps of a move",
+            f"must be a list of managers per zone, 1 to {MOST_MANAGERS} in total, or [] for the best layout",
+            "it overrides the automatic layout",
         ),
     ] = ()
     managers_schedulable: Annotated[
         bool,
-        Field(description="Whether managers run tasks as well."),
-        Bound("must be true or false", "it says whether managers run tasks"),
+        Field(description="Allows tasks to run on managers."),
+        Bound("must be true or false", "it applies to all managers"),
     ] = False
     vpc_cidr: Annotated[
         IPv4Network,
-        Field(description="The VPC's network. It stays for the life of a cluster."),
+        Field(description="The CIDR block of the VPC. It cannot be changed later."),
         Bound(
-            "must be an IPv4 network such as 10.20.0.0/16, no host bits set",
-            "the VPC gets it, and every zone a part of it",
+            "must be an IPv4 network such as 10.20.0.0/16 with no host bits set",
+            "it is divided into subnets for each zone",
         ),
     ] = IPv4Network("10.20.0.0/16")
     network: Annotated[
         ExistingNetwork | None,
         Field(
-            description="A VPC that exists, instead of one of the stack's own. Nothing of it is changed or "
-            "deleted, so it needs the way out that egress names. It stays for the life of a cluster."
+            description="An existing VPC to use. Quorate does not modify or delete it, so it must "
+            "already have the routes or endpoints that egress requires. It cannot be changed later."
         ),
-        Bound("must be an object {vpcId, subnets}, or be left out", "it says where the nodes are started"),
+        Bound("must be an object {vpcId, subnets}", "omit it to create a new VPC"),
     ] = None
     overlay_cidr: Annotated[
         IPv4Network,
-        Field(description="The range of Swarm's overlay networks. It stays for the life of a cluster."),
+        Field(description="The address pool for overlay networks. It cannot be changed later."),
         Bound(
-            "must be an IPv4 network such as 10.128.0.0/12, no host bits set",
-            "Swarm cuts its overlay networks out of it",
+            "must be an IPv4 network such as 10.128.0.0/12 with no host bits set",
+            "Swarm allocates overlay subnets from it",
         ),
     ] = IPv4Network("10.128.0.0/12")
     egress: Annotated[
         Egress,
         Field(
-            description="The way of private nodes to AWS and the world: a NAT gateway in every zone "
-            "(per-zone), one for all zones (single), or AWS alone by interface endpoints (endpoints)."
+            description="How nodes reach AWS and the internet: a NAT gateway in each zone (per-zone), "
+            "one shared NAT gateway (single), or VPC endpoints with no internet access (endpoints)."
         ),
         Bound(
             f"must be one of {', '.join(Egress)}",
-            "there is no other way out of the private subnets",
+            "nodes have no public IP addresses",
         ),
     ] = Egress.PER_ZONE
     ingress: IngressSetting = ()
@@ -215,126 +214,127 @@ class Settings(BaseModel):
     egress_rules: Annotated[
         OutboundRules,
         Field(
-            description="Destinations that nodes and their tasks may reach beside HTTPS: a database, a file "
-            "system, a mail server. A rule opens the firewall and adds no route."
+            description="Outbound traffic to allow in addition to HTTPS, for example to a database or "
+            "mail server. Rules change the security group but do not add routes."
         ),
     ] = ()
     metrics_from: MetricsFromSetting = ()
     endpoints: Annotated[
         EndpointServices,
         Field(
-            description="With egress: endpoints, further services that tasks call. Each endpoint is paid for "
-            "in every zone, and ecr has two."
+            description="With egress: endpoints, additional AWS services that tasks call. Each "
+            "endpoint is billed per zone, and ecr needs two."
         ),
     ] = ()
     endpoint_resources: Annotated[
         ResourceArns,
         Field(
-            description="With egress: endpoints, resources of other accounts that the endpoints let through "
-            "beside those of this account."
+            description="With egress: endpoints, resources in other accounts that the endpoint "
+            "policies allow."
         ),
     ] = ()
     flow_logs: Annotated[
         FlowLogTarget,
         Field(
-            description="The place for a record of all connections in the VPC: a log group that holds them "
-            "for 90 days and goes with the stack (cloudwatch), or flowLogsBucket (s3)."
+            description="The destination for VPC flow logs: a log group with 90 days of retention that "
+            "is deleted with the stack (cloudwatch), or flowLogsBucket (s3)."
         ),
-        Bound(f"must be one of {', '.join(FlowLogTarget)}", "the program delivers them nowhere else"),
+        Bound(f"must be one of {', '.join(FlowLogTarget)}", "other destinations are not supported"),
     ] = FlowLogTarget.NONE
     flow_logs_bucket: Annotated[
         BucketName,
         Field(
-            description="The bucket of flowLogs: s3, which exists already. Take one for logs alone: AWS "
-            "overwrites its policy if whoever runs `pulumi up` may do so."
+            description="An existing bucket for flowLogs: s3. Use a dedicated bucket, because AWS "
+            "overwrites its policy if the identity that runs `pulumi up` has permission to."
         ),
     ] = ""
     image: Annotated[
         Text,
         StringConstraints(pattern=IMAGE),
         Field(
-            description="The nodes' image. Its root device is /dev/xvda. Of a parameter without a version or "
-            "label they boot the image that `scripts/build-image publish --stack` has given to this cluster."
+            description="The node AMI. Its root device must be /dev/xvda. For an SSM parameter without "
+            "a version or label, nodes use the image that `quorate image` last published for this "
+            "cluster."
         ),
         Bound(
-            "must be ami-… or resolve:ssm:/path of a parameter that holds one",
-            "nodes boot from it and install nothing",
+            "must be an AMI ID (ami-…) or an SSM parameter that contains one (resolve:ssm:/path)",
+            "run `quorate image build` to create one",
         ),
     ]
     worker_image: Annotated[
         str,
         StringConstraints(pattern=f"^$|{IMAGE}"),
-        Field(description="The workers' image."),
+        Field(description="The worker AMI."),
         Bound(
-            "must be ami-… or resolve:ssm:/path of a parameter that holds one, or be left out",
-            "workers boot from it, and without it from image, as managers do",
+            "must be an AMI ID (ami-…) or an SSM parameter that contains one (resolve:ssm:/path)",
+            "if it is omitted, workers use image",
         ),
     ] = ""
     image_keys: Annotated[
         tuple[Annotated[Text, StringConstraints(pattern=IMAGE_KEY)], ...],
         Field(
             max_length=10,
-            description="The customer keys that encrypt the images' snapshots. Auto Scaling gets a grant on "
-            "each, without which no instance of such an image starts.",
+            description="The customer managed KMS keys that encrypt the AMIs' snapshots. Auto Scaling "
+            "gets a grant on each key, which it needs to launch instances.",
         ),
         AfterValidator(check_unique),
         Bound(
-            "must be a list of at most 10 different ARNs of KMS keys, arn:aws:kms:REGION:ACCOUNT:key/ID",
-            "a grant takes no alias; `aws kms describe-key --key-id alias/NAME` shows the ARN",
+            "must be a list of at most 10 unique KMS key ARNs (arn:aws:kms:REGION:ACCOUNT:key/ID)",
+            "grants do not accept aliases; `aws kms describe-key --key-id alias/NAME` shows the ARN",
         ),
     ] = ()
     manager_instance_type: Annotated[
         InstanceType,
-        Field(description="The managers' instance type, unless managerInstanceTypes lists several."),
+        Field(description="The manager instance type. To list several, use managerInstanceTypes."),
         A_TYPE,
     ] = MANAGER_TYPE
     manager_instance_types: Annotated[
         tuple[InstanceType, ...],
         Field(
             max_length=40,
-            description="The managers' instance types, in place of managerInstanceType: a new manager gets "
-            "the first that EC2 has in its zone, on demand.",
+            description="Manager instance types, replacing managerInstanceType. A new manager uses the "
+            "first type with On-Demand capacity in its zone.",
         ),
         AfterValidator(check_unique),
         Bound(
-            "must be a list of at most 40 different EC2 instance types, the preferred first",
-            "an Auto Scaling group takes no more overrides and none twice",
+            "must be a list of at most 40 unique EC2 instance types in order of preference",
+            "this is an Auto Scaling limit",
         ),
     ] = ()
     manager_placement_group: Annotated[
         bool,
         Field(
-            description="Whether new managers stand in a spread placement group, so that those of one zone "
-            "share no rack. Set back to false, `up` cannot delete the group until the managers in it are "
-            "replaced."
+            description="Launches new managers in a spread placement group, so that they do not share "
+            "a rack. If you disable it later, `pulumi up` cannot delete the group until its managers "
+            "are replaced."
         ),
-        Bound("must be true or false", "there is one such group for all managers, or none"),
+        Bound("must be true or false", "all managers share one placement group"),
     ] = False
     disk: Annotated[
         Disk | None,
         Field(
-            description="The root volume of new managers, and of new workers whose pool has no disk of "
-            "its own. It is always encrypted.",
+            description="The root volume for new managers, and the default for new workers. It is "
+            "always encrypted.",
         ),
         A_DISK,
     ] = None
     workers: Annotated[
         tuple[Pool, ...],
-        Field(max_length=MOST_POOLS, description="The pools of workers."),
+        Field(max_length=MOST_POOLS, description="The worker pools."),
         Bound(
             f"must be a list of at most {MOST_POOLS} pools {{name, min, max, desired, instanceTypes, spot, "
             "labels}",
-            "each pool has an Auto Scaling group and a role, and one policy names all the groups",
+            "one IAM policy lists every pool's Auto Scaling group, and its size is limited",
         ),
     ] = ()
     manager_policies: Annotated[
-        PolicyArns, Field(description="Managed policies for the managers' role, beside what a manager needs.")
+        PolicyArns, Field(description="Additional managed policies for the manager role.")
     ] = ()
     permissions_boundary: Annotated[
         BoundaryArn,
         Field(
-            description="The permissions boundary of every role that the stack creates. Nodes can do only "
-            "what it allows as well; docs/rights.md lists what they need."
+            description="The permissions boundary for every role that the stack creates. It must allow "
+            "the actions listed in docs/rights.md."
         ),
     ] = ""
     drain_seconds: Annotated[
@@ -342,97 +342,96 @@ class Settings(BaseModel):
         Field(
             ge=SHORTEST_DRAIN,
             le=LONGEST_DRAIN,
-            description="The seconds in which the tasks of an instance that AWS ends may move. What still "
-            "runs there afterwards stops, and begins anew elsewhere.",
+            description="The drain timeout in seconds when Auto Scaling terminates an instance. Tasks "
+            "that have not moved by then are stopped and rescheduled.",
         ),
         Bound(
-            f"must be a whole number from {SHORTEST_DRAIN} to {LONGEST_DRAIN}",
-            "a task needs some time to start elsewhere, and AWS lets an instance wait for its end for "
-            f"{longest_wait(TERMINATION_SECONDS) / 3600:.0f} hours at most",
+            f"must be an integer from {SHORTEST_DRAIN} to {LONGEST_DRAIN}",
+            "tasks need time to start on another node, and AWS delays a termination for at most "
+            f"{longest_wait(TERMINATION_SECONDS) / 3600:.0f} hours",
         ),
     ] = DRAIN_SECONDS
     efs: EfsSetting = False
     ecr: Annotated[
         bool,
         Field(
-            description="Whether services pull from the account's ECR in the stack's region: the managers "
-            "may read its repositories, and the leader keeps a login in each service whose image lies there."
+            description="Enables pulls from the account's ECR registry in the stack's region. Managers "
+            "get read access, and the leader refreshes the credentials of services that use it."
         ),
-        Bound("must be true or false", "the login is good for all repositories or for none"),
+        Bound("must be true or false", "it applies to all repositories"),
     ] = False
     registry: Annotated[
         RegistryKeys,
-        Field(description="A registry of your own. A change reaches nodes that are launched after it."),
-        Bound("must be an object {mirror, ca}", "the engines get it before their first start"),
+        Field(description="Registry mirror settings. Changes apply to new nodes only."),
+        Bound("must be an object {mirror, ca}", "it configures Docker on first boot"),
     ] = RegistryKeys()
     engine: Annotated[
         EngineKeys,
-        Field(description="The engines' logs and proxy. A change reaches nodes that are launched after it."),
+        Field(description="Docker Engine logging and proxy settings. Changes apply to new nodes only."),
         Bound(
             "must be an object {logDriver, logOptions, proxy, noProxy}",
-            "the engines get it before their first start",
+            "it configures Docker on first boot",
         ),
     ] = EngineKeys()
     accept_exposure: Annotated[
         bool,
         Field(
-            description="Whether this one change of the managers may have a moment in which the loss named "
-            "by survive would cost the quorum. It has to go again once the change is over."
+            description="Allows one manager change that temporarily does not meet survive. Remove the "
+            "key when the change is complete."
         ),
         Bound("must be true or false", "such a change is refused without it"),
     ] = False
     preflight: Annotated[
         PreflightMode,
         Field(
-            description="Whether something that account, region or VPC lack ends the run before anything is "
-            "changed (refuse), or is only said (warn): for a check that is mistaken, or a change that cannot "
-            "wait."
+            description="Whether a failed preflight check stops the update before any change (refuse) "
+            "or only logs a warning (warn). Use warn for a false positive or an urgent change."
         ),
-        Bound(f"must be one of {', '.join(PreflightMode)}", "what is lacking is said in either case"),
+        Bound(f"must be one of {', '.join(PreflightMode)}", "failed checks are reported in both modes"),
     ] = PreflightMode.REFUSE
     protect: Annotated[
         bool,
         Field(
-            description="Whether Pulumi and AWS refuse to delete the VPC, the table, the keys, the "
-            "parameter of the worker token and the load balancers. It is set to false, by an `up` of its "
-            "own, before `pulumi destroy`."
+            description="Prevents deletion of the VPC, table, KMS keys, worker token parameter, file "
+            "system and load balancers, and refuses pool changes that terminate workers. Set it to "
+            "false and run `pulumi up` before `pulumi destroy`."
         ),
-        Bound("must be true or false", "a cluster cannot be had back without them"),
+        Bound("must be true or false", "deleted resources cannot be recovered"),
     ] = True
     tags: Annotated[
         dict[Text, Text],
-        Field(description="Tags for every resource, beside Quorate's own."),
+        Field(description="Additional tags for every resource."),
         AfterValidator(_check_tags),
         Bound(
-            f"must be an object of at most {MOST_TAGS} texts; keys of 1 to 128 and values of at most 256 "
-            "letters, digits, spaces and ._:/=+@-; not Name, and not starting with aws: or quorate:",
-            "every resource gets them beside Quorate's own, and AWS takes 50 of that form",
+            f"must be a map of at most {MOST_TAGS} strings; keys (1 to 128 characters) and values (up to "
+            "256) can contain letters, digits, spaces and ._:/=+@-; Name and the prefixes aws: and "
+            "quorate: are reserved",
+            "AWS allows 50 tags per resource, including Quorate's",
         ),
     ] = {}
 
     def image_for(self, role: str) -> str:
-        """Returns the image of nodes of `role`, manager or worker."""
+        """Return the image for `role`, which is manager or worker."""
         return (self.worker_image if role == "worker" else None) or self.image
 
     @property
     def manager_types(self) -> tuple[str, ...]:
-        """The instance types that a manager may have, the preferred first."""
+        """The manager instance types in order of preference."""
         return self.manager_instance_types or (self.manager_instance_type,)
 
     def disk_of(self, pool: Pool | None) -> Disk:
-        """Returns the root volume of a pool's workers, or with None that of managers."""
+        """Return a pool's root volume, or the managers' if `pool` is None."""
         return (pool.disk if pool else None) or self.disk or Disk()
 
     def zones_of(self, pool: Pool) -> tuple[ZoneId, ...]:
-        """Returns the zones in which a pool's workers run, in the order of `zones`."""
+        """Return a pool's zones in the order of `zones`."""
         return tuple(zone for zone in self.zones if not pool.zones or zone in pool.zones)
 
     @property
     def spread(self) -> Spread:
-        """Managers per zone, in the order of `zones`: `layout`, or the best spread for the goal.
+        """Managers per zone in the order of `zones`: `layout` if set, otherwise the best layout.
 
-        The fuller zones of the best spread are those with the lowest ids, so that no manager moves when the
-        same zones are listed in another order.
+        Extra managers go to the lowest zone IDs, so reordering `zones` does not move any manager.
         """
         if self.layout:
             return self.layout
@@ -441,15 +440,15 @@ class Settings(BaseModel):
         return tuple(managers[zone] for zone in self.zones)
 
     def in_order_of_zone_ids(self) -> Settings:
-        """Returns the same cluster with its zones, and `layout` with them, in the order of their ids."""
+        """Return equivalent settings with `zones` and `layout` sorted by zone ID."""
         spread = dict(zip(self.zones, self.spread, strict=True))
         zones = tuple(sorted(self.zones))
         return self.model_copy(update={"zones": zones, "layout": tuple(spread[zone] for zone in zones)})
 
 
 def zone_number(zone_id: ZoneId) -> int:
-    """Returns the number at the end of a zone id: 4 for use1-az4."""
+    """Return the number at the end of a zone ID, such as 4 for use1-az4."""
     match = ZONE_ID.fullmatch(zone_id)
     if match is None:
-        raise ValueError(f"{zone_id!r} is no zone id")
+        raise ValueError(f"invalid zone ID {zone_id!r}")
     return int(match[1])

@@ -1,4 +1,4 @@
-"""The key that opens the nodes' samples to a Prometheus."""
+"""The key that allows Prometheus to scrape node metrics."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ def _check_reader(reader: str) -> str:
         return reader
     network = IPv4Network(reader)
     if str(network) != reader or network.prefixlen == 0:
-        raise ValueError("not a network as EC2 writes it, or everybody")
+        raise ValueError("not a canonical CIDR block, or 0.0.0.0/0")
     return reader
 
 
@@ -28,13 +28,13 @@ MetricsFromSetting = Annotated[
     tuple[Annotated[Text, AfterValidator(_check_reader)], ...],
     Field(
         max_length=MOST_READERS,
-        description=f"Networks and security groups that may read every node's samples at port "
-        f"{SAMPLES_PORT}, such as that of a Prometheus. Without it the managers alone read them.",
+        description=f"Networks and security groups that can scrape node metrics on port {SAMPLES_PORT}, "
+        "for example from Prometheus. By default, only managers can.",
     ),
     AfterValidator(check_unique),
     Bound(
-        f"must be a list of at most {MOST_READERS} different IPv4 networks such as 10.30.0.0/24, with no "
-        "host bits set and not 0.0.0.0/0, or security groups sg-…",
-        "each is a rule of the nodes' security group, and the port asks for no password",
+        f"must be a list of at most {MOST_READERS} unique security groups (sg-…) or IPv4 networks such as "
+        "10.30.0.0/24, with no host bits set and not 0.0.0.0/0",
+        "each becomes a security group rule, and the port has no authentication",
     ),
 ]

@@ -1,4 +1,4 @@
-"""The keys of `network`: a VPC that exists, and its subnets in each zone."""
+"""The `network` keys: an existing VPC and its subnets."""
 
 from __future__ import annotations
 
@@ -19,36 +19,36 @@ class ZoneSubnets(BaseModel):
     private: Annotated[
         Text,
         StringConstraints(pattern=f"^subnet-{ID_DIGITS}$"),
-        Field(description="The subnet of the zone's nodes. It stays as long as the zone does."),
-        Bound("must be a subnet's id such as subnet-0123456789abcdef0", "the zone's nodes are started there"),
+        Field(description="The subnet for nodes. It cannot be changed while the zone is in use."),
+        Bound("must be a subnet ID such as subnet-0123456789abcdef0", "the zone's nodes are launched in it"),
     ]
     public: Annotated[
         Text,
         StringConstraints(pattern=f"^(subnet-{ID_DIGITS})?$"),
-        Field(description="The zone's subnet for load balancers, which the stack's outputs name."),
+        Field(description="The subnet for internet-facing load balancers."),
         Bound(
-            "must be a subnet's id such as subnet-0123456789abcdef0, or be left out",
-            "what is built beside the cluster looks for it there",
+            "must be a subnet ID such as subnet-0123456789abcdef0",
+            "it is exported in the subnets output",
         ),
     ] = ""
 
 
 class ExistingNetwork(BaseModel):
-    """A VPC that belongs to somebody else: the stack uses it, and changes nothing of it."""
+    """An existing VPC that the stack uses but does not modify."""
 
     model_config = KEY_MODEL
 
     vpc_id: Annotated[
         Text,
         StringConstraints(pattern=f"^vpc-{ID_DIGITS}$"),
-        Field(description="The VPC. Each of its CIDR blocks has to keep clear of what vpcCidr has to."),
-        Bound("must be a VPC's id such as vpc-0123456789abcdef0", "`aws ec2 describe-vpcs` lists them"),
+        Field(description="The VPC ID. Its CIDR blocks have the same overlap restrictions as vpcCidr."),
+        Bound("must be a VPC ID such as vpc-0123456789abcdef0", "`aws ec2 describe-vpcs` lists them"),
     ]
     subnets: Annotated[
         dict[ZoneIdText, ZoneSubnets],
-        Field(description="The subnets of each of zones, by its id."),
+        Field(description="The subnets for each zone, by zone ID."),
         Bound(
             "must be an object such as {use1-az1: {private: subnet-…, public: subnet-…}}",
-            "Quorate makes no subnet in a VPC that exists, and chooses none",
+            "Quorate does not create or choose subnets in an existing VPC",
         ),
     ]

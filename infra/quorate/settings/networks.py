@@ -1,8 +1,8 @@
-"""Address ranges: where a zone's subnets lie, and which ranges must not overlap.
+"""Subnet allocation and address overlap checks.
 
-A VPC is cut into eight blocks. Blocks one to seven are the private subnets of the zones az1 to az7; the
-eighth is cut into eight again for their public subnets. A zone's subnets follow from its id alone, so
-zones may come, go or change their order in the configuration and no other zone's subnet moves.
+The VPC is divided into eight blocks. The first seven are the private subnets of az1 to az7, and the eighth is
+divided again for their public subnets. Subnets depend only on the zone ID, so adding, removing or reordering
+zones does not affect the others.
 """
 
 from __future__ import annotations
@@ -28,20 +28,20 @@ DOCKER_BRIDGES = {pool.bridge: pool.base for pool in BRIDGE_POOLS}
 
 
 def private_subnet(vpc: IPv4Network, zone_id: ZoneId) -> IPv4Network:
-    """Returns the subnet of a zone's nodes: an eighth of the VPC."""
+    """Return a zone's node subnet, which is 1/8 of the VPC."""
     return _blocks(vpc)[zone_number(zone_id) - 1]
 
 
 def public_subnet(vpc: IPv4Network, zone_id: ZoneId) -> IPv4Network:
-    """Returns the subnet of a zone's NAT gateway and load balancers: a sixty-fourth of the VPC."""
+    """Return a zone's subnet for NAT gateways and load balancers, which is 1/64 of the VPC."""
     return _blocks(_blocks(vpc)[-1])[zone_number(zone_id) - 1]
 
 
 def network_problems(settings: Settings) -> Iterator[Problem]:
-    """vpcCidr and overlayCidr are private, have no overlap with each other or Docker's bridges, and room."""
+    """vpcCidr and overlayCidr must be private, large enough, and clear of each other and Docker's bridges."""
     overlay = settings.overlay_cidr
-    use = "Swarm takes a /24 of it for each overlay network"
-    # The blocks of a VPC that exists are judged once AWS has named them.
+    use = "Swarm allocates a /24 for each overlay network"
+    # Preflight checks the blocks of an existing VPC.
     own_vpc = settings.network is None
     sizes = [*_sized("overlayCidr", overlay, LARGEST_OVERLAY, SMALLEST_OVERLAY, use)]
     if own_vpc:
@@ -56,7 +56,7 @@ def network_problems(settings: Settings) -> Iterator[Problem]:
 
 
 def block_problems(key: str, block: IPv4Network, overlay: IPv4Network) -> Iterator[Problem]:
-    """Yields what a block of the VPC, which `key` sets, collides with."""
+    """Check a VPC CIDR block for conflicts. `key` is the setting that it comes from."""
     yield from _taken_addresses(key, block)
     if overlay.overlaps(block):
         named = key if key == "vpcCidr" else "the VPC's block"
@@ -64,12 +64,12 @@ def block_problems(key: str, block: IPv4Network, overlay: IPv4Network) -> Iterat
             "overlayCidr",
             str(overlay),
             f"must not overlap {named} {block}",
-            "containers on an overlay with a node's addresses cannot reach that node",
+            "containers cannot reach a node whose address is inside their overlay network",
         )
 
 
 def most_nodes(settings: Settings) -> int:
-    """Returns the number of instances when every pool is full."""
+    """Return the number of instances with every pool at its maximum."""
     workers = sum(pool.max + pool.warm for pool in settings.workers)
     return (sum(settings.layout) or settings.managers) + workers
 
@@ -81,7 +81,9 @@ def _blocks(network: IPv4Network) -> list[IPv4Network]:
 def _sized(key: str, network: IPv4Network, largest: int, smallest: int, use: str) -> Iterator[Problem]:
     if not largest <= network.prefixlen <= smallest:
         reason = (
-            f"{use}, so a smaller one has no room" if network.prefixlen > smallest else "AWS takes no larger"
+            f"{use}, so a smaller network has too few addresses"
+            if network.prefixlen > smallest
+            else "AWS does not support larger VPCs"
         )
         if key == "overlayCidr" and network.prefixlen < largest:
             reason = "a larger one leaves no private addresses for anything else"
@@ -92,7 +94,10 @@ def _taken_addresses(key: str, network: IPv4Network) -> Iterator[Problem]:
     if not any(network.subnet_of(private) for private in PRIVATE_RANGES):
         inside = ", ".join(map(str, PRIVATE_RANGES))
         yield Problem(
-            key, str(network), f"must lie within {inside}", "nodes would lose the public addresses it covers"
+            key,
+            str(network),
+            f"must be within {inside}",
+            "nodes could not reach the public addresses in this range",
         )
     taken = {bridge: own for bridge, own in DOCKER_BRIDGES.items() if network.overlaps(own)}
     if taken:
@@ -100,8 +105,8 @@ def _taken_addresses(key: str, network: IPv4Network) -> Iterator[Problem]:
             key,
             str(network),
             f"must not overlap {' and '.join(map(str, taken.values()))}",
-            f"Docker's own bridge{'s' * (len(taken) > 1)} {' and '.join(taken)} on every node "
-            "would take the packets",
+            f"traffic would be routed to Docker's bridge{'s' * (len(taken) > 1)} {' and '.join(taken)} on "
+            "every node",
         )
 
 
@@ -114,7 +119,7 @@ def _capacity(settings: Settings) -> Iterator[Problem]:
         yield Problem(
             "vpcCidr",
             str(settings.vpc_cidr),
-            f"must give every zone {nodes + endpoints} addresses, and gives {room}",
-            f"one zone may have to hold all {nodes} nodes{and_endpoints} while the others are lost; "
-            "take a larger network or lower the pools' max",
+            f"must provide {nodes + endpoints} addresses per zone, but provides {room}",
+            f"during an outage, one zone may hold all {nodes} nodes{and_endpoints}; use a larger network or "
+            "lower the pools' max",
         )

@@ -1,4 +1,4 @@
-"""The raw configuration map, as Pulumi hands it over, into `Settings`, or one line for each bad value."""
+"""Parse stack configuration or component arguments into `Settings`, reporting every invalid value."""
 
 from __future__ import annotations
 
@@ -24,9 +24,9 @@ STRUCTURED = {
     for field in Settings.model_fields.values()
     if get_origin(field.annotation) in (tuple, dict) or model_within(field.annotation)
 }
-"""Lists and objects, which Pulumi hands over as JSON texts."""
+"""List and object keys, which Pulumi passes as JSON strings."""
 OPTIONAL = {field.alias for field in Settings.model_fields.values() if field.default is None}
-"""Objects that may be left out. Pulumi hands those over as {}, their default in Pulumi.yaml."""
+"""Optional object keys. When they are omitted, Pulumi passes {}, their default in Pulumi.yaml."""
 
 
 def config_namespace(config: Mapping[str, object], project: str) -> str:
@@ -37,10 +37,10 @@ def config_namespace(config: Mapping[str, object], project: str) -> str:
 
 
 def parse(config: Mapping[str, object], *, project: str, stack: str) -> Settings:
-    """Returns the settings of `config`, a map such as {"quorate:managers": "5", "aws:region": …}.
+    """Parse a map such as {"quorate:managers": "5", "aws:region": …}.
 
-    Only keys of the namespace `project` are read. Objects and lists may come as JSON texts, numbers and
-    booleans as texts. Raises SettingsRefused with every problem that can be seen at once.
+    Only keys in `config_namespace` are read. Values can be strings, with lists and objects encoded as JSON.
+    Raises `SettingsRefused` with all problems found.
     """
     namespace = config_namespace(config, project)
     prefix = f"{namespace}:"
@@ -84,15 +84,15 @@ def _cluster_name(name: str) -> list[Problem]:
         Problem(
             "stack",
             name,
-            f"project and stack together must be at most {LONGEST_CLUSTER} of letters, digits, - and _, "
-            "a letter first, and not start with aws, ssm or sg-",
-            "<project>-<stack> is the cluster's name, and roles, keys and groups are named after it",
+            f"<project>-<stack> must be at most {LONGEST_CLUSTER} letters, digits, hyphens and underscores, "
+            "start with a letter, and not start with aws, ssm or sg-",
+            "AWS resources are named after it; rename the stack or set the cluster key",
         )
     ]
 
 
 def _innermost(problems: Sequence[Problem]) -> list[Problem]:
-    """Returns one problem for each key, and none for a list or object that has one for something in it."""
+    """Keep one problem per key, and drop a container's problem if one of its items has its own."""
     first = {problem.key: problem for problem in reversed(problems)}
     return [
         problem
@@ -116,7 +116,7 @@ def _unknown_key(where: Sequence[int | str], value: object, *, by_name: bool) ->
     given = str(where[-1])
     nearest = difflib.get_close_matches(given, known, n=1, cutoff=0.0)[0]
     return Problem(
-        _path(where), value, f"there is no such key, the nearest is {nearest}", f"keys are {', '.join(known)}"
+        _path(where), value, f"unknown key (did you mean {nearest}?)", f"valid keys are {', '.join(known)}"
     )
 
 
@@ -126,7 +126,7 @@ def _path(where: Sequence[int | str]) -> str:
 
 
 def _fields_along(where: Sequence[int | str]) -> list[FieldInfo]:
-    """Returns the keys that a path goes through, the outermost first; indices and names in maps are none."""
+    """Return the fields along a path, outermost first, skipping list indices and map keys."""
     model: type[BaseModel] | None = Settings
     fields = []
     parts = iter(where)
@@ -135,19 +135,19 @@ def _fields_along(where: Sequence[int | str]) -> list[FieldInfo]:
         for field in (field for name, field in known if part in (name, field.alias)):
             fields.append(field)
             model = model_within(field.annotation)
-            # The next part is then a name that the operator chose, even if a key has it as well.
+            # The next part is a user-defined map key, even if it matches a field name.
             if get_origin(field.annotation) is dict:
                 next(parts, None)
     return fields
 
 
 def _model_at(where: Sequence[int | str]) -> type[BaseModel]:
-    """Returns the model of the object at `where`."""
+    """Return the model of the object at `where`."""
     fields = _fields_along(where)
     return (model_within(fields[-1].annotation) if fields else None) or Settings
 
 
 def _bound(where: Sequence[int | str]) -> tuple[str, str]:
-    """Returns the bound that is declared beside the key at `where`, the innermost that there is."""
+    """Return the constraint of the innermost field in the path."""
     bound = next(item for item in _fields_along(where)[-1].metadata if isinstance(item, Bound))
     return bound.accepts, bound.reason

@@ -1,4 +1,4 @@
-"""The types of keys that name IAM's managed policies."""
+"""Key types for IAM managed policies."""
 
 from __future__ import annotations
 
@@ -16,17 +16,16 @@ PolicyArns = Annotated[
     Field(max_length=MOST_POLICIES),
     AfterValidator(check_unique),
     Bound(
-        f"must be a list of at most {MOST_POLICIES} different ARNs of managed policies, such as "
+        f"must be a list of at most {MOST_POLICIES} unique managed policy ARNs, such as "
         "arn:aws:iam::123456789012:policy/uploads",
-        "IAM attaches no more to a role unless its quota was raised; `aws iam list-policies` has the ARNs",
+        "this is the default IAM quota per role; `aws iam list-policies` shows the ARNs",
     ),
 ]
 BoundaryArn = Annotated[
     Text,
     StringConstraints(pattern=f"^$|{POLICY_ARN}"),
     Bound(
-        "must be the ARN of a managed policy, such as arn:aws:iam::123456789012:policy/boundary, or be left "
-        "out",
-        "IAM takes nothing else for a boundary; `aws iam list-policies` has the ARNs",
+        "must be a managed policy ARN, such as arn:aws:iam::123456789012:policy/boundary",
+        "`aws iam list-policies` shows the ARNs",
     ),
 ]

@@ -1,4 +1,4 @@
-"""The keys of a pool of workers, one object of the list `workers`."""
+"""The keys of each pool in `workers`."""
 
 from __future__ import annotations
 
@@ -67,118 +67,125 @@ class VolumeKeys(BaseModel):
 
 
 class Pool(BaseModel):
-    """A pool of workers: one Auto Scaling group over all zones."""
+    """A worker pool, backed by one Auto Scaling group."""
 
     model_config = KEY_MODEL
 
     name: Annotated[
         Text,
         StringConstraints(pattern=POOL_NAME),
-        Field(description="The pool's name, which its nodes have as the label quorate.pool."),
+        Field(description="The pool name. Its nodes have it in the quorate.pool label."),
         Bound(
-            "must be 1 to 32 of a-z, 0-9 and -, a letter first and no - last",
-            "it becomes part of the names of AWS resources",
+            "must be 1 to 32 lowercase letters, digits and hyphens, start with a letter, and not end with "
+            "a hyphen",
+            "it is used in AWS resource names",
         ),
     ]
-    min: Annotated[Count, Field(description="The fewest workers that the group may have."), A_COUNT]
-    max: Annotated[Count, Field(description="The most workers that the group may have."), A_COUNT]
+    min: Annotated[Count, Field(description="The minimum number of workers."), A_COUNT]
+    max: Annotated[Count, Field(description="The maximum number of workers."), A_COUNT]
     desired: Annotated[
         Count | None,
         Field(
-            description="The number of workers when the pool is made, min if left out; scaling has it later."
+            description="The initial number of workers. Defaults to min. Changing it later has no "
+            "effect; use `quorate cluster scale`."
         ),
         A_COUNT,
     ] = None
     autoscale: Annotated[
         bool,
         Field(
-            description="Whether the leader gives the pool the nodes that tasks lack, from min to max, and "
-            "gives back those that are not needed."
+            description="Adds nodes when tasks cannot be scheduled and removes unneeded nodes, between "
+            "min and max."
         ),
-        Bound("must be true or false", "the pool's size is either the leader's or the operators'"),
+        Bound("must be true or false", "without it, the pool is scaled manually"),
     ] = False
     headroom: Annotated[
         bool,
-        Field(description="With autoscale, whether the largest task has to fit on the pool once more."),
-        Bound("must be true or false", "room for one more task is held free, or none is"),
+        Field(description="With autoscale, keeps spare capacity for one more replica of the largest task."),
+        Bound("must be true or false", "it requires autoscale"),
     ] = False
     zone_headroom: Annotated[
         bool,
         Field(
-            description="With autoscale, whether the pool grows until all tasks fit with any one zone lost."
+            description="With autoscale, keeps enough capacity to run all tasks after losing any one zone."
         ),
-        Bound("must be true or false", "room for the tasks of a zone is held free, or none is"),
+        Bound("must be true or false", "it requires autoscale and at least two zones"),
     ] = False
     unneeded_seconds: Annotated[
         Count,
         Field(
             ge=1,
             le=86_400,
-            description="With autoscale, for how long a node has to be unneeded before it is given back.",
+            description="With autoscale, how long a node must be unneeded before it is removed, in seconds.",
         ),
-        Bound("must be 1 to 86400 seconds", "a new leader counts anew, and may not lead for longer"),
+        Bound(
+            "must be 1 to 86400 seconds",
+            "the timer restarts when the leader changes, so a longer one might never expire",
+        ),
     ] = UNNEEDED_SECONDS
     prices: Annotated[
         dict[InstanceType, Annotated[float, Field(gt=0, le=1000, strict=True)]],
         Field(
-            description="With autoscale, what an hour of an instance type costs in USD: for types that the "
-            "planner's list lacks, for spot capacity, for discounts. Only the ratios between pools matter."
+            description="With autoscale, hourly prices in USD by instance type. Set them for types "
+            "without a built-in price, Spot capacity or discounts. Only the ratios between pools "
+            "matter."
         ),
         Bound(
-            "must be an object of instance types and prices above 0, such as {m7i.large: 0.1008}",
-            "the leader buys from the cheapest pool",
+            "must map instance types to prices above 0 and up to 1000, such as {m7i.large: 0.1008}",
+            "the autoscaler prefers the cheapest pool",
         ),
     ] = {}
     instance_types: Annotated[
         tuple[InstanceType, ...],
-        Field(min_length=1, max_length=40, description="The instance types that the pool may be made of."),
+        Field(min_length=1, max_length=40, description="The instance types that the pool can launch."),
         AfterValidator(check_unique),
         Bound(
-            "must be a list of 1 to 40 different EC2 instance types, the preferred first",
-            "an Auto Scaling group takes no more overrides and none twice",
+            "must be a list of 1 to 40 unique EC2 instance types in order of preference",
+            "this is an Auto Scaling limit",
         ),
     ]
     zones: Annotated[
         tuple[ZoneIdText, ...],
-        Field(description="The pool's zones, all of the stack's if left out."),
+        Field(description="The pool's zones. Defaults to all of the stack's zones."),
         AfterValidator(check_unique),
         Bound(
-            "must be a list of different zone ids, each of them in the stack's zones",
-            "the network is laid out there alone",
+            "must be a list of unique zone IDs from the stack's zones",
+            "subnets exist only in those zones",
         ),
     ] = ()
     spot: Annotated[
         bool,
-        Field(description="Whether the pool runs on spot capacity."),
-        Bound("must be true or false", "a pool runs on spot capacity altogether or not at all"),
+        Field(description="Uses Spot Instances."),
+        Bound("must be true or false", "a pool cannot mix Spot and On-Demand Instances"),
     ] = False
     warm: Annotated[
         Count,
         Field(
-            description="The number of stopped instances that stand by: each has started once, and joins "
-            "when the pool grows."
+            description="The warm pool size: the number of initialized, stopped instances that join "
+            "when the pool scales out."
         ),
         A_COUNT,
     ] = 0
     warm_images: Annotated[
         tuple[ImageName, ...],
-        Field(max_length=20, description="The container images that instances of warm have pulled."),
+        Field(max_length=20, description="Container images to pull in advance on warm pool instances."),
         Bound(
-            "must be a list of at most 20 names such as nginx:1.27, which need no login",
-            "an instance pulls them before it is stopped, and has no credentials of a registry",
+            "must be a list of at most 20 public images such as nginx:1.27",
+            "warm pool instances have no registry credentials",
         ),
     ] = ()
     worker_policies: Annotated[
         PolicyArns,
         Field(
-            description="Managed policies for this pool's role, beside what a worker needs. Whoever is root "
-            "on one of its nodes has them, and so has a task in the host's network."
+            description="Additional managed policies for the pool's role. Root on its nodes and tasks "
+            "on the host network can use them."
         ),
     ] = ()
     disk: Annotated[
         Disk | None,
         Field(
-            description="The root volume of the pool's new nodes, in place of the stack's disk as a whole."
+            description="The root volume for the pool's new nodes. It replaces the stack's disk "
+            "setting entirely."
         ),
         A_DISK,
     ] = None
@@ -186,23 +193,22 @@ class Pool(BaseModel):
         tuple[Annotated[Text, StringConstraints(pattern=SECURITY_GROUP)], ...],
         Field(
             max_length=4,
-            description="Security groups of the cluster's VPC that the pool's new nodes have beside "
-            "Quorate's, for a database to let them in, or for further ports. Quorate neither changes nor "
-            "deletes them.",
+            description="Additional security groups in the cluster's VPC for the pool's new nodes, for "
+            "example to access a database or open more ports. Quorate does not modify or delete them.",
         ),
         AfterValidator(check_unique),
         Bound(
-            "must be a list of at most 4 different ids such as sg-0123456789abcdef0",
-            "a network interface has 5 by default, and one is Quorate's",
+            "must be a list of at most 4 unique IDs such as sg-0123456789abcdef0",
+            "the default quota is 5 per network interface, and Quorate uses one",
         ),
     ] = ()
     labels: Annotated[
         dict[Text, Text],
-        Field(description="Labels of the pool's nodes, for placement constraints."),
+        Field(description="Node labels for placement constraints."),
         AfterValidator(_check_labels),
         Bound(
-            "must be an object of texts; keys are 1 to 63 of letters, digits and ._/- and do not start with "
-            + ", ".join(RESERVED_LABEL_PREFIXES),
+            "must be a map of strings whose keys have 1 to 63 letters, digits and ._/- and do not start "
+            "with " + ", ".join(RESERVED_LABEL_PREFIXES),
             "each becomes a Swarm node label, and those prefixes belong to Docker and Quorate",
         ),
     ] = {}
@@ -214,5 +220,5 @@ class Pool(BaseModel):
 
     @property
     def first_desired(self) -> int:
-        """The number of workers when the group is made; afterwards it belongs to scaling."""
+        """The number of workers when the group is created."""
         return self.min if self.desired is None else self.desired

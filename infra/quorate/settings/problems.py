@@ -1,4 +1,4 @@
-"""One refused value is one line: key, value, bound, reason."""
+"""Validation errors, formatted as key, value, constraint and reason."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def qualified_key(namespace: str, key: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Problem:
-    """A value that is refused. `key` is as in the stack's configuration, without the namespace."""
+    """An invalid value. `key` is its configuration path without the namespace."""
 
     key: str
     value: object
@@ -39,13 +39,13 @@ class Problem:
     reason: str
 
     def line(self, namespace: str) -> str:
-        """Returns the line of one refusal, with control characters spelled out."""
+        """Format the problem as one line, escaping control characters."""
         line = f"{qualified_key(namespace, self.key)} = {_quoted(self.value)}: {self.bound}; {self.reason}"
         return "".join(letter if letter.isprintable() else f"\\x{ord(letter):02x}" for letter in line)
 
 
 class SettingsRefused(UsageError):
-    """The configuration cannot be used; `str()` is one line for each value that is refused."""
+    """The configuration is invalid. The message has one line per problem."""
 
     def __init__(self, namespace: str, problems: Sequence[Problem]) -> None:
         super().__init__("\n".join(problem.line(namespace) for problem in problems))
@@ -53,7 +53,7 @@ class SettingsRefused(UsageError):
 
 
 def _quoted(value: object) -> str:
-    """Returns `value` as it would stand in the stack's file, cut where it is long."""
+    """Format a value as in a stack file, truncating it if necessary."""
     plain = isinstance(value, str) and value != ""
     text = str(value) if plain else json.dumps(value, ensure_ascii=False, default=str)
     return text if len(text) <= LONGEST_VALUE else f"{text[:LONGEST_VALUE]}…"

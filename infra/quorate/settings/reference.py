@@ -1,7 +1,4 @@
-"""Writes docs/configuration.md and the `config` section of Pulumi.yaml from the settings' own types.
-
-make reference
-"""
+"""Generate docs/configuration.md and the `config` section of Pulumi.yaml. Run it with `make reference`."""
 
 from __future__ import annotations
 
@@ -26,37 +23,36 @@ SECTION = "\nconfig:\n"
 PAGE_WIDTH, PROJECT_WIDTH = 125, 115
 
 INTRODUCTION = """\
-The keys of a stack, in `Pulumi.<stack>.yaml` or by `pulumi config set`. A value that cannot be used is
-refused before any resource is declared, in one line with key, value, bound and reason.
-[Pulumi.aws-example.yaml](../Pulumi.aws-example.yaml) is a whole stack to start from. `make reference` writes
-this page from `infra/quorate/settings/keys.py`.
+Set these keys in `Pulumi.<stack>.yaml` or with `pulumi config set quorate:KEY VALUE`. Invalid values are
+reported before any resource is declared. See [Pulumi.aws-example.yaml](../Pulumi.aws-example.yaml) for a
+complete example. `make reference` generates this page from the source.
 """
 
 
 def page() -> str:
-    """Returns the text of docs/configuration.md."""
+    """Return the text of docs/configuration.md."""
     parts = [
         "# Configuration",
         _wrapped(INTRODUCTION),
-        "## Keys of a stack",
+        "## Stack keys",
         *_entries(Settings),
-        "## Keys of a pool",
-        "Those of each object in `workers`.",
+        "## Pool keys",
+        "These keys apply to each entry in `workers`.",
         *_entries(Pool),
-        "## Rules between keys",
+        "## Validation rules",
         "\n".join(_wrapped(f"- {rule.__doc__}") for rule in RULES),
     ]
     return "\n\n".join(parts) + "\n"
 
 
 def project(text: str) -> str:
-    """Returns `text`, a Pulumi.yaml, with its `config` section written anew; it is the last one."""
+    """Return the Pulumi.yaml in `text` with its last section, `config`, regenerated."""
     head = text[: text.index(SECTION)]
     return head + SECTION + "".join(_declaration(*key) for key in _keys(Settings))
 
 
 def _keys(model: type[BaseModel]) -> Iterator[tuple[str, Mapping[str, Any], Bound]]:
-    """Yields each key with its JSON schema and its bound."""
+    """Yield each key with its JSON schema and constraint."""
     schema = model.model_json_schema()
     for field in model.model_fields.values():
         name = str(field.alias)
@@ -71,7 +67,7 @@ def _keys(model: type[BaseModel]) -> Iterator[tuple[str, Mapping[str, Any], Boun
 
 
 def _entries(model: type[BaseModel], prefix: str = "") -> Iterator[str]:
-    """Yields the paragraphs about a model's keys, and after each those about the keys of its objects."""
+    """Yield the paragraphs for each key, followed by those for its nested keys."""
     for (name, schema, bound), field in zip(_keys(model), model.model_fields.values(), strict=True):
         default = f"default `{json.dumps(schema['default'])}`" if "default" in schema else "no default"
         yield f"### {prefix}{name}"
@@ -95,7 +91,7 @@ def _wrapped(text: str, indent: str = "", width: int = PAGE_WIDTH) -> str:
 
 
 def _declaration(name: str, schema: Mapping[str, Any], bound: Bound) -> str:
-    """Returns one key as Pulumi.yaml declares it; the CLI checks types and shows descriptions."""
+    """Return a key's declaration for Pulumi.yaml, which the CLI uses for type checks."""
     words = f"{schema['description']} It {bound.accepts}."
     lines = [f"  {name}:", f"    type: {schema['type']}"]
     if schema["type"] == "array":
@@ -103,7 +99,7 @@ def _declaration(name: str, schema: Mapping[str, Any], bound: Bound) -> str:
         lines += ["    items:", f"      type: {items.get('type', 'object')}"]
     lines += ["    description: >-", _wrapped(words, " " * 6, PROJECT_WIDTH)]
     if "default" in schema:
-        # The CLI demands a value for every key without a default, and null is none.
+        # The CLI requires every key that has no default, and null does not count as one.
         lines.append(f"    default: {json.dumps({} if schema['default'] is None else schema['default'])}")
     return "\n".join(lines) + "\n"
 

@@ -1,4 +1,4 @@
-"""The region as AWS describes it, and the settings that must be of it: zones, policies, image keys."""
+"""Check that zones, policies and image keys belong to the target region and account."""
 
 from __future__ import annotations
 
@@ -11,32 +11,32 @@ from quorate.settings.problems import Problem, SettingsRefused
 
 @dataclass(frozen=True, slots=True)
 class Region:
-    """One region of one account; `zones` has the account's name of each zone id: use1-az1 is us-east-1b."""
+    """A region in one account. `zones` maps zone IDs to that account's zone names."""
 
     name: str
     partition: str
     account: str
     zones: dict[ZoneId, ZoneName]
     instance_sizes: dict[str, tuple[int, int]] = field(default_factory=dict)
-    """vCPUs and bytes of memory of the instance types of pools with autoscale."""
+    """The vCPUs and memory in bytes of each instance type in autoscaled pools."""
 
     @property
     def ecr_registry(self) -> str:
-        """The host with which the names of the account's images in ECR begin."""
+        """The hostname of the account's ECR registry."""
         return (
             f"{self.account}.dkr.ecr.{self.name}.amazonaws.com{'.cn' if self.partition == 'aws-cn' else ''}"
         )
 
 
 def check_zones(settings: Settings, region: Region, namespace: str) -> None:
-    """Raises SettingsRefused for every zone id that the region does not have."""
+    """Raise `SettingsRefused` if a zone is not in the region."""
     known = ", ".join(sorted(region.zones)) or "none"
     problems = [
         Problem(
             f"zones[{position}]",
             zone,
             f"must be a zone of {region.name}, which has {known}",
-            "AWS does not know the id there for this account; choose from these or change aws:region",
+            "the zone is not available to this account there; choose one of these or change aws:region",
         )
         for position, zone in enumerate(settings.zones)
         if zone not in region.zones
@@ -46,7 +46,7 @@ def check_zones(settings: Settings, region: Region, namespace: str) -> None:
 
 
 def check_policies(settings: Settings, region: Region, namespace: str) -> None:
-    """Raises SettingsRefused for every managed policy that is neither this account's nor AWS's own."""
+    """Raise `SettingsRefused` if a managed policy belongs to another account."""
     named = {"permissionsBoundary": settings.permissions_boundary}
     named |= {f"managerPolicies[{nth}]": arn for nth, arn in enumerate(settings.manager_policies)}
     for position, pool in enumerate(settings.workers):
@@ -59,7 +59,7 @@ def check_policies(settings: Settings, region: Region, namespace: str) -> None:
             key,
             arn,
             f"must begin with {' or '.join(owners)}",
-            "IAM gives a role no policy of another account; copy it into this one",
+            "IAM cannot attach a policy from another account; copy it to this one",
         )
         for key, arn in named.items()
         if arn and not arn.startswith(owners)
@@ -69,13 +69,13 @@ def check_policies(settings: Settings, region: Region, namespace: str) -> None:
 
 
 def check_image_keys(settings: Settings, region: Region, namespace: str) -> None:
-    """Raises SettingsRefused for every key of `imageKeys` that lies in another region."""
+    """Raise `SettingsRefused` if a key in `imageKeys` is in another region."""
     problems = [
         Problem(
             f"imageKeys[{position}]",
             key,
             f"must be a key in {region.name}",
-            "an AMI's copy there has a key of that region; name that one",
+            "KMS keys are regional; use the key that encrypts the AMI's copy in that region",
         )
         for position, key in enumerate(settings.image_keys)
         if not key.startswith(f"arn:{region.partition}:kms:{region.name}:")

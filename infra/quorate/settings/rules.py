@@ -1,4 +1,4 @@
-"""The rules between keys. Each one's docstring is its line in docs/configuration.md."""
+"""Validation rules that involve several keys. Each rule's docstring appears in docs/configuration.md."""
 
 from __future__ import annotations
 
@@ -22,23 +22,23 @@ from quorate.settings.ways_out import endpoint_problems, flow_log_problems, outb
 # https://docs.aws.amazon.com/ec2/latest/instancetypes/instance-type-names.html: a g among the attributes
 ARM_FAMILY = re.compile(r"(a1|[a-z]+\d+[a-z]*g[a-z]*)(-[a-z0-9]+)?\.")
 RACKS_PER_ZONE = 7
-"""The running instances that a spread placement group may have in one zone (docs/aws.md)."""
+"""The maximum number of running instances per zone in a spread placement group."""
 
 
 def problems(settings: Settings) -> list[Problem]:
-    """Returns every value that does not fit another one, each once."""
+    """Return the violations of all rules."""
     return [problem for rule in RULES for problem in rule(settings)]
 
 
 def _survival(settings: Settings) -> Iterator[Problem]:
-    """The spread of managers, best or by layout, has one number for each zone and meets survive."""
+    """The manager layout must have one number per zone and meet survive."""
     zones, goal = len(settings.zones), settings.survive
     if settings.layout and len(settings.layout) != zones:
         yield Problem(
             "layout",
             list(settings.layout),
-            f"must have {zones} numbers, one for each of zones",
-            f"it gives managers for {len(settings.layout)} zones and the stack has {zones}",
+            f"must have {zones} numbers, one per zone",
+            f"it lists {len(settings.layout)} zones, but the stack has {zones}",
         )
         return
     spread = settings.layout or even_spread(settings.managers, zones)
@@ -47,7 +47,7 @@ def _survival(settings: Settings) -> Iterator[Problem]:
     count, left = sum(spread), sum(spread) - min(worst_loss(spread, goal), sum(spread))
     reason = (
         f"after the loss of {LOSSES[goal]}, {left} of {count} managers may be left and the quorum is "
-        f"{quorum(count)}; would do: {_spreads_that_would_do(count, zones, goal)}"
+        f"{quorum(count)}; alternatives: {_spreads_that_would_do(count, zones, goal)}"
     )
     if settings.layout:
         yield Problem("layout", list(spread), f"must meet survive: {goal}", reason)
@@ -66,7 +66,7 @@ def _spreads_that_would_do(managers: int, zones: int, goal: Goal) -> str:
         f"{_counted(sum(s), 'manager')} over {_counted(len(s), 'zone')} as {'-'.join(map(str, s))}"
         for s in spreads[:3]
     ]
-    return ", ".join(named) or f"nothing with at most {MOST_MANAGERS} managers, so a lesser goal"
+    return ", ".join(named) or f"none with at most {MOST_MANAGERS} managers, so lower survive"
 
 
 def _counted(count: int, thing: str) -> str:
@@ -74,7 +74,7 @@ def _counted(count: int, thing: str) -> str:
 
 
 def _egress(settings: Settings) -> Iterator[Problem]:
-    """One NAT gateway (egress: single) does not go with a goal that survives a zone."""
+    """egress: single cannot be used if the cluster must survive a zone outage."""
     if settings.egress is Egress.SINGLE and settings.survive in (
         Goal.ZONE,
         Goal.ZONE_AND_NODE,
@@ -84,19 +84,19 @@ def _egress(settings: Settings) -> Iterator[Problem]:
             "egress",
             settings.egress.value,
             f"must be per-zone or endpoints with survive: {settings.survive}",
-            "the zone of the one NAT gateway would take AWS from every manager when it is lost",
+            "an outage in the NAT gateway's zone would cut every manager off from AWS",
         )
 
 
 def _sessions(settings: Settings) -> Iterator[Problem]:
-    """With access: none there is neither sessionLog nor sessionKey."""
+    """sessionLog and sessionKey cannot be used with access: none."""
     for key, value in (("sessionLog", settings.session_log), ("sessionKey", settings.session_key)):
         if value and settings.access is Access.NONE:
-            yield Problem(key, value, "must be left out with access: none", "no node has sessions then")
+            yield Problem(key, value, "must be omitted with access: none", "Session Manager is disabled")
 
 
 def _pools(settings: Settings) -> Iterator[Problem]:
-    """Pools have different names, desired lies between min and max, and no spot instance stands by."""
+    """Pool names must be unique, desired must be between min and max, and spot cannot be used with warm."""
     names = [pool.name for pool in settings.workers]
     for position, pool in enumerate(settings.workers):
         key = f"workers[{position}]"
@@ -104,8 +104,8 @@ def _pools(settings: Settings) -> Iterator[Problem]:
             yield Problem(
                 f"{key}.name",
                 pool.name,
-                "must be the name of one pool alone",
-                f"workers[{names.index(pool.name)}] has it already, and a group has one name",
+                "must be unique",
+                f"workers[{names.index(pool.name)}] already uses this name",
             )
         yield from _pool_bounds(key, pool)
         yield from _warm(key, pool)
@@ -114,14 +114,14 @@ def _pools(settings: Settings) -> Iterator[Problem]:
 def _pool_bounds(key: str, pool: Pool) -> Iterator[Problem]:
     if pool.min > pool.max:
         yield Problem(
-            f"{key}.min", pool.min, f"must be at most max, which is {pool.max}", "the pool could have no size"
+            f"{key}.min", pool.min, f"must be at most max, which is {pool.max}", "lower min or raise max"
         )
     elif not pool.min <= pool.first_desired <= pool.max:
         yield Problem(
             f"{key}.desired",
             pool.desired,
             f"must be {pool.min} to {pool.max}",
-            "Auto Scaling takes no desired count outside of min and max",
+            "the desired capacity must be between min and max",
         )
 
 
@@ -129,32 +129,32 @@ def _warm(key: str, pool: Pool) -> Iterator[Problem]:
     if pool.warm and pool.spot:
         # https://docs.aws.amazon.com/autoscaling/ec2/userguide/ec2-auto-scaling-warm-pools.html
         yield Problem(
-            f"{key}.warm", pool.warm, "must be 0 with spot: true", "AWS keeps no spot instance stopped"
+            f"{key}.warm", pool.warm, "must be 0 with spot: true", "warm pools do not support Spot Instances"
         )
     if pool.warm_images and not pool.warm:
         yield Problem(
             f"{key}.warmImages",
             list(pool.warm_images),
-            "must be [] where warm is 0",
-            "only instances that stand by pull images before they join",
+            "must be [] when warm is 0",
+            "only warm pool instances pull images in advance",
         )
 
 
 def _zones_of_pools(settings: Settings) -> Iterator[Problem]:
-    """The zones of each pool are among those of the stack."""
+    """A pool's zones must be a subset of the stack's zones."""
     for position, pool in enumerate(settings.workers):
         for nth, zone in enumerate(pool.zones):
             if zone not in settings.zones:
                 yield Problem(
                     f"workers[{position}].zones[{nth}]",
                     zone,
-                    f"must be one of zones, which are {', '.join(settings.zones)}",
-                    "the stack has no subnet anywhere else",
+                    f"must be one of the stack's zones ({', '.join(settings.zones)})",
+                    "subnets exist only in those zones",
                 )
 
 
 def _architecture(settings: Settings) -> Iterator[Problem]:
-    """No instance type has Graviton processors."""
+    """Graviton instance types are not supported."""
     lists = {"managerInstanceTypes": settings.manager_instance_types} | {
         f"workers[{position}].instanceTypes": pool.instance_types
         for position, pool in enumerate(settings.workers)
@@ -166,65 +166,65 @@ def _architecture(settings: Settings) -> Iterator[Problem]:
                 key,
                 name,
                 "must have x86_64 processors",
-                "it is a Graviton type, and images are built for x86_64 alone; take one such as t3 or m7i",
+                "it is a Graviton type, and images are only built for x86_64; use a family such as t3 or m7i",
             )
 
 
 def _engines(settings: Settings) -> Iterator[Problem]:
-    """Log options are those of the driver, ca needs a mirror at https://, and noProxy needs a proxy."""
+    """Log options must match the driver, ca requires an https:// mirror, and noProxy requires proxy."""
     yield from registry_problems(settings.registry)
     yield from engine_problems(settings.engine)
 
 
 def _existing_network(settings: Settings) -> Iterator[Problem]:
-    """With network, each of zones has its subnets there, and no key would shape the VPC itself."""
+    """With network, every zone needs subnets, and keys that configure the VPC itself must be omitted."""
     if settings.network is None:
         return
     if lacking := [zone for zone in settings.zones if zone not in settings.network.subnets]:
         yield Problem(
             "network.subnets",
             list(settings.network.subnets),
-            f"must name the subnets of {', '.join(lacking)}",
-            "Quorate makes no subnet in a VPC that exists; name them, or take the zone out of zones",
+            f"must include subnets for {', '.join(lacking)}",
+            "Quorate does not create subnets in an existing VPC; add them or remove the zone from zones",
         )
     given = settings.model_dump(mode="json")
     for name, reason in (
-        ("vpc_cidr", "a VPC that exists has its blocks, and AWS is asked for them"),
-        ("flow_logs", "they would record everybody in that VPC, which is its owner's matter"),
-        ("endpoint_resources", "the endpoints of that VPC have their owner's policies; have it added there"),
+        ("vpc_cidr", "the CIDR blocks of an existing VPC are read from AWS"),
+        ("flow_logs", "flow logs cover the entire VPC, so its owner must configure them"),
+        ("endpoint_resources", "the VPC's owner manages its endpoint policies; add the resource there"),
     ):
         field = Settings.model_fields[name]
-        # Pulumi hands a default over as if it were set.
+        # Pulumi passes defaults as if they were set explicitly.
         if getattr(settings, name) != field.default:
-            yield Problem(str(field.alias), given[name], "must be left out with network", reason)
+            yield Problem(str(field.alias), given[name], "must be omitted with network", reason)
 
 
 def _manager_types(settings: Settings) -> Iterator[Problem]:
-    """Beside managerInstanceTypes, managerInstanceType is left out or is one of them."""
+    """With managerInstanceTypes, managerInstanceType must be omitted or appear in the list."""
     if settings.manager_instance_type not in (MANAGER_TYPE, *settings.manager_types):
         yield Problem(
             "managerInstanceType",
             settings.manager_instance_type,
-            "must be left out beside managerInstanceTypes",
-            "the list alone counts; add the type there",
+            "must be omitted with managerInstanceTypes",
+            "only the list is used; add the type there",
         )
 
 
 def _placement_group(settings: Settings) -> Iterator[Problem]:
-    """With managerPlacementGroup no zone has more than 6 managers."""
+    """With managerPlacementGroup, a zone can have at most 6 managers."""
     fullest = max(settings.layout or even_spread(settings.managers, len(settings.zones)))
     if settings.manager_placement_group and fullest >= RACKS_PER_ZONE:
         yield Problem(
             "managerPlacementGroup",
             True,
             f"must be false with {fullest} managers in one zone",
-            f"a spread placement group takes {RACKS_PER_ZONE} instances a zone, and a manager's successor "
-            "starts before it ends",
+            f"a spread placement group allows {RACKS_PER_ZONE} instances per zone, and replacing a manager "
+            "needs one extra",
         )
 
 
 def _disks(settings: Settings) -> Iterator[Problem]:
-    """IOPS and throughput of each disk fit its type, its size and one another."""
+    """Each disk's IOPS and throughput must be within the EBS limits for its type and size."""
     yield from disk_problems("disk", settings.disk_of(None))
     for position, pool in enumerate(settings.workers):
         if pool.disk:

@@ -1,7 +1,7 @@
-"""Judges a configuration against the stack as it stands, before anything is declared.
+"""Check a configuration against the deployed cluster before any resource is declared.
 
-What a cluster keeps for its life is refused in one line. A change of the managers' slots that exposes the
-cluster for a moment needs `acceptExposure`, and the lines say how to do without.
+Immutable settings cannot change. A manager change that temporarily puts the quorum at risk requires
+`acceptExposure`, and the error lists safe intermediate steps.
 """
 
 from __future__ import annotations
@@ -22,12 +22,12 @@ from quorate.settings.problems import Problem, SettingsRefused, is_configuration
 
 @dataclass(frozen=True)
 class LivingStack:
-    """A stack as it stands. An empty text is not known.
+    """The deployed state of a cluster. An empty string means unknown.
 
-    `slots`: the zone of each slot that has a manager. `silent`: those whose manager does not answer; None if
-    no leader has said so lately. `whole`: whether the plan, the stack's outputs and the leader agree on the
-    slots. `vpc`: the id of its VPC; `existing_subnets`: that of each zone's nodes if the VPC is not its own.
-    `protected_files`: the id of what `efs` has made, if the last `up` has protected that.
+    `slots` maps each occupied slot to its zone. `silent` lists the slots with an unreachable manager, and is
+    None without a recent report. `whole` is true if the plan, the outputs and the leader agree on the slots.
+    `existing_subnets` has the node subnets if the stack uses an existing VPC. `protected_files` is the file
+    system's ID if the previous update protected it.
     """
 
     cluster: str
@@ -46,17 +46,17 @@ class LivingStack:
 
 
 class ExposureRefused(UsageError):
-    """A change needs `acceptExposure`: the first line refuses it, the others are a way without."""
+    """A change requires `acceptExposure`. The lines after the first describe a safe alternative."""
 
 
 def check_names(living: LivingStack, cluster: str, region: str, namespace: str) -> None:
-    """Raises an error where the stack's cluster would get another name, or another region."""
+    """Raise an error if the cluster's name or region would change."""
     if living.cluster and living.cluster != cluster:
         problem = Problem(
             "cluster",
             cluster,
             f"must stay {living.cluster}",
-            "every resource would be replaced, the managers among them; run `pulumi config set "
+            "every resource would be replaced, including the managers; run `pulumi config set "
             f"{namespace}:cluster {living.cluster}`",
         )
         raise SettingsRefused(namespace, [problem])
@@ -64,24 +64,24 @@ def check_names(living: LivingStack, cluster: str, region: str, namespace: str) 
         raise Refused(
             f"aws:region = {region}",
             f"must stay {living.region}",
-            "the stack's cluster lives there, and nothing of it can move",
-            "Set it back, or lay out another stack",
+            "a cluster cannot move to another region",
+            "Revert the change or create a new stack",
         )
 
 
 def check_changes(settings: Settings, living: LivingStack, namespace: str) -> tuple[str, ...]:
-    """Returns what becomes of each manager, a line each; none if all stay.
+    """Return one line per manager that describes the change, or nothing if no manager changes.
 
-    Raises an error for what may not change in a living stack, or not now, or not without `acceptExposure`.
+    Raises an error if the change is not allowed, is currently unsafe, or requires `acceptExposure`.
     """
     if problems := list(_changed_vpc(settings, living)) or list(_changed_networks(settings, living)):
         raise SettingsRefused(namespace, problems)
-    # By the last `up`: Pulumi refuses too, but only when it has deleted the mount targets.
+    # Pulumi would also refuse, but only after deleting the mount targets.
     if living.protected_files and not settings.efs:
         reason = (
-            f"{living.protected_files} would be deleted with all its files; if that is meant, set protect"
+            f"{living.protected_files} would be deleted with all its files; to proceed, first set protect"
         )
-        reason += " to false by an `up` of its own first"
+        reason += "to false in a separate `pulumi up`"
         raise SettingsRefused(namespace, [Problem("efs", False, "must stay true with protect", reason)])
     planned = {slot.name: ZoneId(slot.zone) for slot in slots(settings.zones, settings.spread)}
     leaving = {name: zone for name, zone in living.slots.items() if name not in planned}
@@ -102,31 +102,34 @@ def check_changes(settings: Settings, living: LivingStack, namespace: str) -> tu
     if not (leaving or coming) or not living.slots:
         return ()
     return (
-        *(f"{name} comes" for name in sorted(coming)),
-        *(f"{name} goes, once a new manager has taken its place" for name in sorted(leaving)),
-        *(f"{name} stays" for name in sorted(planned.keys() - coming.keys())),
+        *(f"{name} will be added" for name in sorted(coming)),
+        *(f"{name} will be removed after any replacement has joined" for name in sorted(leaving)),
+        *(f"{name} is unchanged" for name in sorted(planned.keys() - coming.keys())),
     )
 
 
 def _changed_vpc(settings: Settings, living: LivingStack) -> Iterator[Problem]:
-    """Yields a problem where nodes would have to move to another VPC, or to another subnet in their zone."""
-    network, step = settings.network, "set it back, or lay out another stack"
+    """Yield a problem if nodes would have to move to another VPC or subnet."""
+    network, step = settings.network, "revert the change or create a new stack"
     if network is None:
         if living.existing_subnets:
-            reason = f"the cluster lives in that VPC, and no node can move to one of the stack's own; {step}"
-            yield Problem("network", "(not set)", f"must stay with vpcId {living.vpc}", reason)
+            reason = f"nodes cannot move to a new VPC; {step}"
+            yield Problem("network", "(not set)", f"must keep vpcId {living.vpc}", reason)
     elif living.vpc and not living.existing_subnets:
-        reason = f"the cluster lives in the stack's own VPC {living.vpc}, which would be deleted; {step}"
-        yield Problem("network.vpcId", network.vpc_id, "must be left out, with all of network", reason)
+        reason = f"the cluster runs in the stack's own VPC {living.vpc}, which would be deleted; {step}"
+        yield Problem(
+            "network.vpcId", network.vpc_id, "must be omitted, along with the rest of network", reason
+        )
     elif living.vpc and living.vpc != network.vpc_id:
-        reason = f"the cluster lives in it, and no node can move; {step}"
+        reason = f"nodes cannot move to another VPC; {step}"
         yield Problem("network.vpcId", network.vpc_id, f"must stay {living.vpc}", reason)
     else:
         for zone in settings.zones:
             given = network.subnets[zone].private
             if (present := living.existing_subnets.get(zone, given)) != given:
                 reason = (
-                    "every node of the zone would be replaced at once; set it back, or move to another zone"
+                    "every node in the zone would have to be replaced; revert the change or move to "
+                    "another zone"
                 )
                 yield Problem(f"network.subnets.{zone}.private", given, f"must stay {present}", reason)
 
@@ -134,53 +137,61 @@ def _changed_vpc(settings: Settings, living: LivingStack) -> Iterator[Problem]:
 def _changed_networks(settings: Settings, living: LivingStack) -> Iterator[Problem]:
     own_cidr = living.vpc_cidr if settings.network is None else ""
     for key, given, present, what in (
-        ("vpcCidr", settings.vpc_cidr, own_cidr, "a VPC keeps its network"),
-        ("overlayCidr", settings.overlay_cidr, living.overlay_cidr, "Swarm takes it at init alone"),
+        ("vpcCidr", settings.vpc_cidr, own_cidr, "a VPC's primary CIDR block cannot be changed"),
+        (
+            "overlayCidr",
+            settings.overlay_cidr,
+            living.overlay_cidr,
+            "the address pool is fixed when the swarm is initialized",
+        ),
     ):
         if present and str(given) != present:
-            reason = f"{what}, and the cluster lives in it; set it back, or lay out another stack"
+            reason = f"{what}; revert the change or create a new stack"
             yield Problem(key, str(given), f"must stay {present}", reason)
 
 
 def _silent_managers(living: LivingStack, leaving: Mapping[str, ZoneId]) -> Iterator[Problem]:
-    """Yields a problem where managers are to go, and those that answer and stay are no quorum."""
+    """Yield a problem if removing managers would leave too few reachable ones for a quorum."""
     staying = living.slots.keys() - leaving.keys() - (living.silent or frozenset())
     needed = quorum(len(living.slots)) if living.slots else 0
     if living.silent and leaving and len(staying) < needed:
         yield Problem(
             "managers",
             f"{len(living.slots)} now",
-            "must all answer before some of them go",
-            f"{', '.join(sorted(living.silent))} does not, and of those that stay {len(staying)} do, where "
-            f"{needed} are the quorum; wait until `scripts/cluster status` shows all of them",
+            "must all be reachable before any is removed",
+            f"with {', '.join(sorted(living.silent))} unreachable, {len(staying)} would remain and the "
+            f"quorum is {needed}; wait until `quorate cluster status` shows all managers as reachable",
         )
 
 
 def _exposure(
     settings: Settings, living: LivingStack, planned: Mapping[str, ZoneId], leaving: Mapping[str, ZoneId]
 ) -> str:
-    """Returns in words what the change risks; empty if nothing."""
+    """Describe the risk of the change, or return an empty string if it is safe."""
     if not living.slots or living.slots.keys() == planned.keys():
         return ""
     zones = sorted({*living.slots.values(), *planned.values()})
     before, after = _spread(living.slots, zones), _spread(planned, zones)
     goal, change = settings.survive, f"{_text(before)} becomes {_text(after)} over {', '.join(zones)}"
     if layout := exposed_layout(before, after, goal):
-        return f"{change}, and on the way {_text(layout)} does not survive the loss of {LOSSES[goal]}"
+        return (
+            f"{change}, and the intermediate layout {_text(layout)} does not survive the loss of "
+            f"{LOSSES[goal]}"
+        )
     if replaces_quorum(before, after):
         return (
-            f"{change}, and those that stay are no quorum: if the new ones do not come within two days, AWS "
-            f"ends the old ones all the same"
+            f"{change}, and the remaining managers are not a quorum: if the new ones do not join within two "
+            "days, AWS terminates the old ones anyway"
         )
     if leaving and living.silent is None:
-        return f"{change}, and no leader has said lately whether all managers answer"
+        return f"{change}, and there is no recent report on manager health"
     return ""
 
 
 def _steps(
     settings: Settings, living: LivingStack, planned: Mapping[str, ZoneId], namespace: str
 ) -> Iterator[str]:
-    """Yields the lines that lead there without exposure, one manager after the other, if there is a way."""
+    """Yield instructions for making the change safely, one manager at a time."""
     zones = [*settings.zones, *sorted(set(living.slots.values()) - set(settings.zones))]
     before, after = _spread(living.slots, zones), _spread(planned, zones)
     most = min(max(sum(before), sum(after)) + 1, MOST_MANAGERS)
@@ -190,13 +201,16 @@ def _steps(
         move = None
     if move is None or move.unsafe_steps or len(zones) > MOST_ZONES:
         words = f"{_listed(before)} {_listed(after)} --survive {settings.survive} --spare-zone"
-        yield f"No way in these zones does without. One by a zone more: quorum-layout move {words}"
+        yield (
+            "No safe sequence exists in these zones. To plan one with an extra zone: quorum-layout move "
+            f"{words}"
+        )
         return
-    yield "Without it, one `pulumi up` for each of these values, and the next once all managers are there:"
+    yield "To avoid the risk, run `pulumi up` with each layout in turn, waiting for all managers to join:"
     yield f"  {qualified_key(namespace, 'zones')} = [{', '.join(zones)}]"
     for layout in dict.fromkeys(move.config_layouts()):
         yield f"  {qualified_key(namespace, 'layout')} = [{', '.join(map(str, layout))}]"
-    yield "and then the configuration as it is now."
+    yield "Then apply the current configuration."
 
 
 def _spread(places: Mapping[str, ZoneId], zones: Sequence[str]) -> Spread:

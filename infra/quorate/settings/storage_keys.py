@@ -1,4 +1,4 @@
-"""The key of storage that tasks share across zones."""
+"""The key for shared storage across zones."""
 
 from __future__ import annotations
 
@@ -11,9 +11,9 @@ from quorate.settings.key_types import Bound
 EfsSetting = Annotated[
     bool,
     Field(
-        description="Whether the cluster has an encrypted Elastic File System, with a mount target in each "
-        "zone, for volumes that follow their tasks. Set back to false, `up` deletes it with all its files; "
-        "protect refuses that."
+        description="Creates an encrypted EFS file system with a mount target in each zone, for "
+        "volumes that any node can mount. Disabling it deletes the file system and all its files, "
+        "which protect prevents."
     ),
-    Bound("must be true or false", "there is one such file system for all nodes, or none"),
+    Bound("must be true or false", "all nodes share one file system"),
 ]

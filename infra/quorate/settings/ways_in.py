@@ -1,4 +1,4 @@
-"""The load balancers that the listeners of `ingress` need, their sources and their health checks."""
+"""Derive load balancers, source networks and health checks from the listeners."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ EVERY_ADDRESS = IPv4Network("0.0.0.0/0")
 
 
 class Scheme(StrEnum):
-    """The side that a load balancer is open to, in AWS's words."""
+    """A load balancer scheme."""
 
     INTERNET_FACING = "internet-facing"
     INTERNAL = "internal"
@@ -25,42 +25,42 @@ class Scheme(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class HealthQuestion:
-    """The TCP port that a load balancer checks, and the path of its GET; empty where it only connects."""
+    """A health check's port and HTTP path. The path is empty for a TCP check."""
 
     port: int
     path: str
 
 
 def scheme_of(listener: ListenerKeys) -> Scheme:
-    """Returns the load balancer that a listener stands on.
+    """Return the scheme of a listener's load balancer.
 
-    The name of an internet-facing one resolves to public addresses, which clients in the VPC reach from the
-    address of their NAT gateway. So a listener for private addresses needs a load balancer of its own.
+    Clients in the VPC reach an internet-facing load balancer from their NAT gateway's public address. A
+    listener for private addresses therefore needs an internal one.
     """
     return scheme_for(source_networks(listener, ()))
 
 
 def scheme_for(sources: Iterable[IPv4Network]) -> Scheme:
-    """Returns the load balancer for the clients of these networks. A VPC's own are always private."""
+    """Return the scheme for these client networks. The VPC's own networks are always private."""
     private = all(any(network.subnet_of(one) for one in PRIVATE_RANGES) for network in sources)
     return Scheme.INTERNAL if private else Scheme.INTERNET_FACING
 
 
 def schemes(settings: Settings) -> tuple[Scheme, ...]:
-    """Returns the load balancers that the stack has, the internet-facing one first."""
+    """Return the schemes that the stack needs, internet-facing first."""
     needed = set(map(scheme_of, settings.ingress))
     return tuple(scheme for scheme in Scheme if scheme in needed)
 
 
 def source_networks(listener: ListenerKeys, vpc: Sequence[IPv4Network]) -> tuple[IPv4Network, ...]:
-    """Returns the networks that may connect, each once; `vpc` are the blocks of the VPC."""
+    """Return the unique networks that can connect. `vpc` lists the VPC's CIDR blocks."""
     named = {FROM_INTERNET: (EVERY_ADDRESS,), FROM_VPC: vpc}
     found = (named[source] if source in named else (IPv4Network(source),) for source in listener.sources)
     return tuple(dict.fromkeys(network for networks in found for network in networks))
 
 
 def health_question(listener: ListenerKeys) -> HealthQuestion:
-    """Returns the listener's own health check, or else that of the health service."""
+    """Return the listener's custom health check, or the default check of the health service."""
     if listener.health is not None:
         return HealthQuestion(listener.health.port or listener.target_port, listener.health.path)
     with_header = listener.client_address is ClientAddress.PROXY_PROTOCOL
@@ -68,10 +68,10 @@ def health_question(listener: ListenerKeys) -> HealthQuestion:
 
 
 def target_pools(settings: Settings, listener: ListenerKeys) -> tuple[str, ...]:
-    """Returns the names of the pools whose workers are a listener's targets, in the order of `workers`."""
+    """Return the names of the pools whose workers are a listener's targets, in the order of `workers`."""
     return tuple(pool.name for pool in settings.workers if not listener.pools or pool.name in listener.pools)
 
 
 def target_group_key(listener: ListenerKeys) -> str:
-    """Returns all that a target group cannot change: a listener with another key gets another one."""
+    """Return a target group's immutable properties. A different key requires a new target group."""
     return f"{listener.name} {scheme_of(listener)} {listener.transport} {listener.target_port}"

@@ -1,4 +1,4 @@
-"""The endpoints that a cluster needs, and the rules between the keys about what leaves its nodes."""
+"""Required VPC endpoints, and validation rules for outbound traffic."""
 
 from __future__ import annotations
 
@@ -10,16 +10,16 @@ from quorate.settings.keys import Egress, Settings
 from quorate.settings.problems import Problem
 
 AGENT_SERVICES = ("autoscaling", "ec2", "ssm")
-"""Services that the agent calls, beside DynamoDB, which has a gateway. Parameter Store calls KMS itself."""
+"""Interface endpoints for the agent. DynamoDB uses a gateway, and Parameter Store calls KMS itself."""
 ECR_SERVICES = ("ecr.api", "ecr.dkr")
 GATEWAY_SERVICES = ("s3", "dynamodb")
 IN_ARNS = {"ecr.api": "ecr", "ecr.dkr": "ecr", "monitoring": "cloudwatch", "sts": "iam"}
-"""The service in the ARNs of what an endpoint leads to, where the endpoint has another name."""
+"""The service name used in ARNs, for endpoints whose name differs from it."""
 HTTPS_TO_ANYWHERE = ("tcp", (443, 443), "0.0.0.0/0")
 
 
 def interface_services(settings: Settings) -> tuple[str, ...]:
-    """Returns the services that get an interface endpoint, as endpoints name them; none behind NAT."""
+    """Return the services that need an interface endpoint. There are none with a NAT gateway."""
     if settings.egress is not Egress.ENDPOINTS:
         return ()
     awslogs = settings.engine.log_driver == "awslogs"
@@ -36,12 +36,12 @@ def interface_services(settings: Settings) -> tuple[str, ...]:
 
 
 def leads_to(service: str, arn: str) -> bool:
-    """Says whether a resource is asked for through the endpoint of this service."""
+    """Return whether a resource is accessed through this service's endpoint."""
     return arn.split(":")[2] == IN_ARNS.get(service, service)
 
 
 def endpoint_problems(settings: Settings) -> Iterator[Problem]:
-    """endpoints and endpointResources go with egress: endpoints alone; an endpoint leads to each resource."""
+    """endpoints and endpointResources require egress: endpoints. Each resource needs a matching endpoint."""
     if settings.egress is Egress.ENDPOINTS:
         services = (*GATEWAY_SERVICES, *interface_services(settings))
         for position, arn in enumerate(settings.endpoint_resources):
@@ -50,7 +50,7 @@ def endpoint_problems(settings: Settings) -> Iterator[Problem]:
                     f"endpointResources[{position}]",
                     arn,
                     f"must be a resource of {', '.join(services)}",
-                    "no endpoint leads to it; add its service to endpoints, or take it out",
+                    "its service has no endpoint; add the service to endpoints or remove the resource",
                 )
         return
     for key, values in (
@@ -62,13 +62,13 @@ def endpoint_problems(settings: Settings) -> Iterator[Problem]:
                 key,
                 list(map(str, values)),
                 f"must be [] with egress: {settings.egress}",
-                "nodes behind a NAT gateway reach all of AWS; take it out, or set egress: endpoints",
+                "nodes already reach AWS through a NAT gateway; remove the key or set egress: endpoints",
             )
 
 
 def outbound_problems(settings: Settings) -> Iterator[Problem]:
-    """No range of egressRules ends before it begins, and no rule is there twice."""
-    there = {} if settings.egress is Egress.ENDPOINTS else {HTTPS_TO_ANYWHERE: "every node behind NAT"}
+    """egressRules must be unique, and lastPort cannot be lower than port."""
+    there = {} if settings.egress is Egress.ENDPOINTS else {HTTPS_TO_ANYWHERE: "the default HTTPS rule"}
     for position, rule in enumerate(settings.egress_rules):
         key, (first, last) = f"egressRules[{position}]", rule.ports
         if last < first:
@@ -84,24 +84,24 @@ def outbound_problems(settings: Settings) -> Iterator[Problem]:
                 key,
                 f"{rule.protocol} {first} to {rule.to}",
                 "must differ from every other rule",
-                f"{owner} has it already, and EC2 takes no rule twice; take it out",
+                f"it duplicates {owner}, which EC2 rejects; remove it",
             )
 
 
 def flow_log_problems(settings: Settings) -> Iterator[Problem]:
-    """flowLogsBucket is set with flowLogs: s3, and only then."""
+    """flowLogsBucket is required with flowLogs: s3, and not allowed otherwise."""
     to_bucket = settings.flow_logs is FlowLogTarget.S3
     if to_bucket and not settings.flow_logs_bucket:
         yield Problem(
             "flowLogsBucket",
             "(not set)",
             "must name a bucket with flowLogs: s3",
-            "the logs outlive the cluster in a bucket of yours; create one, or set flowLogs: cloudwatch",
+            "Quorate does not create the bucket; create one or set flowLogs: cloudwatch",
         )
     if settings.flow_logs_bucket and not to_bucket:
         yield Problem(
             "flowLogsBucket",
             settings.flow_logs_bucket,
-            f"must be left out with flowLogs: {settings.flow_logs}",
-            "nothing would be written there; take it out, or set flowLogs: s3",
+            f"must be omitted with flowLogs: {settings.flow_logs}",
+            "the bucket would not be used; remove the key or set flowLogs: s3",
         )

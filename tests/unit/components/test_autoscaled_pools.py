@@ -70,7 +70,7 @@ def test_managers_may_size_every_pool_and_no_slot(deploy: Any) -> None:
 
 def test_a_type_that_ec2_does_not_know_is_refused_before_anything_is_declared(refusal: Any) -> None:
     words, stack = refusal(workers=[{**SCALED, "instanceTypes": ["x9.large"], "prices": {"x9.large": 1}}])
-    assert "workers[0].instanceTypes[0] = x9.large: must be a type that EC2 describes" in words
+    assert "workers[0].instanceTypes[0] = x9.large: must be an instance type available" in words
     assert not stack.custom
 
 

@@ -184,7 +184,7 @@ def test_a_constrained_zone_and_a_certificate_of_another_region_are_found_before
     far = WEB | {"protocol": "tls", "certificate": CERTIFICATE.replace("us-east-1", "eu-west-1")}
     said, recorded = refusal(ingress=[far], zones=["use1-az1", "use1-az2", "use1-az3"])
     zone, certificate = said.splitlines()
-    assert zone.startswith("quorate:zones[2] = use1-az3: must take a load balancer with ingress; ")
+    assert zone.startswith("quorate:zones[2] = use1-az3: must support load balancers when ingress is set; ")
     assert "must be a certificate of account 123456789012 in us-east-1" in certificate
     assert recorded.resources == []
 

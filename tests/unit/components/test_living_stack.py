@@ -74,7 +74,7 @@ def test_a_renamed_stack_keeps_its_cluster_by_the_configuration(deploy: Any) -> 
 def test_a_lost_plan_is_taken_from_the_outputs(refusal: Any, living: Any, answers: Any) -> None:
     lost = answers(outputs=living._outputs)
     said, _ = refusal(answers=lost, zones=["use1-az1", "use1-az2", "use1-az3"])
-    assert "no leader has said lately" in said
+    assert "no recent report" in said
 
 
 def test_a_table_that_does_not_answer_ends_the_program(refusal: Any, living: Any) -> None:

@@ -12,12 +12,12 @@ CASES: list[tuple[dict[str, Any], str, str]] = [
     ({"instanceTypes": ["t3.small", "r7i.large"]}, "autoscale = true", "`prices: {r7i.large: PRICE}`"),
     ({"prices": {"t3.small": 0}}, "prices", "prices above 0"),
     ({"prices": {"t3.small": True}}, "prices", "prices above 0"),
-    ({"prices": {"t3.large": 0.08}}, "prices = ", "the pool has no t3.large"),
+    ({"prices": {"t3.large": 0.08}}, "prices = ", "the pool does not use t3.large"),
     ({"autoscale": "sometimes"}, "autoscale = sometimes", "true or false"),
     ({"unneededSeconds": 0}, "unneededSeconds = 0", "1 to 86400"),
-    ({"zoneHeadroom": True, "zones": ["use1-az1"]}, "zoneHeadroom = true", "give it further zones"),
-    ({"autoscale": False, "headroom": True}, "headroom = true", "without autoscale: true"),
-    ({"autoscale": False, "unneededSeconds": 60}, "unneededSeconds = 60", "without autoscale: true"),
+    ({"zoneHeadroom": True, "zones": ["use1-az1"]}, "zoneHeadroom = true", "add more zones"),
+    ({"autoscale": False, "headroom": True}, "headroom = true", "requires autoscale: true"),
+    ({"autoscale": False, "unneededSeconds": 60}, "unneededSeconds = 60", "requires autoscale: true"),
 ]
 
 

@@ -20,12 +20,12 @@ BROKEN = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"
         ({"registry": MIRROR}, f"registry = {MIRROR}", "an object {mirror, ca}"),
         ({"registry": {"mirror": "hub.example.com"}}, "registry.mirror = hub.example.com", "https://host"),
         ({"registry": {"mirror": f"{MIRROR}/hub"}}, f"registry.mirror = {MIRROR}/hub", "no path"),
-        ({"registry": {"mirror": MIRROR, "ca": "ca.pem"}}, "registry.ca =", "certificates in PEM"),
-        ({"registry": {"mirror": MIRROR, "ca": BROKEN}}, "registry.ca =", "certificates in PEM"),
-        ({"engine": {"logdriver": "local"}}, "engine.logdriver = local", "the nearest is logDriver"),
+        ({"registry": {"mirror": MIRROR, "ca": "ca.pem"}}, "registry.ca =", "PEM certificates"),
+        ({"registry": {"mirror": MIRROR, "ca": BROKEN}}, "registry.ca =", "PEM certificates"),
+        ({"engine": {"logdriver": "local"}}, "engine.logdriver = local", "did you mean logDriver"),
         ({"engine": {"logDriver": "splunk"}}, "engine.logDriver = splunk", "one of json-file, local"),
-        ({"engine": {"logOptions": {"max-file": 3}}}, "engine.logOptions.max-file = 3", "in quotes"),
-        ({"engine": {"logOptions": {"maxsize": "1m"}}}, "engine.logOptions.maxsize", "nearest is max-size"),
+        ({"engine": {"logOptions": {"max-file": 3}}}, "engine.logOptions.max-file = 3", "quote numbers"),
+        ({"engine": {"logOptions": {"maxsize": "1m"}}}, "engine.logOptions.maxsize", "did you mean max-size"),
         ({"engine": {"logOptions": {"tag": "x" * 3000}}}, "engine.logOptions =", "at most 2048"),
         ({"engine": {"logDriver": "awslogs"}}, "engine.logOptions = []", "must have awslogs-group"),
         ({"engine": {"proxy": f"{PROXY}\nA=b"}}, "engine.proxy =", "http://host"),
@@ -60,4 +60,4 @@ def test_an_authority_goes_with_a_mirror_that_shows_a_certificate(
     assert settings(registry={"mirror": MIRROR, "ca": authority * 2}).registry.ca == authority * 2
     for mirror in ("http://hub.example.com", ""):
         (line,) = lines(registry={"mirror": mirror, "ca": authority})
-        assert "must go with a mirror at https://" in line
+        assert "requires an https:// mirror" in line

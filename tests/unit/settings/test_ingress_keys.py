@@ -51,20 +51,20 @@ def test_a_listener_is_internal_only_if_all_its_clients_are_private(
         ),
         (
             {"port": 2377, "from": "vpc"},
-            "port = 2377: must be a port that is free for services; Swarm uses it",
+            "port = 2377: must not be a reserved port; Swarm uses it",
         ),
-        ({"port": 7946, "target": 80}, "port = 7946: must be a port that is free"),
-        ({"target": 4789, "protocol": "udp"}, "target = 4789: must be a port that is free"),
-        ({"target": 8404}, "target = 8404: must be a port that is free for services; the health service"),
-        ({"target": 9377}, "target = 9377: must be a port that is free for services; every node's sampler"),
-        ({"health": {"port": 7946}}, "health.port = 7946: must be a port that is free"),
+        ({"port": 7946, "target": 80}, "port = 7946: must not be a reserved port"),
+        ({"target": 4789, "protocol": "udp"}, "target = 4789: must not be a reserved port"),
+        ({"target": 8404}, "target = 8404: must not be a reserved port; the health service"),
+        ({"target": 9377}, "target = 9377: must not be a reserved port; the metrics sampler"),
+        ({"health": {"port": 7946}}, "health.port = 7946: must not be a reserved port"),
         ({"port": 2375}, 'from = ["internet"]: must not be the whole internet on port 2375'),
         ({"target": 2376, "from": "0.0.0.0/0"}, 'from = ["0.0.0.0/0"]: must not be the whole internet'),
         (
             {"port": 2376, "from": ["0.0.0.0/1", "128.0.0.0/1"]},
             'from = ["0.0.0.0/1", "128.0.0.0/1"]: must not',
         ),
-        ({"pools": ["general", "front"]}, "pools[1] = front: must be one of workers, which has general"),
+        ({"pools": ["general", "front"]}, "pools[1] = front: must be a pool in workers (general)"),
         ({"protocol": "tls"}, "certificate = (not set): must be set with protocol: tls"),
         ({"certificate": CERTIFICATE}, "certificate = arn:aws:acm:"),
         ({"protocol": "tls", "certificate": "shop.example"}, "certificate = shop.example: must be the ARN"),
@@ -74,14 +74,14 @@ def test_a_listener_is_internal_only_if_all_its_clients_are_private(
             "health.port = (not set): must be set with protocol: udp",
         ),
         ({"health": {}}, "health = {}: must have a path or a port"),
-        ({"health": {"path": "up"}}, "health.path = up: must begin with /"),
-        ({"health": {"pth": "/"}}, "health.pth = /: there is no such key, the nearest is path"),
+        ({"health": {"path": "up"}}, "health.path = up: must start with /"),
+        ({"health": {"pth": "/"}}, "health.pth = /: unknown key (did you mean path"),
         ({"from": "10.0.0.7/24"}, "from[0] = 10.0.0.7/24: must be internet, vpc, an IPv4 network"),
         ({"from": "::/0"}, "from[0] = ::/0: must be internet, vpc"),
         ({"from": []}, "from = []: must be internet, vpc"),
         ({"from": 5}, "from = 5: must be internet, vpc"),
-        ({"port": 0}, "port = 0: must be a whole number from 1 to 65535"),
-        ({"target": True}, "target = true: must be a whole number"),
+        ({"port": 0}, "port = 0: must be an integer from 1 to 65535"),
+        ({"target": True}, "target = true: must be an integer"),
         ({"name": "Web"}, "name = Web: must be 1 to 32"),
     ],
 )
@@ -93,11 +93,11 @@ def test_a_bad_listener_is_refused_in_one_line(lines: Any, keys: dict[str, Any],
 @pytest.mark.parametrize(
     ("second", "beginning"),
     [
-        ({"name": "dns", "port": 80, "protocol": "udp"}, "port = 80: must be the port of one listener alone"),
-        ({"name": "web", "port": 81}, "name = web: must be the name of one listener alone"),
+        ({"name": "dns", "port": 80, "protocol": "udp"}, "port = 80: must be unique"),
+        ({"name": "web", "port": 81}, "name = web: must be unique"),
         (
             {"name": "behind", "port": 81, "target": 80, "clientAddress": "proxy-protocol"},
-            "clientAddress = proxy-protocol: must not be proxy-protocol, like that of ingress[0]",
+            "clientAddress = proxy-protocol: must not be proxy-protocol, to match ingress[0]",
         ),
     ],
 )
@@ -112,7 +112,7 @@ def test_the_port_of_the_engine_may_be_opened_to_some(settings: Any) -> None:
 
 def test_a_listener_needs_nodes_that_run_tasks(lines: Any, settings: Any) -> None:
     (line,) = lines(ingress=[WEB], workers=[])
-    assert "must have nodes to lead to" in line
+    assert "must have target nodes" in line
     assert settings(ingress=[WEB], workers=[], managersSchedulable="true").ingress
 
 
@@ -123,7 +123,7 @@ def test_more_sources_than_a_security_group_has_rules_are_refused(lines: Any) ->
 
 def test_a_delay_that_aws_does_not_take_is_refused(lines: Any) -> None:
     (line,) = lines(deregistrationDelay=3601)
-    assert "must be a whole number from 0 to 3600" in line
+    assert "must be an integer from 0 to 3600" in line
 
 
 def test_in_a_vpc_that_exists_only_public_listeners_need_public_subnets(lines: Any, settings: Any) -> None:
@@ -162,9 +162,7 @@ def test_the_end_of_a_dns_name_is_said_before_and_refused_while_it_is_protected(
         check_ingress_changes(changed, living(protected=True), "quorate")
 
     assert cause in warning and "old.example" in warning
-    assert str(refusal.value).startswith(f"quorate:{key} = ") and "quorate:protect false" in str(
-        refusal.value
-    )
+    assert str(refusal.value).startswith(f"quorate:{key} = ") and "protect to false" in str(refusal.value)
 
 
 @pytest.mark.parametrize("keys", [{}, {"network": network(**PUBLIC)}])
@@ -176,10 +174,10 @@ def test_a_zone_more_keeps_the_load_balancer(settings: Any, keys: dict[str, Any]
 @pytest.mark.parametrize(
     ("keys", "words"),
     [
-        ({"target": 81}, "gets another target group"),
-        ({"name": "shop"}, "gets another target group"),
-        ({"protocol": "udp"}, "gets another target group"),
-        ({"protocol": "tls", "certificate": CERTIFICATE}, "is made anew"),
+        ({"target": 81}, "gets a new target group"),
+        ({"name": "shop"}, "gets a new target group"),
+        ({"protocol": "udp"}, "gets a new target group"),
+        ({"protocol": "tls", "certificate": CERTIFICATE}, "is recreated"),
         ({"from": "vpc"}, "moves to the internal load balancer"),
         ({"from": "203.0.113.0/24", "health": {"path": "/up"}, "pools": ["general"]}, ""),
     ],

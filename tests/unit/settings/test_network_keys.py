@@ -18,7 +18,7 @@ def network(**zones: Any) -> dict[str, Any]:
 
 REFUSED = {
     "no object": ({"network": "vpc-12345678"}, "network = vpc-12345678: must be an object {vpcId, subnets}"),
-    "no VPC": ({"network": {"subnets": SUBNETS}}, "network.vpcId = (not set): must be a VPC's id"),
+    "no VPC": ({"network": {"subnets": SUBNETS}}, "network.vpcId = (not set): must be a VPC ID"),
     "a VPC's name": (
         {"network": {"vpcId": "main", "subnets": SUBNETS}},
         "network.vpcId = main: must be a VPC",
@@ -33,20 +33,20 @@ REFUSED = {
     ),
     "a misspelt key": (
         network(use1_az1={**SUBNETS["use1-az1"], "pubic": "a"}),
-        "network.subnets.use1-az1.pubic = a: there is no such key, the nearest is public",
+        "network.subnets.use1-az1.pubic = a: unknown key (did you mean public",
     ),
     "a zone without subnets": (
         network(use1_az4=None),
-        'network.subnets = ["use1-az1", "use1-az2"]: must name the subnets of use1-az4',
+        'network.subnets = ["use1-az1", "use1-az2"]: must include subnets for use1-az4',
     ),
     "a block beside it": (
         {**network(), "vpcCidr": "10.30.0.0/16"},
-        "vpcCidr = 10.30.0.0/16: must be left out",
+        "vpcCidr = 10.30.0.0/16: must be omitted",
     ),
-    "flow logs of it": ({**network(), "flowLogs": "cloudwatch"}, "flowLogs = cloudwatch: must be left out"),
+    "flow logs of it": ({**network(), "flowLogs": "cloudwatch"}, "flowLogs = cloudwatch: must be omitted"),
     "its endpoints' policies": (
         {**network(), "egress": "endpoints", "endpointResources": ["arn:aws:s3:::theirs/*"]},
-        'endpointResources = ["arn:aws:s3:::theirs/*"]: must be left out',
+        'endpointResources = ["arn:aws:s3:::theirs/*"]: must be omitted',
     ),
     "preflight switched off": ({"preflight": "off"}, "preflight = off: must be one of refuse, warn"),
 }

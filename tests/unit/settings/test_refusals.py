@@ -17,66 +17,66 @@ def pool(**changes: Any) -> dict[str, Any]:
 CASES: dict[str, tuple[dict[str, Any], str, str]] = {
     "an even count": ({"managers": 4}, "managers = 4", "odd: 1, 3, 5 or 7"),
     "no managers": ({"managers": 0}, "managers = 0", "odd: 1, 3, 5 or 7"),
-    "more managers than Swarm advises": ({"managers": 9}, "managers = 9", "Swarm advises at most 7"),
+    "more managers than Docker recommends": ({"managers": 9}, "managers = 9", "Docker recommends at most 7"),
     "managers below zero": ({"managers": -3}, "managers = -3", "odd"),
     "a count in words": ({"managers": "five"}, "managers = five", "odd"),
     "half a manager": ({"managers": 2.5}, "managers = 2.5", "odd"),
-    "managers that are true": ({"workers": [{**POOL, "min": True}]}, "workers[0].min = true", "whole number"),
+    "managers that are true": ({"workers": [{**POOL, "min": True}]}, "workers[0].min = true", "integer"),
     "an unknown goal": ({"survive": "zones"}, "survive = zones", "none, node, zone, zone+node, 2-zones"),
-    "zones left out": ({"zones": None}, "zones = (not set)", "zone ids"),
+    "zones left out": ({"zones": None}, "zones = (not set)", "zone IDs"),
     "no zones": ({"zones": []}, "zones = []", "1 to 7"),
     "zones without brackets": ({"zones": "use1-az1,use1-az2"}, "zones = use1-az1,use1-az2", "list"),
-    "a zone's name": ({"zones": ["us-east-1a"]}, "zones[0] = us-east-1a", "its id does not"),
-    "a local zone": ({"zones": ["usw2-lax1-az1"]}, "zones[0] =", "zone ids"),
-    "a zone twice": ({"zones": ["use1-az1", "use1-az1", "use1-az2"]}, "zones =", "different zone ids"),
-    "a zone that is a number": ({"zones": [1, "use1-az1", "use1-az2"]}, "zones[0] = 1", "zone ids"),
+    "a zone's name": ({"zones": ["us-east-1a"]}, "zones[0] = us-east-1a", "differ between accounts"),
+    "a local zone": ({"zones": ["usw2-lax1-az1"]}, "zones[0] =", "zone IDs"),
+    "a zone twice": ({"zones": ["use1-az1", "use1-az1", "use1-az2"]}, "zones =", "unique zone IDs"),
+    "a zone that is a number": ({"zones": [1, "use1-az1", "use1-az2"]}, "zones[0] = 1", "zone IDs"),
     "a layout below zero": ({"layout": [3, -1, 3]}, "layout[1] = -1", "managers per zone"),
-    "a layout of too many": ({"layout": [3, 3, 3]}, "layout = [3, 3, 3]", "1 to 7 in all"),
-    "a layout of nobody": ({"layout": [0, 0, 0]}, "layout = [0, 0, 0]", "1 to 7 in all"),
+    "a layout of too many": ({"layout": [3, 3, 3]}, "layout = [3, 3, 3]", "1 to 7 in total"),
+    "a layout of nobody": ({"layout": [0, 0, 0]}, "layout = [0, 0, 0]", "1 to 7 in total"),
     "a layout for two zones": ({"layout": [1, 2]}, "layout = [1, 2]", "3 numbers"),
     "a layout that breaks the goal": ({"layout": [3, 1, 1]}, "layout = [3, 1, 1]", "must meet survive: zone"),
     "an even layout that breaks it": ({"layout": [2, 1, 1]}, "layout = [2, 1, 1]", "2 of 4 managers"),
     "two zones": ({"zones": ["use1-az1", "use1-az2"]}, "survive = zone", "5 managers over 2 zones"),
     "two zones lost of three": ({"survive": "2-zones"}, "survive = 2-zones", "5 managers over 3 zones"),
-    "a zone and a node": ({"survive": "zone+node"}, "survive = zone+node", "would do:"),
+    "a zone and a node": ({"survive": "zone+node"}, "survive = zone+node", "alternatives:"),
     "one manager for a node goal": ({"managers": 1, "survive": "node"}, "survive = node", "0 of 1 managers"),
     "access by ssh": ({"access": "ssh"}, "access = ssh", "session-manager, none"),
-    "a session log by its name": ({"sessionLog": "/ssm/sessions"}, "sessionLog = /ssm", "ARN of a log group"),
-    "a session log of all": ({"sessionLog": "arn:aws:s3:::*"}, "sessionLog = arn", "ARN of a log group"),
-    "a session key by its alias": ({"sessionKey": "alias/ssm"}, "sessionKey = alias/ssm", "by an alias"),
+    "a session log by its name": ({"sessionLog": "/ssm/sessions"}, "sessionLog = /ssm", "log group ARN"),
+    "a session log of all": ({"sessionLog": "arn:aws:s3:::*"}, "sessionLog = arn", "log group ARN"),
+    "a session key by its alias": ({"sessionKey": "alias/ssm"}, "sessionKey = alias/ssm", "an alias"),
     "a session log without sessions": (
         {"access": "none", "sessionLog": "arn:aws:s3:::logs"},
         "sessionLog = arn:aws:s3:::logs",
-        "left out with access: none",
+        "omitted with access: none",
     ),
-    "a cluster's name with a dot": ({"cluster": "prod.eu"}, "cluster = prod.eu", "a letter first"),
+    "a cluster's name with a dot": ({"cluster": "prod.eu"}, "cluster = prod.eu", "start with a letter"),
     "a cluster's name of AWS's own": ({"cluster": "aws-prod"}, "cluster = aws-prod", "not start with aws"),
     "exposure accepted perhaps": ({"acceptExposure": "perhaps"}, "acceptExposure = perhaps", "or false"),
     "protected perhaps": ({"protect": "perhaps"}, "protect = perhaps", "or false"),
-    "a pool's zone by its name": (pool(zones=["us-east-1a"]), "workers[0].zones[0] = us-east-1a", "zone ids"),
-    "a pool's zone twice": (pool(zones=["use1-az1"] * 2), "workers[0].zones =", "different zone ids"),
-    "a pool elsewhere": (pool(zones=["use1-az5"]), "workers[0].zones[0] = use1-az5", "one of zones"),
+    "a pool's zone by its name": (pool(zones=["us-east-1a"]), "workers[0].zones[0] = us-east-1a", "zone IDs"),
+    "a pool's zone twice": (pool(zones=["use1-az1"] * 2), "workers[0].zones =", "unique zone IDs"),
+    "a pool elsewhere": (pool(zones=["use1-az5"]), "workers[0].zones[0] = use1-az5", "stack's zones"),
     "schedulable perhaps": ({"managersSchedulable": "perhaps"}, "managersSchedulable = perhaps", "or false"),
     "a network with host bits": ({"vpcCidr": "10.20.0.1/16"}, "vpcCidr = 10.20.0.1/16", "no host bits"),
     "no network": ({"vpcCidr": "here"}, "vpcCidr = here", "IPv4 network"),
     "a network of IPv6": ({"vpcCidr": "fd00::/48"}, "vpcCidr = fd00::/48", "IPv4 network"),
     "a VPC too small": ({"vpcCidr": "10.20.0.0/23"}, "vpcCidr = 10.20.0.0/23", "/16 to a /22"),
-    "a VPC too large": ({"vpcCidr": "10.0.0.0/15"}, "vpcCidr = 10.0.0.0/15", "AWS takes no larger"),
-    "a public VPC": ({"vpcCidr": "8.8.0.0/16"}, "vpcCidr = 8.8.0.0/16", "must lie within"),
+    "a VPC too large": ({"vpcCidr": "10.0.0.0/15"}, "vpcCidr = 10.0.0.0/15", "larger VPCs"),
+    "a public VPC": ({"vpcCidr": "8.8.0.0/16"}, "vpcCidr = 8.8.0.0/16", "must be within"),
     "an overlay too small": ({"overlayCidr": "10.128.0.0/21"}, "overlayCidr = 10.128.0.0/21", "/8 to a /20"),
-    "a public overlay": ({"overlayCidr": "11.0.0.0/16"}, "overlayCidr = 11.0.0.0/16", "must lie within"),
+    "a public overlay": ({"overlayCidr": "11.0.0.0/16"}, "overlayCidr = 11.0.0.0/16", "must be within"),
     "an overlay over the VPC": ({"overlayCidr": "10.0.0.0/8"}, "overlayCidr =", "vpcCidr 10.20.0.0/16"),
     "an overlay within the VPC": ({"overlayCidr": "10.20.16.0/20"}, "overlayCidr =", "vpcCidr 10.20.0.0/16"),
     "a VPC on docker0": ({"vpcCidr": "172.17.0.0/16"}, "vpcCidr = 172.17.0.0/16", "docker0"),
     "a part of docker0": ({"vpcCidr": "172.17.240.0/20"}, "vpcCidr = 172.17.240.0/20", "docker0"),
     "a VPC on the gateway bridge": ({"vpcCidr": "172.18.0.0/16"}, "vpcCidr =", "docker_gwbridge"),
     "an overlay on both": ({"overlayCidr": "172.16.0.0/12"}, "overlayCidr =", "docker0 and docker_gw"),
-    "too few addresses": ({"vpcCidr": "10.20.0.0/22", **pool(max=150)}, "vpcCidr =", "155 addresses, and"),
+    "too few addresses": ({"vpcCidr": "10.20.0.0/22", **pool(max=150)}, "vpcCidr =", "155 addresses"),
     "an unknown way out": ({"egress": "nat"}, "egress = nat", "per-zone, single, endpoints"),
     "one way out for a zone goal": ({"egress": "single"}, "egress = single", "survive: zone"),
     "a drain of no time": ({"drainSeconds": 0}, "drainSeconds = 0", "from 60 to 86400"),
-    "a drain of two days": ({"drainSeconds": 172800}, "drainSeconds = 172800", "25 hours at most"),
-    "a drain in minutes": ({"drainSeconds": "15m"}, "drainSeconds = 15m", "whole number"),
+    "a drain of two days": ({"drainSeconds": 172800}, "drainSeconds = 172800", "at most 25 hours"),
+    "a drain in minutes": ({"drainSeconds": "15m"}, "drainSeconds = 15m", "integer"),
     "an image by name": ({"image": "debian-12"}, "image = debian-12", "ami-…"),
     "an image id too short": ({"image": "ami-12"}, "image = ami-12", "ami-…"),
     "no image": ({"image": None}, "image = (not set)", "ami-…"),
@@ -85,33 +85,33 @@ CASES: dict[str, tuple[dict[str, Any], str, str]] = {
     "pools that are no list": ({"workers": {}}, "workers = {}", "list of at most 20 pools"),
     "a pool that is a name": ({"workers": ["general"]}, "workers[0] = general", "pools"),
     "a pool without a name": (pool(name=None), "workers[0].name = (not set)", "1 to 32"),
-    "a pool's name in capitals": (pool(name="General"), "workers[0].name = General", "a-z, 0-9 and -"),
-    "a pool's name with a dot": (pool(name="a.b"), "workers[0].name = a.b", "a-z, 0-9 and -"),
+    "a pool's name in capitals": (pool(name="General"), "workers[0].name = General", "lowercase"),
+    "a pool's name with a dot": (pool(name="a.b"), "workers[0].name = a.b", "lowercase"),
     "a pool's name too long": (pool(name="a" * 33), "workers[0].name =", "1 to 32"),
     "min above max": (pool(min=5, desired=None), "workers[0].min = 5", "at most max, which is 4"),
     "desired below min": (pool(desired=0), "workers[0].desired = 0", "1 to 4"),
     "desired above max": (pool(desired=5), "workers[0].desired = 5", "1 to 4"),
-    "min below zero": (pool(min=-1), "workers[0].min = -1", "whole number from 0"),
+    "min below zero": (pool(min=-1), "workers[0].min = -1", "non-negative integer"),
     "a pool without types": (pool(instanceTypes=[]), "workers[0].instanceTypes = []", "1 to 40"),
-    "a type twice": (pool(instanceTypes=["t3.small"] * 2), "workers[0].instanceTypes =", "different"),
+    "a type twice": (pool(instanceTypes=["t3.small"] * 2), "workers[0].instanceTypes =", "unique"),
     "a type that is none": (pool(instanceTypes=["x"]), "workers[0].instanceTypes[0] = x", "instance types"),
     "a Graviton type": (
         pool(instanceTypes=["m7g.large"]), "workers[0].instanceTypes[0] = m7g.large", "x86_64",
     ),
-    "spot instances that stand by": (pool(spot=True, warm=1), "workers[0].warm = 1", "no spot instance"),
+    "spot instances that stand by": (pool(spot=True, warm=1), "workers[0].warm = 1", "Spot Instances"),
     "images for nobody": (pool(warmImages=["nginx"]), 'workers[0].warmImages = ["nginx"]', "warm is 0"),
-    "an image with a space": (pool(warm=1, warmImages=["a b"]), "workers[0].warmImages[0] = a b", "no login"),
+    "an image with a space": (pool(warm=1, warmImages=["a b"]), "workers[0].warmImages[0] = a b", "public"),
     "spot perhaps": (pool(spot="some"), "workers[0].spot = some", "true or false"),
     "a label of Quorate's": (pool(labels={"quorate.zone": "x"}), "workers[0].labels =", "quorate."),
     "a label of Docker's": (pool(labels={"com.docker.x": "x"}), "workers[0].labels =", "com.docker."),
-    "a label that is a number": (pool(labels={"disks": 4}), "workers[0].labels.disks = 4", "texts"),
-    "an AWS tag": ({"tags": {"AWS:x": "y"}}, "tags =", "not starting with aws:"),
+    "a label that is a number": (pool(labels={"disks": 4}), "workers[0].labels.disks = 4", "strings"),
+    "an AWS tag": ({"tags": {"AWS:x": "y"}}, "tags =", "prefixes aws:"),
     "a tag of Quorate's": ({"tags": {"quorate:role": "y"}}, "tags =", "quorate:"),
-    "the tag Name": ({"tags": {"Name": "y"}}, "tags =", "not Name"),
+    "the tag Name": ({"tags": {"Name": "y"}}, "tags =", "reserved"),
     "a tag's value too long": ({"tags": {"x": "y" * 257}}, "tags =", "256"),
     "a tag of two lines": ({"tags": {"x": "y\nz"}}, "tags =", "letters, digits, spaces"),
     "too many tags": ({"tags": {f"t{n}": "" for n in range(41)}}, "tags =", "at most 40"),
-    "tags that are no object": ({"tags": "a=b"}, "tags = a=b", "an object"),
+    "tags that are no object": ({"tags": "a=b"}, "tags = a=b", "a map"),
 }  # fmt: skip
 
 
@@ -129,7 +129,7 @@ def test_a_bad_value_is_refused_with_key_value_bound_and_reason_on_one_line(
 def test_two_pools_of_one_name_are_refused_at_the_second(lines: Any) -> None:
     (line,) = lines(workers=[POOL, {**POOL, "name": "b"}, POOL])
 
-    assert line.startswith("quorate:workers[2].name = a:") and "workers[0] has it already" in line
+    assert line.startswith("quorate:workers[2].name = a:") and "workers[0] already uses" in line
 
 
 def test_more_than_twenty_pools_are_refused(lines: Any) -> None:
@@ -156,7 +156,7 @@ def test_more_than_twenty_pools_are_refused(lines: Any) -> None:
 def test_an_unknown_key_gets_the_nearest_name(lines: Any, typed: str, meant: str) -> None:
     (line,) = lines(**{typed: "1"})
 
-    assert line.startswith(f"quorate:{typed} = 1: there is no such key, the nearest is {meant};")
+    assert line.startswith(f"quorate:{typed} = 1: unknown key (did you mean {meant}?);")
 
 
 @pytest.mark.parametrize(
@@ -167,7 +167,7 @@ def test_an_unknown_key_of_a_pool_gets_the_nearest_name_of_a_pools_keys(
 ) -> None:
     (line,) = lines(workers=[{**POOL, typed: "1"}])
 
-    assert line.startswith(f"quorate:workers[0].{typed} = 1: there is no such key, the nearest is {meant};")
+    assert line.startswith(f"quorate:workers[0].{typed} = 1: unknown key (did you mean {meant}?);")
 
 
 def test_several_bad_values_get_a_line_each(lines: Any) -> None:
@@ -196,13 +196,13 @@ def test_one_nat_gateway_is_refused_with_every_goal_that_survives_a_zone(lines: 
 def test_a_stack_whose_name_cannot_be_in_aws_names_is_refused(lines: Any, stack: str) -> None:
     (line,) = lines(stack=stack)
 
-    assert line.startswith("quorate:stack =") and "roles, keys and groups" in line
+    assert line.startswith("quorate:stack =") and "named after it" in line
 
 
 def test_layouts_that_would_do_are_named_nearest_first_and_within_the_bounds(lines: Any) -> None:
     (line,) = lines(zones=["use1-az1", "use1-az2"])
 
-    offered = line.split("would do: ")[1].split(", ")
+    offered = line.split("alternatives: ")[1].split(", ")
     assert offered[0] == "5 managers over 3 zones as 2-2-1"
     for offer in offered:
         spread = [int(count) for count in offer.rsplit(" ", 1)[1].split("-")]

@@ -55,18 +55,18 @@ def test_the_same_zones_in_another_order_move_nobody() -> None:
 def test_managers_that_move_one_zone_on_are_named_and_nothing_has_to_be_accepted() -> None:
     lines = check_changes(settings(zones=[*ZONES[:2], "use1-az5"]), standing(settings()), "quorate")
     assert lines[:2] == (
-        "manager-use1-az5-1 comes",
-        "manager-use1-az4-1 goes, once a new manager has taken its place",
+        "manager-use1-az5-1 will be added",
+        "manager-use1-az4-1 will be removed after any replacement has joined",
     )
-    assert sum(line.endswith("stays") for line in lines) == 4
+    assert sum(line.endswith("is unchanged") for line in lines) == 4
 
 
 @pytest.mark.parametrize(
     ("before", "after", "reason"),
     [
-        ({"managers": 3}, {}, "on the way 2-1-1 does not survive the loss of any one zone"),
-        ({}, {"managers": 3}, "on the way 2-1-1 does not survive the loss of any one zone"),
-        ({}, {"zones": OTHERS}, "those that stay are no quorum"),
+        ({"managers": 3}, {}, "intermediate layout 2-1-1 does not survive the loss of any one zone"),
+        ({}, {"managers": 3}, "intermediate layout 2-1-1 does not survive the loss of any one zone"),
+        ({}, {"zones": OTHERS}, "remaining managers are not a quorum"),
     ],
 )
 def test_a_change_that_exposes_the_cluster_is_refused_until_it_is_accepted(
@@ -101,13 +101,13 @@ def test_no_manager_goes_while_those_that_answer_and_stay_are_no_quorum() -> Non
     silent = ("manager-use1-az1-1", "manager-use1-az2-1")
     wanted = settings(zones=["use1-az1", "use1-az2", "use1-az5"], acceptExposure=True)
     (line,) = refused(wanted, standing(settings(), silent))
-    assert "manager-use1-az1-1, manager-use1-az2-1 does not" in line and "3 are the quorum" in line
+    assert "manager-use1-az1-1, manager-use1-az2-1 unreachable" in line and "the quorum is 3" in line
 
 
 def test_without_a_late_report_a_manager_goes_only_where_that_is_accepted() -> None:
     living = replace(standing(settings()), silent=None, whole=False)
     wanted = {"zones": [*ZONES[:2], "use1-az5"]}
-    assert "no leader has said lately" in refused(settings(**wanted), living)[0]
+    assert "no recent report" in refused(settings(**wanted), living)[0]
     assert check_changes(settings(**wanted, acceptExposure=True), living, "quorate")
 
 

@@ -1,4 +1,4 @@
-"""The answers of AWS about an account in one region, as plain values."""
+"""Facts about an AWS account in one region."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from quorate.contract.zone_types import ZoneId
 
 @dataclass(frozen=True, slots=True)
 class ImageFacts:
-    """An image as the settings name it. `id` is empty if its parameter is not there, `state` if it is not."""
+    """A configured image. `id` is empty if its parameter is missing, and `state` if the AMI is missing."""
 
     id: str = ""
     state: str = ""
@@ -20,16 +20,16 @@ class ImageFacts:
 
 @dataclass(frozen=True, slots=True)
 class AccountFacts:
-    """None, or a key that a map does not have, means that AWS has not said."""
+    """Account facts. None or a missing map key means that the fact could not be read."""
 
     offerings: frozenset[tuple[ZoneId, str]] | None = None
-    """Each instance type of the settings with each zone of the region that offers it."""
+    """The available (zone, instance type) pairs for the configured types."""
     images: Mapping[str, ImageFacts] = field(default_factory=dict)
-    """By the name that the launch templates give them."""
+    """By the image reference used in the launch templates."""
     has_scaling_role: bool | None = None
     quotas: Mapping[str, int | None] = field(default_factory=dict)
-    """By their code; None for one that Service Quotas does not know."""
+    """By quota code. The value is None if Service Quotas does not list the quota."""
     constrained: frozenset[ZoneId] = frozenset()
-    """The zones that EC2 is known to call constrained; asked only with `ingress`."""
+    """Zones that EC2 reports as constrained. Only read with `ingress`."""
     memory_mib: Mapping[str, int] = field(default_factory=dict)
     """The memory of each manager instance type."""

@@ -1,4 +1,4 @@
-"""The instances that the settings ask for, managers and pools in one shape."""
+"""The instance capacity that the settings require."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from quorate.settings.keys import Egress, Settings
 
 @dataclass(frozen=True, slots=True)
 class NodeDemand:
-    """Instances of any of `types`, which are set by `key`: `first` when they are laid out, `most` later."""
+    """The initial (`first`) and maximum (`most`) number of instances of the `types` set by `key`."""
 
     key: str
     types: tuple[str, ...]
@@ -21,12 +21,12 @@ class NodeDemand:
 
 
 def node_demands(settings: Settings) -> list[NodeDemand]:
-    """Returns that of the managers, then that of each pool."""
+    """Return the managers' demand, followed by each pool's."""
     count = sum(settings.spread)
     key = "managerInstanceTypes" if settings.manager_instance_types else "managerInstanceType"
     zones = tuple(zone for zone, there in zip(settings.zones, settings.spread, strict=True) if there)
     return [
-        # a manager's successor runs beside it
+        # A replacement manager starts before the old one terminates.
         NodeDemand(key, settings.manager_types, zones, count, count + 1),
         *(
             NodeDemand(
@@ -43,7 +43,7 @@ def node_demands(settings: Settings) -> list[NodeDemand]:
 
 
 def nat_zones(settings: Settings) -> tuple[ZoneId, ...]:
-    """Returns the zones in which the stack makes a NAT gateway, each with an Elastic IP."""
+    """Return the zones that get a NAT gateway and an Elastic IP."""
     if settings.network is not None or settings.egress is Egress.ENDPOINTS:
         return ()
     return (min(settings.zones),) if settings.egress is Egress.SINGLE else settings.zones

@@ -1,4 +1,4 @@
-"""Everything that the settings need of account and region."""
+"""Run all account and region checks."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ SCALING_ROLE = "AWSServiceRoleForAutoScaling"
 
 
 def account_findings(settings: Settings, region: Region, facts: AccountFacts) -> Iterator[Finding]:
-    """Yields what is lacking, as far as AWS has said."""
+    """Yield the failed checks, skipping those whose facts are unavailable."""
     if facts.offerings is not None:
         yield from offering_findings(settings, region.name, facts.offerings)
     yield from nat_findings(settings)
@@ -29,8 +29,8 @@ def account_findings(settings: Settings, region: Region, facts: AccountFacts) ->
             "",
             f"account {region.account}",
             f"must have the role {SCALING_ROLE}",
-            "the volumes' key is granted to it before the first group is made; run "
-            "`aws iam create-service-linked-role --aws-service-name autoscaling.amazonaws.com`",
+            "it needs a grant on the volume key before the first group is created; run `quorate doctor "
+            "--fix` or `aws iam create-service-linked-role --aws-service-name autoscaling.amazonaws.com`",
         )
     yield from quota_findings(settings, region.name, facts.quotas)
     yield from manager_memory_findings(settings, facts.memory_mib)

@@ -1,4 +1,4 @@
-"""Whether the load balancers can stand where the settings put them, and can have their certificates."""
+"""Check the load balancers' zones, subnets and certificates."""
 
 from __future__ import annotations
 
@@ -17,22 +17,24 @@ WITHOUT_BALANCERS: Mapping[str, str] = {
     # https://github.com/aws/copilot-cli/issues/1298
     "apne1-az3": "2020-08-19",
 }
-"""Zones that take no load balancer whatever state EC2 gives them, each with the date of its source."""
+"""Zones without load balancer support regardless of their reported state, with the date of the source."""
 FREE_ADDRESSES = 8
-"""The addresses that a subnet must have left when a load balancer is put into it."""
+"""The free addresses that a subnet needs for a new load balancer."""
 
 
 def balancer_findings(settings: Settings, region: Region, constrained: Set[ZoneId]) -> Iterator[Finding]:
-    """Yields each zone that takes no Network Load Balancer, and each certificate that none can have."""
+    """Yield unsupported zones and unusable certificates."""
     for position, zone in enumerate(settings.zones if settings.ingress else ()):
         if zone in constrained or zone in WITHOUT_BALANCERS:
             source = (
-                "EC2 calls it constrained"
+                "EC2 reports it as constrained"
                 if zone in constrained
                 else f"as reported on {WITHOUT_BALANCERS[zone]}"
             )
-            reason = f"AWS puts none there ({source}); take another zone"
-            yield Finding(f"zones[{position}]", zone, "must take a load balancer with ingress", reason)
+            reason = f"they are unavailable in this zone ({source}); choose a different zone"
+            yield Finding(
+                f"zones[{position}]", zone, "must support load balancers when ingress is set", reason
+            )
     owners = (
         f"arn:{region.partition}:acm:{region.name}:{region.account}:",
         f"arn:{region.partition}:iam::{region.account}:",
@@ -43,35 +45,33 @@ def balancer_findings(settings: Settings, region: Region, constrained: Set[ZoneI
                 f"ingress[{position}].certificate",
                 listener.certificate,
                 f"must be a certificate of account {region.account} in {region.name}",
-                "a load balancer takes no other; request or import one there",
+                "the load balancer cannot use it otherwise; request or import one there",
             )
 
 
 def balancer_subnet_findings(
     settings: Settings, network: ExistingNetwork, facts: VpcFacts, *, first_up: bool
 ) -> Iterator[Finding]:
-    """Yields each subnet of a VPC that exists that is too full for its load balancer, or is not public."""
+    """Yield existing subnets that are too full for a load balancer, or are not public."""
     for scheme in schemes(settings):
         public = scheme is Scheme.INTERNET_FACING
         for zone in settings.zones:
             key = f"network.subnets.{zone}.{'public' if public else 'private'}"
             subnet_id = network.subnets[zone].public if public else network.subnets[zone].private
             if subnet := facts.subnets.get(subnet_id):
-                # Later the load balancer may be there already, and then it needs no more.
+                # After the first update, the load balancer may already hold its addresses.
                 room = subnet.free if first_up else subnet.block.num_addresses - RESERVED_BY_AWS
                 if room < FREE_ADDRESSES:
-                    bound = f"must have {FREE_ADDRESSES} addresses for a load balancer, and has {room}"
-                    yield Finding(
-                        key, subnet_id, bound, "AWS puts none into a fuller one; take a larger subnet"
-                    )
+                    bound = f"must have {FREE_ADDRESSES} addresses for a load balancer, but has {room}"
+                    yield Finding(key, subnet_id, bound, "AWS requires this minimum; use a larger subnet")
             routes = facts.public_routes.get(zone)
             if public and subnet and routes and not routes.target.startswith("igw-"):
-                # A firewall between the subnet and the internet gateway is a way as well.
+                # Other targets only cause a warning, because the route may pass through a firewall.
                 yield Finding(
                     key,
                     subnet_id,
-                    "must lead to an internet gateway for a listener that is open to public addresses",
-                    f"{routes.table_id} leads 0.0.0.0/0 to {routes.target or 'nothing'}, so no client would "
-                    "get an answer; name a public subnet, or take from: vpc",
+                    "must route to an internet gateway for a public listener",
+                    f"{routes.table_id} routes 0.0.0.0/0 to {routes.target or 'nothing'}, so clients would "
+                    "get no response; use a public subnet or from: vpc",
                     blocking=not routes.target or routes.target.startswith("nat-"),
                 )

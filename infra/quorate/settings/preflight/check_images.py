@@ -1,4 +1,4 @@
-"""Whether the nodes' images are there, and fit the launch templates."""
+"""Check that the node images exist and match the launch templates."""
 
 from __future__ import annotations
 
@@ -9,46 +9,46 @@ from quorate.settings.preflight.account_facts import ImageFacts
 from quorate.settings.preflight.findings import Finding
 
 ARCHITECTURE = "x86_64"
-"""That of every instance type which the settings take."""
+"""The architecture of all supported instance types."""
 ROOT_DEVICE = "/dev/xvda"
-"""The device to which launch templates give the size and the key of a node's disk."""
+"""The device that the launch templates resize and encrypt."""
 
 
 def images_in_use(settings: Settings) -> dict[str, str]:
-    """Returns the images that some node boots, by their key."""
+    """Return the images that nodes use, by configuration key."""
     workers = {"workerImage": settings.worker_image} if settings.workers and settings.worker_image else {}
     return {"image": settings.image, **workers}
 
 
 def image_findings(settings: Settings, region: str, images: Mapping[str, ImageFacts]) -> Iterator[Finding]:
-    """Yields for each image the first thing that is wrong with it."""
-    build = (
-        f"name {region} in images/packer/vars/region.pkrvars.hcl and run `scripts/build-image ami && "
-        f"scripts/build-image publish --stack {settings.cluster}`"
-    )
+    """Yield the first problem with each image."""
+    build = f"run `quorate image build` to build and publish an image for {settings.cluster} in {region}"
     for key, name in images_in_use(settings).items():
         if name in images and (lack := _lack(images[name], region, build)):
             yield Finding(key, name, *lack)
 
 
 def _lack(image: ImageFacts, region: str, build: str) -> tuple[str, str] | None:
-    """Returns bound and reason, None for an image that will do."""
+    """Return the violated constraint and the reason, or None if the image is usable."""
     if not image.id:
-        return f"must be a parameter in {region}", f"there is none, and each region has its own; {build}"
+        return f"must be a parameter in {region}", f"it was not found, and parameters are regional; {build}"
     if not image.state:
-        return f"must be an image in {region}", f"this account sees no {image.id} there; {build}"
+        return (
+            f"must be an image in {region}",
+            f"{image.id} was not found or is not shared with this account; {build}",
+        )
     if image.state != "available":
-        step = "wait for it" if image.state == "pending" else "take another one"
-        return "must be available", f"{image.id} is {image.state}, and no instance starts from it; {step}"
+        step = "wait for it" if image.state == "pending" else "use a different image"
+        return "must be available", f"{image.id} is {image.state} and cannot be launched; {step}"
     if image.architecture != ARCHITECTURE:
         return (
-            f"must be for {ARCHITECTURE}, as the instance types are",
-            f"{image.id} is for {image.architecture}; take one that `scripts/build-image ami` has built",
+            f"must be for {ARCHITECTURE} to match the instance types",
+            f"{image.id} is for {image.architecture}; use an image from `quorate image build`",
         )
     if image.root_device != ROOT_DEVICE:
         return (
             f"must have the root device {ROOT_DEVICE}",
-            f"{image.id} has {image.root_device}, so size and key of the disk would go to a second volume; "
-            "take one that `scripts/build-image ami` has built",
+            f"{image.id} has {image.root_device}, so the disk size and encryption key would apply to a "
+            "second volume; use an image from `quorate image build`",
         )
     return None

@@ -1,4 +1,4 @@
-"""Elastic IPs and vCPUs of a cluster beside the account's quotas; what others use of them is not counted."""
+"""Check the Elastic IP and vCPU quotas. Usage by other workloads is not counted."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from quorate.settings.preflight.findings import Finding
 
 @dataclass(frozen=True, slots=True)
 class Quota:
-    """A quota of the service ec2 in one region, with the default that AWS documents."""
+    """A regional EC2 quota and its documented default."""
 
     code: str
     unit: str
@@ -23,7 +23,7 @@ class Quota:
 
 @dataclass(frozen=True, slots=True)
 class QuotaDemand:
-    """The least that a cluster takes of a quota: `first` when it is laid out, `most` at its largest."""
+    """A cluster's minimum use of a quota, initially (`first`) and at full size (`most`)."""
 
     quota: Quota
     first: int
@@ -32,8 +32,8 @@ class QuotaDemand:
 
 def _vcpu_quotas(name: str, on_demand: str, spot: str, default: int = 0) -> tuple[Quota, Quota]:
     return (
-        Quota(on_demand, f"vCPUs of {name} instances on demand", default),
-        Quota(spot, f"vCPUs of {name} spot instances", default),
+        Quota(on_demand, f"vCPUs for {name} On-Demand Instances", default),
+        Quota(spot, f"vCPUs for {name} Spot Instances", default),
     )
 
 
@@ -50,14 +50,14 @@ VCPU_QUOTAS: Mapping[str, tuple[Quota, Quota]] = {
     )
     for series in names.split()
 }
-"""On demand and spot, by the letters that the name of an instance type begins with."""
+"""The On-Demand and Spot quotas by instance series."""
 SIZE = re.compile(r"(\d*)xlarge|metal-(\d+)xl")
 
 
 def least_vcpus(instance_type: str) -> int:
-    """Returns the vCPUs that a type of VCPU_QUOTAS has at least; nearly always it has just these.
+    """Return a lower bound, nearly always exact, on the vCPUs of a type covered by `VCPU_QUOTAS`.
 
-    They follow from its size. The provider could tell them only by a call for each type.
+    Deriving it from the size saves one provider call per type.
     """
     family, _, size = instance_type.partition(".")
     if multiple := SIZE.fullmatch(size):
@@ -66,9 +66,9 @@ def least_vcpus(instance_type: str) -> int:
 
 
 def quota_demands(settings: Settings) -> list[QuotaDemand]:
-    """Returns each quota that the cluster is sure to draw on.
+    """Return the demand on each quota that the cluster is certain to use.
 
-    A group counts with the smallest of its types, and not at all if they fall under several quotas.
+    A group is counted with its smallest type, and skipped if its types fall under different quotas.
     """
     first: Counter[Quota] = Counter({ELASTIC_IPS: len(nat_zones(settings))})
     most = first.copy()
@@ -83,7 +83,7 @@ def quota_demands(settings: Settings) -> list[QuotaDemand]:
 
 
 def quota_findings(settings: Settings, region: str, values: Mapping[str, int | None]) -> Iterator[Finding]:
-    """Yields each quota that is too low for the start, or only for the cluster's growth."""
+    """Yield quotas that are too low for the initial size (blocking) or the maximum size (warning)."""
     for demand in quota_demands(settings):
         quota = demand.quota
         if quota.code not in values:
@@ -98,8 +98,8 @@ def quota_findings(settings: Settings, region: str, values: Mapping[str, int | N
             f"--quota-code {quota.code} --desired-value {demand.most}`"
         )
         if value < demand.first:
-            reason = f"the cluster starts with so many; {step}"
+            reason = f"the cluster needs that many to start; {step}"
             yield Finding("", subject, f"must be at least {demand.first}", reason)
         else:
-            reason = f"so many are needed once pools are at their max and a manager is replaced; {step}"
+            reason = f"that many are needed to replace a manager with all pools at their max; {step}"
             yield Finding("", subject, f"should be at least {demand.most}", reason, blocking=False)

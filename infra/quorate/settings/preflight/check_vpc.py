@@ -1,4 +1,4 @@
-"""Whether a VPC that exists has room for the cluster, and the way out that `egress` names."""
+"""Check an existing VPC's addresses, DNS settings, routes and endpoints."""
 
 from __future__ import annotations
 
@@ -19,21 +19,19 @@ VPC_KEY = "network.vpcId"
 def vpc_findings(
     settings: Settings, network: ExistingNetwork, facts: VpcFacts, *, first_up: bool
 ) -> Iterator[Finding]:
-    """Yields what is lacking, as far as AWS has said. After the `first_up` nodes have addresses there."""
+    """Yield the failed checks. Free addresses only count on the `first_up`, before nodes use them."""
     for block in facts.blocks:
         for problem in block_problems(VPC_KEY, block, settings.overlay_cidr):
             if problem.key == VPC_KEY:
                 bound = f"its block {block} {problem.bound}"
-                yield Finding(VPC_KEY, network.vpc_id, bound, f"{problem.reason}; take another VPC")
+                yield Finding(VPC_KEY, network.vpc_id, bound, f"{problem.reason}; use a different VPC")
             else:
                 yield Finding(problem.key, problem.value, problem.bound, problem.reason)
     if not facts.resolves_names:
-        reason = "nodes find AWS by the VPC's own resolver, and may ask no other; have it switched on"
+        reason = "nodes can only use the VPC's DNS resolver; enable the attribute"
         yield Finding(VPC_KEY, network.vpc_id, "must have enableDnsSupport", reason)
     if settings.efs and not facts.has_host_names:
-        reason = (
-            "without it the file system's name does not resolve, and no volume mounts; have it switched on"
-        )
+        reason = "volumes cannot be mounted unless the file system's name resolves; enable the attribute"
         yield Finding(VPC_KEY, network.vpc_id, "must have enableDnsHostnames with efs", reason)
     for zone in settings.zones:
         if misplaced := list(_misplaced_subnets(zone, network, facts)):
@@ -55,12 +53,12 @@ def _misplaced_subnets(zone: ZoneId, network: ExistingNetwork, facts: VpcFacts) 
             continue
         subnet = facts.subnets[subnet_id]
         if subnet is None or (subnet.vpc_id, subnet.zone) != (network.vpc_id, zone):
-            found = f"it lies in {subnet.zone} of {subnet.vpc_id}" if subnet else "AWS has no such subnet"
+            found = f"it is in {subnet.zone} of {subnet.vpc_id}" if subnet else "the subnet was not found"
             yield Finding(
                 f"network.subnets.{zone}.{kind}",
                 subnet_id,
                 f"must be a subnet of {network.vpc_id} in {zone}",
-                f"{found}; `aws ec2 describe-subnets` lists them with their zone ids",
+                f"{found}; `aws ec2 describe-subnets` lists subnets with their zone IDs",
             )
 
 
@@ -73,9 +71,8 @@ def _room(
     room = subnet.free if first_up else subnet.block.num_addresses - RESERVED_BY_AWS
     if room < nodes:
         yield (
-            f"must have {nodes} addresses for nodes, and has {room}",
-            "one zone may have to hold all of them while the others are lost; take a larger subnet or lower "
-            "the pools' max",
+            f"must have {nodes} addresses for nodes, but has {room}",
+            "during an outage, one zone may hold all nodes; use a larger subnet or lower the pools' max",
         )
 
 
@@ -91,30 +88,33 @@ def _way_out(settings: Settings, zone: ZoneId, facts: VpcFacts) -> Iterator[tupl
         if endpoint is not None and routes.table_id not in endpoint.route_tables:
             yield (
                 f"must have a route to the gateway endpoint of {service}",
-                f"Quorate adds none to a VPC that exists; associate {routes.table_id} with that endpoint",
+                f"Quorate does not modify an existing VPC; associate {routes.table_id} with that endpoint",
             )
 
 
 def _default_route(
     egress: Egress, zone: ZoneId, routes: RouteFacts, facts: VpcFacts
 ) -> Iterator[tuple[str, str]]:
-    """Follows the route to a NAT gateway; what lies behind a transit gateway or an appliance is not seen."""
+    """Check the route to a NAT gateway. Transit gateways and appliances cannot be inspected."""
     table, target = routes.table_id, routes.target
-    bound = f"must have a way out with egress: {egress}"
-    step = "lead 0.0.0.0/0 to a NAT gateway, or take egress: endpoints"
+    bound = f"must have an outbound route with egress: {egress}"
+    step = "route 0.0.0.0/0 to a NAT gateway, or use egress: endpoints"
     if not target:
-        yield bound, f"{table} has no default route, and Quorate adds none to a VPC that exists; {step}"
+        yield bound, f"{table} has no default route, and Quorate does not modify an existing VPC; {step}"
     elif target.startswith("igw-"):
-        yield bound, f"{table} leads to {target}, which takes no node without a public address; {step}"
+        yield bound, f"{table} routes to {target}, but nodes have no public address; {step}"
     elif target in facts.nat_gateways:
         gateway = facts.nat_gateways[target]
         if gateway is None or gateway.state != "available":
-            yield bound, f"{table} leads to {target}, which is {gateway.state if gateway else 'gone'}; {step}"
+            yield (
+                bound,
+                f"{table} routes to {target}, which is {gateway.state if gateway else 'missing'}; {step}",
+            )
         elif egress is Egress.PER_ZONE and gateway.zone not in {None, zone}:
             yield (
-                "must have its way out in its own zone with egress: per-zone",
-                f"{table} leads to {target} in {gateway.zone}, whose loss would take AWS from the nodes of "
-                f"{zone} as well; lead it to a NAT gateway in {zone}",
+                "must use a NAT gateway in the same zone with egress: per-zone",
+                f"{table} routes to {target} in {gateway.zone}, so an outage there would also cut {zone} "
+                f"off from AWS; route to a NAT gateway in {zone}",
             )
 
 
@@ -128,14 +128,15 @@ def _endpoints(network: ExistingNetwork, facts: VpcFacts) -> Iterator[Finding]:
         yield Finding(
             VPC_KEY,
             network.vpc_id,
-            f"must have endpoints of {', '.join(missing)} with egress: endpoints",
-            "Quorate adds none to a VPC that exists, as they would serve everybody in it; have them made: "
-            f"{' and '.join(GATEWAY_SERVICES)} as gateways, the others as interfaces with private DNS",
+            f"must have endpoints for {', '.join(missing)} with egress: endpoints",
+            "Quorate does not add them because they affect the entire VPC; create "
+            f"{' and '.join(GATEWAY_SERVICES)} as gateway endpoints, and the others as interface endpoints "
+            "with private DNS",
         )
 
 
 def _repeated_rules(settings: Settings, facts: VpcFacts) -> Iterator[Finding]:
-    """Yields each of egressRules that the stack declares itself, for the way to the VPC's endpoints."""
+    """Yield `egressRules` entries that duplicate the built-in rules for VPC endpoints."""
     own = {*map(str, facts.blocks), *facts.prefix_lists.values()}
     for position, rule in enumerate(settings.egress_rules if settings.egress is Egress.ENDPOINTS else ()):
         if (rule.protocol, rule.ports) == ("tcp", (443, 443)) and rule.to in own:
@@ -143,5 +144,5 @@ def _repeated_rules(settings: Settings, facts: VpcFacts) -> Iterator[Finding]:
                 f"egressRules[{position}]",
                 f"tcp 443 to {rule.to}",
                 "must differ from every other rule",
-                "nodes have it already for the VPC's endpoints, and EC2 takes no rule twice; take it out",
+                "Quorate already adds it for the VPC endpoints, and EC2 rejects duplicate rules; remove it",
             )

@@ -1,4 +1,4 @@
-"""Whether each zone has the instance types and the NAT gateway that the settings put there."""
+"""Check that each zone offers the required instance types and NAT gateways."""
 
 from __future__ import annotations
 
@@ -13,14 +13,13 @@ WITHOUT_NAT: Mapping[str, str] = {
     # https://blog.serverworks.co.jp/tech/2019/10/02/apne1-az3/
     "apne1-az3": "2019-10-02",
 }
-"""Zones that have no NAT gateways, each with the date of its source. AWS says that there are such zones, and
-has neither a list of them nor a call that tells. Last looked for on 2026-12-25."""
+"""Zones without NAT gateway support, with the date of the source. AWS has no list or API for this."""
 
 
 def offering_findings(
     settings: Settings, region: str, offerings: Set[tuple[ZoneId, str]]
 ) -> Iterator[Finding]:
-    """Yields each group with a zone that offers none of its types, and each type that the region lacks."""
+    """Yield groups that cannot launch in one of their zones, and types unavailable in the region."""
     for demand in node_demands(settings):
         offering = sorted({zone for zone, name in offerings if name in demand.types})
         several = len(demand.types) > 1
@@ -30,7 +29,7 @@ def offering_findings(
                 demand.key,
                 list(demand.types) if several else demand.types[0],
                 f"must {'have a type that is' if several else 'be'} offered in {', '.join(lacking)}",
-                f"no instance would start there; take another type{elsewhere}",
+                f"instances cannot launch there; choose a different type{elsewhere}",
             )
             continue
         known = {name for _, name in offerings}
@@ -39,20 +38,20 @@ def offering_findings(
                 yield Finding(
                     f"{demand.key}[{position}]",
                     name,
-                    f"is offered in no zone of {region}",
-                    "Auto Scaling cannot use it and may refuse the group; mend its name or take it out",
+                    f"is not offered in {region}",
+                    "Auto Scaling may reject the group; correct the name or remove it",
                     blocking=False,
                 )
 
 
 def nat_findings(settings: Settings) -> Iterator[Finding]:
-    """Yields each zone that is to have a NAT gateway and cannot."""
+    """Yield zones that need a NAT gateway but do not support one."""
     for zone in nat_zones(settings):
         if zone in WITHOUT_NAT:
             yield Finding(
                 f"zones[{settings.zones.index(zone)}]",
                 zone,
-                f"must have NAT gateways with egress: {settings.egress}",
-                f"AWS makes none there (as reported on {WITHOUT_NAT[zone]}); take another zone, or "
-                "egress: endpoints",
+                f"must support NAT gateways with egress: {settings.egress}",
+                f"they are unavailable in this zone (as reported on {WITHOUT_NAT[zone]}); use a different "
+                "zone or egress: endpoints",
             )

@@ -1,4 +1,4 @@
-"""One thing that an account lacks as one line, and the refusal that carries these lines."""
+"""Preflight findings and the error that reports them."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ from quorate.settings.problems import Problem
 
 @dataclass(frozen=True, slots=True)
 class Finding:
-    """Something that is lacking. One that is not `blocking` lets the cluster start, and may hurt later.
+    """A failed check. Unless it is `blocking`, the cluster can start but may have problems later.
 
-    Without a `key` it is about the account and no single setting, and `value` says about what.
+    If `key` is empty, the finding concerns the account, and `value` names its subject.
     """
 
     key: str
@@ -24,18 +24,18 @@ class Finding:
     blocking: bool = True
 
     def line(self, namespace: str) -> str:
-        """Returns it in the form of every refusal: value, bound, reason, next step."""
+        """Format the finding as value, constraint, reason and next step."""
         if not self.key:
             return f"{self.value}: {self.bound}; {self.reason}"
         return Problem(self.key, self.value, self.bound, self.reason).line(namespace)
 
 
 class PreflightRefused(UsageError):
-    """The account lacks something that the cluster needs; `str()` is one line for each such thing."""
+    """The account does not meet the cluster's requirements. The message has one line per finding."""
 
 
 def conclude(findings: Iterable[Finding], mode: PreflightMode, namespace: str) -> list[str]:
-    """Returns the lines to warn with. Raises PreflightRefused for blocking ones, unless `mode` is to warn."""
+    """Return the warnings. Raise `PreflightRefused` for blocking findings, unless `mode` is warn."""
     lines = {finding.line(namespace): finding.blocking for finding in findings}
     if mode is PreflightMode.REFUSE and any(lines.values()):
         raise PreflightRefused("\n".join(line for line, blocking in lines.items() if blocking))

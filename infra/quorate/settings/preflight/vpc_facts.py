@@ -1,4 +1,4 @@
-"""The answers of AWS about a VPC that exists, as plain values."""
+"""Facts about an existing VPC."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from quorate.contract.zone_types import ZoneId
 
 @dataclass(frozen=True, slots=True)
 class SubnetFacts:
-    """A subnet; `free` counts the addresses that nobody has now."""
+    """A subnet. `free` is the number of available addresses."""
 
     vpc_id: str
     zone: ZoneId
@@ -21,7 +21,7 @@ class SubnetFacts:
 
 @dataclass(frozen=True, slots=True)
 class RouteFacts:
-    """A subnet's route table, and the id of where it leads 0.0.0.0/0; empty without that route."""
+    """A subnet's route table and the target of its default route, which is empty if there is none."""
 
     table_id: str
     target: str
@@ -29,7 +29,7 @@ class RouteFacts:
 
 @dataclass(frozen=True, slots=True)
 class NatFacts:
-    """A NAT gateway. `zone` is None for one of the whole region, and where AWS has not said."""
+    """A NAT gateway. `zone` is None if the gateway is regional or its zone is unknown."""
 
     state: str
     zone: ZoneId | None
@@ -37,7 +37,7 @@ class NatFacts:
 
 @dataclass(frozen=True, slots=True)
 class EndpointFacts:
-    """An endpoint that is available: the route tables of a gateway, the names of an interface."""
+    """An available endpoint: a gateway's route tables, or whether an interface has private DNS."""
 
     route_tables: frozenset[str]
     private_dns: bool
@@ -45,19 +45,19 @@ class EndpointFacts:
 
 @dataclass(frozen=True, slots=True)
 class VpcFacts:
-    """A VPC. In the maps None is something that is not there; what AWS has not said has no key."""
+    """A VPC. In the maps, None means that a resource does not exist, and a missing key means unknown."""
 
     blocks: tuple[IPv4Network, ...]
-    """The primary one first."""
+    """The CIDR blocks, primary first."""
     resolves_names: bool
     has_host_names: bool = True
     prefix_lists: Mapping[str, str] = field(default_factory=dict)
-    """The id of each gateway service's addresses, with egress: endpoints."""
+    """The prefix list ID of each gateway service, with egress: endpoints."""
     subnets: Mapping[str, SubnetFacts | None] = field(default_factory=dict)
     routes: Mapping[ZoneId, RouteFacts] = field(default_factory=dict)
-    """Those of each zone's nodes."""
+    """The routes of each zone's private subnet."""
     public_routes: Mapping[ZoneId, RouteFacts] = field(default_factory=dict)
-    """Those of each zone's public subnet, where a load balancer is to stand there."""
+    """The routes of each zone's public subnet, if a load balancer uses it."""
     nat_gateways: Mapping[str, NatFacts | None] = field(default_factory=dict)
     endpoints: Mapping[str, EndpointFacts | None] = field(default_factory=dict)
     """By service, with egress: endpoints."""

@@ -32,7 +32,7 @@ def vpc(account: Account) -> ForeignVpc:
 
 def missing_endpoints(account: Account, **keys: Any) -> list[str]:
     (line,) = account.refused(**keys)
-    found = re.search(r"must have endpoints of (.+) with egress: endpoints; ", line)
+    found = re.search(r"must have endpoints for (.+) with egress: endpoints; ", line)
     assert found, line
     return found[1].split(", ")
 
@@ -102,9 +102,9 @@ def test_a_vpc_or_subnet_that_is_not_where_it_is_said_to_be_is_refused(
     vpc.private["use1-az4"] = other.private["use1-az4"]
     zone, absent, foreign = account.refused(network=vpc.network)
 
-    assert zone.startswith("quorate:network.subnets.use1-az1.private = ") and "lies in use1-az2 of" in zone
-    assert absent.startswith("quorate:network.subnets.use1-az2.public = ") and "no such subnet" in absent
-    assert f"lies in use1-az4 of {other.id}" in foreign
+    assert zone.startswith("quorate:network.subnets.use1-az1.private = ") and "is in use1-az2 of" in zone
+    assert absent.startswith("quorate:network.subnets.use1-az2.public = ") and "not found" in absent
+    assert f"is in use1-az4 of {other.id}" in foreign
 
 
 def test_every_block_of_the_vpc_is_judged_as_vpc_cidr_is(account: Account, vpc: ForeignVpc) -> None:
@@ -116,7 +116,7 @@ def test_every_block_of_the_vpc_is_judged_as_vpc_cidr_is(account: Account, vpc: 
 
     assert overlay.startswith("quorate:overlayCidr = 10.128.0.0/12: must not overlap the VPC's block 10.130.")
     assert bridge.startswith(f"quorate:network.vpcId = {vpc.id}: its block 172.17.0.0/20 must not overlap")
-    assert "its block 198.51.100.0/24 must lie within 10.0.0.0/8" in public
+    assert "its block 198.51.100.0/24 must be within 10.0.0.0/8" in public
 
 
 def test_a_vpc_without_its_resolver_and_a_subnet_without_room_are_refused(
@@ -132,7 +132,7 @@ def test_a_vpc_without_its_resolver_and_a_subnet_without_room_are_refused(
     resolver, room = account.refused(network=vpc.network)
 
     assert "must have enableDnsSupport" in resolver
-    assert f"{small}: must have 11 addresses for nodes, and has 10; " in room
+    assert f"{small}: must have 11 addresses for nodes, but has 10; " in room
 
 
 def test_a_subnet_without_a_way_out_is_refused_with_what_its_route_leads_to(
@@ -146,8 +146,8 @@ def test_a_subnet_without_a_way_out_is_refused_with_what_its_route_leads_to(
     none, internet, gone = account.refused(network=vpc.network)
 
     assert f"{vpc.tables['use1-az1']} has no default route" in none
-    assert f"leads to {vpc.internet}, which takes no node without a public address" in internet
-    assert f"leads to {deleted}, which is deleted" in gone
+    assert f"routes to {vpc.internet}, but nodes have no public address" in internet
+    assert f"routes to {deleted}, which is deleted" in gone
 
 
 def test_one_nat_gateway_for_all_zones_is_refused_unless_egress_says_so(
@@ -163,7 +163,7 @@ def test_one_nat_gateway_for_all_zones_is_refused_unless_egress_says_so(
     second, third = account.refused(network=network)
 
     assert second.startswith("quorate:network.subnets.use1-az2.") and "use1-az4.private" in third
-    assert "must have its way out in its own zone" in second and " in use1-az1, whose loss" in second
+    assert "a NAT gateway in the same zone" in second and " in use1-az1, so an outage" in second
     assert account.warned(network=network, egress="single", survive="node") == []
 
 
@@ -190,7 +190,7 @@ def test_endpoints_have_to_be_there_under_aws_names_and_in_the_nodes_routes(
     route, names, rule = account.refused(**keys, egressRules=[{"port": 443, "to": "10.40.0.0/16"}])
 
     assert "use1-az4.private" in route and "must have a route to the gateway endpoint of dynamodb" in route
-    assert "must have endpoints of ssm with" in names
+    assert "must have endpoints for ssm with" in names
     assert rule.startswith("quorate:egressRules[0] = tcp 443 to 10.40.0.0/16: must differ from every other")
 
 
@@ -201,11 +201,11 @@ def test_parts_of_the_vpc_that_may_not_be_read_are_one_warning_and_its_blocks_ar
     account.deny("ec2:DescribeSubnets")
     account.deny("ec2:DescribeNatGateways")
     (warning,) = account.warned(**ONE_ZONE, network=vpc.network)
-    assert "without a check of NAT gateways, subnets, as" in warning
+    assert "could not check NAT gateways, subnets (" in warning
 
     account.deny("ec2:DescribeVpcs")
     (line,) = account.refused(**ONE_ZONE, network=vpc.network)
-    assert line.startswith(f"AWS did not say what {vpc.id} is: ") and "nothing was changed" in line
+    assert line.startswith(f"could not read the VPC {vpc.id}: ") and "nothing was changed" in line
 
 
 def test_a_living_stack_changes_neither_from_a_vpc_that_exists_nor_within_it(
@@ -216,7 +216,7 @@ def test_a_living_stack_changes_neither_from_a_vpc_that_exists_nor_within_it(
     assert account.warned(**keys, network=vpc.network) == []
 
     (line,) = account.refused(**keys)
-    assert line.startswith(f"quorate:network = (not set): must stay with vpcId {vpc.id}; ")
+    assert line.startswith(f"quorate:network = (not set): must keep vpcId {vpc.id}; ")
     (line,) = account.refused(**keys, network={**vpc.network, "vpcId": "vpc-00000000"})
     assert f"must stay {vpc.id}; " in line
     present, vpc.private["use1-az1"] = vpc.private["use1-az1"], vpc.subnet("use1-az1", "10.40.99.0/24")
@@ -233,4 +233,4 @@ def test_a_living_stack_does_not_change_to_a_vpc_that_exists_be_it_its_own(accou
     network = {"vpcId": own["VpcId"], "subnets": {"use1-az1": {"private": own["SubnetId"]}}}
     (line,) = account.refused(**keys, network=network)
 
-    assert "must be left out" in line and f"own VPC {own['VpcId']}, which would be deleted" in line
+    assert "must be omitted" in line and f"own VPC {own['VpcId']}, which would be deleted" in line

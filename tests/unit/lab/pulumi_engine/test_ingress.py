@@ -89,7 +89,7 @@ def test_listeners_are_added_changed_and_removed_and_no_node_is_touched(account:
 
     dns = {"name": "dns", "port": 53, "protocol": "udp", "from": "vpc"}
     (warning,) = up(account, ingress=[dns, WEB | {"target": 8081, "pools": ["front"]}])
-    assert warning.startswith("port 80 gets another target group")
+    assert warning.startswith("port 80 gets a new target group")
     assert ways_in(account) == {
         "internet-facing TCP 80": (8081, ["worker-front"]),
         "internal UDP 53": (53, BOTH),
@@ -147,13 +147,13 @@ def test_a_zone_more_keeps_the_dns_name_and_a_zone_less_is_said_to_end_it(accoun
     assert (grown["DNSName"], len(grown["AvailabilityZones"])) == (name, 2)
 
     (line,) = account.refused(**keys, protect=False)
-    assert "must not end a load balancer that is protected" in line
+    assert "must not delete a protected load balancer" in line
     with pytest.raises(account.aws("elbv2").exceptions.OperationNotPermittedException):
         account.aws("elbv2").delete_load_balancer(LoadBalancerArn=grown["LoadBalancerArn"])
 
     up(account, **two, protect=False)
     (warning,) = account.warned("preview", **keys)
-    assert f"nobody answers at {name}" in warning and up(account, **keys) == [warning]
+    assert f"{name} stops resolving" in warning and up(account, **keys) == [warning]
     assert balancers(account)["internet-facing"]["DNSName"] != name
     assert ways_in(account) == {"internet-facing TCP 80": (8080, BOTH)}
 
@@ -205,4 +205,4 @@ def test_a_subnet_that_is_not_public_or_too_full_is_refused_for_a_load_balancer(
     private, full = account.refused(network=vpc.network, **keys)
 
     assert private.startswith("quorate:network.subnets.use1-az1.public = ") and "0.0.0.0/0 to nat-" in private
-    assert f"{small}: must have 8 addresses for a load balancer, and has 7; " in full
+    assert f"{small}: must have 8 addresses for a load balancer, but has 7; " in full

@@ -89,9 +89,7 @@ def test_one_type_of_the_managers_is_enough_and_none_is_refused(account: Account
 def test_a_type_that_the_region_lacks_beside_one_that_it_has_is_a_warning(account: Account) -> None:
     (line,) = account.warned(**SMALLEST, workers=pool("t3.small", "t3.smal"))
 
-    assert line.startswith(
-        "quorate:workers[0].instanceTypes[1] = t3.smal: is offered in no zone of us-east-1"
-    )
+    assert line.startswith("quorate:workers[0].instanceTypes[1] = t3.smal: is not offered in us-east-1")
 
 
 def test_a_zone_without_nat_gateways_is_refused_unless_nodes_go_by_endpoints(account: Account) -> None:
@@ -101,7 +99,7 @@ def test_a_zone_without_nat_gateways_is_refused_unless_nodes_go_by_endpoints(acc
 
     (line,) = account.refused(**keys)
 
-    assert line.startswith("quorate:zones[1] = apne1-az3: must have NAT gateways with egress: per-zone; ")
+    assert line.startswith("quorate:zones[1] = apne1-az3: must support NAT gateways with egress: per-zone; ")
     assert account.warned(**keys, egress="endpoints") == []
     # as it would go without preflight
     assert "NotAvailableInZone" in " ".join(account.run("up", **keys, preflight="warn").errors)
@@ -168,7 +166,7 @@ def test_an_account_without_auto_scalings_role_is_refused_until_the_named_comman
 
     (line,) = account.refused(**SMALLEST)
 
-    command = shlex.split(line.split("`")[1])
+    command = shlex.split(line.split("`")[-2])
     assert command[:4] == ["aws", "iam", "create-service-linked-role", "--aws-service-name"]
     account.aws("iam").create_service_linked_role(AWSServiceName=command[4])
     assert account.warned(**SMALLEST) == []
@@ -182,7 +180,7 @@ def test_quotas_below_what_the_cluster_starts_with_are_refused_and_below_its_gro
     set_quota(account, ON_DEMAND, 15)
     addresses, vcpus = account.refused()
     assert addresses.startswith("the quota of 2 Elastic IPs in us-east-1: must be at least 3; ")
-    assert "15 vCPUs of standard instances on demand in us-east-1: must be at least 16; " in vcpus
+    assert "15 vCPUs for standard On-Demand Instances in us-east-1: must be at least 16; " in vcpus
     assert f"--quota-code {ON_DEMAND} --desired-value 24`" in vcpus
 
     set_quota(account, IPS, 3)
@@ -198,8 +196,12 @@ def test_spot_instances_and_gpus_have_quotas_of_their_own_which_may_never_have_b
 
     spot, gpus = account.refused(workers=[*pool("c5.xlarge", spot=True), *pool("g4dn.xlarge", name="gpu")])
 
-    assert spot.startswith("the quota of 3 vCPUs of standard spot instances in us-east-1: must be at least 4")
-    assert gpus.startswith("the quota of 0 vCPUs of G and VT instances on demand in us-east-1: must be at le")
+    assert spot.startswith(
+        "the quota of 3 vCPUs for standard Spot Instances in us-east-1: must be at least 4"
+    )
+    assert gpus.startswith(
+        "the quota of 0 vCPUs for G and VT On-Demand Instances in us-east-1: must be at le"
+    )
 
 
 def test_a_quota_that_the_service_does_not_know_has_its_documented_default(account: Account) -> None:
@@ -208,7 +210,7 @@ def test_a_quota_that_the_service_does_not_know_has_its_documented_default(accou
     (line,) = account.refused()
 
     assert line.startswith(
-        "the quota of 5 vCPUs of standard instances on demand in us-east-1 (its default): "
+        "the quota of 5 vCPUs for standard On-Demand Instances in us-east-1 (its default): "
     )
 
 
@@ -232,7 +234,7 @@ def test_a_question_that_is_denied_is_a_warning_and_the_others_still_count(
 
     assert len(outcome.errors) == len(QUESTIONS) - 1
     (warning,) = outcome.warnings
-    assert f"without a check of {QUESTIONS[denied]}, as" in warning and "not authorized" in warning
+    assert f"could not check {QUESTIONS[denied]} (" in warning and "not authorized" in warning
 
 
 @pytest.mark.parametrize("kind", ["denied", "error", "throttle", "cut"])
@@ -246,7 +248,7 @@ def test_without_any_answer_there_is_one_warning_and_no_refusal(account: Account
 
     (warning,) = account.warned(**keys)
 
-    assert "without a check of Auto Scaling's role, images, instance types, quotas, as" in warning
+    assert "could not check Auto Scaling's role, images, instance types, quotas (" in warning
 
 
 def test_all_that_is_lacking_is_said_at_once_and_by_setting_as_warnings(account: Account) -> None:
@@ -301,6 +303,6 @@ def test_the_questions_are_asked_side_by_side(tmp_path: Path, monkeypatch: pytes
 def test_an_answer_that_the_program_cannot_do_without_stays_unknown(tmp_path: Path) -> None:
     with new_account(tmp_path, "in process") as account:
         account.cloud.faults.add(Fault("error", "sts:GetCallerIdentity"))
-        with pytest.raises(Unknown, match="whose account this is"):
+        with pytest.raises(Unknown, match="the account ID"):
             Stack(ROOT, tmp_path / "state.json", account.cloud).up()
         assert account.writes() == {}
