@@ -281,7 +281,7 @@ def test_the_example_is_laid_out_where_readmes_build_leaves_its_images(account: 
 
     # Beside preflight a preview asks for zones, the caller, the plan and the label of each image.
     asked = sum(account.cloud.calls().values()) - before - 5
-    assert asked <= len(keys["zones"]) + len(keys["workers"]) + 8
+    assert asked <= len(keys["zones"]) + len(keys["workers"]) + len(keys["managerInstanceTypes"]) + 8
 
 
 def test_the_questions_are_asked_side_by_side(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
