@@ -47,6 +47,16 @@ class LivingCluster:
         """Has no instance wait for a node any more that could let it go."""
         delete_hooks(self._boto)
 
+    def leave_removed_zones(self) -> None:
+        """Replace instances outside their group's zones, as the steward does in place of AZRebalance."""
+        for group in self._groups_of_desired_size():
+            for one in group["Instances"]:
+                removed = one["AvailabilityZone"] not in group["AvailabilityZones"]
+                if removed and one["LifecycleState"] == "InService":
+                    self._boto("autoscaling").terminate_instance_in_auto_scaling_group(
+                        InstanceId=one["InstanceId"], ShouldDecrementDesiredCapacity=False
+                    )
+
     def _groups_of_desired_size(self) -> list[dict[str, Any]]:
         """Waits for Auto Scaling, which may be about to end an instance whose launch is not complete."""
         while True:

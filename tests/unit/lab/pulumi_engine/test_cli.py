@@ -227,6 +227,7 @@ def test_each_key_is_changed_by_an_up_that_replaces_no_group_and_a_refresh_confi
             pulumi("up", "--stack", "lab", "--yes", "--skip-preview", "--expect-no-changes")
             # Nobody lives there who could let the instances of a zone go.
             nodes.end()
+            nodes.leave_removed_zones()
         pulumi("config", "set", "--stack", "lab", "--path", f"quorate:{key}", str(value).lower())
         said = pulumi("up", "--stack", "lab", "--yes", "--skip-preview")
         assert re.search(r"\d+ (created|updated|deleted)", said), key
