@@ -1,40 +1,39 @@
-"""The pure mathematics of managers over zones: what survives, what is best, what may change.
+"""Quorum calculations for managers across zones: fault tolerance, ranking and safe membership changes.
 
-It imports the standard library and the tree of errors, and reads nothing from outside. `LayoutError` says in
-one line why an input cannot be used. A name's module is imported when the name is first used, since the
-planner must answer as fast as Python starts.
+This package performs no I/O and needs no third-party packages. Invalid input raises `LayoutError`. Exported
+names are imported on first use to keep the planner's startup fast.
 
-bounds.py             a spread (managers per zone) and the bounds of every input
+bounds.py             the Spread type (managers per zone), input limits and validation
 errors.py             LayoutError
-zones.py              the zones of a plan: names and outage probabilities
-manager_slots.py      the name of each manager's slot
+zones.py              zone names and outage probabilities
+manager_slots.py      manager slot names
 
-majority.py           the quorum of a number of managers
-survival.py           what a spread survives: nodes, zones, both, and every outage counted
-goals.py              the survival goals (none, node, zone, zone+node, 2-zones) and whether a spread meets one
-spreads.py            the even spread, and the nearest ones that meet a goal
+majority.py           quorum size
+survival.py           node and zone failures that a layout tolerates
+goals.py              survival goals: none, node, zone, zone+node, 2-zones
+spreads.py            even spreads and nearby alternatives that meet a goal
 
-membership_rules.py   may a member leave now, may one more be promoted
-live_tolerance.py     a living swarm: what its reachable members tolerate, and which single failure is fatal
+membership_rules.py   safety checks for removing and promoting members
+live_tolerance.py     remaining fault tolerance of a running swarm
 
-checks.py             everything that is known of one layout
-advice.py             advice on a layout: even counts, too many managers, better ones
-plans.py              the best layouts of some managers over some zones
-ranking.py            the search behind them
-probability.py        the probability that no quorum answers
-lifetime.py           the mean time until the quorum is lost
-durability.py         the destruction that a committed write outlives
-latency.py            the time that a commit takes
-cost.py               the price of a layout a month
-pareto.py             the layouts that no other beats in cost, tolerance and latency
+checks.py             full evaluation of one layout
+advice.py             recommendations for improving a layout
+plans.py              the best layouts for given managers and zones
+ranking.py            the branch-and-bound search used by plans.py
+probability.py        probability of quorum loss
+lifetime.py           mean time to quorum loss
+durability.py         permanent losses that committed writes survive
+latency.py            commit latency
+cost.py               monthly cost
+pareto.py             Pareto-optimal layouts by cost, fault tolerance and latency
 
-quorum_systems.py     members that are not alike: weights, groups, joint consensus, arbiters
-common_causes.py      probabilities and the best layouts where zones fail together
+quorum_systems.py     weights, groups, joint consensus and arbiters
+common_causes.py      correlated zone failures
 
-transitions.py        what a change exposes that is carried out at once
-moves.py              the safest way from one layout to another, one member at a time
-move_advice.py        what would make a move safer
-move_files.py         a move as a document, and its next step checked against the swarm
+transitions.py        risks of applying a layout change in one update
+moves.py              migration between layouts, one member at a time
+move_advice.py        options that make a move safer
+move_files.py         move file format and verification of the next step
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Advises on a layout: unmet goals, even counts, more managers that survive less, too many of them."""
+"""Recommend improvements to a layout that misses its goal or has an unsuitable manager count."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ DOCKER_MAXIMUM = 7
 
 
 def advise(spread: Spread, goal: Goal) -> tuple[str, ...]:
-    """Returns lines of advice, the most pressing first; none where there is nothing to say."""
+    """Return recommendations for the layout, most important first."""
     lines = [*_unmet(spread, goal), *_even_count(spread), *_better_with_fewer(spread), *_too_many(spread)]
     return tuple(dict.fromkeys(lines))
 
@@ -37,8 +37,8 @@ def _even_count(spread: Spread) -> list[str]:
         return []
     fewer = managers - 1
     return [
-        f"{managers} managers tolerate {tolerated_nodes(managers)} lost, no more than {fewer} do: "
-        f"use {fewer} ({text(even_spread(fewer, len(spread)))})"
+        f"{managers} managers tolerate no more failures than {fewer} ({tolerated_nodes(managers)}): use "
+        f"{fewer} ({text(even_spread(fewer, len(spread)))})"
     ]
 
 
@@ -51,7 +51,7 @@ def _better_with_fewer(spread: Spread) -> list[str]:
             lost = tolerance(better).zones
             return [
                 f"{fewer} over {zones} ({text(better)}) survives the loss of {lost} "
-                f"zone{'s' * (lost > 1)}, {managers} over {zones} of {survived or 'none'}"
+                f"zone{'s' * (lost > 1)}, {managers} over {zones} survives {survived or 'none'}"
             ]
     return []
 
@@ -61,5 +61,5 @@ def _too_many(spread: Spread) -> list[str]:
     if managers <= DOCKER_MAXIMUM:
         return []
     return [
-        f"{managers} managers: Docker recommends at most {DOCKER_MAXIMUM}, every write waits for a majority"
+        f"{managers} managers: Docker recommends at most {DOCKER_MAXIMUM}; every write waits for a majority"
     ]

@@ -1,4 +1,4 @@
-"""Checks every input of the package: its bounds, and one clear line for what is outside of them."""
+"""Input limits and validation for layout calculations."""
 
 from __future__ import annotations
 
@@ -16,26 +16,26 @@ SEPARATORS = ",+="
 
 
 def whole(value: object, what: str, low: int, high: int) -> int:
-    """Returns `value` if it is an int in low..high; raises LayoutError otherwise (True is no number here)."""
+    """Return `value` if it is an int (not a bool) in low..high; raise LayoutError otherwise."""
     if isinstance(value, bool) or not isinstance(value, int):
-        raise LayoutError(f"{what} is {value!r}: a whole number from {low} to {high} is needed")
+        raise LayoutError(f"{what} is {value!r}: expected an integer from {low} to {high}")
     if not low <= value <= high:
-        raise LayoutError(f"{what} is {_brief(value)}: the bound is {low} to {high}")
+        raise LayoutError(f"{what} is {_brief(value)}: expected {low} to {high}")
     return value
 
 
 def managers(value: object) -> int:
-    """Returns `value` if it is a count of managers, 1 to MAX_MANAGERS; raises LayoutError otherwise."""
+    """Return `value` if it is a count of managers, 1 to MAX_MANAGERS; raise LayoutError otherwise."""
     return whole(value, "the count of managers", 1, MAX_MANAGERS)
 
 
 def zones(value: object) -> int:
-    """Returns `value` if it is a count of zones, 1 to MAX_ZONES; raises LayoutError otherwise."""
+    """Return `value` if it is a count of zones, 1 to MAX_ZONES; raise LayoutError otherwise."""
     return whole(value, "the count of zones", 1, MAX_ZONES)
 
 
 def as_spread(values: Iterable[int]) -> Spread:
-    """`values` as a spread: whole numbers from 0, at most MAX_ZONES of them, 1 to MAX_MANAGERS in all."""
+    """Validate a spread: up to MAX_ZONES non-negative integers that total 1 to MAX_MANAGERS."""
     spread = tuple(values)
     if _is_sound(spread):
         return spread
@@ -47,7 +47,7 @@ def as_spread(values: Iterable[int]) -> Spread:
 
 
 def _is_sound(spread: Spread) -> bool:
-    """Checks the common case at once, as searches ask this a hundred thousand times."""
+    """Check validity on a fast path, because searches validate very many spreads."""
     return (
         0 < len(spread) <= MAX_ZONES
         and set(map(type, spread)) == {int}
@@ -57,17 +57,17 @@ def _is_sound(spread: Spread) -> bool:
 
 
 def probability(value: float, what: str) -> float:
-    """Returns `value` if it is a probability; raises LayoutError otherwise (also for nan)."""
+    """Return `value` if it is a probability; raise LayoutError otherwise (also for nan)."""
     is_number = isinstance(value, int | float) or hasattr(value, "numerator")
     if isinstance(value, bool) or not is_number:
-        raise LayoutError(f"{what} is {value!r}: a probability from 0 to 1 is needed")
+        raise LayoutError(f"{what} is {value!r}: expected a probability between 0 and 1")
     if not 0 <= value <= 1:
-        raise LayoutError(f"{what} is {value!r}: a probability lies between 0 and 1")
+        raise LayoutError(f"{what} is {value!r}: expected a probability between 0 and 1")
     return value
 
 
 def names(zone_names: Sequence[str], count: int) -> tuple[str, ...]:
-    """Returns `zone_names` if there is one for each of `count` zones, each fit to be one and none twice."""
+    """Return `zone_names` after checking that they are `count` valid, unique names."""
     given = tuple(zone_names)
     if len(given) != count:
         raise LayoutError(f"{len(given)} zone names for a layout over {count} zones: name each zone once")
@@ -83,17 +83,17 @@ def names(zone_names: Sequence[str], count: int) -> tuple[str, ...]:
 
 
 def letters(count: int) -> tuple[str, ...]:
-    """Returns the names of zones that were given none: a, b, c, …"""
+    """Return the default zone names: a, b, c, …"""
     return tuple(chr(ord("a") + zone) for zone in range(count))
 
 
 def change_zone(spread: Spread, zone: int, by: int) -> Spread:
-    """Returns `spread` with `by` managers more, or fewer, in the zone of that index."""
+    """Return `spread` with `by` added to the manager count at index `zone`."""
     return (*spread[:zone], spread[zone] + by, *spread[zone + 1 :])
 
 
 def text(spread: Sequence[int]) -> str:
-    """Writes a spread as it is typed: 2,2,1."""
+    """Format a spread in command-line notation, such as 2,2,1."""
     return ",".join(str(count) for count in spread)
 
 

@@ -1,4 +1,4 @@
-"""Checks one layout from every side: what it survives, how likely it fails, what would be better."""
+"""Evaluate a layout: fault tolerance, probability of quorum loss and recommendations."""
 
 from __future__ import annotations
 
@@ -19,11 +19,10 @@ FAILING_SHOWN = 200
 
 
 class Check(NamedTuple):
-    """Holds all that is known of one layout.
+    """The evaluation of one layout.
 
-    `failing`: the smallest sets of zones (names) whose loss takes the quorum, at most FAILING_SHOWN of them.
-    `unavailability`: probability at an instant. `copies_safe`: managers whose disks may be destroyed at once
-    without the loss of a committed write; `copies_safe_zones`: the same for whole zones.
+    `failing` lists up to FAILING_SHOWN minimal sets of zones whose loss breaks the quorum. `unavailability`
+    is the probability of having no quorum at any given moment.
     """
 
     layout: Spread
@@ -64,7 +63,7 @@ def check(
     goal: Goal | str = Goal.ZONE,
     node_outage: float = NODE_OUTAGE,
 ) -> Check:
-    """Checks `spread` against `goal`; zones not given are named a, b, c, … Raises LayoutError."""
+    """Check `spread` against `goal`. Zones default to a, b, c, … Raise LayoutError for invalid input."""
     checked = as_spread(spread)
     over = as_zones(len(checked) if zones is None else zones)
     if len(over) != len(checked):

@@ -1,7 +1,8 @@
-"""Computes probabilities where zones fail together, by their region or whatever else they share.
+"""Compute unavailability under correlated zone failures, such as a region outage.
 
-Each common cause strikes independently and takes all of its zones, beside what each zone and node does by
-itself (the shock model of Marshall and Olkin, 1967). All terms are positive, so tiny results stay precise.
+Each common cause occurs independently and takes down all of its zones, in addition to individual zone and
+node failures (the shock model of Marshall and Olkin, 1967). All terms are positive, so very small results
+stay precise.
 """
 
 from __future__ import annotations
@@ -22,16 +23,16 @@ from quorate.layout.spreads import even_spread
 from quorate.layout.zones import Zone, regions
 
 EFFORT = 3_000_000
-"""States that one question may take: some seconds."""
+"""Maximum states evaluated per query, which limits it to a few seconds."""
 STATES_PER_LAYOUT = 150
-"""As many states as take the time of setting one layout up."""
+"""The cost of setting up one layout, expressed in states."""
 
 States = dict[tuple[int, tuple[int, ...]], float]
-"""The probability by the zones ahead that are out already, as bits, and by what each tally can spare."""
+"""Probabilities, keyed by a bitmask of unprocessed zones that are down and each tally's spare weight."""
 
 
 class CommonCause(NamedTuple):
-    """Takes all of `zones` at once; `outage`: the probability at an instant."""
+    """A failure that takes down all of `zones` together, with probability `outage`."""
 
     zones: tuple[str, ...]
     outage: float
@@ -42,7 +43,7 @@ class TooManyStates(LayoutError):
 
 
 class FailureModel:
-    """Zones, nodes and common causes with their probabilities. `effort`: the states that are left."""
+    """Failure probabilities of zones, nodes and common causes. `effort` is the remaining state budget."""
 
     def __init__(self, zones: Sequence[Zone], node_outage: float, causes: Sequence[CommonCause] = ()) -> None:
         self.zones, self.node_outage, self.causes = tuple(zones), node_outage, tuple(causes)
@@ -50,7 +51,7 @@ class FailureModel:
         self.effort = EFFORT
 
     def unavailability(self, system: QuorumSystem) -> float:
-        """Returns the exact probability that no quorum stands; raises TooManyStates."""
+        """Return the exact probability of having no quorum, or raise TooManyStates."""
         arbiters = any(peer.arbiter for peer in system.peers)
         tallies = (*system.votes, *[system.data] * arbiters)
         ahead = [sum(tally.weights) for tally in tallies]
@@ -74,7 +75,7 @@ class FailureModel:
         )
 
     def _spend(self, states: States) -> States:
-        """Counts one pass over `states`, and returns an empty table for what follows from them."""
+        """Charge one pass over `states` to the budget and return an empty table for their successors."""
         self.effort -= len(states) * len(next(iter(states))[1])
         if self.effort < 0:
             raise TooManyStates("too many states for an exact probability: give fewer common causes")
@@ -101,13 +102,13 @@ class FailureModel:
     def _leave_zone(self, states: States, ahead: Sequence[int]) -> States:
         after = self._spend(states)
         for (out, spare), chance in states.items():
-            # states that can spare all the weight still ahead end alike
+            # States that can lose all the remaining weight have the same outcome, so merge them.
             after[out >> 1, tuple(map(min, spare, ahead))] += chance
         return after
 
 
 class RatedLayout(NamedTuple):
-    """Sorts as `ranking` does; `missed`: the managers that the goal's loss takes too many."""
+    """A layout that sorts as in `ranking`. `missed` is its distance from the goal, in managers."""
 
     missed: int
     key: Key
@@ -116,10 +117,10 @@ class RatedLayout(NamedTuple):
 
 
 class CommonCauseSearch:
-    """Looks for the best layouts of one count, each time among the neighbours of the best one not yet left.
+    """A best-first search over the layouts of one manager count.
 
-    Common causes void the exchange argument of `ranking`. Moves of one manager connect all layouts, so a
-    search that ends by itself is `complete`. `found` is valid at any moment, also after an interrupt.
+    Common causes invalidate the exchange argument in `ranking`. Single-manager moves connect all layouts, so
+    the search is `complete` once its queue is empty. `found` is always valid, even after an interrupt.
     """
 
     def __init__(self, managers: int, model: FailureModel, goal: str) -> None:
@@ -136,7 +137,7 @@ class CommonCauseSearch:
         self._alike = list(alike.values())
 
     def run(self, sharers: int = 1, watch: Watch | None = None) -> None:
-        """Searches with one of `sharers` parts of the model's effort; TooManyStates if none was rated."""
+        """Search with 1/`sharers` of the budget. Raise TooManyStates if no layout can be rated."""
         reserve = self.model.effort - self.model.effort // sharers
         queue = [self._rate(self._even())]
         best = queue[0]
@@ -154,14 +155,14 @@ class CommonCauseSearch:
         self.complete = True
 
     def _even(self) -> Spread:
-        """Returns a layout that meets the goal if any does."""
+        """Return a layout that meets the goal if any does."""
         counts: dict[int, int] = {}
         for places, held in zip(self._regions, even_spread(self.managers, len(self._regions)), strict=True):
             counts |= zip(places, even_spread(held, len(places)) if held else [0] * len(places), strict=True)
         return tuple(counts[at] for at in sorted(counts))
 
     def _neighbours(self, spread: Spread) -> Iterator[Spread]:
-        """Yields the new layouts one move away; of alike zones the fuller stands first."""
+        """Yield unvisited layouts one move away, with equivalent zones sorted by descending count."""
         for source, target in permutations(range(len(spread)), 2):
             if spread[source]:
                 self.model.effort -= 1 + len(self._alike)

@@ -1,6 +1,6 @@
-"""Prices a layout by the month: its managers, their disks, each zone's way out, and the way in.
+"""Estimate a layout's monthly cost: managers, disks, egress and ingress.
 
-Only what the choice of a layout changes is counted: no workers, no traffic, no tax.
+Workers, traffic and tax are excluded because they do not depend on the layout.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ PER_ZONE, SINGLE, ENDPOINTS = "per-zone", "single", "endpoints"
 EGRESS = (PER_ZONE, SINGLE, ENDPOINTS)
 """The values of the config key `egress`."""
 INGRESS = {"none": (0, 0), "internet": (1, 0), "vpc": (0, 1), "both": (1, 1)}
-"""The internet-facing and the internal load balancers, by where the clients of `ingress` come from."""
+"""The number of internet-facing and internal load balancers for each ingress source."""
 
 
 class Prices(NamedTuple):
@@ -83,18 +83,18 @@ SIZES = {
 
 
 class Bill(NamedTuple):
-    """Says what is paid for: instance type, disk in GiB, the way out, interface endpoints, the way in."""
+    """The billable resources: instance type, disk in GiB, egress, interface endpoints and ingress."""
 
     instance_type: str = "t3.small"
     disk_gib: int = 30
     egress: str = PER_ZONE
     endpoints: int = 4
-    """Those of a stack that asks for no further ones: Auto Scaling, EC2, SSM and its sessions."""
+    """The default endpoints: Auto Scaling, EC2, SSM and Session Manager."""
     ingress: str = "none"
 
     @property
     def ways(self) -> str:
-        """The ways out and in, in words."""
+        """A description of the egress and ingress modes."""
         return f"egress {self.egress}" + (f", ingress {self.ingress}" if self.ingress != "none" else "")
 
 
@@ -102,7 +102,7 @@ USUAL = Bill()
 
 
 def monthly(spread: Spread, bill: Bill = USUAL, prices: Prices = LIST_PRICES) -> float:
-    """Returns a month's cost of `spread` in the table's currency; every zone of the network is paid for."""
+    """Return the monthly cost of `spread` in the table's currency, including egress for empty zones."""
     checked = as_spread(spread)
     if bill.instance_type not in prices.instances:
         raise LayoutError(
@@ -129,14 +129,14 @@ def monthly(spread: Spread, bill: Bill = USUAL, prices: Prices = LIST_PRICES) ->
 
 
 def cheapest(goal: Goal, bill: Bill = USUAL, prices: Prices = LIST_PRICES) -> Spread:
-    """Returns the cheapest odd spread that meets `goal`; of equals the one over fewest zones."""
+    """Return the cheapest spread with an odd total that meets `goal`. Ties go to fewer zones."""
     found = [_fewest(zones, goal) for zones in range(1, MAX_ZONES + 1)]
     return min((spread for spread in found if spread), key=lambda spread: monthly(spread, bill, prices))
 
 
 def _fewest(zones: int, goal: Goal) -> Spread | None:
-    """Returns the even spread of the fewest managers over `zones` that meets `goal`, or None."""
-    # over three zones and more 4 x zones managers survive all that a goal can name; below it no number may do
+    """Return the even spread of the fewest managers over `zones` that meets `goal`, or None."""
+    # If any manager count meets the goal over these zones, one up to 4 x zones + 1 does.
     counts = (count for count in range(1, 4 * zones + 2, 2) if count >= zones)
     return next(
         (even_spread(count, zones) for count in counts if meets(even_spread(count, zones), goal)), None

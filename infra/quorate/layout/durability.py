@@ -1,8 +1,8 @@
-"""Counts the destruction that a committed write outlives: another question than whether a quorum stands.
+"""Compute how many permanent losses a committed write survives.
 
-A write is committed once a quorum holds it on disk. What is destroyed for good may be every manager that
-holds it as soon as a quorum's worth of managers is destroyed, and not before. An even count holds each write
-once more than the odd one below it: four managers tolerate one lost, and keep every write through two.
+A write is committed once a quorum has stored it on disk, so it can only be lost if at least that many
+managers are destroyed. An even count stores one more copy than the odd count below it: four managers stay
+available after one failure, but keep every write after two.
 """
 
 from __future__ import annotations
@@ -17,9 +17,11 @@ from quorate.layout.probability import survivor_chances
 
 
 class Durability(NamedTuple):
-    """`copies`: managers that hold a committed write for certain. `nodes`, `zones`: that many may be
-    destroyed, whichever they are, and no committed write is lost. `last_copy_zones`: zones that may be
-    destroyed and some copy of the state, perhaps an old one, is left to start again from.
+    """The permanent losses that a layout survives in the worst case.
+
+    `copies` is the guaranteed number of copies of a committed write. `nodes` and `zones` can be destroyed
+    without losing one. `last_copy_zones` can be destroyed while leaving at least one copy of the state,
+    possibly stale, to recover from.
     """
 
     copies: int
@@ -37,7 +39,7 @@ class Durability(NamedTuple):
 
 
 def durability(spread: Spread) -> Durability:
-    """Counts the managers and zones that may be destroyed without the loss of a committed write."""
+    """Count the managers and zones that may be destroyed without the loss of a committed write."""
     checked = as_spread(spread)
     copies = quorum(sum(checked))
     fullest = sorted((count for count in checked if count), reverse=True)
@@ -46,9 +48,10 @@ def durability(spread: Spread) -> Durability:
 
 
 def loss_probability(spread: Spread, zone_losses: Sequence[float], node_loss: float) -> float:
-    """The probability that a committed write may be lost: a quorum's worth of managers destroyed for good.
+    """Return the probability that enough managers are destroyed to lose a committed write.
 
-    The chances are those of a zone, and of a node by itself, being destroyed in the period looked at.
+    The inputs are the probabilities of permanently losing each zone, and an individual node, during the
+    period of interest.
     """
     checked = as_spread(spread)
     chances = survivor_chances(checked, zone_losses, node_loss, "loss")

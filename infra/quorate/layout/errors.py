@@ -1,4 +1,4 @@
-"""The error that this package raises for its callers' mistakes."""
+"""The error raised for invalid input to layout calculations."""
 
 from __future__ import annotations
 
@@ -6,4 +6,4 @@ from quorate.errors import UsageError
 
 
 class LayoutError(UsageError):
-    """A number, a spread or a goal cannot be worked with; `str()` is one line for a person."""
+    """A number, spread or goal is invalid. The message is a single line for the user."""

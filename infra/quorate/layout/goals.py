@@ -1,6 +1,6 @@
-"""Defines the survival goals in the words that settings, plans and commands share.
+"""The survival goals shared by settings, plans and commands.
 
-A stack that misses its goal is refused by `quorate.settings.rules`.
+Settings validation rejects a stack that misses its goal.
 """
 
 from __future__ import annotations
@@ -12,11 +12,11 @@ from quorate.layout.errors import LayoutError
 from quorate.layout.majority import tolerated_nodes
 
 REGION = "region"
-"""A goal that the planner alone knows, since a stack lies in one region."""
+"""A planner-only goal, because a stack runs in a single region."""
 
 
 class Goal(enum.StrEnum):
-    """Names the loss after which the rest must still be a quorum, whichever zone or node it is."""
+    """The failure that the quorum must survive, regardless of which zone or node it affects."""
 
     NONE = "none"
     NODE = "node"
@@ -26,7 +26,7 @@ class Goal(enum.StrEnum):
 
 
 def as_goal(value: str) -> Goal:
-    """Returns the goal of that name; the LayoutError for an unknown one names all there are."""
+    """Parse a goal name, or raise a LayoutError that lists the valid names."""
     try:
         return Goal(value)
     except ValueError:
@@ -34,7 +34,7 @@ def as_goal(value: str) -> Goal:
 
 
 def worst_loss(spread: Spread, goal: Goal) -> int:
-    """Returns the most managers that a loss of the kind `goal` names can take from `spread`."""
+    """Return the worst-case number of managers lost in a failure covered by `goal`."""
     largest = sorted(spread, reverse=True)
     match goal:
         case Goal.NONE:
@@ -50,16 +50,15 @@ def worst_loss(spread: Spread, goal: Goal) -> int:
 
 
 def meets(spread: Spread, goal: Goal | str) -> bool:
-    """Tells whether `spread` keeps its quorum through every loss that `goal` names."""
+    """Return whether `spread` keeps its quorum in every failure covered by `goal`."""
     checked = as_spread(spread)
     return worst_loss(checked, as_goal(goal)) <= tolerated_nodes(sum(checked))
 
 
 def catch_up_safe(before: Spread, goal: Goal | str) -> bool:
-    """Tells whether one more manager, anywhere, may be added to `before` at no risk while it catches up.
+    """Return whether the goal is still met while a manager added to any zone catches up.
 
-    A member counts from the moment it is added but holds no log yet, so it is taken as lost beside
-    everything that `goal` names.
+    A new member counts toward the quorum before it has the log, so it is treated as one additional failure.
     """
     checked = as_spread(before)
     return worst_loss(checked, as_goal(goal)) + 1 <= tolerated_nodes(sum(checked) + 1)

@@ -1,6 +1,6 @@
-"""Computes the time of a commit: the leader waits for the nearest managers that make a quorum with itself.
+"""Compute commit latency: the time a leader waits for the nearest managers that complete a quorum.
 
-Only round trips are counted, from the leader to each other manager; disks and CPUs come on top.
+Only network round trips are counted. Disk and CPU time are excluded.
 """
 
 from __future__ import annotations
@@ -20,10 +20,10 @@ Matrix = Sequence[Sequence[float]]
 
 @dataclass(frozen=True)
 class LeaderLatency:
-    """Holds the commit latency in milliseconds with the leader in `zone` (an index).
+    """Commit latency in milliseconds with the leader in the zone at index `zone`.
 
-    `whole`: with every manager there; `without`: with each zone lost, None where no quorum is left, or the
-    leader's own zone is the one that is lost.
+    `whole` is the latency with all managers up. `without` has the latency after losing each zone, or None if
+    that loses the quorum or the leader.
     """
 
     zone: int
@@ -32,7 +32,7 @@ class LeaderLatency:
 
 
 def commit_latency(spread: Spread, round_trips: Matrix) -> tuple[LeaderLatency, ...]:
-    """Returns the latency for each zone that holds a manager and so may hold the leader."""
+    """Return the latency for each zone that has a manager and can therefore host the leader."""
     checked = as_spread(spread)
     matrix = as_matrix(round_trips, len(checked))
     found = []
@@ -44,13 +44,13 @@ def commit_latency(spread: Spread, round_trips: Matrix) -> tuple[LeaderLatency, 
             None if lost == zone else _latency(checked, matrix[zone], zone, lost)
             for lost in range(len(checked))
         )
-        # a leader with every manager there always finds a quorum
+        # With all managers up, there is always a quorum.
         found.append(LeaderLatency(zone, whole if whole is not None else 0.0, without))
     return tuple(found)
 
 
 def as_matrix(rows: Matrix, zones: int) -> Matrix:
-    """Returns `rows` if it is a matrix of `zones` x `zones` times; raises LayoutError otherwise."""
+    """Return `rows` if it is a matrix of `zones` x `zones` times; raise LayoutError otherwise."""
     if len(rows) != zones or any(len(row) != zones for row in rows):
         shape = f"{len(rows)} rows of {', '.join(str(len(row)) for row in rows)}"
         raise LayoutError(f"round trips: {shape}: {zones} zones need {zones} rows of {zones} numbers")
@@ -59,14 +59,14 @@ def as_matrix(rows: Matrix, zones: int) -> Matrix:
             number = isinstance(time, int | float) and not isinstance(time, bool)
             if not number or not 0 <= time <= LONGEST:
                 raise LayoutError(
-                    f"round trips: number {b + 1} of row {a + 1} is {time!r}: milliseconds from 0 to "
-                    f"{LONGEST:g} are needed"
+                    f"round trips: number {b + 1} of row {a + 1} is {time!r}: expected milliseconds from 0 "
+                    f"to {LONGEST:g}"
                 )
     return rows
 
 
 def _latency(spread: Spread, times: Sequence[float], leader: int, lost: int | None) -> float | None:
-    """Returns the time until the nearest quorum has answered; the leader's own copy takes none."""
+    """Return the time until the nearest quorum responds. The leader's own write counts as zero."""
     others = [
         times[zone]
         for zone, count in enumerate(spread)
@@ -80,11 +80,11 @@ def _latency(spread: Spread, times: Sequence[float], leader: int, lost: int | No
 
 
 def worst(latencies: Sequence[LeaderLatency]) -> float:
-    """Returns the slowest leader's latency with every manager there."""
+    """Return the slowest leader's latency with all managers up."""
     bounds.whole(len(latencies), "the count of leaders' zones", 1, bounds.MAX_ZONES)
     return max(latency.whole for latency in latencies)
 
 
 def slowest_commit(spread: Spread, round_trips: Matrix) -> float:
-    """Returns the same as `worst`, for searches: it checks no input and looks at no lost zone."""
+    """Return the same value as `worst`, skipping validation and zone outages to speed up searches."""
     return max(_latency(spread, round_trips[at], at, None) or 0.0 for at, count in enumerate(spread) if count)

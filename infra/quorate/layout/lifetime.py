@@ -1,13 +1,13 @@
-"""Computes the mean time until the quorum is first lost, from everything up, exactly.
+"""Compute the exact mean time to quorum loss, starting from a healthy cluster.
 
-Each zone and each node fails and is repaired by itself, at constant rates: a Markov chain. Zones with as many
-managers and the same rates are exchangeable, so its states are how many zones are in which condition. The
-mean times t of all states with a quorum solve A t = 1, where A t = exit_i t_i + sum_j rate_ij (t_i - t_j).
+Zones and nodes fail and recover independently at constant rates, which forms a Markov chain. Zones with equal
+manager counts and rates are interchangeable, so a state records how many zones are in each condition. The
+mean times t of the states with a quorum solve A t = 1, where A t = exit_i t_i + sum_j rate_ij (t_i - t_j).
 
-Losses are rare, so A is nearly singular and plain elimination or iteration loses the answer in rounding. The
-chain is reversible, so A is symmetric in the inner product of the stationary weights; conjugate gradients
-with the constant vector deflated (Nicolaides, SIAM J. Numer. Anal. 24(2), 1987) converge fast and keep the
-digits: what is rare enters only as the flux into loss, a sum of positive terms.
+Quorum loss is rare, so A is nearly singular and rounding errors dominate plain elimination or iteration. The
+chain is reversible, so A is symmetric in the inner product of the stationary weights. Conjugate gradients
+with the constant vector deflated (Nicolaides, SIAM J. Numer. Anal. 24(2), 1987) converge quickly and preserve
+precision: rare events enter only through the flux into quorum loss, a sum of positive terms.
 """
 
 from __future__ import annotations
@@ -24,12 +24,12 @@ from quorate.layout.majority import quorum
 MAX_STATES = 20_000
 PRECISION = 1e-13
 ROUNDS = 500
-"""Some dozens do, with any rates that leave digits at all."""
+"""Iteration limit. Numerically solvable inputs converge in a few dozen iterations."""
 
 
 @dataclass(frozen=True)
 class Rates:
-    """Holds the mean hours between failures of one node and one zone, and until each is back."""
+    """Mean time between failures and mean time to repair, in hours, for a node and a zone."""
 
     node_mtbf: float
     node_mttr: float
@@ -41,40 +41,40 @@ class Rates:
             value = getattr(self, name)
             number = isinstance(value, int | float) and not isinstance(value, bool)
             if not number or not 0 < value < float("inf"):
-                raise LayoutError(f"{name.replace('_', ' ')} is {value!r}: hours above 0 are needed")
+                raise LayoutError(f"{name.replace('_', ' ')} is {value!r}: expected hours above 0")
 
     @property
     def node_outage(self) -> float:
-        """Returns the share of time that a node is out by itself."""
+        """The fraction of time that a node is down independently of its zone."""
         return self.node_mttr / (self.node_mtbf + self.node_mttr)
 
     @property
     def zone_outage(self) -> float:
-        """Returns the share of time that a zone is out."""
+        """The fraction of time that a zone is down."""
         return self.zone_mttr / (self.zone_mtbf + self.zone_mttr)
 
 
 Condition = tuple[bool, int]
-"""Whether a zone is up, and how many of its nodes would answer if it is."""
+"""Whether a zone is up, and how many of its nodes have not failed individually."""
 State = tuple[tuple[Condition, ...], ...]
-"""For each group of zones with as many managers: their conditions, in order."""
+"""The sorted conditions of each group of zones with equal manager counts."""
 
 
 def state_count(spread: Spread) -> int:
-    """Returns the number of states of the chain: more than MAX_STATES are not computed."""
+    """Return the number of states in the chain. Chains above MAX_STATES are not solved."""
     sizes = {count for count in spread if count}
     return prod(comb(2 * (size + 1) + spread.count(size) - 1, spread.count(size)) for size in sizes)
 
 
 def mean_time_to_quorum_loss(spread: Spread, rates: Rates) -> float:
-    """Returns the mean hours from everything up to the loss of the quorum; LayoutError if too many states."""
+    """Return the mean hours to quorum loss. Raise LayoutError if the chain has too many states."""
     checked = as_spread(spread)
     groups = [(size, checked.count(size)) for size in sorted({count for count in checked if count})]
     states = state_count(checked)
     if states > MAX_STATES:
         raise LayoutError(
             f"the mean time to quorum loss of {sum(checked)} managers over {len(checked)} zones has {states} "
-            f"states, more than {MAX_STATES}: ask for fewer managers"
+            f"states, more than {MAX_STATES}: use fewer managers"
         )
     try:
         hours = _Chain(groups, quorum(sum(checked)), rates).solve()
@@ -82,15 +82,14 @@ def mean_time_to_quorum_loss(spread: Spread, rates: Rates) -> float:
         hours = None
     if hours is None or not 0 < hours < float("inf"):
         raise LayoutError(
-            f"the mean time to quorum loss of {text(checked)} cannot be computed from these rates: they, "
-            "or the time, are beyond what floating-point numbers tell apart. Give rates nearer to one "
-            "another"
+            f"the mean time to quorum loss of {text(checked)} cannot be computed from these rates: the "
+            "calculation exceeds floating-point precision. Use rates that are closer together"
         )
     return hours
 
 
 class _Chain:
-    """Holds the states with a quorum, their weights, and the rates between them and out of them."""
+    """The states with a quorum, their stationary weights, and their transition and exit rates."""
 
     def __init__(self, groups: Sequence[tuple[int, int]], needed: int, rates: Rates) -> None:
         self.rates = rates
@@ -113,7 +112,7 @@ class _Chain:
             self.exits.append(lost)
 
     def _weight(self, state: State, groups: Sequence[tuple[int, int]]) -> float:
-        """Returns the stationary probability of a state, up to a common factor."""
+        """Return the stationary probability of a state, up to a common factor."""
         zone_odds = self.rates.zone_mttr / self.rates.zone_mtbf
         node_odds = self.rates.node_mttr / self.rates.node_mtbf
         weight = 1.0
@@ -127,7 +126,7 @@ class _Chain:
         return weight
 
     def _changes(self, state: State, groups: Sequence[tuple[int, int]]) -> Iterator[tuple[float, State]]:
-        """Yields each thing that can happen next: its rate an hour, and the state it leads to."""
+        """Yield the hourly rate and target state of each transition."""
         rates = self.rates
         for group, ((size, _), conditions) in enumerate(zip(groups, state, strict=True)):
             for place, (up, answering) in enumerate(conditions):
@@ -141,7 +140,7 @@ class _Chain:
                     yield rate, (*state[:group], after, *state[group + 1 :])
 
     def solve(self) -> float | None:
-        """Returns the mean time from the state in which everything is up, None where no digits are left."""
+        """Return the mean time from the healthy state, or None if the solver does not converge."""
         size = len(self.weights)
         flux = self._inner(self.exits, [1.0] * size)
         scale = [

@@ -1,8 +1,7 @@
-"""Computes what a living swarm tolerates by the members that answer, and which single failure is next to
-fatal.
+"""Compute the remaining fault tolerance of a running swarm.
 
-A quorum is a majority of all members, also of those that do not answer; what may still fail is counted over
-those that do.
+The quorum size depends on all members, including unreachable ones. Only reachable members contribute to the
+remaining tolerance.
 """
 
 from __future__ import annotations
@@ -19,12 +18,12 @@ from quorate.layout.majority import quorum
 from quorate.layout.survival import Tolerance
 
 UNLABELLED = ""
-"""The zone of a member without a zone label: it may stand anywhere, so each counts as in the worst zone."""
+"""The zone of a member without a zone label. Such a member is assumed to be in whichever zone fails."""
 
 
 @dataclass(frozen=True)
 class Member:
-    """Describes one manager; its zone is UNLABELLED where nobody knows it, its `id` and `slot` are empty."""
+    """A manager. When unknown, `zone` is UNLABELLED and `id` and `slot` are empty."""
 
     name: str
     zone: str
@@ -36,7 +35,7 @@ class Member:
 
 @dataclass(frozen=True)
 class SingleFailure:
-    """Names what may fail next; `slack`: how many more may fail afterwards (negative: no quorum)."""
+    """A possible next failure. `slack` is the tolerance left afterwards; negative means no quorum."""
 
     kind: str
     name: str
@@ -48,7 +47,7 @@ class SingleFailure:
 
 @dataclass(frozen=True)
 class Difference:
-    """Names a zone whose members are not as many as planned."""
+    """A zone whose member count differs from the plan."""
 
     zone: str
     planned: int
@@ -60,8 +59,9 @@ class Difference:
 
 @dataclass(frozen=True)
 class LiveTolerance:
-    """Describes a swarm now. `members` and `reachable` are per zone of `zones`; `lost`: zones assumed to be
-    away.
+    """The current fault tolerance of a swarm.
+
+    `members` and `reachable` are counts in the order of `zones`. `lost` lists the zones assumed to be down.
 
     `tolerates` is None without a quorum. `failures`: every single failure of a node or a zone, the most
     dangerous first.
@@ -110,17 +110,17 @@ def live_tolerance(
     planned: Mapping[str, int] | None = None,
     zones_lost: Sequence[str] = (),
 ) -> LiveTolerance:
-    """Judges the members of a swarm; `planned`: managers per zone; `zones_lost`: zones assumed to be away.
+    """Evaluate a swarm's members against `goal` and the `planned` managers per zone.
 
-    Members without a zone label are counted as if they stood in whichever zone is lost. LayoutError for no
-    member at all, and for a lost zone that nobody knows.
+    `zones_lost` are assumed to be down. Unlabelled members count as part of whichever zone fails next. Raise
+    LayoutError if there are no members or a lost zone is unknown.
     """
     wanted = as_goal(goal)
     bounds.whole(len(members), "the count of managers", 1, bounds.MAX_MANAGERS)
     zones = tuple(sorted({member.zone for member in members if member.zone} | set(planned or ())))
     for zone in zones_lost:
         if zone not in zones:
-            raise LayoutError(f"zone {zone!r} is unknown: this swarm knows {', '.join(zones) or 'no zone'}")
+            raise LayoutError(f"zone {zone!r} is unknown: this swarm has {', '.join(zones) or 'no zone'}")
     held = tuple(sum(member.zone == zone for member in members) for zone in zones)
     up = tuple(
         0 if zone in zones_lost else sum(member.zone == zone and member.reachable for member in members)

@@ -1,4 +1,4 @@
-"""Names the slots of managers: one slot holds one manager, in one zone."""
+"""Manager slot names. A slot runs one manager in one zone."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from quorate.layout.bounds import Spread, as_spread
 
 @dataclass(frozen=True)
 class Slot:
-    """Names one manager's slot: `manager-<zone id>-<index>`, index from 1 within the zone."""
+    """A slot named `manager-<zone id>-<index>`. The index starts at 1 in each zone."""
 
     name: str
     zone: str
@@ -19,7 +19,7 @@ class Slot:
 
 
 def slots(zones: Sequence[str], spread: Spread) -> tuple[Slot, ...]:
-    """Returns the slots of `spread` over `zones` (zone ids), zone by zone.
+    """Return the slots of `spread` over `zones` (zone ids), zone by zone.
 
     A spread that grows by one manager adds exactly one name, and one that shrinks drops the last.
     """

@@ -1,6 +1,7 @@
-"""Answers the two questions before a change of membership: may one member leave, may one more be promoted.
+"""Check whether a member can safely be removed or promoted.
 
-The steward asks before each change, `quorum-layout gate` and `move --verify` ask for a person.
+The steward runs these checks before each change. `quorum-layout gate` and `move --verify` expose them to
+operators.
 """
 
 from __future__ import annotations
@@ -17,10 +18,10 @@ from quorate.layout.spreads import LOSSES
 
 @dataclass(frozen=True)
 class Verdict:
-    """The answer to one of the questions, with its reason in one line.
+    """The result of a membership check, with a one-line reason.
 
-    `slack`: members that may fail after the change before the quorum is lost (negative: it is lost).
-    `keeps_goal`: whether the declared goal holds after the change; None where it was not asked.
+    `slack` is the number of members that can fail after the change; negative means no quorum. `keeps_goal` is
+    whether the goal is met after the change, or None if it was not checked.
     """
 
     allowed: bool
@@ -37,10 +38,10 @@ class Verdict:
 
 @dataclass(frozen=True)
 class ZoneView:
-    """Holds the members by zone as they are now, for the zone rule.
+    """The current members and reachable members per zone, for the zone rule.
 
-    `reachable`: those of `members` that answer; `zone`: index of the zone that the member leaves or joins;
-    `names`: the zones' names for what is said to a person, a, b, c, … where there are none.
+    `zone` is the index of the zone that the member leaves or joins. `names` are used in messages and default
+    to a, b, c, …
     """
 
     members: Spread
@@ -55,13 +56,12 @@ class ZoneView:
 
 
 def may_remove(members: int, reachable: int, target_reachable: bool, view: ZoneView | None = None) -> Verdict:
-    """Says whether one member may go now, by removal, demotion or replacement.
+    """Check whether one member can be removed, demoted or replaced now.
 
-    `members` are all members, `reachable` those that answer, the one to go included where it does;
-    `target_reachable` says whether it does. Swarm's rule: the others that answer are a majority of the
-    members that remain (swarmkit, `manager/state/raft/raft.go`, `CanRemoveMember`), and a quorum stands now,
-    as the removal itself is a write that a majority must hold. With `view` the zone rule stands on top: a
-    goal that holds now must hold afterwards.
+    `reachable` includes the target if `target_reachable` is true. Swarm requires a majority of the remaining
+    members to be reachable (swarmkit, `manager/state/raft/raft.go`, `CanRemoveMember`). It also needs a
+    quorum now to commit the removal. With `view`, the zone rule applies too: a goal that is met now must
+    still be met afterwards.
     """
     _check_counts(members, reachable)
     _check_target(members, reachable, target_reachable)
@@ -70,25 +70,30 @@ def may_remove(members: int, reachable: int, target_reachable: bool, view: ZoneV
         return _without_quorum(members, reachable)
     others = reachable - target_reachable
     if members == 1:
-        return Verdict(False, -1, "it is the only manager: the cluster would be gone. Promote another first")
+        return Verdict(
+            False, -1, "it is the only manager, so the cluster would be lost. Promote another first"
+        )
     needed = quorum(members - 1)
     slack = others - needed
     if slack < 0:
         return Verdict(
             False,
             slack,
-            f"{others} of the {members - 1} that would remain answer, {needed} are needed for a quorum. "
-            f"Bring back a manager that is down first",
+            f"{others} of {members - 1} remaining members are reachable and the quorum is {needed}. "
+            "Restore an unreachable manager first",
         )
-    verdict = Verdict(True, slack, f"{others} of the {members - 1} that remain answer, {needed} are needed")
+    verdict = Verdict(
+        True, slack, f"{others} of {members - 1} remaining members are reachable and the quorum is {needed}"
+    )
     return verdict if view is None else _zone_rule(verdict, members, target_reachable, view)
 
 
 def may_promote(members: int, reachable: int, view: ZoneView | None = None) -> Verdict:
-    """Says whether one more member may be promoted now: the quorum must stand even if it fails at once.
+    """Check whether a node can be promoted now. The quorum must survive its immediate failure.
 
-    A lone manager is let through: two members are the only way from one to three. With `view` the verdict
-    says whether the goal holds afterwards, and does not depend on it: 1,1,1 cannot grow to 2,2,1 otherwise.
+    A single manager is exempt, because growing from one to three must pass through two. With `view`, the
+    verdict reports whether the goal is met afterwards but does not require it. Otherwise 1,1,1 could never
+    grow to 2,2,1.
     """
     _check_counts(members, reachable)
     _check_view(members, reachable, None, view)
@@ -99,19 +104,24 @@ def may_promote(members: int, reachable: int, view: ZoneView | None = None) -> V
         return Verdict(
             False,
             slack,
-            f"{reachable} of {members} members answer and {members + 1} members need {needed}: if the new "
-            f"one failed at once the quorum would be lost. Remove or bring back a member that is down first",
+            f"{reachable} of {members} members are reachable and {members + 1} members need {needed}: "
+            "the quorum would be lost if the new member failed. Remove or restore an unreachable "
+            "member first",
             keeps,
         )
     if slack < 0:
-        return Verdict(True, slack, "a lone manager can only grow through two, which need each other", keeps)
-    return Verdict(True, slack, f"{reachable} members answer, {members + 1} members need {needed}", keeps)
+        return Verdict(
+            True, slack, "a single manager must first grow to two, which tolerate no failure", keeps
+        )
+    return Verdict(
+        True, slack, f"{reachable} members are reachable and {members + 1} members need {needed}", keeps
+    )
 
 
 def holds(members: int, reachable: Spread, goal: Goal | str) -> bool:
-    """Tells whether the quorum of `members` survives the loss that `goal` names.
+    """Return whether the quorum of `members` survives every failure covered by `goal`.
 
-    `reachable` are the members that answer, per zone.
+    `reachable` is the number of reachable members per zone.
     """
     return sum(reachable) - worst_loss(reachable, as_goal(goal)) >= quorum(members)
 
@@ -121,34 +131,34 @@ def _without_quorum(members: int, reachable: int) -> Verdict:
     return Verdict(
         False,
         reachable - needed,
-        f"there is no quorum now: {reachable} of {members} members answer, {needed} are needed for any "
-        f"change. Bring back one that is down; if none will return, `docker swarm init --force-new-cluster` "
-        f"on one that answers makes it the only member",
+        f"there is no quorum now: {reachable} of {members} members are reachable and any change "
+        f"requires {needed}. Restore an unreachable manager. If none can be restored, run `docker swarm "
+        "init --force-new-cluster` on a reachable manager to make it the only member",
     )
 
 
 def _zone_rule(verdict: Verdict, members: int, target_reachable: bool, view: ZoneView) -> Verdict:
-    """Refuses what Swarm's rule allows if the goal holds now and would not hold afterwards."""
+    """Reject a removal that Swarm allows if it would break a goal that is currently met."""
     after = change_zone(view.reachable, view.zone, -1) if target_reachable else view.reachable
     loss = LOSSES[view.goal]
     if holds(members - 1, after, view.goal):
         return replace(
             verdict,
-            reason=f"{verdict.reason}, and the quorum still survives the loss of {loss}",
+            reason=f"{verdict.reason}; the cluster still survives the loss of {loss}",
             keeps_goal=True,
         )
-    # a goal that is lost already cannot be kept by waiting: the member may be the one to replace
+    # Waiting cannot restore a goal that is already missed, and this member may need replacing.
     if not holds(members, view.reachable, view.goal):
         return replace(
             verdict,
-            reason=f"{verdict.reason}; the loss of {loss} takes the quorum, and did so before",
+            reason=f"{verdict.reason}; the cluster already cannot survive the loss of {loss}",
             keeps_goal=False,
         )
     return Verdict(
         False,
         verdict.slack,
-        f"with {text(after)} reachable of {members - 1} the loss of {loss} would take the quorum, and now it "
-        f"does not. Add a manager elsewhere first: quorum-layout move plans it",
+        f"with {text(after)} reachable of {members - 1}, the quorum would no longer survive the loss of "
+        f"{loss}. Add a manager elsewhere first (see quorum-layout move)",
         False,
     )
 
@@ -163,17 +173,17 @@ def _check_counts(members: int, reachable: int) -> None:
 
 
 def _check_target(members: int, reachable: int, target_reachable: bool) -> None:
-    # any text is true, also "down"
+    # Any non-empty string is truthy, including "down".
     if not isinstance(target_reachable, bool):
-        raise LayoutError(f"target {target_reachable!r}: say whether the member to go is reachable")
+        raise LayoutError(f"invalid target {target_reachable!r}: expected True (reachable) or False")
     if target_reachable and reachable == 0:
-        raise LayoutError("target 'up' with 0 reachable members: the member to go would be one of them")
+        raise LayoutError("target 'up' with 0 reachable members: the count must include the target")
     if not target_reachable and reachable == members:
         raise LayoutError(f"target 'down' with all {members} members reachable: none of them is down")
 
 
 def _check_view(members: int, reachable: int, target_reachable: bool | None, view: ZoneView | None) -> None:
-    """`target_reachable` is None for a member that joins, and so need not be there."""
+    """Validate `view` against the totals. `target_reachable` is None for a joining member."""
     if view is None:
         return
     bounds.whole(view.zone, "the zone's index", 0, len(view.members) - 1)
@@ -183,11 +193,11 @@ def _check_view(members: int, reachable: int, target_reachable: bool | None, vie
         or any(up > held for up, held in zip(view.reachable, view.members, strict=True))
     ):
         raise LayoutError(
-            f"by zone {text(view.members)} members of which {text(view.reachable)} are reachable: that is no "
-            f"{members} members of which {reachable} are"
+            f"the counts by zone ({text(view.members)} members, {text(view.reachable)} reachable) are "
+            f"inconsistent with {members} members, {reachable} reachable"
         )
     up = view.reachable[view.zone]
     there = {True: up, False: view.members[view.zone] - up, None: 1}[target_reachable]
     if there < 1:
         state = "up" if target_reachable else "down"
-        raise LayoutError(f"zone {view.zone_name} of {text(view.members)} holds no member that is {state}")
+        raise LayoutError(f"zone {view.zone_name} of {text(view.members)} has no member that is {state}")

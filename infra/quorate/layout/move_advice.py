@@ -1,4 +1,4 @@
-"""Advises what would make a move safer, by planning it that way and comparing."""
+"""Find options that make a move safer by planning it again with each option."""
 
 from __future__ import annotations
 
@@ -10,31 +10,31 @@ from quorate.layout.spreads import LOSSES
 
 
 def advise_move(move: Move) -> tuple[str, ...]:
-    """Returns lines of advice; none where the move is safe throughout."""
+    """Return recommendations, or an empty tuple if every step is safe."""
     if not move.unsafe_steps and not move.unsafe_catch_ups:
         return ()
     lines = []
     if not meets(move.end, move.goal):
-        lines.append(f"the layout at the end does not survive the loss of {LOSSES[move.goal]} itself")
+        lines.append(f"the target layout does not survive the loss of {LOSSES[move.goal]}")
     if not meets(move.start, move.goal):
-        lines.append(f"the layout at the start does not survive the loss of {LOSSES[move.goal]} itself")
+        lines.append(f"the starting layout does not survive the loss of {LOSSES[move.goal]}")
     helped = [line for line in (_with_spare_zone(move), _with_more_managers(move)) if line]
     if not helped and not lines:
-        lines.append("neither a spare zone nor more managers on the way would make it safer")
+        lines.append("neither a spare zone nor more temporary managers would make it safer")
     return (*lines, *helped)
 
 
 def _with_spare_zone(move: Move) -> str | None:
     if move.spare_zone or len(move.start) == bounds.MAX_ZONES:
         return None
-    return _improved(move, True, move.max_managers, "with a spare zone on the way (--spare-zone)")
+    return _improved(move, True, move.max_managers, "with a spare zone (--spare-zone)")
 
 
 def _with_more_managers(move: Move) -> str | None:
     most = min(move.max_managers + SURGE, bounds.MAX_MANAGERS)
     if most == move.max_managers:
         return None
-    return _improved(move, False, most, f"with up to {most} managers on the way (--max-managers {most})")
+    return _improved(move, False, most, f"with up to {most} managers (--max-managers {most})")
 
 
 def _improved(move: Move, spare_zone: bool, most: int, how: str) -> str | None:

@@ -1,9 +1,8 @@
-"""Writes a move as a versioned document, reads it, and checks its next step against the members that there
-are.
+"""Serialize and validate move files, and verify the next step against the current members.
 
-The document is written once and followed step by step. A reader trusts none of what it says: each step must
-follow from the one before, all else is computed again, and the document must be the one that comes of it. Its
-digest shows a change that would make another plan.
+A move file is written once and followed step by step. The reader checks that each step follows from the
+previous one, recomputes all derived fields, and compares them with the file. The digest detects edits that
+would produce a different valid plan.
 """
 
 from __future__ import annotations
@@ -29,7 +28,7 @@ LATER_FIELDS = frozenset({"replace_slots", "replacements", "digest"})
 
 @dataclass(frozen=True)
 class MovePlan:
-    """Holds a move with the names of its zones (a spare zone's last)."""
+    """A move and its zone names. The spare zone, if any, comes last."""
 
     move: Move
     zones: tuple[str, ...]
@@ -63,7 +62,7 @@ class MovePlan:
         }
 
     def slot(self, step: MoveStep) -> str:
-        """Returns the name of the slot that a step fills or empties."""
+        """Return the name of the slot that a step fills or empties."""
         return slot_name(self.zones[step.zone], step.slot)
 
     def _step(self, number: int, step: MoveStep, config: Spread) -> dict[str, object]:
@@ -83,12 +82,12 @@ class MovePlan:
 
 
 def read_move(document: object) -> MovePlan:
-    """Returns the plan in a decoded document; the LayoutError says what in it cannot be."""
+    """Parse a decoded move file. Raise LayoutError if it is invalid."""
     raw = _mapping(document, "the plan")
     if raw.get("kind") != KIND or raw.get("schema") != SCHEMA:
         raise LayoutError(
-            f"the plan is {raw.get('kind')!r} of schema {raw.get('schema')!r}: {KIND!r} of schema {SCHEMA} "
-            f"is read here. Write it with quorum-layout move --out FILE"
+            f"the plan is {raw.get('kind')!r} of schema {raw.get('schema')!r}: expected {KIND!r} of "
+            f"schema {SCHEMA}. Create it with quorum-layout move --out FILE"
         )
     start = _spread(raw.get("from"), "from")
     end = _spread(raw.get("to"), "to")
@@ -102,7 +101,7 @@ def read_move(document: object) -> MovePlan:
         layout = step.layout
     if layout != end:
         raise LayoutError(
-            f"the plan's steps end at {text(layout)} and not at {text(end)}: plan the move anew"
+            f"the plan's steps end at {text(layout)} and not at {text(end)}: plan the move again"
         )
     most = bounds.managers(raw.get("max_managers"))
     replaced = tuple(_index(zones, name) for name in _list(raw.get("replace"), "replace"))
@@ -114,13 +113,13 @@ def read_move(document: object) -> MovePlan:
 
 
 def _require_unchanged(raw: Mapping[str, object], expected: Mapping[str, object]) -> None:
-    """Raises LayoutError unless the document is the one that its own plan is written as."""
+    """Raise LayoutError if the document differs from the recomputed plan."""
     absent = LATER_FIELDS if LATER_FIELDS.isdisjoint(raw) else ()
     for key, value in expected.items():
         if key not in absent and _canonical(raw.get(key)) != _canonical(value):
-            what = "it" if key == "digest" else f"{key!r} in it"
+            what = "the digest" if key == "digest" else repr(key)
             raise LayoutError(
-                f"the plan was changed after it was written: {what} does not fit. Plan the move anew"
+                f"the plan was changed after it was written: {what} does not match. Plan the move again"
             )
 
 
@@ -144,8 +143,8 @@ def _read_step(
     layout = _spread(raw.get("layout"), f"the layout of step {number}")
     if layout != expected:
         raise LayoutError(
-            f"step {number} of the plan: {action} in {zones[zone]} makes {text(expected)} of {text(before)}, "
-            f"and the plan says {text(layout)}. Plan the move anew"
+            f"step {number} of the plan: {action} in {zones[zone]} changes {text(before)} to "
+            f"{text(expected)}, but the plan has {text(layout)}. Plan the move again"
         )
     slot = bounds.whole(_slot_number(raw.get("slot")), f"the slot of step {number}", 1, bounds.MAX_MANAGERS)
     return MoveStep(
@@ -162,9 +161,9 @@ def _read_step(
 
 @dataclass(frozen=True)
 class Verified:
-    """Says where the swarm is in a plan, and whether the next step may go.
+    """The swarm's position in a plan and whether the next step is allowed.
 
-    `done`: steps behind it; `step` is None when the move is complete or its place is not known.
+    `done` counts completed steps. `step` is None if the move is complete or the position is unknown.
     """
 
     allowed: bool
@@ -174,11 +173,10 @@ class Verified:
 
 
 def verify(plan: MovePlan, members: Spread, reachable: Spread, at: int | None = None) -> Verified:
-    """Says whether the next step of `plan` may go, the swarm having these members, and reachable ones, per
-    zone.
+    """Check the next step of `plan` against the members and reachable members per zone.
 
-    `at`: the number of the step about to be taken, from 1; needed where the plan passes the swarm's layout
-    more than once. Every member must answer, and the gate must let the step through.
+    `at` is the 1-based number of the next step. It is required if the current layout occurs more than once in
+    the plan. All members must be reachable, and the step must pass the membership rules.
     """
     steps = plan.move.steps
     passed = [plan.move.start, *(step.layout for step in steps)]
@@ -193,13 +191,14 @@ def verify(plan: MovePlan, members: Spread, reachable: Spread, at: int | None = 
     if not places:
         return Verified(
             False,
-            f"the swarm has {text(members)}, and no point of the plan has: plan the move from here anew",
+            f"the swarm has {text(members)}, which is not in the plan: plan again from this layout",
         )
     if len(places) > 1:
         listed = ", ".join(str(done + 1) for done in places)
         return Verified(
             False,
-            f"the plan passes {text(members)} before each of the steps {listed}: say which is next (--step)",
+            f"the plan has {text(members)} before each of the steps {listed}: select the next one with "
+            "--step",
         )
     done = places[0]
     if done == len(steps):
@@ -213,14 +212,14 @@ def _judge(plan: MovePlan, done: int, members: Spread, reachable: Spread) -> Ver
     if up < total:
         return Verified(
             False,
-            f"{total - up} of {total} managers do not answer: bring them back, or remove them and plan anew",
+            f"{total - up} of {total} managers are unreachable: restore them, or remove them and plan again",
             done,
             step,
         )
     if step.action == ADD:
         verdict = may_promote(total, up)
     else:
-        # a step that the plan marks as unsafe was accepted with the plan: Swarm's own rule stays
+        # The operator accepted unsafe steps with the plan, so only Swarm's rule applies to them.
         view = ZoneView(members, reachable, step.zone, plan.move.goal) if step.meets_goal else None
         verdict = may_remove(total, up, target_reachable=True, view=view)
     return Verified(verdict.allowed, verdict.reason, done, step)
@@ -228,13 +227,13 @@ def _judge(plan: MovePlan, done: int, members: Spread, reachable: Spread) -> Ver
 
 def _mapping(value: object, what: str) -> Mapping[str, object]:
     if not isinstance(value, Mapping):
-        raise LayoutError(f"{what} is no JSON object: write the plan with quorum-layout move --out FILE")
+        raise LayoutError(f"{what} is not a JSON object: write the plan with quorum-layout move --out FILE")
     return value
 
 
 def _list(value: object, what: str) -> Sequence[object]:
     if not isinstance(value, list):
-        raise LayoutError(f"{what!r} in the plan is no list: write it with quorum-layout move --out FILE")
+        raise LayoutError(f"{what!r} in the plan is not a list: write it with quorum-layout move --out FILE")
     return value
 
 
@@ -244,22 +243,25 @@ def _spread(value: object, what: str) -> Spread:
 
 
 def slot_name(zone: str, number: int) -> str:
-    """Returns the name of the slot with that number in a zone."""
+    """Return the name of the slot with that number in a zone."""
     return f"manager-{zone}-{number}"
 
 
 def as_slot(zones: Sequence[str], name: object) -> SlotNumber:
-    """Returns the zone's index and the number of the slot of that name; raises LayoutError for none."""
+    """Parse a slot name into its zone index and number. Raise LayoutError if it is invalid."""
     for zone, called in enumerate(zones):
         number = str(name).removeprefix(slot_name(called, 0)[:-1])
         if number != str(name) and number.isdecimal() and len(number) < 4:
             return zone, int(number)
-    raise LayoutError(f"{str(name)[:80]!r} is no slot, as {slot_name(zones[0], 1)}, of {', '.join(zones)}")
+    raise LayoutError(
+        f"invalid slot {str(name)[:80]!r}: expected a name such as {slot_name(zones[0], 1)} in "
+        f"one of the zones {', '.join(zones)}"
+    )
 
 
 def _index(zones: tuple[str, ...], name: object) -> int:
     if name not in zones:
-        raise LayoutError(f"zone {name!r} to replace is none of {', '.join(zones)}")
+        raise LayoutError(f"zone {name!r} to replace is not one of {', '.join(zones)}")
     return zones.index(str(name))
 
 

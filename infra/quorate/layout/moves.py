@@ -1,15 +1,13 @@
-"""Plans the way from one layout to another, one member at a time, with as little risk as can be.
+"""Plan the safest migration between two layouts, one member at a time.
 
-What a sequence costs, in this order: layouts on the way that do not meet the goal; catch-ups during which
-the goal does not hold (a member counts from the moment it is added, and holds no log yet); steps. The search
-is exact (A* over the layouts of at most `max_managers`): no other sequence within the same bounds is better
-in that order.
+The search minimizes, in order: intermediate layouts that miss the goal, exposed catch-ups (a new member
+counts toward the quorum before it has the log), and steps. It runs A* over layouts of up to `max_managers`,
+so the result is optimal within that limit.
 
-Where members are to be replaced, slots matter: they are numbered, and a zone that shrinks loses its last. An
-old member below the last slot can only leave by a replacement within its slot. Its successor joins first, as
-the termination hook of the slot's group holds the old instance; where `max_managers` leaves no room for both
-the old one leaves first. The lowest old member is replaced first, since those at the top may leave as the
-zone shrinks.
+Slots are numbered, and a shrinking zone loses its highest slot. A member in a lower slot must therefore be
+replaced within that slot. Its replacement joins first, while the termination hook keeps the old instance
+running. If `max_managers` does not allow both, the old member leaves first. The lowest slot is replaced
+first, because higher slots may be removed when the zone shrinks.
 """
 
 from __future__ import annotations
@@ -29,28 +27,28 @@ from quorate.layout.survival import Tolerance, tolerance
 
 ADD, REMOVE = "add", "remove"
 REPLACE, RENEW = (ADD, REMOVE), (REMOVE, ADD)
-"""The two ways to replace a member within its slot, each as its halves: the successor first, or last."""
+"""The two step orders for replacing a member within its slot: add first, or remove first."""
 SURGE = 2
-"""How many managers more than either end a move may use where no bound is given."""
+"""Default number of temporary managers allowed above the larger of the two layouts."""
 EFFORT = 80_000
-"""Changes weighed before a move is given up as too large: some seconds."""
+"""Maximum changes evaluated before a move is rejected as too large, which takes a few seconds."""
 
 Place = tuple[int, tuple[int, ...]]
-"""A zone's managers, and the slots of those that are old and to be replaced."""
+"""A zone's manager count and the slots that still need replacement."""
 SlotNumber = tuple[int, int]
-"""A slot, by the index of its zone and its number there, from 1."""
+"""A zone index and a 1-based slot number."""
 State = tuple[Place, ...]
 Alike = tuple[tuple[Place, int], ...]
-"""A state without the order of its zones: each zone's place and its managers at the end."""
+"""A state in canonical order, pairing each zone's Place with its target manager count."""
 Cost = tuple[int, int, int]
 
 
 @dataclass(frozen=True)
 class MoveStep:
-    """Adds or removes one member. `layout` is what stands afterwards, `slot` the slot's number in its zone.
+    """The addition or removal of one member. `layout` is the result; `slot` is numbered per zone.
 
-    `in_slot`: half of a replacement within a slot; the config key `layout` keeps its value through both
-    halves, otherwise it is set to `layout`. `catch_up_safe`: the goal also holds with the new member lost.
+    `in_slot` marks half of a replacement within a slot, which leaves the config key `layout` unchanged. Other
+    steps set that key to `layout`. `catch_up_safe` is whether the goal is met even if the new member fails.
     """
 
     action: str
@@ -65,7 +63,7 @@ class MoveStep:
 
 @dataclass(frozen=True)
 class Move:
-    """Holds the steps from `start` to `end`, and counts those that leave the goal."""
+    """The sequence of steps from `start` to `end`."""
 
     start: Spread
     end: Spread
@@ -75,25 +73,25 @@ class Move:
     replaced: tuple[int, ...]
     steps: tuple[MoveStep, ...]
     slots: tuple[SlotNumber, ...] = ()
-    """Single slots whose members are replaced, beside all those of the zones in `replaced`."""
+    """Individual slots to replace, in addition to all slots of the zones in `replaced`."""
 
     @property
     def replacements(self) -> int:
-        """Counts the members that are replaced within their slots, each in two steps."""
+        """Count the members that are replaced within their slots, each in two steps."""
         return sum(step.in_slot for step in self.steps) // 2
 
     @property
     def unsafe_steps(self) -> int:
-        """Counts the steps after which the goal does not hold."""
+        """Count the steps after which the goal does not hold."""
         return sum(not step.meets_goal for step in self.steps)
 
     @property
     def unsafe_catch_ups(self) -> int:
-        """Counts the steps whose new member must catch up before the goal holds."""
+        """Count the steps whose new member must catch up before the goal holds."""
         return sum(not step.catch_up_safe for step in self.steps)
 
     def config_layouts(self) -> tuple[Spread, ...]:
-        """Returns the value of the config key `layout` after each step."""
+        """Return the value of the config key `layout` after each step."""
         values, config = [], self.start
         for step in self.steps:
             config = config if step.in_slot else step.layout
@@ -111,17 +109,17 @@ def plan_move(
     replaced: Collection[int] = (),
     slots: Collection[SlotNumber] = (),
 ) -> Move:
-    """Returns the least risky, then shortest way from `start` to `end`.
+    """Return the safest sequence from `start` to `end`, preferring the shortest among equals.
 
-    `spare_zone`: one more zone, empty at both ends, may be used on the way. `replaced`: zones (by index)
-    none of whose members may stay; `slots`: single ones whose members may not. LayoutError for bad input
-    and for a move too large to search.
+    `spare_zone` allows temporary use of one extra zone. `replaced` lists the indexes of zones whose members
+    must all be replaced, and `slots` lists individual slots. Raise LayoutError if the input is invalid or the
+    move is too large to search.
     """
     begin, finish, wanted = as_spread(start), as_spread(end), as_goal(goal)
     if len(begin) != len(finish):
         raise LayoutError(
-            f"from {text(begin)} to {text(finish)}: {len(begin)} zones and {len(finish)}. Write 0 for a zone "
-            f"without managers"
+            f"cannot move from {text(begin)} to {text(finish)}: the layouts have {len(begin)} and "
+            f"{len(finish)} zones. Write 0 for a zone without managers"
         )
     for zone in replaced:
         bounds.whole(zone, "the zone to replace", 0, len(begin) - 1)
@@ -154,14 +152,14 @@ def _most(begin: Spread, finish: Spread, asked: int | None) -> int:
     bounds.managers(asked)
     if asked < needed:
         raise LayoutError(
-            f"at most {asked} managers on the way from {text(begin)} to {text(finish)}: an end itself has "
-            f"{needed}. Allow {needed} or more"
+            f"cannot move from {text(begin)} to {text(finish)} with at most {asked} managers: the "
+            f"larger layout has {needed}. Allow {needed} or more"
         )
     return asked
 
 
 class _Change(NamedTuple):
-    """Leads from one state to the next: a member more, one less, or both within a slot."""
+    """A state transition: an addition, a removal, or a replacement within a slot."""
 
     actions: tuple[str, ...]
     zone: int
@@ -169,7 +167,7 @@ class _Change(NamedTuple):
 
 
 class _Search:
-    """Searches with A* from one state to `finish`; costs are (unsafe layouts, exposed catch-ups, steps)."""
+    """An A* search for `finish`. Costs are (unsafe layouts, exposed catch-ups, steps)."""
 
     def __init__(self, finish: Spread, goal: Goal, most: int) -> None:
         self.finish, self.goal, self.most = finish, goal, most
@@ -188,7 +186,7 @@ class _Search:
                 )
 
     def _way(self, first: State) -> list[_Change]:
-        """Finds the cheapest changes. Alike zones are exchangeable: states compare as sets of zones."""
+        """Find the cheapest sequence, merging states that differ only in the order of their zones."""
         order = counter()
         key = self._alike(first)
         best: dict[Alike, Cost] = {key: (0, 0, 0)}
@@ -205,8 +203,8 @@ class _Search:
             if number > EFFORT:
                 raise LayoutError(
                     f"a move to {text(self.finish)} with up to {self.most} managers over {len(self.finish)} "
-                    f"zones has too many ways to search. Allow fewer managers (--max-managers), or go in "
-                    f"several moves"
+                    "zones is too large to search. Allow fewer managers (--max-managers), or split it into "
+                    "several moves"
                 )
             unsafe, exposed, steps = best[key]
             for after, (more_unsafe, more_exposed, more_steps), change in self._changes(state):
@@ -217,12 +215,12 @@ class _Search:
                     came[reached] = (key, change)
                     left = self._left(after)
                     unsafe_left, exposed_left = self._risk_left(_counts(after))
-                    # of equally promising ones the nearest to the end goes first
+                    # Break ties in favour of the state closest to the target.
                     promise = (cost[0] + unsafe_left, cost[1] + exposed_left, cost[2] + left, left)
                     heappush(queue, (promise, next(order), reached, after))
         raise LayoutError(
-            f"no way from {text(_counts(first))} to {text(self.finish)} with at most {self.most} managers: "
-            f"the last one can only leave once another has joined. Allow {self.most + 1} (--max-managers)"
+            f"cannot move from {text(_counts(first))} to {text(self.finish)} with at most {self.most} "
+            f"managers: the last one can only leave once another has joined. Allow {self.most + 1} (--max-managers)"
         )
 
     @staticmethod
@@ -237,7 +235,7 @@ class _Search:
         return tuple(sorted(zip(state, self.finish, strict=True)))
 
     def _left(self, state: State) -> int:
-        """Returns the fewest steps to the end: old members leave, new ones fill up the zones."""
+        """Return the minimum steps needed to remove the old members and reach the target counts."""
         return sum(
             [
                 len(old) + abs(wanted - held + len(old))
@@ -246,13 +244,13 @@ class _Search:
         )
 
     def _risk_left(self, layout: Spread) -> tuple[int, int]:
-        """Returns unsafe layouts and exposed catch-ups that no way from `layout` to the end is below."""
+        """Return a lower bound on the unsafe layouts and exposed catch-ups from `layout` to the target."""
         return self.risks[sum(layout), worst_loss(layout, self.goal)]
 
     def _least_risks(self) -> dict[tuple[int, int], tuple[int, int]]:
-        """Searches backwards from the end, knowing of a layout its managers and its worst loss alone.
+        """Search backwards from the target, reducing each layout to its manager count and worst loss.
 
-        One member more or less changes either by one at most, so a way for layouts is one for these as well.
+        A step changes each value by at most one, so every real sequence is also a path in this relaxation.
         """
         end = (sum(self.finish), worst_loss(self.finish, self.goal))
         queue, least = [((0, 0), end)], {end: (0, 0)}
@@ -295,7 +293,7 @@ class _Search:
                     yield renewed, cost, _Change(RENEW, zone, old[0])
 
     def _judge(self, layout: Spread) -> tuple[bool, bool]:
-        """Tells whether `layout` meets the goal, and whether one more may catch up without leaving it."""
+        """Return whether `layout` meets the goal, and whether it does while a new member catches up."""
         known = self.judged.get(layout)
         if known is None:
             total, loss = sum(layout), worst_loss(layout, self.goal)

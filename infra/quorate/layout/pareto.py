@@ -1,4 +1,4 @@
-"""Finds the layouts that no other beats in cost, tolerance and latency at once."""
+"""Find the Pareto-optimal layouts by cost, fault tolerance and latency."""
 
 from __future__ import annotations
 
@@ -18,13 +18,14 @@ from quorate.layout.survival import Tolerance, tolerance
 from quorate.layout.zones import Zone
 
 MOST_LAYOUTS = 60_000
-"""With round trips each layout is looked at, and so many take some seconds."""
+"""Limit on the exhaustive search that round-trip times require, which keeps it to a few seconds."""
 
 
 class Tradeoff(NamedTuple):
-    """Holds a layout over all zones given. `cost`: a month, without the zones that it leaves empty.
+    """A layout on the frontier. `cost` is monthly and excludes empty zones.
 
-    `latency`: milliseconds of a commit under the worst-placed leader; None without round trips.
+    `latency` is the commit time in milliseconds with the worst-placed leader, or None without round-trip
+    times.
     """
 
     layout: Spread
@@ -44,10 +45,10 @@ def frontier(
     prices: Prices,
     round_trips: Matrix | None = None,
 ) -> list[Tradeoff]:
-    """Returns what is not beaten among `counts` managers in `widths` of the zones, the cheapest first.
+    """Return the non-dominated layouts of `counts` managers in `widths` zones, cheapest first.
 
-    Of layouts that are equal in all, the most even one in the most reliable zones stands for the others.
-    Raises LayoutError where there is no layout, or too many.
+    Ties go to the most even layout in the most reliable zones. Raise LayoutError if there are no candidates
+    or too many.
     """
     sizes = [(count, width) for count in counts for width in widths if width <= min(count, len(zones))]
     if not sizes:
@@ -68,7 +69,7 @@ def frontier(
     )
     found: dict[tuple[float, ...], Tradeoff] = {}
     for cost, weakness, latency, _, _, _, spread in rated:
-        # whatever beats a layout is sorted before it, and so costs no more
+        # Any layout that dominates this one sorts before it, so cost needs no comparison.
         figures = (*weakness, latency)
         if not any(all(map(le, other, figures)) for other in reversed(found)):
             chance = unavailability(spread, outages, node_outage)
@@ -78,7 +79,7 @@ def frontier(
 
 
 def _even(sizes: Sequence[tuple[int, int]], outages: Sequence[float]) -> Iterator[Spread]:
-    """Yields even spreads alone: others of their size cost the same and tolerate no more."""
+    """Yield only even spreads. Others of the same size cost the same and tolerate no more failures."""
     order = sorted(range(len(outages)), key=outages.__getitem__)
     for count, width in sizes:
         yield _placed(even_spread(count, width), order[:width], len(outages))
@@ -88,8 +89,8 @@ def _every(sizes: Sequence[tuple[int, int]], zones: int) -> Iterator[Spread]:
     total = sum(comb(zones, width) * comb(count - 1, width - 1) for count, width in sizes)
     if total > MOST_LAYOUTS:
         raise LayoutError(
-            f"{total:,} layouts: with round trips each is looked at, and the bound is {MOST_LAYOUTS:,}. "
-            f"Ask for fewer managers or zones"
+            f"{total:,} layouts exceed the limit of {MOST_LAYOUTS:,}: round-trip times require an "
+            "exhaustive search. Use fewer managers or zones"
         )
     for count, width in sizes:
         for cuts in combinations(range(1, count), width - 1):

@@ -1,4 +1,4 @@
-"""Lists the layouts of some managers over some zones, the best ones first."""
+"""Rank the layouts for given manager counts and zones."""
 
 from __future__ import annotations
 
@@ -16,10 +16,10 @@ TOP = 10
 
 
 class RankedLayouts(NamedTuple):
-    """Holds the best layouts, best first: those that meet the goal, then by unavailability.
+    """Layouts ordered by distance from the goal, then by unavailability.
 
-    `floor` is None where no better layout can have been left out. Else the search was stopped, by its
-    bound or by an interrupt, and no layout that it left out has an unavailability below `floor`.
+    `floor` is None if the search completed. If it reached its limit or was interrupted, `floor` is a lower
+    bound on the unavailability of the layouts that it skipped.
     """
 
     layouts: tuple[Check, ...]
@@ -40,11 +40,10 @@ def plan(
     fewest_first: bool = False,
     work: Work | None = None,
 ) -> RankedLayouts:
-    """Returns the `top` best layouts of `managers` (one count or several) over `zones`. Raises LayoutError
-    for bad input.
+    """Return the `top` best layouts of `managers` (one count or several) over `zones`.
 
-    `fewest_first`: of those that meet the goal the ones with fewer managers, which cost less, come first.
-    `work` bounds the search and tells how far it is. An interrupt ends it with the best layouts so far.
+    `fewest_first` prefers fewer managers among layouts that meet the goal. `work` limits the search and
+    reports progress. An interrupt returns the best layouts so far. Raise LayoutError for invalid input.
     """
     wanted = as_goal(goal)
     over = as_zones(zones)
@@ -74,7 +73,7 @@ def plan_each(
     top: int = TOP,
     work: Work | None = None,
 ) -> RankedLayouts:
-    """Returns the best layout of each count: first the smallest that meets the goal, then the larger ones.
+    """Return the best layout of each count: first the smallest that meets the goal, then the larger ones.
 
     Those that miss the goal follow, the nearest first.
     """

@@ -1,8 +1,8 @@
-"""Computes the probability that no quorum stands, exactly: zones and nodes fail independently of one another.
+"""Compute the exact probability of having no quorum when zones and nodes fail independently.
 
-A node answers if its zone and itself do. The chance of each number of answering managers is built zone by
-zone, so the work grows with managers² x zones and not with the 2^(managers + zones) outages it sums up.
-All terms are positive: a tiny result is as precise as a large one.
+A node is reachable if both it and its zone are up. The distribution of reachable managers is built zone by
+zone in O(managers² x zones), instead of enumerating 2^(managers + zones) outages. All terms are positive, so
+very small results stay precise.
 """
 
 from __future__ import annotations
@@ -22,10 +22,10 @@ NODE_OUTAGE = 0.005
 def unavailability(
     spread: Spread, zone_outages: Sequence[float] | None = None, node_outage: float = NODE_OUTAGE
 ) -> float:
-    """Returns the probability, at an instant, that fewer managers answer than a quorum needs.
+    """Return the probability that fewer than a quorum of managers are reachable at any given moment.
 
-    `zone_outages`: one per zone, ZONE_OUTAGE where not given. Computed in the numbers it is given: floats,
-    or `fractions.Fraction` for an exact fraction.
+    `zone_outages` has one value per zone and defaults to ZONE_OUTAGE. Pass `fractions.Fraction` values to get
+    an exact fraction.
     """
     checked = as_spread(spread)
     outages = [ZONE_OUTAGE] * len(checked) if zone_outages is None else list(zone_outages)
@@ -35,9 +35,9 @@ def unavailability(
 def survivor_chances(
     spread: Spread, zone_failures: Sequence[float], node_failure: float, failure: str
 ) -> list[float]:
-    """Returns the chance of each number of managers being left, 0 first; raises LayoutError for bad input.
+    """Return the probabilities that 0, 1, … managers survive. Raise LayoutError for invalid input.
 
-    `failure` says in the error what the probabilities are those of: an outage, or a loss for good.
+    `failure` names the kind of failure in error messages: "outage" or "loss".
     """
     if len(zone_failures) != len(spread):
         plural = failure + ("es" if failure.endswith("s") else "s")
@@ -54,7 +54,7 @@ def survivor_chances(
 
 
 def with_zone(chances: Sequence[float], count: int, outage: float, node_outage: float) -> list[float]:
-    """Returns the chance of each number of answering managers once a zone of `count` managers is added."""
+    """Extend the distribution of reachable managers with a zone of `count` managers."""
     answering = zone_chances(count, outage, node_outage)
     total = [0 * outage] * (len(chances) + count)
     for up, chance in enumerate(chances):
@@ -65,7 +65,7 @@ def with_zone(chances: Sequence[float], count: int, outage: float, node_outage: 
 
 @lru_cache(maxsize=4096, typed=True)
 def zone_chances(count: int, outage: float, node_outage: float) -> tuple[float, ...]:
-    """Returns the chances that 0, 1, … `count` managers of one zone answer."""
+    """Return the probabilities that 0, 1, … `count` managers in one zone are reachable."""
     chances: list[float] = [1 - outage]
     for _ in range(count):
         down = [chance * node_outage for chance in chances]

@@ -1,8 +1,8 @@
-"""Judges a quorum whose members are not all alike: weights, groups, two configurations at once, arbiters.
+"""Evaluate quorum systems with weights, groups, joint consensus or arbiters.
 
-Every rule comes down to tallies. A tally passes while more than half of its weight answers, and a quorum
-stands while enough tallies pass: the only one, most of ZooKeeper's groups, or both of a joint consensus.
-docs/systems.md has each system's rule with its source.
+Every rule is expressed as tallies. A tally passes if more than half of its weight is reachable. A quorum
+requires enough tallies to pass: the only one, a majority of ZooKeeper's groups, or both configurations of a
+joint consensus. See docs/reference/other-systems.md for each system's rule and its source.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ MAX_GROUPS = 16
 
 
 class QuorumRule(enum.StrEnum):
-    """Names the way in which votes are counted."""
+    """The method of counting votes."""
 
     MAJORITY = "majority"
     WEIGHTED = "weighted"
@@ -34,10 +34,10 @@ class QuorumRule(enum.StrEnum):
 
 
 class Peer(NamedTuple):
-    """Describes one server of any system. A learner, observer or non-voter has the weight 0.
+    """A server in any quorum system. Learners, observers and non-voters have weight 0.
 
-    `groups`: its ZooKeeper group, or its configurations in a joint consensus. `reachable` is None where
-    nobody has said. An `arbiter` votes and holds no data.
+    `groups` is its ZooKeeper group, or its configurations in a joint consensus. `reachable` is None if
+    unknown. An `arbiter` votes but stores no data.
     """
 
     name: str
@@ -50,16 +50,17 @@ class Peer(NamedTuple):
 
 
 class Tally(NamedTuple):
-    """Holds the weight of each peer, 0 for one that is down, and how much of it all may still be lost."""
+    """The weight of each peer (0 if it is down) and the total weight that can still be lost."""
 
     weights: tuple[int, ...]
     spare: int
 
 
 class QuorumSystem:
-    """Peers under a rule; those whose `reachable` is False are down, all others answer.
+    """A set of peers and a quorum rule. A peer counts as up unless `reachable` is False.
 
-    `zones`: their order, with those that are empty. Raises LayoutError for peers that do not fit the rule.
+    `zones` sets the zone order and can include empty zones. Raises LayoutError if the peers are invalid for
+    the rule.
     """
 
     def __init__(self, peers: Sequence[Peer], rule: QuorumRule, zones: Sequence[str] = ()) -> None:
@@ -73,9 +74,9 @@ class QuorumSystem:
         weights = weights or [[peer.weight for peer in peers]]
         self.votes = tuple(self._tally(row, sum(row) // 2 + 1) for row in weights)
         self.needed = len(weights) if rule is QuorumRule.JOINT else len(weights) // 2 + 1
-        """So many of `votes` have to pass."""
+        """The number of tallies in `votes` that must pass."""
         self.data = self._tally([int(not peer.arbiter) for peer in peers], 1)
-        """Has to pass as well: arbiters alone serve nobody."""
+        """This tally must also pass, because arbiters cannot serve data."""
 
     def _tally(self, weights: Sequence[int], needed: int) -> Tally:
         up = tuple(w * (peer.reachable is not False) for w, peer in zip(weights, self.peers, strict=True))
@@ -87,23 +88,23 @@ class QuorumSystem:
         return tuple(sum(p.zone == zone and p.weight > 0 for p in self.peers) for zone in self.zones)
 
     def slack(self, zones: Collection[str] = (), name: str = "") -> int:
-        """Counts the peers that may fail beside these zones and that peer, whichever; -1 without a quorum."""
+        """Count the further failures tolerated after losing `zones` and peer `name`; -1 if no quorum."""
         lost = {at for at, peer in enumerate(self.peers) if peer.zone in zones or peer.name == name}
         fewest = sorted(_fewest_to_fail(tally, lost) for tally in self.votes)
-        # Groups share no peer, so their counts add up. Configurations do, and there one is enough.
+        # Groups are disjoint, so their counts add up. Joint configurations overlap, but only one must fail.
         return min(sum(fewest[: len(fewest) - self.needed + 1]), _fewest_to_fail(self.data, lost)) - 1
 
     def counterexample(self, goal: str) -> str | None:
-        """Says in words a loss that `goal` names and that takes the quorum; None if the goal holds."""
+        """Describe a failure covered by `goal` that breaks the quorum, or return None if there is none."""
         losses = list(self._zones_lost(goal))
         if self.slack() < 0:
             return "there is no quorum now"
         for zones in losses:
             slack = self.slack(zones)
             if slack < 0:
-                return f"losing {'+'.join(zones)} takes the quorum"
+                return f"losing {'+'.join(zones)} breaks the quorum"
             if slack == 0 and goal in (Goal.NODE, Goal.ZONE_AND_NODE):
-                return f"losing {' and '.join([*zones, self.fatal_peers(zones)[0]])} takes the quorum"
+                return f"losing {' and '.join([*zones, self.fatal_peers(zones)[0]])} breaks the quorum"
         return None
 
     def _zones_lost(self, goal: str) -> Iterator[tuple[str, ...]]:
@@ -113,11 +114,11 @@ class QuorumSystem:
         return combinations(self.zones, min(count, len(self.zones)))
 
     def fatal_peers(self, zones: Collection[str] = ()) -> list[str]:
-        """Names each peer whose failure beside these zones takes a quorum that stands without them."""
+        """List the peers that become single points of failure when `zones` are down."""
         return [p.name for p in self.peers if self.slack(zones, p.name) < 0] if self.slack(zones) == 0 else []
 
     def failing_sets(self) -> list[tuple[str, ...]]:
-        """Lists the smallest sets of zones whose loss takes the quorum, fewest zones first."""
+        """List the minimal sets of zones whose loss breaks the quorum, smallest first."""
         passed = map(sum, zip(*map(self._passes, self.votes), strict=True))
         stands = [data and n >= self.needed for n, data in zip(passed, self._passes(self.data), strict=True)]
         bits = {zone: 1 << at for at, zone in enumerate(self.zones)}
@@ -129,7 +130,7 @@ class QuorumSystem:
         return sorted(found, key=lambda zones: (len(zones), zones))
 
     def _passes(self, tally: Tally) -> list[bool]:
-        """Tells for each set of lost zones, which are the bits of its index, whether the tally passes."""
+        """Return whether the tally passes for each set of lost zones, indexed by bitmask."""
         spare = [tally.spare]
         for zone in self.zones:
             held = sum(w for w, peer in zip(tally.weights, self.peers, strict=True) if peer.zone == zone)
@@ -137,36 +138,40 @@ class QuorumSystem:
         return [left >= 0 for left in spare]
 
     def tolerance(self) -> Tolerance | None:
-        """Counts what may fail, whichever it is; None without a quorum."""
+        """Return the worst-case fault tolerance, or None without a quorum."""
         if self.slack() < 0:
             return None
         beside = min(self.slack([zone]) for zone in self.zones)
         return Tolerance(self.slack(), len(self.failing_sets()[0]) - 1, max(0, beside))
 
     def may_remove(self, leaving: Peer, goal: str) -> Verdict:
-        """Says whether a peer may go: a quorum stands now and afterwards, and so does a goal that holds."""
+        """Check that a quorum exists before and after a removal, and that a met goal stays met."""
         held = self.counterexample(goal) is None
         if self.slack() < 0:
-            return Verdict(False, -1, "there is no quorum to commit it. Bring back a member that is down")
+            return Verdict(False, -1, "there is no quorum to commit the removal. Restore a member first")
         if self.rule is QuorumRule.JOINT:
-            return Verdict(False, self.slack(), "a change of membership is under way. Wait for its end")
+            return Verdict(False, self.slack(), "a membership change is in progress. Wait for it to finish")
         others = [peer for peer in self.peers if peer != leaving]
         if not any(peer.weight for peer in others) or all(peer.arbiter for peer in others):
-            return Verdict(False, -1, "it is the last that votes, or that holds data. Add another first")
+            return Verdict(False, -1, "it is the last voter or the last member with data. Add another first")
         after = QuorumSystem(others, self.rule, self.zones)
         slack, fatal = after.slack(), after.counterexample(goal)
         if slack < 0:
-            reason = "those that would remain and answer are no quorum. Bring back one that is down first"
+            reason = "the remaining members would have no quorum. Restore an unreachable member first"
             return Verdict(False, slack, reason)
         if fatal is None:
             return Verdict(True, slack, f"a quorum remains, and survives the loss of {LOSSES[goal]}", True)
-        # a goal that is lost already is not brought back by waiting: this may be the member to replace
-        now = "now it does not. Add a member elsewhere first" if held else "the goal is missed already"
+        # Waiting cannot restore a goal that is already missed, and this member may need replacing.
+        now = (
+            "the goal would no longer be met. Add a member elsewhere first"
+            if held
+            else "the goal is missed already"
+        )
         return Verdict(not held, slack, f"afterwards {fatal}, and {now}", False)
 
 
 def system_of(spread: Spread, zones: Sequence[str], arbiters: Collection[str] = ()) -> QuorumSystem:
-    """Returns the majority of a layout's members; those in the zones `arbiters` hold no data."""
+    """Build a majority system from a layout. Members in the `arbiters` zones store no data."""
     peers = [
         Peer(f"{zone}-{number}", zone, arbiter=zone in arbiters)
         for zone, count in zip(zones, spread, strict=True)
@@ -176,14 +181,14 @@ def system_of(spread: Spread, zones: Sequence[str], arbiters: Collection[str] = 
 
 
 def implied_rule(peers: Sequence[Peer]) -> QuorumRule:
-    """Returns the simplest rule that these peers fit."""
+    """Return the simplest rule that these peers fit."""
     if any(len(peer.groups) > 1 for peer in peers):
         return QuorumRule.JOINT
     return QuorumRule.WEIGHTED if any(p.groups or p.weight > 1 for p in peers) else QuorumRule.MAJORITY
 
 
 def _fewest_to_fail(tally: Tally, lost: Collection[int]) -> int:
-    """Counts the peers beside `lost` that it takes to fail a tally: the heaviest go first."""
+    """Count the fewest failures in addition to `lost` that fail a tally, taking the heaviest peers first."""
     spare = tally.spare - sum(tally.weights[at] for at in lost)
     left = sorted((weight for at, weight in enumerate(tally.weights) if at not in lost), reverse=True)
     return sum(gone <= spare for gone in accumulate(left, initial=0))
@@ -197,9 +202,11 @@ def _check_peers(peers: Sequence[Peer], rule: QuorumRule) -> None:
     for peer in peers:
         bounds.whole(peer.weight, f"the weight of {peer.name!r}", 0, MAX_WEIGHT)
         if names.count(peer.name) > 1:
-            raise LayoutError(f"member {peer.name!r} is listed twice: give each a name of its own")
+            raise LayoutError(f"member {peer.name!r} is listed twice: names must be unique")
         if groups and peer.weight and not peer.groups:
-            raise LayoutError(f"member {peer.name!r} is in no group, and others are: give each voter one")
+            raise LayoutError(
+                f"member {peer.name!r} is in no group: if groups are used, every voter needs one"
+            )
     if not any(peer.weight for peer in peers) or all(peer.arbiter for peer in peers):
         raise LayoutError("no member votes, or none holds data: at least one of each is needed")
     if rule is QuorumRule.JOINT:

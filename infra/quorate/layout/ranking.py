@@ -1,18 +1,17 @@
-"""Finds the best layouts out of all, without looking at each.
+"""Find the best layouts with a branch-and-bound search.
 
-A layout ranks by its distance from the goal first (0 where it meets it; else the managers that the loss
-named by the goal takes too many), then by unavailability (to 12 digits), by the zones it tolerates, a zone
-plus nodes, nodes, by fewer managers, and last by the fuller zones first, in the order given.
+Layouts rank first by distance from the goal: the number of managers by which the goal's worst failure exceeds
+the tolerance. Ties are broken by unavailability (to 12 digits), zones tolerated, nodes tolerated after a zone
+failure, nodes tolerated, fewer managers, and finally larger counts in earlier zones.
 
-Of two zones the one that fails less often should hold more managers: if both are up, or both out, an exchange
-of their counts changes nothing, and if one is up alone it had better be the fuller one, and be the better
-zone. So the layouts whose counts fall as the zones' outages rise are searched, and the others are reached
-from them by exchanges, each of which makes a layout no better. Zones with the same outage probability are
-alike, and of the layouts that differ by an exchange of those the one with the fuller first stands for all.
+The more reliable of two zones should have more managers. Swapping their counts only matters when exactly one
+is up, and that is more often the reliable one. The search therefore covers layouts whose counts descend as
+outage probabilities rise, and reaches the others through swaps, which never improve a layout. Zones with
+equal probabilities are equivalent, so only their descending order is considered.
 
-Zones are filled one by one, and a beginning is left as soon as no end of it can be among the best. What the
-last zones contribute is computed once for all beginnings. A search that takes more than its effort stops, and
-says below which unavailability no layout can be that it has not looked at.
+Zones are filled one at a time, and a prefix is pruned when no completion can rank among the best. The
+contribution of the last zones is computed once for all prefixes. A search that exhausts its budget stops and
+reports a lower bound on the unavailability of the skipped layouts.
 """
 
 from __future__ import annotations
@@ -33,20 +32,20 @@ from quorate.layout.survival import tolerance
 ROUNDING = 1 + 1e-9
 LAST_ZONES = 3
 EFFORT = 40_000_000
-"""Products of probabilities that one search may take: some seconds."""
+"""Maximum multiplications per search, which limits it to a few seconds."""
 REPORT = 2_000_000
-"""Products between two calls of `watch`."""
+"""Multiplications between calls to `watch`."""
 
 Key = tuple[float, int, int, int, int, tuple[int, ...]]
-"""Compares layouts equally far from the goal: the smaller is the better one."""
+"""Sort key for layouts equally far from the goal. Smaller is better."""
 Watch = Callable[[float, Spread | None], None]
-"""Is told the share of the effort that is spent, and the best layout so far."""
+"""Progress callback that receives the fraction of the budget used and the best layout so far."""
 
 
 class Ranking(NamedTuple):
-    """Holds the best spreads found; `floor` is None if all others were looked at or excluded.
+    """The best spreads found. `floor` is None if all others were evaluated or pruned.
 
-    Else no layout as near to the goal that was left out has an unavailability below `floor`.
+    Otherwise it is a lower bound on the unavailability of skipped layouts equally close to the goal.
     """
 
     spreads: list[Spread]
@@ -64,11 +63,10 @@ def best_layouts(
     fewest_first: bool = False,
     work: Work | None = None,
 ) -> Ranking:
-    """Returns the `top` best spreads of any of `counts` managers over zones with these outage probabilities.
+    """Return the `top` best spreads of any of `counts` managers over zones with these outage probabilities.
 
-    `fewest_first`: among those equally far from the goal fewer managers, which cost less, rank first.
-    An interrupt ends the search with what it has found, if that is anything. `work` bounds the search, also
-    several of them together.
+    `fewest_first` prefers fewer managers among layouts equally far from the goal. An interrupt returns the
+    results so far, if there are any. `work` limits the search and can be shared between searches.
     """
     found: list[Spread] = []
     wanted = sorted(set(counts))
@@ -94,7 +92,7 @@ def best_layouts(
 
 
 def rank(spread: Spread, unavailability: float) -> Key:
-    """Returns the key by which a spread is compared with others."""
+    """Return the key by which a spread is compared with others."""
     held = tolerance(spread)
     return (
         float(f"{float(unavailability):.12g}"),
@@ -107,9 +105,10 @@ def rank(spread: Spread, unavailability: float) -> Key:
 
 
 class Work:
-    """Counts the products of a search, and keeps the lowest bound among the beginnings it gave up.
+    """A search budget that also tracks the lowest bound of any abandoned prefix.
 
-    `watch` is told how far a long search is. `sharers`: searches, this one included, that share what is left.
+    `watch` receives progress updates. `sharers` is the number of searches, including this one, that share the
+    remaining budget.
     """
 
     def __init__(self, watch: Watch | None = None) -> None:
@@ -119,7 +118,7 @@ class Work:
         self.floor: float | None = None
 
     def allow(self, searches: int) -> None:
-        """Gives the next search its share of what is left for so many."""
+        """Allocate the next search an equal share of the remaining budget."""
         self.limit = self.spent + max(0, EFFORT - self.spent) // (searches * self.sharers)
 
     def spend(self, products: int, best: _Best) -> None:
@@ -129,7 +128,7 @@ class Work:
             self.watch(min(1.0, self.spent / EFFORT), best.found[0][1] if best.found else None)
 
     def exhausted(self, bound: float, best: _Best) -> bool:
-        """Tells whether no effort is left for what cannot be better than `bound`; it always finds one."""
+        """Return whether the budget is spent and a layout was found. If so, record the skipped `bound`."""
         if self.spent < self.limit or not best.found:
             return False
         self.floor = bound if self.floor is None else min(self.floor, bound)
@@ -137,13 +136,13 @@ class Work:
 
 
 class _Best:
-    """Collects the best spreads so far, at most `room` of them."""
+    """The best spreads so far, up to `room` of them."""
 
     def __init__(self, room: int) -> None:
         self.room = room
         self.found: list[tuple[Key, Spread]] = []
         self.limit = float("inf")
-        """No layout with a larger unavailability is wanted any more."""
+        """Layouts with a higher unavailability can be pruned."""
 
     def offer(self, spread: Spread, unavailability: float) -> None:
         self.found.append((rank(spread, unavailability), spread))
@@ -157,41 +156,41 @@ class _Best:
 
 
 class _Terms:
-    """Holds what every search over the same zones shares; the zones that fail least stand first."""
+    """Data shared by all searches over the same zones, ordered from most to least reliable."""
 
     def __init__(self, outages: Sequence[float], goal: Goal, node_outage: float) -> None:
         self.goal, self.node_outage = goal, node_outage
         self.order = sorted(range(len(outages)), key=lambda zone: (outages[zone], zone))
         self.outages = [outages[zone] for zone in self.order]
         self.least, self.whole = _least_losses(self.outages)
-        # the ends of runs of alike zones
+        # Boundaries between runs of equivalent zones.
         self.borders = [
             zone for zone in range(1, len(outages)) if self.outages[zone] != self.outages[zone - 1]
         ]
 
     def given(self, spread: Spread) -> Spread:
-        """Returns a spread in the order in which the caller gave the zones."""
+        """Return a spread in the order in which the caller gave the zones."""
         placed = dict(zip(self.order, spread, strict=True))
         return tuple(placed[zone] for zone in range(len(spread)))
 
 
 def _least_losses(outages: Sequence[float]) -> tuple[list[float], list[float]]:
-    """Returns for the zones from each one on: a chance of loss that no layout is below, and that all are up.
+    """Return, for each suffix of zones, a lower bound on unavailability and the chance that all are up.
 
-    Of a set of zones and the rest, one holds half of the managers or more. So whichever of the two is the
-    likelier to be out alone, the less likely one at least counts as a loss.
+    Either a set of zones or its complement has at least half of the managers. One of these two outages
+    therefore breaks the quorum, and contributes at least the smaller probability.
     """
     states, least, whole = [1.0], [0.0], [1.0]
     for outage in reversed(outages):
         states = [state * (1 - outage) for state in states] + [state * outage for state in states]
-        # the state in which the others are out stands as far from the other end
+        # The complementary state is at the mirrored index.
         least.append(sum(map(min, states, reversed(states))) / 2)
         whole.append(states[0])
     return least[::-1], whole[::-1]
 
 
 class _Search:
-    """Searches the spreads of `managers` that are exactly `distance` managers away from meeting the goal."""
+    """A search over the spreads of `managers` that are exactly `distance` managers from the goal."""
 
     def __init__(self, managers: int, distance: int, terms: _Terms, best: _Best, work: Work) -> None:
         self.managers, self.terms, self.best, self.work = managers, terms, best, work
@@ -200,7 +199,7 @@ class _Search:
         self.zones = len(terms.outages)
         self.first_of_last = max(0, self.zones - LAST_ZONES)
         self.near: dict[Spread, float] = {}
-        """Falling spreads that were among the best when they were found."""
+        """Descending spreads that ranked among the best when they were found."""
         self.ends: dict[int, list[tuple[Spread, list[float]]]] = {}
         self.bounds: dict[tuple[int, int], list[float]] = {}
 
@@ -210,7 +209,7 @@ class _Search:
         self._exchange()
 
     def _begin(self) -> None:
-        """Offers the even spreads over the best zones alone: good ones at first exclude more."""
+        """Seed the results with even spreads over the most reliable zones, to improve pruning."""
         for zones in range(1, self.zones + 1):
             spread = (*even_spread(self.managers, zones), *[0] * (self.zones - zones))
             chances = survivor_chances(spread, self.terms.outages, self.terms.node_outage, "outage")
@@ -234,11 +233,11 @@ class _Search:
                 self._fill(spread, onward, left - count)
 
     def _may_reach(self, spread: Spread, left: int) -> bool:
-        """Tells whether some end of a beginning is as far from the goal as is searched for."""
+        """Return whether a completion of this prefix can have the required distance from the goal."""
         loss = worst_loss(spread, self.terms.goal)
         if loss > self.loss:
             return False
-        # a falling spread's fullest zones stand first, and no goal names more than two
+        # The largest zones come first, and no goal covers more than two zones.
         more = min(left, spread[-1]) if len(spread) == 1 and self.terms.goal == Goal.TWO_ZONES else 0
         return self.meeting or loss + more >= self.loss
 
@@ -262,7 +261,7 @@ class _Search:
             self.best.offer(self.terms.given(spread), total)
 
     def _falling(self, left: int) -> Iterator[Spread]:
-        """Yields the ways to fill the last zones, none fuller than the one before; the most even first."""
+        """Yield the non-increasing assignments to the last zones, most even first."""
 
         def parts(left: int, zones: int, most: int) -> Iterator[Spread]:
             if zones == 1:
@@ -275,23 +274,23 @@ class _Search:
         return parts(left, self.zones - self.first_of_last, left)
 
     def _too_few(self, end: Spread) -> list[float]:
-        """Returns as item k the chance of no quorum where k managers answer outside the last zones."""
+        """Return the probability of no quorum, indexed by the managers up outside the last zones."""
         outages = self.terms.outages[self.first_of_last :]
         answering = survivor_chances(end, outages, self.terms.node_outage, "outage")
         self.work.spend(sum(end) ** 2 // 2, self.best)
         return self._by_elsewhere([0.0, *accumulate(answering)])
 
     def _by_elsewhere(self, below: list[float]) -> list[float]:
-        """Turns the chances that fewer than k answer into those for k managers that answer elsewhere."""
+        """Reindex a cumulative distribution by the number of managers that are up in other zones."""
         most = len(below) - 1
         return [below[min(self.quorum - up, most)] for up in range(self.quorum)]
 
     def _bound(self, zone: int, left: int) -> list[float]:
-        """Returns as item k a chance of no quorum that no way to fill the zones from `zone` is below."""
+        """Return lower bounds on unavailability, indexed by the managers up in zones before `zone`."""
         known = self.bounds.get((zone, left))
         if known is None:
             terms = self.terms
-            # with all their zones up the nodes by themselves may be too few
+            # Node failures can break the quorum even when all zones are up.
             nodes = [0.0, *accumulate(zone_chances(left, 0.0, terms.node_outage))]
             below = [
                 1.0
@@ -303,7 +302,7 @@ class _Search:
         return known
 
     def _exchange(self) -> None:
-        """Reaches the layouts that do not fall: the best first, by exchanges that make a layout no better."""
+        """Explore the non-descending layouts best first, using swaps that never improve a layout."""
         terms = self.terms
         queue = [(total, spread) for spread, total in self.near.items() if total <= self.best.limit]
         heapify(queue)
@@ -322,7 +321,7 @@ class _Search:
                     heappush(queue, (worse, after))
 
     def _exchanged(self, spread: Spread) -> Iterator[Spread]:
-        """Yields what comes of exchanging two counts of neighbouring runs of alike zones, the fuller back."""
+        """Yield each swap that moves a larger count into the next, less reliable run of zones."""
         edges = [0, *self.terms.borders, self.zones]
         for start, border, end in zip(edges, edges[1:], edges[2:], strict=False):
             first, second = spread[start:border], spread[border:end]

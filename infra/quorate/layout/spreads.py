@@ -1,4 +1,4 @@
-"""Lists the spreads of a number of managers over alike zones, and finds the best one."""
+"""Enumerate spreads of managers over identical zones and select the best."""
 
 from __future__ import annotations
 
@@ -13,17 +13,17 @@ ALTERNATIVES = 5
 
 
 def even_spread(managers: int, zones: int) -> Spread:
-    """Spreads `managers` as evenly as they go, the fuller zones first: 5 over 3 is 2,2,1.
+    """Distribute `managers` as evenly as possible, larger counts first: 5 over 3 is 2,2,1.
 
-    No spread of as many managers over as many alike zones survives the loss of more zones, or of a zone
-    and more nodes: the k fullest zones never hold fewer than the k fullest of the even spread.
+    This maximizes zone and zone-plus-node tolerance, because it minimizes the number of managers in the k
+    largest zones for every k.
     """
     each, over = divmod(bounds.managers(managers), bounds.zones(zones))
     return tuple(each + (zone < over) for zone in range(zones))
 
 
 def best_spread(managers: int, zones: int, goal: Goal | str) -> Spread:
-    """Returns the best spread over `zones` alike zones; raises LayoutError where none meets `goal`."""
+    """Return the best spread over `zones` identical zones. Raise LayoutError if none meets `goal`."""
     wanted = as_goal(goal)
     spread = even_spread(managers, zones)
     if not meets(spread, wanted):
@@ -36,10 +36,10 @@ def best_spread(managers: int, zones: int, goal: Goal | str) -> Spread:
 
 
 def alternatives(managers: int, zones: int, goal: Goal | str) -> tuple[Spread, ...]:
-    """Returns the nearest spreads that meet `goal`: fewest zones and managers added or taken first, odd
-    counts only.
+    """Return the closest spreads with an odd manager count that meet `goal`.
 
-    Of equally near ones the one with fewer zones, then with fewer managers, comes first.
+    Distance is the number of zones and managers added or removed. Ties go to fewer zones, then to fewer
+    managers.
     """
     bounds.managers(managers)
     bounds.zones(zones)
@@ -58,7 +58,7 @@ def alternatives(managers: int, zones: int, goal: Goal | str) -> tuple[Spread, .
 
 
 def partitions(managers: int, zones: int) -> Iterator[Spread]:
-    """Yields every spread over alike zones once, the fuller zones first; zones may stay empty."""
+    """Yield each spread over identical zones once, larger counts first. Zones can be empty."""
 
     def parts(left: int, over: int, most: int) -> Iterator[Spread]:
         if over == 0:

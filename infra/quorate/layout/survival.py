@@ -1,4 +1,4 @@
-"""Counts what a spread survives: nodes, zones, a zone and then some nodes; and every single outage."""
+"""Count the node and zone failures that a spread survives."""
 
 from __future__ import annotations
 
@@ -11,9 +11,10 @@ from quorate.layout.majority import tolerated_nodes
 
 
 class Tolerance(NamedTuple):
-    """Counts the managers and zones that may be lost, whichever they are.
+    """The number of managers or zones that can fail in the worst case.
 
-    `zone_plus_nodes`: managers that may fail on top of any one lost zone; 0 too where `zones` is 0.
+    `zone_plus_nodes` is the number of managers that can fail in addition to any one zone. It is 0 if `zones`
+    is 0.
     """
 
     nodes: int
@@ -25,7 +26,7 @@ class Tolerance(NamedTuple):
 
 
 class Outage(NamedTuple):
-    """Counts outages: of all `total` ways to lose `zones_lost` zones at once, `survived` leave a quorum."""
+    """The `total` combinations of `zones_lost` failed zones, and how many the quorum `survived`."""
 
     zones_lost: int
     survived: int
@@ -36,7 +37,7 @@ class Outage(NamedTuple):
 
 
 def tolerance(spread: Spread) -> Tolerance:
-    """Returns the tolerance of `spread`, counted for the worst choice of that many nodes or zones."""
+    """Return the worst-case fault tolerance of `spread`."""
     checked = as_spread(spread)
     nodes = tolerated_nodes(sum(checked))
     largest_first = sorted(checked, reverse=True)
@@ -48,7 +49,7 @@ def outages(spread: Spread) -> tuple[Outage, ...]:
     """Counts, for 1, 2, … all zones lost, the choices of zones that the quorum survives."""
     checked = as_spread(spread)
     too_many = tolerated_nodes(sum(checked)) + 1
-    # ways[k][m]: choices of k zones that hold m managers together, or too many
+    # ways[k][m] counts the sets of k zones with m managers in total, with m capped at too_many.
     ways = [[1] + [0] * too_many]
     for count in checked:
         ways.append([0] * (too_many + 1))
@@ -59,14 +60,14 @@ def outages(spread: Spread) -> tuple[Outage, ...]:
 
 
 def failing_sets(spread: Spread) -> Iterator[tuple[int, ...]]:
-    """Yields the smallest sets of zones (by index) whose loss takes the quorum: fewest zones first.
+    """Yield the minimal sets of zone indexes whose loss breaks the quorum, smallest first.
 
     Every larger set that contains one of them fails too, and no other set does.
     """
     checked = as_spread(spread)
     spare = tolerated_nodes(sum(checked))
     held = [zone for zone, count in enumerate(checked) if count]
-    # the most managers that 0, 1, 2, … of the zones from each place on hold
+    # most[i][k] is the largest manager total of any k zones in held[i:].
     most = [
         [0, *itertools.accumulate(sorted((checked[zone] for zone in held[place:]), reverse=True))]
         for place in range(len(held) + 1)

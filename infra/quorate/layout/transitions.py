@@ -1,9 +1,8 @@
-"""Judges a change of the managers' slots that one `pulumi up` carries out, as the steward does it on the way.
+"""Evaluate the intermediate layouts when a single `pulumi up` changes the manager slots.
 
-A slot's new manager joins before an old one leaves, and there is never more than one member too many
-(`quorate.agent.steward.promote_and_demote`). Which new instance boots first, and which of two old managers
-that may leave goes first, is decided by chance: every order is followed. `moves.py` plans the same change in
-steps of one manager.
+The steward adds a new manager before removing an old one, with at most one surplus member. The order in which
+instances boot and eligible managers leave is unpredictable, so every order is checked. `moves.py` plans the
+same change one manager at a time.
 """
 
 from __future__ import annotations
@@ -15,15 +14,15 @@ from quorate.layout.goals import Goal, as_goal, meets
 from quorate.layout.majority import quorum
 
 Place = tuple[int, int, int]
-"""A zone's managers that stay, those that are still to leave, and the slots that are still empty."""
+"""A zone's counts of retained managers, managers awaiting removal, and empty slots."""
 State = tuple[Place, ...]
-"""The zones in the order of their places: alike ones are exchangeable."""
+"""The zones in sorted order, so that equivalent states compare equal."""
 
 
 def exposed_layout(before: Spread, after: Spread, goal: Goal | str) -> Spread | None:
-    """Returns a layout on the way from `before` to `after` that does not meet the goal; None if all do.
+    """Return an intermediate layout between `before` and `after` that misses the goal, or None.
 
-    Both have a number for each zone of either. Nothing is exposed where `before` does not meet the goal.
+    Both spreads must cover the same zones. The result is None if `before` already misses the goal.
     """
     wanted, begin, end = as_goal(goal), as_spread(before), as_spread(after)
     if not meets(begin, wanted):
@@ -42,21 +41,21 @@ def exposed_layout(before: Spread, after: Spread, goal: Goal | str) -> Spread | 
 
 
 def replaces_quorum(before: Spread, after: Spread) -> bool:
-    """Says whether those that stay from `before` to `after` are no quorum by themselves.
+    """Return whether the managers retained from `before` to `after` are fewer than a quorum.
 
-    The others wait for their successors as long as AWS lets them, two days at most.
+    The other managers can only wait for their replacements for as long as AWS allows, at most two days.
     """
     staying = sum(map(min, zip(before, after, strict=True)))
     return staying < quorum(sum(as_spread(before)))
 
 
 def _following(state: State, planned: int, goal: Goal) -> Iterator[State]:
-    """Yields what may come next: one manager leaves if one may, or else a new one arrives."""
+    """Yield the possible next states: a manager leaves if that is allowed, otherwise a new one joins."""
     missing = any(empty for _, _, empty in state)
     leaving = [_changed(state, zone, leaves=1) for zone, (_, old, _) in enumerate(state) if old]
     safe = [after for after in leaving if meets(_layout(after), goal)]
     if not missing:
-        # Nobody waits for a successor any more.
+        # All replacements have joined.
         yield from safe or leaving
     elif sum(_layout(state)) > planned and safe:
         yield from safe

@@ -1,6 +1,6 @@
-"""Describes the zones that a layout is planned over: a name and a chance of being out for each.
+"""Zone names and outage probabilities.
 
-What a check is made of are named tuples and no dataclasses: importing those takes as long as starting Python.
+The types used by `check` are named tuples, because importing dataclasses takes as long as starting Python.
 """
 
 from __future__ import annotations
@@ -14,14 +14,14 @@ from quorate.layout.probability import ZONE_OUTAGE
 
 
 class Zone(NamedTuple):
-    """Describes one zone; `outage`: the probability that it is out at an instant."""
+    """A zone. `outage` is the probability that it is down at any given moment."""
 
     name: str
     outage: float = ZONE_OUTAGE
 
 
 def as_zones(zones: int | Sequence[Zone] | Sequence[str], outage: float = ZONE_OUTAGE) -> tuple[Zone, ...]:
-    """Returns zones from a count (named a, b, c, …), from names, or as they are; LayoutError for doubles."""
+    """Build zones from a count (named a, b, c, …), names or Zones. Raise LayoutError for duplicates."""
     if isinstance(zones, int):
         bounds.zones(zones)
         return tuple(Zone(name, outage) for name in bounds.letters(zones))
@@ -34,11 +34,11 @@ def as_zones(zones: int | Sequence[Zone] | Sequence[str], outage: float = ZONE_O
 
 
 def regions(zones: Sequence[str]) -> dict[str, tuple[str, ...]]:
-    """Groups zones named as eu/a by their region; raises LayoutError for one that names none."""
+    """Group zones named like eu/a by region. Raise LayoutError for a name without a region."""
     found: dict[str, tuple[str, ...]] = {}
     for zone in zones:
         region, _, inside = zone.partition("/")
         if not region or not inside:
-            raise LayoutError(f"zone {zone!r} names no region: write each zone as REGION/ZONE, as eu/a")
+            raise LayoutError(f"zone {zone!r} names no region: write each zone as REGION/ZONE, such as eu/a")
         found[region] = (*found.get(region, ()), zone)
     return found

@@ -144,7 +144,7 @@ def test_a_living_swarm_is_judged_followed_and_asked_what_may_still_fail(ground,
     assert away.returncode == 1
     assert "services that would not fit: pinned" in away.stderr
     assert ask(first, "live", "--zone-lost", "use1-az9").returncode == 2
-    assert "fewer than two zones suit pinned:" in ask(first, "pool", *zones()).stderr
+    assert "fewer than two zones have eligible workers for pinned:" in ask(first, "pool", *zones()).stderr
 
     # a plan is followed: the first step may go, the swarm is not yet at the second
     plan = tmp_path / "move.json"
@@ -165,7 +165,7 @@ def test_a_living_swarm_is_judged_followed_and_asked_what_may_still_fail(ground,
     assert found["tolerates"] == {"nodes": 0, "zones": 0, "zone_plus_nodes": 0}
     assert found["unreachable"] == [name]
     assert found["failures"][0]["fatal"] is True
-    assert "1 of 3 managers do not answer" in ask(first, "move", "--verify", str(plan)).stderr
+    assert "1 of 3 managers are unreachable" in ask(first, "move", "--verify", str(plan)).stderr
     # Swarm's rule lets the dead one go and no other
     assert ask(first, "gate", "--node", name).returncode == 0
     other = ground.docker(first, "info", "--format", "{{.Name}}")

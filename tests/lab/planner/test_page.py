@@ -185,17 +185,17 @@ def test_managers_are_moved_and_switched_by_keyboard(browsers, page):
     assert browser.run("return document.activeElement.id") == "m-2-2"
 
     browser.press("#off-2", ENTER)  # switches the zone off
-    assert browser.text("#now") == "No quorum: 2 of 5 managers answer, 3 are needed."
+    assert browser.text("#now") == "No quorum: 2 of 5 managers are reachable, 3 are needed."
     browser.press("#all-up", " ")
     browser.press("#m-0-0", " ")
-    assert browser.text("#now") == "The quorum stands: 4 of 5 managers answer, 3 are needed."
+    assert browser.text("#now") == "Quorum available: 4 of 5 managers are reachable, 3 are needed."
     assert browser.run("return document.getElementById('m-0-0').getAttribute('aria-pressed')") == "true"
 
     browser.press("#m-0-0", RIGHT)  # what is off stays off where it goes
     assert browser.text("#fact-layout") == "1,1,3"
-    assert browser.text("#now") == "The quorum stands: 4 of 5 managers answer, 3 are needed."
+    assert browser.text("#now") == "Quorum available: 4 of 5 managers are reachable, 3 are needed."
     browser.press("#m-0-0", " ")
-    assert browser.text("#fact-fatal-next") == "zone az4, any manager that answers"
+    assert browser.text("#fact-fatal-next") == "zone az4, any reachable manager"
 
     browser.press("#more-0", " ")
     assert browser.text("#fact-quorum") == "4 of 6"
@@ -213,7 +213,7 @@ def test_the_link_brings_back_the_state_and_the_command_its_figures(browsers, pa
     shown = browser.text("#now")
     browser.open("/dev/null")
     browser.open(f"{file}{link}")
-    assert browser.text("#now") == shown == "The quorum stands: 3 of 5 managers answer, 3 are needed."
+    assert browser.text("#now") == shown == "Quorum available: 3 of 5 managers are reachable, 3 are needed."
 
     words = shlex.split(browser.text("#command"))
     ran = subprocess.run(

@@ -185,7 +185,7 @@ def test_a_leader_that_the_quorum_needs_keeps_the_lead_until_others_are_back() -
     story = after_three_minutes()
     down = {"reach": "unreachable", "state": "down"}
     decision = story.look(BLIND | {"hosts": {"b1": down, "b2": down}}, after=180)
-    assert decision.actions == () and "2 of the 4 that would remain answer, 3 are needed" in said(decision)
+    assert decision.actions == () and "2 of 4 remaining members are reachable" in said(decision)
     assert story.look().actions
 
 

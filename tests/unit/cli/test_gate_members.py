@@ -24,8 +24,8 @@ def test_a_manager_is_found_by_host_name_id_and_slot(name):
 @pytest.mark.parametrize(
     ("name", "said"),
     [
-        ("twin", "2 managers are called 'twin': name one by its id, of q1, q2"),
-        ("k3", "2 managers are called 'k3'"),
+        ("twin", "2 managers match 'twin': select one by ID .q1, q2."),
+        ("k3", "2 managers match 'k3'"),
         ("manager-az9-1", "the managers are ip-10-0-0-4 \\(manager-az1-1\\)"),
     ],
 )

@@ -69,7 +69,7 @@ def test_a_move_begins_at_the_voters_and_waits_for_one_that_is_down(ask, tmp_pat
     _, plan = ask(f"move 2,2,1 --spare-zone {MEMBERS} --out {tmp_path}/plan", ETCD)
     assert plan["from"] == [1, 1, 1, 0]
     verify = f"move --verify {tmp_path}/plan {MEMBERS}"
-    assert "1 of 3 managers do not answer" in ask(verify, ETCD)[1]["reason"]
+    assert "1 of 3 managers are unreachable" in ask(verify, ETCD)[1]["reason"]
     assert ask(f"{verify} --all-up", ETCD.splitlines()[0])[1]["allowed"]
 
 
@@ -80,7 +80,7 @@ def test_arbiters_are_no_quorum_without_the_data(ask):
 
 def test_the_frontier_names_a_layout_that_misses_the_goal_and_is_more_available(ask):
     _, found = ask("frontier --managers 3,5 --zones 1-3 --zone-outage 1e-9")
-    assert found["advice"] == ["5,0,0 misses the goal, and is without a quorum less often than 1,1,1"]
+    assert found["advice"] == ["5,0,0 misses the goal, but has higher availability than 1,1,1"]
 
 
 @pytest.mark.parametrize(

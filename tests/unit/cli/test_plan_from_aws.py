@@ -34,7 +34,7 @@ def test_a_zone_that_lacks_the_instance_type_is_left_out_and_named(
     found = plan("--managers 5 --region us-east-1", capsys)
     assert found["question"]["zone"] == ["use1-az1", "use1-az2", "use1-az4", "use1-az5", "use1-az6"]
     assert found["layouts"][0]["layout"] == [1, 1, 1, 1, 1]
-    assert "left out, as t3.small is not offered there: use1-az3" in found["advice"]
+    assert "excluded because t3.small is not offered there: use1-az3" in found["advice"]
 
 
 def test_no_more_zones_are_paid_for_than_there_are_managers_or_than_are_asked_for(
@@ -46,7 +46,7 @@ def test_no_more_zones_are_paid_for_than_there_are_managers_or_than_are_asked_fo
 
 def test_prices_of_another_region_are_said_to_be_so(capsys: pytest.CaptureFixture[str]) -> None:
     advice = plan("--managers 3 --region eu-central-1", capsys)["advice"]
-    assert "prices are those of us-east-1: give --prices FILE for eu-central-1" in advice
+    assert "prices are for us-east-1: pass --prices FILE for eu-central-1" in advice
 
 
 def test_with_round_trips_the_zones_are_those_that_were_timed(

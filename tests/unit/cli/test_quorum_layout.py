@@ -78,7 +78,7 @@ def test_check_exits_1_with_the_failing_zones_named():
     ran = call("check", "3,1,1", "--zone", "az1", "--zone", "az2", "--zone", "az4", "--json")
     assert ran.returncode == 1
     assert json.loads(ran.stdout)["failing_zones"] == [["az1"]]
-    assert "losing az1 takes the quorum" in ran.stderr
+    assert "losing az1 breaks the quorum" in ran.stderr
 
 
 def test_plan_lists_the_best_layout_first():
@@ -149,7 +149,7 @@ BAD = [
     (["check", "-1,2,2", "--strict"], "number 1 of the layout is -1"),
     (["check", "-2"], "number 1 of the layout is -2"),
     (["check", "2,2", "--strict"], "4 managers with --strict"),
-    (["check", "1000000000"], "is 1000000000: the bound is 0 to 99"),
+    (["check", "1000000000"], "is 1000000000: expected 0 to 99"),
     (["check", "9" * 5000], "invalid layout"),
     (["check", "2,2,x"], "layout '2,2,x': expected the number of managers"),
     (["check", ""], "layout '': expected the number of managers"),
@@ -170,7 +170,7 @@ BAD = [
     (["check", "2,2,1", "--prices", "/nonexistent"], "cannot be read"),
     (["check", "2,2,1", "--bananas"], "unrecognized arguments: --bananas"),
     (["check"], "pass either a layout"),
-    (["plan", "--managers", "5", "--zones", "0"], "the count of zones is 0: the bound is 1 to 16"),
+    (["plan", "--managers", "5", "--zones", "0"], "the count of zones is 0: expected 1 to 16"),
     (["plan", "--managers", "5"], "zones are required"),
     (["plan", "--managers", "0", "--zones", "3"], "the count of managers is 0"),
     (["plan", "--managers", "-5", "--zones", "3"], "the count of managers is -5"),
@@ -181,12 +181,12 @@ BAD = [
     (["plan", "--managers", "4", "--zones", "3", "--strict"], "4 managers with --strict"),
     (["plan", "--managers", "5", "--zones", "2.5"], "zones '2.5': expected an integer"),
     (["move", "1,1,1"], "FROM and TO are required"),
-    (["move", "1,1,1", "2,2"], "3 zones and 2"),
+    (["move", "1,1,1", "2,2"], "the layouts have 3 and 2 zones"),
     (["move", "1,1,1", "2,2,1", "--replace", "z9"], "zone 'z9' is unknown"),
-    (["move", "2,2,1", "3,3,3", "--max-managers", "5"], "an end itself has 9"),
+    (["move", "2,2,1", "3,3,3", "--max-managers", "5"], "the larger layout has 9"),
     (["move", "--verify", "/nonexistent"], "the plan '/nonexistent' cannot be read"),
     (["move", "1", "1", "--replace-all", "--max-managers", "1"], "the last one can only leave once"),
-    (["gate", "--members", "3", "--reachable", "4", "--target", "up"], "the bound is 0 to 3"),
+    (["gate", "--members", "3", "--reachable", "4", "--target", "up"], "expected 0 to 3"),
     (["gate", "--members", "3", "--reachable", "3", "--target", "sideways"], "invalid choice: 'sideways'"),
     (["gate", "--members", "0", "--reachable", "0", "--target", "up"], "the count of members is 0"),
     (
@@ -202,7 +202,7 @@ BAD = [
             *("gate", "--layout", "1,1,1", "--reachable-layout", "1,1,0", "--target", "up"),
             *("--zone", "x", "--zone", "y", "--zone", "z", "--leaves", "z"),
         ],
-        "zone z of 1,1,1 holds no member that is up",
+        "zone z of 1,1,1 has no member that is up",
     ),
     (["check", "2,2,1", "--svg", ""], "--svg is empty"),
     (["check", "2,2,1", "--zone", ""], "--zone is empty"),
@@ -367,7 +367,7 @@ def test_the_tables_that_a_person_gives_are_used(tmp_path):
             '{"zones": ["a", "b", "c"], "rtt_ms": [[1, 1, 1], [1, NaN, 1], [1, 1, 1]]}',
             "number 2 of row 2",
         ),
-        ("--prices", '{"date": "2030", "nat_gateway": 1e300}', "a price from 0 to 1e+09 is needed"),
+        ("--prices", '{"date": "2030", "nat_gateway": 1e300}', "expected a price from 0 to 1e+09"),
         ("--rtt", "{}", "needs both lists"),
         ("--rtt", '{"zones": ["a", "b"], "rtt_ms": [[1, 2]]}', "2 zones need 2 rows"),
         ("--rtt", '{"zones": ["x"], "rtt_ms": [[1]]}', "has no zone 'a'"),

@@ -83,7 +83,7 @@ def test_a_member_without_a_zone_label_counts_as_if_in_the_zone_that_is_lost():
     ("members", "lost", "said"),
     [
         ([], [], "the count of managers is 0"),
-        (healthy(a=3), ["x"], "zone 'x' is unknown: this swarm knows a"),
+        (healthy(a=3), ["x"], "zone 'x' is unknown: this swarm has a"),
     ],
 )
 def test_a_question_about_nothing_gets_one_clear_line(members, lost, said):

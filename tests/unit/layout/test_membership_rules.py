@@ -41,8 +41,8 @@ def test_without_zones_the_gate_is_swarms_own_rule_where_there_is_a_quorum_to_co
 def test_without_a_quorum_nobody_may_go_and_the_way_back_is_said():
     found = may_remove(4, 2, False)
     assert (found.allowed, found.slack) == (False, -1)
-    assert "no quorum now: 2 of 4 members answer, 3 are needed" in found.reason
-    assert "Bring back one that is down" in found.reason
+    assert "no quorum now: 2 of 4 members are reachable and any change requires 3" in found.reason
+    assert "Restore an unreachable manager" in found.reason
 
 
 def test_slack_is_how_many_more_may_fail_afterwards():
@@ -103,7 +103,7 @@ def test_a_zone_goal_that_holds_now_must_hold_afterwards(view, target, data):
 def test_a_refusal_by_the_zone_rule_says_what_to_do_first():
     found = may_remove(5, 5, True, ZoneView((2, 2, 1), (2, 2, 1), 2, Goal.ZONE))
     assert not found.allowed
-    assert "with 2,2,0 reachable of 4 the loss of any one zone would take the quorum" in found.reason
+    assert "with 2,2,0 reachable of 4, the quorum would no longer survive" in found.reason
     assert "Add a manager elsewhere first" in found.reason
 
 
@@ -117,14 +117,14 @@ def test_admitting_says_whether_the_goal_holds_and_does_not_depend_on_it():
 @pytest.mark.parametrize(
     ("question", "said"),
     [
-        ((3, 4, True), "the count of reachable members is 4: the bound is 0 to 3"),
+        ((3, 4, True), "the count of reachable members is 4: expected 0 to 3"),
         ((0, 0, False), "the count of members is 0"),
         ((3, 0, True), "target 'up' with 0 reachable members"),
         ((3, 3, False), "target 'down' with all 3 members reachable"),
         ((3, 2, "sideways"), "target 'sideways'"),
-        ((3, 3, True, ZoneView((1, 1, 2), (1, 1, 1), 0, Goal.ZONE)), "that is no 3 members"),
+        ((3, 3, True, ZoneView((1, 1, 2), (1, 1, 1), 0, Goal.ZONE)), "inconsistent with 3 members"),
         ((3, 3, True, ZoneView((1, 1, 1), (1, 1, 1), 3, Goal.ZONE)), "the zone's index is 3"),
-        ((3, 2, True, ZoneView((1, 1, 1), (1, 1, 0), 2, Goal.ZONE)), "holds no member that is up"),
+        ((3, 2, True, ZoneView((1, 1, 1), (1, 1, 0), 2, Goal.ZONE)), "has no member that is up"),
     ],
 )
 def test_a_question_that_contradicts_itself_gets_one_clear_line(question, said):

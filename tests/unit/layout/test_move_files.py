@@ -54,20 +54,20 @@ def test_a_plan_is_followed_step_by_step_to_its_end():
 def test_a_swarm_that_is_nowhere_in_the_plan_stops_it():
     found = verify(growth(), (3, 1, 1, 0), (3, 1, 1, 0))
     assert not found.allowed
-    assert "no point of the plan has" in found.reason
+    assert "not in the plan" in found.reason
 
 
 def test_a_member_that_does_not_answer_stops_the_next_step():
     found = verify(growth(), (2, 1, 1, 1), (2, 1, 0, 1))
     assert not found.allowed
-    assert "1 of 5 managers do not answer" in found.reason
+    assert "1 of 5 managers are unreachable" in found.reason
 
 
 def test_where_the_plan_passes_a_layout_twice_the_step_must_be_said():
     plan = renewal()
     passed = [plan.move.start, *(step.layout for step in plan.move.steps)]
     twice = next(layout for layout in passed if passed.count(layout) > 1)
-    assert "say which is next" in verify(plan, twice, twice).reason
+    assert "select the next one" in verify(plan, twice, twice).reason
     at = passed.index(twice) + 1
     assert verify(plan, twice, twice, at).done == at - 1
 
@@ -135,18 +135,18 @@ def with_step(number, **changes):
 @pytest.mark.parametrize(
     ("document", "said"),
     [
-        ([], "the plan is no JSON object"),
+        ([], "the plan is not a JSON object"),
         ({}, "the plan is None of schema None"),
-        (edited(schema=2), "of schema 2: 'quorate-move' of schema 1 is read here"),
-        (edited(steps="x"), "'steps' in the plan is no list"),
+        (edited(schema=2), "of schema 2: expected 'quorate-move' of schema 1"),
+        (edited(steps="x"), "'steps' in the plan is not a list"),
         (edited(zones=["a"]), "1 zone names for a layout over 4 zones"),
         (edited(goal="all"), "goal 'all' is unknown"),
         (edited(to=[2, 2, 2, 0]), "the plan's steps end at 2,2,1,0 and not at 2,2,2,0"),
-        (edited(replace=["az9"]), "zone 'az9' to replace is none of"),
+        (edited(replace=["az9"]), "zone 'az9' to replace is not one of"),
         (edited(max_managers="x"), "the count of managers is 'x'"),
         (with_step(1, action="swap"), "step 2 of the plan: action 'swap'"),
-        (with_step(1, zone=7), "the zone of step 2 is 7: the bound is 0 to 3"),
-        (with_step(1, layout=[1, 2, 1, 1]), "step 2 of the plan: add in az1 makes 2,1,1,1 of 1,1,1,1"),
+        (with_step(1, zone=7), "the zone of step 2 is 7: expected 0 to 3"),
+        (with_step(1, layout=[1, 2, 1, 1]), "step 2 of the plan: add in az1 changes 1,1,1,1 to 2,1,1,1"),
         (with_step(1, layout=[1, 2, "1", 1]), "a number in 'the layout of step 2' is '1'"),
         (with_step(1, slot="manager"), "the slot of step 2 is 'manager'"),
     ],

@@ -215,7 +215,7 @@ def test_three_zones_cannot_grow_from_one_each_to_five_without_risk_and_a_spare_
 
 def test_a_move_to_a_layout_that_does_not_survive_a_zone_says_so():
     advice = advise_move(plan_move((2, 2, 1), (3, 2, 0)))
-    assert any("the layout at the end does not survive" in line for line in advice)
+    assert any("the target layout does not survive" in line for line in advice)
 
 
 def test_a_safe_move_needs_no_advice():
@@ -235,9 +235,9 @@ def test_other_goals_are_kept_on_the_way_too():
 @pytest.mark.parametrize(
     ("arguments", "options", "said"),
     [
-        (((1, 1, 1), (2, 2)), {}, "from 1,1,1 to 2,2: 3 zones and 2"),
-        (((2, 2, 1), (3, 3, 3)), {"max_managers": 7}, "at most 7 managers .* an end itself has 9"),
-        (((2, 2, 1), (2, 2, 1)), {"replaced": [3]}, "the zone to replace is 3: the bound is 0 to 2"),
+        (((1, 1, 1), (2, 2)), {}, "from 1,1,1 to 2,2: the layouts have 3 and 2 zones"),
+        (((2, 2, 1), (3, 3, 3)), {"max_managers": 7}, "at most 7 managers: the larger layout has 9"),
+        (((2, 2, 1), (2, 2, 1)), {"replaced": [3]}, "the zone to replace is 3: expected 0 to 2"),
         (((2, 2, 1), (2, -2, 1)), {}, "number 2 of the layout is -2"),
         (((2, 2, 1), (2, 2, 1)), {"goal": "moon"}, "goal 'moon' is unknown"),
         (((1,) * 16, (1,) * 16), {"spare_zone": True}, "the count of zones is 17"),
@@ -251,5 +251,5 @@ def test_a_move_that_cannot_be_gets_one_clear_line(arguments, options, said):
 @pytest.mark.parametrize("effort", [8_000, pytest.param(moves.EFFORT, marks=pytest.mark.part("properties"))])
 def test_a_move_too_large_to_search_is_given_up_with_a_next_step(effort, monkeypatch):
     monkeypatch.setattr(moves, "EFFORT", effort)
-    with pytest.raises(LayoutError, match=r"has too many ways to search\. Allow fewer managers"):
+    with pytest.raises(LayoutError, match=r"is too large to search\. Allow fewer managers"):
         plan_move((50, 49, *[0] * 10), (*[0] * 10, 50, 49))

@@ -134,7 +134,7 @@ def test_alternatives_meet_the_goal_are_odd_and_none_is_nearer(goal):
 def test_four_over_three_says_use_three_and_why():
     advice = " ".join(check((2, 1, 1)).advice)
     assert "use 3 over 3 (1,1,1)" in advice
-    assert "4 managers tolerate 1 lost, no more than 3 do" in advice
+    assert "4 managers tolerate no more failures than 3" in advice
 
 
 def test_seven_over_five_says_that_five_over_five_survives_more_zones():
@@ -152,9 +152,9 @@ def test_five_over_two_says_that_no_spread_over_two_zones_survives_a_zone():
 @pytest.mark.parametrize(
     ("arguments", "said"),
     [
-        ((0, 3), "the count of managers is 0: the bound is 1 to 99"),
-        ((10**9, 3), "the count of managers is 1000000000: the bound is 1 to 99"),
-        ((5, 0), "the count of zones is 0: the bound is 1 to 16"),
+        ((0, 3), "the count of managers is 0: expected 1 to 99"),
+        ((10**9, 3), "the count of managers is 1000000000: expected 1 to 99"),
+        ((5, 0), "the count of zones is 0: expected 1 to 16"),
         ((5, ["a", "a"]), "zone name 'a': zone names must be unique"),
         ((5, [Zone("a", 1.5)]), "the outage of zone 'a' is 1.5"),
         ((5, 3, "planet"), "goal 'planet' is unknown"),

@@ -65,11 +65,11 @@ def test_a_cluster_is_out_for_certain_when_every_zone_is_and_never_when_nothing_
 @pytest.mark.parametrize(
     ("outages", "node", "said"),
     [
-        ([0.1, 0.1, 1.5], 0.1, "the outage of zone 2 is 1.5: a probability lies between 0 and 1"),
+        ([0.1, 0.1, 1.5], 0.1, "the outage of zone 2 is 1.5: expected a probability between 0 and 1"),
         ([0.1, 0.1, float("nan")], 0.1, "the outage of zone 2 is nan"),
         ([0.1, 0.1, 0.1], -0.5, "the outage of a node is -0.5"),
         ([0.1, 0.1], 0.1, "2 zone outages for 3 zones"),
-        ([0.1, 0.1, "x"], 0.1, "the outage of zone 2 is 'x': a probability"),
+        ([0.1, 0.1, "x"], 0.1, "the outage of zone 2 is 'x': expected a probability"),
     ],
 )
 def test_what_is_no_probability_gets_one_clear_line(outages, node, said):

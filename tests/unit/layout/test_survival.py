@@ -120,10 +120,10 @@ def test_a_lost_zone_and_lost_nodes_elsewhere_add_up():
         ((), "the count of zones is 0"),
         ((0, 0), "the count of managers in layout 0,0 is 0"),
         ((-1, 2), "number 1 of the layout is -1"),
-        ((10**9,), "is 1000000000: the bound is 0 to 99"),
+        ((10**9,), "is 1000000000: expected 0 to 99"),
         ((10**5000,), "is about 10^"),
-        ((True, 1, 1), "is True: a whole number"),
-        ((1.5, 1), "is 1.5: a whole number"),
+        ((True, 1, 1), "is True: expected an integer"),
+        ((1.5, 1), "is 1.5: expected an integer"),
         ((1,) * 17, "the count of zones is 17"),
     ],
 )

@@ -85,7 +85,7 @@ def test_the_usual_layouts_are_within_reach_and_five_over_three_outlives_three()
 
 @pytest.mark.parametrize("bad", [0, -1, float("nan"), float("inf"), True, "1"])
 def test_rates_must_be_hours_above_zero(bad):
-    with pytest.raises(LayoutError, match="hours above 0 are needed"):
+    with pytest.raises(LayoutError, match="expected hours above 0"):
         Rates(1000, bad, 1000, 1)
 
 

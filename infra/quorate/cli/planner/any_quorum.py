@@ -1,4 +1,4 @@
-"""Answers for members that a file lists, and for layouts with regions, common causes or arbiters."""
+"""Run subcommands on member lists, and on layouts with regions, common causes or arbiters."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ SETS_SHOWN = 12
 
 
 def check(asked: argparse.Namespace) -> int:
-    """Runs `check`: what the members survive when all of them are up."""
+    """Run `check`, assuming that all members are up."""
     if asked.members:
         _refuse_others(asked, (*OUTAGES, "--members", *arguments.LISTED))
         listed = read_system(asked)
@@ -50,7 +50,7 @@ def check(asked: argparse.Namespace) -> int:
 
 
 def live(asked: argparse.Namespace) -> int:
-    """Runs `live`: what may still fail beside the members that are down."""
+    """Run `live`, taking unreachable members into account."""
     _refuse_others(asked, ("--survive", "--zone-lost", "--members", *arguments.LISTED, *arguments.HEALTH))
     system = _with_health(asked)
     if asked.zone_lost:
@@ -65,7 +65,7 @@ def live(asked: argparse.Namespace) -> int:
 
 
 def gate(asked: argparse.Namespace) -> Verdict:
-    """Says whether the member that --node names may go."""
+    """Check whether the member selected by --node can be removed."""
     _refuse_others(asked, ("--survive", "--node", "--members", *arguments.LISTED, *arguments.HEALTH))
     system = _with_health(asked)
     if not asked.node:
@@ -74,7 +74,7 @@ def gate(asked: argparse.Namespace) -> Verdict:
 
 
 def voters_by_zone(asked: argparse.Namespace, zones: Sequence[str]) -> tuple[dict[str, int], Spread]:
-    """Counts for `move` the voters in each of `zones`, or of their own, and those of them that answer."""
+    """Count voters and reachable voters per zone. If `zones` is empty, use the members' zones."""
     system = _with_health(asked) if asked.verify else read_system(asked)
     if implied_rule(system.peers) is not QuorumRule.MAJORITY or any(peer.arbiter for peer in system.peers):
         raise UsageError("move requires equal voters. With weights, groups or arbiters, use `gate`")
@@ -86,7 +86,7 @@ def voters_by_zone(asked: argparse.Namespace, zones: Sequence[str]) -> tuple[dic
 
 
 def search(asked: argparse.Namespace, counts: Sequence[int], watch: Watch) -> int:
-    """Runs `plan`: the best layouts of one count, or the best of each count, the smallest first."""
+    """Run `plan`: the best layouts of one count, or the best of each count, the smallest first."""
     _refuse_others(asked, (*OUTAGES, "--zones", "--strict", "--managers", "--top"))
     model = _model(asked, arguments.zones(asked))
     searches: list[CommonCauseSearch] = []
@@ -97,7 +97,7 @@ def search(asked: argparse.Namespace, counts: Sequence[int], watch: Watch) -> in
                 searches.append(CommonCauseSearch(count, model, asked.survive))
                 searches[-1].run(len(counts) - len(searches) + 1, watch)
         if stopped := [one.managers for one in searches if not one.complete]:
-            # common causes only add outages, so the best layout without them bounds all
+            # Common causes only add outages, so the best layout without them is a lower bound.
             alone = plan(stopped, model.zones, Goal.NONE, model.node_outage, top=1, work=Work())
             floor = min(alone.layouts[0].unavailability, 1.0 if alone.floor is None else alone.floor)
             interrupted = alone.interrupted
@@ -151,7 +151,7 @@ def _print_layouts(
 
 
 def read_system(asked: argparse.Namespace) -> QuorumSystem:
-    """Returns the members of --members and --zone-of under --rule, or under the rule that they imply."""
+    """Load --members and --zone-of, using --rule or the rule that the members imply."""
     from quorate.cli.planner.member_lists import read_peers
 
     peers = read_peers(asked.members, asked.zone_of)
@@ -159,7 +159,7 @@ def read_system(asked: argparse.Namespace) -> QuorumSystem:
 
 
 def _with_health(asked: argparse.Namespace) -> QuorumSystem:
-    """Returns the members, of each of which the file or the caller has said whether it answers."""
+    """Load the members, requiring each one's reachability from the file or the options."""
     system = read_system(asked)
     down = {_peer(system, name) for name in asked.down or ()}
     for peer in system.peers:
@@ -231,9 +231,11 @@ def _answer(
         print(words.as_json(document | more, asked))
     else:
         good = (
-            "The quorum stands." if goal == Goal.NONE else f"The quorum survives the loss of {LOSSES[goal]}."
+            "The cluster has a quorum."
+            if goal == Goal.NONE
+            else f"The quorum survives the loss of {LOSSES[goal]}."
         )
-        answer = f"The goal does not hold: {fatal}." if fatal else good
+        answer = f"The goal is not met: {fatal}." if fatal else good
         voters = ", ".join(f"{n} in {zone}" for n, zone in zip(system.layout, system.zones, strict=True))
         sets = ["+".join(zones) for zones in failing[:SETS_SHOWN]] + ["…"] * (len(failing) > SETS_SHOWN)
         entries = {

@@ -15,7 +15,7 @@ from quorate.layout.zones import Zone, as_zones
 
 WRITTEN = ("--svg", "--html", "--out")
 READ = ("--rtt", "--prices", "--verify", "--members", "--zone-of")
-"""The options that name a file, to be written or read."""
+"""Options that name an output or input file."""
 GOALS = tuple(str(goal) for goal in Goal)
 RULES = ("majority", "weighted", "joint")
 CAUSES = ("--together", "--region-outage")
@@ -24,7 +24,7 @@ HEALTH = ("--down", "--all-up")
 
 
 def new_parser(verb: str, about: str, examples: Sequence[tuple[str, str]]) -> Parser:
-    """Returns the parser of one verb; each of `examples` is a call and what it prints."""
+    """Create a subcommand's parser. Each example is a command and its output."""
     return Parser(
         prog=f"quorum-layout {verb}",
         description=about,
@@ -34,10 +34,10 @@ def new_parser(verb: str, about: str, examples: Sequence[tuple[str, str]]) -> Pa
 
 
 def read(parser: Parser, words: Sequence[str]) -> argparse.Namespace:
-    """Parses `words`; `-1,2,2` is taken for a layout (a bad one) and not for an option.
+    """Parse the arguments, treating `-1,2,2` as an invalid layout rather than an option.
 
-    `given` of the result holds the options that stand in the call. UsageError for an empty value, and for
-    one file named by two options.
+    The result's `given` attribute is the set of options passed explicitly. Raise UsageError for an empty
+    value, or if two options name the same file.
     """
     asked = parser.parse_args([f" {word}" if re.match(r"-\d", word) else word for word in words])
     asked.given = frozenset(word.partition("=")[0] for word in words if word.startswith("--"))
@@ -55,7 +55,7 @@ def read(parser: Parser, words: Sequence[str]) -> argparse.Namespace:
 
 
 def question(asked: argparse.Namespace) -> dict[str, object]:
-    """Returns what was asked, with the defaults that took part, for the JSON document."""
+    """Return the effective arguments, including defaults, for JSON output."""
     left_out = ("json", "given", *(option[2:] for option in WRITTEN))
     return {
         name: value
@@ -65,26 +65,26 @@ def question(asked: argparse.Namespace) -> dict[str, object]:
 
 
 def refuse_beside(asked: argparse.Namespace, chosen: str, allowed: Sequence[str]) -> None:
-    """Raises UsageError for an option that has no meaning beside `chosen`; `allowed` are those that have."""
+    """Raise UsageError if `chosen` is combined with an option that is not in `allowed`."""
     for option in sorted(asked.given - {chosen, "--json", *allowed}):
         raise UsageError(f"{option} has no effect with {chosen}: omit one of them")
 
 
 def refuse_without(asked: argparse.Namespace, needed: str, options: Sequence[str]) -> None:
-    """Raises UsageError for one of `options` where `needed`, which gives it a meaning, is missing."""
+    """Raise UsageError if any of `options` is passed without `needed`."""
     for option in options:
         if option in asked.given and needed not in asked.given:
             raise UsageError(f"{option} has no effect without {needed}: pass both, or omit it")
 
 
 def add_zones(parser: Parser) -> None:
-    """Adds the options that describe zones and their outages, the same for every verb."""
+    """Add the shared options for zones and their outage probabilities."""
     parser.add_argument("--zones", type=counted("zones"), metavar="K", help="Number of identical zones")
     add_outages(parser)
 
 
 def add_outages(parser: Parser) -> None:
-    """Adds named zones, and the probabilities of zones and nodes."""
+    """Add --zone, --zone-outage and --node-outage."""
     parser.add_argument(
         "--zone",
         action="append",
@@ -106,7 +106,7 @@ def add_outages(parser: Parser) -> None:
 
 
 def add_causes(parser: Parser) -> None:
-    """Adds the failures that take several zones at once."""
+    """Add the options for correlated zone failures."""
     parser.add_argument(
         "--region-outage",
         type=probability,
@@ -122,7 +122,7 @@ def add_causes(parser: Parser) -> None:
 
 
 def add_members(parser: Parser, *, health: bool, countable: bool = False) -> None:
-    """Adds the members from a file. `health`: and which are down; `countable`: a number will do as well."""
+    """Add the member list options. `health` adds --down and --all-up; `countable` allows --members N."""
     parser.add_argument(
         "--members",
         type=_count_or_file if countable else str,
@@ -147,13 +147,13 @@ def _count_or_file(text: str) -> int | str:
 
 
 def beyond_layouts(asked: argparse.Namespace) -> str | None:
-    """Returns the option that asks for more than a majority over independent zones, if there is one."""
+    """Return an option that requires more than a majority over independent zones, or None."""
     given: frozenset[str] = asked.given & {"--members", "--arbiter", *CAUSES}
     return min(given, default="--survive region" if asked.survive == REGION else None)
 
 
 def add_goal(parser: Parser, *, regions: bool = False) -> None:
-    """Adds --survive and --strict; `regions`: the verb knows that goal too."""
+    """Add --survive and --strict. `regions` also allows the goal `region`."""
     survive = parser.add_argument(
         "--survive",
         type=goal_or_region if regions else goal,
@@ -166,18 +166,18 @@ def add_goal(parser: Parser, *, regions: bool = False) -> None:
 
 
 def add_pictures(parser: Parser) -> None:
-    """Adds --svg and --html."""
+    """Add --svg and --html."""
     parser.add_argument("--svg", metavar="FILE", help="Draw the best layout as SVG")
     parser.add_argument("--html", metavar="FILE", help="Write a self-contained interactive page")
 
 
 def add_json(parser: Parser) -> None:
-    """Adds --json."""
+    """Add --json."""
     parser.add_argument("--json", action="store_true", help="Print the result as JSON")
 
 
 def layout(text: str) -> Spread:
-    """Reads a layout as it is typed, 2,2,1: managers per zone."""
+    """Parse a layout in managers per zone, such as 2,2,1."""
     words = text.strip().split(",")
     if not all(re.fullmatch(r"[+-]?\d{1,30}", word.strip()) for word in words):
         raise UsageError(
@@ -187,12 +187,12 @@ def layout(text: str) -> Spread:
 
 
 def answering(text: str) -> Spread:
-    """Reads the managers per zone that answer: a layout in which also none at all may be left."""
+    """Parse the reachable managers per zone. Unlike in a layout, all counts can be zero."""
     return tuple(0 for _ in text.split(",")) if re.fullmatch(r"\s*0+\s*(,\s*0+\s*)*", text) else layout(text)
 
 
 def counts(text: str, what: str = "managers", most: int = MAX_MANAGERS) -> list[int]:
-    """Reads numbers of managers or zones: 5, or 3-9, or 3,5,7."""
+    """Parse manager or zone counts, such as 5, 3-9 or 3,5,7."""
     found: list[int] = []
     for part in text.strip().split(","):
         match = re.fullmatch(r"([+-]?\d{1,30})(?:(?:-|\.\.)(\d{1,30}))?", part.strip())
@@ -210,7 +210,7 @@ def counts(text: str, what: str = "managers", most: int = MAX_MANAGERS) -> list[
 
 
 def manager_counts(asked: argparse.Namespace) -> list[int]:
-    """Returns the numbers of managers to look at; --strict takes the odd ones of several."""
+    """Return the manager counts to evaluate. --strict keeps only odd counts."""
     counts: list[int] = asked.managers
     if asked.strict:
         counts = [count for count in counts if count % 2] or counts
@@ -219,7 +219,7 @@ def manager_counts(asked: argparse.Namespace) -> list[int]:
 
 
 def counted(what: str, low: int = 1, high: int = MAX_ZONES) -> Callable[[str], int]:
-    """Returns a converter for a whole number within bounds."""
+    """Return an argument type for an integer from `low` to `high`."""
 
     def convert(text: str) -> int:
         if not re.fullmatch(r"[+-]?\d{1,30}", text.strip()):
@@ -230,7 +230,7 @@ def counted(what: str, low: int = 1, high: int = MAX_ZONES) -> Callable[[str], i
 
 
 def probability(text: str) -> float:
-    """Reads a probability from 0 to 1."""
+    """Read a probability from 0 to 1."""
     try:
         value = float(text)
     except ValueError:
@@ -243,7 +243,7 @@ def probability(text: str) -> float:
 
 
 def hours(text: str) -> float:
-    """Reads a number of hours above 0."""
+    """Read a number of hours above 0."""
     try:
         value = float(text)
     except ValueError:
@@ -266,7 +266,7 @@ def goal_or_region(text: str) -> str:
 
 
 def zones(words: argparse.Namespace, needed: int | None = None) -> tuple[Zone, ...]:
-    """Returns the zones of a call: named ones, or `--zones` alike ones, or as many as `needed`."""
+    """Return the named zones, or else `--zones` or `needed` identical zones."""
     usual = ZONE_OUTAGE if words.zone_outage is None else words.zone_outage
     if words.zone and words.zones is not None and len(words.zone) != words.zones:
         raise UsageError(
@@ -293,7 +293,7 @@ def _zone(text: str, usual: float) -> Zone:
 
 
 def refuse_even(managers: int, strict: bool) -> None:
-    """Raises UsageError for an even number of managers with --strict."""
+    """Raise UsageError for an even number of managers with --strict."""
     if strict and managers % 2 == 0:
         raise UsageError(
             f"{managers} managers with --strict: an even number tolerates no more than {managers - 1} do"
@@ -301,7 +301,7 @@ def refuse_even(managers: int, strict: bool) -> None:
 
 
 def shortened(text: str) -> str:
-    """Quotes what was given, cut to what a line can hold."""
+    """Quote user input, truncated to fit in an error message."""
     return repr(text.strip() if len(text) <= 40 else f"{text.strip()[:37]}…")
 
 

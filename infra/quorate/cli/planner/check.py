@@ -98,7 +98,7 @@ def run(given: Sequence[str]) -> int:
 
 
 def shown(found: Check, computed: Figures) -> str:
-    """Writes the check for people: the answer, then why."""
+    """Format the verdict and its details as text."""
     lines = [
         words.paint(words.wrapped(words.verdict(found)), words.GOOD if found.meets_goal else words.BAD),
         "",
@@ -123,14 +123,14 @@ def _figures(found: Check, computed: Figures) -> list[str]:
     if computed.lifetime is not None:
         lines.append(f"quorum lost after {figures.years(computed.lifetime)} on average")
     elif terms.rates is not None:
-        lines.append("quorum lost after a time that is not computed: the layout is too large")
+        lines.append("quorum lost after an unknown time: the layout is too large to compute it")
     for latency in computed.latencies or ():
         without = [
             f"{'no quorum' if time is None else f'{time:g} ms'} without {zone.name}"
             for zone, time in zip(found.zones, latency.without, strict=True)
             if zone.name != found.zones[latency.zone].name
         ]
-        lead = f"led from {found.zones[latency.zone].name} {latency.whole:g} ms"
+        lead = f"leader in {found.zones[latency.zone].name} {latency.whole:g} ms"
         lines.append(words.entry("commit", ", ".join([lead, *without])))
     lines.append(
         words.entry(
@@ -143,11 +143,11 @@ def _figures(found: Check, computed: Figures) -> list[str]:
 
 
 def reason(found: Check) -> str:
-    """Says why the goal does not hold, with the failing zones named."""
+    """Explain why the goal is not met, naming the zones responsible."""
     sets = [names for names in found.failing if len(names) <= (2 if found.goal == "2-zones" else 1)]
     named = ", ".join("+".join(names) for names in sets[:SETS_SHOWN])
     because = (
-        f"losing {named} takes the quorum" if sets else f"it tolerates {words.tolerated(found.tolerates)}"
+        f"losing {named} breaks the quorum" if sets else f"it tolerates {words.tolerated(found.tolerates)}"
     )
     return f"{text(found.layout)} does not survive the loss of {LOSSES[found.goal]}: {because}"
 

@@ -1,4 +1,4 @@
-"""Draws a layout as SVG: zones as boxes, managers as discs, the answer beneath; and a frontier."""
+"""Draw layouts and Pareto frontiers as SVG."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ SHOWN = 16
 
 
 def draw(found: Check) -> str:
-    """Returns an SVG document that needs nothing else; a zone that takes the quorum by itself is marked."""
+    """Return a self-contained SVG, highlighting zones that are single points of failure."""
     weak = {names[0] for names in found.failing if len(names) == 1}
     rows = max(1, *(-(-count // PER_ROW) for count in found.layout))
     box = 44 + rows * (2 * DISC + GAP)
@@ -62,7 +62,7 @@ def _zone(name: str, count: int, left: int, height: int, weak: bool) -> str:
         down = GAP + 44 + DISC + row * (2 * DISC + GAP)
         discs.append(f'<circle class="manager" cx="{across:g}" cy="{down}" r="{DISC}"/>')
     shown = name if len(name) <= SHOWN else f"{name[: SHOWN - 1]}…"
-    kind, said = ("zone weak", ": its loss takes the quorum") if weak else ("zone", "")
+    kind, said = ("zone weak", ": its loss breaks the quorum") if weak else ("zone", "")
     return (
         f"<g><title>{escape(name + said)}</title>"
         f'<rect class="{kind}" x="{left}" y="{GAP}" width="{WIDTH}" height="{height}" rx="8"/>'
@@ -72,15 +72,15 @@ def _zone(name: str, count: int, left: int, height: int, weak: bool) -> str:
 
 
 def draw_frontier(found: Sequence[Tradeoff], goal: Goal, currency: str, answer: str) -> str:
-    """Returns an SVG document with a row for each layout, and in it a bar for each of its figures."""
+    """Return an SVG with one row per layout and one bar per metric."""
     columns: dict[str, list[float]] = {
         f"{currency} a month": [round(one.cost, 2) for one in found],
         "nodes tolerated": [one.tolerates.nodes for one in found],
         "zones tolerated": [one.tolerates.zones for one in found],
-        "nodes beside a zone": [one.tolerates.zone_plus_nodes for one in found],
+        "nodes after zone loss": [one.tolerates.zone_plus_nodes for one in found],
     }
     if found[0].latency is not None:
-        columns["ms a commit"] = [one.latency or 0 for one in found]
+        columns["commit ms"] = [one.latency or 0 for one in found]
     left = 80 + 8 * max(len(text(one.layout)) for one in found)
     step, row_height, top = WIDTH + 40, 24, 60
     width, height = left + step * len(columns), top + row_height * len(found) + GAP

@@ -22,20 +22,20 @@ if TYPE_CHECKING:
     from quorate.swarm.snapshot import Node
 
 PATIENCE = 20.0
-"""Seconds for one answer: an engine that elects a leader or pulls an image is slow, and a person can wait."""
+"""Request timeout in seconds. An engine responds slowly during a leader election or an image pull."""
 LAB_STACK = "lab"
 
 
 @dataclass(frozen=True)
 class Planned:
-    """Holds what a stack's configuration lays out: managers per zone id, and the goal."""
+    """A stack's configured managers per zone ID and its survival goal."""
 
     spread: Mapping[str, int]
     goal: str
 
 
 def engine(docker_host: str | None) -> Engine:
-    """Returns the engine asked for, else DOCKER_HOST's, else a manager of the lab's."""
+    """Connect to `docker_host`, falling back to DOCKER_HOST and then to a lab manager."""
     enable("docker", "reading a swarm")
     from quorate.swarm.engine import Engine
 
@@ -48,19 +48,19 @@ def engine(docker_host: str | None) -> Engine:
 
 
 def is_lab(docker_host: str | None) -> bool:
-    """Tells whether the swarm to be read is that of the lab which runs here."""
+    """Return whether the target swarm is the local lab."""
     if docker_host or os.environ.get("DOCKER_HOST"):
         return False
     return _lab_manager() is not None
 
 
 def members(asked: Engine) -> tuple[Member, ...]:
-    """Returns every manager of the swarm; raises Unknown where the engine cannot list them."""
+    """Return the swarm's managers. Raise Unknown if the engine cannot list them."""
     return tuple(_member(node) for node in _managers(asked))
 
 
 def steady_members(asked: Engine) -> tuple[Member, ...]:
-    """Returns the managers if no promotion or demotion is under way; raises Failed otherwise."""
+    """Return the managers. Raise Failed if a promotion or demotion is in progress."""
     found = _managers(asked)
     moving = [node.hostname_or_id for node in found if node.role_changing]
     if moving:
@@ -71,7 +71,7 @@ def steady_members(asked: Engine) -> tuple[Member, ...]:
 
 
 def by_zone(zones: tuple[str, ...], found: tuple[Member, ...]) -> tuple[Spread, Spread]:
-    """Counts all and reachable members in each of `zones`; raises Failed for one outside of them."""
+    """Count members and reachable members per zone. Raise Failed if a member is outside `zones`."""
     strays = [
         f"{member.name} (zone {member.zone or 'unknown'})" for member in found if member.zone not in zones
     ]
@@ -85,14 +85,14 @@ def by_zone(zones: tuple[str, ...], found: tuple[Member, ...]) -> tuple[Spread, 
 
 
 def fates(asked: Engine, zone: str) -> tuple[PlacementOutcome, ...]:
-    """Predicts what becomes of each service with the nodes of `zone` down."""
+    """Predict the placement of each service after `zone` fails."""
     from quorate.placement import without_zone
 
     return without_zone(asked.occupancy(), zone)
 
 
 def planned(stack: str) -> Planned:
-    """Returns the layout that Pulumi.<stack>.yaml asks for; raises UsageError without such a stack."""
+    """Return the layout in Pulumi.<stack>.yaml. Raise UsageError if the stack does not exist."""
     enable("yaml", "reading a stack's configuration")
     from quorate.project import find_project
     from quorate.resources import source_checkout
@@ -136,7 +136,7 @@ def _member(node: Node) -> Member:
 
 @functools.cache
 def _lab_manager() -> str | None:
-    """Returns a manager's engine of the lab that runs here, as its command lists it; None without a lab."""
+    """Return the Docker host of a manager in the local lab, or None if no lab is running."""
     command = [sys.executable, "-P", "-m", "quorate", "lab", "hosts", "--json"]
     listed = subprocess.run(command, capture_output=True, check=False)
     if listed.returncode != 0:

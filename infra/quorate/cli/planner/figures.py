@@ -1,4 +1,4 @@
-"""Computes the figures beside survival: cost, and where asked for time to quorum loss and latency."""
+"""Compute a layout's cost and, on request, its latency, durability and mean time to quorum loss."""
 
 from __future__ import annotations
 
@@ -24,9 +24,9 @@ HOURS_A_YEAR = 8766.0
 
 
 class Terms:
-    """Holds what figures are computed from; `rates`, `round_trips`, `losses` only where they were given.
+    """The inputs to the calculations. `rates`, `round_trips` and `losses` are optional.
 
-    `losses`: the chances that a zone and that a node by itself is destroyed.
+    `losses` has the probabilities of permanently losing a zone and an individual node.
     """
 
     def __init__(
@@ -42,7 +42,7 @@ class Terms:
 
 
 class Figures:
-    """Holds the figures of one layout; times in hours and milliseconds.
+    """The metrics of one layout. `lifetime` is in hours and `latencies` are in milliseconds.
 
     `lifetime` is None without rates, and where the layout has too many states to compute it.
     """
@@ -88,7 +88,7 @@ class Figures:
 
 
 def add_tables(parser: Parser) -> None:
-    """Adds the options of cost and latency."""
+    """Add the cost and latency options."""
     parser.add_argument(
         "--instance-type",
         default=USUAL.instance_type,
@@ -120,7 +120,7 @@ def add_tables(parser: Parser) -> None:
 
 
 def add_options(parser: Parser) -> None:
-    """Adds the options of cost, latency, durability and time."""
+    """Add the cost, latency, durability and failure rate options."""
     add_tables(parser)
     for which in ("zone", "node"):
         parser.add_argument(
@@ -131,7 +131,7 @@ def add_options(parser: Parser) -> None:
         )
     for rate in RATES:
         which, _, kind = rate.partition("_")
-        what = "between failures" if kind == "mtbf" else "until it is back"
+        what = "between failures" if kind == "mtbf" else "to recovery"
         parser.add_argument(
             f"--{which}-{kind}",
             type=arguments.hours,
@@ -141,7 +141,7 @@ def add_options(parser: Parser) -> None:
 
 
 def terms(asked: argparse.Namespace, zones: tuple[str, ...], given: Rates | None) -> Terms:
-    """Returns what the call says to compute from; raises UsageError for what contradicts itself."""
+    """Build the calculation inputs from the arguments. Raise UsageError if they are inconsistent."""
 
     bill = Bill(instance_type=asked.instance_type, egress=asked.egress, ingress=asked.ingress)
     prices, round_trips = LIST_PRICES, None
@@ -150,7 +150,7 @@ def terms(asked: argparse.Namespace, zones: tuple[str, ...], given: Rates | None
 
         prices = tables.read_prices(asked.prices) if asked.prices else LIST_PRICES
         round_trips = tables.read_round_trips(asked.rtt, zones) if asked.rtt else None
-    monthly((1,), bill, prices)  # a type that is not in the table is refused before anything is shown
+    monthly((1,), bill, prices)  # Reject an unpriced instance type before printing anything.
     losses = None
     if asked.zone_loss is not None or asked.node_loss is not None:
         losses = (asked.zone_loss or 0.0, asked.node_loss or 0.0)
@@ -158,7 +158,7 @@ def terms(asked: argparse.Namespace, zones: tuple[str, ...], given: Rates | None
 
 
 def rates(asked: argparse.Namespace) -> Rates | None:
-    """Returns the failure and repair rates, None without any; raises UsageError for some but not all."""
+    """Return the failure and repair rates, or None if unset. Raise UsageError if only some are set."""
     given: Mapping[str, float | None] = {name: getattr(asked, name) for name in RATES}
     if all(value is None for value in given.values()):
         return None
@@ -173,7 +173,7 @@ def rates(asked: argparse.Namespace) -> Rates | None:
 
 
 def set_outages(asked: argparse.Namespace) -> Rates | None:
-    """Fills in the outages that were not given: from the rates where those were, else the usual ones."""
+    """Fill in missing outage probabilities from the rates, if given, or from the defaults."""
     found = rates(asked)
     if found is None:
         asked.node_outage = NODE_OUTAGE if asked.node_outage is None else asked.node_outage
@@ -196,7 +196,7 @@ def set_outages(asked: argparse.Namespace) -> Rates | None:
 
 
 def compute(found: Check, given: Terms) -> Figures:
-    """Computes the figures of one layout."""
+    """Compute the figures of one layout."""
     lifetime = latencies = None
     if given.rates is not None:
         from quorate.layout.lifetime import MAX_STATES, mean_time_to_quorum_loss, state_count
@@ -215,7 +215,7 @@ def compute(found: Check, given: Terms) -> Figures:
 
 
 def years(hours: float | None) -> str:
-    """Writes a long time in years, a short one in hours, and one that was not computed as "too large"."""
+    """Format a duration in years or hours, or as "too large" if it was not computed."""
     if hours is None:
         return "too large"
     return f"{hours / HOURS_A_YEAR:,.3g} years" if hours >= HOURS_A_YEAR else f"{hours:,.3g} hours"

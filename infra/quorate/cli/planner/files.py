@@ -1,4 +1,4 @@
-"""Reads and writes the files that a call names; each is written whole or not at all."""
+"""Read input files and write output files atomically."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from quorate.errors import Unknown, UsageError
 
 LONGEST = 4_000_000
-"""Characters of a file that is read: a device may have no end."""
+"""Maximum characters to read, because a device can produce endless input."""
 MISNAMED = frozenset(
     {
         errno.EACCES,
@@ -24,11 +24,11 @@ MISNAMED = frozenset(
         errno.EROFS,
     }
 )
-"""Errors that another name would mend; after any other, such as a full disk, the same call may succeed."""
+"""Errors that require a different path. After others, such as a full disk, a retry can succeed."""
 
 
 def read_text(name: str, what: str) -> str:
-    """Returns the content of a file that a person gives; raises UsageError, which names `what`."""
+    """Read a user-supplied text file. On failure, raise a UsageError that describes it as `what`."""
     try:
         with open(name, encoding="utf-8-sig") as file:  # noqa: PTH123
             content = file.read(LONGEST + 1)
@@ -42,7 +42,7 @@ def read_text(name: str, what: str) -> str:
 
 
 def read_json(name: str, what: str) -> object:
-    """Returns the decoded document of such a file."""
+    """Read and decode a user-supplied JSON file."""
     import json
 
     content = read_text(name, what)
@@ -54,9 +54,9 @@ def read_json(name: str, what: str) -> object:
 
 
 def refuse_clashes(written: Mapping[str, str | None], read: Mapping[str, str | None]) -> None:
-    """Raises UsageError if an option's file to be written is also that of another option.
+    """Raise UsageError if an output file is also used by another option.
 
-    Both map an option, as `--html`, to the name given with it, or None.
+    Both arguments map an option, such as `--html`, to its file name or None.
     """
     taken = {os.path.realpath(name): option for option, name in read.items() if name}
     for option, name in written.items():
@@ -70,17 +70,16 @@ def refuse_clashes(written: Mapping[str, str | None], read: Mapping[str, str | N
 
 
 def _is_output(name: str) -> bool:
-    """Tells whether the answer goes to this very file: one of the two would overwrite the other."""
+    """Return whether standard output is redirected to this file, so that the writes would collide."""
     there = _status(name)
     return there is not None and stat.S_ISREG(there.st_mode) and os.path.samestat(there, os.fstat(1))
 
 
 def write_whole(name: str, content: str) -> None:
-    """Writes `content` to the file of that name.
+    """Write `content` to the file of that name.
 
-    A regular file is replaced at once, so an interrupted run leaves what was there; links to it and its mode
-    stay. Anything else that stands there, as a pipe or a device, is written into. UsageError for a name that
-    cannot be used, Unknown for a disk or a reader that fails.
+    A regular file is replaced atomically, preserving its mode and symbolic links to it. Pipes and devices are
+    written directly. Raise UsageError for an unusable path, and Unknown for an I/O failure.
     """
     try:
         _write(name, content.encode())
@@ -94,20 +93,20 @@ def _write(name: str, content: bytes) -> None:
     if before is None or stat.S_ISREG(before.st_mode):
         _replace(os.path.realpath(name), content, before)
         return
-    with open(name, "wb") as there:  # noqa: PTH123  a name as /dev/fd/5 is opened as it is given
+    with open(name, "wb") as there:  # noqa: PTH123  paths such as /dev/fd/5 must not be resolved
         there.write(content)
 
 
 def _status(name: str) -> os.stat_result | None:
     try:
         return os.stat(name)  # noqa: PTH116
-    except OSError:  # whether the name can be used shows where it is opened
+    except OSError:  # An unusable path is reported when it is opened.
         return None
 
 
 def _replace(path: str, content: bytes, before: os.stat_result | None) -> None:
     beside = os.path.join(os.path.dirname(path), f".quorum-layout.{os.getpid()}")  # noqa: PTH118, PTH120
-    # opened with the usual mode, which the umask narrows
+    # Use the default mode, restricted by the umask.
     number = os.open(beside, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o666)
     try:
         with open(number, "wb") as new:  # noqa: PTH123
@@ -121,7 +120,7 @@ def _replace(path: str, content: bytes, before: os.stat_result | None) -> None:
 
 
 def _take_over(number: int, before: os.stat_result) -> None:
-    """Gives the new file the owner and the mode of the old one; the owner only where that is allowed."""
+    """Copy the old file's mode and, if permitted, its owner."""
     with contextlib.suppress(PermissionError):
         os.fchown(number, before.st_uid, before.st_gid)
     os.fchmod(number, stat.S_IMODE(before.st_mode))

@@ -1,4 +1,4 @@
-"""Takes the zones of `plan --from-aws` from the account: those that offer the managers' instance type."""
+"""Look up the zones that offer the manager instance type, for `plan --from-aws`."""
 
 from __future__ import annotations
 
@@ -14,10 +14,10 @@ REGION = re.compile(r"[a-z]{2,4}(-[a-z]{1,16}){1,2}-[0-9]{1,2}")
 
 
 def name_zones(asked: argparse.Namespace, most_managers: int) -> list[str]:
-    """Sets `asked.zone` to zone ids of the account; returns advice on what was left out or assumed.
+    """Set `asked.zone` to the account's zone IDs and return notes on exclusions and assumptions.
 
-    Zones that the call names are checked instead. Raises Failed where the account lacks what is asked for,
-    and Unknown where AWS does not answer.
+    Zones passed explicitly are validated instead. Raise Failed if the requested zones are unavailable, and
+    Unknown if AWS does not respond.
     """
     if asked.region is not None and not REGION.fullmatch(asked.region):
         raise UsageError(
@@ -36,17 +36,19 @@ def name_zones(asked: argparse.Namespace, most_managers: int) -> list[str]:
                 raise Failed(f"--zone {arguments.shortened(name)}: {offers}. Name zones by these ids")
     else:
         if lacking := [zone for zone in found.available if zone not in usable]:
-            advice.append(f"left out, as {asked.instance_type} is not offered there: {', '.join(lacking)}")
+            advice.append(
+                f"excluded because {asked.instance_type} is not offered there: {', '.join(lacking)}"
+            )
         timed = tables.timed_zones(asked.rtt) if asked.rtt else usable
         if untimed := [zone for zone in usable if zone not in timed]:
-            advice.append(f"left out, as {asked.rtt} has no round trips for them: {', '.join(untimed)}")
+            advice.append(f"excluded because {asked.rtt} has no round trips for them: {', '.join(untimed)}")
             offers += f", and {asked.rtt} has no round trips for {', '.join(untimed)}"
         usable = [zone for zone in usable if zone in timed]
         if len(usable) < (asked.zones or 1):
             raise Failed(f"{offers}: {asked.zones or 1} or more are needed. Try another --instance-type")
-        # Every zone of a network is paid for, and more zones than managers survive nothing more.
+        # Each zone adds cost, and having more zones than managers adds no fault tolerance.
         asked.zone = usable[: asked.zones or most_managers]
     if not asked.prices and found.region != LIST_PRICES.region:
-        advice.append(f"prices are those of {LIST_PRICES.region}: give --prices FILE for {found.region}")
+        advice.append(f"prices are for {LIST_PRICES.region}: pass --prices FILE for {found.region}")
     names = ", ".join(text.partition("=")[0].strip() for text in asked.zone)
-    return [f"the zones of {found.region} are, in the order of a layout: {names}", *advice]
+    return [f"zones of {found.region}, in layout order: {names}", *advice]

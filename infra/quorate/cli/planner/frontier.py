@@ -81,7 +81,7 @@ def run(given: Sequence[str]) -> int:
     answer = f"{text(best.layout)} is the cheapest that" if best else "None of these layouts"
     answer += f" survives the loss of {loss}."
     advice = [
-        f"{text(one.layout)} misses the goal, and is without a quorum less often than {text(best.layout)}"
+        f"{text(one.layout)} misses the goal, but has higher availability than {text(best.layout)}"
         for one in sorted(found, key=lambda one: one.unavailability)
         if best and one.unavailability < best.unavailability and not meets(one.layout, asked.survive)
     ][:1]
@@ -103,7 +103,7 @@ def _zones(asked: argparse.Namespace) -> tuple[Zone, ...]:
     most = max(asked.zones) if asked.zones else None
     if asked.zone and most and most > len(asked.zone):
         raise UsageError(
-            f"--zones up to {most} of {len(asked.zone)} named zones: name more, or ask for fewer"
+            f"--zones {most} exceeds the {len(asked.zone)} named zones: name more, or lower --zones"
         )
     return arguments.zones(argparse.Namespace(**vars(asked) | {"zones": None if asked.zone else most}))
 

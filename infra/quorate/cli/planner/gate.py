@@ -26,15 +26,14 @@ EXAMPLES: tuple[tuple[str, str], ...] = (
     (
         "quorum-layout gate --members 5 --reachable 4 --target down",
         """\
-yes: 4 of the 4 that remain answer, 3 are needed (slack 1)
+yes: 4 of 4 remaining members are reachable and the quorum is 3 (slack 1)
 """,
     ),
     (
         "quorum-layout gate --layout 2,2,1 --leaves c --target up",
         """\
-no: with 2,2,0 reachable of 4 the loss of any one zone would take the quorum,
-  and now it does not. Add a manager elsewhere first: quorum-layout move plans
-  it (slack 1)
+no: with 2,2,0 reachable of 4, the quorum would no longer survive the loss of
+  any one zone. Add a manager elsewhere first (see quorum-layout move) (slack 1)
 """,
     ),
 )
@@ -143,9 +142,9 @@ def _of_node(asked: argparse.Namespace) -> Verdict:
 
 
 def chosen_member(found: Sequence[Member], name: str) -> Member:
-    """Returns the manager with that id, host name or slot; raises UsageError for none, and for several.
+    """Resolve an ID, hostname or slot to exactly one manager, or raise UsageError.
 
-    Ids begin with what was given, as the docker command takes them. A host name may occur twice.
+    ID prefixes are accepted, as in the Docker CLI. Hostnames are not necessarily unique.
     """
     for matches in (
         [member for member in found if name in (member.id, member.name, member.slot)],
@@ -155,6 +154,6 @@ def chosen_member(found: Sequence[Member], name: str) -> Member:
             return matches[0]
         if matches:
             ids = ", ".join(member.id for member in matches)
-            raise UsageError(f"{len(matches)} managers are called {name!r}: name one by its id, of {ids}")
+            raise UsageError(f"{len(matches)} managers match {name!r}: select one by ID ({ids})")
     known = ", ".join(sorted(f"{member.name} ({member.slot or member.id})" for member in found))
     raise UsageError(f"no manager has the name, id or slot {name!r}: the managers are {known}")

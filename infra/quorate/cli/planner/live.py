@@ -95,7 +95,7 @@ def _planned(asked: argparse.Namespace) -> tuple[Mapping[str, int] | None, str]:
         return dict(zip(zones, asked.layout, strict=True)), "zone"
     if asked.zone:
         raise UsageError("--zone names the zones of --layout, which is missing")
-    # the lab that runs here was laid out from its own stack
+    # The local lab is provisioned from its own stack.
     stack = asked.stack or (engines.LAB_STACK if engines.is_lab(asked.docker_host) else None)
     if stack:
         plan = engines.planned(stack)
@@ -104,7 +104,7 @@ def _planned(asked: argparse.Namespace) -> tuple[Mapping[str, int] | None, str]:
 
 
 def shown(live: LiveTolerance, fates: Sequence[PlacementOutcome] = ()) -> str:
-    """Writes the answer for people: one sentence, the zones, what may fail next."""
+    """Format the verdict, the zones and the most dangerous failures as text."""
     good = live.meets_goal if not live.lost else live.has_quorum
     rows = [["zone", "managers", "reachable"]]
     rows += [
@@ -127,13 +127,13 @@ def shown(live: LiveTolerance, fates: Sequence[PlacementOutcome] = ()) -> str:
 
 
 def answer(live: LiveTolerance) -> str:
-    """Says in one sentence whether the quorum stands and what it tolerates."""
+    """Summarize the quorum state and remaining fault tolerance in one sentence."""
     total = sum(live.members) + len(live.unlabelled)
-    when = f" with {', '.join(live.lost)} away" if live.lost else ""
+    when = f" with {', '.join(live.lost)} down" if live.lost else ""
     if live.tolerates is None:
-        return f"No quorum{when}: too few of {total} managers answer."
+        return f"No quorum{when}: too few of {total} managers are reachable."
     if live.lost:
-        return f"The quorum stands{when}, and tolerates {words.tolerated(live.tolerates)} more."
+        return f"The swarm has a quorum{when}, and tolerates {words.tolerated(live.tolerates)} more."
     if str(live.goal) == "none":
         return "The swarm has a quorum. No fault tolerance is required (survive: none)."
     verb = "survives" if live.meets_goal else "does not survive"
@@ -153,7 +153,8 @@ def _fate(fate: PlacementOutcome) -> str:
         return f"service {fate.service}: all {fate.wanted} fit"
     why = "; ".join(f"{reason} ({count(nodes, 'node')})" for reason, nodes in fate.reasons)
     return (
-        f"service {fate.service}: {fate.wanted - fate.placed} of {fate.wanted} would wait: {why or 'no node'}"
+        f"service {fate.service}: {fate.wanted - fate.placed} of {fate.wanted} would be pending: "
+        f"{why or 'no node'}"
     )
 
 
@@ -166,5 +167,5 @@ def _reason(live: LiveTolerance, fates: Sequence[PlacementOutcome]) -> str | Non
     if live.meets_goal:
         return None
     fatal = ", ".join(f"{one.kind} {one.name}" for one in live.fatal)
-    because = f"losing {fatal} takes the quorum" if fatal else "the members that answer are too few"
+    because = f"losing {fatal} breaks the quorum" if fatal else "too few members are reachable"
     return f"the swarm does not survive the loss of {LOSSES[as_goal(live.goal)]}: {because}"

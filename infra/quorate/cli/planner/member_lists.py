@@ -1,4 +1,4 @@
-"""Reads the members of a quorum as its own tools print them; the form is recognised by the content."""
+"""Parse the member lists of other quorum systems, detecting the format from the content."""
 
 from __future__ import annotations
 
@@ -17,13 +17,13 @@ from quorate.layout.quorum_systems import Peer
 
 FORMS = "JSON lines, etcdctl's JSON, zoo.cfg, `operator raft list-peers` or `docker node inspect`"
 FIELDS = {"name": str, "zone": str, "weight": int, "groups": list, "reachable": bool, "arbiter": bool}
-KINDS = {str: "a text", int: "a whole number", list: "a list", bool: "true or false"}
+KINDS = {str: "a string", int: "an integer", list: "a list", bool: "true or false"}
 LONGEST_NAME = 253
-"""That of a host name."""
+"""The maximum length of a hostname."""
 
 
 def read_peers(name: str, zone_file: str | None) -> list[Peer]:
-    """Returns the peers of a file, each with its zone, where `zone_file` wins. Raises UsageError."""
+    """Read the peers in a file, with `zone_file` overriding their zones. Raise UsageError if invalid."""
     content = read_text(name, "the member list").strip()
     try:
         peers = list(_parse(content))
@@ -63,7 +63,7 @@ def _parse(content: str) -> Iterator[Peer]:
 
 
 def _entries(content: str) -> Iterator[Any]:
-    """Yields JSON documents that follow one another, and the items of those that are lists."""
+    """Yield concatenated JSON documents, flattening top-level lists."""
     decoder, gap, at = json.JSONDecoder(), re.compile(r"\S"), 0
     while start := gap.search(content, at):
         document, at = decoder.raw_decode(content, start.start())
@@ -86,7 +86,7 @@ def _etcd(entries: Sequence[Any]) -> Iterator[Peer]:
     statuses = [entry["Status"] for entry in entries if "members" not in entry]
     if len(lists) != 1 or len({one["header"]["cluster_id"] for one in (*lists, *statuses)}) != 1:
         raise UsageError("it needs one `member list`, and at most the `endpoint status` of the same cluster")
-    # a member that is cut off still answers its clients, and knows no leader
+    # A partitioned member still responds to clients, but reports no leader.
     answering = {status["header"]["member_id"] for status in statuses if status.get("leader")}
     for member in lists[0]["members"]:
         number = f"{member['ID']:x}"
@@ -115,7 +115,7 @@ def _swarm(entries: Sequence[Any]) -> Iterator[Peer]:
 
 
 def _raft_peers(content: str) -> Iterator[Peer]:
-    """Reads the table of Consul, Nomad and Vault. Its `follower` only means that a peer does not lead."""
+    """Parse a Consul, Nomad or Vault peer table. The state `follower` does not imply reachability."""
     head, *rows = (line.split() for line in content.splitlines() if line.strip("- "))
     for row in rows:
         cells = dict(zip(head, row, strict=False))

@@ -44,7 +44,7 @@ step     zone   layout   tolerates
    2  +  a      2,1,1,1  2 nodes, or 1 zone
    3  +  b      2,2,1,1  2 nodes, or 1 zone  exposed until caught up
    4  -  spare  2,2,1,0  2 nodes, or 1 zone
-advice: neither a spare zone nor more managers on the way would make it safer
+advice: neither a spare zone nor more temporary managers would make it safer
 """,
     ),
     (
@@ -61,7 +61,7 @@ advice: neither a spare zone nor more managers on the way would make it safer
   8-9  +-  b (slot 2)  2,3,2   3 nodes, or 1 zone
 10-11  +-  c (slot 1)  2,2,3   3 nodes, or 1 zone
    12  -   c           2,2,1   2 nodes, or 1 zone
-advice: neither a spare zone nor more managers on the way would make it safer
+advice: neither a spare zone nor more temporary managers would make it safer
 """,
     ),
 )
@@ -166,13 +166,14 @@ def _plan(asked: argparse.Namespace) -> int:
     if move.unsafe_steps == 0:
         return 0
     return words.refuse(
-        f"{_layouts(move.unsafe_steps)} on the way whose quorum the loss of {LOSSES[move.goal]} takes",
+        f"the move includes {_layouts(move.unsafe_steps)} that cannot survive the loss of "
+        f"{LOSSES[move.goal]}",
         not asked.json,
     )
 
 
 def _start_from_members(asked: argparse.Namespace) -> None:
-    """Takes FROM and the zones from the file; the one layout that was typed is TO."""
+    """Take FROM and the zones from the member list, and treat the positional layout as TO."""
     from quorate.cli.planner import any_quorum
 
     if asked.start is None or asked.end is not None:
@@ -188,7 +189,7 @@ def _start_from_members(asked: argparse.Namespace) -> None:
 
 
 def shown(plan: MovePlan, advice: Sequence[str]) -> str:
-    """Writes the move for people: the answer, the steps, what would be safer."""
+    """Format the summary, steps and recommendations as text."""
     move = plan.move
     rows = [["step", "", "zone", "layout", "tolerates", ""], *_rows(plan)]
     colour = words.BAD if move.unsafe_steps else words.GOOD
@@ -199,7 +200,7 @@ def shown(plan: MovePlan, advice: Sequence[str]) -> str:
 
 
 def _rows(plan: MovePlan) -> Iterator[list[str]]:
-    """Yields a row per step; the two of a replacement within a slot share one, with the layout between."""
+    """Yield a row per step. A replacement within a slot has one row, showing the intermediate layout."""
     numbered = enumerate(plan.move.steps, start=1)
     for number, step in numbered:
         halves = [step, next(numbered)[1]] if step.in_slot else [step]
@@ -214,12 +215,12 @@ def _rows(plan: MovePlan) -> Iterator[list[str]]:
 def _answer(plan: MovePlan) -> str:
     move = plan.move
     if not move.steps:
-        return f"{text(move.start)} is there already: nothing to do."
+        return f"The layout is already {text(move.start)}: nothing to do."
     count = words.count(len(move.steps), "step")
     if move.replacements:
         count += f" with {words.count(move.replacements, 'replacement')} within a slot"
     if move.unsafe_steps:
-        return f"{count}, {_layouts(move.unsafe_steps)} of them unsafe: no sequence does better here."
+        return f"{count}, {move.unsafe_steps} unsafe: no safer sequence exists within these limits."
     exposed = f", {words.count(move.unsafe_catch_ups, 'exposed catch-up')}" if move.unsafe_catch_ups else ""
     return f"{count}, and after each the quorum survives the loss of {LOSSES[move.goal]}{exposed}."
 
@@ -302,8 +303,8 @@ def _said(plan: MovePlan, verified: Verified) -> str:
     step = verified.step
     if step is None or verified.done is None:
         return words.wrapped(f"{'yes' if verified.allowed else 'no'}: {verified.reason}")
-    what = f"{step.action} {plan.slot(step)}, which makes {text(step.layout)}"
-    answer = "may go" if verified.allowed else "must not go now"
+    what = f"{step.action} {plan.slot(step)}, resulting in {text(step.layout)}"
+    answer = "is allowed" if verified.allowed else "is blocked"
     return words.wrapped(
         f"step {verified.done + 1} of {len(plan.move.steps)} {answer}: {what}. {verified.reason}"
     )

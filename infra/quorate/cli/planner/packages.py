@@ -9,7 +9,7 @@ from quorate.errors import Unknown
 
 
 def enable(needed: str, what_for: str) -> None:
-    """Makes installed packages importable; raises Unknown where `needed` is not among them."""
+    """Make installed packages importable. Raise Unknown if `needed` is not installed."""
     if not any(path.endswith("-packages") for path in sys.path):
         site.main()
     from importlib.util import find_spec

@@ -1,7 +1,6 @@
-"""Writes a self-contained page on which a person moves managers and switches zones and managers off.
+"""Render a self-contained HTML page for moving managers and simulating failures.
 
-The page computes by itself what it shows, for any layout. It gets the zones, the chances and the prices,
-and what was planned.
+The page embeds the zones, probabilities, prices and planned layouts, and evaluates any layout in the browser.
 """
 
 from __future__ import annotations
@@ -27,7 +26,7 @@ TEMPLATE = Path(__file__).with_name("page.html")
 
 
 class Page(NamedTuple):
-    """Holds what the figures of every layout on the page are computed from."""
+    """The inputs shared by all layouts on the page."""
 
     zones: tuple[Zone, ...]
     goal: Goal
@@ -37,9 +36,9 @@ class Page(NamedTuple):
 
 
 def render(page: Page, layouts: Sequence[Spread], answer: str, plan: MovePlan | None = None) -> str:
-    """Returns the page as HTML: the first of `layouts` on the board, the others listed, `plan` as steps.
+    """Render the page with the first of `layouts` selected and the steps of `plan` listed.
 
-    `answer` is shown where scripts are switched off.
+    `answer` is shown if JavaScript is disabled.
     """
     zones = len(page.zones)
     one, two = (monthly((count, *[0] * (zones - 1)), page.bill, page.prices) for count in (1, 2))
@@ -62,7 +61,7 @@ def render(page: Page, layouts: Sequence[Spread], answer: str, plan: MovePlan | 
         "move": plan and f"{text(plan.move.start)} to {text(plan.move.end)}",
         "steps": [] if plan is None else _steps(plan),
     }
-    # no "<" is left, as "</script>" and "<!--" in a name would change where the element ends
+    # Escape "<", because "</script>" or "<!--" in a name would change where the element ends.
     encoded = json.dumps(data, separators=(",", ":"), allow_nan=False).replace("<", "\\u003c")
     plain = escape(re.sub(COLOUR, "", answer))
     before, between, after = _parts(TEMPLATE.read_text(encoding="utf-8"))

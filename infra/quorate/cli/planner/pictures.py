@@ -1,4 +1,4 @@
-"""Draws what was planned, for `--svg FILE` and `--html FILE`."""
+"""Write the files for `--svg` and `--html`."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ from quorate.layout.checks import Check
 
 
 def write(asked: argparse.Namespace, computed: Sequence[tuple[Check, Figures]], answer: str) -> None:
-    """Writes the files that were asked for; the first layout is the one drawn and loaded.
+    """Write the requested files, showing the first layout.
 
-    `answer`: the same in words, for a page whose scripts do not run.
+    `answer` is the text fallback for browsers without JavaScript.
     """
     if asked.svg:
         write_whole(asked.svg, draw(computed[0][0]))

@@ -26,7 +26,7 @@ Find the best layouts for a number of managers and zones. Layouts that meet the
 goal come first, ordered by the probability of quorum loss. Exits with 1 if no
 layout meets the goal."""
 PATIENCE = 3.0
-"""Seconds between two lines about a search that goes on."""
+"""Seconds between progress messages."""
 CLOSE = 1.01
 TIES = "more zones tolerated, fewer managers, then the fuller zones first"
 EXAMPLES: tuple[tuple[str, str], ...] = (
@@ -175,7 +175,7 @@ def _search(
 
 
 class _Progress:
-    """Says on standard error how far a long search is."""
+    """Search progress, reported on standard error."""
 
     def __init__(self) -> None:
         self.reported = monotonic()
@@ -184,11 +184,11 @@ class _Progress:
         if monotonic() - self.reported > PATIENCE:
             self.reported = monotonic()
             so_far = f", best so far {text(best)}" if best else ""
-            complain(PROGRAM, f"searching, at most {100 - 100 * share:.0f} % to go{so_far}")
+            complain(PROGRAM, f"searching, at most {100 - 100 * share:.0f}% remaining{so_far}")
 
 
 def _available(made: RankedLayouts, over: Sequence[Zone], node_outage: float, work: Work) -> list[str]:
-    """Names the layout of as many managers that is out less often, if that is one which misses the goal."""
+    """Report a layout with the same manager count that has higher availability but misses the goal."""
     best = made.layouts[0]
     if not best.meets_goal or made.interrupted:
         return []
@@ -197,12 +197,12 @@ def _available(made: RankedLayouts, over: Sequence[Zone], node_outage: float, wo
         return []
     return [
         f"{text(other.layout)} is without a quorum less often ({other.unavailability:.3g} of the time), "
-        f"and does not survive the loss of {LOSSES[best.goal]}"
+        f"but does not survive the loss of {LOSSES[best.goal]}"
     ]
 
 
 def added(base: tuple[Check, Figures], other: tuple[Check, Figures]) -> dict[str, object]:
-    """Returns what `other` has more than `base`, in the units of both; less is negative."""
+    """Return the difference in each metric, as `other` minus `base`."""
     (one, figured), (more, compared) = base, other
     found: dict[str, object] = {
         "managers": more.managers - one.managers,
@@ -220,7 +220,7 @@ def added(base: tuple[Check, Figures], other: tuple[Check, Figures]) -> dict[str
 
 
 def shown(computed: Sequence[tuple[Check, Figures]], advice: Sequence[str], each: bool) -> str:
-    """Writes the plan for people: the best layout, then the table; `each`: and what each larger one adds."""
+    """Format the best layout and the ranking. `each` adds a comparison for every larger layout."""
     best, figured = computed[0]
     prices = figured.terms.prices
     head = ["layout", "goal", "tolerates", "no quorum", f"{prices.currency}/month"]
@@ -230,7 +230,7 @@ def shown(computed: Sequence[tuple[Check, Figures]], advice: Sequence[str], each
         head.append("commit ms")
     rows = [head, *(_row(one, found) for one, found in computed)]
     answer = (
-        f"Best: {words.verdict(best)}" if best.meets_goal else f"None does. Nearest: {words.verdict(best)}"
+        f"Best: {words.verdict(best)}" if best.meets_goal else f"Goal not met. Nearest: {words.verdict(best)}"
     )
     return "\n".join(
         [
@@ -249,7 +249,7 @@ def _more_goals(one: Check, more: Check) -> list[Goal]:
 
 
 def _additions(computed: Sequence[tuple[Check, Figures]]) -> list[str]:
-    """Says for each larger layout that meets the goal what it adds to the first."""
+    """Compare each larger layout that meets the goal with the first layout."""
     (first, figured), *others = computed
     lines = []
     for one, found in others:
@@ -262,9 +262,9 @@ def _additions(computed: Sequence[tuple[Check, Figures]]) -> list[str]:
             if figured.lifetime is not None and found.lifetime is not None:
                 parts.append(f"lost after {figures.years(found.lifetime)}")
             if figured.latencies and found.latencies:
-                parts.append(f"{worst(found.latencies) - worst(figured.latencies):+g} ms a write")
+                parts.append(f"{worst(found.latencies) - worst(figured.latencies):+g} ms per write")
             parts.append(f"{found.cost - figured.cost:+,.2f} {figured.terms.prices.currency} a month")
-            lines.append(words.wrapped(f"{text(one.layout)} beside {text(first.layout)}: {', '.join(parts)}"))
+            lines.append(words.wrapped(f"{text(one.layout)} vs.{text(first.layout)}: {', '.join(parts)}"))
     return lines
 
 

@@ -26,7 +26,7 @@ EXAMPLES: tuple[tuple[str, str], ...] = (
     (
         "quorum-layout pool --compose docs/examples/shop.yaml --zones 3 --top 3",
         """\
-With 3 x t3a.medium in each of 3 zones all tasks fit, one zone lost.
+3 x t3a.medium in each of 3 zones fit all tasks after one zone fails.
 
 type        CPUs  GiB  per zone  USD/month  decided by
 t3a.medium     2    4         3     268.63  search
@@ -40,7 +40,7 @@ ON_MANAGERS = rf"(?i)\s*node\.(role|labels\.{re.escape(LABEL_ROLE)})\s*(==\s*man
 
 
 class PoolOffer(NamedTuple):
-    """Holds workers of one type that are enough; `decided_by`: the service that needs most of them."""
+    """A sufficient pool of one instance type. `decided_by` is the service that needs the most workers."""
 
     monthly_cost: float
     per_zone: int
@@ -89,22 +89,24 @@ def run(given: Sequence[str]) -> int:
     every = [service for service in _services(asked) if service.replicas != 0]
     managed = [s.name for s in every if any(re.fullmatch(ON_MANAGERS, one) for one in s.constraints)]
     zones = {s: sum(suits(node, s) for node in nodes) for s in every if s.name not in managed}
-    # a global service wants no task on a node that does not suit it
+    # A global service has no tasks on ineligible nodes.
     zones = {service: count for service, count in zones.items() if count or service.replicas}
     if not zones:
         raise UsageError("there is no service with tasks for workers, so there is no pool to size")
     notes = {
         "on managers, and not counted": managed,
-        "without reservations, so taking no room": [s.name for s in zones if not (s.cpus or s.memory)],
+        "without reservations, so no capacity is counted": [
+            s.name for s in zones if not (s.cpus or s.memory)
+        ],
     }
     advice = [f"{what}: {', '.join(names)}" for what, names in notes.items() if names]
     if pinned := [service.name for service, count in zones.items() if service.replicas and count < 2]:
         offers: list[PoolOffer] = []
-        reason = f"workers of fewer than two zones suit {', '.join(pinned)}: give --label and --zone as the "
-        reason += "constraints name them, or loosen those"
+        reason = f"fewer than two zones have eligible workers for {', '.join(pinned)}: pass --label and "
+        reason += "--zone to match the constraints, or relax them"
     else:
         offers, unfit = _offers(zones, sizes, prices, len(nodes), asked.overhead)
-        reason = f"no type has room for one task of {unfit} beside the global services: give a larger "
+        reason = f"no instance type fits one task of {unfit} alongside the global services: use a larger "
         reason += "--instance-type, or another host port"
     if asked.json:
         found = [offer._asdict() for offer in offers[: asked.top]]
@@ -121,9 +123,9 @@ def _offers(
     over: int,
     overhead: int,
 ) -> tuple[list[PoolOffer], str]:
-    """Returns the offers, cheapest first, and a service that the largest of the other types cannot take.
+    """Return the offers, cheapest first, and a service that does not fit the largest rejected type.
 
-    `zones`: of each service the number of zones whose workers suit it.
+    `zones` maps each service to the number of zones with eligible workers.
     """
     offers, unfit, services = [], "", list(zones)
     for kind, (cpus, gib) in sorted(sizes.items(), key=lambda item: item[1]):
@@ -151,7 +153,7 @@ def _services(asked: argparse.Namespace) -> Sequence[Service]:
 
 
 def _nodes(asked: argparse.Namespace) -> list[NodeInfo]:
-    """Returns one worker of each zone, with the labels that constraints may ask for."""
+    """Return one worker per zone, with the labels that constraints can match."""
     labels = {LABEL_ROLE: "worker"}
     for label in asked.label or ():
         key, sign, value = label.partition("=")
@@ -176,7 +178,7 @@ def _sizes(given: Sequence[str] | None, prices: Prices) -> dict[str, tuple[int, 
         else:
             raise UsageError(
                 f"the size of {arguments.shortened(word)} is unknown{nearest(word, SIZES)}: add its CPUs and "
-                f"GiB, as m6i.xlarge=4,16"
+                f"GiB, such as m6i.xlarge=4,16"
             )
     for kind in sorted(sizes.keys() - prices.instances.keys()):
         raise UsageError(f"instance type {kind!r} has no price: give --prices FILE with one")
@@ -186,7 +188,7 @@ def _sizes(given: Sequence[str] | None, prices: Prices) -> dict[str, tuple[int, 
 def _shown(offers: Sequence[PoolOffer], zones: int, prices: Prices, advice: Sequence[str]) -> str:
     best = offers[0]
     answer = (
-        f"With {best.per_zone} x {best.instance_type} in each of {zones} zones all tasks fit, one zone lost."
+        f"{best.per_zone} x {best.instance_type} in each of {zones} zones fit all tasks after one zone fails."
     )
     rows = [["type", "CPUs", "GiB", "per zone", f"{prices.currency}/month", "decided by"]]
     rows += [

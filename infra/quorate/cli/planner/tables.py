@@ -1,4 +1,4 @@
-"""Reads tables that a person gives as files: prices, and round trips between zones."""
+"""Read price tables and tables of round-trip times between zones."""
 
 from __future__ import annotations
 
@@ -15,11 +15,11 @@ from quorate.layout.latency import Matrix, as_matrix
 NUMBERS = ("hours", "disk_gib", "nat_gateway", "interface_endpoint", "load_balancer", "public_address")
 TEXTS = ("date", "region", "currency")
 MOST = 1e9
-"""The highest price: sums of them must stay numbers."""
+"""The maximum price, which keeps totals finite."""
 
 
 def read_prices(name: str) -> Prices:
-    """Reads a price table; fields that it lacks, but for the date, are those of the built-in one."""
+    """Read a price table. `date` is required; other fields default to the built-in prices."""
     raw = _read(name, "price table")
     unknown = set(raw) - {"schema", "instances", *NUMBERS, *TEXTS}
     if unknown:
@@ -45,7 +45,7 @@ def read_prices(name: str) -> Prices:
 
 
 def read_round_trips(name: str, zones: Sequence[str]) -> Matrix:
-    """Reads a matrix {"zones": […], "rtt_ms": [[…]]} and brings it into the order of `zones`."""
+    """Read a matrix {"zones": […], "rtt_ms": [[…]]} and reorder it to match `zones`."""
     raw = _read(name, "round-trip table")
     named, rows = raw.get("zones"), raw.get("rtt_ms")
     if not isinstance(named, list) or not isinstance(rows, list):
@@ -68,7 +68,7 @@ def read_round_trips(name: str, zones: Sequence[str]) -> Matrix:
 
 
 def timed_zones(name: str) -> list[str]:
-    """Returns the zones that a round-trip table has; UsageError if it is none."""
+    """Return the zones in a round-trip table. Raise UsageError if the table is invalid."""
     read_round_trips(name, ())
     return [str(zone) for zone in cast("list[object]", _read(name, "round-trip table")["zones"])]
 
@@ -83,6 +83,6 @@ def _read(name: str, what: str) -> Mapping[str, object]:
 def _price(name: str, field: str, value: object) -> float:
     if isinstance(value, bool) or not isinstance(value, int | float) or not 0 <= value <= MOST:
         raise UsageError(
-            f"price table {name!r}: {field} is {shortened(str(value))}, a price from 0 to {MOST:g} is needed"
+            f"price table {name!r}: {field} is {shortened(str(value))}, expected a price from 0 to {MOST:g}"
         )
     return float(value)

@@ -21,9 +21,10 @@ GOOD, BAD, BOLD = "32", "31", "1"
 
 
 def refuse(reason: str, shown: bool) -> int:
-    """Says on standard error why the answer is no; returns the exit code for it.
+    """Print the reason for a failed check to standard error and return the exit code.
 
-    `shown`: standard output says it as well, in words. Where both go to one terminal or file, once is enough.
+    `shown` means that standard output already has the reason. It is not repeated if both streams go to the
+    same terminal or file.
     """
     if not (shown and os.path.samestat(os.fstat(1), os.fstat(2))):
         complain("quorum-layout", reason)
@@ -38,12 +39,12 @@ def paint(words: str, colour: str) -> str:
 
 
 def count(number: int, what: str) -> str:
-    """Writes a number with its noun: 2 zones, 1 zone, no zone."""
+    """Format a count with its noun: 2 zones, 1 zone, no zone."""
     return f"{number or 'no'} {what}{'s' * (number > 1)}"
 
 
 def tolerated(held: Tolerance) -> str:
-    """Says in short what may fail: 2 nodes, 2 zones, or 1 zone and 1 node."""
+    """Format a tolerance, such as "2 nodes, 2 zones, or 1 zone and 1 node"."""
     if held.zone_plus_nodes:
         extra = f"1 zone and {count(held.zone_plus_nodes, 'node')}"
         more = "" if held.zones == 1 else f"{count(held.zones, 'zone')}, or "
@@ -52,16 +53,16 @@ def tolerated(held: Tolerance) -> str:
 
 
 def verdict(found: Check) -> str:
-    """Says the answer to a check in one sentence."""
+    """Summarize a check in one sentence."""
     if str(found.goal) == "none":
-        return f"{text(found.layout)}: nothing is asked of it (goal none)."
+        return f"{text(found.layout)}: no fault tolerance is required (goal none)."
     if found.meets_goal:
         return f"{text(found.layout)} keeps its quorum through the loss of {LOSSES[found.goal]}."
     return f"{text(found.layout)} does not survive the loss of {LOSSES[found.goal]}."
 
 
 def a_year(probability: float) -> str:
-    """Writes a share of time as time per year, in its two leading units."""
+    """Format a probability as time per year, using the two largest units."""
     seconds = float(probability) * SECONDS_A_YEAR
     if seconds < 1:
         return "less than a second a year"
@@ -74,7 +75,7 @@ def a_year(probability: float) -> str:
 
 
 def wrapped(line: str, indent: str = "  ", width: int = 80) -> str:
-    """Breaks `line` into several lines of at most `width` columns, the later ones indented."""
+    """Wrap `line` at `width` columns, indenting continuation lines."""
     first, *others = line.split()
     lines, current = [], line[: len(line) - len(line.lstrip())] + first
     for word in others:
@@ -87,22 +88,22 @@ def wrapped(line: str, indent: str = "  ", width: int = 80) -> str:
 
 
 def entry(title: str, said: str) -> str:
-    """Writes a titled line of a check, wrapped beside its title."""
+    """Format a labelled line with a hanging indent."""
     return f"{title:<12}{wrapped(' ' * 12 + said, ' ' * 12).strip()}"
 
 
 def as_json(document: Mapping[str, object], asked: argparse.Namespace) -> str:
-    """Writes the document as text, with its schema number and the question that it answers."""
+    """Serialize the document with its schema version and the effective arguments."""
     import json
 
     return json.dumps({"schema": 1, **document, "question": question(asked)}, indent=2, allow_nan=False)
 
 
 def left_out(floor: float | None) -> list[str]:
-    """Says what a search that was stopped may have missed."""
+    """Describe the lower bound on the layouts that an incomplete search skipped."""
     if floor is None:
         return []
     return [
-        "the search ended before all layouts were looked at: none of the others is without a quorum for "
-        f"less than {floor:.3g} of the time"
+        "the search ended before all layouts were evaluated: the remaining layouts have no quorum at "
+        f"least {floor:.3g} of the time"
     ]

@@ -1,4 +1,4 @@
-"""Reads what `docker stack config` prints: every value is checked by then, and has one spelling."""
+"""Parse the output of `docker stack config`, which is already validated and normalized."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ from quorate.swarm.stack_state import by_path
 from quorate.swarm.volume_marks import LABEL_STACK
 
 Fingerprints = Mapping[str, str]
-"""A digest for each setting of a service, by its path in the file, as `deploy.replicas`."""
+"""A digest of each service setting, keyed by its path in the file, such as `deploy.replicas`."""
 
 
 @dataclass(frozen=True)
 class FileService:
-    """One service of a file. `demands` has its name in the swarm, as `shop_web`."""
+    """A service in a stack file. `demands` uses its name in the swarm, such as `shop_web`."""
 
     demands: Service
     image: str
@@ -32,7 +32,7 @@ class FileService:
 
 
 def read_stack_file(stack: str, printed: str) -> dict[str, FileService]:
-    """Returns the services by their names in the swarm."""
+    """Return the services by their names in the swarm."""
     document = _load(printed)
     return {
         f"{stack}_{name}": FileService(
@@ -47,23 +47,23 @@ def read_stack_file(stack: str, printed: str) -> dict[str, FileService]:
 
 
 def read_version(printed: str) -> str:
-    """Returns the version of the files' format, which every further file of the same deploy has to name."""
+    """Return the Compose format version, which all files in one deployment must share."""
     return str(_load(printed).get("version", ""))
 
 
 def counts_file(stack: str, version: str, counts: Mapping[str, int]) -> str:
-    """Returns a compose file that sets nothing but these counts, by the services' names in the swarm."""
+    """Return a Compose file that sets only replica counts. `counts` is keyed by swarm service name."""
     services = {name.removeprefix(f"{stack}_"): {"deploy": {"replicas": n}} for name, n in counts.items()}
     return json.dumps({"version": version, "services": services})
 
 
 def _load(printed: str) -> Raw:
-    # Every value stays a text. The CLI prints YAML 1.2, in which `=` and `<<` are texts; PyYAML's is 1.1.
+    # Load all values as strings. Docker prints YAML 1.2, where `=` and `<<` are strings; PyYAML reads 1.1.
     return dict(yaml.load(printed, Loader=yaml.BaseLoader))  # noqa: S506  this loader makes no objects
 
 
 def _demands(name: str, raw: Raw) -> Service:
-    """Returns what a service asks of its nodes; a job wants no replicas, as its tasks end by themselves."""
+    """Return what a service asks of its nodes; a job wants no replicas, as its tasks end by themselves."""
     deploy = raw.get("deploy") or {}
     placement = deploy.get("placement") or {}
     reserved = (deploy.get("resources") or {}).get("reservations") or {}
@@ -114,10 +114,10 @@ def _billionths(cpus: str) -> int:
 
 
 def _fingerprints(raw: Raw, document: Raw) -> dict[str, str]:
-    """Returns the digests of a service's settings, and of the definitions of all that it uses by name.
+    """Return digests of a service's settings and of the resources that it references.
 
-    Paths on this machine are left out, as they differ from one checkout to the next. What an `env_file`
-    holds is in `environment` already.
+    Local paths are excluded because they differ between checkouts. The content of `env_file` is already
+    merged into `environment`.
     """
     settings = {key: value for key, value in raw.items() if key != "env_file"}
     for kind in ("configs", "secrets", "volumes", "networks"):
