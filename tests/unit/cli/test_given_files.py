@@ -12,6 +12,7 @@ from hypothesis import strategies as st
 from quorate.cli.planner.compose_files import read_services
 from quorate.cli.quorum_layout import run
 from quorate.errors import UsageError
+from quorate.operations.deploy.stack_file import read_stack_file
 
 EXAMPLES = Path(__file__).resolve().parents[3] / "docs/examples"
 ETCD = (EXAMPLES / "etcd.jsonl").read_text()
@@ -102,6 +103,22 @@ def test_workers_are_counted_in_the_zones_that_suit_a_service(ask, constraint, p
 def test_reservations_have_dockers_units():
     found = [(one.replicas, one.cpus, one.memory) for one in read_services(str(EXAMPLES / "shop.yaml"))]
     assert found == [(12, 250_000_000, 536870912), (2, 500_000_000, 1610612736), (None, 0, 134217728)]
+
+
+def test_the_planner_and_deploy_read_the_same_requirements(tmp_path):
+    service = {
+        "ports": [{"published": 53, "protocol": "udp", "mode": "host"}, {"published": 80}],
+        "deploy": {
+            "replicas": 3,
+            "resources": {"reservations": {"cpus": "0.5", "memory": "1024"}},
+            "placement": {"preferences": [{"spread": "node.labels.rack"}], "max_replicas_per_node": 2},
+        },
+    }
+    file = tmp_path / "compose.yaml"
+    file.write_text(json.dumps({"services": {"shop_dns": service}}))
+    deployed = read_stack_file("shop", json.dumps({"services": {"dns": service}}))["shop_dns"].demands
+    assert read_services(str(file)) == [deployed]
+    assert (deployed.spread, deployed.host_ports) == (("node.labels.rack",), {("udp", 53)})
 
 
 REFUSALS = [

@@ -1,4 +1,4 @@
-"""Reads what the services of a compose file ask of their nodes, as `docker stack deploy` takes it."""
+"""Read and validate the services in a Compose file, without requiring Docker."""
 
 from __future__ import annotations
 
@@ -12,15 +12,31 @@ from quorate.cli.planner.files import read_text
 from quorate.cli.planner.packages import enable
 from quorate.errors import UsageError
 from quorate.placement import Service
+from quorate.placement.compose import read_service
 
 NUMBER = r"(\d{1,18}(?:\.\d{1,18})?|\.\d{1,18})"
 UNITS = ("", "k", "m", "g", "t")
-"""Powers of 1024, however they are spelt: RAMInBytes of docker/go-units."""
+"""Memory units are always powers of 1024, as in RAMInBytes of docker/go-units."""
 MODES = ("replicated", "global", "replicated-job", "global-job")
+INTEGER = (r"\d{1,9}", "an integer")
+FORMATS = {
+    "name": (r"[\w.-]{1,63}", "a name"),
+    "mode": ("|".join(MODES), "a mode"),
+    "replicas": INTEGER,
+    "max_replicas_per_node": INTEGER,
+    "cpus": (NUMBER, "a number of CPUs"),
+    "memory": (rf"(?i){NUMBER} ?([kmgt]?)i?b?", "a memory size such as 512M"),
+    "constraints": (r"[^$=]+[=!]=[^$]+", "a constraint"),
+    "spread": (r"(?s).*", "a label"),  # Preferences do not affect the pool size.
+    "ports.mode": ("host|ingress", "host or ingress"),
+    "protocol": ("tcp|udp|sctp", "a protocol"),
+    "published": INTEGER,
+}
+"""The pattern for each Compose key, and its description in error messages."""
 
 
 def read_services(name: str) -> list[Service]:
-    """Returns the file's services, a job without replicas; raises UsageError."""
+    """Return the file's services. Raise UsageError if the file is invalid."""
     enable("yaml", "reading a compose file")
     import yaml  # type: ignore[import-untyped]
 
@@ -29,7 +45,7 @@ def read_services(name: str) -> list[Service]:
     try:
         for called, raw in yaml.safe_load(content)["services"].items():
             where = f"service {shortened(str(called))}"
-            services.append(_service(_match(called, r"[\w.-]{1,63}", "a name")[0], raw))
+            services.append(_service(_normalize("name", called), raw))
     except UsageError as error:
         raise UsageError(f"{name[:80]!r}, {where}: {error}") from None
     except (yaml.YAMLError, AttributeError, LookupError, RecursionError, TypeError, ValueError):
@@ -40,40 +56,22 @@ def read_services(name: str) -> list[Service]:
 
 
 def _service(name: str, raw: Mapping[str, Any]) -> Service:
-    deploy = raw.get("deploy") or {}
-    placement = deploy.get("placement") or {}
-    reserved = (deploy.get("resources") or {}).get("reservations") or {}
-    if "extends" in raw or set(reserved) - {"cpus", "memory"}:
+    resources = (raw.get("deploy") or {}).get("resources") or {}
+    if "extends" in raw or set(resources.get("reservations") or {}) - {"cpus", "memory"}:
         raise UsageError("`extends`, and reservations other than cpus and memory, cannot be counted")
-    mode = _match(deploy.get("mode", MODES[0]), "|".join(MODES), "a mode")[0]
-    memory = _match(reserved.get("memory", 0), rf"(?i){NUMBER} ?([kmgt]?)i?b?", "memory, as 512M,")
-    ports = [port for port in raw.get("ports") or () if isinstance(port, dict) and port.get("published")]
-    return Service(
-        id=name,
-        name=name,
-        replicas={"replicated": _count(deploy.get("replicas", 1)), "global": None}.get(mode, 0),
-        cpus=int(Decimal(_match(reserved.get("cpus", 0), NUMBER, "a number of CPUs")[0]) * 10**9),
-        memory=int(Decimal(memory[1]) * 1024 ** UNITS.index(memory[2].lower())),
-        constraints=tuple(
-            _match(one, r"[^$=]+[=!]=[^$]+", "a constraint")[0] for one in placement.get("constraints") or ()
-        ),
-        host_ports=frozenset(
-            (_match(port.get("protocol", "tcp"), "tcp|udp|sctp", "a protocol")[0], _count(port["published"]))
-            for port in ports
-            if _match(port.get("mode", "ingress"), "host|ingress", "host or ingress")[0] == "host"
-        ),
-        max_per_node=_count(placement.get("max_replicas_per_node", 0)),
-    )
+    return read_service(name, raw, _normalize)
 
 
-def _count(value: object) -> int:
-    return int(_match(value, r"\d{1,9}", "a whole number")[0])
-
-
-def _match(value: object, pattern: str, what: str) -> re.Match[str]:
-    # by YAML's aliases a short file may hold a list of any length
+def _normalize(key: str, value: object) -> str:
+    # YAML aliases let a small file expand to an arbitrarily large collection, so never format one.
     written = "a list or map" if isinstance(value, list | dict) else str(value)
-    if found := re.fullmatch(pattern, written):
-        return found
-    hint = ". Give what `docker stack config` prints, which fills in variables" if "$" in written else ""
-    raise UsageError(f"invalid value {shortened(written)}: expected {what}{hint}")
+    pattern, expected = FORMATS[key]
+    match = re.fullmatch(pattern, written)
+    if not match:
+        hint = (
+            ". Pass the output of `docker stack config`, which fills in variables" if "$" in written else ""
+        )
+        raise UsageError(f"invalid value {shortened(written)}: expected {expected}{hint}")
+    if key == "memory":
+        return str(int(Decimal(match[1]) * 1024 ** UNITS.index(match[2].lower())))
+    return written

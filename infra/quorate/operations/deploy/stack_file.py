@@ -6,11 +6,11 @@ import hashlib
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from decimal import Decimal
 
 import yaml  # type: ignore[import-untyped]
 
 from quorate.placement import Service
+from quorate.placement.compose import read_service
 from quorate.swarm.services import Raw
 from quorate.swarm.stack_state import by_path
 from quorate.swarm.volume_marks import LABEL_STACK
@@ -36,7 +36,7 @@ def read_stack_file(stack: str, printed: str) -> dict[str, FileService]:
     document = _load(printed)
     return {
         f"{stack}_{name}": FileService(
-            _demands(f"{stack}_{name}", raw),
+            read_service(f"{stack}_{name}", raw),
             raw.get("image", ""),
             _fingerprints(raw, document),
             (raw.get("deploy") or {}).get("labels") or {},
@@ -62,29 +62,6 @@ def _load(printed: str) -> Raw:
     return dict(yaml.load(printed, Loader=yaml.BaseLoader))  # noqa: S506  this loader makes no objects
 
 
-def _demands(name: str, raw: Raw) -> Service:
-    """Return what a service asks of its nodes; a job wants no replicas, as its tasks end by themselves."""
-    deploy = raw.get("deploy") or {}
-    placement = deploy.get("placement") or {}
-    reserved = (deploy.get("resources") or {}).get("reservations") or {}
-    counts = {"replicated": int(deploy.get("replicas", 1)), "global": None}
-    return Service(
-        id=name,
-        name=name,
-        replicas=counts.get(deploy.get("mode", "replicated"), 0),
-        cpus=_billionths(reserved.get("cpus", "0")),
-        memory=int(reserved.get("memory", 0)),
-        constraints=tuple(placement.get("constraints") or ()),
-        spread=tuple(one["spread"] for one in placement.get("preferences") or () if "spread" in one),
-        host_ports=frozenset(
-            (port.get("protocol", "tcp"), int(port["published"]))
-            for port in raw.get("ports") or ()
-            if port.get("mode") == "host" and port.get("published")
-        ),
-        max_per_node=int(placement.get("max_replicas_per_node", 0)),
-    )
-
-
 def _storage(stack: str, name: str, raw: Raw, document: Raw) -> Raw:
     deploy, mounts = raw.get("deploy") or {}, []
     for entry in raw.get("volumes") or ():
@@ -96,21 +73,13 @@ def _storage(stack: str, name: str, raw: Raw, document: Raw) -> Raw:
             driver = {"Name": volume.get("driver"), "Options": volume.get("driver_opts")}
             mount["VolumeOptions"] = {"DriverConfig": driver}
         mounts.append({**mount, "ReadOnly": entry.get("read_only") == "true"})
-    replicas = _demands(name, raw).replicas
+    replicas = read_service(name, raw).replicas
     return {
         "Name": f"{stack}_{name}",
         "Labels": {**(deploy.get("labels") or {}), LABEL_STACK: stack},
         "Mode": {"Global": {}} if replicas is None else {"Replicated": {"Replicas": replicas}},
         "TaskTemplate": {"ContainerSpec": {"Mounts": mounts}},
     }
-
-
-def _billionths(cpus: str) -> int:
-    try:
-        return int(Decimal(cpus) * 10**9)
-    except (ArithmeticError, ValueError):
-        # The one value that `docker stack config` passes on unread; `docker stack deploy` refuses it.
-        return 0
 
 
 def _fingerprints(raw: Raw, document: Raw) -> dict[str, str]:
