@@ -9,10 +9,10 @@ import sys
 import time
 
 from pairs import HEAD, Figure
-from quorate.agent.steward.actions import Memory
 from quorate.agent.steward.decide import decide
+from quorate.agent.steward.state.actions import Memory
 from quorate.contract.plan import Plan, PlannedPool, PlannedSlot
-from quorate.swarm.snapshot import Claim, Group, GroupInstance, Instance, Node, Snapshot
+from quorate.swarm.state.snapshot import Claim, Group, GroupInstance, Instance, Node, Snapshot
 
 NODES, BOUND, RUNS = 1000, 0.050, 101
 ZONES = ("use1-az1", "use1-az2", "use1-az4")

@@ -15,11 +15,11 @@ from pathlib import Path
 
 from lab_swarm import CLUSTER, LabSwarm, until, use_aws_of
 from pairs import Figure, paired
-from quorate.agent.steward.forecast_drain import forecast_services, unplaced_services
+from quorate.agent.steward.drain.forecast import forecast_services, unplaced_services
 from quorate.contract.requests import Request
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.placement import NodeInfo, Occupancy, Service, Task
-from quorate.swarm.services import ServiceTask, SwarmService, Workload
+from quorate.swarm.state.services import ServiceTask, SwarmService, Workload
 from quorate_lab.lab import Lab
 
 ROOT = Path(__file__).resolve().parents[1]

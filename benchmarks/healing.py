@@ -18,8 +18,8 @@ from pathlib import Path
 from new_leader import wait_for_leader
 from pairs import Figure
 from quorate.errors import QuorateError
-from quorate.swarm.engine import Engine
-from quorate.swarm.snapshot import Node
+from quorate.swarm.docker.client import Engine
+from quorate.swarm.state.snapshot import Node
 from quorate_lab.hosts.states import HostState
 from quorate_lab.lab import Lab
 

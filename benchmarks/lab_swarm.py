@@ -7,7 +7,7 @@ import subprocess
 import time
 from collections.abc import Callable, Iterable
 
-from quorate.swarm.engine import Engine
+from quorate.swarm.docker.client import Engine
 from quorate_lab.lab import Lab
 
 CLUSTER = "quorate-lab"

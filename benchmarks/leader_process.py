@@ -15,15 +15,16 @@ from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
+from quorate.agent.steward.actions import Draft
+from quorate.agent.steward.status_file import StatusFile
+from quorate.swarm.aws import Aws
+from quorate.swarm.http_pages import FetchedPage
+
 import synthetic_cluster as cluster
 from quorate.agent.environment import Environment
 from quorate.agent.journal import Journal
 from quorate.agent.metadata import InstanceIdentity
 from quorate.agent.steward import check_voters, leader
-from quorate.agent.steward.actions import Draft
-from quorate.agent.steward.status_file import StatusFile
-from quorate.swarm.aws import Aws
-from quorate.swarm.http_pages import FetchedPage
 
 NODE_ID = cluster.object_id("node", 0)
 NO_EVENTS = SimpleNamespace(wait=lambda _seconds: False)

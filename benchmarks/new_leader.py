@@ -11,7 +11,7 @@ import time
 from collections.abc import Sequence
 
 from quorate.errors import Unknown
-from quorate.swarm.local import ask
+from quorate.swarm.docker.local_socket import ask
 
 ANSWER = 1.0
 """Seconds for one answer: an engine without a leader takes long to say so."""

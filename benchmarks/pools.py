@@ -15,10 +15,10 @@ from pathlib import Path
 from lab_swarm import CLUSTER, LabSwarm, until, use_aws_of
 from pairs import Figure
 from quorate.contract.requests import Request
-from quorate.operations.cluster.pool_group import PoolGroup
+from quorate.operations.cluster.pools.group import PoolGroup
+from quorate.operations.cluster.pools.roll import Pace, roll_pool
+from quorate.operations.cluster.pools.scale import scale_pool
 from quorate.operations.cluster.request_table import RequestTable
-from quorate.operations.cluster.roll_pool import Pace, roll_pool
-from quorate.operations.cluster.scale_pool import scale_pool
 from quorate_lab.lab import Lab
 
 BY_HAND = Path(__file__).with_name("by_hand.sh")

@@ -13,7 +13,7 @@ from dataclasses import replace
 import pytest
 
 from quorate.errors import Failed
-from quorate.swarm.engine import EngineRefused
+from quorate.swarm.docker.client import EngineRefused
 
 UNKNOWN = "z" * 25
 

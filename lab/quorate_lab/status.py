@@ -16,12 +16,12 @@ from quorate.contract.labels import LABEL_ZONE
 from quorate.errors import Failed, Unknown
 from quorate.layout import quorum
 from quorate.layout.live_tolerance import UNLABELLED, Member, live_tolerance
-from quorate.swarm.snapshot import Node
+from quorate.swarm.state.snapshot import Node
 from quorate_lab.hosts.states import CUT_OFF, MANAGER, HostState, Outages
 from quorate_lab.packet_filter.denied_packets import PacketDenial
 
 if TYPE_CHECKING:
-    from quorate.swarm.engine import Engine, Membership
+    from quorate.swarm.docker.client import Engine, Membership
     from quorate_lab.desired import DesiredCluster
 
 AUTOLOCK = (
@@ -175,7 +175,7 @@ class StatusReader:
 
     def _locks_managers(self, hosts: Sequence[HostState]) -> bool:
         """Says whether autolock is on; False when the manager that is asked does not answer."""
-        from quorate.swarm.local import ask
+        from quorate.swarm.docker.local_socket import ask
 
         manager = next((host for host in hosts if host.role == MANAGER and host.state == "running"), None)
         if manager is None or manager.docker_host is None:
@@ -232,7 +232,7 @@ class StatusReader:
             return (), f"{host.name}: {self._reason(host) or _plain(str(refusal))}"
 
     def _engine(self, docker_host: str) -> Engine:
-        from quorate.swarm.engine import Engine
+        from quorate.swarm.docker.client import Engine
 
         if docker_host not in self._engines:
             self._engines[docker_host] = Engine(docker_host, timeout=3.0)

@@ -20,7 +20,7 @@ from quorate.agent.journal import Journal
 from quorate.agent.metadata import METADATA_SECONDS, Metadata
 from quorate.contract.user_data import UNSET, UserData, read_user_data
 from quorate.errors import QuorateError, UsageError
-from quorate.swarm.backoff import Deadline
+from quorate.swarm.retry import Deadline
 
 DAEMON_FILE = "daemon.json"
 PROXY_FILE = "proxy.env"

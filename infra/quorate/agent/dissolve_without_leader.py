@@ -1,21 +1,21 @@
 """The end of a cluster that has no leader any more: each manager completes its own termination hook.
 
-While there is a leader its steward completes the hooks of all (`quorate.agent.steward.dissolve.dissolve`).
+While there is a leader its steward completes the hooks of all (`quorate.agent.steward.membership.teardown.dissolve`).
 """
 
 from __future__ import annotations
 
 from quorate.agent.metadata import InstanceIdentity
 from quorate.contract.user_data import UserData
-from quorate.swarm.aws import Aws
-from quorate.swarm.coordination import CoordinationTable
+from quorate.swarm.cloud.aws import Aws
+from quorate.swarm.cloud.dynamodb import CoordinationTable
 
 
 def release_hook(user_data: UserData, identity: InstanceIdentity, metadata: str) -> bool:
     """Complete this instance's own termination hook if the whole cluster is to end.
 
     Return whether that was done. Raises what `Aws` raises. What shows the end is the same as for a leader:
-    `quorate.agent.steward.dissolve.being_deleted`.
+    `quorate.agent.steward.membership.teardown.being_deleted`.
     """
     aws = Aws(user_data.region, metadata)
     items = CoordinationTable(aws, user_data.table).read_items()

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 from quorate.contract.node_reports import node_report_item
 from quorate.errors import Failed, Unknown
-from quorate.swarm.backoff import Backoff, Deadline
+from quorate.swarm.retry import Backoff, Deadline
 
 SESSION_SECONDS = 21600  # the longest that the service grants
 METADATA_SECONDS = 180.0  # for which an agent waits at boot until the service answers

@@ -17,9 +17,9 @@ from quorate.agent.metadata import Metadata
 from quorate.contract.node_reports import NodeReport
 from quorate.contract.user_data import read_user_data
 from quorate.errors import QuorateError
-from quorate.swarm.aws import Aws
-from quorate.swarm.backoff import Deadline
-from quorate.swarm.coordination import CoordinationTable
+from quorate.swarm.cloud.aws import Aws
+from quorate.swarm.cloud.dynamodb import CoordinationTable
+from quorate.swarm.retry import Deadline
 
 ENGINE_DATA = Path("/var/lib/docker")
 METADATA_SECONDS = 30.0

@@ -26,8 +26,8 @@ from quorate.contract.labels import LABEL_ZONE
 from quorate.contract.round_trips import ROUND_TRIP_SECONDS, RoundTrips
 from quorate.contract.user_data import read_user_data
 from quorate.errors import QuorateError
-from quorate.swarm.backoff import Deadline
-from quorate.swarm.local import ask
+from quorate.swarm.docker.local_socket import ask
+from quorate.swarm.retry import Deadline
 
 FIRST_PAUSES = (120.0, 600.0)  # seconds; the second is for a manager that was alone at the first
 SAMPLES = 9
@@ -91,8 +91,8 @@ def main() -> None:
 
 
 def _write(measured: RoundTrips, metadata: Metadata) -> None:
-    from quorate.swarm.aws import Aws  # noqa: PLC0415 - heavy
-    from quorate.swarm.coordination import CoordinationTable  # noqa: PLC0415 - heavy
+    from quorate.swarm.cloud.aws import Aws  # noqa: PLC0415 - heavy
+    from quorate.swarm.cloud.dynamodb import CoordinationTable  # noqa: PLC0415 - heavy
 
     user_data = read_user_data(metadata.wait_for("user-data", Deadline(METADATA_SECONDS)))
     table = CoordinationTable(Aws(user_data.region, metadata.endpoint), user_data.table)

@@ -123,12 +123,12 @@ MOVED_NAMES: dict[str, dict[str, str]] = {
     "quorate.placement": {"Node": ":NodeInfo", "Outcome": ":PlacementOutcome"},
     "quorate.placement.model": {"Node": ":NodeInfo"},
     "quorate.placement.scheduler": {"Outcome": ":PlacementOutcome"},
-    "quorate.swarm.aws": {
-        "Absent": "quorate.swarm.aws_failures",
-        "ConditionFailed": "quorate.swarm.aws_failures",
+    "quorate.swarm.cloud.aws": {
+        "Absent": "quorate.swarm.cloud.errors",
+        "ConditionFailed": "quorate.swarm.cloud.errors",
     },
     "quorate.swarm.rendezvous": {"Rendezvous": ":CoordinationTable"},
-    "quorate.swarm.snapshot": {
+    "quorate.swarm.state.snapshot": {
         "PlannedPool": "quorate.contract.plan",
         "PlannedSlot": "quorate.contract.plan",
         "read_plan": "quorate.contract.plan",

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from quorate.components.arguments import ClusterArgs, ListenerArgs, NetworkArgs, PoolArgs
 from quorate.components.cluster import Cluster
+from quorate.components.lookup.stack_settings import load_settings
 from quorate.components.program import run_program
 from quorate.components.program_end import end_when_interrupted, refuse
-from quorate.components.stack_settings import load_settings
 
 __all__ = [
     "Cluster",

@@ -6,32 +6,32 @@ from typing import Any, Unpack
 
 import pulumi
 
-from quorate.components import policies
 from quorate.components.arguments import ClusterArgs
-from quorate.components.arns import Arns
+from quorate.components.compute.auto_scaling import GroupDependencies
+from quorate.components.compute.managers import Managers
+from quorate.components.compute.workers import Workers
 from quorate.components.destroy_commands import destroy_commands
-from quorate.components.endpoints import InterfaceEndpoints
-from quorate.components.file_system import SharedFileSystem
-from quorate.components.firewall_rules import Firewall
-from quorate.components.flow_logs import FlowLogs
-from quorate.components.groups import GroupDependencies
-from quorate.components.ingress_balancers import IngressBalancers
-from quorate.components.listener_targets import declare_target_groups, planned_listeners
-from quorate.components.managers import Managers
+from quorate.components.dynamodb import TableAndToken
+from quorate.components.efs import SharedFileSystem
+from quorate.components.iam import policies
+from quorate.components.iam.arns import Arns
+from quorate.components.iam.roles import Identity, VpcOnly
+from quorate.components.ingress.load_balancer import IngressBalancers
+from quorate.components.ingress.target_groups import declare_target_groups, planned_listeners
+from quorate.components.lookup.records import stack_records
+from quorate.components.lookup.stack_settings import CheckedSettings, check_arguments
 from quorate.components.naming import Naming, child
-from quorate.components.network import Network
-from quorate.components.network_ids import existing_ids
 from quorate.components.program_end import refuse
-from quorate.components.records import stack_records
-from quorate.components.roles_and_keys import Identity, VpcOnly
-from quorate.components.stack_settings import CheckedSettings, check_arguments
-from quorate.components.table_and_token import TableAndToken
-from quorate.components.workers import Workers
+from quorate.components.vpc.endpoints import InterfaceEndpoints
+from quorate.components.vpc.flow_logs import FlowLogs
+from quorate.components.vpc.network import Network
+from quorate.components.vpc.network_ids import existing_ids
+from quorate.components.vpc.security_groups import Firewall
 from quorate.errors import QuorateError
 from quorate.layout import slots, tolerance
 from quorate.settings import Egress, Region, Settings
-from quorate.settings.egress_keys import FlowLogTarget
 from quorate.settings.preflight.vpc_facts import VpcFacts
+from quorate.settings.schema.egress import FlowLogTarget
 
 
 class Cluster(pulumi.ComponentResource):

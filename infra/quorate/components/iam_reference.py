@@ -8,10 +8,10 @@ from collections.abc import Callable
 from itertools import groupby
 from typing import Any
 
-from quorate.components import policies
-from quorate.components.arns import Arns
-from quorate.components.flow_logs import delivery_policy
+from quorate.components.iam import policies
+from quorate.components.iam.arns import Arns
 from quorate.components.naming import Naming
+from quorate.components.vpc.flow_logs import delivery_policy
 from quorate.resources import source_checkout
 from quorate.settings import Region, Settings
 

@@ -10,8 +10,8 @@ from dataclasses import dataclass, field
 import pulumi
 
 from quorate.contract.cluster_names import TAG_CLUSTER, TAG_PREFIX, ClusterNames
-from quorate.settings.ingress_keys import ListenerKeys
-from quorate.settings.ways_in import Scheme, target_group_key
+from quorate.settings.network.load_balancers import Scheme, target_group_key
+from quorate.settings.schema.ingress import ListenerKeys
 
 LONGEST_ROLE = 64  # IAM limit, in characters
 LONGEST_BALANCER = 32  # limit for load balancers and target groups

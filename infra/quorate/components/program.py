@@ -5,8 +5,8 @@ from __future__ import annotations
 import pulumi
 
 from quorate.components.cluster import Cluster
+from quorate.components.lookup.stack_settings import load_settings
 from quorate.components.program_end import end_when_interrupted, refuse
-from quorate.components.stack_settings import load_settings
 from quorate.errors import QuorateError
 
 

@@ -23,8 +23,8 @@ port_numbers.py    Swarm's ports, the sampler's, and those of the health service
 bridge_pools.py    the addresses that a node's engine takes for its own bridges
 zone_types.py      a zone's id and a zone's name, which are not the same
 
-A configuration key that is to reach the nodes touches `settings/keys.py`, `user_data.py` or `plan.py` here,
-`components/documents.py`, and the agent's file that uses it.
+A configuration key that is to reach the nodes touches `settings/schema/cluster.py`, `user_data.py` or `plan.py` here,
+`components/compute/user_data.py`, and the agent's file that uses it.
 
 Nodes run the images of yesterday beside the program of today, so nothing that was ever written here may
 change its meaning. Only the standard library and `quorate.errors` are imported: every node pays for imports

@@ -1,4 +1,4 @@
-"""The table's items by id; `quorate.components.policies` says who may read and write which."""
+"""The table's items by id; `quorate.components.iam.policies` says who may read and write which."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The ports between nodes, and the health service's; `quorate.components.firewall_rules` opens them.
+"""The ports between nodes, and the health service's; `quorate.components.vpc.security_groups` opens them.
 
 https://docs.docker.com/engine/swarm/swarm-tutorial/#open-protocols-and-ports-between-the-hosts
 """

@@ -6,14 +6,14 @@ compare the result with the deployed cluster, and `preflight` compares it with t
 
 from __future__ import annotations
 
-from quorate.settings.disks import Disk
-from quorate.settings.keys import Egress, Settings
-from quorate.settings.networks import private_subnet, public_subnet
+from quorate.settings.changes.stack import LivingStack, check_changes, check_names
+from quorate.settings.network.cidrs import private_subnet, public_subnet
 from quorate.settings.parsing import config_namespace, parse
-from quorate.settings.pool_keys import Pool
 from quorate.settings.problems import Problem, SettingsRefused
-from quorate.settings.region import Region, check_image_keys, check_policies, check_zones
-from quorate.settings.stack_changes import LivingStack, check_changes, check_names
+from quorate.settings.schema.cluster import Egress, Settings
+from quorate.settings.schema.disks import Disk
+from quorate.settings.schema.pools import Pool
+from quorate.settings.validation.region import Region, check_image_keys, check_policies, check_zones
 
 __all__ = [
     "Disk",

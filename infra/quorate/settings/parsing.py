@@ -11,10 +11,10 @@ from pydantic import BaseModel, ValidationError
 from pydantic.fields import FieldInfo
 from pydantic_core import ErrorDetails
 
-from quorate.settings import rules
-from quorate.settings.key_types import Bound, model_within
-from quorate.settings.keys import CLUSTER, LONGEST_CLUSTER, Settings
 from quorate.settings.problems import Problem, SettingsRefused, argument_namespace, is_configuration
+from quorate.settings.schema.cluster import CLUSTER, LONGEST_CLUSTER, Settings
+from quorate.settings.schema.fields import Bound, model_within
+from quorate.settings.validation import rules
 
 NAMESPACE = "quorate"
 MISSING = "(not set)"

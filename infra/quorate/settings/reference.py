@@ -11,10 +11,10 @@ from typing import Any
 from pydantic import BaseModel
 
 from quorate.resources import source_checkout
-from quorate.settings.key_types import Bound, model_within
-from quorate.settings.keys import Settings
-from quorate.settings.pool_keys import Pool
-from quorate.settings.rules import RULES
+from quorate.settings.schema.cluster import Settings
+from quorate.settings.schema.fields import Bound, model_within
+from quorate.settings.schema.pools import Pool
+from quorate.settings.validation.rules import RULES
 
 REPOSITORY = source_checkout() or Path()
 PAGE = REPOSITORY / "docs/configuration.md"

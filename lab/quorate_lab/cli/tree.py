@@ -6,7 +6,7 @@ import sys
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, TextIO
 
-from quorate.swarm.snapshot import Node
+from quorate.swarm.state.snapshot import Node
 from quorate_lab.status import Status, zone_of
 
 if TYPE_CHECKING:

@@ -176,7 +176,7 @@ class Rehearsal:
 
     def _leader(self, rest: Sequence[HostState], lost: frozenset[str]) -> str | None:
         """Finds a manager's engine that lists a leader outside the loss and a quorum of managers."""
-        from quorate.swarm.engine import Engine
+        from quorate.swarm.docker.client import Engine
 
         for host in rest:
             if host.role != MANAGER or host.docker_host is None:

@@ -15,7 +15,7 @@ from pathlib import Path
 
 from quorate.errors import Failed
 from quorate.resources import resource_path
-from quorate.swarm.local import answers
+from quorate.swarm.docker.local_socket import answers
 from quorate_lab.hosts.fabric import ECR_HOST, REGISTRY_ADDRESS
 from quorate_lab.hosts.host import Host
 from quorate_lab.hosts.subprocesses import attempt

@@ -16,8 +16,8 @@ from operator import itemgetter
 from pathlib import Path
 
 from quorate.errors import QuorateError
-from quorate.swarm.engine import Engine
-from quorate.swarm.snapshot import Node
+from quorate.swarm.docker.client import Engine
+from quorate.swarm.state.snapshot import Node
 from quorate_lab.hosts.states import HostState
 from quorate_lab.lab import Lab
 from quorate_lab.status import CERTIFICATE

@@ -13,7 +13,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
-from quorate.swarm.snapshot import Node
+from quorate.swarm.state.snapshot import Node
 
 from ..waiting import eventually
 from .cluster import Cluster

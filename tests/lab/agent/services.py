@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from quorate.swarm.snapshot import Node
+from quorate.swarm.state.snapshot import Node
 
 from .. import docker_cli, engine_api
 from ..waiting import eventually

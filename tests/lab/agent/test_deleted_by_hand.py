@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from quorate.errors import QuorateError
-from quorate.swarm.engine import Engine
-from quorate.swarm.snapshot import Node
+from quorate.swarm.docker.client import Engine
+from quorate.swarm.state.snapshot import Node
 
 from ..waiting import eventually
 from .cluster import Cluster

@@ -2,7 +2,7 @@
 
 import pytest
 
-from quorate.swarm.engine import Engine
+from quorate.swarm.docker.client import Engine
 
 from ...engine_contract import EngineContract
 from ..waiting import eventually

@@ -7,7 +7,7 @@ import time
 import pytest
 from docker.api.client import APIClient
 
-from quorate.swarm.engine import Engine
+from quorate.swarm.docker.client import Engine
 
 from ..waiting import eventually
 from .cluster import Cluster

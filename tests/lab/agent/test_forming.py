@@ -8,10 +8,10 @@ from collections import Counter
 import pytest
 from docker.api.client import APIClient
 
-from quorate.agent.steward.check_voters import CHECK_SECONDS, CheckedNodes, VoterCheck
+from quorate.agent.steward.membership.check_voters import CHECK_SECONDS, CheckedNodes, VoterCheck
 from quorate.operations.image.build import require_tested_engine
-from quorate.swarm.engine import Engine
-from quorate.swarm.snapshot import Node
+from quorate.swarm.docker.client import Engine
+from quorate.swarm.state.snapshot import Node
 from quorate_lab.hosts.namespaces import inside
 
 from .. import debian_13

@@ -6,7 +6,7 @@ import time
 
 import pytest
 
-from quorate.swarm.snapshot import Node
+from quorate.swarm.state.snapshot import Node
 
 from ..waiting import eventually
 from .cluster import Cluster, MemberWatch

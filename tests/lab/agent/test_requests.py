@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from quorate.swarm.snapshot import Node
+from quorate.swarm.state.snapshot import Node
 from quorate_lab.hosts.registry import ADDRESS, busybox_rootfs
 
 from .. import docker_cli

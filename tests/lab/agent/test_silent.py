@@ -7,8 +7,8 @@ import signal
 
 import pytest
 
-from quorate.swarm.engine import Engine
-from quorate.swarm.snapshot import Node
+from quorate.swarm.docker.client import Engine
+from quorate.swarm.state.snapshot import Node
 
 from ..timers import shorten_timers
 from ..waiting import eventually

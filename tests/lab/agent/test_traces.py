@@ -13,7 +13,7 @@ import pytest
 from docker.api.client import APIClient
 from docker.errors import DockerException
 
-from quorate.swarm.engine import Engine
+from quorate.swarm.docker.client import Engine
 from quorate_lab.hosts.states import HostState
 
 from ..waiting import eventually

@@ -10,7 +10,7 @@ import pytest
 from docker.api.client import APIClient
 from docker.errors import APIError
 
-from quorate.settings.engine_keys import LOG_OPTIONS
+from quorate.settings.schema.engine import LOG_OPTIONS
 from quorate_lab.hosts.fabric import REGISTRY_ADDRESS
 from quorate_lab.lab import Lab
 

@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from quorate.agent.steward.autoscale.collect_samples import SampleRound, collect_round
-from quorate.swarm.engine import Engine
+from quorate.swarm.docker.client import Engine
 from quorate_lab.hosts import namespaces
 from quorate_lab.hosts.states import HostState
 

@@ -16,7 +16,7 @@ from pathlib import Path
 import pytest
 
 from quorate.errors import Failed, QuorateError, Refused
-from quorate.swarm.local import answers
+from quorate.swarm.docker.local_socket import answers
 from quorate_lab.checkout import PYTHON_PATH
 from quorate_lab.lab import Lab
 

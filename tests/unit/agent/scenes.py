@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, assert_never
 
-from quorate.agent.steward.actions import (
+from quorate.agent.steward.state.actions import (
     AbandonLaunch,
     Action,
     CompleteHook,
@@ -28,8 +28,8 @@ from quorate.agent.steward.actions import (
     Remove,
 )
 from quorate.contract.plan import Plan, PlannedPool, PlannedSlot
-from quorate.swarm.inventories import Inventories, NodeInventory
-from quorate.swarm.snapshot import Claim, Group, GroupInstance, Instance, Node, Snapshot
+from quorate.swarm.state.inventories import Inventories, NodeInventory
+from quorate.swarm.state.snapshot import Claim, Group, GroupInstance, Instance, Node, Snapshot
 
 ZONES = "abcdefghij"
 

@@ -20,8 +20,8 @@ from itertools import count
 from typing import Any
 
 from quorate.placement import NodeInfo, Occupancy, Task
-from quorate.swarm.occupancy import read_service
-from quorate.swarm.services import ServiceTask, SwarmService, Workload
+from quorate.swarm.state.occupancy import read_service
+from quorate.swarm.state.services import ServiceTask, SwarmService, Workload
 
 NEVER = 10_000
 """Looks until a task runs that ends again and again."""

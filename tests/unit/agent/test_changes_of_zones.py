@@ -14,7 +14,8 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from quorate.agent.steward.actions import (
+from quorate.agent.steward.decide import decide
+from quorate.agent.steward.state.actions import (
     Action,
     CompleteHook,
     Decision,
@@ -25,7 +26,6 @@ from quorate.agent.steward.actions import (
     PublishAddresses,
     Remove,
 )
-from quorate.agent.steward.decide import decide
 from quorate.layout.transitions import exposed_layout
 
 from .scenes import ZONES, HostLine, host, snapshot_of, whole

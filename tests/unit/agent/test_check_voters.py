@@ -9,8 +9,8 @@ from threading import Event
 
 import pytest
 
-from quorate.agent.steward import check_voters
-from quorate.agent.steward.check_voters import CheckedNodes, VoterCheck
+from quorate.agent.steward.membership import check_voters
+from quorate.agent.steward.membership.check_voters import CheckedNodes, VoterCheck
 from quorate.errors import Unknown
 
 from .scenes import changed, snapshot_of, whole

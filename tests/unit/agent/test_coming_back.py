@@ -19,9 +19,9 @@ from quorate.agent.journal import Journal
 from quorate.agent.metadata import InstanceIdentity
 from quorate.contract.plan import PlannedSlot
 from quorate.errors import Unknown
-from quorate.swarm.backoff import Backoff, Deadline
-from quorate.swarm.engine import Membership
-from quorate.swarm.snapshot import Claim, Group, GroupInstance
+from quorate.swarm.docker.client import Membership
+from quorate.swarm.retry import Backoff, Deadline
+from quorate.swarm.state.snapshot import Claim, Group, GroupInstance
 
 from .scenes import plan_of, whole
 from .test_init_claim import MANAGER

@@ -12,7 +12,8 @@ from hypothesis import settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, rule
 
-from quorate.agent.steward.actions import (
+from quorate.agent.steward.decide import decide
+from quorate.agent.steward.state.actions import (
     AbandonLaunch,
     Action,
     CompleteHook,
@@ -26,7 +27,6 @@ from quorate.agent.steward.actions import (
     PublishAddresses,
     Remove,
 )
-from quorate.agent.steward.decide import decide
 
 from .scenes import HostLine, Scene, host, right_labels, snapshot_of, whole
 

@@ -7,8 +7,8 @@ from dataclasses import replace
 import pytest
 
 from quorate.contract.requests import Request, read_request
-from quorate.swarm.services import SwarmService, Workload, fate_on_drain
-from quorate.swarm.start_first import moved_spec, restored_spec, widened_spec
+from quorate.swarm.state.services import SwarmService, Workload, fate_on_drain
+from quorate.swarm.state.start_first import moved_spec, restored_spec, widened_spec
 
 from .test_drains import Cluster, forecast
 

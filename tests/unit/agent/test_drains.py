@@ -9,8 +9,9 @@ from unittest.mock import patch
 
 import pytest
 
-from quorate.agent.steward import move_tasks
-from quorate.agent.steward.actions import (
+from quorate.agent.steward.decide import decide
+from quorate.agent.steward.drain import move_tasks
+from quorate.agent.steward.state.actions import (
     Activate,
     CompleteHook,
     Drain,
@@ -24,12 +25,11 @@ from quorate.agent.steward.actions import (
     WriteAnswer,
     WriteForecast,
 )
-from quorate.agent.steward.decide import decide
 from quorate.contract.forecasts import DrainForecast
 from quorate.contract.requests import Request, StewardAnswer
-from quorate.swarm import start_first
-from quorate.swarm.snapshot import Requests, Snapshot
-from quorate.swarm.start_first import moved_spec, restored_spec, widened_spec
+from quorate.swarm.state import start_first
+from quorate.swarm.state.snapshot import Requests, Snapshot
+from quorate.swarm.state.start_first import moved_spec, restored_spec, widened_spec
 
 from .scenes import changed, snapshot_of, whole
 from .scheduler import Scheduler

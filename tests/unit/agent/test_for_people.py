@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from quorate.agent.journal import Journal
-from quorate.agent.steward.status_file import STATUS_FILE, StatusFile
+from quorate.agent.steward.reporting.status_file import STATUS_FILE, StatusFile
 
 from .model.host import Lines
 

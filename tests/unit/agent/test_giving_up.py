@@ -16,8 +16,8 @@ from quorate.agent.join.cluster_id_check import NodeCertificate
 from quorate.agent.journal import Journal
 from quorate.contract.node_reports import NodeReport
 from quorate.errors import NOT_KNOWN, Failed, Unknown
-from quorate.swarm.engine import Membership
-from quorate.swarm.snapshot import Claim
+from quorate.swarm.docker.client import Membership
+from quorate.swarm.state.snapshot import Claim
 
 from .test_init_claim import MANAGER
 

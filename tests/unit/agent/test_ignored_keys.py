@@ -16,7 +16,7 @@ from quorate.agent.steward.observe import Observer
 from quorate.contract.plan import read_plan
 from quorate.contract.user_data import read_user_data
 from quorate.errors import Unknown
-from quorate.swarm.coordination import TableItems
+from quorate.swarm.cloud.dynamodb import TableItems
 
 WRITTEN = Path(__file__).resolve().parents[2] / "contract/reader_1"
 IGNORED = "ignored what this image does not know: 'log_driver'"

@@ -23,8 +23,8 @@ from quorate.agent.metadata import InstanceIdentity
 from quorate.contract.plan import Plan, PlannedSlot
 from quorate.contract.user_data import read_user_data
 from quorate.errors import Unknown
-from quorate.swarm.engine import EngineRefused, Membership
-from quorate.swarm.snapshot import Claim, Group, GroupInstance, Instance
+from quorate.swarm.docker.client import EngineRefused, Membership
+from quorate.swarm.state.snapshot import Claim, Group, GroupInstance, Instance
 
 from .scenes import plan_of, whole
 

@@ -11,7 +11,7 @@ from quorate.agent.join.cluster_id_check import NodeCertificate
 from quorate.agent.join.context import JoinContext
 from quorate.agent.join.joining import Joining
 from quorate.errors import Failed, Unknown
-from quorate.swarm.snapshot import Claim
+from quorate.swarm.state.snapshot import Claim
 
 OURS = Claim(state="READY", cluster_id="ours", addresses=("10.20.0.4:2377",))
 

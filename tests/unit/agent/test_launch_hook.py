@@ -14,8 +14,8 @@ from quorate.agent.join import launch_hook
 from quorate.agent.join.launch_hook import LaunchHook, ServiceRecord
 from quorate.agent.journal import Journal
 from quorate.errors import Unknown
-from quorate.swarm.backoff import Backoff, Deadline
-from quorate.swarm.snapshot import Group, GroupInstance
+from quorate.swarm.retry import Backoff, Deadline
+from quorate.swarm.state.snapshot import Group, GroupInstance
 
 
 @dataclass

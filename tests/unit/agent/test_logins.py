@@ -12,14 +12,14 @@ from typing import Any
 import pytest
 
 from quorate.agent.journal import Journal
-from quorate.agent.steward.actions import Memory, RestoreService
 from quorate.agent.steward.decide import decide
-from quorate.agent.steward.renew_logins import MOST_WRITES, LoginRenewal
+from quorate.agent.steward.registry.renew_logins import MOST_WRITES, LoginRenewal
+from quorate.agent.steward.state.actions import Memory, RestoreService
 from quorate.errors import Unknown
-from quorate.swarm.engine import EngineRefused
-from quorate.swarm.registry_login import RegistryLogin, read_login
-from quorate.swarm.services import ServiceTask, SwarmService, Workload
-from quorate.swarm.start_first import moved_spec, replacing_spec
+from quorate.swarm.docker.client import EngineRefused
+from quorate.swarm.state.registry_login import RegistryLogin, read_login
+from quorate.swarm.state.services import ServiceTask, SwarmService, Workload
+from quorate.swarm.state.start_first import moved_spec, replacing_spec
 
 from .scenes import snapshot_of, whole
 

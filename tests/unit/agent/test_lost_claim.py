@@ -16,8 +16,8 @@ from quorate.agent.journal import Journal
 from quorate.agent.metadata import InstanceIdentity
 from quorate.contract.plan import PlannedSlot
 from quorate.errors import Failed, Unknown
-from quorate.swarm.aws_failures import Absent
-from quorate.swarm.snapshot import Claim, Group, GroupInstance
+from quorate.swarm.cloud.errors import Absent
+from quorate.swarm.state.snapshot import Claim, Group, GroupInstance
 
 from .scenes import plan_of, whole
 from .test_init_claim import MANAGER

@@ -10,7 +10,7 @@ import pytest
 
 from quorate.agent.metadata import Metadata
 from quorate.errors import Failed, Unknown
-from quorate.swarm.backoff import Deadline
+from quorate.swarm.retry import Deadline
 
 FACTS = {
     "/latest/user-data": "{}",

@@ -11,16 +11,16 @@ from typing import Any
 import pytest
 
 from quorate.agent.metadata import InstanceIdentity
-from quorate.agent.steward.check_voters import VoterCheck
+from quorate.agent.steward.membership.check_voters import VoterCheck
 from quorate.agent.steward.observe import Observer
-from quorate.agent.steward.view import ClusterView
+from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.items import REQUEST_ITEM
 from quorate.contract.requests import Request
 from quorate.contract.user_data import read_user_data
 from quorate.errors import Unknown
-from quorate.swarm.aws import Aws
-from quorate.swarm.aws_failures import Absent
-from quorate.swarm.snapshot import Claim, Node, Snapshot
+from quorate.swarm.cloud.aws import Aws
+from quorate.swarm.cloud.errors import Absent
+from quorate.swarm.state.snapshot import Claim, Node, Snapshot
 
 from .model.cloud import ZONES
 from .model.world import World

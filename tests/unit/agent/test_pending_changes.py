@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from quorate.agent.steward.leader import PendingChanges
-from quorate.swarm.snapshot import Node
+from quorate.swarm.state.snapshot import Node
 
 
 def node(

@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.agent.steward.actions import MarkUnhealthy, Memory
 from quorate.agent.steward.decide import decide
+from quorate.agent.steward.state.actions import MarkUnhealthy, Memory
 from quorate.contract.inventory import LocalMount, MountKind
 from quorate.contract.plan import PlannedPool
-from quorate.swarm.inventories import NodeInventory
+from quorate.swarm.state.inventories import NodeInventory
 
 from .scenes import changed, right_labels, snapshot_of, whole
 

@@ -5,11 +5,11 @@ from __future__ import annotations
 from typing import Any
 
 from quorate.agent.journal import Journal
-from quorate.agent.steward.actions import Decision
-from quorate.agent.steward.report import CHANGE_SECONDS, REPORT_SECONDS, Reporter
+from quorate.agent.steward.reporting.report import CHANGE_SECONDS, REPORT_SECONDS, Reporter
+from quorate.agent.steward.state.actions import Decision
 from quorate.contract.reports import Report
 from quorate.placement import Occupancy
-from quorate.swarm.demand import Demand
+from quorate.swarm.state.demand import Demand
 
 from .scenes import changed, snapshot_of, whole
 

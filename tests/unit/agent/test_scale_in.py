@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from quorate.agent.steward.actions import WriteForecast
 from quorate.agent.steward.decide import decide
+from quorate.agent.steward.state.actions import WriteForecast
 from quorate.contract.forecasts import DrainForecast
 from quorate.contract.requests import SCALE_IN, Request
 

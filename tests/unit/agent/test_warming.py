@@ -15,7 +15,7 @@ from quorate.agent.join import warming
 from quorate.agent.journal import Journal
 from quorate.contract.user_data import read_user_data
 from quorate.errors import Failed
-from quorate.swarm.engine import EngineRefused
+from quorate.swarm.docker.client import EngineRefused
 
 WRITTEN = Path(__file__).resolve().parents[2] / "contract/reader_1/user_data_worker.json"
 WORKER = replace(read_user_data(WRITTEN.read_bytes()), warm="yes", warm_images="nginx:1.27 gone")

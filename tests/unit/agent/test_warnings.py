@@ -5,8 +5,8 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.agent.steward.actions import Draft, Drain, Memory, Promote
-from quorate.agent.steward.service_warnings import service_warnings
+from quorate.agent.steward.reporting.service_warnings import service_warnings
+from quorate.agent.steward.state.actions import Draft, Drain, Memory, Promote
 from quorate.contract.reports import (
     MAX_WARNINGS_BYTES,
     Report,
@@ -14,8 +14,8 @@ from quorate.contract.reports import (
     bounded_warnings,
     read_report,
 )
-from quorate.swarm.demand import read_demand
-from quorate.swarm.services import SwarmService
+from quorate.swarm.state.demand import read_demand
+from quorate.swarm.state.services import SwarmService
 
 REPORT = Report(1.0, "cluster", "leader", 1, 1, "zone")
 TWO = {"Replicated": {"Replicas": 2}}

@@ -15,8 +15,8 @@ from quorate.operations.image.bundle import OPERATOR_ONLY
 
 ROOT = Path(__file__).resolve().parents[3]
 PACKAGE = ROOT / "infra/quorate"
-GATEWAY = PACKAGE / "swarm/aws.py"
-INGRESS_CHECK = PACKAGE / "operations/cluster/read_balancers.py"
+GATEWAY = PACKAGE / "swarm/cloud/aws.py"
+INGRESS_CHECK = PACKAGE / "operations/cluster/ingress/load_balancers.py"
 
 # Parameter Store uses the key in the caller's name:
 # https://docs.aws.amazon.com/systems-manager/latest/userguide/secure-string-parameter-kms-encryption.html

@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 
 from quorate.components.naming import Naming
-from quorate.settings.ingress_keys import ListenerKeys
-from quorate.settings.ways_in import Scheme
+from quorate.settings.network.load_balancers import Scheme
+from quorate.settings.schema.ingress import ListenerKeys
 
 BALANCER, TARGETS, LISTENER = (
     f"aws:lb/{kind[0].lower()}{kind[1:]}:{kind}" for kind in ("LoadBalancer", "TargetGroup", "Listener")

@@ -6,7 +6,7 @@ import pytest
 
 from quorate.components import Cluster, ClusterArgs, arguments, load_settings, run_program
 from quorate.settings import Region, Settings
-from quorate.settings.key_types import model_within
+from quorate.settings.schema.fields import model_within
 
 from .conftest import ACCOUNT, ZONES, Answers, changed, run
 

@@ -12,7 +12,7 @@ import pytest
 from quorate.components.iam_reference import FEATURES, with_tables
 from quorate.layout.cost import LIST_PRICES, Bill, monthly
 from quorate.settings import parse
-from quorate.settings.ways_out import interface_services
+from quorate.settings.network.endpoints import interface_services
 
 from .conftest import ROOT, changed
 from .test_firewall import EGRESS, NODES, WORLD, reaches

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from quorate.swarm.snapshot import Node
+from quorate.swarm.state.snapshot import Node
 
 from ...lab.agent.cluster import MemberWatch
 

@@ -12,8 +12,8 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
 
 from quorate.contract.plan import Plan, PlannedPool, PlannedSlot
-from quorate.swarm.engine import Membership
-from quorate.swarm.snapshot import Node
+from quorate.swarm.docker.client import Membership
+from quorate.swarm.state.snapshot import Node
 from quorate_lab.desired import DesiredCluster
 from quorate_lab.hosts.states import HostState
 from quorate_lab.status import (

@@ -18,9 +18,9 @@ from hypothesis import strategies as st
 from quorate import contract
 from quorate.agent.steward.autoscale.collect_samples import FIELDS, read_samples
 from quorate.agent.steward.data.store import decode
-from quorate.agent.steward.handover import _recent_handover
+from quorate.agent.steward.drain.move_tasks import drain_until
 from quorate.agent.steward.ingress.targets_view import left_at
-from quorate.agent.steward.move_tasks import drain_until
+from quorate.agent.steward.membership.handover import _recent_handover
 from quorate.contract import labels
 from quorate.contract.forecasts import read_forecast
 from quorate.contract.inventory import LocalMount, read_inventory
@@ -36,13 +36,13 @@ from quorate.contract.usage_periods import UsagePeriod, read_period
 from quorate.errors import QuorateError, Unknown
 from quorate.scaling.recorded_load import read_range_query
 from quorate.scaling.scale_labels import KEYS, METRIC_EXAMPLE, WrongLabel, read_rule
-from quorate.swarm.coordination import TableItems, _epoch_in
-from quorate.swarm.drain_labels import invalid_labels
-from quorate.swarm.inventories import NodeInventory
-from quorate.swarm.services import ServiceTask, SwarmService, fate_on_drain
-from quorate.swarm.snapshot import Node
-from quorate.swarm.start_first import moved_spec, restored_spec, widened_spec
-from quorate.swarm.volume_marks import invalid_marks
+from quorate.swarm.cloud.dynamodb import TableItems, _epoch_in
+from quorate.swarm.state.drain_labels import invalid_labels
+from quorate.swarm.state.inventories import NodeInventory
+from quorate.swarm.state.services import ServiceTask, SwarmService, fate_on_drain
+from quorate.swarm.state.snapshot import Node
+from quorate.swarm.state.start_first import moved_spec, restored_spec, widened_spec
+from quorate.swarm.state.volume_marks import invalid_marks
 
 from .inputs import example_of, random_edits, single_faults
 

@@ -13,7 +13,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from quorate.settings import Egress, Region, Settings, SettingsRefused, check_zones, parse
-from quorate.settings.networks import private_subnet, public_subnet
+from quorate.settings.network.cidrs import private_subnet, public_subnet
 
 ROOT = Path(__file__).resolve().parents[3]
 NEEDED = {"quorate:zones": '["use1-az1","use1-az2","use1-az4"]', "quorate:image": "ami-12345678"}

@@ -8,8 +8,8 @@ import pytest
 
 from quorate.contract.listeners import PlannedListener
 from quorate.settings import SettingsRefused
-from quorate.settings.ingress_changes import LivingBalancer, LivingIngress, check_ingress_changes
-from quorate.settings.ways_in import Scheme, scheme_of
+from quorate.settings.changes.ingress import LivingBalancer, LivingIngress, check_ingress_changes
+from quorate.settings.network.load_balancers import Scheme, scheme_of
 
 WEB = {"name": "web", "port": 80}
 CERTIFICATE = "arn:aws:acm:us-east-1:123456789012:certificate/12345678-1234-1234-1234-123456789012"

@@ -3,7 +3,7 @@
 import pytest
 
 from quorate.settings import Settings, SettingsRefused
-from quorate.settings.pool_changes import DeployedPool, check_pool_changes
+from quorate.settings.changes.pools import DeployedPool, check_pool_changes
 
 WEB = {"name": "web", "min": 0, "max": 3, "instance_types": ["t3.small"]}
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 import yaml
 
 from quorate.settings import reference
-from quorate.settings.keys import Settings
-from quorate.settings.pool_keys import Pool
+from quorate.settings.schema.cluster import Settings
+from quorate.settings.schema.pools import Pool
 
 STALE = "run: make reference"
 

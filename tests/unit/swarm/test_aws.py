@@ -14,10 +14,10 @@ from moto import mock_aws
 
 from quorate.contract.plan import read_plan
 from quorate.errors import Failed, Unknown
-from quorate.swarm.aws import Aws, read_group, read_instance
-from quorate.swarm.aws_failures import Absent, ConditionFailed, Denied
-from quorate.swarm.coordination import CoordinationTable
-from quorate.swarm.snapshot import Claim
+from quorate.swarm.cloud.aws import Aws, read_group, read_instance
+from quorate.swarm.cloud.dynamodb import CoordinationTable
+from quorate.swarm.cloud.errors import Absent, ConditionFailed, Denied
+from quorate.swarm.state.snapshot import Claim
 
 TABLE = "quorate-unit"
 WRITTEN = Path(__file__).resolve().parents[2] / "contract/reader_1"

@@ -7,7 +7,7 @@ from itertools import islice
 from hypothesis import given
 from hypothesis import strategies as st
 
-from quorate.swarm.backoff import Backoff, Deadline
+from quorate.swarm.retry import Backoff, Deadline
 
 
 class Clock:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from quorate.swarm.demand import PendingTask, read_demand
+from quorate.swarm.state.demand import PendingTask, read_demand
 
 NODE = {"ID": "n", "Description": {"Resources": {"NanoCPUs": 4_000_000_000}}}
 

@@ -12,8 +12,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from quorate.swarm.http_pages import PageAddress, fetch_pages, read_page
-from quorate.swarm.prometheus_text import read_series, series_line
+from quorate.swarm.metrics.prometheus import read_series, series_line
+from quorate.swarm.metrics.scrape import PageAddress, fetch_pages, read_page
 
 OK = b"HTTP/1.1 200 OK\r\n"
 

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from quorate.swarm.json_stream import iter_objects
+from quorate.swarm.docker.json_stream import iter_objects
 
 TASKS = [{"ID": "a", "Env": ['x="},{"', "é😀"]}, {}, {"Spec": {"Mounts": [{}, {}]}}]
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import socket
 
-from quorate.swarm.local import listening, powered
+from quorate.swarm.docker.local_socket import listening, powered
 
 
 def test_only_addresses_that_accept_a_connection_are_left_in_their_order() -> None:

@@ -6,7 +6,7 @@ from collections import Counter
 from typing import Any
 
 from quorate.layout.live_tolerance import Member, live_tolerance
-from quorate.swarm.engine import read_nodes
+from quorate.swarm.docker.client import read_nodes
 from quorate_lab.status import Status
 
 

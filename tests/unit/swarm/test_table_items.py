@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 
 from quorate.errors import Unknown
-from quorate.swarm.aws import Aws
-from quorate.swarm.coordination import CoordinationTable
+from quorate.swarm.cloud.aws import Aws
+from quorate.swarm.cloud.dynamodb import CoordinationTable
 
 PLAN = (Path(__file__).resolve().parents[2] / "contract/reader_1/plan.json").read_text()
 READY = {

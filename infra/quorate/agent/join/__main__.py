@@ -22,12 +22,12 @@ from quorate.agent.report_node import report_node
 from quorate.contract.cluster_names import LAUNCH_HOOK
 from quorate.contract.user_data import UserData, group_in, read_user_data
 from quorate.errors import NOT_KNOWN, Failed, QuorateError
-from quorate.swarm.aws import Aws
-from quorate.swarm.backoff import Backoff, Deadline
-from quorate.swarm.coordination import CoordinationTable
-from quorate.swarm.engine import Engine
-from quorate.swarm.local import answers
-from quorate.swarm.node_lookup import has_node
+from quorate.swarm.cloud.aws import Aws
+from quorate.swarm.cloud.dynamodb import CoordinationTable
+from quorate.swarm.docker.client import Engine
+from quorate.swarm.docker.local_socket import answers
+from quorate.swarm.docker.node_lookup import has_node
+from quorate.swarm.retry import Backoff, Deadline
 
 ENGINE_SECONDS = 180.0  # for which the engine has time to answer
 SERVICE_RECORD = "in-service"  # under the agent's directory on disk

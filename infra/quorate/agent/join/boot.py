@@ -17,9 +17,9 @@ from quorate.agent.join.launch_hook import LaunchHook
 from quorate.contract.plan import Plan
 from quorate.contract.port_numbers import MANAGER_PORT
 from quorate.errors import Failed, QuorateError, Unknown
-from quorate.swarm.backoff import Backoff, Deadline
-from quorate.swarm.engine import EngineRefused, Membership
-from quorate.swarm.snapshot import Claim, Group
+from quorate.swarm.docker.client import EngineRefused, Membership
+from quorate.swarm.retry import Backoff, Deadline
+from quorate.swarm.state.snapshot import Claim, Group
 
 JOIN_SECONDS = 480.0  # more than a claim's time, less than the launch hook's
 END_SECONDS = 10.0  # between two looks whether the cluster is to end

@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from quorate.errors import Failed
-from quorate.swarm.snapshot import Claim
+from quorate.swarm.state.snapshot import Claim
 
 COMMON_NAME = bytes.fromhex("550403")  # 2.5.4.3
 ORGANISATION = bytes.fromhex("55040a")  # 2.5.4.10

@@ -10,9 +10,9 @@ from quorate.agent.join.cluster_id_check import NodeCertificate
 from quorate.agent.journal import Journal
 from quorate.agent.metadata import InstanceIdentity
 from quorate.contract.user_data import UserData
-from quorate.swarm.aws import Aws
-from quorate.swarm.coordination import ClaimStore
-from quorate.swarm.engine import Engine
+from quorate.swarm.cloud.aws import Aws
+from quorate.swarm.cloud.dynamodb import ClaimStore
+from quorate.swarm.docker.client import Engine
 
 
 @dataclass(frozen=True)

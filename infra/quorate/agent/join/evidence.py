@@ -12,8 +12,8 @@ from collections.abc import Mapping
 from quorate.agent.join.context import JoinContext
 from quorate.agent.join.joining import PUBLISHED_FORM
 from quorate.contract.plan import Plan
-from quorate.swarm.aws_failures import Absent
-from quorate.swarm.snapshot import Group
+from quorate.swarm.cloud.errors import Absent
+from quorate.swarm.state.snapshot import Group
 
 
 def evidence_of_swarm(context: JoinContext, plan: Plan, groups: Mapping[str, Group]) -> str:

@@ -15,7 +15,7 @@ from quorate.agent.join.context import JoinContext
 from quorate.agent.join.init_claim import new_claim
 from quorate.contract.port_numbers import MANAGER_PORT
 from quorate.errors import Failed
-from quorate.swarm.snapshot import Claim
+from quorate.swarm.state.snapshot import Claim
 
 RENEW_BELOW_SECONDS = 60.0  # left of a claim, below which its owner renews it before it goes on
 

@@ -14,7 +14,7 @@ import secrets
 from dataclasses import dataclass
 from enum import Enum
 
-from quorate.swarm.snapshot import Claim
+from quorate.swarm.state.snapshot import Claim
 
 CLAIM_SECONDS = 120.0  # until a claim expires; less than join's deadline, and that less than the hook's
 

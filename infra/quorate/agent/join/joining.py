@@ -6,10 +6,10 @@ from dataclasses import dataclass
 
 from quorate.agent.join.context import JoinContext
 from quorate.errors import Failed, QuorateError, Unknown
-from quorate.swarm.backoff import Backoff, Deadline
-from quorate.swarm.engine import EngineRefused
-from quorate.swarm.local import listening
-from quorate.swarm.snapshot import Claim
+from quorate.swarm.docker.client import EngineRefused
+from quorate.swarm.docker.local_socket import listening
+from quorate.swarm.retry import Backoff, Deadline
+from quorate.swarm.state.snapshot import Claim
 
 PUBLISHED_FORM = "SWMTKN-"
 LISTEN_SECONDS = 1.0  # for which an address has time to accept a connection

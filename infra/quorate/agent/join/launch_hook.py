@@ -24,8 +24,8 @@ from quorate.agent.journal import Journal
 from quorate.contract.cluster_names import TERMINATION_HOOK
 from quorate.contract.hook_times import LAUNCH_SECONDS, longest_wait
 from quorate.errors import Unknown
-from quorate.swarm.aws import Aws
-from quorate.swarm.backoff import HEARTBEAT_SECONDS, Backoff, Deadline
+from quorate.swarm.cloud.aws import Aws
+from quorate.swarm.retry import HEARTBEAT_SECONDS, Backoff, Deadline
 
 OVER_SECONDS = 300.0  # of refusals, after which a hook is taken for over where nothing else tells
 GIVE_UP_SECONDS = 600.0  # for which a node tries to give its instance up; then the hook's timeout has done it

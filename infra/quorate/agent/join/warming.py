@@ -12,8 +12,8 @@ from collections.abc import Callable, Iterable
 from quorate.agent.journal import Journal
 from quorate.agent.metadata import Metadata
 from quorate.errors import QuorateError
-from quorate.swarm.backoff import Backoff, Deadline
-from quorate.swarm.engine import Engine
+from quorate.swarm.docker.client import Engine
+from quorate.swarm.retry import Backoff, Deadline
 
 STATE_SECONDS = 180.0  # for which AWS has time to say what an instance was launched for
 PULL_SECONDS = 120.0  # of failures, after which an instance stands by without an image

@@ -14,8 +14,8 @@ from typing import Any
 from quorate.agent.journal import Journal
 from quorate.contract.inventory import LocalMount, MountKind, merge_mounts, read_inventory, write_inventory
 from quorate.errors import Unknown
-from quorate.swarm.local import ask
-from quorate.swarm.volumes import VolumePlace, driver_place, is_runtime_path
+from quorate.swarm.docker.local_socket import ask
+from quorate.swarm.state.volumes import VolumePlace, driver_place, is_runtime_path
 
 ANONYMOUS_NAME = re.compile(r"[0-9a-f]{64}")
 LABEL_SERVICE = "com.docker.swarm.service.name"

@@ -20,18 +20,18 @@ from socketserver import ThreadingTCPServer
 from typing import Any
 from urllib.parse import parse_qs
 
-from quorate.agent.sampler.engine_look import ENGINE_SECONDS, EngineLook
+from quorate.agent.sampler.engine_poll import ENGINE_SECONDS, EngineLook
 from quorate.agent.sampler.history_file import HistoryFile
 from quorate.agent.sampler.inventory import InventoryReader
-from quorate.agent.sampler.samples_text import samples_text
+from quorate.agent.sampler.metrics import samples_text
 from quorate.agent.sampler.take_samples import Sampler
 from quorate.contract.bridge_pools import BRIDGE_POOLS
 from quorate.contract.inventory import INVENTORY_PATH, write_inventory
 from quorate.contract.samples import METRICS_PATH, read_question
 from quorate.contract.usage_periods import HISTORY_PATH
 from quorate.errors import Unknown
-from quorate.swarm.local import ask
-from quorate.swarm.prometheus_text import CONTENT_TYPE
+from quorate.swarm.docker.local_socket import ask
+from quorate.swarm.metrics.prometheus import CONTENT_TYPE
 
 MANAGERS_SECONDS = 300.0  # for which the engine's list of managers is believed
 STRANGER_SECONDS = 2.0  # the same when somebody asks who is not in it: a new manager may be

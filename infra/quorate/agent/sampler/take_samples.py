@@ -15,13 +15,13 @@ from dataclasses import dataclass, replace
 
 from quorate.agent.journal import Journal
 from quorate.agent.sampler.cgroups import CgroupCounters
-from quorate.agent.sampler.engine_look import EngineLook
+from quorate.agent.sampler.engine_poll import EngineLook
 from quorate.agent.sampler.history_file import HistoryFile
 from quorate.agent.sampler.task_containers import TaskContainer, TaskContainers
 from quorate.contract.samples import SAMPLE_SECONDS, OwnMetric, SampleQuestion, TaskSample
 from quorate.errors import Unknown
-from quorate.swarm.http_pages import FetchedPage, PageAddress, fetch_pages
-from quorate.swarm.prometheus_text import read_series
+from quorate.swarm.metrics.prometheus import read_series
+from quorate.swarm.metrics.scrape import FetchedPage, PageAddress, fetch_pages
 
 SHORTEST_SECONDS = 0.5  # between two readings; a rate over less than that is noise
 LATE_SECONDS = 3.0  # by which a leader's next question may be late without a reading of our own

@@ -13,9 +13,9 @@ from typing import Any
 from urllib.parse import quote
 
 from quorate.agent.sampler.cgroups import Cgroup, find_cgroup
-from quorate.agent.sampler.engine_look import ENGINE_SECONDS
+from quorate.agent.sampler.engine_poll import ENGINE_SECONDS
 from quorate.errors import Unknown
-from quorate.swarm.local import ask
+from quorate.swarm.docker.local_socket import ask
 
 SWARM_LABEL = "com.docker.swarm"
 KILLED = "137"  # the exit code after SIGKILL

@@ -11,11 +11,11 @@ from quorate.agent.environment import read_environment
 from quorate.agent.journal import Journal
 from quorate.agent.metadata import METADATA_SECONDS, Metadata
 from quorate.agent.steward.follower import Follower
-from quorate.agent.steward.status_file import StatusFile
+from quorate.agent.steward.reporting.status_file import StatusFile
 from quorate.agent.time_peers import time_peers_for_ever
 from quorate.contract.user_data import read_user_data
 from quorate.errors import QuorateError
-from quorate.swarm.backoff import Deadline
+from quorate.swarm.retry import Deadline
 
 
 class _Stop(BaseException):

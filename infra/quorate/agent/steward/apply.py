@@ -16,7 +16,10 @@ from dataclasses import dataclass, field, replace
 from typing import assert_never
 
 from quorate.agent.journal import Journal
-from quorate.agent.steward.actions import (
+from quorate.agent.steward.failures import describe_error
+from quorate.agent.steward.isolation import Isolation
+from quorate.agent.steward.observe import Observer
+from quorate.agent.steward.state.actions import (
     AbandonLaunch,
     Action,
     Activate,
@@ -51,9 +54,6 @@ from quorate.agent.steward.actions import (
     WriteAnswer,
     WriteForecast,
 )
-from quorate.agent.steward.failures import describe_error
-from quorate.agent.steward.isolation import Isolation
-from quorate.agent.steward.observe import Observer
 from quorate.contract.labels import (
     INGRESS_IN,
     LABEL_DRAIN_UNTIL,
@@ -66,11 +66,11 @@ from quorate.contract.labels import (
 from quorate.contract.reports import ReportedWarning
 from quorate.contract.user_data import UserData
 from quorate.errors import Failed
-from quorate.swarm.aws import Aws
-from quorate.swarm.coordination import CoordinationTable
-from quorate.swarm.engine import Engine
-from quorate.swarm.snapshot import Claim, Node, Snapshot
-from quorate.swarm.start_first import moved_spec, restored_spec, widened_spec
+from quorate.swarm.cloud.aws import Aws
+from quorate.swarm.cloud.dynamodb import CoordinationTable
+from quorate.swarm.docker.client import Engine
+from quorate.swarm.state.snapshot import Claim, Node, Snapshot
+from quorate.swarm.state.start_first import moved_spec, restored_spec, widened_spec
 
 PROOF_SECONDS = 3.0
 PROOF = "all AWS writes"  # the subject under which a failed proof of leadership backs off

@@ -13,12 +13,11 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from quorate.agent.steward.actions import Decision, Draft, Memory
-from quorate.agent.steward.autoscale.scale_pools import note_silence, scale_pools
+from quorate.agent.steward.autoscale.pool_rules import note_silence, scale_pools
 from quorate.agent.steward.data.pool_marks import with_pool_marks
 from quorate.agent.steward.data.warnings import warn_about_data
-from quorate.agent.steward.dissolve import being_deleted, dissolve, note_closing_slots
-from quorate.agent.steward.drain_leaving_nodes import (
+from quorate.agent.steward.drain.move_tasks import Moves
+from quorate.agent.steward.drain.terminating_nodes import (
     drain_leaving,
     end_retained,
     record_leaving,
@@ -27,23 +26,24 @@ from quorate.agent.steward.drain_leaving_nodes import (
 from quorate.agent.steward.failures import SKIPPED
 from quorate.agent.steward.ingress.place_targets import place_targets
 from quorate.agent.steward.ingress.targets_view import TargetsView
-from quorate.agent.steward.label_nodes import drain_unschedulable_managers, label_nodes
-from quorate.agent.steward.move_tasks import Moves
-from quorate.agent.steward.poll_gaps import bridge_failed_poll, bridge_failed_zones
-from quorate.agent.steward.promote_and_demote import (
+from quorate.agent.steward.membership.join_data import publish_addresses, publish_token
+from quorate.agent.steward.membership.labels import drain_unschedulable_managers, label_nodes
+from quorate.agent.steward.membership.launches import complete_launches, note_suspended_launches
+from quorate.agent.steward.membership.managers import (
     demote_departing_member,
     demote_gone_member,
     finish_last_change,
     promote_steady_node,
 )
-from quorate.agent.steward.publish_join_data import publish_addresses, publish_token
-from quorate.agent.steward.remove_gone import record_gone, remove_gone_nodes
-from quorate.agent.steward.replace_silent import replace_silent_instance
-from quorate.agent.steward.serve_request import answer_check, serve_request
-from quorate.agent.steward.view import ClusterView
-from quorate.agent.steward.watch_launches import complete_launches, note_suspended_launches
+from quorate.agent.steward.membership.remove_dead_nodes import record_gone, remove_gone_nodes
+from quorate.agent.steward.membership.replace_unresponsive import replace_silent_instance
+from quorate.agent.steward.membership.teardown import being_deleted, dissolve, note_closing_slots
+from quorate.agent.steward.requests.serve import answer_check, serve_request
+from quorate.agent.steward.state.actions import Decision, Draft, Memory
+from quorate.agent.steward.state.poll_gaps import bridge_failed_poll, bridge_failed_zones
+from quorate.agent.steward.state.view import ClusterView
 from quorate.agent.timers import DEFAULT_TIMERS, Timers
-from quorate.swarm.snapshot import Snapshot
+from quorate.swarm.state.snapshot import Snapshot
 
 UNKNOWN_WORKLOAD_SECONDS = 5.0  # until the next poll after the workload could not be read
 

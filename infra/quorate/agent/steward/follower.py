@@ -17,11 +17,11 @@ from typing import TYPE_CHECKING
 from quorate.agent.environment import Environment
 from quorate.agent.journal import Journal
 from quorate.agent.metadata import InstanceIdentity, Metadata
-from quorate.agent.steward.status_file import StatusFile
+from quorate.agent.steward.reporting.status_file import StatusFile
 from quorate.contract.labels import LABEL_AWS_ANSWER, LABEL_AWS_QUESTION
 from quorate.contract.user_data import UserData
 from quorate.errors import QuorateError, Unknown
-from quorate.swarm.local import NodeEvents, ask
+from quorate.swarm.docker.local_socket import NodeEvents, ask
 
 if TYPE_CHECKING:
     from quorate.agent.steward.leader import Leader
@@ -108,7 +108,7 @@ class Follower:
         if self.clock() - self._looked_at_aws < ANSWER_SECONDS:
             return
         self._looked_at_aws = self.clock()
-        from quorate.agent.steward import handover_witness  # noqa: PLC0415 - heavy
+        from quorate.agent.steward.membership import handover_probe as handover_witness  # noqa: PLC0415 - heavy
 
         about = "the leader has no answer from AWS and asks for this node's"
         try:

@@ -15,31 +15,31 @@ from functools import partial
 from quorate.agent.environment import Environment
 from quorate.agent.journal import Journal
 from quorate.agent.metadata import InstanceIdentity, Metadata
-from quorate.agent.steward.actions import Decision, Draft, HandOver, Memory, MoveService, Promote
 from quorate.agent.steward.apply import Applier, Leadership, describe
 from quorate.agent.steward.autoscale.autoscaler import Autoscaler
 from quorate.agent.steward.autoscale.collect_samples import SampleCollector
 from quorate.agent.steward.autoscale.pool_scaler import PoolScaler
-from quorate.agent.steward.autoscale.scale_services import ServiceScaler
 from quorate.agent.steward.autoscale.scaling_report import DecisionLog, ScalingReporter
-from quorate.agent.steward.check_voters import VoterCheck
+from quorate.agent.steward.autoscale.service_scaler import ServiceScaler
 from quorate.agent.steward.data.collector import InventoryCollector
 from quorate.agent.steward.data.store import InventoryStore
 from quorate.agent.steward.decide import decide_membership, decide_workload
 from quorate.agent.steward.failures import SKIPPED
-from quorate.agent.steward.handover import Silence, consider_handover
+from quorate.agent.steward.membership.check_voters import VoterCheck
+from quorate.agent.steward.membership.handover import Silence, consider_handover
 from quorate.agent.steward.observe import Observer
-from quorate.agent.steward.poll_gaps import MAX_GAP_SECONDS, without_confirmations
-from quorate.agent.steward.renew_logins import LoginRenewal
-from quorate.agent.steward.report import Reporter
-from quorate.agent.steward.status_file import StatusFile
+from quorate.agent.steward.registry.renew_logins import LoginRenewal
+from quorate.agent.steward.reporting.report import Reporter
+from quorate.agent.steward.reporting.status_file import StatusFile
+from quorate.agent.steward.state.actions import Decision, Draft, HandOver, Memory, MoveService, Promote
+from quorate.agent.steward.state.poll_gaps import MAX_GAP_SECONDS, without_confirmations
 from quorate.contract.user_data import UserData
 from quorate.errors import Failed, Unknown
-from quorate.swarm.aws import Aws
-from quorate.swarm.coordination import CoordinationTable
-from quorate.swarm.engine import Engine
-from quorate.swarm.local import NodeEvents, ServiceEvents
-from quorate.swarm.snapshot import Node, Snapshot
+from quorate.swarm.cloud.aws import Aws
+from quorate.swarm.cloud.dynamodb import CoordinationTable
+from quorate.swarm.docker.client import Engine
+from quorate.swarm.docker.local_socket import NodeEvents, ServiceEvents
+from quorate.swarm.state.snapshot import Node, Snapshot
 
 CHANGE_LOOK_SECONDS = 0.1  # between two looks at the nodes while a change of membership is under way
 CHANGE_SECONDS = 10.0  # for which such a change is watched before the next full pass

@@ -17,11 +17,11 @@ from functools import partial
 from typing import Generic, TypeVar
 
 from quorate.agent.metadata import InstanceIdentity, Metadata
-from quorate.agent.steward.check_voters import VoterCheck
 from quorate.agent.steward.failures import describe_error
 from quorate.agent.steward.isolation import Isolation
+from quorate.agent.steward.membership.check_voters import VoterCheck
 from quorate.agent.steward.read_workload import WorkloadReader
-from quorate.agent.steward.view import labelled_assignments
+from quorate.agent.steward.state.view import labelled_assignments
 from quorate.contract.items import PLAN_ITEM
 from quorate.contract.labels import LABEL_ZONE
 from quorate.contract.plan import Plan
@@ -29,12 +29,12 @@ from quorate.contract.port_numbers import GOSSIP_PORT
 from quorate.contract.user_data import UserData
 from quorate.contract.zone_types import NO_ZONE_ID, ZoneId, ZoneName
 from quorate.errors import Unknown
-from quorate.swarm.aws import Aws
-from quorate.swarm.aws_failures import Absent
-from quorate.swarm.coordination import RECOVERY_HINT, CoordinationTable, TableItems
-from quorate.swarm.engine import Engine
-from quorate.swarm.local import powered
-from quorate.swarm.snapshot import Claim, Group, Instance, Node, Requests, Snapshot
+from quorate.swarm.cloud.aws import Aws
+from quorate.swarm.cloud.dynamodb import RECOVERY_HINT, CoordinationTable, TableItems
+from quorate.swarm.cloud.errors import Absent
+from quorate.swarm.docker.client import Engine
+from quorate.swarm.docker.local_socket import powered
+from quorate.swarm.state.snapshot import Claim, Group, Instance, Node, Requests, Snapshot
 
 T = TypeVar("T")
 

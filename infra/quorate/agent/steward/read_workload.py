@@ -14,11 +14,11 @@ from quorate.agent.steward.isolation import Isolation
 from quorate.contract.labels import LABEL_DRAIN_UNTIL, LABEL_MOVING, LABEL_UNNEEDED
 from quorate.contract.requests import PORTS
 from quorate.placement import Occupancy
-from quorate.swarm.aws import Aws
-from quorate.swarm.engine import Engine
-from quorate.swarm.ingress_state import IngressState
-from quorate.swarm.services import Workload
-from quorate.swarm.snapshot import GroupInstance, Snapshot
+from quorate.swarm.cloud.aws import Aws
+from quorate.swarm.docker.client import Engine
+from quorate.swarm.state.ingress import IngressState
+from quorate.swarm.state.services import Workload
+from quorate.swarm.state.snapshot import GroupInstance, Snapshot
 
 
 @dataclass

@@ -12,7 +12,7 @@ from quorate.cli.command import (
 )
 
 if TYPE_CHECKING:
-    from quorate.operations.cluster.find_nodes import RunningNode
+    from quorate.operations.cluster.access.find_nodes import RunningNode
     from quorate.operations.cluster.request_table import RequestTable
 
 NODE = "Hostname, instance ID, IP address, slot, or `leader`"
@@ -39,8 +39,8 @@ def split_arguments(argv: Sequence[str]) -> tuple[list[str], list[str]]:
 
 def find_node(table: RequestTable, name: str) -> RunningNode:
     """Resolve a NODE argument to exactly one running node."""
-    from quorate.operations.cluster.find_nodes import LEADER, named_node, running_nodes
-    from quorate.operations.cluster.leader_engine import leader_engine
+    from quorate.operations.cluster.access.find_nodes import LEADER, named_node, running_nodes
+    from quorate.operations.cluster.access.leader_engine import leader_engine
 
     if name != LEADER:
         return named_node(name, running_nodes(table))

@@ -22,7 +22,7 @@ from quorate.errors import HOLDS, QuorateError, UsageError
 if TYPE_CHECKING:
     from quorate.operations.advise.service_advice import ServiceAdvice
     from quorate.operations.cluster.request_table import RequestTable
-    from quorate.swarm.services import SwarmService
+    from quorate.swarm.state.services import SwarmService
 
 DESCRIPTION = """\
 Recommend more CPU or memory for services whose tasks were throttled or ran out
@@ -96,9 +96,9 @@ def _ask_for_advice(
     """Return the recommendations, and the reason for each node whose history is unavailable."""
     from quorate.operations.advise.read_histories import read_histories
     from quorate.operations.advise.service_advice import advise_service
-    from quorate.operations.cluster.leader_engine import leader_engine
+    from quorate.operations.cluster.access.leader_engine import leader_engine
     from quorate.operations.deploy.leader_calls import CALL_SECONDS
-    from quorate.swarm.stack_engine import StackEngine
+    from quorate.swarm.docker.stack_client import StackEngine
 
     now = time.time()
     hours = now - arguments.hours * 3600, now
@@ -120,7 +120,7 @@ def _apply(
     outcomes: dict[str, str],
 ) -> None:
     from quorate.operations.advise.resize_service import ServiceResize
-    from quorate.operations.cluster.leader_engine import leader_engine
+    from quorate.operations.cluster.access.leader_engine import leader_engine
     from quorate.operations.deploy.leader_calls import LeaderCalls
 
     with closing(

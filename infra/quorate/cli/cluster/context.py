@@ -38,10 +38,10 @@ def run(argv: Sequence[str]) -> int:
 
 
 def context(table: RequestTable, arguments: argparse.Namespace) -> int:
-    from quorate.operations.cluster.find_nodes import running_nodes
-    from quorate.operations.cluster.leader_engine import require_docker
-    from quorate.operations.cluster.node_ssh import require_ssh
-    from quorate.operations.cluster.ssh_proxy import context_changes
+    from quorate.operations.cluster.access.find_nodes import running_nodes
+    from quorate.operations.cluster.access.leader_engine import require_docker
+    from quorate.operations.cluster.access.ssh import require_ssh
+    from quorate.operations.cluster.access.ssh_proxy import context_changes
 
     require_docker()
     require_ssh()

@@ -74,7 +74,7 @@ def run(argv: Sequence[str]) -> int:
 
 
 def deploy(arguments: argparse.Namespace) -> int:
-    from quorate.operations.deploy.docker_stack import check_stack_name
+    from quorate.operations.deploy.compose import check_stack_name
 
     check_stack_name(arguments.stack)
     if [bool(arguments.files), arguments.revision is not None, arguments.revisions].count(True) != 1:
@@ -84,11 +84,11 @@ def deploy(arguments: argparse.Namespace) -> int:
         )
     source = _read_files(arguments) if arguments.files else arguments.revision
 
-    from quorate.operations.cluster.leader_engine import leader_engine
+    from quorate.operations.cluster.access.leader_engine import leader_engine
     from quorate.operations.deploy.deploy_stack import StackDeploy
     from quorate.operations.deploy.leader_calls import LeaderCalls
     from quorate.operations.deploy.revisions import read_revisions
-    from quorate.swarm.backoff import Deadline
+    from quorate.swarm.retry import Deadline
 
     table = common.open_table(arguments)
     with closing(
@@ -106,8 +106,8 @@ def deploy(arguments: argparse.Namespace) -> int:
 
 
 def _read_files(arguments: argparse.Namespace) -> ComposeFiles:
-    from quorate.operations.cluster.leader_engine import require_docker
-    from quorate.operations.deploy.docker_stack import stack_config
+    from quorate.operations.cluster.access.leader_engine import require_docker
+    from quorate.operations.deploy.compose import stack_config
 
     require_docker()
     printed = stack_config(arguments.files)
@@ -244,7 +244,7 @@ def _document(
 
 def _show_revisions(revisions: list[Revision], arguments: argparse.Namespace) -> None:
     from quorate.operations.deploy.preview import IMAGE
-    from quorate.swarm.stack_state import by_path
+    from quorate.swarm.state.stacks import by_path
 
     listed = []
     for one in revisions:

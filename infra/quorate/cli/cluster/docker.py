@@ -47,10 +47,10 @@ def split_docker_arguments(argv: Sequence[str]) -> tuple[list[str], list[str]]:
 
 
 def docker(table: RequestTable, arguments: argparse.Namespace) -> int:
-    from quorate.operations.cluster.engine_tunnel import engine_tunnel
-    from quorate.operations.cluster.find_nodes import LEADER
-    from quorate.operations.cluster.leader_engine import leader_engine, require_docker
-    from quorate.operations.cluster.node_ssh import require_ssh, run_attached
+    from quorate.operations.cluster.access.engine_tunnel import engine_tunnel
+    from quorate.operations.cluster.access.find_nodes import LEADER
+    from quorate.operations.cluster.access.leader_engine import leader_engine, require_docker
+    from quorate.operations.cluster.access.ssh import require_ssh, run_attached
 
     require_docker()
     if arguments.node == LEADER:

@@ -22,8 +22,8 @@ from quorate.errors import DOES_NOT_HOLD, HOLDS, Unknown
 if TYPE_CHECKING:
     from quorate.contract.listeners import PlannedListener
     from quorate.contract.published_ports import SwarmIngress
-    from quorate.operations.cluster.compare_ingress import IngressGap
-    from quorate.operations.cluster.read_balancers import AwsIngress
+    from quorate.operations.cluster.ingress.compare import IngressGap
+    from quorate.operations.cluster.ingress.load_balancers import AwsIngress
     from quorate.operations.cluster.request_table import RequestTable
 
 DESCRIPTION = """\
@@ -60,9 +60,9 @@ def ingress(
     find_table: Callable[[argparse.Namespace], RequestTable] = common.open_table,
 ) -> int:
     from quorate.contract.requests import PORTS, Request
-    from quorate.operations.cluster.compare_ingress import find_gaps
     from quorate.operations.cluster.follow import forecast, now
-    from quorate.operations.cluster.read_balancers import read_balancers
+    from quorate.operations.cluster.ingress.compare import find_gaps
+    from quorate.operations.cluster.ingress.load_balancers import read_balancers
 
     table = find_table(arguments)
     answer = forecast(table, Request(secrets.token_hex(8), PORTS, at=now()))

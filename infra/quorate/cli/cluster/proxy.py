@@ -34,9 +34,9 @@ def run(argv: Sequence[str]) -> int:
 
 
 def proxy(table: RequestTable, arguments: argparse.Namespace) -> int:
-    from quorate.operations.cluster.node_ssh import require_ssh
-    from quorate.operations.cluster.session_manager import start_session
-    from quorate.operations.cluster.ssh_proxy import stored_public_key
+    from quorate.operations.cluster.access.session_manager import start_session
+    from quorate.operations.cluster.access.ssh import require_ssh
+    from quorate.operations.cluster.access.ssh_proxy import stored_public_key
 
     require_ssh()
     plugin = start_session(table.session, access.find_node(table, arguments.node), stored_public_key())

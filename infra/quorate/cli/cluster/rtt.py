@@ -43,8 +43,8 @@ def rtt(arguments: argparse.Namespace) -> int:
 def report_latencies(table: RequestTable, out: str | None, *, as_json: bool) -> int:
     """Print the measurements and write them to the file `out`. Raises Unknown if any are missing."""
     from quorate.cli.planner.files import write_whole
-    from quorate.operations.cluster.group_states import group_states
     from quorate.operations.cluster.latencies import zone_latencies
+    from quorate.operations.cluster.pools.group_states import group_states
 
     report = table.report()
     if report is None:

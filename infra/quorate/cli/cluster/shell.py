@@ -41,7 +41,7 @@ def run(argv: Sequence[str]) -> int:
 
 
 def shell(table: RequestTable, arguments: argparse.Namespace) -> int:
-    from quorate.operations.cluster.node_ssh import SSH_FAILED, require_ssh, run_attached, ssh_call
+    from quorate.operations.cluster.access.ssh import SSH_FAILED, require_ssh, run_attached, ssh_call
 
     require_ssh()
     node = access.find_node(table, arguments.node)

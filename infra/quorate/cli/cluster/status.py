@@ -105,8 +105,8 @@ def _refreshes(interval: float | None) -> Iterator[str]:
 def _state(table: RequestTable) -> ClusterState:
     from quorate.cli.cluster.render.status import ClusterState
     from quorate.operations.cluster.follow import find_open
-    from quorate.operations.cluster.group_states import group_states
-    from quorate.operations.cluster.roll_pool import outdated_by_pool
+    from quorate.operations.cluster.pools.group_states import group_states
+    from quorate.operations.cluster.pools.roll import outdated_by_pool
 
     groups = group_states(table.cluster, table.session)
     state = ClusterState(table.cluster, time.time(), table.report(), groups, find_open(table) or table.roll())

@@ -18,8 +18,8 @@ from quorate.layout.live_tolerance import UNLABELLED, Member
 
 if TYPE_CHECKING:
     from quorate.placement import PlacementOutcome
-    from quorate.swarm.engine import Engine
-    from quorate.swarm.snapshot import Node
+    from quorate.swarm.docker.client import Engine
+    from quorate.swarm.state.snapshot import Node
 
 PATIENCE = 20.0
 """Request timeout in seconds. An engine responds slowly during a leader election or an image pull."""
@@ -37,7 +37,7 @@ class Planned:
 def engine(docker_host: str | None) -> Engine:
     """Connect to `docker_host`, falling back to DOCKER_HOST and then to a lab manager."""
     enable("docker", "reading a swarm")
-    from quorate.swarm.engine import Engine
+    from quorate.swarm.docker.client import Engine
 
     host = docker_host or os.environ.get("DOCKER_HOST") or _lab_manager()
     if host is None:

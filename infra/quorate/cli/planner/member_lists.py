@@ -102,7 +102,7 @@ def _swarm(entries: Sequence[Any]) -> Iterator[Peer]:
     from quorate.cli.planner.packages import enable
 
     enable("docker", "reading a swarm")
-    from quorate.swarm.engine import read_nodes
+    from quorate.swarm.docker.client import read_nodes
 
     for node in read_nodes(entries):
         if node.role_changing:

@@ -20,8 +20,8 @@ from quorate.contract.usage_periods import (
 )
 from quorate.errors import Unknown
 from quorate.scaling.task_sizes import add_periods
-from quorate.swarm.http_pages import PageAddress, read_page
-from quorate.swarm.snapshot import Node
+from quorate.swarm.metrics.scrape import PageAddress, read_page
+from quorate.swarm.state.snapshot import Node
 
 AT_ONCE = 16  # nodes, each a session of the one ssh connection
 NODE_SECONDS = 30

@@ -14,9 +14,9 @@ from quorate.errors import Failed
 from quorate.operations.advise.service_advice import ServiceAdvice
 from quorate.operations.deploy.leader_calls import LeaderCalls
 from quorate.placement import Occupancy, with_services
-from quorate.swarm.backoff import Deadline
-from quorate.swarm.engine import Engine
-from quorate.swarm.services import (
+from quorate.swarm.docker.client import Engine
+from quorate.swarm.retry import Deadline
+from quorate.swarm.state.services import (
     HALTED,
     UPDATING,
     Leaving,
@@ -28,7 +28,7 @@ from quorate.swarm.services import (
     is_being_resized,
     same_resources,
 )
-from quorate.swarm.start_first import resized_spec, restored_spec
+from quorate.swarm.state.start_first import resized_spec, restored_spec
 
 LOOK_SECONDS = 1.0
 BACK_SECONDS = 300.0  # for the way back, after the way there has failed

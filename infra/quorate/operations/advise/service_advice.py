@@ -11,7 +11,7 @@ from quorate.contract.usage_periods import PERIOD_SECONDS, UsagePeriod
 from quorate.placement import NodeInfo
 from quorate.scaling.scale_labels import WrongLabel, read_rule, scale_labels
 from quorate.scaling.task_sizes import MIB, ResourceSize, SizeAdvice, advise_size
-from quorate.swarm.services import SwarmService
+from quorate.swarm.state.services import SwarmService
 
 UNITS = {"cpu": ("NanoCPUs", 1e9), "memory": ("MemoryBytes", 1)}
 """By resource: the engine's key, and how many of its units make a core or a byte."""

@@ -13,12 +13,12 @@ from quorate.contract.requests import Request
 from quorate.errors import DOES_NOT_HOLD, HOLDS, QuorateError
 from quorate.operations.cluster.find_cluster import find_cluster, find_region
 from quorate.operations.cluster.follow import RequestFailed, follow, forecast, now, submit, succeeded
-from quorate.operations.cluster.hold_pool import holding, require_hold
-from quorate.operations.cluster.pool_group import PoolGroup
+from quorate.operations.cluster.pools.group import PoolGroup
+from quorate.operations.cluster.pools.hold import holding, require_hold
+from quorate.operations.cluster.pools.roll import Pace, outdated, plan_roll, require_named, roll_pool
+from quorate.operations.cluster.pools.scale import foresee_scale_in, require_size, scale_pool
+from quorate.operations.cluster.pools.time_window import read_time_window
 from quorate.operations.cluster.request_table import RequestTable
-from quorate.operations.cluster.roll_pool import Pace, outdated, plan_roll, require_named, roll_pool
-from quorate.operations.cluster.scale_pool import foresee_scale_in, require_size, scale_pool
-from quorate.operations.cluster.time_window import read_time_window
 
 
 @dataclass(frozen=True)

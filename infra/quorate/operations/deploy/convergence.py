@@ -10,8 +10,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Literal
 
-from quorate.swarm.services import HALTED, UPDATING, ServiceTask, SwarmService
-from quorate.swarm.stack_state import StackState, container_settings
+from quorate.swarm.state.services import HALTED, UPDATING, ServiceTask, SwarmService
+from quorate.swarm.state.stacks import StackState, container_settings
 
 STABLE_SECONDS = 5.0
 """For which the same tasks have to run, unless the service's `update_config.monitor` says otherwise."""

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_REPLICATED
-from quorate.swarm.services import Raw, SwarmService
-from quorate.swarm.volume_marks import MountClass, invalid_marks, marked_class
-from quorate.swarm.volumes import local_mounts
+from quorate.swarm.state.services import Raw, SwarmService
+from quorate.swarm.state.volume_marks import MountClass, invalid_marks, marked_class
+from quorate.swarm.state.volumes import local_mounts
 
 
 def data_warnings(specs: Iterable[Raw]) -> tuple[str, ...]:

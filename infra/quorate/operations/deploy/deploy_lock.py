@@ -16,8 +16,8 @@ from contextlib import suppress
 from http import HTTPStatus
 
 from quorate.errors import Failed
-from quorate.swarm.engine import EngineRefused
-from quorate.swarm.stack_engine import StackEngine, SwarmConfig
+from quorate.swarm.docker.client import EngineRefused
+from quorate.swarm.docker.stack_client import StackEngine, SwarmConfig
 
 LABEL_LOCK_OF = "quorate.lock-of"
 LABEL_HOLDER = "quorate.holder"

@@ -14,20 +14,20 @@ from tempfile import NamedTemporaryFile
 from typing import TypeVar
 
 from quorate.errors import Failed, QuorateError, UsageError
+from quorate.operations.deploy.compose import stack_deploy
 from quorate.operations.deploy.convergence import Convergence, ServiceProgress, found_whole
 from quorate.operations.deploy.data_warnings import data_warnings
 from quorate.operations.deploy.deploy_lock import DeployLock
-from quorate.operations.deploy.docker_stack import stack_deploy
 from quorate.operations.deploy.leader_calls import LeaderCalls
-from quorate.operations.deploy.present_counts import present_counts
 from quorate.operations.deploy.preview import DeployPreview, change_by_file, change_by_spec, preview
+from quorate.operations.deploy.replica_counts import present_counts
 from quorate.operations.deploy.revisions import Revision, former_revision, read_revisions, record_revision
 from quorate.operations.deploy.stack_file import FileService, Fingerprints, counts_file
-from quorate.swarm.backoff import Backoff, Deadline
-from quorate.swarm.occupancy import read_service
-from quorate.swarm.services import HALTED
-from quorate.swarm.stack_engine import StackEngine
-from quorate.swarm.stack_state import StackState, by_path
+from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.retry import Backoff, Deadline
+from quorate.swarm.state.occupancy import read_service
+from quorate.swarm.state.services import HALTED
+from quorate.swarm.state.stacks import StackState, by_path
 
 T = TypeVar("T")
 

@@ -8,9 +8,9 @@ from http import HTTPStatus
 from typing import Protocol, TypeVar
 
 from quorate.errors import Unknown
-from quorate.swarm.backoff import Backoff, Deadline
-from quorate.swarm.engine import EngineRefused
-from quorate.swarm.stack_engine import StackEngine
+from quorate.swarm.docker.client import EngineRefused
+from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.retry import Backoff, Deadline
 
 T = TypeVar("T")
 

@@ -9,8 +9,8 @@ from typing import Any, Literal
 from quorate.operations.deploy.revisions import Revision
 from quorate.operations.deploy.stack_file import FileService
 from quorate.placement import Occupancy, PlacementOutcome, Service, with_services, without_zone
-from quorate.swarm.services import Raw
-from quorate.swarm.stack_state import LABEL_IMAGE, by_path
+from quorate.swarm.state.services import Raw
+from quorate.swarm.state.stacks import LABEL_IMAGE, by_path
 
 IMAGE = "TaskTemplate.ContainerSpec.Image"
 REPLICAS = "Mode.Replicated.Replicas"

@@ -16,9 +16,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from quorate.operations.deploy.stack_file import Fingerprints
-from quorate.swarm.services import Raw
-from quorate.swarm.stack_engine import StackEngine, SwarmConfig
-from quorate.swarm.stack_state import LABEL_STACK, by_path
+from quorate.swarm.docker.stack_client import StackEngine, SwarmConfig
+from quorate.swarm.state.services import Raw
+from quorate.swarm.state.stacks import LABEL_STACK, by_path
 
 LABEL_REVISION_OF = "quorate.revision-of"
 LABEL_CONVERGED = "quorate.converged"

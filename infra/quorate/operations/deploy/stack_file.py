@@ -11,9 +11,9 @@ import yaml  # type: ignore[import-untyped]
 
 from quorate.placement import Service
 from quorate.placement.compose import read_service
-from quorate.swarm.services import Raw
-from quorate.swarm.stack_state import by_path
-from quorate.swarm.volume_marks import LABEL_STACK
+from quorate.swarm.state.services import Raw
+from quorate.swarm.state.stacks import by_path
+from quorate.swarm.state.volume_marks import LABEL_STACK
 
 Fingerprints = Mapping[str, str]
 """A digest of each service setting, keyed by its path in the file, such as `deploy.replicas`."""

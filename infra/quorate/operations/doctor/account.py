@@ -15,10 +15,10 @@ from quorate.operations.doctor.project_files import namespace_of, refusals
 from quorate.operations.doctor.vpc_facts import read_vpc
 from quorate.project import Stack
 from quorate.settings import Region, Settings, SettingsRefused, check_image_keys, check_policies, check_zones
-from quorate.settings.keys import PreflightMode
 from quorate.settings.preflight.check_account import SCALING_ROLE, account_findings
 from quorate.settings.preflight.check_vpc import vpc_findings
 from quorate.settings.preflight.findings import Finding
+from quorate.settings.schema.cluster import PreflightMode
 
 RETRY = "Check the region and your network connection, then run this again"
 

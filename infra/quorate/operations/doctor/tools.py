@@ -9,7 +9,7 @@ import subprocess
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from quorate.operations.cluster import session_manager
+from quorate.operations.cluster.access import session_manager
 from quorate.operations.doctor.check import Check, Status
 from quorate.operations.image import packer
 

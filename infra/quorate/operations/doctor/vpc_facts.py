@@ -6,10 +6,10 @@ from ipaddress import IPv4Network
 
 from quorate.operations.doctor.account_facts import AwsReader, Item
 from quorate.settings import Egress, Settings
-from quorate.settings.network_keys import ExistingNetwork
+from quorate.settings.network.endpoints import GATEWAY_SERVICES, interface_services
+from quorate.settings.network.load_balancers import Scheme, schemes
 from quorate.settings.preflight.vpc_facts import EndpointFacts, NatFacts, RouteFacts, SubnetFacts, VpcFacts
-from quorate.settings.ways_in import Scheme, schemes
-from quorate.settings.ways_out import GATEWAY_SERVICES, interface_services
+from quorate.settings.schema.network import ExistingNetwork
 
 ROUTE_TARGETS = (
     *("NatGatewayId", "GatewayId", "TransitGatewayId", "NetworkInterfaceId", "InstanceId"),

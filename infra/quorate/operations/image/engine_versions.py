@@ -18,7 +18,7 @@ from quorate.operations.image.downloads import download
 TESTED_ENGINES = ("20.10.24", "26.1.5")
 """The versions of Docker Engine on which the tests of joins, replacements and drains have run.
 
-A drain rests on rules of Swarm that no interface promises (`quorate.swarm.start_first`).
+A drain rests on rules of Swarm that no interface promises (`quorate.swarm.state.start_first`).
 """
 INDEXES = {
     "debian": (

@@ -6,7 +6,7 @@ import re
 from dataclasses import dataclass
 
 from quorate.errors import UsageError
-from quorate.settings.keys import CLUSTER, LONGEST_CLUSTER
+from quorate.settings.schema.cluster import CLUSTER, LONGEST_CLUSTER
 
 REGION = re.compile(r"[a-z]{2,4}(-[a-z]{1,16}){1,2}-[0-9]{1,2}")
 STACK = re.compile(r"[A-Za-z0-9][A-Za-z0-9_-]*")

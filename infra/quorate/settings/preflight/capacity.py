@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from quorate.contract.zone_types import ZoneId
-from quorate.settings.keys import Egress, Settings
+from quorate.settings.schema.cluster import Egress, Settings
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from quorate.settings.keys import Settings
 from quorate.settings.preflight.account_facts import AccountFacts
 from quorate.settings.preflight.check_balancers import balancer_findings
 from quorate.settings.preflight.check_images import image_findings
@@ -12,7 +11,8 @@ from quorate.settings.preflight.check_managers import manager_memory_findings
 from quorate.settings.preflight.check_quotas import quota_findings
 from quorate.settings.preflight.check_zones import nat_findings, offering_findings
 from quorate.settings.preflight.findings import Finding
-from quorate.settings.region import Region
+from quorate.settings.schema.cluster import Settings
+from quorate.settings.validation.region import Region
 
 SCALING_ROLE = "AWSServiceRoleForAutoScaling"
 

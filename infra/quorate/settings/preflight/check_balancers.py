@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Set
 
 from quorate.contract.zone_types import ZoneId
-from quorate.settings.keys import Settings
-from quorate.settings.network_keys import ExistingNetwork
-from quorate.settings.networks import RESERVED_BY_AWS
+from quorate.settings.network.cidrs import RESERVED_BY_AWS
+from quorate.settings.network.load_balancers import Scheme, schemes
 from quorate.settings.preflight.findings import Finding
 from quorate.settings.preflight.vpc_facts import VpcFacts
-from quorate.settings.region import Region
-from quorate.settings.ways_in import Scheme, schemes
+from quorate.settings.schema.cluster import Settings
+from quorate.settings.schema.network import ExistingNetwork
+from quorate.settings.validation.region import Region
 
 WITHOUT_BALANCERS: Mapping[str, str] = {
     # https://github.com/aws/copilot-cli/issues/1298

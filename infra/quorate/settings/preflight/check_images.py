@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from quorate.settings.keys import Settings
 from quorate.settings.preflight.account_facts import ImageFacts
 from quorate.settings.preflight.findings import Finding
+from quorate.settings.schema.cluster import Settings
 
 ARCHITECTURE = "x86_64"
 """The architecture of all supported instance types."""

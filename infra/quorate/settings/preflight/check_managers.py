@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from quorate.settings.keys import Settings
 from quorate.settings.preflight.capacity import node_demands
 from quorate.settings.preflight.findings import Finding
+from quorate.settings.schema.cluster import Settings
 
 BASE_MIB = 700
 """An allowance for the operating system, an idle engine and the agent."""

@@ -7,9 +7,9 @@ from collections import Counter
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
-from quorate.settings.keys import Settings
 from quorate.settings.preflight.capacity import nat_zones, node_demands
 from quorate.settings.preflight.findings import Finding
+from quorate.settings.schema.cluster import Settings
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from quorate.contract.zone_types import ZoneId
-from quorate.settings.keys import Egress, Settings
-from quorate.settings.network_keys import ExistingNetwork
-from quorate.settings.networks import RESERVED_BY_AWS, block_problems, most_nodes
+from quorate.settings.network.cidrs import RESERVED_BY_AWS, block_problems, most_nodes
+from quorate.settings.network.endpoints import GATEWAY_SERVICES
 from quorate.settings.preflight.check_balancers import balancer_subnet_findings
 from quorate.settings.preflight.findings import Finding
 from quorate.settings.preflight.vpc_facts import RouteFacts, VpcFacts
-from quorate.settings.ways_out import GATEWAY_SERVICES
+from quorate.settings.schema.cluster import Egress, Settings
+from quorate.settings.schema.network import ExistingNetwork
 
 VPC_KEY = "network.vpcId"
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Set
 
 from quorate.contract.zone_types import ZoneId
-from quorate.settings.keys import Settings
 from quorate.settings.preflight.capacity import nat_zones, node_demands
 from quorate.settings.preflight.findings import Finding
+from quorate.settings.schema.cluster import Settings
 
 WITHOUT_NAT: Mapping[str, str] = {
     # https://blog.serverworks.co.jp/tech/2019/10/02/apne1-az3/

@@ -6,8 +6,8 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 
 from quorate.errors import UsageError
-from quorate.settings.keys import PreflightMode
 from quorate.settings.problems import Problem
+from quorate.settings.schema.cluster import PreflightMode
 
 
 @dataclass(frozen=True, slots=True)

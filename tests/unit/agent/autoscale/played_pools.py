@@ -13,24 +13,24 @@ from itertools import count
 from typing import Any
 
 from quorate.agent.journal import Journal
-from quorate.agent.steward.actions import Memory
 from quorate.agent.steward.apply import Applier, Leadership
 from quorate.agent.steward.autoscale.pool_scaler import PoolScaler
 from quorate.agent.steward.autoscale.scaling_report import DecisionLog
 from quorate.agent.steward.data.collector import InventoryCollector
 from quorate.agent.steward.decide import decide
+from quorate.agent.steward.state.actions import Memory
 from quorate.contract.inventory import LocalMount, MountKind, write_inventory
 from quorate.contract.listeners import PlannedListener
 from quorate.contract.plan import Plan, PlannedPool, PlannedSlot, PoolVolumes
 from quorate.contract.pool_scaling import AutoscaledPool, NodeType, PoolHold
 from quorate.contract.requests import Request, StewardAnswer
 from quorate.errors import Unknown
-from quorate.swarm.demand import Demand, PendingTask, read_demand, read_pending
-from quorate.swarm.engine import read_node
-from quorate.swarm.http_pages import FetchedPage
-from quorate.swarm.ingress_state import IngressState
-from quorate.swarm.services import SwarmService, Workload, read_service, read_task
-from quorate.swarm.snapshot import Group, GroupInstance, Instance, Node, Requests, Snapshot
+from quorate.swarm.docker.client import read_node
+from quorate.swarm.metrics.scrape import FetchedPage
+from quorate.swarm.state.demand import Demand, PendingTask, read_demand, read_pending
+from quorate.swarm.state.ingress import IngressState
+from quorate.swarm.state.services import SwarmService, Workload, read_service, read_task
+from quorate.swarm.state.snapshot import Group, GroupInstance, Instance, Node, Requests, Snapshot
 
 from .played_swarm import GIB, Member, PlayedSwarm
 

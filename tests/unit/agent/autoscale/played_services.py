@@ -19,12 +19,12 @@ import pytest
 from quorate.agent.journal import Journal
 from quorate.agent.steward.autoscale import collect_samples
 from quorate.agent.steward.autoscale.collect_samples import SampleCollector
-from quorate.agent.steward.autoscale.scale_services import ServiceScaler
 from quorate.agent.steward.autoscale.scaling_report import DecisionLog
+from quorate.agent.steward.autoscale.service_scaler import ServiceScaler
 from quorate.errors import Unknown
-from quorate.swarm.engine import EngineRefused
-from quorate.swarm.services import ServiceTask, SwarmService
-from quorate.swarm.snapshot import Node
+from quorate.swarm.docker.client import EngineRefused
+from quorate.swarm.state.services import ServiceTask, SwarmService
+from quorate.swarm.state.snapshot import Node
 
 START_SECONDS = 5
 TEMPLATE = {"ContainerSpec": {"Image": "web:1"}, "Resources": {"Limits": {"NanoCPUs": 10**9}}}

@@ -10,7 +10,7 @@ import pytest
 
 from quorate.contract.pool_scaling import PoolHold
 from quorate.contract.requests import Request
-from quorate.swarm.snapshot import Requests
+from quorate.swarm.state.snapshot import Requests
 
 from .played_pools import EPOCH, Fleet, PlayedPools
 

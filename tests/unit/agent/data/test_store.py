@@ -11,8 +11,8 @@ from hypothesis import strategies as st
 
 from quorate.agent.steward.data.store import decode, encode
 from quorate.contract.inventory import LocalMount, MountKind, read_inventory
-from quorate.swarm.inventories import NodeInventory
-from quorate.swarm.volume_marks import MARKS, MountClass, invalid_marks, marked_class
+from quorate.swarm.state.inventories import NodeInventory
+from quorate.swarm.state.volume_marks import MARKS, MountClass, invalid_marks, marked_class
 
 KEYS = st.sampled_from(["kind", "name", "services", "data", "replicated", "disposable", "from_specs"])
 JSON = st.recursive(

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 
 from quorate.errors import Unknown
-from quorate.swarm.aws_failures import Absent
+from quorate.swarm.cloud.errors import Absent
 
 INITIAL_SECONDS = 180
 CHECK_SECONDS = 10

@@ -11,16 +11,16 @@ from dataclasses import replace
 from types import SimpleNamespace
 from typing import Any
 
-from quorate.agent.steward.actions import Decision, Memory
 from quorate.agent.steward.apply import Applier
 from quorate.agent.steward.decide import decide
 from quorate.agent.steward.ingress.read_targets import read_ingress
+from quorate.agent.steward.state.actions import Decision, Memory
 from quorate.contract.forecasts import DrainForecast
 from quorate.contract.listeners import PlannedListener
 from quorate.contract.requests import Request, StewardAnswer
 from quorate.errors import Failed
-from quorate.swarm.services import ServiceTask, SwarmService
-from quorate.swarm.snapshot import Node, Requests, Snapshot
+from quorate.swarm.state.services import ServiceTask, SwarmService
+from quorate.swarm.state.snapshot import Node, Requests, Snapshot
 
 from ..scenes import changed, right_labels, snapshot_of, whole
 from ..scheduler import Scheduler

@@ -8,14 +8,14 @@ from unittest.mock import patch
 
 import pytest
 
-from quorate.agent.steward import move_tasks
-from quorate.agent.steward.actions import Memory
+from quorate.agent.steward.drain import move_tasks
 from quorate.agent.steward.ingress.read_targets import read_ingress
 from quorate.agent.steward.ingress.targets_view import TargetsView
-from quorate.agent.steward.report import compose
+from quorate.agent.steward.reporting.report import compose
+from quorate.agent.steward.state.actions import Memory
 from quorate.contract.reports import FragileServices, read_report
-from quorate.swarm.ingress_state import IngressState
-from quorate.swarm.snapshot import Requests
+from quorate.swarm.state.ingress import IngressState
+from quorate.swarm.state.snapshot import Requests
 
 from ..scenes import plan_of, whole
 from .balancer_model import Target

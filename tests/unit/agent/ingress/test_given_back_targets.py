@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from quorate.swarm.ingress_state import IngressState
-from quorate.swarm.snapshot import Snapshot
+from quorate.swarm.state.ingress import IngressState
+from quorate.swarm.state.snapshot import Snapshot
 
 from ..autoscale.played_pools import Fleet, PlayedPools
 from .balancer_model import Balancer

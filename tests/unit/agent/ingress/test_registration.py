@@ -1,7 +1,7 @@
 """Targets are read after the groups, so a missing target is registered only after two polls."""
 
-from quorate.agent.steward.actions import RegisterTarget
 from quorate.agent.steward.decide import decide
+from quorate.agent.steward.state.actions import RegisterTarget
 
 from .served_cluster import ServedCluster
 

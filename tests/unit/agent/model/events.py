@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from quorate.contract.inventory import LocalMount, MountKind
 from quorate.contract.items import CHECK_ITEM, DOCUMENT, REQUEST_ID, REQUEST_ITEM
 from quorate.contract.requests import Request
-from quorate.swarm.coordination import TableItems
+from quorate.swarm.cloud.dynamodb import TableItems
 
 from .cloud import CLUSTER, ZONES
 from .raft import Node

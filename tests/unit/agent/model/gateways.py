@@ -15,24 +15,19 @@ from quorate.agent.join import __main__ as join_main
 from quorate.agent.join import boot, init_claim, joining, launch_hook
 from quorate.agent.join.cluster_id_check import NodeCertificate
 from quorate.agent.join.context import JoinContext
-from quorate.agent.steward import (
-    check_voters,
-    failures,
-    follower,
-    handover_witness,
-    leader,
-    observe,
-    promote_and_demote,
-)
+from quorate.agent.steward import failures, follower, leader, observe
+from quorate.agent.steward.membership import check_voters
+from quorate.agent.steward.membership import handover_probe as handover_witness
+from quorate.agent.steward.membership import managers as promote_and_demote
 from quorate.agent.steward.observe import Observer
 from quorate.contract.inventory import write_inventory
 from quorate.errors import Unknown
-from quorate.swarm.aws import NO_ACTION, Aws
-from quorate.swarm.aws_failures import DENIALS, Absent, ConditionFailed, Denied
-from quorate.swarm.backoff import Backoff, Deadline
-from quorate.swarm.engine import Engine, EngineRefused
-from quorate.swarm.http_pages import FetchedPage
-from quorate.swarm.snapshot import Snapshot
+from quorate.swarm.cloud.aws import NO_ACTION, Aws
+from quorate.swarm.cloud.errors import DENIALS, Absent, ConditionFailed, Denied
+from quorate.swarm.docker.client import Engine, EngineRefused
+from quorate.swarm.metrics.scrape import FetchedPage
+from quorate.swarm.retry import Backoff, Deadline
+from quorate.swarm.state.snapshot import Snapshot
 
 from .cloud import Refusal
 from .host import EngineSaid, NoAnswer

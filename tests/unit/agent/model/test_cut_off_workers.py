@@ -4,7 +4,7 @@ from contextlib import closing
 
 import pytest
 
-from quorate.agent.steward.replacement_brake import ReplacementBrake
+from quorate.agent.steward.membership.replacement_brake import ReplacementBrake
 
 from .processes import Violation
 from .world import World

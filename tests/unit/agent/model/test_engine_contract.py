@@ -4,7 +4,7 @@ from contextlib import closing
 
 import pytest
 
-from quorate.swarm.engine import EngineRefused
+from quorate.swarm.docker.client import EngineRefused
 
 from ....engine_contract import EngineContract
 from .gateways import ModelEngine

@@ -4,8 +4,9 @@ from contextlib import closing
 
 import pytest
 
-from quorate.agent.steward import apply, decide, leader, read_workload, report
+from quorate.agent.steward import apply, decide, leader, read_workload
 from quorate.agent.steward.observe import Observer
+from quorate.agent.steward.reporting import report
 from quorate.contract.items import DOCUMENT, FORECAST_ITEM, REPORT_ITEM
 from quorate.contract.reports import read_report
 from quorate.errors import Unknown

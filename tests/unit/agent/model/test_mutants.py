@@ -16,23 +16,19 @@ from quorate.agent.join import boot
 from quorate.agent.join.boot import Boot
 from quorate.agent.join.founding import Founding
 from quorate.agent.join.init_claim import OwnerState
-from quorate.agent.steward import (
-    apply,
-    decide,
-    handover,
-    move_tasks,
-    observe,
-    promote_and_demote,
-    quorum,
-    remove_gone,
-)
-from quorate.agent.steward.view import Assignment, ClusterView
+from quorate.agent.steward import apply, decide, observe
+from quorate.agent.steward.drain import move_tasks
+from quorate.agent.steward.membership import handover
+from quorate.agent.steward.membership import managers as promote_and_demote
+from quorate.agent.steward.membership import remove_dead_nodes as remove_gone
+from quorate.agent.steward.state import quorum
+from quorate.agent.steward.state.view import Assignment, ClusterView
 from quorate.errors import Unknown
 from quorate.layout import Verdict
-from quorate.swarm import aws
-from quorate.swarm.aws import Aws, read_instance
-from quorate.swarm.coordination import CoordinationTable
-from quorate.swarm.snapshot import Node
+from quorate.swarm.cloud import aws
+from quorate.swarm.cloud.aws import Aws, read_instance
+from quorate.swarm.cloud.dynamodb import CoordinationTable
+from quorate.swarm.state.snapshot import Node
 
 from .machine import Life
 from .processes import Violation

@@ -22,8 +22,8 @@ from quorate.agent.steward.autoscale.service_load import task_loads
 from quorate.contract.samples import TaskSample
 from quorate.scaling.replica_count import ScaleHistory, decide_replicas
 from quorate.scaling.scale_labels import read_rule
-from quorate.swarm.services import ServiceTask, SwarmService
-from quorate.swarm.snapshot import Node
+from quorate.swarm.state.services import ServiceTask, SwarmService
+from quorate.swarm.state.snapshot import Node
 
 from .played_node import MIB, PlayedNode, handler, serving
 

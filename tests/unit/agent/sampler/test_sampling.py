@@ -20,7 +20,7 @@ import quorate
 from quorate.agent.sampler.cgroups import CgroupCounters
 from quorate.agent.sampler.take_samples import MetricReading, TaskReading, sample_between
 from quorate.contract.samples import OwnMetric, SampleQuestion, TaskSample
-from quorate.swarm.http_pages import FetchedPage
+from quorate.swarm.metrics.scrape import FetchedPage
 
 from .played_node import MIB, PlayedNode, handler, serving
 

@@ -7,7 +7,7 @@ import io
 import pytest
 
 from quorate.contract.plan import Plan
-from quorate.swarm.snapshot import Node
+from quorate.swarm.state.snapshot import Node
 from quorate_lab.cli import tree
 from quorate_lab.desired import DesiredCluster
 from quorate_lab.status import Status

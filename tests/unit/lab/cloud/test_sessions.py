@@ -11,8 +11,8 @@ from typing import Any
 import pytest
 from botocore.exceptions import ClientError
 
-from quorate.components.access_policies import node_sessions, operator_sessions
-from quorate.components.arns import Arns
+from quorate.components.iam.access_policies import node_sessions, operator_sessions
+from quorate.components.iam.arns import Arns
 from quorate.components.naming import Naming
 from quorate.settings import Region, Settings
 from quorate_lab.cloud import Cloud, Timing

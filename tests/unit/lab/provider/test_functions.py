@@ -10,7 +10,7 @@ from typing import Any, get_args
 import pytest
 from pulumi import _types
 
-from quorate.components.read_vpc import ROUTE_TARGETS
+from quorate.components.lookup.vpc import ROUTE_TARGETS
 from quorate_lab.aws_services import AWS_SERVICES
 from quorate_lab.cloud import Cloud
 from quorate_lab.provider import account_functions, functions, vpc_functions

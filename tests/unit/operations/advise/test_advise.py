@@ -20,8 +20,8 @@ from quorate.errors import Unknown, UsageError
 from quorate.operations.advise.read_histories import NodeHistories, read_histories
 from quorate.operations.advise.service_advice import advise_service
 from quorate.placement import NodeInfo
-from quorate.swarm.services import SwarmService
-from quorate.swarm.snapshot import Node
+from quorate.swarm.state.services import SwarmService
+from quorate.swarm.state.snapshot import Node
 
 from ...agent.sampler.played_node import MIB, handler, serving
 

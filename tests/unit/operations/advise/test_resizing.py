@@ -10,19 +10,19 @@ from typing import Any
 
 import pytest
 
-from quorate.agent.steward.actions import Draft, Memory, RestoreService
 from quorate.agent.steward.decide import decide
-from quorate.agent.steward.move_tasks import Moves
-from quorate.agent.steward.view import ClusterView
+from quorate.agent.steward.drain.move_tasks import Moves
+from quorate.agent.steward.state.actions import Draft, Memory, RestoreService
+from quorate.agent.steward.state.view import ClusterView
 from quorate.errors import Failed
 from quorate.operations.advise import resize_service
 from quorate.operations.advise.resize_service import ServiceResize
 from quorate.operations.advise.service_advice import ServiceAdvice
 from quorate.placement import NodeInfo, Occupancy, Task
 from quorate.scaling.task_sizes import ResourceSize, SizeAdvice
-from quorate.swarm.occupancy import read_service
-from quorate.swarm.services import ServiceTask, SwarmService, Workload
-from quorate.swarm.start_first import restored_spec
+from quorate.swarm.state.occupancy import read_service
+from quorate.swarm.state.services import ServiceTask, SwarmService, Workload
+from quorate.swarm.state.start_first import restored_spec
 
 from ...agent.scenes import snapshot_of, whole
 

@@ -8,10 +8,13 @@ from quorate.contract.forecasts import read_forecast
 from quorate.contract.inventory import LocalMount, MountKind
 from quorate.contract.reports import Report, ReportedPool
 from quorate.contract.requests import Request, read_answer, read_request
-from quorate.operations.cluster import follow, roll_pool, scale_pool, termination
-from quorate.operations.cluster.pool_group import Launch, PoolInstance
-from quorate.swarm.inventories import NodeInventory, Replicas
-from quorate.swarm.pool_size import PoolSize
+from quorate.operations.cluster import follow
+from quorate.operations.cluster.pools import roll as roll_pool
+from quorate.operations.cluster.pools import scale as scale_pool
+from quorate.operations.cluster.pools import termination
+from quorate.operations.cluster.pools.group import Launch, PoolInstance
+from quorate.swarm.state.inventories import NodeInventory, Replicas
+from quorate.swarm.state.pool_size import PoolSize
 
 from ...agent.scenes import changed
 from ...agent.test_drains import Cluster

@@ -18,8 +18,8 @@ from moto import mock_aws
 
 from quorate.cli.cluster import main as cluster_command
 from quorate.errors import Failed, QuorateError, Refused, Unknown, UsageError
-from quorate.operations.cluster import leader_engine
-from quorate.operations.cluster.find_nodes import RunningNode, named_node
+from quorate.operations.cluster.access import leader_engine
+from quorate.operations.cluster.access.find_nodes import RunningNode, named_node
 
 CLUSTER = "quorate-test"
 NODES = [RunningNode(f"i-{n}", f"ip-10-0-0-{n}", f"10.0.0.{n}", f"manager-use1-az{n}-1") for n in (1, 2, 3)]

@@ -11,7 +11,7 @@ import pytest
 
 from quorate.errors import Failed, UsageError
 from quorate.operations.cluster import playbook_task
-from quorate.operations.cluster.scale_pool import Scaling
+from quorate.operations.cluster.pools.scale import Scaling
 
 from .test_scripts_cluster import CLUSTER, REGION, _aws, cluster  # noqa: F401 - a fixture
 

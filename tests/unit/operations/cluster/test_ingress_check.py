@@ -10,14 +10,14 @@ from typing import Any
 import pytest
 
 from quorate.cli.cluster import main as cluster_command
-from quorate.components.ingress_policies import INGRESS_DESCRIBES
+from quorate.components.iam.ingress_policies import INGRESS_DESCRIBES
 from quorate.contract.forecasts import DrainForecast, read_forecast
 from quorate.contract.plan import read_plan
 from quorate.contract.published_ports import SwarmIngress
 from quorate.errors import Unknown, UsageError
 from quorate.operations.cluster import follow
-from quorate.swarm.ingress_state import published_ports
-from quorate.swarm.services import SwarmService
+from quorate.swarm.state.ingress import published_ports
+from quorate.swarm.state.services import SwarmService
 
 from ...lab.pulumi_engine.account import Account, new_account
 from ...lab.pulumi_engine.living_cluster import LivingCluster

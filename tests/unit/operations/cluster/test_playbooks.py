@@ -10,7 +10,7 @@ import pytest
 
 from quorate.errors import UsageError
 from quorate.operations.cluster import run_playbook
-from quorate.operations.cluster.node_ssh import proxy_command
+from quorate.operations.cluster.access.ssh import proxy_command
 from quorate.resources import resource_path
 
 TEMPLATE = "{{ 6*7 }}{{ lookup('pipe', 'echo > $HOME/evaluated') }}"

@@ -5,15 +5,15 @@ from unittest.mock import Mock
 
 import pytest
 
-from quorate.agent.steward import serve_request
+from quorate.agent.steward.requests import serve as serve_request
 from quorate.contract.forecasts import DrainForecast, shortened
 from quorate.contract.inventory import LocalMount, MountKind
 from quorate.contract.requests import KINDS, Request
 from quorate.errors import Failed, Unknown
-from quorate.operations.cluster import older_leader
 from quorate.operations.cluster.follow import forecast
-from quorate.operations.cluster.roll_pool import outdated
-from quorate.swarm.inventories import NodeInventory
+from quorate.operations.cluster.pools import older_leader
+from quorate.operations.cluster.pools.roll import outdated
+from quorate.swarm.state.inventories import NodeInventory
 
 from ...agent.test_drain_outcomes import VOLUME, add_service, run_to_end
 from .simulated_pool import NEW, ORIGINAL, World

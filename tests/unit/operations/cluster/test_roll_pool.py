@@ -14,10 +14,11 @@ from quorate.contract.forecasts import DrainForecast
 from quorate.contract.reports import Report, ReportedPool
 from quorate.contract.requests import Request
 from quorate.errors import Failed
-from quorate.operations.cluster import roll_pool, scale_pool
-from quorate.operations.cluster.pool_group import Launch, PoolInstance
-from quorate.operations.cluster.roll_pool import Pace
-from quorate.swarm.pool_size import PoolSize
+from quorate.operations.cluster.pools import roll as roll_pool
+from quorate.operations.cluster.pools import scale as scale_pool
+from quorate.operations.cluster.pools.group import Launch, PoolInstance
+from quorate.operations.cluster.pools.roll import Pace
+from quorate.swarm.state.pool_size import PoolSize
 
 OLD, NEW = Launch("ami-old", "1"), Launch("ami-new", "2")
 BEGIN = datetime(2026, 1, 1, tzinfo=UTC)

@@ -10,8 +10,8 @@ import boto3
 import pytest
 
 from quorate.contract.requests import Request
-from quorate.operations.cluster import roll_pool
-from quorate.operations.cluster.pool_group import PoolGroup
+from quorate.operations.cluster.pools import roll as roll_pool
+from quorate.operations.cluster.pools.group import PoolGroup
 from quorate.operations.cluster.request_table import RequestTable
 from quorate_lab.cloud import Cloud
 

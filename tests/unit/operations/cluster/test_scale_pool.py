@@ -10,9 +10,9 @@ import pytest
 from quorate.contract.node_reports import NodeReport
 from quorate.contract.requests import Request
 from quorate.errors import Unknown
-from quorate.operations.cluster import scale_pool
-from quorate.operations.cluster.scale_pool import NotReady, scale_out
-from quorate.swarm.pool_size import PoolSize
+from quorate.operations.cluster.pools import scale as scale_pool
+from quorate.operations.cluster.pools.scale import NotReady, scale_out
+from quorate.swarm.state.pool_size import PoolSize
 
 REPORTS: dict[str, NodeReport | Unknown | None] = {
     "i-1": NodeReport(1.0, "the engine did not answer", free_disk=2, free_inodes=60),

@@ -22,9 +22,9 @@ from quorate.contract.reports import Report
 from quorate.contract.scaling_reports import ScaledPool, ScaledService, ScalingReport
 from quorate.errors import Unknown, UsageError
 from quorate.operations.cluster.record_scaling import ScalingRecorder
-from quorate.swarm.aws import Aws
-from quorate.swarm.coordination import CoordinationTable
-from quorate.swarm.snapshot import Node
+from quorate.swarm.cloud.aws import Aws
+from quorate.swarm.cloud.dynamodb import CoordinationTable
+from quorate.swarm.state.snapshot import Node
 
 CLUSTER, REGION = "quorate-test", "us-east-1"
 WEB = ScaledService(

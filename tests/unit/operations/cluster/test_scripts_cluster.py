@@ -23,8 +23,8 @@ from quorate.errors import Failed, QuorateError, Unknown, UsageError
 from quorate.operations.cluster import follow, run_playbook
 from quorate.operations.cluster.playbook_task import run_task
 from quorate.operations.cluster.request_table import RequestTable
-from quorate.swarm.aws import Aws
-from quorate.swarm.coordination import CoordinationTable
+from quorate.swarm.cloud.aws import Aws
+from quorate.swarm.cloud.dynamodb import CoordinationTable
 
 CLUSTER, REGION = "quorate-test", "us-east-1"
 

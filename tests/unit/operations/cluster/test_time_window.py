@@ -7,7 +7,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from quorate.errors import UsageError
-from quorate.operations.cluster.time_window import read_time_window
+from quorate.operations.cluster.pools.time_window import read_time_window
 
 WEEK = ("Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun")
 MONDAY = datetime(2026, 12, 21, tzinfo=UTC)

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from quorate.operations.deploy.convergence import Convergence, ServiceProgress, found_whole
-from quorate.swarm.stack_state import StackState, read_stack
+from quorate.swarm.state.stacks import StackState, read_stack
 
 NODES = [{"ID": "n1", "Description": {"Hostname": "ip-1"}}]
 

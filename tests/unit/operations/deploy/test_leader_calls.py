@@ -11,8 +11,8 @@ import pytest
 from quorate.errors import Unknown
 from quorate.operations.deploy import leader_calls
 from quorate.operations.deploy.leader_calls import LeaderCalls
-from quorate.swarm.backoff import Backoff
-from quorate.swarm.engine import EngineRefused
+from quorate.swarm.docker.client import EngineRefused
+from quorate.swarm.retry import Backoff
 
 SILENCE = Unknown("the engine did not answer")
 

@@ -11,11 +11,11 @@ from quorate.errors import Failed, QuorateError
 from quorate.operations.deploy.deploy_lock import DeployLock
 from quorate.operations.deploy.deploy_stack import StackDeploy
 from quorate.operations.deploy.revisions import former_revision, read_revisions, record_revision
-from quorate.swarm.backoff import Deadline
-from quorate.swarm.engine import EngineRefused
-from quorate.swarm.services import SwarmService
-from quorate.swarm.stack_engine import SwarmConfig
-from quorate.swarm.stack_state import StackState
+from quorate.swarm.docker.client import EngineRefused
+from quorate.swarm.docker.stack_client import SwarmConfig
+from quorate.swarm.retry import Deadline
+from quorate.swarm.state.services import SwarmService
+from quorate.swarm.state.stacks import StackState
 
 
 class Configs:

@@ -9,9 +9,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from quorate.agent.steward.autoscale.pool_scaler import PoolScaler
-from quorate.agent.steward.autoscale.scale_services import ServiceScaler
 from quorate.agent.steward.autoscale.scaling_report import ScalingReporter
-from quorate.swarm.snapshot import Snapshot
+from quorate.agent.steward.autoscale.service_scaler import ServiceScaler
+from quorate.swarm.state.snapshot import Snapshot
 
 
 @dataclass

@@ -18,10 +18,10 @@ from quorate.contract.labels import LABEL_SCALE
 from quorate.contract.port_numbers import SAMPLES_PORT
 from quorate.contract.samples import SAMPLE_SECONDS, OwnMetric, SampleQuestion, TaskSample
 from quorate.scaling.scale_labels import read_metric
-from quorate.swarm.http_pages import PageAddress, fetch_pages
-from quorate.swarm.prometheus_text import read_series
-from quorate.swarm.services import ServiceTask, SwarmService
-from quorate.swarm.snapshot import Node
+from quorate.swarm.metrics.prometheus import read_series
+from quorate.swarm.metrics.scrape import PageAddress, fetch_pages
+from quorate.swarm.state.services import ServiceTask, SwarmService
+from quorate.swarm.state.snapshot import Node
 
 ANSWER_SECONDS = 4.0  # for a node's whole answer; it waits for its engine and its tasks itself
 MOST_BYTES = 1_000_000  # of one answer: some 1,500 tasks

@@ -6,15 +6,15 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 
 from quorate.agent.steward.autoscale.pool_view import PoolView
-from quorate.agent.steward.pool_memory import PoolMemory
-from quorate.agent.steward.view import ClusterView
+from quorate.agent.steward.state.pool_memory import PoolMemory
+from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.labels import LABEL_POOL
 from quorate.contract.scaling_reports import ScaledPool
 from quorate.placement import Service, Shortage
 from quorate.placement.filters import NodeLoad, refusal, suits
 from quorate.placement.offers import takes
 from quorate.placement.purchase import NodePurchase
-from quorate.swarm.demand import Demand
+from quorate.swarm.state.demand import Demand
 
 MOST_NAMED = 3  # services in one line
 GIB = 2**30

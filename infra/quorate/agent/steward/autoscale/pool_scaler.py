@@ -10,17 +10,17 @@ import time
 from collections.abc import Callable, Collection
 from dataclasses import dataclass, field, replace
 
-from quorate.agent.steward.actions import Action, Decision, PoolAction
 from quorate.agent.steward.apply import describe
 from quorate.agent.steward.autoscale.scaling_report import DecisionLog
+from quorate.agent.steward.state.actions import Action, Decision, PoolAction
 from quorate.contract.plan import Plan
 from quorate.contract.scaling_reports import ScaledPool
 from quorate.errors import Failed, Unknown
-from quorate.swarm.aws import Aws
-from quorate.swarm.coordination import CoordinationTable
-from quorate.swarm.demand import Demand
-from quorate.swarm.engine import Engine
-from quorate.swarm.snapshot import Snapshot
+from quorate.swarm.cloud.aws import Aws
+from quorate.swarm.cloud.dynamodb import CoordinationTable
+from quorate.swarm.docker.client import Engine
+from quorate.swarm.state.demand import Demand
+from quorate.swarm.state.snapshot import Snapshot
 
 READ_SECONDS = 1.0  # at least, between two reads of every task
 READ_SHARE = 1 / 3  # of the leader's time that these may take while a large swarm changes

@@ -6,17 +6,17 @@ from collections import Counter
 from collections.abc import Mapping, Set
 from dataclasses import dataclass, replace
 
-from quorate.agent.steward.pool_memory import PoolMemory
-from quorate.agent.steward.view import Assignment, ClusterView
+from quorate.agent.steward.state.pool_memory import PoolMemory
+from quorate.agent.steward.state.view import Assignment, ClusterView
 from quorate.contract.hook_times import LAUNCH_SECONDS
 from quorate.contract.labels import LABEL_INSTANCE, LABEL_POOL, LABEL_ROLE, LABEL_ZONE
 from quorate.contract.plan import PlannedPool
 from quorate.contract.pool_scaling import AutoscaledPool, PoolHold
 from quorate.placement import NodeInfo
 from quorate.placement.offers import Offer
-from quorate.swarm.demand import Demand
-from quorate.swarm.pool_size import PoolSize
-from quorate.swarm.snapshot import Group
+from quorate.swarm.state.demand import Demand
+from quorate.swarm.state.pool_size import PoolSize
+from quorate.swarm.state.snapshot import Group
 
 SHOWN_SECONDS = 10.0  # in which a group shows a change of ours; after that the call is taken to have failed
 RETRY_SECONDS = 20.0  # that Auto Scaling gets after a failed launch, for another zone or type

@@ -14,17 +14,17 @@ from collections import Counter
 from collections.abc import Iterable
 from dataclasses import replace
 
-from quorate.agent.steward.actions import Draft, EndInstance, Label, SetDesired
 from quorate.agent.steward.autoscale.pool_view import SHOWN_SECONDS, is_ending
 from quorate.agent.steward.autoscale.removal import FORCE_SECONDS, Removal, may_lower_capacity
-from quorate.agent.steward.move_tasks import Moves
-from quorate.agent.steward.pool_memory import PoolMemory, Rebalancing
-from quorate.agent.steward.view import ClusterView
+from quorate.agent.steward.drain.move_tasks import Moves
+from quorate.agent.steward.state.actions import Draft, EndInstance, Label, SetDesired
+from quorate.agent.steward.state.pool_memory import PoolMemory, Rebalancing
+from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.hook_times import LAUNCH_SECONDS
 from quorate.contract.labels import LABEL_UNNEEDED
 from quorate.contract.plan import PlannedPool
 from quorate.placement.simulation import Simulation
-from quorate.swarm.snapshot import Node
+from quorate.swarm.state.snapshot import Node
 
 SIZE_LABEL = re.compile(r"pool-size=([0-9]{1,6})")
 POLL_SECONDS = 3.0

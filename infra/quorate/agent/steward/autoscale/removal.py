@@ -6,17 +6,17 @@ from collections import defaultdict
 from collections.abc import Iterable
 from functools import cached_property
 
-from quorate.agent.steward.actions import Draft
 from quorate.agent.steward.data.gate import Gate, Verdict
+from quorate.agent.steward.drain.move_tasks import Moves
 from quorate.agent.steward.failures import describe_error
 from quorate.agent.steward.ingress.targets_view import TargetsView, leaving_seconds
-from quorate.agent.steward.move_tasks import Moves
-from quorate.agent.steward.pool_memory import PoolMemory
-from quorate.agent.steward.view import ClusterView
+from quorate.agent.steward.state.actions import Draft
+from quorate.agent.steward.state.pool_memory import PoolMemory
+from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.labels import LABEL_POOL
-from quorate.swarm.ingress_state import HEALTHY
-from quorate.swarm.services import HALTED, UPDATING, Leaving, SwarmService, fate_on_drain
-from quorate.swarm.snapshot import Node
+from quorate.swarm.state.ingress import HEALTHY
+from quorate.swarm.state.services import HALTED, UPDATING, Leaving, SwarmService, fate_on_drain
+from quorate.swarm.state.snapshot import Node
 
 KEEP_COPIES = 2  # of a replicated volume: no automatic removal leaves the data on one disk
 FORCE_SECONDS = 60.0  # after its timeout, `Moves` would force a drain; it is cancelled before then

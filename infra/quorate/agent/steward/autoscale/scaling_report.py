@@ -22,7 +22,7 @@ from quorate.contract.scaling_reports import (
     within_size,
 )
 from quorate.errors import Failed, Unknown
-from quorate.swarm.snapshot import Snapshot
+from quorate.swarm.state.snapshot import Snapshot
 
 DECISION_SECONDS = 1.0  # between two reports while one decision follows the other
 

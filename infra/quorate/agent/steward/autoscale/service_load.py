@@ -11,7 +11,7 @@ from quorate.contract.samples import SAMPLE_SECONDS, TaskSample
 from quorate.contract.scaling_reports import ScaledService
 from quorate.scaling.replica_count import TaskLoad
 from quorate.scaling.scale_labels import ScaleRule, WrongLabel, read_rule, scale_labels
-from quorate.swarm.services import Raw, ServiceTask, SwarmService
+from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
 
 RESOURCES = {"cpu": ("NanoCPUs", 1e9), "memory": ("MemoryBytes", 1)}
 """By signal: the engine's key for the resource, and how many of its units make a core or a byte."""

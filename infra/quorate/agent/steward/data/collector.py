@@ -13,9 +13,9 @@ from quorate.agent.steward.data.poll import Fetch, Target, fetch_inventories, po
 from quorate.agent.steward.data.store import InventoryStore
 from quorate.agent.steward.failures import describe_error
 from quorate.errors import Failed, Unknown
-from quorate.swarm.engine import Engine
-from quorate.swarm.inventories import Inventories, NodeInventory
-from quorate.swarm.snapshot import Snapshot
+from quorate.swarm.docker.client import Engine
+from quorate.swarm.state.inventories import Inventories, NodeInventory
+from quorate.swarm.state.snapshot import Snapshot
 
 POLL_SECONDS = 30.0  # between routine polls of all nodes, and between retries of the store
 FRESH_SECONDS = 10.0  # for which an inventory can justify a termination

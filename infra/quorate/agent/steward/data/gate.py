@@ -11,14 +11,14 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from functools import cached_property
 
-from quorate.agent.steward.actions import Draft
-from quorate.agent.steward.view import ClusterView
+from quorate.agent.steward.state.actions import Draft
+from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.inventory import LocalMount
 from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_REPLICATED
 from quorate.errors import Refused
-from quorate.swarm.inventories import NodeInventory
-from quorate.swarm.snapshot import Node
-from quorate.swarm.volume_marks import matches
+from quorate.swarm.state.inventories import NodeInventory
+from quorate.swarm.state.snapshot import Node
+from quorate.swarm.state.volume_marks import matches
 
 PENDING_SECONDS = 0.3  # until the next pass while an inventory is being fetched
 

@@ -11,12 +11,12 @@ from quorate.agent.steward.failures import describe_error
 from quorate.contract.inventory import INVENTORY_PATH, LocalMount, MountKind, read_inventory
 from quorate.contract.labels import LABEL_REPLICATED
 from quorate.contract.port_numbers import SAMPLES_PORT
-from quorate.swarm.engine import Engine
-from quorate.swarm.http_pages import FetchedPage, PageAddress, fetch_pages
-from quorate.swarm.inventories import Inventories, NodeInventory
-from quorate.swarm.snapshot import Node
-from quorate.swarm.volume_marks import invalid_marks
-from quorate.swarm.volumes import local_mounts
+from quorate.swarm.docker.client import Engine
+from quorate.swarm.metrics.scrape import FetchedPage, PageAddress, fetch_pages
+from quorate.swarm.state.inventories import Inventories, NodeInventory
+from quorate.swarm.state.snapshot import Node
+from quorate.swarm.state.volume_marks import invalid_marks
+from quorate.swarm.state.volumes import local_mounts
 
 RESPONSE_SECONDS = 5.0
 MAX_BYTES = 500_000  # of one response: about 5,000 volumes

@@ -6,10 +6,10 @@ from dataclasses import replace
 
 from quorate.agent.steward.data.specs import may_run_on
 from quorate.contract.labels import LABEL_POOL
-from quorate.swarm.services import SwarmService
-from quorate.swarm.snapshot import Snapshot
-from quorate.swarm.volume_marks import MountClass, marked_class, matches
-from quorate.swarm.volumes import local_mounts
+from quorate.swarm.state.services import SwarmService
+from quorate.swarm.state.snapshot import Snapshot
+from quorate.swarm.state.volume_marks import MountClass, marked_class, matches
+from quorate.swarm.state.volumes import local_mounts
 
 
 def with_pool_marks(snapshot: Snapshot) -> Snapshot:

@@ -9,11 +9,11 @@ from dataclasses import replace
 from quorate.contract.inventory import LocalMount, MountKind, merge_mounts
 from quorate.placement import NodeInfo
 from quorate.placement.filters import satisfies
-from quorate.swarm.inventories import NodeInventory, Replicas
-from quorate.swarm.services import UPDATING, ServiceTask, SwarmService, constraints_of
-from quorate.swarm.snapshot import Node
-from quorate.swarm.volume_marks import MountClass, marked_class
-from quorate.swarm.volumes import local_mounts
+from quorate.swarm.state.inventories import NodeInventory, Replicas
+from quorate.swarm.state.services import UPDATING, ServiceTask, SwarmService, constraints_of
+from quorate.swarm.state.snapshot import Node
+from quorate.swarm.state.volume_marks import MountClass, marked_class
+from quorate.swarm.state.volumes import local_mounts
 
 UNKNOWN_ATTRIBUTES = ("engine.", "node.platform.")
 """A snapshot lacks these, so constraints on them are assumed to be met."""

@@ -12,8 +12,8 @@ from typing import Any
 from quorate.contract.inventory import SCHEMA, read_mount
 from quorate.contract.items import DOCUMENT, INVENTORY_ITEM, ITEM_KEY
 from quorate.errors import Unknown
-from quorate.swarm.aws import Aws
-from quorate.swarm.inventories import NodeInventory
+from quorate.swarm.cloud.aws import Aws
+from quorate.swarm.state.inventories import NodeInventory
 
 MAX_BYTES = 300_000  # DynamoDB limits an item to 400 KB
 MAX_JSON_BYTES = 20_000_000

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Sequence
 
-from quorate.agent.steward.actions import Draft
 from quorate.agent.steward.data.gate import Gate
-from quorate.agent.steward.view import ClusterView
+from quorate.agent.steward.state.actions import Draft
+from quorate.agent.steward.state.view import ClusterView
 
 MAX_NODES = 5  # named in one warning
 MAX_MOUNTS = 20  # with a warning of their own

@@ -8,14 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from quorate.agent.steward.actions import (
-    DeregisterTarget,
-    Draft,
-    EnterIngress,
-    LeaveIngress,
-    NodeAction,
-    RegisterTarget,
-)
 from quorate.agent.steward.ingress.targets_view import (
     ARRIVING,
     TARGET_LOOK_SECONDS,
@@ -24,9 +16,17 @@ from quorate.agent.steward.ingress.targets_view import (
     is_to_serve,
     left_at,
 )
-from quorate.agent.steward.view import Assignment
-from quorate.swarm.ingress_state import DEREGISTERED
-from quorate.swarm.snapshot import Node
+from quorate.agent.steward.state.actions import (
+    DeregisterTarget,
+    Draft,
+    EnterIngress,
+    LeaveIngress,
+    NodeAction,
+    RegisterTarget,
+)
+from quorate.agent.steward.state.view import Assignment
+from quorate.swarm.state.ingress import DEREGISTERED
+from quorate.swarm.state.snapshot import Node
 
 UNHEALTHY_LOOK_SECONDS = 5.0  # between two looks while a target that should be healthy is not
 

@@ -8,11 +8,11 @@ from quorate.contract.labels import LABEL_INGRESS
 from quorate.contract.plan import Plan
 from quorate.contract.requests import PORTS
 from quorate.errors import Unknown
-from quorate.swarm.aws import Aws
-from quorate.swarm.aws_failures import Absent
-from quorate.swarm.engine import Engine
-from quorate.swarm.ingress_state import IngressState, published_ports, serves_on_its_node
-from quorate.swarm.snapshot import Node, Requests
+from quorate.swarm.cloud.aws import Aws
+from quorate.swarm.cloud.errors import Absent
+from quorate.swarm.docker.client import Engine
+from quorate.swarm.state.ingress import IngressState, published_ports, serves_on_its_node
+from quorate.swarm.state.snapshot import Node, Requests
 
 
 def read_ingress(

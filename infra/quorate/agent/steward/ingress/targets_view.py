@@ -11,13 +11,13 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
 from functools import cached_property
 
-from quorate.agent.steward.view import Assignment, ClusterView
+from quorate.agent.steward.state.view import Assignment, ClusterView
 from quorate.contract.labels import INGRESS_IN, LABEL_INGRESS, LABEL_INGRESS_LEFT
 from quorate.contract.listeners import PlannedListener
 from quorate.contract.numbers import finite
 from quorate.contract.plan import Plan
-from quorate.swarm.ingress_state import DEREGISTERED, HEALTHY, INITIAL
-from quorate.swarm.snapshot import Node
+from quorate.swarm.state.ingress import DEREGISTERED, HEALTHY, INITIAL
+from quorate.swarm.state.snapshot import Node
 
 HEALTH_SECONDS = 45.0  # for the health service to stop and its checks to fail; then deregistration alone
 TARGET_LOOK_SECONDS = 2.0  # between two looks at a target that comes or goes: AWS reports no event about it

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from quorate.contract.reports import Report
     from quorate.contract.requests import Request
     from quorate.contract.scaling_reports import ScalingReport
-    from quorate.operations.cluster.group_states import GroupState
+    from quorate.operations.cluster.pools.group_states import GroupState
 
 COMPLAINT_SECONDS = 2 * 3600.0
 SHOWN_DECISIONS = 5

@@ -1,0 +1,37 @@
+"""Writes a node's samples as Prometheus text: the leader and a Prometheus read the same."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+
+from quorate.agent.sampler.take_samples import SampledTask
+from quorate.contract import samples
+from quorate.swarm.metrics.prometheus import series_line
+
+SERIES: dict[str, tuple[str, Callable[[SampledTask], float | None]]] = {
+    samples.SERIES_CPU: ("Cores in use since the sample before.", lambda one: one.sample.cpu),
+    samples.SERIES_CPU_TOTAL: ("CPU time since its start.", lambda one: one.reading.counters.cpu_seconds),
+    samples.SERIES_THROTTLED: ("Share of periods at its CPU limit.", lambda one: one.sample.throttled),
+    samples.SERIES_MEMORY: ("Memory in use, without inactive file cache.", lambda one: one.sample.memory),
+    samples.SERIES_AGE: ("Time since its container started.", lambda one: one.sample.age),
+    samples.SERIES_METRIC: ("The metric that quorate.scale.metric names.", lambda one: one.sample.metric),
+    samples.SERIES_METRIC_ERROR: (
+        "That metric was not read, for the reason in the label.",
+        lambda one: 1 if one.reading.trouble else None,
+    ),
+}
+
+
+def samples_text(tasks: Sequence[SampledTask]) -> str:
+    """Return every series of these tasks that has a value."""
+    lines = []
+    for name, (meaning, value_of) in SERIES.items():
+        kind = "counter" if name.endswith("_total") else "gauge"
+        lines.append(f"# HELP {name} {meaning}\n# TYPE {name} {kind}\n")
+        for one in tasks:
+            if (value := value_of(one)) is not None:
+                labels = {"service": one.container.service_name, "task": one.container.task}
+                if name == samples.SERIES_METRIC_ERROR:
+                    labels["reason"] = one.reading.trouble
+                lines.append(series_line(name, labels, value))
+    return "".join(lines)

@@ -1,0 +1,37 @@
+"""Says when the count of a service may not be written, whatever its load needs. Pure.
+
+Any write resumes an update that is paused, ends the old task of a slot that has two, and replaces the spec
+that a rollback returns to.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from quorate.swarm.state.services import ServiceTask, SwarmService, in_flight
+from quorate.swarm.state.stacks import container_settings
+
+UPDATE_STATES = {
+    "updating": "an update of it is under way",
+    "paused": "its update is paused: roll it back, or deploy it again",
+    "rollback_started": "its update is being rolled back",
+    "rollback_paused": "the rollback of its update is paused: deploy it again",
+    "rollback_completed": "its update was rolled back: deploy it again, or run `docker service update {}`",
+}
+
+
+def reason_to_leave(service: SwarmService, tasks: Sequence[ServiceTask]) -> str:
+    """Return why the service, with these tasks of its own, is left alone now; empty if it is not."""
+    if service.renews_login:
+        return "its tasks are being replaced for a new registry login"
+    if service.touched:
+        return "its tasks are being moved" if service.own_count is None else "it is being levelled"
+    if service.update in UPDATE_STATES:
+        return UPDATE_STATES[service.update].format(service.name)
+    if in_flight(tasks):
+        return "a slot of it has two tasks"
+    present = container_settings(service.template)
+    # Swarm names an update a moment after its spec has changed.
+    if not service.update and any(container_settings(one.template) != present for one in tasks if one.stays):
+        return UPDATE_STATES["updating"]
+    return ""

@@ -1,0 +1,270 @@
+"""Gives back nodes that have been unneeded for long enough, in the order of `quorate cluster scale`.
+
+The group and the termination gate are asked first. Then the node is drained as any other, and once it is
+empty, and still unneeded, exactly its instance ends. Whatever comes between gives the node its tasks back.
+
+A label marks the node meanwhile. By it a new leader tells such a node from one that a person has drained,
+and makes it active again: it has not seen the node unneeded itself.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+
+from quorate.agent.steward.autoscale.explain_pools import counted, explain_shortage
+from quorate.agent.steward.autoscale.pool_view import PoolView, is_ending
+from quorate.agent.steward.autoscale.removal import FORCE_SECONDS, Removal
+from quorate.agent.steward.drain.move_tasks import Moves, drain_until
+from quorate.agent.steward.state.actions import Draft, EndInstance, MarkUnneeded
+from quorate.agent.steward.state.pool_memory import PoolMemory, Retry
+from quorate.agent.steward.state.view import ClusterView
+from quorate.contract.labels import LABEL_POOL, LABEL_UNNEEDED
+from quorate.errors import Failed
+from quorate.placement.purchase import NodePurchase
+from quorate.placement.simulation import Simulation
+from quorate.placement.unneeded import UnneededNodes, find_unneeded, shortage_without
+from quorate.swarm.state.snapshot import Node
+
+SHARE_AT_ONCE = 10  # one of so many workers leaves at a time
+MOST_AT_ONCE = 10
+
+
+class GivingBack:
+    """The steps of one pass. Each takes the memory and returns it; `carry_on` is the last of every pass."""
+
+    def __init__(self, view: ClusterView, moves: Moves, draft: Draft) -> None:
+        self._view, self._moves, self._draft = view, moves, draft
+        self._removal = Removal(view, moves, draft)
+        self._nodes = self._removal.nodes
+        self._refused: dict[str, str] = {}
+        self._barred: dict[str, str] = {}
+
+    def find(self, pools: Sequence[PoolView], purchase: NodePurchase, memory: PoolMemory) -> PoolMemory:
+        """Go on with the search for unneeded nodes, and remember since when each has been one."""
+        for pool in pools:
+            if reason := self.busy(pool.name, memory) or _reason_to_stay(pool, purchase):
+                self._barred[pool.name] = reason
+        most = {pool.name: pool.size.above_minimum for pool in pools if pool.name not in self._barred}
+        movable = [node for pool in pools if pool.name in most for node in self._movable(pool, memory)]
+        search = UnneededNodes(verified=True)
+        if movable:
+            now = self._simulation(purchase, memory)
+            search = find_unneeded(now, [pool.offer for pool in pools], movable, most, memory.search)
+        since = {node: memory.unneeded_since.get(node, self._draft.now) for node in search.nodes}
+        return replace(memory, search=search, unneeded_since=since)
+
+    def begin(self, pools: Sequence[PoolView], memory: PoolMemory) -> PoolMemory:
+        """Let the nodes leave whose time has come, a few at once."""
+        by_name, leaving = {pool.name: pool for pool in pools}, dict(memory.leaving)
+        workers = sum(not node.member for node in self._nodes.values())
+        most = max(1, min(MOST_AT_ONCE, workers // SHARE_AT_ONCE))
+        waiting = {pool for pool, retry in memory.scale_in_retry.items() if retry.at > self._draft.now}
+        for node in (self._nodes[one] for one in memory.search.nodes if one not in leaving):
+            pool = by_name[node.labels[LABEL_POOL]]
+            left = memory.unneeded_since[node.id] + pool.planned.unneeded_seconds - self._draft.now
+            if left > 0 or not memory.search.verified:
+                self._draft.look_within(max(left, 1.0))
+            if left > 0 or node.id in self._removal.updating:
+                # Those after it wait as well: zones stay level only in this order.
+                waiting.add(pool.name)
+            if memory.search.verified and pool.name not in waiting and len(leaving) < most:
+                if self._removal.check(node, memory, leaving).allowed:
+                    leaving[node.id] = self._view.snapshot.utc + self._removal.drain_seconds
+                else:
+                    waiting.add(pool.name)
+        return replace(memory, leaving=leaving)
+
+    def end_drained(
+        self, pools: Sequence[PoolView], purchase: NodePurchase, memory: PoolMemory
+    ) -> PoolMemory:
+        """End the instances of leaving nodes that are empty, and that this look has shown to be unneeded."""
+        drained = list(self._drained(pools, memory)) if memory.search.verified else []
+        ids = {node.id for _, node in drained}
+        # The search has shown that all its nodes may go together. Until the others are drained too, their
+        # tasks stand elsewhere than it assumed, and a zone's loss may need the room of these.
+        if ids and ids != set(memory.search.nodes):
+            offers = [pool.offer for pool in pools]
+            if shortage_without(self._simulation(purchase, memory), offers, ids):
+                since = {node: at for node, at in memory.unneeded_since.items() if node not in ids}
+                return replace(memory, unneeded_since=since)
+        ended_at, desired = dict(memory.ended_at), {pool.name: pool.size.desired for pool in pools}
+        for pool, node in drained:
+            instance, seconds = f"{node.instance}", self._draft.now - memory.unneeded_since[node.id]
+            reason = (
+                f"{desired[pool]} -> {desired[pool] - 1} nodes: "
+                f"{node.hostname_or_id} ({instance}, {self._view.zone_of(node)}) is drained and ends, "
+                f"after {seconds:.0f} s in which it was not needed, also with a zone lost"
+            )
+            if note := self._removal.preview(node).note:
+                reason += f". It holds no data {note}"
+            self._draft.do(EndInstance(pool, instance, False, reason))
+            desired[pool], ended_at[instance] = desired[pool] - 1, self._draft.now
+        leaving = {node: until for node, until in memory.leaving.items() if node not in ids}
+        retry = {pool: one for pool, one in memory.scale_in_retry.items() if pool not in dict(drained)}
+        return replace(memory, leaving=leaving, ended_at=ended_at, scale_in_retry=retry)
+
+    def carry_on(self, memory: PoolMemory, halt: str) -> PoolMemory:
+        """Take the next step of each drain, and give back the nodes whose drain is called off."""
+        if halt:
+            memory = replace(memory, search=UnneededNodes(), unneeded_since={})
+        leaving, called_off, retry = {}, {}, dict(memory.scale_in_retry)
+        for node_id, until in memory.leaving.items():
+            node = self._nodes.get(node_id)
+            if node is None:
+                continue
+            pool = node.labels.get(LABEL_POOL, "")
+            if failure := self._removal.drain_failure(node, until):
+                retry[pool] = memory.scale_in_retry.get(pool, Retry()).failed(self._draft.now, failure)
+            if reason := halt or failure or self._reason_to_call_off(node, pool, memory):
+                called_off[node_id] = reason
+                continue
+            leaving[node_id] = until
+            self._draft.look_within(1.0)
+            if LABEL_UNNEEDED in node.labels:
+                self._moves.empty(node, until + FORCE_SECONDS)
+            else:
+                seconds = self._draft.now - memory.unneeded_since[node_id]
+                reason = f"{node.hostname_or_id} has been unneeded for {seconds:.0f} s: its tasks move"
+                self._draft.do(MarkUnneeded(pool, node_id, True, reason))
+        in_progress = {*leaving, *(one.node for one in memory.rebalancing.values())}
+        called_off = {
+            node.id: called_off.get(node.id) or memory.called_off.get(node.id) or "its drain was not finished"
+            for node in self._nodes.values()
+            if LABEL_UNNEEDED in node.labels and node.id not in in_progress and self._stays(node, memory)
+        }
+        for node_id, reason in called_off.items():
+            self._reinstate(self._nodes[node_id], reason)
+        # Such a node has its whole time anew.
+        since = {one: at for one, at in memory.unneeded_since.items() if one not in called_off}
+        search = replace(memory.search, nodes=tuple(one for one in memory.search.nodes if one in since))
+        return replace(
+            memory,
+            leaving=leaving,
+            called_off=called_off,
+            search=search,
+            unneeded_since=since,
+            scale_in_retry=retry,
+        )
+
+    def explain(self, pool: PoolView, memory: PoolMemory) -> str:
+        """Return why the pool does not get smaller now, or how far it is."""
+        members = pool.offer.members
+        if leaving := [self._nodes[one].hostname_or_id for one in memory.leaving if one in members]:
+            return f"it gives back {', '.join(leaving)}"
+        if (retry := memory.scale_in_retry.get(pool.name)) and retry.at > self._draft.now:
+            return f"retrying in {retry.at - self._draft.now:.0f} s after a failed drain: {retry.reason}"
+        if since := [at for node, at in memory.unneeded_since.items() if node in members]:
+            seconds = f"{self._draft.now - min(since):.0f} of {pool.planned.unneeded_seconds} s"
+            return f"{counted(len(since), 'node')} unneeded, the first for {seconds}"
+        return self._barred.get(pool.name) or self._why_all_needed(pool, memory)
+
+    def _why_all_needed(self, pool: PoolView, memory: PoolMemory) -> str:
+        members = pool.offer.members
+        if refused := sorted(reason for node, reason in self._refused.items() if node in members):
+            return f"{counted(len(refused), 'node')} cannot be terminated: {refused[0]}"
+        if shortage := memory.search.shortages.get(pool.name):
+            return f"with a node less, {explain_shortage(shortage)}"
+        if pinned := sorted(words for node, words in self._removal.pinned.items() if node in members):
+            return f"{counted(len(pinned), 'node')} cannot be emptied without a gap: {pinned[0]}"
+        return "no node of its fullest zone may go"
+
+    def busy(self, pool: str, memory: PoolMemory) -> str:
+        """Describe the rebalancing or the operation that is changing the pool; empty if there is none."""
+        if pool in memory.rebalancing and memory.rebalancing[pool].node:
+            return "it is being rebalanced across its zones"
+        return self._removal.operation_on(pool)
+
+    def _movable(self, pool: PoolView, memory: PoolMemory) -> Iterable[str]:
+        """Yield the pool's nodes that could be given back. One that a person has drained is theirs."""
+        free = pool.size.unprotected
+        for node in (self._nodes[one] for one in pool.offer.members & self._nodes.keys()):
+            one = self._view.assignment_of.get(node.instance or "")
+            at_work = node.availability == "active" and LABEL_UNNEEDED not in node.labels
+            if (
+                (at_work or node.id in memory.leaving)
+                and node.ready
+                and not node.member
+                and node.labels.get(LABEL_POOL) == pool.name
+                and one is not None
+                and one.id in free
+                and one.listed.in_service
+                and self._stays(node, memory)
+            ):
+                verdict = self._removal.preview(node)
+                # A replicated service is briefly unhealthy while its own node is drained.
+                if verdict.refused or not (verdict.allowed or node.id in memory.leaving):
+                    self._refused[node.id] = str(verdict)
+                elif node.id not in self._removal.pinned:
+                    yield node.id
+
+    def _drained(self, pools: Sequence[PoolView], memory: PoolMemory) -> Iterable[tuple[str, Node]]:
+        """Yield the leaving nodes that are empty and whose turn it is, each with its pool's name."""
+        for pool in pools:
+            sizes = Counter(pool.offer.sizes)
+            for node in (self._nodes[one] for one in memory.search.nodes if one in pool.offer.members):
+                zone = f"{self._view.zone_of(node)}"
+                if (
+                    node.id in memory.leaving
+                    and self._removal.is_empty(node)
+                    and sizes[zone] == max(sizes.values())
+                    and self._removal.check(node, memory).allowed
+                ):
+                    sizes[zone] -= 1
+                    yield pool.name, node
+
+    def _simulation(self, purchase: NodePurchase, memory: PoolMemory) -> Simulation:
+        """Return the swarm once the tasks have their room that are on their way from other nodes."""
+        going = self._emptied_by_others(purchase, memory)
+        return purchase.present.without(going)[0] if going else purchase.present
+
+    def _emptied_by_others(self, purchase: NodePurchase, memory: PoolMemory) -> set[str]:
+        """Return the nodes that still have tasks and that AWS or an operator empties."""
+        return {
+            node_id
+            for node_id, load in purchase.present.loads.items()
+            if load.tasks and not load.node.active and (node := self._nodes.get(node_id))
+            if drain_until(node) is not None or not self._stays(node, memory)
+        }
+
+    def _reason_to_call_off(self, node: Node, pool: str, memory: PoolMemory) -> str:
+        if (verdict := self._removal.check(node, memory)).refused:
+            return f"it {verdict.reason}"
+        if node.id not in memory.unneeded_since:
+            return self._barred.get(pool, "it is needed again")
+        return self._removal.operation_on(pool)
+
+    def _stays(self, node: Node, memory: PoolMemory) -> bool:
+        one = self._view.assignment_of.get(node.instance or "")
+        return one is not None and not is_ending(self._view, one, memory)
+
+    def _reinstate(self, node: Node, reason: str) -> None:
+        """Let a marked node take tasks again, and then remove its mark."""
+        snapshot = self._view.snapshot
+        if snapshot.requests is None or not snapshot.workload_known:
+            return
+        self._draft.look_within(1.0)
+        request = snapshot.requests.open
+        operators = request is not None and request.kind == "drain" and bool(node.names & set(request.nodes))
+        if node.availability != "active" and not operators:
+            self._moves.give_back(node)
+        # A write to an active node would end the tasks that a constraint of ours is still against.
+        elif operators or not any(node.id in service.moving_from for service in snapshot.workload.services):
+            words = f"{node.hostname_or_id} is not given back: {reason}"
+            self._draft.do(MarkUnneeded(node.labels.get(LABEL_POOL, ""), node.id, False, words))
+
+
+def _reason_to_stay(pool: PoolView, purchase: NodePurchase) -> str:
+    """Return why none of the pool's nodes may go; the group is asked here, before any drain."""
+    if pool.hold or pool.name in purchase.short:
+        return f"it {pool.reason_not_to_grow}"
+    if purchase.nodes[pool.name] or pool.newcomers or len(pool.size.staying) < pool.size.desired:
+        return "it expects more nodes"
+    if not pool.size.above_minimum:
+        return f"it is at its min of {pool.size.smallest}"
+    try:
+        pool.size.require_endable(pool.group.name)
+    except Failed as refusal:
+        return str(refusal)
+    return "" if pool.size.unprotected else "all its instances are protected from scale-in"

@@ -1,0 +1,68 @@
+"""Asks groups for the nodes that are missing, and takes back what a pool has failed to deliver."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from quorate.agent.steward.autoscale.explain_pools import explain_purchase
+from quorate.agent.steward.autoscale.pool_view import PoolView
+from quorate.agent.steward.autoscale.removal import may_lower_capacity
+from quorate.agent.steward.data.gate import Gate
+from quorate.agent.steward.state.actions import Draft, EndInstance, SetDesired
+from quorate.agent.steward.state.pool_memory import PoolMemory
+from quorate.contract.hook_times import LAUNCH_SECONDS
+from quorate.placement.purchase import NodePurchase
+
+
+def buy_nodes(
+    pools: Sequence[PoolView], purchase: NodePurchase, memory: PoolMemory, draft: Draft
+) -> tuple[PoolMemory, dict[str, str]]:
+    """Raise desired capacities; return the memory, and the reason for each pool that grows.
+
+    A capacity is asked for as a whole number, never as a difference: a call that is repeated buys nothing.
+    """
+    asked, reasons = dict(memory.asked), {}
+    for pool in pools:
+        more = purchase.nodes[pool.name]
+        if more and pool.in_doubt:
+            draft.look_within(1.0)
+        elif more:
+            wanted = pool.size.desired + more
+            reasons[pool.name] = explain_purchase(pool, pools, purchase)
+            draft.do(SetDesired(pool.name, pool.group.name, wanted, reasons[pool.name]))
+            asked[pool.name] = wanted, draft.now
+    return replace(memory, asked=asked), reasons
+
+
+def take_back_launches(
+    pools: Sequence[PoolView],
+    purchase: NodePurchase,
+    memory: PoolMemory,
+    draft: Draft,
+    gate: Gate | None = None,
+) -> PoolMemory:
+    """End instances that never became nodes, and stop asking a failing pool for what others have delivered.
+
+    While no other pool can do in its place, a failing pool is asked on: Auto Scaling tries again by itself.
+    """
+    ended_at = dict(memory.ended_at)
+    for pool in pools:
+        if pool.hold or pool.in_doubt or purchase.nodes or pool.name in memory.asked:
+            continue
+        size, needed = pool.size, pool.name in {*purchase.short, *(draft.before.awaited_successors or ())}
+        if pool.failure and not needed and size.launched < size.desired:
+            reason = f"{size.desired} -> {size.launched} nodes: no task waits for them, and {pool.failure}"
+            if gate is None or may_lower_capacity(gate, size.unprotected):
+                draft.do(SetDesired(pool.name, pool.group.name, size.launched, reason))
+            continue
+        late = sorted(pool.newcomers if pool.stalled and not needed else pool.overdue)
+        late = [one for one in late if gate is None or gate.check(one).allowed]
+        for number, instance in enumerate(one for one in late if one in size.unprotected):
+            # What is still needed is launched anew, and so is what the group's min asks for.
+            replaced = needed or number >= size.above_minimum
+            if "Terminate" not in size.suspended and (instance in pool.overdue or not replaced):
+                reason = f"{instance} ends: it is no labelled node, and joins have {LAUNCH_SECONDS} s"
+                draft.do(EndInstance(pool.name, instance, replaced, reason))
+                ended_at[instance] = draft.now
+    return replace(memory, ended_at=ended_at)

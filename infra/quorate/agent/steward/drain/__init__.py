@@ -1,0 +1,1 @@
+"""Moving tasks between nodes without interrupting their services."""

@@ -1,0 +1,126 @@
+"""Says what a drain would do to every service, before anything is done."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Sequence
+from contextlib import nullcontext
+from functools import partial
+
+from quorate.agent.steward.ingress.describe_ports import forecast_leaving
+from quorate.agent.steward.ingress.targets_view import TargetsView
+from quorate.agent.steward.state.actions import Draft
+from quorate.agent.steward.state.view import ClusterView
+from quorate.contract.forecasts import DrainForecast, ServiceForecast
+from quorate.placement import Occupancy, PlacementOutcome, without_nodes
+from quorate.swarm.state.drain_labels import invalid_labels
+from quorate.swarm.state.services import HALTED, UPDATING, Leaving, SwarmService, Workload, fate_on_drain
+from quorate.swarm.state.snapshot import Node
+from quorate.swarm.state.volume_marks import MountClass, marked_class
+from quorate.swarm.state.volumes import local_mounts, zonal_volumes
+
+MOST_NODES = 5  # that are counted out in one reason
+
+
+def forecast_nodes(view: ClusterView, request: str, nodes: Sequence[Node], draft: Draft) -> DrainForecast:
+    """Forecast a drain of the nodes, without deciding whether it is allowed."""
+    workload, now, ids = view.snapshot.workload, view.snapshot.occupancy, frozenset(node.id for node in nodes)
+    assert now is not None
+    return DrainForecast(
+        request,
+        services=forecast_services(workload, now, ids, draft),
+        unplaced=unplaced_services(now, ids),
+        changes=tuple(dict.fromkeys(node.hostname_or_id for node in nodes if node.availability != "drain")),
+        notes=(*service_notes(workload, ids, draft).values(), *forecast_leaving(TargetsView(view), nodes)),
+    )
+
+
+def forecast_services(
+    workload: Workload, now: Occupancy, nodes: frozenset[str], draft: Draft | None = None
+) -> tuple[ServiceForecast, ...]:
+    """Return the fate of each service that has tasks on the nodes, which are given by ID.
+
+    With a `draft`, an exception about one service is reported there and blocks only that service.
+    """
+    there: dict[str, list[str]] = defaultdict(list)
+    for task in workload.tasks:
+        if task.alive and task.node in nodes:
+            there[task.service].append(task.node)
+    outcomes = {one.service: one for one in without_nodes(now, nodes)} if there else {}
+    zone_of = {node.id: node.zone for node in now.nodes if node.zone}
+    forecasts = []
+    for one in sorted((one for one in workload.services if one.id in there), key=lambda one: one.name):
+        fate, reason = Leaving.BLOCKED, "it is skipped after an error: see `status`"
+        with draft.isolated(f"service {one.name}") if draft else nullcontext():
+            zones = sorted({zone_of[node] for node in there[one.id] if node in zone_of})
+            fate, reason = _fate(one, outcomes.get(one.name), zones)
+        forecasts.append(ServiceForecast(one.name, len(there[one.id]), fate, reason))
+    return tuple(forecasts)
+
+
+def service_notes(workload: Workload, nodes: frozenset[str], draft: Draft) -> dict[str, str]:
+    """Return, by name, a warning for each service on the nodes that leaves data or has invalid labels."""
+    there = {task.service for task in workload.tasks if task.alive and task.node in nodes}
+    notes = {}
+    for service in (one for one in workload.services if one.id in there):
+        with draft.isolated(f"service {service.name}"):
+            texts = [f"{service.name} has an {error}" for error in invalid_labels(service.labels)]
+            mounts = [
+                str(mount)
+                for mount in local_mounts(service.spec)
+                if marked_class(mount, service.spec) is not MountClass.DISPOSABLE
+            ]
+            if mounts and service.replicas is not None:
+                empty = f"A moved task of {service.name} starts with an empty volume"
+                texts.insert(0, f"{empty}: the data in {', '.join(mounts)} is not copied to its new node")
+            if texts:
+                notes[service.name] = ". ".join(texts)
+    return notes
+
+
+def unplaced_services(now: Occupancy, nodes: frozenset[str]) -> dict[str, tuple[str, ...]]:
+    """Return by zone the services that would not all fit if it were lost while the nodes are drained."""
+    zones = sorted({node.zone for node in now.nodes if node.zone and node.id not in nodes})
+    found = {}
+    for zone in zones:
+        lost = nodes | {node.id for node in now.nodes if node.zone == zone}
+        names = tuple(one.service for one in without_nodes(now, lost) if not one.fits)
+        if names:
+            found[zone] = names
+    return found
+
+
+def _fate(service: SwarmService, outcome: PlacementOutcome | None, zones: list[str]) -> tuple[Leaving, str]:
+    fate, reason = fate_on_drain(service)
+    if fate not in {Leaving.MOVES, Leaving.INTERRUPTED}:
+        return fate, reason
+    if outcome is not None and not outcome.fits:
+        fate, reason = Leaving.NOWHERE, _refusals(outcome)
+    if fate is not Leaving.MOVES:
+        return fate, reason + _whereabouts(zonal_volumes(service.template), zones)
+    if service.update in HALTED and not service.touched:
+        return Leaving.BLOCKED, "its last update failed, and any write would resume it"
+    if service.update in UPDATING and not service.touched:
+        return Leaving.BLOCKED, "somebody else's update of it is under way"
+    return fate, reason
+
+
+def _whereabouts(volumes: list[str], zones: list[str]) -> str:
+    """Return the end of a reason: where the data stays that a task in another zone would lack."""
+    if not zones or not volumes:
+        return ""
+    where = f"zone {zones[0]}" if len(zones) == 1 else f"zones {' and '.join(zones)}"
+    return f" ({', '.join(f'volume {volume} lives in {where}' for volume in volumes)})"
+
+
+def _refusals(outcome: PlacementOutcome) -> str:
+    """Say how many tasks find no place, and why the nodes refuse them."""
+    most = sorted(outcome.reasons, key=lambda refusal: -refusal[1])[:MOST_NODES]
+    reasons = ", ".join(f"{reason} ({nodes} nodes)" for reason, nodes in most) or "no node is left"
+    return f"no other node takes {outcome.wanted - outcome.placed} of its {outcome.wanted} tasks: {reasons}"
+
+
+def named(forecasts: Iterable[ServiceForecast], fate: Leaving) -> str:
+    """Return the services of one fate in words, each with its reason; empty if there are none."""
+    say = partial("{0.service}, as {0.reason}".format)
+    return "; ".join(say(one) for one in forecasts if one.fate == fate)

@@ -1,0 +1,142 @@
+"""Levels services: brings tasks back onto nodes that are new or were drained.
+
+A service runs one replica more until that one is healthy, and then one less: exactly one task moves, and the
+service never runs fewer. Its own count stands in a label meanwhile, so that a new leader ends what was begun.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field, replace
+
+from quorate.agent.steward.drain.move_tasks import Moves
+from quorate.agent.steward.state.actions import Draft, WidenService
+from quorate.contract.forecasts import ServiceForecast
+from quorate.errors import Refused
+from quorate.placement import Leveller, Occupancy
+from quorate.swarm.state.services import (
+    HALTED,
+    UPDATING,
+    Leaving,
+    SwarmService,
+    Workload,
+    fate_on_drain,
+    in_flight,
+)
+from quorate.swarm.state.snapshot import Snapshot
+
+MOST_AT_ONCE = 5  # services that run a replica more at the same moment: each needs room for it
+STEP_SECONDS = 120.0  # within which the added replica has to run
+LEFT_ALONE = -1
+"""In place of a count of moves: the service is not levelled any further."""
+
+
+@dataclass
+class LevelStep:
+    """The result of one look: new texts and counts of moves by service, and whether all services are done."""
+
+    moved: dict[str, int]
+    texts: dict[str, str] = field(default_factory=dict)
+    done: bool = True
+
+
+def services_to_level(workload: Workload, names: Iterable[str]) -> list[SwarmService]:
+    """Return the services of these names, or all that can be levelled; Refused for a name that is none."""
+    by_name = {service.name: service for service in workload.services}
+    for name in names:
+        if name not in by_name:
+            raise Refused(
+                "service", f"{name!r:.80}", "no service of this swarm is called so", "Nothing changed"
+            )
+        fate, reason = fate_on_drain(by_name[name])
+        if fate is not Leaving.MOVES:
+            raise Refused(
+                "service",
+                name,
+                f"two of its tasks may not stand in for one another: {reason}",
+                "Leave it out",
+            )
+    wanted = set(names) or {name for name, one in by_name.items() if fate_on_drain(one)[0] is Leaving.MOVES}
+    return [by_name[name] for name in sorted(wanted)]
+
+
+def forecast_level(workload: Workload, now: Occupancy, names: Iterable[str]) -> tuple[ServiceForecast, ...]:
+    """Return how many tasks of each service a level would move, without those that stand evenly."""
+    leveller = Leveller(now)
+    found = [(one.name, leveller.moves(one.id)) for one in services_to_level(workload, names)]
+    return tuple(ServiceForecast(name, moves, Leaving.MOVES) for name, moves in found if moves)
+
+
+def next_step(snapshot: Snapshot, moved: Mapping[str, int], moves: Moves, draft: Draft) -> LevelStep:
+    """Take the next step of each service whose id is in `moved`."""
+    step = LevelStep(dict(moved))
+    if snapshot.occupancy is None or not snapshot.workload_known:
+        return replace(step, done=False)
+    services = [one for one in snapshot.workload.services if one.id in moved]
+    since = draft.remember("widened_since", (one.id for one in services if one.own_count is not None))
+    room = MOST_AT_ONCE - len(since)
+    leveller = Leveller(snapshot.occupancy)
+    for service in services:
+        if moved[service.id] == LEFT_ALONE:
+            continue
+        with draft.isolated(f"service {service.name}") as attempt:
+            if service.own_count is not None:
+                _end_round(snapshot, service, draft.now - since[service.id], moves, step)
+                continue
+            waits = _reason_to_wait(snapshot.workload, service)
+            if waits:
+                step.texts[service.name], step.done = f"waits: {waits}", False
+                continue
+            left = leveller.moves(service.id) if moved[service.id] < 2 * (service.replicas or 0) else 0
+            if left == 0:
+                count = moved[service.id]
+                step.texts[service.name] = (
+                    f"it is level: {count} of its tasks moved" if count else "it is level"
+                )
+                continue
+            step.done = False
+            if room > 0:
+                room -= 1
+                step.moved[service.id] += 1
+                step.texts[service.name] = f"{left} of its tasks are to move"
+                draft.do(WidenService(service.id))
+        if attempt.failed:
+            step.moved[service.id] = LEFT_ALONE
+            step.texts[service.name] = "skipped after an error: see `status`"
+    return step
+
+
+def _end_round(
+    snapshot: Snapshot, service: SwarmService, waited: float, moves: Moves, step: LevelStep
+) -> None:
+    """Look after a service that runs a replica more: what is not kept goes back to its own count."""
+    tasks = [task for task in snapshot.workload.tasks if task.service == service.id]
+    running = sum(task.stays and task.state == "running" for task in tasks)
+    if service.replicas != (service.own_count or 0) + 1:
+        step.moved[service.id] = LEFT_ALONE
+        step.texts[service.name] = f"somebody else set its count to {service.replicas}: it is left as it is"
+    elif running >= service.replicas:
+        step.done = False
+    elif waited > STEP_SECONDS:
+        errors = sorted({task.error for task in tasks if task.error})
+        said = f": {errors[0]}" if errors else ""
+        step.moved[service.id] = LEFT_ALONE
+        step.texts[service.name] = (
+            f"left as it is, as a new task did not run within {STEP_SECONDS:.0f} s{said}"
+        )
+    else:
+        moves.keep_widened(service)
+        step.done = False
+
+
+def _reason_to_wait(workload: Workload, service: SwarmService) -> str:
+    """Return why the service may not be written to now, or is not whole; empty if it may."""
+    tasks = [task for task in workload.tasks if task.service == service.id and task.stays]
+    running = sum(task.state == "running" for task in tasks)
+    if service.update in HALTED:
+        return "its last update failed, and any write would resume it"
+    if service.touched or service.update in UPDATING or in_flight(tasks):
+        return "an update of it is under way"
+    if len(tasks) != service.replicas or running != service.replicas:
+        return f"{running} of {service.replicas} tasks run"
+    return ""

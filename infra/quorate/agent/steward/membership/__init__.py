@@ -1,0 +1,1 @@
+"""Rules that add, promote, demote, replace and remove nodes."""

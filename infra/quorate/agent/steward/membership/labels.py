@@ -1,0 +1,139 @@
+"""Labels nodes by what AWS says of the instances at their addresses; other rules know them by that."""
+
+from __future__ import annotations
+
+from quorate.agent.steward.ingress.targets_view import TARGET_LOOK_SECONDS, TargetsView
+from quorate.agent.steward.state.actions import Draft, Label
+from quorate.agent.steward.state.view import Assignment, ClusterView
+from quorate.contract.labels import (
+    LABEL_INSTANCE,
+    LABEL_POOL,
+    LABEL_ROLE,
+    LABEL_SCHEDULABLE,
+    LABEL_SLOT,
+    LABEL_ZONE,
+)
+from quorate.contract.plan import PlannedPool
+from quorate.swarm.state.snapshot import Node
+
+
+def label_nodes(view: ClusterView, draft: Draft) -> None:
+    """Label nodes by what AWS says of the instance at their address; the first labels activate a worker."""
+    accounted: set[str] = set()
+    for assignment in view.assignments:
+        accounted |= {node.id for node in view.nodes_of(assignment)}
+        if not assignment.running:
+            continue
+        node = view.only_ready_node(assignment)
+        if node is None:
+            _note_crowd(view, assignment, draft)
+            continue
+        stays = assignment.stays and assignment.planned is not None
+        if not stays and not node.member:
+            # Labels would activate a node that is about to end. A member is labelled all the same: by its
+            # labels it is known when its instance has ended.
+            continue
+        accounted.add(node.id)
+        if node.instance not in {None, assignment.id}:
+            # EC2 gives an ended instance's address to a new one, but the node of the old one cannot answer
+            # there: one of the two answers is wrong.
+            draft.refuses(
+                node.id,
+                f"node {node.id} is labelled {node.instance}, and EC2 has {assignment.id} at its address "
+                f"{node.address}: nothing is changed. Remove the node by hand if {node.instance} is gone",
+            )
+            continue
+        labels = expected_labels(view, assignment)
+        if has_labels(node, labels) and node.name == assignment.id:
+            continue
+        availability = _availability(view, assignment, node, labels)
+        if not _needs_load_balancer(view, node, availability):
+            draft.do(Label(node.id, labels, availability))
+    _note_strangers(view, accounted, draft)
+
+
+def drain_unschedulable_managers(view: ClusterView, draft: Draft) -> None:
+    """Label and drain managers that may no longer run tasks, once load balancers stop sending to them."""
+    for assignment in view.assignments:
+        node = view.only_ready_node(assignment) if assignment.slot and assignment.running else None
+        if node is None or node.instance != assignment.id:
+            continue
+        labels = expected_labels(view, assignment)
+        if not _needs_load_balancer(view, node, _availability(view, assignment, node, labels)):
+            continue
+        if TargetsView(view).may_send(node):
+            draft.look_within(TARGET_LOOK_SECONDS)
+            draft.waits(assignment.id, f"{assignment.id} is drained once the load balancer has let go of it")
+        else:
+            draft.do(Label(node.id, labels, "drain"))
+
+
+def _needs_load_balancer(view: ClusterView, node: Node, availability: str | None) -> bool:
+    """Return whether the change drains a node that may be a load balancer target."""
+    return bool(view.plan.listeners and node.instance) and availability == "drain" != node.availability
+
+
+def expected_labels(view: ClusterView, assignment: Assignment) -> dict[str, str]:
+    """Return the labels that the node of this instance shall carry."""
+    assert assignment.ec2 is not None
+    labels = {LABEL_INSTANCE: assignment.id, LABEL_ZONE: assignment.ec2.zone}
+    if assignment.slot is not None:
+        schedulable = "true" if view.plan.managers_schedulable else "false"
+        return labels | {LABEL_ROLE: "manager", LABEL_SLOT: assignment.slot, LABEL_SCHEDULABLE: schedulable}
+    if assignment.pool is not None:
+        own = assignment.planned.labels if isinstance(assignment.planned, PlannedPool) else {}
+        return {**own, **labels, LABEL_ROLE: "worker", LABEL_POOL: assignment.pool}
+    return labels
+
+
+def has_labels(node: Node, labels: dict[str, str]) -> bool:
+    return all(node.labels.get(key) == value for key, value in labels.items())
+
+
+def _availability(
+    view: ClusterView, assignment: Assignment, node: Node, labels: dict[str, str]
+) -> str | None:
+    """Return the availability that comes with new labels; None leaves it as it is."""
+    # One that has lost its labels has the name that came with them, or other labels of ours.
+    first = node.instance is None and not node.labels.keys() & labels.keys()
+    rule = labels.get(LABEL_SCHEDULABLE)
+    if not first and node.labels.get(LABEL_SCHEDULABLE, rule) == rule:
+        # A person may have drained the node since, and that is theirs to undo.
+        return None
+    runs_tasks = assignment.pool is not None or view.plan.managers_schedulable
+    return "active" if runs_tasks else "drain"
+
+
+def _note_crowd(view: ClusterView, assignment: Assignment, draft: Draft) -> None:
+    ready = [node.id for node in view.nodes_at.get(assignment.address or "", []) if node.ready]
+    if len(ready) > 1:
+        # An engine left and joined again, and Swarm has not yet noticed that its former node is down.
+        draft.look_within(1.0)
+        draft.waits(
+            assignment.id,
+            f"{len(ready)} Ready nodes at {assignment.address}, one may be there: waiting until "
+            f"{assignment.id} is one",
+        )
+
+
+def _note_strangers(view: ClusterView, accounted: set[str], draft: Draft) -> None:
+    unknown_zones = [zone for zone in view.plan.zones if zone not in view.snapshot.zones]
+    if unknown_zones:
+        # A node that seems to be nobody's may be an instance of a zone that did not answer.
+        draft.unknown(
+            "zones", f"EC2 gave no complete answer for {', '.join(unknown_zones)}: nothing is changed there"
+        )
+        return
+    for node in view.snapshot.nodes:
+        if not node.ready or node.id in accounted:
+            continue
+        if node.instance is not None and not node.member:
+            # A detached instance runs on, is paid for, and is replaced by nobody.
+            draft.refuses(node.id, f"{node.instance} ({node.id}) is in no group of the plan: terminate it")
+        elif node.instance is None:
+            draft.look_within(1.0)
+            draft.waits(
+                node.id,
+                f"node {node.id} at {node.address or 'no address'} is no instance of this cluster's groups: "
+                f"it stays drained",
+            )

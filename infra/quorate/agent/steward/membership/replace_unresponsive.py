@@ -1,0 +1,147 @@
+"""Replaces in-service instances whose node is unresponsive, unless that would do more harm than good."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from quorate.agent.steward.data.gate import Gate, Outcome
+from quorate.agent.steward.membership.replacement_brake import ReplacementBrake
+from quorate.agent.steward.state.actions import Draft, MarkUnhealthy
+from quorate.agent.steward.state.quorum import verdict_on_demotion
+from quorate.agent.steward.state.view import Assignment, ClusterView
+from quorate.agent.timers import DEFAULT_TIMERS
+from quorate.contract.labels import LABEL_SCHEDULABLE, LABEL_UNNEEDED
+
+HANG_SECONDS = DEFAULT_TIMERS.unresponsive
+MARK_AGAIN_SECONDS = 900.0  # for which the steward remembers its own mark
+RETRY_SECONDS = 45.0  # until a mark is repeated that the group does not show: the call may have failed
+BRAKE_REMEDY = "Check the pool's Auto Scaling activity, and that workers reach the managers on TCP port 2377"
+
+
+def replace_silent_instance(view: ClusterView, draft: Draft) -> None:
+    """Mark at most one unresponsive instance unhealthy, and explain why each of the others stays."""
+    silent = {
+        one.id: (one, trouble)
+        for one in view.assignments
+        if one.running
+        and one.planned is not None
+        and one.listed.in_service
+        and one.listed.healthy
+        and not one.group.emptying
+        and (trouble := _silence(view, one)) is not None
+    }
+    since = draft.remember("silent_since", (_silence_key(view, one) for one, _ in silent.values()))
+    marked = {i: at for i, at in draft.before.marked_at.items() if draft.now - at < MARK_AGAIN_SECONDS}
+    # Group listings lag, so the steward's own marks count. A reachable manager that waits for its successor
+    # does not: it may be waiting for the very instance that is unresponsive.
+    busy_roles = {
+        _role(one)
+        for one in view.assignments
+        if (not one.listed.healthy or one.listed.terminating or (one.id in marked and one.id in silent))
+        and not any(node.reachable for node in view.nodes_of(one))
+    }
+    gate, brake = Gate(view, draft), ReplacementBrake(view, draft, silent, marked)
+    may_replace, timeout = draft.may_change_membership, draft.timers.unresponsive
+    pauses: set[str] = set()
+    for one, trouble in silent.values():
+        repeat = one.id in marked
+        if repeat and draft.now - marked[one.id] < RETRY_SECONDS:
+            continue
+        spared = _reason_to_spare(view, gate, one, marked)
+        if draft.now - since[_silence_key(view, one)] < timeout:
+            outlook = f"not replaced: {spared}" if spared else f"replaced if it stays so for {timeout:.0f} s"
+            draft.waits(one.id, f"{one.id} runs, and {trouble}: {outlook}")
+            continue
+        text = f"{one.id} runs, and for {timeout:.0f} s {trouble}"
+        zone = one.ec2.zone if one.ec2 else "unknown"
+        if zone not in view.answering_zones and view.nodes_of(one):
+            # The node may return with its zone. An instance without a node is useless either way.
+            draft.waits(
+                one.id,
+                f"{text}, and so it is with every node of zone {zone}: taken for an outage of the "
+                f"zone, nothing is done. If the zone is well, terminate the instance",
+            )
+        elif spared:
+            draft.refuses(one.id, f"{text}: not replaced: {spared}")
+            draft.warn("node-not-replaced", one.id, f"unresponsive node is not replaced: {spared}")
+        elif not may_replace or (not repeat and _role(one) in busy_roles):
+            # One manager and one worker at a time.
+            draft.waits(one.id, f"{text}: its turn comes when no other instance is being replaced")
+        elif not repeat and _is_worker(view, one) and (reason := brake.reason_to_wait(one)):
+            draft.waits(one.id, f"{text}: {reason}")
+            pauses.add(reason)
+        elif reason := _reason_against_replacing(view, one):
+            # It may still be alive, so the zone goal applies as well.
+            draft.refuses(one.id, f"{text}: not replaced: {reason}")
+        elif not (verdict := gate.check(one.id, leaving=marked)).allowed:
+            draft.waits(one.id, f"{text}: {verdict}")
+        else:
+            draft.do(MarkUnhealthy(one.id))
+            draft.waits(one.id, f"{text}: Auto Scaling is told to replace it")
+            marked[one.id] = draft.now
+            may_replace = False
+            if _is_worker(view, one):
+                brake.record_replacement(one)
+    for reason in sorted(pauses):
+        draft.warn("replacement-paused", "workers", f"{reason}. {BRAKE_REMEDY}")
+    draft.record("marked_at", marked)
+
+
+def _role(one: Assignment) -> str:
+    return "worker" if one.slot is None else "manager"
+
+
+def _is_worker(view: ClusterView, one: Assignment) -> bool:
+    """Return whether the brake applies. It never delays the removal of a voter, even one from a pool."""
+    return one.pool is not None and not any(node.member for node in view.nodes_of(one))
+
+
+def _reason_to_spare(view: ClusterView, gate: Gate, one: Assignment, marked: Collection[str]) -> str | None:
+    """Return why only an operator may terminate this instance, with the remedy, or None."""
+    verdict = gate.preview(one.id, leaving=marked)
+    if verdict.outcome is Outcome.PROTECTED:
+        return f"{verdict}. {verdict.remedy}"
+    if verdict.refused:
+        return f"{verdict}. Reboot the instance, or terminate it yourself to give up its data"
+    for node in view.nodes_of(one):
+        # Quorate itself drains new nodes, unschedulable managers and nodes that it scales in.
+        takes_tasks = one.slot is None or node.labels.get(LABEL_SCHEDULABLE) == "true"
+        by_operator = node.instance is not None and takes_tasks and LABEL_UNNEEDED not in node.labels
+        if node.availability == "drain" and by_operator and not view.superseded(node):
+            remedy = f"Restart its engine, or run `quorate cluster undrain {one.id}` to have it replaced"
+            return f"{verdict.name} was drained by an operator. {remedy}"
+    return None
+
+
+def _silence_key(view: ClusterView, one: Assignment) -> str:
+    """Return the key of an instance's silence. With its whole zone it is another one than alone.
+
+    So each node of a zone that comes back has its time anew: some engines start later than others.
+    """
+    return one.id if one.ec2 and one.ec2.zone in view.answering_zones else f"{one.id} with its zone"
+
+
+def _silence(view: ClusterView, one: Assignment) -> str | None:
+    """Return in words what an instance in service lacks; None if it has a node that answers.
+
+    Seen from the instance, so that one whose node somebody removed is found as well.
+    """
+    nodes = [node for node in view.nodes_of(one) if not view.superseded(node)]
+    if any(node.role_changing for node in nodes):
+        # A promoted node that does not arrive is finish_last_change's.
+        return None
+    if not nodes:
+        return "no node of the swarm is this instance"
+    unreached = [node.id for node in nodes if node.reachability is not None and not node.reachable]
+    if unreached:
+        return f"the other managers do not reach its node {unreached[0]}"
+    if all(node.down for node in nodes):
+        # After an election Swarm calls nodes unknown until they have reported, or are down.
+        return f"its node {nodes[0].id} is silent"
+    return None
+
+
+def _reason_against_replacing(view: ClusterView, one: Assignment) -> str | None:
+    members = [node for node in view.nodes_of(one) if node.reachability is not None]
+    verdicts = [verdict_on_demotion(view, node, zone_rule=True) for node in members]
+    return next((verdict.reason for verdict in verdicts if not verdict.allowed), None)

@@ -1,0 +1,103 @@
+"""Limits the automatic replacement of workers.
+
+A worker that is cut off from the managers looks like a dead one, but it still runs its containers. The first
+replacement tells the two apart: after it, a pool waits until the successor is Ready. When more than
+MAX_UNRESPONSIVE_SHARE of all workers are affected, the cause is probably shared, and every pool waits.
+
+A new leader needs no stored state. A missing successor leaves its pool short of the desired capacity, so the
+new leader waits for a successor in every pool that it finds short.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection
+from dataclasses import replace
+
+from quorate.agent.steward.state.actions import Draft
+from quorate.agent.steward.state.awaited_successor import AwaitedSuccessor
+from quorate.agent.steward.state.view import Assignment, ClusterView
+from quorate.contract.plan import PlannedPool
+
+MAX_UNRESPONSIVE_SHARE = 0.2
+
+
+class ReplacementBrake:
+    """The brake for one pass. `unresponsive` and `marked` (as unhealthy, by this leader) are instance IDs."""
+
+    def __init__(
+        self, view: ClusterView, draft: Draft, unresponsive: Collection[str], marked: Collection[str]
+    ) -> None:
+        self._view, self._draft, self._marked = view, draft, marked
+        workers = [one for one in view.assignments if isinstance(one.planned, PlannedPool)]
+        self._pools: dict[str | None, list[Assignment]] = defaultdict(list)
+        for one in workers:
+            self._pools[one.pool].append(one)
+        staying = [one for one in workers if one.stays]
+        self._ready = {one.id for one in staying if any(node.ready for node in view.nodes_of(one))}
+        self._joined = self._ready | {one.id for one in staying if one.listed.in_service}
+        self._awaited = {pool.name: found for pool in view.plan.pools if (found := self._follow(pool))}
+        self._remember()
+
+        counted = {one.id for one in staying if one.listed.zone in view.answering_zones} & self._joined
+        # A worker counts until it has a successor, so that replacing it does not release the brake.
+        replaced = {one.replaced or pool for pool, one in self._awaited.items() if one.confirmed}
+        self._affected = len(counted.intersection(unresponsive) | replaced)
+        self._total = len(counted | replaced)
+
+    def reason_to_wait(self, worker: Assignment) -> str | None:
+        """Return why this worker must not be replaced yet, or None."""
+        if worker.pool in self._awaited:
+            pool = worker.pool
+        elif self._awaited and self._exceeded:
+            pool = min(self._awaited)
+        else:
+            return None
+        replaced = self._awaited[pool].replaced
+        successor = f"the successor of {replaced}" if replaced else "a new node"
+        reason = f"automatic replacement is paused until {successor} is Ready in pool {pool}"
+        share = f"{self._affected} of {self._total} workers are unresponsive"
+        return f"{reason} ({share}, the limit is {MAX_UNRESPONSIVE_SHARE:.0%})" if self._exceeded else reason
+
+    def record_replacement(self, worker: Assignment) -> None:
+        """Start waiting for this worker's successor."""
+        assert worker.pool is not None
+        self._awaited[worker.pool] = AwaitedSuccessor(self._joined_in(worker.pool), worker.id)
+        self._remember()
+
+    @property
+    def _exceeded(self) -> bool:
+        return self._affected > max(1, MAX_UNRESPONSIVE_SHARE * self._total)
+
+    def _remember(self) -> None:
+        self._draft.after = replace(self._draft.after, awaited_successors=dict(self._awaited))
+
+    def _joined_in(self, pool: str) -> frozenset[str]:
+        return frozenset(one.id for one in self._pools[pool] if one.id in self._joined)
+
+    def _follow(self, pool: PlannedPool) -> AwaitedSuccessor | None:
+        """Return the successor that this pool is still waiting for."""
+        group, joined = self._view.groups.get(pool.group), self._joined_in(pool.name)
+        if group is None or (group.zones and self._view.answering_zones.isdisjoint(group.zones)):
+            return None
+        before = self._draft.before.awaited_successors
+        awaited = (before or {}).get(pool.name)
+        if awaited is not None and awaited.replaced in joined:
+            # The group listing is stale, or the call failed and will be repeated.
+            return replace(awaited, joined=joined) if awaited.replaced in self._marked else None
+        if awaited is None and len(joined) < group.desired:
+            condemned = next((one.id for one in self._pools[pool.name] if self._condemned(one)), None)
+            if condemned or before is None:
+                awaited = AwaitedSuccessor(joined, condemned, confirmed=condemned is not None)
+        ready = joined & self._ready
+        if awaited is None or ready - awaited.joined or len(ready) >= group.desired:
+            return None
+        if awaited.replaced is None and self._joined == self._ready:
+            # Every worker responds, so the shortage that this leader inherited has another cause.
+            return None
+        launching = any(one.stays and one.id not in joined for one in self._pools[pool.name])
+        return replace(awaited, confirmed=awaited.confirmed or launching)
+
+    def _condemned(self, one: Assignment) -> bool:
+        """Return whether a running worker was marked unhealthy, for example by the previous leader."""
+        return one.running and not one.listed.healthy and any(node.down for node in self._view.nodes_of(one))

@@ -1,0 +1,1 @@
+"""ECR credentials in service specs."""

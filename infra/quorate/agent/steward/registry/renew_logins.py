@@ -1,0 +1,145 @@
+"""Keeps a login to the account's ECR in the spec of every service whose image lies there.
+
+It works beside the leader's passes, and asks nothing of engine or AWS unless the plan names a registry.
+Raft protects its writes: each names the version that was looked at. `login_rules.py` says which are made.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field, replace
+from typing import assert_never
+
+from quorate.agent.journal import Journal
+from quorate.agent.steward.failures import describe_error
+from quorate.agent.steward.registry.login_rules import (
+    GivenLogin,
+    LoginStep,
+    LoginWait,
+    is_due,
+    lies_in,
+    next_step,
+)
+from quorate.agent.steward.state.actions import Note, Tone
+from quorate.errors import Failed, Unknown
+from quorate.swarm.cloud.aws import Aws
+from quorate.swarm.docker.client import Engine
+from quorate.swarm.docker.local_socket import ServiceEvents
+from quorate.swarm.state.registry_login import RegistryLogin
+from quorate.swarm.state.services import Raw, SwarmService
+from quorate.swarm.state.start_first import replacing_spec, restored_spec
+
+QUIET_SECONDS = 60.0  # between two looks without an event, for one that was lost
+WAIT_SECONDS = 5.0  # the same while a service waits: Swarm reports no event about tasks
+RETRY_SECONDS = 10.0  # after AWS or the engine has failed; no event shortens it
+ROLLBACK_SECONDS = 30.0  # for which a service shows that it was rolled back, before a write erases that
+MOST_WRITES = 20  # in one look, so that the leader's passes are not held up
+
+
+@dataclass
+class LoginRenewal:
+    """One leader's memory of the logins that it wrote. `notes`: which services wait for one, and why."""
+
+    engine: Engine
+    aws: Aws
+    events: ServiceEvents
+    journal: Journal
+    registry: str = ""
+    """The host of the account's ECR, as the last plan named it; empty for none."""
+    clock: Callable[[], float] = time.monotonic
+    notes: tuple[Note, ...] = ()
+    _given: dict[str, GivenLogin] = field(default_factory=dict)
+    _look_at: float = float("-inf")
+    _retry_at: float = float("-inf")
+
+    def renew(self) -> None:
+        """Write the logins that are due. It costs nothing unless a service has changed or a time has come."""
+        if not self.registry:
+            self.notes = ()
+            return
+        if self.clock() < self._retry_at or not (self.events.wait(0.0) or self.clock() >= self._look_at):
+            return
+        try:
+            self._look()
+        except (Unknown, Failed) as error:
+            self.notes = (
+                Note("logins", Tone.UNKNOWN, f"no service gets a login to {self.registry}: {error}"),
+            )
+            self._look_at = self._retry_at = self.clock() + RETRY_SECONDS
+
+    def _look(self) -> None:
+        now = self.clock()
+        services = [one for one in self.engine.services() if lies_in(one.image, self.registry)]
+        self._given = {one.id: self._after_rollback(one, now) for one in services if one.id in self._given}
+        due = [one for one in services if is_due(one, self._given.get(one.id), now)]
+        steps, notes = self._decide(due, now)
+        notes += self._carry_out(steps[:MOST_WRITES])
+        self.notes = tuple(notes)
+        pause = 0.0 if len(steps) > MOST_WRITES else WAIT_SECONDS if due else QUIET_SECONDS
+        self._look_at = min(
+            [now + pause, *(one.renew_at for one in self._given.values() if one.renew_at > now)]
+        )
+
+    def _after_rollback(self, service: SwarmService, now: float) -> GivenLogin:
+        """Return what the service was given. A rollback has brought back an older login, or none."""
+        given = self._given[service.id]
+        if service.update != "rollback_completed":
+            return given
+        return replace(given, renew_at=min(given.renew_at, now + ROLLBACK_SECONDS))
+
+    def _decide(
+        self, due: Sequence[SwarmService], now: float
+    ) -> tuple[list[tuple[SwarmService, LoginStep]], list[Note]]:
+        tasks = self.engine.tasks(services=[one.id for one in due]) if due else []
+        steps, notes = [], []
+        for service in due:
+            given = self._given.get(service.id)
+            own = [task for task in tasks if task.service == service.id]
+            try:
+                step = next_step(service, own, self.registry, expiring=given is None or now >= given.renew_at)
+            except Exception as error:  # noqa: BLE001 - skips only this service
+                notes.append(self._note(service, Tone.UNKNOWN, describe_error(error)))
+                continue
+            if isinstance(step, LoginWait):
+                notes.append(self._note(service, Tone.WAITS, step.reason))
+            elif step is not None:
+                steps.append((service, step))
+        return steps, notes
+
+    def _carry_out(self, steps: Sequence[tuple[SwarmService, LoginStep]]) -> list[Note]:
+        """Make the writes, with one new token for all; return a note for each that the engine refused."""
+        login: RegistryLogin | None = None
+        carried: RegistryLogin | None
+        notes = []
+        for service, step in steps:
+            # Without a login of its own an update keeps the one that is there.
+            carried = None
+            if step is not LoginStep.RESTORE:
+                login = carried = login or self.aws.registry_login(self.registry)
+            try:
+                self.engine.update_service(service, _spec_for(service, step), carried)
+            except Unknown:
+                raise
+            except Exception as error:  # noqa: BLE001 - usually a version conflict; skips only this service
+                notes.append(self._note(service, Tone.UNKNOWN, describe_error(error)))
+                continue
+            if carried is not None:
+                self._given[service.id] = GivenLogin(service.image, self.clock() + carried.seconds / 2)
+            self.journal.say(f"give service {service.name} {step}")
+        return notes
+
+    def _note(self, service: SwarmService, tone: Tone, reason: str) -> Note:
+        return Note(f"login {service.id}", tone, f"service {service.name} gets no new login to ECR: {reason}")
+
+
+def _spec_for(service: SwarmService, step: LoginStep) -> Raw:
+    match step:
+        case LoginStep.WRITE:
+            return service.spec
+        case LoginStep.REPLACE:
+            return replacing_spec(service)
+        case LoginStep.RESTORE:
+            return restored_spec(service)
+        case _:
+            assert_never(step)

@@ -1,0 +1,1 @@
+"""The leader's report and the local status file."""

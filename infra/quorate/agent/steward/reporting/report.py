@@ -1,0 +1,171 @@
+"""Reports to operators through the table how the leader finds the cluster, also while all is well.
+
+The steward does without it: where the report cannot be written, the journal says so once.
+"""
+
+from __future__ import annotations
+
+import time
+from collections import Counter, defaultdict
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field, replace
+
+from quorate.agent.journal import Journal
+from quorate.agent.steward.apply import Leadership
+from quorate.agent.steward.ingress.targets_view import TargetsView
+from quorate.agent.steward.isolation import Isolation
+from quorate.agent.steward.reporting.service_warnings import service_warnings
+from quorate.agent.steward.state.actions import Decision
+from quorate.agent.steward.state.view import ClusterView
+from quorate.contract.compatibility import READER
+from quorate.contract.labels import LABEL_POOL, LABEL_SLOT, LABEL_ZONE
+from quorate.contract.reports import (
+    MOST_NAMES,
+    REPORT_SECONDS,
+    FragileServices,
+    Report,
+    ReportedManager,
+    ReportedPool,
+    ReportedWarning,
+    bounded_warnings,
+    shortened_texts,
+)
+from quorate.placement import Occupancy
+from quorate.swarm.state.snapshot import Node, Snapshot
+
+CHANGE_SECONDS = 1.0  # between two reports while everything changes
+SHORTEST_SECONDS = 0.1  # that a look comes earlier for a report
+SERVICES_SECONDS = 10.0  # minimum interval between two checks of all services
+SHARE_OF_TIME = 0.01  # of the leader's that may go into reading every task of a big cluster
+
+
+@dataclass
+class Reporter:
+    """Writes the report when it says something new, and otherwise each REPORT_SECONDS."""
+
+    leadership: Leadership
+    journal: Journal
+    clock: Callable[[], float] = time.monotonic
+    _last: Report | None = None
+    _written_at: float = float("-inf")
+    _fragile: FragileServices = field(default_factory=FragileServices)
+    _services_due: float = float("-inf")
+    _service_warnings: tuple[ReportedWarning, ...] = ()
+
+    def __post_init__(self) -> None:
+        self._reads, self._writes = Isolation(self.clock), Isolation(self.clock)
+
+    def report(self, snapshot: Snapshot, decision: Decision, troubles: Sequence[str]) -> float:
+        """Write the report if it is due, and return in how many seconds the next one will be.
+
+        Leadership is proved first, as for everything outside the swarm.
+        """
+        if snapshot.plan is None:
+            return REPORT_SECONDS
+        if self.clock() >= self._services_due:
+            self._reads.run("service checks", lambda: self._check_services(snapshot))
+        warnings = (*decision.warnings, *self._service_warnings, *self._reads.warnings)
+        decision = replace(decision, warnings=warnings)
+        due = self._writes.run("the report", lambda: self._write(snapshot, decision, troubles))
+        for warning in self._writes.warnings:
+            self.journal.say_once("report", warning.message)
+        return REPORT_SECONDS if due is None else due
+
+    def _write(self, snapshot: Snapshot, decision: Decision, troubles: Sequence[str]) -> float:
+        new = compose(snapshot, decision, troubles, self._fragile)
+        content = replace(new, at=0.0, fragile=replace(new.fragile, at=0.0))
+        interval = REPORT_SECONDS if content == self._last else CHANGE_SECONDS
+        left = interval - (self.clock() - self._written_at)
+        if left > 0:
+            return max(left, SHORTEST_SECONDS)
+        self.leadership.prove(snapshot.node_id)
+        self.leadership.table.write_report(replace(new, epoch=self.leadership.epoch or 0))
+        self.journal.forget("report")
+        self._last, self._written_at = content, self.clock()
+        return REPORT_SECONDS
+
+    def _check_services(self, snapshot: Snapshot) -> None:
+        began = self.clock()
+        # If the read fails, it is not repeated at once and its old findings are not reported as current.
+        self._service_warnings, self._services_due = (), began + 3 * SERVICES_SECONDS
+        demand = snapshot.demand or self.leadership.engine.demand()
+        self._fragile = find_fragile(demand.occupancy, snapshot.utc)
+        self._service_warnings = service_warnings(demand)
+        self._services_due = began + max(SERVICES_SECONDS, (self.clock() - began) / SHARE_OF_TIME)
+
+
+def compose(
+    snapshot: Snapshot, decision: Decision, troubles: Sequence[str], fragile: FragileServices
+) -> Report:
+    """Return the report of one look; the epoch is not known yet."""
+    plan, nodes = snapshot.plan, snapshot.nodes
+    assert plan is not None
+    workers: dict[str, list[Node]] = defaultdict(list)
+    for node in nodes:
+        if not node.member:
+            workers[node.labels.get(LABEL_POOL, "")].append(node)
+    resting = [
+        (node.hostname_or_id, node.state if not node.ready else node.availability)
+        for there in workers.values()
+        for node in there
+        if not _takes_tasks(node)
+    ]
+    return Report(
+        at=snapshot.utc,
+        cluster_id=snapshot.cluster_id,
+        leader=next((node.hostname_or_id for node in nodes if node.id == snapshot.node_id), ""),
+        epoch=0,
+        reader=READER,
+        survive=plan.survive,
+        planned=dict(sorted(Counter(str(slot.zone) for slot in plan.slots).items())),
+        managers=tuple(
+            ReportedManager(
+                node.hostname_or_id,
+                node.labels.get(LABEL_SLOT, ""),
+                node.labels.get(LABEL_ZONE, ""),
+                node.reachable,
+            )
+            for node in sorted(nodes, key=lambda node: (node.labels.get(LABEL_SLOT, ""), node.id))
+            if node.member
+        ),
+        pools=tuple(
+            ReportedPool(pool, {node.instance or node.id: _takes_tasks(node) for node in there})
+            for pool, there in sorted(workers.items())
+        ),
+        resting=dict(sorted(resting)[:MOST_NAMES]),
+        notes=shortened_texts(note.text for note in decision.notes),
+        troubles=shortened_texts(troubles),
+        fragile=fragile,
+        awaited=_awaited(snapshot),
+        warnings=bounded_warnings(decision.warnings),
+    )
+
+
+def _awaited(snapshot: Snapshot) -> dict[str, str]:
+    """Return the instances that load balancers do not count healthy yet; without an answer all of them."""
+    plan = snapshot.plan
+    if plan is None or not plan.listeners:
+        return {}
+    if snapshot.groups is None:
+        return {node.instance: "AWS does not list its group" for node in snapshot.nodes if node.instance}
+    return dict(sorted(TargetsView(ClusterView(snapshot, plan, snapshot.groups)).awaited.items()))
+
+
+def find_fragile(now: Occupancy, utc: float) -> FragileServices:
+    """Return the services that the loss of one node or of one zone would stop."""
+    zone_of = {node.id: node.zone for node in now.nodes}
+    tasks: dict[str, list[str]] = defaultdict(list)
+    for task in now.tasks:
+        tasks[task.service].append(zone_of.get(task.node, ""))
+    one_replica, one_zone = [], []
+    for service in sorted(now.services, key=lambda service: service.name):
+        zones = tasks[service.id]
+        if service.replicas == 1:
+            one_replica.append(service.name)
+        elif service.replicas and len(set(zones)) == 1 and zones[0]:
+            one_zone.append(service.name)
+    return FragileServices(utc, shortened_texts(one_replica), shortened_texts(one_zone))
+
+
+def _takes_tasks(node: Node) -> bool:
+    return node.ready and node.availability == "active"

@@ -1,0 +1,1 @@
+"""Operator requests and checks from the coordination table."""

@@ -1,0 +1,158 @@
+"""Answers the checks by which `scale` and `roll` ask the termination gate about instances."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from quorate.agent.steward.data.gate import Gate, Outcome, Verdict
+from quorate.agent.steward.drain.forecast import forecast_nodes
+from quorate.agent.steward.requests.choose_instances import choose_instances
+from quorate.agent.steward.requests.forecast_roll import forecast_roll
+from quorate.agent.steward.requests.validation import node_refusals, service_refusals, summarize
+from quorate.agent.steward.state.actions import Draft
+from quorate.agent.steward.state.view import ClusterView
+from quorate.contract.forecasts import DrainForecast
+from quorate.contract.requests import PROTOCOL, ROLL, SCALE_IN, ReasonCode, Request, RequestRefused
+from quorate.errors import Refused
+from quorate.swarm.state.services import Leaving
+from quorate.swarm.state.snapshot import Node
+from quorate.swarm.state.task_progress import starting_services
+
+CODES = {
+    Outcome.DATA: ReasonCode.HOLDS_DATA,
+    Outcome.PROTECTED: ReasonCode.PROTECTED,
+    Outcome.UNKNOWN: ReasonCode.DATA_UNKNOWN,
+    Outcome.WAIT: ReasonCode.REPLICAS_UNHEALTHY,
+}
+
+
+def check_termination(view: ClusterView, check: Request, draft: Draft) -> DrainForecast | None:
+    """Answer a scale-in, roll or terminate check; return None while inventories are being fetched."""
+    gate, snapshot = Gate(view, draft), view.snapshot
+    by_instance = {one: gate.check(one, delete_volumes=check.delete_volumes) for one in check.nodes}
+    if any(verdict.pending for verdict in by_instance.values()):
+        return None
+    try:
+        chosen = _choose(view, check, by_instance)
+    except Refused as shortage:
+        blocked = [verdict for verdict in by_instance.values() if verdict.refused]
+        unavoidable = blocked if len(by_instance) - len(blocked) < check.count else []
+        code, refused = summarize([*gate_refusals(unavoidable), shortage])
+        return DrainForecast(check.id, refused, code=code if unavoidable else ReasonCode.NO_CAPACITY)
+    verdicts, nodes = [by_instance[one] for one in chosen], [node for node in chosen.values() if node]
+    forecast, refusals = DrainForecast(check.id), list[Refused]()
+    if check.kind == ROLL:
+        forecast, refusals = forecast_roll(view, check, nodes, draft)
+    elif check.kind == SCALE_IN:
+        forecast = forecast_nodes(view, check.id, nodes, draft)
+        refusals = [*node_refusals(view, check, nodes), *service_refusals(check, forecast.services)]
+    if check.protocol < PROTOCOL:
+        refusals += _old_client_refusals(
+            [one for one in verdicts if one.replicated or one.data], "Upgrade it"
+        )
+    refusals += _replica_refusals(view, check, forecast, verdicts, nodes)
+    code, refused = summarize([*gate_refusals(verdicts, by_instance.values()), *refusals])
+    # Each drain waits for its own replicated services, but not for the global ones on a new node.
+    global_services = [one for one in snapshot.workload.services if one.replicas is None and not one.is_job]
+    return replace(
+        with_verdicts(forecast, verdicts),
+        code=code,
+        refused=refused,
+        chosen={instance: node.id if node else "" for instance, node in chosen.items()},
+        active=tuple(one for one, node in chosen.items() if node and node.availability == "active"),
+        starting=starting_services(global_services, snapshot.workload.tasks, snapshot.nodes),
+    )
+
+
+def gate_refusals(verdicts: Sequence[Verdict], candidates: Iterable[Verdict] = ()) -> Iterator[Refused]:
+    """Yield one refusal for each outcome that forbids a termination, with every node and volume.
+
+    If one of `verdicts` is refused, so are the refused `candidates`: the operator may prefer one of those.
+    """
+    if any(verdict.refused for verdict in verdicts):
+        verdicts = list(dict.fromkeys([*verdicts, *(one for one in candidates if one.refused)]))
+    for outcome, code in CODES.items():
+        if found := [verdict for verdict in verdicts if verdict.outcome is outcome]:
+            listed = "; ".join(map(str, found))
+            yield RequestRefused(code, "nodes", f"{len(found)} cannot be terminated", listed, found[0].remedy)
+
+
+def with_verdicts(forecast: DrainForecast, verdicts: Sequence[Verdict]) -> DrainForecast:
+    """Add what the instances hold to a forecast, as fields and as lines for the operator."""
+    notes = []
+    for one in verdicts:
+        if one.data:
+            notes.append(f"Terminating {one.name} deletes {', '.join(map(str, one.data))}")
+        if one.replicated:
+            mounts = ", ".join(map(str, one.replicated))
+            notes.append(f"{one.name} holds replicated {mounts}: such nodes are terminated one at a time")
+    for note in sorted({one.note for one in verdicts} - {""}):
+        notes.append(
+            f"{', '.join(one.name for one in verdicts if one.note == note)}: volumes are listed {note}"
+        )
+    return replace(
+        forecast,
+        notes=(*notes, *forecast.notes),
+        volumes={one.instance: tuple(mount.name for mount in one.data) for one in verdicts if one.data},
+        replicated=tuple(one.instance for one in verdicts if one.replicated),
+    )
+
+
+def check_old_roll(view: ClusterView, request: Request, draft: Draft) -> list[Refused] | None:
+    """Apply the gate to a drain that may be a step of an older client's roll; None while it is pending.
+
+    Such a client names the nodes by instance ID, and terminates them after the drain without asking.
+    """
+    instances = [view.assignment_of.get(name) for name in request.nodes]
+    if request.protocol >= PROTOCOL or not all(one and one.pool for one in instances):
+        return []
+    gate = Gate(view, draft)
+    verdicts = [gate.check(instance) for instance in request.nodes]
+    if any(verdict.pending for verdict in verdicts):
+        return None
+    unsafe = [verdict for verdict in verdicts if verdict.replicated or not verdict.allowed]
+    return _old_client_refusals(unsafe, "Upgrade it. To only drain a node, use its host name")
+
+
+def _old_client_refusals(verdicts: Sequence[Verdict], next_step: str) -> list[Refused]:
+    if not verdicts:
+        return []
+    listed = "; ".join(f"{one.name} holds replicated data" if one.allowed else str(one) for one in verdicts)
+    reason = "this version of the quorate command cannot terminate such nodes safely"
+    return [RequestRefused(ReasonCode.OLD_CLIENT, "nodes", listed, reason, next_step)]
+
+
+def _choose(view: ClusterView, check: Request, verdicts: Mapping[str, Verdict]) -> dict[str, Node | None]:
+    """Return the instances to terminate, each with its node, or None if there is nothing to drain."""
+    if check.kind != SCALE_IN:
+        nodes = {node.instance: node for node in view.snapshot.nodes if not node.down}
+        return {instance: nodes.get(instance) for instance in check.nodes}
+    return choose_instances(view.snapshot, check, verdicts)
+
+
+def _replica_refusals(
+    view: ClusterView,
+    check: Request,
+    forecast: DrainForecast,
+    verdicts: Sequence[Verdict],
+    nodes: Sequence[Node],
+) -> Iterator[Refused]:
+    """Refuse now what the gate would refuse halfway: a replica with nowhere to go, or the last copy."""
+    homeless = {one.service for one in forecast.services if one.fate == Leaving.NOWHERE}
+    if check.kind == SCALE_IN:
+        leaving = {node.id for node in nodes}
+        replicas = view.snapshot.inventories.replicas
+        homeless |= {
+            name for name, one in replicas.items() if one.is_global and set(one.running_on) <= leaving
+        }
+    for mount in sorted({mount for verdict in verdicts for mount in verdict.replicated}):
+        if homeless & set(mount.services) and mount.name not in (check.delete_volumes or ()):
+            next_step = "Provide another node for its service, or name it in --delete-volumes"
+            yield RequestRefused(
+                ReasonCode.HOLDS_DATA,
+                str(mount),
+                "it is replicated",
+                "no other node can take the replica",
+                next_step,
+            )

@@ -1,0 +1,69 @@
+"""Chooses the workers that end when an operator makes a pool smaller."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping
+
+from quorate.agent.steward.data.gate import Outcome, Verdict
+from quorate.contract.labels import LABEL_POOL
+from quorate.contract.requests import Request
+from quorate.errors import Refused
+from quorate.placement import choose_nodes
+from quorate.swarm.state.services import Leaving, fate_on_drain
+from quorate.swarm.state.snapshot import Node, Snapshot
+
+INTERRUPTION = 1000  # tasks that move without a gap cost as much together as one that has to stop
+
+
+def choose_instances(
+    snapshot: Snapshot, request: Request, verdicts: Mapping[str, Verdict] | None = None
+) -> dict[str, Node | None]:
+    """Return `request.count` of the instances that it names, each with its node; Refused if fewer may end.
+
+    All are of one pool. Instances without data come first, according to the gate's `verdicts`; the caller
+    must still refuse if a chosen one is not allowed. Among equals, those without a responsive node come
+    first, and None stands for their node.
+    """
+    ranks = dict.fromkeys(request.nodes, 0) | {key: _rank(one) for key, one in (verdicts or {}).items()}
+    nodes = {
+        node.instance: node for node in snapshot.nodes if node.instance in request.nodes and not node.down
+    }
+    first = sorted(request.nodes, key=lambda one: (ranks[one], one in nodes))[: request.count]
+    chosen: dict[str, Node | None] = {one: None for one in first if one not in nodes}
+    count = request.count - len(chosen)
+    if not count:
+        return chosen
+    pools = {node.labels.get(LABEL_POOL, "") for node in nodes.values()}
+    pool, *others = pools or {""}
+    if others or not pool:
+        raise Refused("nodes", ", ".join(request.nodes), "they are not of one pool", "Name a pool's workers")
+    now, workload = snapshot.occupancy, snapshot.workload
+    assert now is not None
+    price = {
+        service.id: INTERRUPTION if fate_on_drain(service)[0] is Leaving.INTERRUPTED else 1
+        for service in workload.services
+    }
+    costs = Counter({node.id: 0 for node in nodes.values()})
+    for task in workload.tasks:
+        if task.alive and task.node in costs:
+            costs[task.node] += price.get(task.service, 1)
+    ids = {node.id for node in snapshot.nodes if node.labels.get(LABEL_POOL) == pool}
+    by_node = {node.id: ranks[f"{instance}"] for instance, node in nodes.items()}
+    choice = choose_nodes(now, ids, costs, count, keep_zones=not request.accept_exposure, ranks=by_node)
+    if choice.shortage is not None:
+        services, zone = ", ".join(choice.shortage.services), choice.shortage.zone
+        bound = f"{request.count} of its nodes are to end, and {len(chosen) + len(choice.nodes)} can"
+        if zone:
+            reason = f"with one more, the loss of {zone} would leave tasks of {services} without a place"
+            raise Refused(f"pool {pool}", bound, reason, "Keep more nodes, or ask with --accept-exposure")
+        reason = f"with one more, tasks of {services} would have no place"
+        raise Refused(f"pool {pool}", bound, reason, "Keep more nodes, or lower what these services reserve")
+    return chosen | {f"{node.instance}": node for node in nodes.values() if node.id in choice.nodes}
+
+
+def _rank(verdict: Verdict) -> int:
+    """Rank an instance by what its termination costs. Consent to delete data is no reason to prefer it."""
+    if verdict.refused:
+        return 4 if verdict.outcome is Outcome.PROTECTED else 3
+    return 2 if verdict.data or not verdict.complete else int(bool(verdict.replicated))

@@ -1,0 +1,89 @@
+"""Forecasts all drains of a roll, with a new, empty node in place of each one that is replaced."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+
+from quorate.agent.steward.drain.forecast import forecast_services, service_notes
+from quorate.agent.steward.requests.validation import node_refusals, service_refusals
+from quorate.agent.steward.state.actions import Draft
+from quorate.agent.steward.state.view import ClusterView
+from quorate.contract.forecasts import DrainForecast, ServiceForecast
+from quorate.contract.labels import LABEL_INSTANCE, LABEL_POOL, LABEL_PREFIX
+from quorate.contract.requests import ReasonCode, Request, RequestRefused
+from quorate.errors import Refused
+from quorate.placement import NodeInfo, Occupancy
+from quorate.swarm.state.services import HALTED, Leaving, fate_on_drain
+from quorate.swarm.state.snapshot import Node
+
+
+def forecast_roll(
+    view: ClusterView, check: Request, nodes: Sequence[Node], draft: Draft
+) -> tuple[DrainForecast, list[Refused]]:
+    """Forecast the replacement of the nodes in this order, and return every reason to refuse it."""
+    workload, ids = view.snapshot.workload, frozenset(node.id for node in nodes)
+    services = {
+        one.service: one for one in forecast_services(workload, _with_successors(view, nodes), ids, draft)
+    }
+    refusals: list[Refused] = []
+    if not check.count:
+        # Each node is drained before its successor exists. Only the first one of a zone can lack room:
+        # the later ones have the empty successor of an earlier one.
+        for index in sorted({view.zone_of(n): i for i, n in reversed(list(enumerate(nodes)))}.values()):
+            gone = frozenset(node.id for node in nodes[: index + 1])
+            step = forecast_services(workload, _with_successors(view, nodes[:index]), gone, draft)
+            services |= {one.service: one for one in step if one.fate == Leaving.NOWHERE}
+            refusals += node_refusals(view, check, [nodes[index]])
+    forecasts = tuple(services.values())
+    refusals += service_refusals(check, forecasts)
+    # A service that fits nowhere in the end may first be interrupted by a move to another old node.
+    nowhere = (
+        one
+        for one in workload.services
+        if one.name in services and services[one.name].fate == Leaving.NOWHERE
+    )
+    refusals += service_refusals(
+        check, [ServiceForecast(one.name, 0, *fate_on_drain(one)) for one in nowhere]
+    )
+    blocked = {one.service for one in forecasts if one.fate == Leaving.BLOCKED}
+    # These stop by an update too, although their fate says only that they stop.
+    blocked |= {one.name for one in workload.services if one.name in services and one.limits_restarts}
+    if paused := ", ".join(
+        one.name for one in workload.services if one.name in blocked and one.update in HALTED
+    ):
+        reason, next_step = "a failed update is paused, so their tasks cannot move", "Fix it or roll it back"
+        refusals.append(RequestRefused(ReasonCode.UPDATE_PAUSED, "services", paused, reason, next_step))
+    notes = [
+        f"{node.hostname_or_id} has labels that its replacement will not get: {', '.join(lost)}. "
+        "To keep them, add them to the pool's `labels`"
+        for node in nodes
+        if (lost := _manual_labels(view, node))
+    ]
+    notes += service_notes(workload, ids, draft).values()
+    changes = tuple(node.hostname_or_id for node in nodes)
+    return DrainForecast(check.id, services=forecasts, changes=changes, notes=tuple(notes)), refusals
+
+
+def _with_successors(view: ClusterView, nodes: Sequence[Node]) -> Occupancy:
+    now, ids = view.snapshot.occupancy, {node.id for node in nodes}
+    assert now is not None
+    return replace(now, nodes=(*now.nodes, *(_successor(view, one) for one in now.nodes if one.id in ids)))
+
+
+def _successor(view: ClusterView, node: NodeInfo) -> NodeInfo:
+    """Return a node of the same size and zone, with a new identity and only the labels the steward sets."""
+    name = f"successor-of-{node.id}"
+    labels = {key: value for key, value in node.labels.items() if key.startswith(LABEL_PREFIX)}
+    labels |= {**_pool_labels(view, node.labels), LABEL_INSTANCE: name}
+    return replace(node, id=name, hostname=name, ready=True, active=True, labels=labels)
+
+
+def _manual_labels(view: ClusterView, node: Node) -> list[str]:
+    kept = _pool_labels(view, node.labels)
+    lost = (key for key in sorted(node.labels) if key not in kept and not key.startswith(LABEL_PREFIX))
+    return ["".join(filter(str.isprintable, f"{key}={node.labels[key]}")) for key in lost]
+
+
+def _pool_labels(view: ClusterView, labels: Mapping[str, str]) -> Mapping[str, str]:
+    return next((pool.labels for pool in view.plan.pools if pool.name == labels.get(LABEL_POOL)), {})

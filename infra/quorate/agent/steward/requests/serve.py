@@ -1,0 +1,312 @@
+"""Carries out what an operator asked for in the table, and says there how far it is.
+
+The request stays open until the answer is finished. Nothing is remembered here: the table and the swarm say
+where it stands, so that a new leader goes on.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import UTC, datetime
+
+from quorate.agent.steward.drain.forecast import forecast_nodes, forecast_services, service_notes
+from quorate.agent.steward.drain.move_tasks import Moves
+from quorate.agent.steward.drain.rebalance import forecast_level, next_step, services_to_level
+from quorate.agent.steward.ingress.describe_ports import describe_ports
+from quorate.agent.steward.ingress.targets_view import TargetsView, leaving_seconds
+from quorate.agent.steward.requests.check_termination import check_old_roll, check_termination
+from quorate.agent.steward.requests.validation import (
+    node_refusals,
+    require_known,
+    require_schedulable,
+    resolve_nodes,
+    service_refusals,
+    summarize,
+)
+from quorate.agent.steward.state.actions import Draft, WriteAnswer, WriteForecast
+from quorate.agent.steward.state.view import ClusterView
+from quorate.contract.forecasts import DrainForecast
+from quorate.contract.requests import (
+    CANCELLED,
+    DONE,
+    FAILED,
+    KINDS,
+    OPEN,
+    PORTS,
+    REFUSED,
+    ROLL,
+    SCALE_IN,
+    TERMINATE,
+    ReasonCode,
+    Request,
+    StewardAnswer,
+)
+from quorate.errors import Refused
+from quorate.swarm.state.services import Leaving
+from quorate.swarm.state.snapshot import Node
+from quorate.swarm.state.task_progress import describe_task, served_slots, stuck_tasks
+
+EMPTY = "it is drained and empty"
+ROLLBACK_SECONDS = 45.0  # after which a failed or cancelled request ends, even if it is not rolled back yet
+MOST_TASKS = 5  # that one reason names
+
+
+def serve_request(view: ClusterView, moves: Moves, draft: Draft) -> None:
+    """Take the next step of the open request, if there is one, and answer where there is something new."""
+    requests = view.snapshot.requests
+    request = requests.open if requests else None
+    if requests is None or request is None:
+        return
+    draft.look_within(1.0)
+    before = requests.progress
+    after = _begin(view, request, moves, draft) if before is None else before
+    if after is None:
+        return
+    moves.let_stop(after.stops)
+    if not after.finished:
+        done_before = len(draft.actions)
+        if request.kind == "drain":
+            after = _drain(view, request, after, moves, draft)
+        elif request.kind == "undrain":
+            after = _undrain(view, request, after, moves)
+        else:
+            after = _level(view, request, after, moves, draft)
+        after = replace(after, changed=after.changed or len(draft.actions) > done_before)
+    if after != before:
+        draft.do(WriteAnswer(after))
+
+
+def answer_check(view: ClusterView, draft: Draft) -> None:
+    """Say what the request would do that an operator asks about, and whether it would be refused."""
+    check = view.snapshot.requests.check if view.snapshot.requests else None
+    if check is None or view.snapshot.occupancy is None or not view.snapshot.workload_known:
+        return
+    try:
+        forecast = _forecast(view, check, draft)
+    except Refused as refusal:
+        code, refused = summarize([refusal])
+        forecast = DrainForecast(check.id, refused, code=code)
+    if forecast is not None:
+        draft.do(WriteForecast(forecast))
+
+
+def _forecast(view: ClusterView, check: Request, draft: Draft) -> DrainForecast | None:
+    now = view.snapshot.occupancy
+    assert now is not None
+    require_known(check, (*KINDS, SCALE_IN, PORTS, ROLL, TERMINATE))
+    if check.kind in {SCALE_IN, ROLL, TERMINATE}:
+        return check_termination(view, check, draft)
+    if check.kind == PORTS:
+        return DrainForecast(check.id, ingress=describe_ports(TargetsView(view), now))
+    if check.kind == "level":
+        services = forecast_level(view.snapshot.workload, now, check.services)
+        return DrainForecast(check.id, services=services, changes=tuple(one.service for one in services))
+    nodes = resolve_nodes(view, check)
+    if check.kind == "undrain":
+        require_schedulable(view, nodes)
+        inactive = (node.hostname_or_id for node in nodes if node.availability != "active")
+        return DrainForecast(check.id, changes=tuple(dict.fromkeys(inactive)))
+    forecast = forecast_nodes(view, check.id, nodes, draft)
+    code, refused = summarize(
+        [*node_refusals(view, check, nodes), *service_refusals(check, forecast.services)]
+    )
+    return replace(forecast, code=code, refused=refused)
+
+
+def _begin(view: ClusterView, request: Request, moves: Moves, draft: Draft) -> StewardAnswer | None:
+    """Return the first answer, open or refused; None while too little is known to give one."""
+    answer = StewardAnswer(request.id, until=view.snapshot.utc + request.seconds)
+    try:
+        require_known(request)
+        if view.snapshot.occupancy is None or not view.snapshot.workload_known:
+            if not _has_expired(request, view.snapshot.utc):
+                return None
+            reason = "timed out before it began: the steward cannot read services and tasks. See `status`"
+            return replace(answer, state=FAILED, code=ReasonCode.TIMED_OUT, reason=reason)
+        if request.kind == "level":
+            meant = services_to_level(view.snapshot.workload, request.services)
+            return replace(answer, levelled={service.id: 0 for service in meant})
+        nodes = resolve_nodes(view, request)
+        if request.kind == "drain":
+            return _begin_drain(view, request, nodes, moves, draft)
+        require_schedulable(view, nodes)
+    except Refused as refusal:
+        code, reason = summarize([refusal])
+        return replace(answer, state=REFUSED, code=code, reason=reason)
+    return replace(answer, nodes=tuple(dict.fromkeys(node.id for node in nodes)))
+
+
+def _has_expired(request: Request, utc: float) -> bool:
+    try:
+        return utc >= datetime.fromisoformat(request.at).timestamp() + request.seconds
+    except ValueError:
+        return False
+
+
+def _begin_drain(
+    view: ClusterView, request: Request, nodes: Sequence[Node], moves: Moves, draft: Draft
+) -> StewardAnswer | None:
+    workload, now = view.snapshot.workload, view.snapshot.occupancy
+    if now is None or (refusals := check_old_roll(view, request, draft)) is None:
+        return None
+    ids = tuple(dict.fromkeys(node.id for node in nodes))
+    services = forecast_services(workload, now, frozenset(ids), draft)
+    # The operator's time is for the tasks; the load balancers' delay may well be longer.
+    answer = StewardAnswer(request.id, until=view.snapshot.utc + request.seconds + leaving_seconds(view.plan))
+    answer = _with(view, answer, service_notes(workload, frozenset(ids), draft))
+    code, reason = summarize(
+        [*refusals, *node_refusals(view, request, nodes), *service_refusals(request, services)]
+    )
+    if code:
+        return replace(answer, state=REFUSED, code=code, reason=reason)
+    fates, stops, counts = {one.service: one.fate for one in services}, [], {}
+    for service in (one for one in workload.services if one.name in fates):
+        with draft.isolated(f"service {service.name}"):
+            if fates[service.name] == Leaving.NOWHERE:
+                stops.append(service.id)
+            elif service.replicas:
+                # A service that is already below its count must not make every drain fail.
+                counts[service.id] = served_slots(service, moves.tasks_of(service))
+    return replace(answer, nodes=ids, stops=tuple(stops), counts=counts)
+
+
+def _drain(
+    view: ClusterView, request: Request, answer: StewardAnswer, moves: Moves, draft: Draft
+) -> StewardAnswer:
+    """Empty the nodes, and then wait until their services are back at their counts."""
+    nodes = [node for node in view.snapshot.nodes if node.id in answer.nodes]
+    short = _below_count(view, answer, moves, draft)
+    if not answer.code:
+        # Record the cause now: Swarm forgets it once the service has its own settings back.
+        answer = _note_end(view, request, answer, answer.reason or moves.failure(answer.nodes))
+        if answer.code and (stuck := _describe_stuck(view, answer, moves, short)):
+            answer = replace(answer, stuck=stuck)
+    if answer.code:
+        return _roll_back_drain(view, answer, nodes)
+    waits = []
+    for node in nodes:
+        reason = moves.empty(node, answer.until, interrupt=request.interrupt)
+        if not view.snapshot.workload_known:
+            reason = "its tasks are unknown"
+        elif reason is None and node.availability != "drain":
+            reason = "it is being drained"
+        elif reason is None and (stopping := moves.tasks_on(node)):
+            reason = f"it is drained, {stopping} of its tasks still stop"
+        waits.append((node, reason))
+    answer = _with(view, answer, {node.hostname_or_id: reason or EMPTY for node, reason in waits})
+    if any(reason for _, reason in waits) or not view.snapshot.workload_known:
+        return answer
+    mentioned = {event.about for event in answer.events}
+    counted = (one.name for one in view.snapshot.workload.services if one.id in answer.counts)
+    answer = _with(
+        view, answer, {name: "is back at its count" for name in counted if name in mentioned} | short
+    )
+    return answer if short else replace(answer, state=DONE)
+
+
+def _below_count(view: ClusterView, answer: StewardAnswer, moves: Moves, draft: Draft) -> dict[str, str]:
+    """Describe, by name, the drained services that run fewer tasks than before."""
+    short = {}
+    for service in (one for one in view.snapshot.workload.services if one.id in answer.counts):
+        with draft.isolated(f"service {service.name}") as attempt:
+            wanted = min(answer.counts[service.id], service.replicas or 0)
+            if (running := served_slots(service, moves.tasks_of(service))) < wanted:
+                short[service.name] = f"{running} of {wanted} tasks are running"
+        if attempt.failed:
+            short[service.name] = "its task count is unknown"
+    return short
+
+
+def _describe_stuck(
+    view: ClusterView, answer: StewardAnswer, moves: Moves, short: dict[str, str]
+) -> tuple[str, ...]:
+    """Name the services and tasks that a drain is waiting for, with those that do not start first."""
+    if not view.snapshot.workload_known:
+        return ("the steward cannot read services and tasks",)
+    hostnames = {node.id: node.hostname_or_id for node in view.snapshot.nodes}
+    there = {
+        task.service for task in view.snapshot.workload.tasks if task.alive and task.node in answer.nodes
+    }
+    tasks = sorted(
+        (task.state == "running", service.id not in answer.counts, describe_task(service, task, hostnames))
+        for service in view.snapshot.workload.services
+        if service.id in there or service.name in short
+        for task in stuck_tasks(moves.tasks_of(service), answer.nodes)
+    )
+    counts = [f"{name}: {text}" for name, text in short.items()]
+    return (*counts[:MOST_TASKS], *(text for *_, text in tasks[:MOST_TASKS]))
+
+
+def _note_end(
+    view: ClusterView, request: Request, answer: StewardAnswer, failure: str | None = None
+) -> StewardAnswer:
+    """Record why the request has to end without success, if it has to."""
+    if request.cancel:
+        code, reason = ReasonCode.CANCELLED, "cancelled"
+    elif failure:
+        code, reason = ReasonCode.TASK_FAILED, failure
+    elif view.snapshot.utc >= answer.until:
+        code, reason = ReasonCode.TIMED_OUT, f"timed out after {request.seconds:.0f} s"
+    else:
+        return answer
+    return replace(answer, code=code, reason=reason, rollback_until=view.snapshot.utc + ROLLBACK_SECONDS)
+
+
+def _ended(answer: StewardAnswer, outcome: str) -> StewardAnswer:
+    state = CANCELLED if answer.code == ReasonCode.CANCELLED else FAILED
+    return replace(answer, state=state, reason=f"{answer.reason}: {outcome}")
+
+
+def _roll_back_drain(view: ClusterView, answer: StewardAnswer, nodes: Sequence[Node]) -> StewardAnswer:
+    """Wait a limited time for `Moves.carry_on` to reactivate the paused nodes, and end the request."""
+    paused = [node.hostname_or_id for node in nodes if node.availability == "pause"]
+    if paused and view.snapshot.utc < answer.rollback_until:
+        return _with(view, answer, dict.fromkeys(paused, "its drain is being rolled back"))
+    drained = ", ".join(node.hostname_or_id for node in nodes if node.availability == "drain")
+    outcome = f"drained {drained}" if drained else "nothing is drained"
+    if paused:
+        outcome += f". The steward reactivates {', '.join(paused)} once no task is being replaced"
+    if answer.stuck:
+        outcome += f". Unfinished: {'; '.join(answer.stuck)}"
+    return _ended(answer, outcome)
+
+
+def _undrain(view: ClusterView, request: Request, answer: StewardAnswer, moves: Moves) -> StewardAnswer:
+    """Let the nodes take tasks again, and wait until load balancers count them healthy."""
+    drained = [n for n in view.snapshot.nodes if n.id in answer.nodes and n.availability != "active"]
+    for node in drained:
+        moves.give_back(node)
+    awaited = TargetsView(view).awaited
+    texts = {node.hostname_or_id: "it is being activated" for node in drained} or {
+        node.hostname_or_id: f"it takes tasks, and {awaited[node.instance]}"
+        for node in view.snapshot.nodes
+        if node.id in answer.nodes and node.instance in awaited
+    }
+    if not texts:
+        return replace(answer, state=DONE)
+    answer = _note_end(view, request, answer)
+    if answer.code:
+        waits = "; ".join(f"{name}: {text}" for name, text in texts.items())
+        return _ended(answer, f"{waits}. See `{'status' if drained else 'ingress'}`")
+    return _with(view, answer, texts)
+
+
+def _level(
+    view: ClusterView, request: Request, answer: StewardAnswer, moves: Moves, draft: Draft
+) -> StewardAnswer:
+    """Level the services; of a cancelled or late request each one gets its own count back first."""
+    answer = answer if answer.code else _note_end(view, request, answer)
+    if answer.code:
+        widened = [one for one in view.snapshot.workload.services if one.own_count is not None]
+        if widened and view.snapshot.utc < answer.rollback_until:
+            return _with(view, answer, {one.name: "its own count is given back to it" for one in widened})
+        return _ended(answer, "what has moved stays where it is")
+    step = next_step(view.snapshot, answer.levelled, moves, draft)
+    answer = replace(_with(view, answer, step.texts), levelled=step.moved)
+    return replace(answer, state=DONE) if step.done else answer
+
+
+def _with(view: ClusterView, answer: StewardAnswer, texts: dict[str, str]) -> StewardAnswer:
+    at = datetime.fromtimestamp(view.snapshot.utc, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
+    return replace(answer, state=OPEN, events=answer.with_events(at, texts))

@@ -1,0 +1,89 @@
+"""The reasons to refuse an operator's request. A check and the request itself apply the same rules."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+
+from quorate.agent.steward.drain.forecast import named
+from quorate.agent.steward.ingress.targets_view import TargetsView
+from quorate.agent.steward.state.view import ClusterView
+from quorate.contract.forecasts import ServiceForecast
+from quorate.contract.requests import KINDS, PORTS, SCHEMA, ReasonCode, Request, RequestRefused
+from quorate.errors import Refused
+from quorate.swarm.state.services import Leaving
+from quorate.swarm.state.snapshot import Node
+
+
+def require_known(request: Request, kinds: Sequence[str] = KINDS) -> None:
+    """Raise Refused for a request that this steward does not understand, or that asks for nothing."""
+    update = "Update the node images first"
+    if request.schema != SCHEMA:
+        raise Refused("schema", f"{request.schema}", f"this steward reads schema {SCHEMA}", update)
+    if request.kind not in kinds:
+        raise Refused("kind", f"{request.kind!r:.40}", f"this steward knows {', '.join(kinds)}", update)
+    if request.cancel or not (request.nodes or request.kind in {"level", PORTS}):
+        what = "it was cancelled before it began" if request.cancel else "it names no node"
+        raise Refused("request", request.id, what, "Nothing was changed")
+
+
+def resolve_nodes(view: ClusterView, request: Request) -> list[Node]:
+    """Resolve each name in the request to exactly one node, or raise Refused."""
+    return [_resolve_node(view, name) for name in request.nodes]
+
+
+def _resolve_node(view: ClusterView, name: str) -> Node:
+    found = view.snapshot.named(name)
+    if not found:
+        known = ", ".join(sorted(node.hostname_or_id for node in view.snapshot.nodes))
+        raise Refused("node", f"{name!r:.80}", "no node of this swarm is called so", f"Its nodes are {known}")
+    if len(found) > 1:
+        ids = ", ".join(node.id for node in found)
+        raise Refused("node", f"{name!r:.80}", f"{len(found)} nodes are called so", f"Use one of {ids}")
+    return found[0]
+
+
+def require_schedulable(view: ClusterView, nodes: Sequence[Node]) -> None:
+    for node in nodes:
+        if node.member and not view.plan.managers_schedulable:
+            reason = "managers take tasks only where the stack sets managersSchedulable"
+            raise Refused("node", node.hostname_or_id, reason, "Set it and run pulumi up")
+
+
+def node_refusals(view: ClusterView, request: Request, nodes: Sequence[Node]) -> Iterator[Refused]:
+    """Yield the reasons why these nodes cannot be drained together, whatever runs on them."""
+    for node in nodes:
+        if node.down:
+            yield Refused(
+                "node", node.hostname_or_id, "it is down", "Swarm has started its tasks elsewhere already"
+            )
+    ids = {node.id for node in nodes}
+    others = any(n.ready and n.availability == "active" and n.id not in ids for n in view.snapshot.nodes)
+    if not others and any(node.availability != "drain" for node in nodes):
+        names = ", ".join(node.hostname_or_id for node in nodes)
+        next_step = "Add a node, or activate one, first"
+        yield RequestRefused(ReasonCode.NO_CAPACITY, "nodes", names, "no other node takes tasks", next_step)
+    if not request.interrupt and (unserved := ", ".join(TargetsView(view).last_targets(nodes))):
+        reason = "no healthy target would be left"
+        next_step = "Let another node serve them first, or ask again with --interrupt"
+        yield RequestRefused(ReasonCode.NEEDS_INTERRUPT, "listeners", unserved, reason, next_step)
+
+
+def service_refusals(request: Request, services: Sequence[ServiceForecast]) -> Iterator[Refused]:
+    """Yield a refusal for services that would stop without the operator's consent."""
+    if not request.force and (nowhere := named(services, Leaving.NOWHERE)):
+        next_step = "Make room, or let them stop with --force"
+        yield RequestRefused(ReasonCode.NO_CAPACITY, "services", "they fit nowhere else", nowhere, next_step)
+    if not request.interrupt and (interrupted := named(services, Leaving.INTERRUPTED)):
+        effect, next_step = "they would stop for a moment", "Ask again with --interrupt"
+        yield RequestRefused(ReasonCode.NEEDS_INTERRUPT, "services", effect, interrupted, next_step)
+
+
+def summarize(refusals: Iterable[Refused]) -> tuple[str, str]:
+    """Return the first reason code and all messages, so that one retry can address every refusal."""
+    # A client retries while replicas are unhealthy, so any other code takes precedence.
+    ordered = sorted(refusals, key=lambda refusal: _code(refusal) is ReasonCode.REPLICAS_UNHEALTHY)
+    return _code(ordered[0]) if ordered else "", ". Also ".join(dict.fromkeys(map(str, ordered)))
+
+
+def _code(refusal: Refused) -> ReasonCode:
+    return refusal.code if isinstance(refusal, RequestRefused) else ReasonCode.INVALID

@@ -1,0 +1,1 @@
+"""The values that all rules share: the cluster view, actions, and memory between polls."""

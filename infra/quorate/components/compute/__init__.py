@@ -1,0 +1,1 @@
+"""Launch templates, user data and Auto Scaling groups."""

@@ -1,0 +1,82 @@
+"""The coordination table with the plan in it, and the parameter that holds the worker token."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+import pulumi
+from pulumi_aws import dynamodb, kms, ssm
+
+from quorate.components.compute import user_data as documents
+from quorate.components.naming import Naming, named_child
+from quorate.contract.items import ITEM_KEY
+from quorate.contract.listeners import PlannedListener
+from quorate.contract.node_reports import EXPIRES
+from quorate.contract.plan import write_plan
+from quorate.layout import Slot
+from quorate.settings import Region, Settings
+
+TOKEN_PLACEHOLDER = "unset"  # noqa: S105 - not a secret
+
+
+class TableAndToken(pulumi.ComponentResource):
+    """The table, its plan item, and the token parameter, whose value the leader's steward writes."""
+
+    table: dynamodb.Table
+
+    def __init__(
+        self,
+        name: str,
+        *,
+        settings: Settings,
+        region: Region,
+        slots: Sequence[Slot],
+        token_key: kms.Key,
+        listeners: pulumi.Output[list[PlannedListener]],
+        naming: Naming,
+        opts: pulumi.ResourceOptions | None = None,
+    ) -> None:
+        super().__init__("quorate:components:Rendezvous", name, None, opts)
+        self.table = dynamodb.Table(
+            f"{name}-table",
+            name=naming.table,
+            billing_mode="PAY_PER_REQUEST",
+            hash_key=ITEM_KEY,
+            attributes=[{"name": ITEM_KEY, "type": "S"}],
+            # Losing the claim would allow a second swarm to be initialized.
+            point_in_time_recovery={"enabled": True},
+            deletion_protection_enabled=settings.protect,
+            ttl={"attribute_name": EXPIRES, "enabled": True},
+            tags=naming.tags(naming.table),
+            opts=pulumi.ResourceOptions(parent=self, delete_before_replace=True, protect=settings.protect),
+        )
+        dynamodb.TableItem(
+            f"{name}-plan",
+            table_name=self.table.name,
+            hash_key=ITEM_KEY,
+            item=pulumi.Output.all(token_key.arn, listeners).apply(
+                lambda known: write_plan(
+                    documents.plan(naming, settings, region, slots, known[0], listeners=known[1])
+                )
+            ),
+            opts=named_child(self),
+        )
+        ssm.Parameter(
+            f"{name}-worker-token",
+            name=naming.token_parameter,
+            description=f"The token with which workers join {naming.cluster}; its leader writes it",
+            type="SecureString",
+            # Use the ARN, as the leader does. AWS returns whichever form was written last.
+            key_id=token_key.arn,
+            value_wo=TOKEN_PLACEHOLDER,
+            value_wo_version=1,
+            tags=naming.tags(naming.token_parameter),
+            opts=pulumi.ResourceOptions(
+                parent=self,
+                delete_before_replace=True,
+                protect=settings.protect,
+                # Older stacks use the key ID. An update would overwrite the token with the placeholder.
+                ignore_changes=["keyId"],
+            ),
+        )
+        self.register_outputs({})

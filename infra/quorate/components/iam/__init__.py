@@ -1,0 +1,1 @@
+"""IAM roles, KMS keys and their policies."""

@@ -1,0 +1,227 @@
+"""Least-privilege policies for roles and keys.
+
+A worker can read the claim and the worker token, and complete its own pool's hooks. None of this lets it
+become a manager: the leader promotes nodes, and no manager token is stored.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from quorate.components.iam.access_policies import node_sessions, operator_sessions
+from quorate.components.iam.arns import Arns
+from quorate.components.iam.ingress_policies import manager_ingress, operator_ingress
+from quorate.components.iam.statements import PolicyStatement, allow, policy_document
+from quorate.contract.cluster_names import SLOT_PREFIX, TAG_CLUSTER
+from quorate.contract.items import (
+    ANSWER_ITEM,
+    ASKED_ITEMS,
+    CHECK_ITEM,
+    CLAIM_ITEM,
+    EPOCH_ITEM,
+    FORECAST_ITEM,
+    INVENTORY_ITEM,
+    LOOK_ITEMS,
+    PLAN_ITEM,
+    REPORT_ITEM,
+    REQUEST_ITEM,
+    ROLL_ITEM,
+    SCALING_ITEM,
+)
+from quorate.contract.node_reports import NODE_REPORT
+from quorate.contract.pool_scaling import hold_item
+from quorate.settings import Settings
+
+HOOK_ACTIONS = ("autoscaling:CompleteLifecycleAction", "autoscaling:RecordLifecycleActionHeartbeat")
+DESCRIBES = (
+    "autoscaling:DescribeAutoScalingGroups",
+    "ec2:DescribeAvailabilityZones",
+    "ec2:DescribeInstances",
+    "ec2:DescribeSpotInstanceRequests",
+)
+OPERATOR_DESCRIBES = (
+    "autoscaling:DescribeAutoScalingGroups",
+    "autoscaling:DescribeScalingActivities",
+    "autoscaling:DescribeWarmPool",
+    "ec2:DescribeAvailabilityZones",
+    "ec2:DescribeInstances",
+    "ec2:DescribeLaunchTemplateVersions",
+)
+SCALING = (
+    "autoscaling:SetDesiredCapacity",
+    "autoscaling:SetInstanceHealth",
+    "autoscaling:TerminateInstanceInAutoScalingGroup",
+)
+PULLS = ("ecr:BatchCheckLayerAvailability", "ecr:BatchGetImage", "ecr:GetDownloadUrlForLayer")
+OWN_REPORT = f"{NODE_REPORT}${{ec2:SourceInstanceARN}}"
+"""The calling instance's report item. A node cannot write another node's report."""
+IMAGE_PARAMETER = re.compile(r"resolve:ssm:([^:]+)(:.+)?")
+"""Matches an SSM image reference with an optional version or label."""
+# https://docs.aws.amazon.com/autoscaling/ec2/userguide/key-policy-requirements-EBS-encryption.html
+AUTO_SCALING_GRANT = (
+    "Encrypt",
+    "Decrypt",
+    "ReEncryptFrom",
+    "ReEncryptTo",
+    "GenerateDataKey",
+    "GenerateDataKeyWithoutPlaintext",
+    "DescribeKey",
+    "CreateGrant",
+)
+
+
+@dataclass(frozen=True, slots=True)
+class RoleInputs:
+    """Inputs for node policies. `token_key` is the ARN of the key that encrypts the worker token."""
+
+    arns: Arns
+    settings: Settings
+    token_key: str
+
+
+def trust_ec2() -> str:
+    """Return the trust policy that lets EC2 assume a role."""
+    statement = {
+        "Effect": "Allow",
+        "Principal": {"Service": "ec2.amazonaws.com"},
+        "Action": "sts:AssumeRole",
+    }
+    return policy_document([statement])
+
+
+def key_policy(arns: Arns) -> str:
+    """Return a key policy that delegates to IAM policies and grants, which prevents a lockout."""
+    account = {"Effect": "Allow", "Principal": {"AWS": arns.account_root}, "Action": "kms:*", "Resource": "*"}
+    return policy_document([{"Sid": "AccountDecides", **account}])
+
+
+def worker_policy(inputs: RoleInputs, pools: Sequence[str]) -> str:
+    """Return the inline policy of the workers of these pools."""
+    arns = inputs.arns
+    groups = [arns.naming.pool_group(pool) for pool in pools]
+    return policy_document(
+        [
+            *_every_node(inputs),
+            _items(arns, "ReadClaim", ["dynamodb:GetItem"], [CLAIM_ITEM]),
+            allow("ReadToken", ["ssm:GetParameter"], arns.token_parameter),
+            _token_key(arns, "OpenToken", ["kms:Decrypt"], inputs.token_key),
+            *([_groups(arns, "Hooks", HOOK_ACTIONS, groups)] if groups else []),
+        ]
+    )
+
+
+def manager_policy(inputs: RoleInputs) -> str:
+    """Return the managers' inline policy.
+
+    Groups are matched by prefix. With an explicit list, a removed slot or pool would leave the policy while
+    the leader still had to complete its instances' hooks.
+    """
+    arns, token_key = inputs.arns, inputs.token_key
+    written = [CLAIM_ITEM, EPOCH_ITEM, ANSWER_ITEM, FORECAST_ITEM, REPORT_ITEM, SCALING_ITEM, INVENTORY_ITEM]
+    slots, pools = arns.naming.slot_group(f"{SLOT_PREFIX}*"), arns.naming.pool_group("*")
+    return policy_document(
+        [
+            *_every_node(inputs),
+            _items(
+                arns, "ReadItems", ["dynamodb:GetItem"], [PLAN_ITEM, CLAIM_ITEM, EPOCH_ITEM, INVENTORY_ITEM]
+            ),
+            _items(arns, "ReadLook", ["dynamodb:BatchGetItem"], LOOK_ITEMS),
+            _items(arns, "WriteItems", ["dynamodb:PutItem"], written),
+            _items(arns, "ReportRoundTrips", ["dynamodb:UpdateItem"], [OWN_REPORT]),
+            allow("Token", ["ssm:GetParameter", "ssm:PutParameter"], arns.token_parameter),
+            # GenerateDataKey is needed in accounts that default to advanced-tier parameters.
+            _token_key(arns, "TokenKey", ["kms:Decrypt", "kms:Encrypt", "kms:GenerateDataKey"], token_key),
+            _groups(arns, "Hooks", (*HOOK_ACTIONS, "autoscaling:SetInstanceHealth"), [slots, pools]),
+            # Only manager groups retain instances.
+            _groups(arns, "EndRetained", ["autoscaling:TerminateInstanceInAutoScalingGroup"], [slots]),
+            *_pool_sizing(arns),
+            *(_pulls(arns) if inputs.settings.ecr else []),
+            *manager_ingress(arns, inputs.settings),
+            # These actions do not support resource-level permissions.
+            allow("Look", DESCRIBES, "*"),
+        ]
+    )
+
+
+def operator_policy(arns: Arns, settings: Settings) -> str:
+    """Return the policy for `quorate cluster` and the Ansible inventory.
+
+    `roll` also reads the worker image parameter, if there is one.
+    """
+    parameter = IMAGE_PARAMETER.fullmatch(settings.image_for("worker"))
+    image = [allow("ReadImage", ["ssm:GetParameters"], arns.parameter(parameter[1]))] if parameter else []
+    return policy_document(
+        [
+            _items(
+                arns,
+                "ReadAnswers",
+                ["dynamodb:BatchGetItem", "dynamodb:GetItem"],
+                [*ASKED_ITEMS, ANSWER_ITEM, FORECAST_ITEM, REPORT_ITEM, ROLL_ITEM, f"{NODE_REPORT}*"],
+            ),
+            _items(arns, "Ask", ["dynamodb:PutItem"], [*ASKED_ITEMS, ROLL_ITEM]),
+            _items(arns, "Withdraw", ["dynamodb:DeleteItem"], [REQUEST_ITEM, CHECK_ITEM, ROLL_ITEM]),
+            _groups(arns, "Scale", SCALING, [arns.naming.pool_group("*")]),
+            _items(arns, "Hold", ["dynamodb:GetItem", "dynamodb:PutItem"], [hold_item("*")]),
+            *operator_ingress(settings),
+            *image,
+            *operator_sessions(arns, settings),
+            # These actions do not support resource-level permissions.
+            allow("Look", OPERATOR_DESCRIBES, "*"),
+        ]
+    )
+
+
+def _every_node(inputs: RoleInputs) -> list[PolicyStatement]:
+    """Return the statements shared by managers and workers."""
+    return [
+        _items(inputs.arns, "ReportFailure", ["dynamodb:PutItem"], [OWN_REPORT]),
+        *node_sessions(inputs.settings),
+    ]
+
+
+def _pool_sizing(arns: Arns) -> list[PolicyStatement]:
+    """Allow the leader to scale and rebalance pools. AWS enforces each group's minimum and maximum."""
+    sizing = ["autoscaling:SetDesiredCapacity", "autoscaling:TerminateInstanceInAutoScalingGroup"]
+    return [
+        _groups(arns, "SizePools", sizing, [arns.naming.pool_group("*")]),
+        _items(arns, "ReadHolds", ["dynamodb:BatchGetItem"], [hold_item("*"), ROLL_ITEM]),
+        # This action does not support resource-level permissions.
+        allow("SeeLaunches", ["autoscaling:DescribeScalingActivities"], "*"),
+    ]
+
+
+def _pulls(arns: Arns) -> list[PolicyStatement]:
+    """Allow ECR pulls. The login token carries the manager's permissions, so workers need none."""
+    return [
+        allow("EcrLogin", ["ecr:GetAuthorizationToken"], "*"),
+        allow("EcrPull", PULLS, f"{arns.regional('ecr')}:repository/*"),
+    ]
+
+
+def _items(arns: Arns, sid: str, actions: Sequence[str], keys: Sequence[str]) -> PolicyStatement:
+    """Allow `actions` on the table items with these keys.
+
+    The `Null` condition is required because `ForAllValues` also matches requests without a key.
+    """
+    condition = {
+        "ForAllValues:StringLike": {"dynamodb:LeadingKeys": list(keys)},
+        "Null": {"dynamodb:LeadingKeys": "false"},
+    }
+    return {**allow(sid, actions, arns.table), "Condition": condition}
+
+
+def _token_key(arns: Arns, sid: str, actions: Sequence[str], token_key: str) -> PolicyStatement:
+    """Allow `actions` on the key, only with the token parameter's encryption context."""
+    condition = {"StringEquals": {"kms:EncryptionContext:PARAMETER_ARN": arns.token_parameter}}
+    return {**allow(sid, actions, token_key), "Condition": condition}
+
+
+def _groups(arns: Arns, sid: str, actions: Sequence[str], names: Sequence[str]) -> PolicyStatement:
+    """Allow `actions` on groups that match `names` and have the cluster's tag.
+
+    Names are ambiguous: the groups of a cluster `prod-worker-eu` look like pools of `prod`.
+    """
+    tagged = {f"autoscaling:ResourceTag/{TAG_CLUSTER}": arns.naming.cluster}
+    return allow(sid, actions, [arns.group(name) for name in names], StringEquals=tagged)

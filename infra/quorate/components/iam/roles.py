@@ -1,0 +1,140 @@
+"""IAM and KMS: a role for managers and one for each pool of workers, and the cluster's two keys."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from functools import partial
+
+import pulumi
+from pulumi_aws import iam, kms
+
+from quorate.components.iam import policies
+from quorate.components.iam.arns import Arns
+from quorate.components.iam.perimeter import vpc_only_policy
+from quorate.components.iam.policies import RoleInputs
+from quorate.components.naming import Naming, child, named_child
+from quorate.settings import Region, Settings
+
+DELETION_WINDOW_DAYS = 7
+PROTECTED_DELETION_WINDOW_DAYS = 30  # the KMS maximum
+
+
+@dataclass(frozen=True)
+class VpcOnly:
+    """The VPC that roles are restricted to, and the components that contain its endpoints."""
+
+    vpc: pulumi.Output[str]
+    endpoints: Sequence[pulumi.Resource]
+
+
+class Identity(pulumi.ComponentResource):
+    """IAM roles and instance profiles, and the KMS keys for the worker token and volumes.
+
+    With `only_from`, role credentials only work through that VPC's endpoints.
+    """
+
+    token_key: kms.Key
+    volume_key: kms.Key
+    manager_profile: iam.InstanceProfile
+    pool_profiles: dict[str, iam.InstanceProfile]
+    """The instance profile of each pool."""
+
+    def __init__(
+        self,
+        name: str,
+        *,
+        settings: Settings,
+        region: Region,
+        naming: Naming,
+        only_from: VpcOnly | None = None,
+        opts: pulumi.ResourceOptions | None = None,
+    ) -> None:
+        super().__init__("quorate:components:Identity", name, None, opts)
+        self._name, self._naming, self._arns = name, naming, Arns(naming, region)
+        self._settings, self._keys_stay = settings, settings.protect
+        self._only_from = only_from
+        self.token_key = self._key("token", "The worker token")
+        self.volume_key = self._key("volumes", "The nodes' volumes")
+        self._grant_to_auto_scaling("volumes", "auto-scaling", self.volume_key.key_id)
+        for key in settings.image_keys:
+            self._grant_to_auto_scaling(f"image-{key.rpartition('/')[2]}", "images", naming.input(key))
+        self.manager_profile = self._role("manager", policies.manager_policy, settings.manager_policies)
+        self.pool_profiles = {
+            pool.name: self._role(
+                "worker", partial(policies.worker_policy, pools=[pool.name]), pool.worker_policies, pool.name
+            )
+            for pool in settings.workers
+        }
+        # Legacy role. Workers launched before pools had their own roles use it until they are replaced.
+        self._role("worker", partial(policies.worker_policy, pools=list(self.pool_profiles)))
+        self.register_outputs({})
+
+    def _grant_to_auto_scaling(self, part: str, purpose: str, key: pulumi.Input[str]) -> None:
+        # KMS deduplicates identical grants. The name separates clusters that share a key.
+        kms.Grant(
+            f"{self._name}-{part}",
+            name=f"{self._naming.cluster}-{purpose}",
+            key_id=key,
+            grantee_principal=self._arns.auto_scaling_role,
+            operations=list(policies.AUTO_SCALING_GRANT),
+            opts=named_child(self),
+        )
+
+    def _key(self, part: str, description: str) -> kms.Key:
+        full = f"{self._naming.cluster}-{part}"
+        days = PROTECTED_DELETION_WINDOW_DAYS if self._keys_stay else DELETION_WINDOW_DAYS
+        key = kms.Key(
+            f"{self._name}-{part}",
+            description=f"{description} of {self._naming.cluster}",
+            enable_key_rotation=True,
+            deletion_window_in_days=days,
+            policy=policies.key_policy(self._arns),
+            tags=self._naming.tags(full),
+            opts=pulumi.ResourceOptions(parent=self, protect=self._keys_stay),
+        )
+        kms.Alias(
+            f"{self._name}-{part}", name=f"alias/{full}", target_key_id=key.key_id, opts=named_child(self)
+        )
+        return key
+
+    def _role(
+        self, role: str, policy: Callable[[RoleInputs], str], attached: Sequence[str] = (), pool: str = ""
+    ) -> iam.InstanceProfile:
+        """Declare a role with its policies and return its instance profile.
+
+        `role` is manager or worker. `attached` lists managed policy ARNs.
+        """
+        naming, logical = self._naming, "-".join(filter(None, (self._name, role, pool)))
+        full = naming.pool_role(pool) if pool else naming.role(role)
+        tags = naming.tags(full, role=role, **({"pool": pool} if pool else {}))
+        boundary = self._settings.permissions_boundary
+        resource = iam.Role(
+            logical,
+            name=full,
+            description=f"The {role}s of {naming.cluster}{f' in the pool {pool}' if pool else ''}",
+            assume_role_policy=policies.trust_ec2(),
+            permissions_boundary=naming.input(boundary) if boundary else None,
+            tags=tags,
+            opts=named_child(self),
+        )
+        document = self.token_key.arn.apply(lambda key: policy(RoleInputs(self._arns, self._settings, key)))
+        iam.RolePolicy(logical, name=full, role=resource.name, policy=document, opts=named_child(self))
+        if self._only_from is not None:
+            # As a separate policy, it is created after the endpoints and deleted before them.
+            iam.RolePolicy(
+                f"{logical}/vpc-only",
+                name=f"{full}-vpc-only",
+                role=resource.name,
+                policy=self._only_from.vpc.apply(vpc_only_policy),
+                opts=pulumi.ResourceOptions(
+                    parent=self, delete_before_replace=True, depends_on=list(self._only_from.endpoints)
+                ),
+            )
+        for arn in attached:
+            # IAM ARNs contain ::, which is the separator in Pulumi URNs.
+            part = arn.partition("::")[2].replace(":policy", "")
+            iam.RolePolicyAttachment(
+                f"{logical}/{part}", role=resource.name, policy_arn=naming.input(arn), opts=child(self)
+            )
+        return iam.InstanceProfile(logical, name=full, role=resource.name, tags=tags, opts=named_child(self))

@@ -1,0 +1,1 @@
+"""Network Load Balancers, listeners and target groups."""

@@ -1,0 +1,140 @@
+"""Network Load Balancers, listeners and target group attachments.
+
+Attachments are separate resources, so changing listeners does not modify groups or launch templates. Groups
+use only EC2 health checks, so a failed load balancer check never terminates an instance.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+import pulumi
+from pulumi_aws import autoscaling, lb
+
+from quorate.components.compute.auto_scaling import GroupDependencies
+from quorate.components.ingress.security_groups import IngressFirewall
+from quorate.components.ingress.target_groups import attached_groups
+from quorate.components.naming import child
+from quorate.contract.zone_types import ZoneId
+from quorate.settings.network.load_balancers import Scheme, scheme_of, schemes
+from quorate.settings.schema.ingress import ListenerKeys
+
+TLS_POLICY = "ELBSecurityPolicy-TLS13-1-2-2021-06"
+"""TLS 1.2 and 1.3 only. The API's default policy also allows TLS 1.0."""
+
+
+class IngressBalancers(pulumi.ComponentResource):
+    """One load balancer per required scheme. `output` is the `ingress` stack output."""
+
+    output: dict[str, Any]
+
+    def __init__(
+        self,
+        name: str,
+        dependencies: GroupDependencies,
+        *,
+        target_groups: Mapping[str, lb.TargetGroup],
+        groups: Mapping[str, autoscaling.Group],
+        opts: pulumi.ResourceOptions | None = None,
+    ) -> None:
+        """`target_groups` is keyed by listener name, and `groups` by AWS name."""
+        super().__init__("quorate:components:IngressBalancers", name, None, opts)
+        self._dependencies = dependencies
+        settings, naming = dependencies.settings, dependencies.naming
+        self._firewall = IngressFirewall(
+            naming.logical("ingress-firewall"),
+            settings=settings,
+            network=dependencies.network,
+            nodes=dependencies.firewall.nodes,
+            naming=naming,
+            opts=child(self),
+        )
+        balancers = {scheme: self._balancer(scheme) for scheme in schemes(settings)}
+        for listener in settings.ingress:
+            attached = {group: groups[group] for group in attached_groups(naming, settings, listener)}
+            self._listener(listener, balancers[scheme_of(listener)], target_groups[listener.name], attached)
+        self.output = {
+            "dnsName": next(iter(balancers.values())).dns_name,
+            "loadBalancers": {
+                scheme.value: {
+                    "name": naming.balancer(scheme),
+                    "arn": balancer.arn,
+                    "dnsName": balancer.dns_name,
+                    "zoneId": balancer.zone_id,
+                    "subnets": self._subnets(scheme),
+                    "protected": settings.protect,
+                }
+                for scheme, balancer in balancers.items()
+            },
+            "targetGroups": {listener: group.arn for listener, group in target_groups.items()},
+            "securityGroup": self._firewall.group.id,
+        }
+        self.register_outputs({})
+
+    def _subnets(self, scheme: Scheme) -> dict[ZoneId, pulumi.Input[str]]:
+        """Return a subnet for every zone, even without targets, because subnets cannot be removed later."""
+        network = self._dependencies.network
+        return dict(network.private if scheme is Scheme.INTERNAL else network.public)
+
+    def _balancer(self, scheme: Scheme) -> lb.LoadBalancer:
+        settings, naming = self._dependencies.settings, self._dependencies.naming
+        name = naming.balancer(scheme)
+        return lb.LoadBalancer(
+            naming.logical(f"ingress-{scheme}"),
+            name=name,
+            load_balancer_type="network",
+            internal=scheme is Scheme.INTERNAL,
+            subnets=list(self._subnets(scheme).values()),
+            # Security groups cannot be added to a load balancer that was created without one.
+            security_groups=[self._firewall.group.id],
+            enable_cross_zone_load_balancing=settings.cross_zone,
+            enable_deletion_protection=settings.protect,
+            tags=naming.tags(name),
+            opts=pulumi.ResourceOptions(
+                parent=self,
+                # An internet-facing load balancer requires the internet gateway to exist.
+                depends_on=list(self._dependencies.prerequisites),
+                # A target group serves one load balancer at a time.
+                delete_before_replace=True,
+                protect=settings.protect,
+            ),
+        )
+
+    def _listener(
+        self,
+        listener: ListenerKeys,
+        balancer: lb.LoadBalancer,
+        target_group: lb.TargetGroup,
+        groups: Mapping[str, autoscaling.Group],
+    ) -> None:
+        naming = self._dependencies.naming
+        attachments = [
+            autoscaling.Attachment(
+                naming.logical(f"ingress-{listener.name}/{name.removeprefix(f'{naming.cluster}-')}"),
+                autoscaling_group_name=group.name,
+                lb_target_group_arn=target_group.arn,
+                opts=child(self),
+            )
+            for name, group in groups.items()
+        ]
+        # Name it by port. Otherwise, a renamed listener would be created while the old one holds the port.
+        part = f"ingress-{scheme_of(listener)}-{listener.port}"
+        lb.Listener(
+            naming.logical(part),
+            load_balancer_arn=balancer.arn,
+            port=listener.port,
+            protocol=listener.protocol.upper(),
+            certificate_arn=naming.input(listener.certificate) if listener.certificate else None,
+            ssl_policy=TLS_POLICY if listener.certificate else None,
+            default_actions=[lb.ListenerDefaultActionArgs(type="forward", target_group_arn=target_group.arn)],
+            tags=naming.tags(f"{naming.cluster}-{part}", listener=listener.name),
+            opts=pulumi.ResourceOptions(
+                parent=self,
+                # Accept connections only while the rules and attachments exist.
+                depends_on=[self._firewall, *attachments],
+                # An in-place update from TLS to TCP would keep the TLS policy.
+                replace_on_changes=["protocol"],
+                delete_before_replace=True,
+            ),
+        )

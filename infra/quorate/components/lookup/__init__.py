@@ -1,0 +1,1 @@
+"""Reads and checks that run before any resource is declared."""

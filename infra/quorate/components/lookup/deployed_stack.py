@@ -1,0 +1,120 @@
+"""Read a cluster's deployed state from the stack outputs, the plan and the leader's report."""
+
+from __future__ import annotations
+
+import json
+import time
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+import pulumi
+import pulumi_aws as aws
+
+from quorate.components.lookup.invokes import ask_aws, invoke_options, is_absent
+from quorate.components.lookup.records import stack_records
+from quorate.contract.cluster_names import ClusterNames
+from quorate.contract.items import DOCUMENT, ITEM_KEY, PLAN_ITEM, REPORT_ITEM
+from quorate.contract.plan import Plan, read_plan
+from quorate.contract.reports import Report, read_report
+from quorate.contract.zone_types import ZoneId
+from quorate.errors import QuorateError
+from quorate.layout import slots
+from quorate.settings import LivingStack
+from quorate.settings.changes.ingress import LivingBalancer, LivingIngress
+from quorate.settings.network.load_balancers import Scheme
+
+FRESH_SECONDS = 120.0
+"""The maximum age of a usable report."""
+
+
+def read_living_stack(cluster: str) -> LivingStack:
+    """Return a cluster's deployed state. Raise `Unknown` if AWS does not respond.
+
+    If the plan is missing or invalid, the previous stack outputs are used instead.
+    """
+    outputs = stack_records().previous.get(cluster, {})
+    known = LivingStack(
+        cluster=str(outputs.get("cluster", "")),
+        region=str(outputs.get("region", "")),
+        vpc_cidr=str(outputs.get("vpcCidr", "")),
+        slots=_slots_in(outputs),
+        vpc=str(outputs.get("vpc", "")),
+        existing_subnets=outputs["subnets"]["private"] if outputs.get("existingVpc") else {},
+        protected_files=str(outputs["efs"]["id"]) if outputs.get("efs", {}).get("protected") else "",
+        ingress=LivingIngress(_balancers_in(outputs)),
+        pools=tuple(outputs.get("groups", {}).get("workers", ())),
+        zones=tuple(outputs.get("zones", ())),
+    )
+    plan = _read_plan(cluster)
+    if plan is None:
+        return known
+    report, planned = _read_report(cluster), {slot.name: slot.zone for slot in plan.slots}
+    members = {one.slot: ZoneId(one.zone) for one in report.managers if one.slot} if report else planned
+    silent = frozenset(one.slot for one in report.managers if not one.reachable) if report else None
+    return LivingStack(
+        cluster=cluster,
+        region=plan.region or known.region,
+        vpc_cidr=known.vpc_cidr,
+        overlay_cidr=plan.overlay_cidr,
+        # Include managers that have not joined yet, and those left over from an earlier change.
+        slots=planned | members,
+        silent=silent,
+        whole=not silent and report is not None and members == planned == known.slots,
+        vpc=known.vpc,
+        existing_subnets=known.existing_subnets,
+        protected_files=known.protected_files,
+        ingress=replace(known.ingress, listeners=plan.listeners),
+        pools=tuple(sorted({*known.pools, *(pool.name for pool in plan.pools)})),
+        zones=tuple(sorted({*known.zones, *plan.zones})),
+    )
+
+
+def _slots_in(outputs: Mapping[str, Any]) -> Mapping[str, ZoneId]:
+    zones, layout = outputs.get("zones") or (), outputs.get("layout") or ()
+    if not layout or len(zones) != len(layout):
+        return {}
+    return {slot.name: ZoneId(slot.zone) for slot in slots(zones, tuple(map(int, layout)))}
+
+
+def _balancers_in(outputs: Mapping[str, Any]) -> Mapping[Scheme, LivingBalancer]:
+    return {
+        Scheme(scheme): LivingBalancer(one["dnsName"], one["subnets"], one["protected"])
+        for scheme, one in (outputs.get("ingress") or {}).get("loadBalancers", {}).items()
+    }
+
+
+def _read_plan(cluster: str) -> Plan | None:
+    document = _read_document(cluster, PLAN_ITEM)
+    try:
+        return read_plan(document) if document else None
+    except QuorateError as error:
+        pulumi.log.warn(f"{error}; using the previous stack outputs. `pulumi up --refresh` restores the plan")
+        return None
+
+
+def _read_report(cluster: str) -> Report | None:
+    """Return the leader's report if it is recent."""
+    document = _read_document(cluster, REPORT_ITEM)
+    try:
+        report = read_report(document) if document else None
+    except QuorateError:
+        # The steward overwrites the report within a minute.
+        return None
+    return report if report is not None and report.age(time.time()) < FRESH_SECONDS else None
+
+
+def _read_document(cluster: str, item: str) -> str | None:
+    """Return an item's document, or None if the table or the item does not exist."""
+    table, key = ClusterNames(cluster).table, json.dumps({ITEM_KEY: {"S": item}})
+
+    def ask() -> str | None:
+        try:
+            found = aws.dynamodb.get_table_item(table_name=table, key=key, opts=invoke_options()).item
+        except Exception as error:  # as in ask_aws
+            if not is_absent(error):
+                raise
+            return None
+        return str(json.loads(found or "{}").get(DOCUMENT, {}).get("S", "")) or None
+
+    return ask_aws(f"the {item} in the table {table}", ask)

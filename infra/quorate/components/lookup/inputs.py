@@ -1,0 +1,76 @@
+"""Resolve the Outputs among a cluster's arguments, so that they are validated like plain values.
+
+An Output of a resource that does not exist yet is unknown during a preview. If the value only passes through
+to AWS, a placeholder takes its place during validation. Resources always receive the original Output, which
+keeps Pulumi's dependency tracking intact.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from inspect import isawaitable
+from typing import Any
+
+import pulumi
+
+from quorate.components.lookup.invokes import wait_for_answers
+from quorate.settings import Problem, Region, SettingsRefused
+
+IMAGES = "image|worker_image"
+PLACEHOLDERS = {
+    IMAGES: "ami-{number:017}",
+    r"image_keys\[\d+]": "arn:{region.partition}:kms:{region.name}:{region.account}:key/{number:036}",
+    r"permissions_boundary|(manager|workers\[\d+]\.worker)_policies\[\d+]": (
+        "arn:{region.partition}:iam::{region.account}:policy/unknown-{number}"
+    ),
+    r"workers\[\d+]\.security_groups\[\d+]|metrics_from\[\d+]|egress_rules\[\d+]\.to": "sg-{number:017}",
+    r"ingress\[\d+]\.certificate": (
+        "arn:{region.partition}:acm:{region.name}:{region.account}:certificate/{number:036}"
+    ),
+    r"flow_logs_bucket|tags\..+": "unknown-output-{number}",
+}
+"""A valid placeholder for each argument path that may be unknown."""
+
+
+class InputResolver:
+    """Turns arguments into plain values and remembers the Output behind each string."""
+
+    def __init__(self, region: Region, namespace: str) -> None:
+        self._region, self._namespace = region, namespace
+        self.outputs: dict[str, pulumi.Output[str]] = {}
+        self.placeholders: list[str] = []
+
+    def resolve(self, value: Any, path: str = "") -> Any:
+        """Return `value` without Outputs. As elsewhere in Pulumi, None means that a key is omitted."""
+        if isinstance(value, pulumi.Output) or isawaitable(value):
+            return self._resolve_output(pulumi.Output.from_input(value), path)
+        if isinstance(value, Mapping):
+            items = {key: self.resolve(item, f"{path}.{key}".lstrip(".")) for key, item in value.items()}
+            return {key: item for key, item in items.items() if item is not None}
+        if isinstance(value, list | tuple):
+            return [self.resolve(item, f"{path}[{index}]") for index, item in enumerate(value)]
+        return value
+
+    def _resolve_output(self, output: pulumi.Output[Any], path: str) -> Any:
+        # The provider marks every SSM parameter value as secret, including an AMI ID.
+        secret = wait_for_answers(output.is_secret())
+        if secret and not re.fullmatch(IMAGES, path):
+            reason = "it would appear in names, tags or user data; use Output.unsecret() if that is intended"
+            raise SettingsRefused(
+                self._namespace, [Problem(path, "(secret)", "must not be a secret", reason)]
+            )
+        known = not secret and wait_for_answers(output.is_known())
+        value = wait_for_answers(output.future()) if known else self._placeholder(path)
+        if isinstance(value, str):
+            self.outputs[value] = output
+        return value
+
+    def _placeholder(self, path: str) -> str:
+        for pattern, template in PLACEHOLDERS.items():
+            if re.fullmatch(pattern, path):
+                self.placeholders.append(template.format(region=self._region, number=len(self.placeholders)))
+                return self.placeholders[-1]
+        reason = "Quorate validates it first; pass a plain value, or create its resource in an earlier update"
+        problem = Problem(path, "(unknown)", "must be known during a preview", reason)
+        raise SettingsRefused(self._namespace, [problem])

@@ -1,0 +1,114 @@
+"""What the change guard remembers about each cluster between updates.
+
+Each cluster exports its own record as the stack output `quorate_cluster_<name>`. Stack outputs are the only
+part of its state that a program can always read: Pulumi's `readStackResourceOutputs` does not handle a
+stack that has never been updated.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator, Mapping
+from typing import Any
+from weakref import WeakKeyDictionary
+
+import pulumi
+from pulumi.runtime.settings import get_root_resource
+
+from quorate.components.lookup.invokes import ask_aws
+from quorate.components.program_end import refuse
+from quorate.errors import UsageError
+
+OWN_OUTPUTS = "pulumi:pulumi:readStackOutputs"
+"""A built-in function of the Pulumi engine (pkg/resource/deploy/builtins.go)."""
+OUTPUT_PREFIX = "quorate_cluster_"
+RECORDED = (
+    *("cluster", "region", "zones", "layout", "groups", "efs", "ingress"),
+    *("vpc", "vpcCidr", "existingVpc", "subnets"),
+)
+
+
+class StackRecords:
+    """The clusters of the previous update, and those that this run has declared so far."""
+
+    def __init__(self, outputs: Mapping[str, Any]) -> None:
+        records = [value for key, value in outputs.items() if key.startswith(OUTPUT_PREFIX)]
+        # Before records existed, the standard program exported the same values at the top level.
+        self.previous: dict[str, Mapping[str, Any]] = {
+            record["cluster"]: record for record in records or [outputs] if _is_record(record)
+        }
+        self._declared: dict[str, str] = {}
+
+    def unprefixed_cluster(self) -> str:
+        """Return the name of the cluster that uses unprefixed Pulumi names, or "" if there is none."""
+        prefixes = {name: record.get("prefix", "") for name, record in self.previous.items()} | self._declared
+        return next((name for name, prefix in prefixes.items() if not prefix), "")
+
+    def declare(self, name: str, *, prefer_unprefixed: bool) -> str:
+        """Register a cluster and return the prefix of its resources' Pulumi names.
+
+        An existing cluster keeps its prefix however it is declared, because a new one would replace it.
+        """
+        if _output_name(name) in map(_output_name, self._declared):
+            raise UsageError(f"cluster {name} is declared twice (- and _ count as equal); use unique names")
+        if name in self.previous:
+            prefix = str(self.previous[name].get("prefix", ""))
+        else:
+            prefix = "" if prefer_unprefixed and not self.unprefixed_cluster() else f"{name}/"
+        self._declared[name] = prefix
+        return prefix
+
+    def export(self, name: str, exports: Mapping[str, Any]) -> None:
+        """Export a cluster's record. A rename can only be detected once every cluster is declared."""
+        record = {key: exports[key] for key in RECORDED if key in exports} | {"prefix": self._declared[name]}
+
+        def unless_renamed() -> Mapping[str, Any]:
+            removed = sorted(self.previous.keys() - self._declared.keys())
+            if removed and name not in self.previous:
+                refuse(
+                    f"cluster {name} would replace {', '.join(removed)}: renaming a cluster terminates all "
+                    "of its nodes. Restore the name, or add and remove clusters in separate updates"
+                )
+            return record
+
+        pulumi.export(_output_name(name), _AtProgramEnd(unless_renamed))
+
+
+class _AtProgramEnd:
+    """A lazy stack output. Pulumi awaits it after the program returns and before it deletes anything."""
+
+    def __init__(self, compute: Callable[[], Mapping[str, Any]]) -> None:
+        self._compute = compute
+
+    def __await__(self) -> Generator[Any, None, Mapping[str, Any]]:
+        yield from ()
+        return self._compute()
+
+
+# The Automation API runs several programs in one process, each with its own root resource.
+_RUNS: WeakKeyDictionary[pulumi.Resource, StackRecords] = WeakKeyDictionary()
+
+
+def stack_records() -> StackRecords:
+    """Return the records of the running program, reading them on first use."""
+    root = get_root_resource()
+    if root is None:
+        raise UsageError("a cluster can only be declared in a Pulumi program; run `pulumi up`")
+    if root not in _RUNS:
+        name = f"{pulumi.get_organization()}/{pulumi.get_project()}/{pulumi.get_stack()}"
+        result = ask_aws("the stack outputs", lambda: pulumi.runtime.invoke(OWN_OUTPUTS, {"name": name}))
+        _RUNS[root] = StackRecords((result.value or {}).get("outputs") or {})
+    return _RUNS[root]
+
+
+def _is_record(value: object) -> bool:
+    return (
+        isinstance(value, Mapping)
+        and isinstance(value.get("cluster"), str)
+        and isinstance(value.get("layout"), list)
+        and isinstance(value.get("groups"), Mapping)
+    )
+
+
+def _output_name(cluster: str) -> str:
+    # `pulumi stack output --shell` needs a valid variable name.
+    return OUTPUT_PREFIX + cluster.replace("-", "_")

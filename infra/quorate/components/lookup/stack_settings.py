@@ -1,0 +1,213 @@
+"""Load and check a cluster's settings before it declares any resource."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from weakref import WeakKeyDictionary
+
+import pulumi
+import pulumi_aws as aws
+from pulumi.runtime.config import CONFIG, get_config_env
+
+from quorate.components.lookup.deployed_stack import read_living_stack
+from quorate.components.lookup.inputs import InputResolver
+from quorate.components.lookup.instance_sizes import read_instance_sizes
+from quorate.components.lookup.invokes import ask_aws, aws_provider, invoke_options, is_absent, using_provider
+from quorate.components.lookup.pools import read_pools
+from quorate.components.lookup.preflight import run_preflight
+from quorate.components.lookup.records import StackRecords, stack_records
+from quorate.contract.cluster_names import ClusterNames
+from quorate.contract.zone_types import ZoneId, ZoneName
+from quorate.errors import UsageError
+from quorate.settings import (
+    LivingStack,
+    Region,
+    Settings,
+    check_changes,
+    check_image_keys,
+    check_names,
+    check_policies,
+    check_zones,
+    config_namespace,
+    parse,
+)
+from quorate.settings.changes.ingress import check_ingress_changes
+from quorate.settings.changes.pools import check_pool_changes
+from quorate.settings.parsing import KEYS, NAMESPACE, parse_arguments
+from quorate.settings.preflight.vpc_facts import VpcFacts
+from quorate.settings.problems import argument_namespace
+
+UNVERSIONED = re.compile(r"resolve:ssm:([^:]+)")
+"""Matches an SSM image reference without a version or label."""
+
+
+@dataclass(frozen=True)
+class CheckedSettings:
+    """Settings that passed validation and the change guard, with the facts that were read for them."""
+
+    settings: Settings
+    region: Region
+    vpc: VpcFacts | None
+    namespace: str
+    outputs: Mapping[str, pulumi.Output[str]] = field(default_factory=dict)
+
+
+# What `load_settings` checked in each run and with which provider, so that `Cluster` does not repeat it.
+_LOADED: WeakKeyDictionary[StackRecords, tuple[CheckedSettings, pulumi.ProviderResource | None]] = (
+    WeakKeyDictionary()
+)
+
+
+def load_settings(opts: pulumi.ResourceOptions | None = None) -> tuple[Settings, Region, VpcFacts | None]:
+    """Return the stack's settings, its region, and the existing VPC if `network` names one.
+
+    Runs validation, the change guard and preflight, using the AWS provider of `opts`. Raises `QuorateError`.
+    """
+    project, stack = pulumi.get_project(), pulumi.get_stack()
+    # The CLI passes the configuration in the environment; the Automation API passes it to the runtime.
+    config = {**get_config_env(), **CONFIG.get()}
+    settings, namespace = parse(config, project=project, stack=stack), config_namespace(config, project)
+    for other in {project, NAMESPACE} - {namespace}:
+        for key in KEYS:
+            if f"{other}:{key}" in config:
+                pulumi.log.warn(
+                    f"Quorate ignores {other}:{key}; to configure the cluster, set {namespace}:{key}"
+                )
+    name = settings.cluster or f"{project}-{stack}"
+    settings = settings.model_copy(update={"cluster": name})
+    with using_provider(opts):
+        region, records = _read_region(), stack_records()
+        if name not in records.previous:
+            check_names(LivingStack(records.unprefixed_cluster()), name, region.name, namespace)
+        checked = _look_up(settings, region, namespace, _guard(settings, region, namespace))
+    _LOADED[records] = checked, aws_provider(opts)
+    return checked.settings, checked.region, checked.vpc
+
+
+def check_arguments(
+    name: str,
+    settings: Settings | None,
+    region: Region | None,
+    vpc: VpcFacts | None,
+    *,
+    opts: pulumi.ResourceOptions | None,
+    arguments: Mapping[str, object],
+) -> CheckedSettings:
+    """Validate the arguments of a `Cluster` and run the change guard.
+
+    Preflight runs too, unless the caller supplies all the facts about the region and the VPC.
+    """
+    loaded, provider = _LOADED.get(stack_records(), (None, None))
+    if (
+        loaded
+        and not arguments
+        and provider is aws_provider(opts)
+        and (name, settings, region) == (loaded.settings.cluster, loaded.settings, loaded.region)
+    ):
+        return loaded
+    namespace = argument_namespace(name)
+    if not isinstance(settings, Settings | None) or not isinstance(region, Region | None):
+        raise UsageError(f"{namespace}: pass settings as keyword arguments, and the region in a provider")
+    if "cluster" in arguments:
+        raise UsageError(f"{namespace}: unexpected argument cluster; the first argument names the cluster")
+    with using_provider(opts):
+        actual = region or _read_region()
+        inputs = InputResolver(actual, namespace)
+        # A `Settings` object is validated again: neither its constructor nor `model_copy` applies the rules.
+        given = settings.model_dump(warnings=False) if settings else {}
+        settings = parse_arguments(inputs.resolve({**given, **arguments, "cluster": name}), name)
+        living = _guard(settings, actual, namespace)
+        if region is None or (settings.network is not None and vpc is None):
+            checked = _look_up(settings, actual, namespace, living, inputs.placeholders)
+            return replace(checked, outputs=inputs.outputs)
+        types = {one for pool in settings.workers if pool.autoscale for one in pool.instance_types}
+        if types - region.instance_sizes.keys():
+            region = replace(region, instance_sizes=read_instance_sizes(settings, namespace))
+        return CheckedSettings(settings, region, vpc, namespace, inputs.outputs)
+
+
+def _guard(settings: Settings, region: Region, namespace: str) -> LivingStack:
+    """Check the settings against the region and the deployed cluster, and return the latter."""
+    check_zones(settings, region, namespace)
+    check_policies(settings, region, namespace)
+    check_image_keys(settings, region, namespace)
+    living = read_living_stack(settings.cluster)
+    check_names(living, settings.cluster, region.name, namespace)
+    for line in check_changes(settings, living, namespace):
+        pulumi.log.info(line)
+    for line in (
+        *check_ingress_changes(settings, living.ingress, namespace),
+        *check_pool_changes(settings, read_pools(settings, living, region), namespace),
+    ):
+        pulumi.log.warn(line)
+    return living
+
+
+def _look_up(
+    settings: Settings, region: Region, namespace: str, living: LivingStack, unchecked: Sequence[str] = ()
+) -> CheckedSettings:
+    """Pin the images, run preflight, and read the instance sizes."""
+    images = {
+        key: _published_for(settings.cluster, getattr(settings, key)) for key in ("image", "worker_image")
+    }
+    settings = settings.model_copy(update=images)
+    vpc = run_preflight(
+        settings, region, first_up=not living.cluster, namespace=namespace, unchecked=unchecked
+    )
+    region = replace(region, instance_sizes=read_instance_sizes(settings, namespace))
+    return CheckedSettings(settings, region, vpc, namespace)
+
+
+def _published_for(cluster: str, image: str) -> str:
+    """Pin an SSM image reference to this cluster's label, which `quorate image publish` moves.
+
+    Otherwise, new instances would use the latest image, even one published for another cluster. If the label
+    does not exist yet, the current version is pinned.
+    """
+    unversioned = UNVERSIONED.fullmatch(image)
+    if unversioned is None:
+        return image
+    parameter, label = unversioned[1], ClusterNames(cluster).image_label
+    if _read_parameter(f"{parameter}:{label}") is not None:
+        return f"{image}:{label}"
+    found = _read_parameter(parameter)
+    if found is None:
+        # Preflight reports the missing parameter with its other findings.
+        return image
+    pulumi.log.warn(
+        f"{parameter} has no label {label}: new nodes use {found.value} (version {found.version}) until you "
+        f"run `quorate image publish --cluster {cluster}` and then `pulumi up`"
+    )
+    return f"{image}:{found.version}"
+
+
+def _read_parameter(name: str) -> aws.ssm.GetParameterResult | None:
+    def ask() -> aws.ssm.GetParameterResult | None:
+        try:
+            return aws.ssm.get_parameter(name=name, opts=invoke_options())
+        except Exception as error:  # as in ask_aws
+            if not is_absent(error):
+                raise
+            return None
+
+    return ask_aws(f"the parameter {name}", ask)
+
+
+def _read_region() -> Region:
+    opts = invoke_options()
+    zones = ask_aws("the availability zones", lambda: aws.get_availability_zones(opts=opts))
+    if zones.zone_ids is None:
+        raise UsageError(
+            "the AWS provider's configuration must be known during a preview, because Quorate checks the "
+            "account first; create the resources that the provider depends on in an earlier update"
+        )
+    return Region(
+        name=zones.region,
+        partition=ask_aws("the partition", lambda: aws.get_partition(opts=opts)).partition,
+        account=ask_aws("the account ID", lambda: aws.get_caller_identity(opts=opts)).account_id,
+        zones={
+            ZoneId(zone_id): ZoneName(name) for zone_id, name in zip(zones.zone_ids, zones.names, strict=True)
+        },
+    )

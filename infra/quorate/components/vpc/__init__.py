@@ -1,0 +1,1 @@
+"""The VPC: subnets, routes, endpoints, flow logs and the nodes' security groups."""

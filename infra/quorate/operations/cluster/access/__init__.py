@@ -1,0 +1,1 @@
+"""Shell and Docker access to nodes through Session Manager."""

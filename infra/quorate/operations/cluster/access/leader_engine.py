@@ -1,0 +1,76 @@
+"""Finds the manager that leads now, and brings its engine to this machine.
+
+The leader's report may be a minute old, so it only says where to begin: who leads is asked of the engines.
+"""
+
+from __future__ import annotations
+
+import shutil
+import time
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+
+from quorate.errors import Failed, Unknown
+from quorate.operations.cluster.access.engine_tunnel import EngineTunnel, engine_tunnel
+from quorate.operations.cluster.access.find_nodes import managers_leader_first
+from quorate.operations.cluster.access.ssh import require_ssh
+from quorate.operations.cluster.request_table import RequestTable
+
+__all__ = ["EngineTunnel", "leader_engine", "require_docker"]
+
+PATIENCE = 30.0
+"""Seconds in which managers are asked again: an election takes ten to twenty."""
+PAUSE_SECONDS = 2.0
+WHO_LEADS = "timeout 25 docker node ls --filter role=manager --format '{{.ManagerStatus}} {{.Hostname}}'"
+"""An engine without a leader says so after 20 seconds; one that hangs says nothing."""
+
+
+def require_docker() -> None:
+    """Raises Failed unless this machine has the docker CLI."""
+    if shutil.which("docker") is None:
+        raise Failed(
+            "docker is not on PATH; the docker CLI runs on this machine, and needs no engine here. "
+            "Install it: https://docs.docker.com/engine/install/"
+        )
+
+
+@contextmanager
+def leader_engine(table: RequestTable, patience: float = PATIENCE) -> Iterator[EngineTunnel]:
+    """Yields the engine of the manager that leads now; open it again to find the next leader.
+
+    Every manager is tried, and all of them again until `patience` seconds have passed. Raises Unknown where
+    none leads or AWS does not answer, and Failed where a program or a right is missing.
+    """
+    require_ssh()
+    deadline = time.monotonic() + patience
+    with ExitStack() as stack:
+        while isinstance(found := _try_managers(table, stack), str):
+            if time.monotonic() >= deadline:
+                raise Unknown(
+                    f"cluster {table.cluster}: no leader was reached in {patience:.0f} s ({found}). "
+                    "`quorate cluster shell NODE` and `quorate cluster docker --node NODE` need none"
+                )
+            time.sleep(PAUSE_SECONDS)
+        yield found
+
+
+def _try_managers(table: RequestTable, stack: ExitStack) -> EngineTunnel | str:
+    """Returns the leader's engine, which ends with `stack`, or what stood in the way at the last manager."""
+    waiting = managers_leader_first(table)
+    trouble = ""
+    while waiting:
+        node = waiting.pop(0)
+        with ExitStack() as attempt:
+            try:
+                tunnel = attempt.enter_context(engine_tunnel(table.session, node, WHO_LEADS))
+            except Unknown as error:
+                trouble = str(error)
+                continue
+            leaders = [line.split()[-1] for line in tunnel.first_output if line.startswith("Leader ")]
+            if leaders == [node.name]:
+                stack.push(attempt.pop_all())
+                return tunnel
+        said = " ".join(tunnel.first_output)[:300] or "nothing"
+        trouble = f"{node.name} follows {leaders[0]}" if leaders else f"{node.name} says: {said}"
+        waiting.sort(key=lambda other: other.name not in leaders)
+    return trouble

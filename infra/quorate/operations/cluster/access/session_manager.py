@@ -1,0 +1,110 @@
+"""Opens the way to a node's sshd: a key by EC2 Instance Connect, then a session of Session Manager.
+
+AWS's session-manager-plugin carries the session's bytes. It is called as the AWS CLI calls it
+(awscli/customizations/sessionmanager.py).
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import shutil
+import subprocess
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from typing import Any
+
+from boto3.session import Session
+from botocore.exceptions import ClientError
+
+from quorate.contract.node_access import LOGIN_USER, SSH_DOCUMENT, SSH_PORT
+from quorate.errors import Failed, Unknown
+from quorate.operations.cluster.access.find_nodes import RunningNode
+from quorate.operations.cluster.request_table import CALLS, asking
+
+PLUGIN = "session-manager-plugin"
+INSTALL_PLUGIN = (
+    "https://docs.aws.amazon.com/systems-manager/latest/userguide/"
+    "session-manager-working-with-install-plugin.html"
+)
+RESPONSE_VARIABLE = "AWS_SSM_START_SESSION_RESPONSE"
+LAST_WITHOUT_VARIABLE = (1, 2, 497, 0)
+"""Up to this version the plugin takes the session's token as an argument, where every user can read it."""
+
+
+@dataclass(frozen=True)
+class PluginCall:
+    """The command that joins its standard input and output to a node's sshd; it can be run once."""
+
+    argv: tuple[str, ...]
+    environment: Mapping[str, str] = field(repr=False)
+
+
+def require_plugin() -> None:
+    """Raises Failed unless this machine has a session-manager-plugin that can be used."""
+    if shutil.which(PLUGIN) is None:
+        raise Failed(
+            f"{PLUGIN} is not on PATH; AWS's plugin carries every session to a node. "
+            f"Install it: {INSTALL_PLUGIN}"
+        )
+    try:
+        said = subprocess.run(
+            [PLUGIN, "--version"], stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
+        ).stdout.strip()
+    except OSError as error:
+        raise Failed(f"{PLUGIN} cannot be run: {error.strerror}. Install it anew: {INSTALL_PLUGIN}") from None
+    if not re.fullmatch(r"\d+(\.\d+)+", said) or tuple(map(int, said.split("."))) <= LAST_WITHOUT_VARIABLE:
+        bound = ".".join(map(str, LAST_WITHOUT_VARIABLE))
+        raise Failed(
+            f"{PLUGIN} has version {said!r:.40}: one after {bound} is needed; older ones show the session's "
+            f"token in the list of processes. Install a newer one: {INSTALL_PLUGIN}"
+        )
+
+
+def start_session(session: Session, node: RunningNode, public_key: str) -> PluginCall:
+    """Puts the key on the node for a minute and starts a session to its sshd.
+
+    Raises Failed where a right is missing, and Unknown where AWS or the node's SSM agent does not answer.
+    """
+    with _opening("ec2-instance-connect SendSSHPublicKey", node):
+        connect: Any = session.client("ec2-instance-connect", config=CALLS)
+        connect.send_ssh_public_key(
+            InstanceId=node.instance, InstanceOSUser=LOGIN_USER, SSHPublicKey=public_key
+        )
+    request = {
+        "Target": node.instance,
+        "DocumentName": SSH_DOCUMENT,
+        "Parameters": {"portNumber": [str(SSH_PORT)]},
+    }
+    with _opening("ssm StartSession", node):
+        ssm: Any = session.client("ssm", config=CALLS)
+        answer = ssm.start_session(**request)
+        if not all(answer.get(name) for name in ("SessionId", "TokenValue", "StreamUrl")):
+            raise Unknown(f"ssm StartSession for {node.name}: AWS's answer names no session. Try again")
+    response = json.dumps({name: answer[name] for name in ("SessionId", "TokenValue", "StreamUrl")})
+    profile = os.environ.get("AWS_PROFILE", "")
+    words = (ssm.meta.region_name, "StartSession", profile, json.dumps(request), ssm.meta.endpoint_url)
+    return PluginCall((PLUGIN, RESPONSE_VARIABLE, *words), {**os.environ, RESPONSE_VARIABLE: response})
+
+
+@contextmanager
+def _opening(call: str, node: RunningNode) -> Iterator[None]:
+    """Raises AWS's errors as `asking` does, and the two that are common here with their next step."""
+    with asking(f"{call} for {node.name}"):
+        try:
+            yield
+        except ClientError as error:
+            said = error.response.get("Error", {})
+            if said.get("Code") == "AccessDeniedException":
+                raise Failed(
+                    f"{call} for {node.name} is denied: {said.get('Message')}. The stack's output "
+                    "`operatorPolicy` has the right, unless the stack says `access: none`"
+                ) from error
+            if said.get("Code") == "TargetNotConnected":
+                raise Unknown(
+                    f"{node.name} is not connected to Session Manager: it is starting or cut off, its image "
+                    "has no SSM agent, or the stack says `access: none`. `quorate cluster status` shows more"
+                ) from error
+            raise

@@ -1,0 +1,102 @@
+"""Connect to a node with SSH through Session Manager, using a single-use key."""
+
+from __future__ import annotations
+
+import shlex
+import shutil
+import subprocess
+import tempfile
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from boto3.session import Session
+
+from quorate.contract.node_access import LOGIN_USER
+from quorate.errors import Failed, UsageError
+from quorate.operations.cluster.access.find_nodes import RunningNode
+from quorate.operations.cluster.access.session_manager import require_plugin, start_session
+from quorate.operations.programs import output_of
+
+SSH_OPTIONS = {
+    "User": LOGIN_USER,
+    "IdentitiesOnly": "yes",
+    "IdentityAgent": "none",
+    "ForwardAgent": "no",
+    "BatchMode": "yes",
+    # A node generates its host key at first boot and does not publish it. Session Manager authenticates
+    # the instance instead.
+    "StrictHostKeyChecking": "no",
+    "UserKnownHostsFile": "/dev/null",
+    "LogLevel": "ERROR",
+    "ConnectTimeout": "30",
+    # A node that loses power does not close the session, so detect that with keepalives.
+    "ServerAliveInterval": "5",
+    "ServerAliveCountMax": "3",
+}
+SSH_FAILED = 255
+"""The exit code of ssh itself; every other one is the remote command's."""
+
+
+@dataclass(frozen=True)
+class SshCall:
+    """One login, which must start within a minute. `folder` is a private temporary directory."""
+
+    options: tuple[str, ...]
+    environment: Mapping[str, str] = field(repr=False)
+    node: RunningNode
+    folder: Path
+
+    def argv(self, options: Sequence[str], command: str = "") -> list[str]:
+        """Return the ssh command line with extra options. Without `command` it opens a shell."""
+        return ["ssh", *self.options, *options, "--", self.node.instance, *([command] if command else [])]
+
+
+def require_ssh() -> None:
+    """Raise Failed unless the OpenSSH client and the Session Manager plugin are installed."""
+    for program in ("ssh", "ssh-keygen"):
+        if shutil.which(program) is None:
+            raise Failed(f"{program} is not on PATH. Install the OpenSSH client to connect to nodes")
+    require_plugin()
+
+
+def make_key(file: Path) -> str:
+    """Write a new private key without a passphrase, and return the public key."""
+    output_of(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "quorate", "-f", file])
+    return file.with_name(f"{file.name}.pub").read_text().strip()
+
+
+def proxy_command(argv: Sequence[str]) -> str:
+    """Quote a command for ProxyCommand, in which SSH expands `%` before passing it to a shell."""
+    for argument in argv:
+        # Shell quoting does not stop a line break from starting a new directive in an SSH config file.
+        if not argument.isprintable():
+            raise UsageError(
+                f"invalid value {argument!r:.80}: SSH settings cannot contain control characters"
+            )
+    return shlex.join(argv).replace("%", "%%")
+
+
+@contextmanager
+def ssh_call(session: Session, node: RunningNode) -> Iterator[SshCall]:
+    """Create and authorize a key, and yield the login that uses it. Raises like `start_session`."""
+    with tempfile.TemporaryDirectory(prefix="quorate-") as name:
+        folder = Path(name)
+        plugin = start_session(session, node, make_key(folder / "key"))
+        settings = {**SSH_OPTIONS, "ProxyCommand": proxy_command(plugin.argv)}
+        # Ignore the operator's SSH configuration: its `Host *` settings are not meant for nodes.
+        options = ["-F", "/dev/null", "-i", str(folder / "key")]
+        options += [f"-o{option}={value}" for option, value in settings.items()]
+        yield SshCall(tuple(options), plugin.environment, node, folder)
+
+
+def run_attached(argv: Sequence[str], environment: Mapping[str, str]) -> int:
+    """Run a program on this process's standard streams, and return its exit code as a shell would."""
+    with subprocess.Popen(argv, env=environment) as process:
+        try:
+            code = process.wait()
+        except BaseException:
+            process.terminate()
+            raise
+    return code if code >= 0 else 128 - code

@@ -1,0 +1,1 @@
+"""Comparison of published ports with the load balancers."""

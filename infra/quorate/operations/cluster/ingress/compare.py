@@ -1,0 +1,186 @@
+"""Compares the ports that services publish with listeners, rules and targets: pure functions.
+
+A client's connection passes a rule, a listener, two more rules, a healthy target and a published port. Each
+of them that is missing is one gap, with its next step.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass
+
+from quorate.contract.labels import INGRESS_IN, LABEL_INGRESS
+from quorate.contract.listeners import PlannedListener
+from quorate.contract.port_numbers import HEALTH_PORT, PROXY_HEALTH_PORT
+from quorate.contract.published_ports import PublishedPort, SwarmIngress, node_protocol
+from quorate.operations.cluster.ingress.load_balancers import (
+    EVERY_PROTOCOL,
+    AwsIngress,
+    FoundBalancer,
+    FoundRule,
+    FoundTarget,
+)
+from quorate.swarm.state.ingress import DEREGISTERED, HEALTHY, INITIAL
+
+REPAIR = "Run pulumi up --refresh"
+CONSTRAINT = f"node.labels.{LABEL_INGRESS}=={INGRESS_IN}"
+STEWARD = "`quorate cluster status` shows what the steward waits for"
+
+
+@dataclass(frozen=True)
+class IngressGap:
+    """Something that is missing or too much. `part`: service, listener, rule or target."""
+
+    about: str
+    part: str
+    text: str
+
+
+def find_gaps(swarm: SwarmIngress, aws: AwsIngress, ignored: Collection[int] = ()) -> list[IngressGap]:
+    """Returns all gaps, listener by listener. `ignored`: ports that are meant to have no listener."""
+    gaps: list[IngressGap] = []
+    for one in swarm.listeners:
+        balancer, targets = aws.balancers.get(one.balancer), aws.targets.get(one.target_group)
+        parts = {
+            "listener": _at_balancer(one, balancer),
+            "rule": _in_rules(one, balancer, targets or (), aws.rules) if balancer else (),
+            "service": (*_in_services(one, swarm), *_in_health_service(one, swarm)),
+            "target": _in_targets(one, targets, swarm),
+        }
+        gaps += [IngressGap(f"listener {one.name}", part, text) for part in parts for text in parts[part]]
+    for balancer in aws.balancers.values():
+        gaps += _unplanned(balancer, swarm, aws.rules)
+    for port in swarm.published:
+        if port.port not in ignored and not _is_reached(port, swarm):
+            text = (
+                f"it publishes {port.port}/{port.protocol}, and no listener leads there. Add one to "
+                f"`ingress` in the stack's configuration, or ask with --ignore {port.port}"
+            )
+            gaps.append(IngressGap(f"service {port.service}", "listener", text))
+    return gaps
+
+
+def _is_reached(port: PublishedPort, swarm: SwarmIngress) -> bool:
+    if swarm.listeners and port.protocol == "tcp" and port.port in {HEALTH_PORT, PROXY_HEALTH_PORT}:
+        # The health service opens both, whichever of them the listeners ask.
+        return True
+    return any(port.serves(one) or port.answers_checks(one) for one in swarm.listeners)
+
+
+def _at_balancer(one: PlannedListener, balancer: FoundBalancer | None) -> Iterator[str]:
+    if balancer is None:
+        yield f"the load balancer {one.balancer} does not exist. {REPAIR}"
+        return
+    if balancer.state != "active":
+        yield f"the load balancer {one.balancer} is {balancer.state}, not active. Ask again in some minutes"
+    found = balancer.forwards.get((one.protocol, one.port))
+    if found is None:
+        yield f"the load balancer does not listen on {one.port}/{one.protocol}. {REPAIR}"
+    elif found != one.target_group:
+        yield f"the load balancer sends {one.port}/{one.protocol} to another target group. {REPAIR}"
+
+
+def _in_rules(
+    one: PlannedListener,
+    balancer: FoundBalancer,
+    targets: Collection[FoundTarget],
+    rules: Collection[FoundRule],
+) -> Iterator[str]:
+    protocol = node_protocol(one)
+    own = [rule for rule in rules if rule.group in balancer.groups]
+    for source in one.sources:
+        if not any(not r.outbound and r.opens(protocol, one.port) and r.covers(source) for r in own):
+            yield f"no rule lets {source} reach {one.port}/{protocol} of the load balancer. {REPAIR}"
+    # Instances of one group have the same security groups, and one that has ended has none.
+    kinds = sorted({target.groups for target in targets if target.groups})
+    for kind, port in dict.fromkeys([(protocol, one.target), ("tcp", one.health_port)]):
+        leaving = [rule for rule in own if rule.outbound and rule.opens(kind, port)]
+        arriving = [rule for rule in rules if not rule.outbound and rule.opens(kind, port)]
+        at_nodes = [[rule for rule in arriving if rule.group in groups] for groups in kinds]
+        if not all(any(rule.names_addresses or rule.peer in groups for rule in leaving) for groups in kinds):
+            yield f"no rule lets the load balancer send to {port}/{kind} of the nodes. {REPAIR}"
+        if not all(any(rule.peer in balancer.groups for rule in there) for there in at_nodes):
+            yield f"no rule lets the nodes take {port}/{kind} from the load balancer. {REPAIR}"
+        direct = {(rule.group, rule.peer) for there in at_nodes for rule in there if rule.names_addresses}
+        for group, peer in sorted(direct):
+            yield f"{group} lets {peer} reach {port}/{kind} of the nodes directly. Revoke that rule"
+
+
+def _in_services(one: PlannedListener, swarm: SwarmIngress) -> Iterator[str]:
+    serving = [port for port in swarm.published if port.serves(one)]
+    wanted = f"{one.target}/{node_protocol(one)}"
+    if not serving:
+        near = [f"{p.service} has {p.port}/{p.protocol}" for p in swarm.published if p.port == one.target]
+        yield f"no service publishes {'; '.join([wanted, *near])}. Deploy one that does"
+    for port in serving:
+        if port.service in swarm.without_tasks:
+            yield f"{port.service} publishes {wanted} and has no task. See `docker service ps {port.service}`"
+        if port.needs_label and not port.mesh:
+            yield (
+                f"{port.service} has the constraint {CONSTRAINT}, so a drain would stop it while connections "
+                f"still arrive. Leave that constraint to the health service"
+            )
+
+
+def _in_health_service(one: PlannedListener, swarm: SwarmIngress) -> Iterator[str]:
+    answering = [port for port in swarm.published if port.answers_checks(one)]
+    if not answering and (node_protocol(one), one.target) != ("tcp", one.health_port):
+        next_step = "Publish it" if one.own_health else "Deploy the health service of examples/ingress"
+        yield f"no service publishes the health port {one.health_port}/tcp. {next_step}"
+    if one.own_health:
+        return
+    for port in answering:
+        if port.mesh or not port.needs_label:
+            yield (
+                f"{port.service} would go on to answer the health checks of a node that is drained. Publish "
+                f"{port.port} in host mode, and give it the constraint {CONSTRAINT}"
+            )
+
+
+def _in_targets(
+    one: PlannedListener, targets: Collection[FoundTarget] | None, swarm: SwarmIngress
+) -> Iterator[str]:
+    if targets is None:
+        yield f"its target group does not exist. {REPAIR}"
+        return
+    registered = {target.instance: target for target in targets if target.state != DEREGISTERED}
+    expected = swarm.labelled.get(one.name, ())
+    if missing := [instance for instance in expected if instance not in registered]:
+        yield f"not registered, though labelled {LABEL_INGRESS}: {', '.join(missing)}. {STEWARD}"
+    states = {target.state for target in targets}
+    if HEALTHY not in states:
+        new = ", and a new one takes about three minutes" if INITIAL in states else ""
+        yield f"no target is healthy{new}. See `docker service ls`"
+    elif any(port.answers_checks(one) and (port.mesh or port.is_global) for port in swarm.published):
+        # Where only some nodes run a task, the others are meant to fail the check.
+        for target in (registered[instance] for instance in expected if instance in registered):
+            if target.state not in {HEALTHY, INITIAL}:
+                yield f"{target.instance} is {target.state} ({target.reason}). Look at the tasks of that node"
+
+
+def _unplanned(
+    balancer: FoundBalancer, swarm: SwarmIngress, rules: Collection[FoundRule]
+) -> Iterator[IngressGap]:
+    about = f"load balancer {balancer.name}"
+    planned = {(one.protocol, one.port) for one in swarm.listeners if one.balancer == balancer.name}
+    for protocol, port in sorted(balancer.forwards.keys() - planned):
+        text = f"it listens on {port}/{protocol}, which the stack does not name. Delete that listener"
+        yield IngressGap(about, "listener", text)
+    for rule in rules:
+        if rule.outbound or rule.group not in balancer.groups:
+            continue
+        meant = any(
+            (rule.protocol, list(rule.ports[:2])) == (node_protocol(one), [one.port])
+            and rule.peer in one.sources
+            for one in swarm.listeners
+        )
+        if not meant:
+            text = f"{rule.group} lets {rule.peer} reach {_ports(rule)}, unlike any listener. Revoke it"
+            yield IngressGap(about, "rule", text)
+
+
+def _ports(rule: FoundRule) -> str:
+    if rule.protocol not in {"tcp", "udp"}:
+        return "every port" if rule.protocol == EVERY_PROTOCOL else f"protocol {rule.protocol}"
+    first, last = rule.ports[0], rule.ports[-1]
+    return f"{first}/{rule.protocol}" if first == last else f"{first}-{last}/{rule.protocol}"

@@ -1,0 +1,1 @@
+"""Scaling and rolling worker pools."""

@@ -1,0 +1,67 @@
+"""Keeps the leader from changing the size of a pool with `autoscale` while an operator does."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+
+from quorate.contract.pool_scaling import PoolHold
+from quorate.contract.requests import Request
+from quorate.errors import Failed, Unknown
+from quorate.operations.cluster.follow import Say
+from quorate.operations.cluster.pools.group import PoolGroup
+from quorate.operations.cluster.pools.scale import require_size
+from quorate.operations.cluster.request_table import RequestTable
+
+
+def require_hold(pool: PoolGroup, size: int, seconds: float | None) -> None:
+    """Raises Failed for a scaling without a hold where the pool has `autoscale`, or with one elsewhere."""
+    found = require_size(pool, size)
+    autoscaled = pool.autoscaled()
+    if autoscaled and seconds is None:
+        key = "max" if size < found.desired else "min"
+        raise Failed(
+            f"pool {pool.pool} has autoscale: its size is the leader's, from {found.smallest} to "
+            f"{found.largest}. Ask with --hold 1h to have {size} nodes for an hour, or set `{key}` of the "
+            f"pool to {size} in the stack's configuration and run pulumi up"
+        )
+    if not autoscaled and seconds is not None:
+        raise Failed(f"pool {pool.pool} has no autoscale, so nobody changes its size: ask without --hold")
+
+
+@contextmanager
+def holding(
+    table: RequestTable, pool: PoolGroup, request: Request, seconds: float | None, say: Say
+) -> Iterator[Say]:
+    """Holds a pool with `autoscale` while the block runs, and for `seconds` after it has succeeded.
+
+    Without `seconds`, and after a failure, the hold that there was before is left. The block says its
+    progress by what is yielded: each line renews the hold for the time that one step may take, so the hold
+    of a command that was killed runs out by itself.
+    """
+    if not pool.autoscaled():
+        yield say
+        return
+    before = PoolHold(request.by, 0.0)
+    with suppress(Unknown):  # an item that cannot be read is written anew
+        before = table.hold(pool.pool) or before
+
+    def renew() -> None:
+        until = time.time() + request.seconds + (seconds or 0.0)
+        table.write_hold(pool.pool, PoolHold(request.by, max(until, before.until)))
+
+    def say_and_renew(about: str, text: str) -> None:
+        say(about, text)
+        renew()
+
+    renew()
+    try:
+        yield say_and_renew
+    except Failed:
+        table.write_hold(pool.pool, before)
+        raise
+    after = before if seconds is None else PoolHold(request.by, time.time() + seconds)
+    table.write_hold(pool.pool, after)
+    held = after.until > time.time()
+    say(pool.pool, f"it is held until {after.end}" if held else "its size is the leader's again")

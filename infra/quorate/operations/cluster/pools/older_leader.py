@@ -1,0 +1,133 @@
+"""Stands in for the termination gate while the leader runs an agent that has none.
+
+Such a leader's forecasts omit the volumes of global and idle services, so the service specs are read from
+its engine. Anything that only a current leader can do safely is refused.
+"""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Collection, Iterator
+from contextlib import closing
+from dataclasses import dataclass, replace
+
+from quorate.agent.steward.data.gate import Outcome, Verdict
+from quorate.agent.steward.data.specs import ServiceSpecs
+from quorate.agent.steward.requests.check_termination import gate_refusals, with_verdicts
+from quorate.agent.steward.requests.validation import service_refusals, summarize
+from quorate.contract.forecasts import DrainForecast, ServiceForecast
+from quorate.contract.labels import LABEL_PREFIX
+from quorate.contract.requests import ROLL, SCALE_IN, ReasonCode, Request, RequestRefused
+from quorate.errors import Failed, Refused, Unknown
+from quorate.operations.cluster.access.leader_engine import leader_engine
+from quorate.operations.cluster.follow import forecast, now
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.services import Leaving, Workload
+from quorate.swarm.state.snapshot import Node
+from quorate.swarm.state.task_progress import starting_services
+
+CALL_SECONDS = 30.0
+OLDER = "the leader runs an older agent"
+FROM_SPECS = f"according to service specs, because {OLDER}; leftover volumes may be missing"
+UPGRADE = "Give the managers the new image first"
+
+
+@dataclass(frozen=True)
+class SwarmState:
+    nodes: tuple[Node, ...]
+    workload: Workload
+
+
+def read_swarm(table: RequestTable) -> SwarmState:
+    with leader_engine(table) as tunnel, closing(StackEngine(tunnel.docker_host, CALL_SECONDS)) as engine:
+        return SwarmState(tuple(engine.nodes()), Workload(tuple(engine.services()), tuple(engine.tasks())))
+
+
+def check_for_older_leader(table: RequestTable, check: Request, protected: Collection[str]) -> DrainForecast:
+    """Answer a scale-in, roll or terminate check from the service specs and the checks the leader knows."""
+    try:
+        swarm = read_swarm(table)
+    except (Failed, Unknown) as error:
+        refused = f"cannot list the volumes: {OLDER}, and its engine is unreachable ({error}). {UPGRADE}"
+        return DrainForecast(check.id, refused, code=ReasonCode.DATA_UNKNOWN)
+    specs = ServiceSpecs(swarm.workload.services, swarm.workload.tasks)
+    by_instance = {one: _verdict(one, swarm, specs, check, protected) for one in check.nodes}
+    nodes = {node.instance: node for node in swarm.nodes if not node.down}
+    found = DrainForecast(
+        check.id, chosen={one: nodes[one].id if one in nodes else "" for one in check.nodes}
+    )
+    if check.kind == SCALE_IN:
+        without_data = [key for key, one in by_instance.items() if not one.data]
+        allowed = [key for key, one in by_instance.items() if one.allowed]
+        candidates = next((ids for ids in (without_data, allowed) if len(ids) >= check.count), check.nodes)
+        found = _ask(table, replace(check, nodes=tuple(candidates)))
+    elif check.kind == ROLL:
+        found = _forecast_roll(table, check, found, [nodes[one] for one in check.nodes if one in nodes])
+    verdicts = [by_instance[one] for one in found.chosen]
+    refusals = [*gate_refusals(verdicts, by_instance.values()), *_unsupported(check, swarm, found, verdicts)]
+    code, refused = summarize([*refusals, *service_refusals(check, found.services)])
+    services = [one for one in swarm.workload.services if not one.is_job]
+    return replace(
+        with_verdicts(found, verdicts),
+        code=code,
+        refused=refused or found.refused,
+        starting=starting_services(services, swarm.workload.tasks, swarm.nodes),
+        active=tuple(one for one in found.chosen if one in nodes and nodes[one].availability == "active"),
+    )
+
+
+def _ask(table: RequestTable, check: Request) -> DrainForecast:
+    return forecast(table, replace(check, id=secrets.token_hex(8), at=now()))
+
+
+def _verdict(
+    instance: str, swarm: SwarmState, specs: ServiceSpecs, check: Request, protected: Collection[str]
+) -> Verdict:
+    nodes = [node for node in swarm.nodes if node.instance == instance]
+    held = specs.classify(
+        one for node in nodes for one in (*specs.in_use_on(node), *specs.possibly_left_on(node))
+    )
+    name = f"{nodes[0].hostname_or_id} ({instance})" if nodes else instance
+    verdict = Verdict(instance, name, data=held.data, replicated=held.replicated, note=FROM_SPECS)
+    if instance in protected:
+        return replace(verdict, outcome=Outcome.PROTECTED, reason="is protected from scale-in")
+    kept = [str(mount) for mount in held.data if mount.name not in (check.delete_volumes or ())]
+    if kept and check.delete_volumes != ():
+        return replace(verdict, outcome=Outcome.DATA, reason=f"holds {', '.join(kept)}")
+    return verdict
+
+
+def _forecast_roll(
+    table: RequestTable, check: Request, found: DrainForecast, nodes: list[Node]
+) -> DrainForecast:
+    """Forecast each drain separately. The leader cannot tell what will fit on nodes that do not exist yet."""
+    services: dict[str, ServiceForecast] = {}
+    notes = [f"Placement on the new nodes is not forecast, because {OLDER}"]
+    for node in nodes:
+        for one in _ask(table, replace(check, kind="drain", nodes=(node.id,))).services:
+            if one.fate != Leaving.NOWHERE or not check.count:
+                before = services.get(one.service, replace(one, tasks=0))
+                services[one.service] = replace(before, tasks=before.tasks + one.tasks)
+        if labels := sorted(key for key in node.labels if not key.startswith(LABEL_PREFIX)):
+            listed = ", ".join(map(repr, labels))
+            notes.append(
+                f"{node.hostname_or_id} has the labels {listed}: its replacement gets only the pool's"
+            )
+    changes = tuple(node.hostname_or_id for node in nodes)
+    return replace(found, services=tuple(services.values()), changes=changes, notes=tuple(notes))
+
+
+def _unsupported(
+    check: Request, swarm: SwarmState, found: DrainForecast, verdicts: list[Verdict]
+) -> Iterator[Refused]:
+    replicas = {mount.name for one in verdicts for mount in one.replicated} - set(check.delete_volumes or ())
+    if replicas:
+        reason = f"{OLDER}, which cannot check their health"
+        yield RequestRefused(
+            ReasonCode.OLD_LEADER, "replicated volumes", ", ".join(sorted(replicas)), reason, UPGRADE
+        )
+    stopped = {one.service for one in found.services if one.fate in {Leaving.INTERRUPTED, Leaving.ENDS}}
+    if names := [one.name for one in swarm.workload.services if one.limits_restarts and one.name in stopped]:
+        reason = f"{OLDER}, and their restart policy could leave them stopped after its drain"
+        yield RequestRefused(ReasonCode.OLD_LEADER, "services", ", ".join(names), reason, UPGRADE)

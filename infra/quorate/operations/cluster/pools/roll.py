@@ -1,0 +1,332 @@
+"""Replaces the workers of a pool that their group would launch otherwise now: from another image or template.
+
+The first new node is a canary: no old one goes before it has taken tasks, and connections, for a while.
+Which nodes are outdated is found by comparing again, and the table remembers the pool's size: an interrupted
+roll can go on.
+"""
+
+from __future__ import annotations
+
+import math
+import secrets
+import time
+from collections import Counter
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import UTC, datetime
+
+from boto3.session import Session
+
+from quorate.contract.cluster_names import ClusterNames
+from quorate.contract.forecasts import DrainForecast
+from quorate.contract.requests import ROLL, ReasonCode, Request
+from quorate.errors import Failed, UsageError
+from quorate.operations.cluster.follow import RequestFailed, Say, find_open, follow
+from quorate.operations.cluster.pools.group import PoolGroup, PoolInstance
+from quorate.operations.cluster.pools.group_states import GroupState
+from quorate.operations.cluster.pools.scale import (
+    LOOK_SECONDS,
+    NotReady,
+    Resized,
+    Scaling,
+    await_targets,
+    reported_nodes,
+    scale_in,
+    scale_out,
+)
+from quorate.operations.cluster.pools.termination import ask_gate, await_services, empty_and_end, reactivate
+from quorate.operations.cluster.pools.time_window import TimeWindow
+from quorate.operations.cluster.request_table import RequestTable
+
+
+@dataclass(frozen=True)
+class Pace:
+    """`surge`: nodes that come at a time; `bake_seconds`: for which the first one has to take tasks.
+
+    A `surge` of 0 is a quarter of the pool. `most`: after so many replaced nodes the roll pauses; 0 is
+    without a limit. `resume`: a roll that was interrupted goes on. `window`: outside of it no new node
+    begins; without one it is always open. `only`: the nodes to replace, each by instance id, host name or
+    zone; without any all that are outdated.
+    """
+
+    surge: int = 0
+    bake_seconds: float = 60.0
+    most: int = 0
+    resume: bool = False
+    window: TimeWindow | None = None
+    only: tuple[str, ...] = ()
+
+
+def outdated(pool: PoolGroup, only: Iterable[str] = ()) -> tuple[PoolInstance, ...]:
+    """Returns the instances that the group would launch otherwise now, in the order in which they go.
+
+    `only` is that of a `Pace`.
+
+    Each is the oldest of the zone that is the fullest by then, so that the zones stay balanced.
+    """
+    wanted, there = pool.next_launch(), _named(pool, only)
+    behind = [one for one in there if one.launch != wanted or one.zone_removed]
+    zones = Counter(one.zone for one in there)
+    order = []
+    while behind:
+        order.append(min(behind, key=lambda one: (-zones[one.zone], one.zone, one.since)))
+        behind.remove(order[-1])
+        zones[order[-1].zone] -= 1
+    return tuple(order)
+
+
+def require_named(pool: PoolGroup, only: Iterable[str]) -> None:
+    """Raises UsageError for a word that names no node of the pool."""
+    for word in only:
+        if not _named(pool, [word]):
+            there = ", ".join(f"{one.id} ({one.host}, {one.zone})" for one in pool.instances())
+            raise UsageError(
+                f"--only {word!r:.80}: no node of pool {pool.pool} has this id, name or zone. "
+                f"Its nodes: {there or 'none'}"
+            )
+
+
+def _named(pool: PoolGroup, only: Iterable[str]) -> tuple[PoolInstance, ...]:
+    """Returns the pool's instances that these words name; all of them without a word."""
+    there, words = pool.instances(), frozenset(only)
+    if not words:
+        return there
+    zone_ids = pool.zone_ids()
+    return tuple(one for one in there if words & {one.id, one.host, one.zone, zone_ids.get(one.zone)})
+
+
+def outdated_by_pool(
+    cluster: str, session: Session, groups: Iterable[GroupState]
+) -> dict[str, tuple[str, ...]]:
+    """Returns the ids of the outdated instances of each pool that has some; `groups`: the cluster's."""
+    names = ClusterNames(cluster)
+    pools = [pool for one in groups if one.instances and (pool := names.slot_or_pool(one.name)[1])]
+    found = {pool: outdated(PoolGroup(cluster, session, pool)) for pool in pools}
+    return {pool: tuple(one.id for one in behind) for pool, behind in found.items() if behind}
+
+
+def plan_roll(table: RequestTable, pool: PoolGroup, pace: Pace, request: Request) -> DrainForecast:
+    """Forecast every drain and termination of a roll, without changing anything."""
+    roll = table.roll()
+    if roll is not None and not (pace.resume and roll.nodes == (pool.pool,)):
+        raise _under_way(roll)
+    if not (behind := _due(table, pool, pace)):
+        return DrainForecast("")
+    if roll is None and (other := find_open(table)):
+        raise Failed(f"{other.subject} is under way since {other.at}. Wait for its end: see `follow`")
+    found = pool.size()
+    spare = 0 if pace.only else max(0, found.largest - (roll.count if roll else found.desired))
+    return ask_gate(table, pool, request, behind[: pace.most or None], kind=ROLL, count=spare)
+
+
+def roll_pool(table: RequestTable, pool: PoolGroup, pace: Pace, request: Request, say: Say) -> Scaling:
+    """Replace the outdated nodes, and return which were launched and which were terminated.
+
+    Raises Failed after restoring the pool's size and closing the roll. After an interruption, or an unknown
+    response, the roll stays open for `pace.resume`.
+    """
+    plan, record = plan_roll(table, pool, pace, request), table.roll() if pace.resume else None
+    if record is None:
+        _require_allowed(pool, plan)
+        _renew_warm(pool, request, say)
+        size = pool.size().desired
+        if not plan.chosen:
+            return Scaling(pool.pool, size, size)
+        record = replace(request, id=secrets.token_hex(8), kind=ROLL, nodes=(pool.pool,), count=size)
+        if not table.begin_roll(record):
+            raise _under_way(table.roll() or record)
+        return _Roll(table, pool, pace, request, say, record, plan).run(resumed=False)
+    return _Roll(table, pool, pace, request, say, record, plan).run(resumed=True)
+
+
+@dataclass
+class _Roll:
+    """A roll in progress. `record` is its table item, whose `count` is the pool's size before the roll."""
+
+    table: RequestTable
+    pool: PoolGroup
+    pace: Pace
+    request: Request
+    say: Say
+    record: Request
+    plan: DrainForecast
+    came: list[str] = field(default_factory=list)
+    went: list[str] = field(default_factory=list)
+    drained_earlier: list[str] = field(default_factory=list)
+
+    def run(self, *, resumed: bool) -> Scaling:
+        try:
+            if resumed:
+                self._resume()
+            for note in self.plan.notes:
+                self.say(self.pool.pool, note)
+            self._replace_nodes()
+        except Resized:
+            self.table.end_roll(self.record)
+            raise
+        except Failed as error:
+            self.say(self.pool.pool, f"the roll stops: {error}")
+            message = f"{error}. {self._roll_back()}"
+            self.table.end_roll(self.record)
+            if isinstance(error, NotReady):
+                back = f"quorate image roll-back --stack {self.pool.cluster}"
+                message += f". Publish a fixed image, or go back with `{back}`, and roll again"
+            raise RequestFailed(message, error.code if isinstance(error, RequestFailed) else "") from error
+        self.table.end_roll(self.record)
+        size = self.record.count
+        return Scaling(self.pool.pool, size, size, tuple(self.came), tuple(self.went))
+
+    def _resume(self) -> None:
+        last = self.table.request()
+        if last and last.kind == "drain" and last.by == self.record.by and last.at >= self.record.at:
+            self.drained_earlier = [one for one, node in self.plan.chosen.items() if node in last.nodes]
+        if drain := find_open(self.table):
+            self.say(self.pool.pool, f"{drain.subject} is still under way")
+            follow(self.table, drain, lambda event: self.say(event.about, event.text))
+        if self._in_place():
+            # The successor of the last terminated node may still be missing.
+            self._launch(self.record.count)
+            self.plan = plan_roll(self.table, self.pool, self.pace, self.request)
+        if self.plan.code != ReasonCode.REPLICAS_UNHEALTHY:  # Expected in mid-roll; each step waits for it.
+            _require_allowed(self.pool, self.plan)
+        _renew_warm(self.pool, self.request, self.say)
+
+    def _replace_nodes(self) -> None:
+        pool, size = self.pool, self.record.count
+        surge, before_asking = self.pace.surge or max(1, math.ceil(size / 4)), frozenset[str]()
+        while left := self._left():
+            _wait_for_window(self.pace, pool, self.say)
+            if self._in_place():
+                if not self.went:
+                    self._launch(size)  # An earlier roll may have left the pool one node short.
+                reason = "only these nodes are replaced" if self.pace.only else "the pool is at its max"
+                self.say(pool.pool, f"{reason}: each node is terminated before its successor is launched")
+                going = left[:1]
+                self._terminate(going, replaced=True)
+                if new := self._launch(size):
+                    await_services(self.table, pool, new, self.request, self.say, plan=self.plan)
+            else:
+                # A resumed roll may find more spare nodes than this. It begins with a canary too.
+                found = pool.size()
+                step = min(surge if self.went else 1, len(left), found.largest - size)
+                self._launch(max(found.desired, size + step), before_asking)
+                # Choose only now, because the new nodes decide which zone is the fullest.
+                going = self._left()[:step]
+                before_asking = _start_next(pool, size + step + min(surge, len(left) - step))
+                self._terminate(going)
+            self.went += going
+        if remaining := len(outdated(pool, self.pace.only)):
+            self.say(pool.pool, f"{remaining} nodes are still to be replaced: run the command again for them")
+        if pool.size().desired > size:
+            # An old node has been terminated by AWS, or an interrupted roll had launched more.
+            scale_in(self.table, pool, size, self.request, self.say)
+
+    def _left(self) -> list[str]:
+        """Return the instances still to replace. One that the plan did not cover waits for the next roll."""
+        due = _due(self.table, self.pool, self.pace)
+        return [one for one in due if one in self.plan.chosen and one not in self.went]
+
+    def _in_place(self) -> bool:
+        # Auto Scaling launches where a node is missing, so a zone of its own keeps its number of nodes.
+        return bool(self.pace.only) or self.record.count >= self.pool.size().largest
+
+    def _launch(self, size: int, before_asking: frozenset[str] = frozenset()) -> list[str]:
+        """Bring the pool to this size, and return its new instances once they are healthy."""
+        table, pool, seconds = self.table, self.pool, self.request.seconds
+        done = scale_out(table, pool, size, self.request, self.say, before_asking=before_asking)
+        spare = [one.id for one in pool.instances()[self.record.count :]]
+        # An old node that arrived shortly before the roll has to go like the others.
+        new = sorted({*done.came, *spare} - {*self.plan.chosen, *self.came})
+        self.came += new
+        await_targets(table, pool, new, seconds, self.say)
+        _require_steady(table, pool, self.came, self.pace.bake_seconds if new and not self.went else 0.0)
+        # A canary may fail its checks only once it gets connections.
+        await_targets(table, pool, self.came, seconds, self.say)
+        return new
+
+    def _terminate(self, instances: list[str], *, replaced: bool = False) -> None:
+        going = dict.fromkeys(instances, "")
+        empty_and_end(self.table, self.pool, going, self.request, self.say, plan=self.plan, replaced=replaced)
+
+    def _roll_back(self) -> str:
+        """Remove the spare nodes, or ask for the missing ones, and describe the state of the pool."""
+        table, pool, size = self.table, self.pool, self.record.count
+        found, states = pool.size(), reported_nodes(table, pool)
+        gone = ", ".join(one for one in self.plan.chosen if one not in found.staying)
+        old = f"Already terminated: {gone}" if gone else f"The old nodes of pool {pool.pool} stay"
+        if (record := table.roll()) is None or record.id != self.record.id:
+            return f"{old}, and a `scale` has taken over the pool's size"
+        reactivate(table, self.request, found.staying.intersection(self.drained_earlier), self.say)
+        found = pool.size()
+        if found.desired != (launched := max(size, len(found.staying))):
+            pool.set_desired(launched)
+        # Keep the old nodes, then the new ones that take tasks, and among those the oldest.
+        ids = [one.id for one in pool.instances()]
+        ids.sort(key=lambda one: (one not in self.plan.chosen, not states.get(one)))
+        try:
+            empty_and_end(table, pool, dict.fromkeys(ids[size:], ""), self.request, self.say)
+        except Failed as error:
+            return f"{old}. Its spare nodes could not be removed ({error}): run `scale {pool.pool}={size}`"
+        return f"{old}, and the pool's desired size is {size} again"
+
+
+def _due(table: RequestTable, pool: PoolGroup, pace: Pace) -> list[str]:
+    """Return the outdated instances in order. A node that was drained before an interruption goes first."""
+    behind = [one.id for one in outdated(pool, pace.only)]
+    active = reported_nodes(table, pool) if behind else {}
+    return sorted(behind, key=lambda one: active.get(one, True))
+
+
+def _require_allowed(pool: PoolGroup, plan: DrainForecast) -> None:
+    if plan.refused:
+        raise RequestFailed(f"pool {pool.pool} cannot be rolled: {plan.refused}", plan.code)
+
+
+def _under_way(roll: Request) -> Failed:
+    name = roll.nodes[0]
+    return Failed(
+        f"{roll.subject} is under way since {roll.at}, asked for by {roll.by}. If it was interrupted, "
+        f"go on with `roll {name} --resume`, or end it with `scale {name}={roll.count}`"
+    )
+
+
+def _renew_warm(pool: PoolGroup, request: Request, say: Say) -> None:
+    """Has the instances that stand by replaced where they are outdated, so that none becomes the canary."""
+    wanted, end, asked = pool.next_launch(), time.monotonic() + request.seconds, set[str]()
+    while behind := [one.id for one in pool.warm_instances() if one.launch != wanted]:
+        if time.monotonic() > end:
+            raise Failed(f"AWS has not replaced {', '.join(behind)}, which stand by with a former image")
+        for instance in behind:
+            if instance not in asked:
+                pool.replace_warm(instance)
+                say(instance, "stands by with a former image or template: another one takes its place")
+        asked |= set(behind)
+        time.sleep(LOOK_SECONDS)
+
+
+def _start_next(pool: PoolGroup, size: int) -> frozenset[str]:
+    """Has the group start the next new nodes, while old ones are emptied; returns those there before."""
+    found = pool.size()
+    if (wanted := min(size, found.largest)) <= found.desired:
+        return frozenset()
+    pool.set_desired(wanted)
+    return found.staying
+
+
+def _wait_for_window(pace: Pace, pool: PoolGroup, say: Say) -> None:
+    """Returns once nodes may be replaced; a person may interrupt it as any other step."""
+    while pace.window and (opening := pace.window.next_opening(now := datetime.now(UTC))) > now:
+        say(pool.pool, f"the next node is replaced from {opening:%a %Y-%m-%d %H:%M} UTC on")
+        time.sleep((opening - now).total_seconds())
+
+
+def _require_steady(table: RequestTable, pool: PoolGroup, came: Sequence[str], seconds: float) -> None:
+    """Returns after so many seconds in which all newcomers took tasks; NotReady as soon as one does not."""
+    end = time.monotonic() + seconds
+    while True:
+        there, states = pool.size().staying, reported_nodes(table, pool)
+        if lost := [one for one in came if one not in there or not states.get(one)]:
+            raise NotReady(f"{', '.join(lost)} took tasks, and soon did not any more")
+        if time.monotonic() >= end:
+            return
+        time.sleep(LOOK_SECONDS)

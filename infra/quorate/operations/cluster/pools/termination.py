@@ -1,0 +1,136 @@
+"""Drains and terminates instances for `scale` and `roll`, asking the termination gate before each step."""
+
+from __future__ import annotations
+
+import secrets
+import time
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+
+from quorate.contract.forecasts import DrainForecast
+from quorate.contract.requests import PROTOCOL, TERMINATE, ReasonCode, Request
+from quorate.errors import Failed
+from quorate.operations.cluster.follow import RequestFailed, Say, follow, forecast, now, submit, succeeded
+from quorate.operations.cluster.pools.group import PoolGroup
+from quorate.operations.cluster.pools.older_leader import check_for_older_leader
+from quorate.operations.cluster.request_table import RequestTable
+
+RETRY_SECONDS = 2.0  # between two checks while a service is not healthy
+
+
+def ask_gate(
+    table: RequestTable,
+    pool: PoolGroup,
+    request: Request,
+    instances: Iterable[str],
+    *,
+    kind: str = TERMINATE,
+    count: int = 0,
+) -> DrainForecast:
+    """Post a scale-in, roll or terminate check with the consent in `request`, and return the answer."""
+    size = pool.size()
+    size.require_endable(pool.name)
+    check = replace(
+        request, id=secrets.token_hex(8), kind=kind, nodes=tuple(instances), count=count, at=now()
+    )
+    found = forecast(table, check)
+    return found if found.protocol >= PROTOCOL else check_for_older_leader(table, check, size.protected)
+
+
+def empty_and_end(
+    table: RequestTable,
+    pool: PoolGroup,
+    going: Mapping[str, str],
+    request: Request,
+    say: Say,
+    *,
+    replaced: bool = False,
+    plan: DrainForecast | None = None,
+    just_checked: bool = False,
+) -> None:
+    """Drain and terminate the instances that are the keys of `going`.
+
+    Instances with replicated data go one at a time. If a step fails, the nodes that it has drained are
+    reactivated and Failed is raised.
+
+    `plan` is the forecast from before the operation: services that were healthy then have to be healthy
+    before each step. With `just_checked`, it also serves as the check before the first drain. With
+    `replaced`, the group launches other instances in their place.
+    """
+    left, cleared = list(going), plan if just_checked else None
+    while left:
+        cleared = cleared or _await_clearance(table, pool, left, request, say, plan=plan)
+        batch = [one for one in left if one not in cleared.replicated[1:]]
+        try:
+            run_on_nodes(table, request, "drain", (cleared.chosen[one] for one in batch), say)
+            # A task or a user may have created a volume, or protected an instance, during the drain.
+            later = _await_clearance(table, pool, batch, request, say, plan=plan).replicated[1:]
+            for instance in (one for one in batch if one not in later):
+                pool.end(instance, replaced=replaced)
+                left.remove(instance)
+                say(instance, "is being terminated")
+        except Failed:
+            reactivate(table, request, [one for one in batch if one in left and one in cleared.active], say)
+            raise
+        cleared = None
+
+
+def reactivate(table: RequestTable, request: Request, nodes: Iterable[str], say: Say) -> None:
+    """Undrain nodes after a failure. A second failure is only printed, so as not to hide the first."""
+    nodes = list(nodes)
+    try:
+        run_on_nodes(table, request, "undrain", nodes, say)
+    except Failed as error:
+        say(", ".join(nodes), f"may still be drained ({error}): run `quorate cluster undrain`")
+
+
+def run_on_nodes(table: RequestTable, request: Request, kind: str, nodes: Iterable[str], say: Say) -> None:
+    """Run a drain or an undrain to its end, and raise Failed unless it succeeds. Empty names are skipped."""
+    if names := tuple(filter(None, nodes)):
+        step = replace(request, id=secrets.token_hex(8), kind=kind, nodes=names, at=now())
+        answer = follow(table, submit(table, step)[0], lambda event: say(event.about, event.text))
+        if not succeeded(answer):
+            raise RequestFailed(f"{kind} {answer.state}: {answer.reason}", answer.code)
+
+
+def await_services(
+    table: RequestTable,
+    pool: PoolGroup,
+    instances: Iterable[str],
+    request: Request,
+    say: Say,
+    *,
+    plan: DrainForecast,
+) -> None:
+    """Wait until the services that were healthy in `plan` have started on these new instances."""
+    _await_clearance(table, pool, list(instances), request, say, plan=plan, gated=False)
+
+
+def _await_clearance(
+    table: RequestTable,
+    pool: PoolGroup,
+    instances: list[str],
+    request: Request,
+    say: Say,
+    *,
+    plan: DrainForecast | None,
+    gated: bool = True,
+) -> DrainForecast:
+    """Repeat the terminate check until services are healthy; raise Failed on a refusal or a timeout."""
+    deadline, shown = time.monotonic() + request.seconds, ""
+    while True:
+        found = ask_gate(table, pool, request, instances)
+        waits = [task for name, task in found.starting.items() if plan and name not in plan.starting]
+        if gated and found.code == ReasonCode.REPLICAS_UNHEALTHY:
+            waits.append(found.refused)
+        elif gated and found.refused:
+            raise RequestFailed(found.refused, found.code)
+        if not waits:
+            return found
+        reason = "; ".join(waits)
+        if time.monotonic() >= deadline:
+            raise RequestFailed(f"timed out after {request.seconds:.0f} s: {reason}", ReasonCode.TIMED_OUT)
+        if reason != shown:
+            say(pool.pool, f"waiting: {reason}")
+        shown = reason
+        time.sleep(RETRY_SECONDS)

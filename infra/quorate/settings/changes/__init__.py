@@ -1,0 +1,1 @@
+"""The change guard: which configuration changes a deployed stack allows."""

@@ -1,0 +1,94 @@
+"""Detect changes to `ingress` or `zones` that affect clients.
+
+Removing a subnet replaces the load balancer and changes its DNS name. A new target group starts with no
+healthy targets. See docs/aws.md for sources.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from ipaddress import IPv4Network
+
+from quorate.contract.listeners import PlannedListener
+from quorate.contract.zone_types import ZoneId
+from quorate.settings.network.load_balancers import Scheme, scheme_for, scheme_of, schemes
+from quorate.settings.problems import Problem, SettingsRefused
+from quorate.settings.schema.cluster import Settings
+
+
+@dataclass(frozen=True)
+class LivingBalancer:
+    """A deployed load balancer. `subnets` maps zone IDs to subnet IDs."""
+
+    dns_name: str
+    subnets: Mapping[ZoneId, str]
+    protected: bool
+
+
+@dataclass(frozen=True)
+class LivingIngress:
+    """The deployed load balancers by scheme, and the listeners in the current plan."""
+
+    balancers: Mapping[Scheme, LivingBalancer] = field(default_factory=dict)
+    listeners: tuple[PlannedListener, ...] = ()
+
+
+def check_ingress_changes(settings: Settings, living: LivingIngress, namespace: str) -> tuple[str, ...]:
+    """Return a warning for each change that affects clients.
+
+    Raises `SettingsRefused` if a protected load balancer would be deleted. Pulumi would only detect that
+    after changing other resources.
+    """
+    lines = []
+    for scheme, balancer in living.balancers.items():
+        if scheme not in schemes(settings):
+            key, value = "ingress", [listener.name for listener in settings.ingress]
+            cause = f"no listener is left on the {scheme} load balancer"
+            effect = f"it is deleted along with {balancer.dns_name}"
+        elif leaving := _leaving_subnets(settings, scheme, balancer):
+            moved = [zone for zone in leaving if zone in settings.zones]
+            key, value = "zones", list(settings.zones)
+            if settings.network is not None and moved:
+                key, value = f"network.subnets.{moved[0]}.public", [settings.network.subnets[moved[0]].public]
+            cause = f"the {scheme} load balancer loses its subnet in {', '.join(leaving)}"
+            effect = (
+                f"it is replaced and {balancer.dns_name} stops resolving; point your DNS records to the new "
+                "name in the ingress output"
+            )
+        else:
+            continue
+        if balancer.protected:
+            step = "to proceed, first set protect to false in a separate `pulumi up`"
+            bound = "must not delete a protected load balancer"
+            raise SettingsRefused(namespace, [Problem(key, value, bound, f"{cause}, so {effect}; {step}")])
+        lines.append(f"{cause}: {effect}")
+    return (*lines, *_changed_listeners(settings, living))
+
+
+def _leaving_subnets(settings: Settings, scheme: Scheme, balancer: LivingBalancer) -> list[ZoneId]:
+    """Return the zones whose subnet is removed from the load balancer."""
+    named = settings.network.subnets if settings.network and scheme is Scheme.INTERNET_FACING else {}
+    return [
+        zone
+        for zone, subnet in sorted(balancer.subnets.items())
+        if zone not in settings.zones or (zone in named and named[zone].public != subnet)
+    ]
+
+
+def _changed_listeners(settings: Settings, living: LivingIngress) -> Iterator[str]:
+    before = {listener.port: listener for listener in living.listeners}
+    for listener in settings.ingress:
+        former = before.get(listener.port)
+        if former is None:
+            continue
+        stays = (former.name, former.target, former.protocol == "udp")
+        if (scheme := scheme_of(listener)) is not scheme_for(map(IPv4Network, former.sources)):
+            yield f"port {listener.port} moves to the {scheme} load balancer, which has a different DNS name"
+        elif stays != (listener.name, listener.target_port, listener.protocol == "udp"):
+            yield (
+                f"port {listener.port} gets a new target group: connections may fail for about three "
+                "minutes, until its targets are healthy"
+            )
+        elif former.protocol != listener.protocol:
+            yield f"the listener on port {listener.port} is recreated, which closes its connections"

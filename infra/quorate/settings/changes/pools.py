@@ -1,0 +1,81 @@
+"""Detect configuration changes that terminate workers without checking them for local data."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+
+from quorate.settings.problems import Problem, SettingsRefused
+from quorate.settings.schema.cluster import Settings
+
+DATA_LOSS = "their local volumes would be deleted"
+
+
+@dataclass(frozen=True)
+class DeployedPool:
+    """The current state of a pool's Auto Scaling group."""
+
+    name: str
+    desired: int
+    spot: bool = False
+    rebalances: bool = False
+    """Whether AZRebalance is still active, as it is in stacks created by older versions."""
+    displaced: tuple[str, ...] = ()
+    """Running instances whose pool or zone the new configuration removes."""
+
+
+def check_pool_changes(settings: Settings, pools: Iterable[DeployedPool], namespace: str) -> list[str]:
+    """Return a warning for each change that terminates workers. With `protect`, raise `SettingsRefused`."""
+    changes = [change for pool in pools for change in _terminations(settings, pool)]
+    if changes and settings.protect:
+        problems = [
+            Problem(one.key, one.value, f"{one.limit} while protect is true", f"{one.effect}. {one.steps}")
+            for one in changes
+        ]
+        raise SettingsRefused(namespace, problems)
+    return [change.effect for change in changes]
+
+
+@dataclass(frozen=True)
+class _Termination:
+    key: str
+    value: object
+    limit: str
+    effect: str
+    steps: str
+
+
+def _terminations(settings: Settings, deployed: DeployedPool) -> Iterator[_Termination]:
+    name, names = deployed.name, [pool.name for pool in settings.workers]
+    retire = (
+        f"Keep {name} with min: 0 and without autoscale, add any replacement pool, and run `pulumi up`. "
+        f"Then run `quorate cluster scale {name} 0` and repeat this change"
+    )
+    if name not in names:
+        if count := max(deployed.desired, len(deployed.displaced)):
+            effect = f"removing or renaming pool {name} terminates its instances ({count}), and {DATA_LOSS}"
+            yield _Termination("workers", names, f"must include the pool {name}", effect, retire)
+        return
+    key, pool = f"workers[{names.index(name)}]", settings.workers[names.index(name)]
+    if pool.max < deployed.desired:
+        yield _Termination(
+            f"{key}.max",
+            pool.max,
+            f"must be at least the current size of {deployed.desired}",
+            f"Auto Scaling terminates the instances of pool {name} above {pool.max}, and {DATA_LOSS}",
+            f"Lower min if necessary, run `quorate cluster scale {name} {pool.max}`, then lower max",
+        )
+    if pool.spot != deployed.spot and deployed.desired:
+        effect = f"Auto Scaling may replace the instances of pool {name} when spot changes, and {DATA_LOSS}"
+        yield _Termination(f"{key}.spot", pool.spot, "must not change", effect, retire)
+    if deployed.displaced:
+        first = "Run `pulumi up` without this change to suspend AZRebalance. " if deployed.rebalances else ""
+        yield _Termination(
+            f"{key}.zones" if deployed.rebalances and pool.zones else "zones",
+            list(settings.zones_of(pool) if deployed.rebalances else settings.zones),
+            "must include every zone that has workers",
+            f"pool {name} has instances in a removed zone ({', '.join(deployed.displaced)}); they must be "
+            f"terminated before its subnet can be removed, and {DATA_LOSS}",
+            f"{first}Remove the zone from {key}.zones only and run `pulumi up`. Then run "
+            f"`quorate cluster roll {name}` and repeat this change",
+        )

@@ -1,0 +1,225 @@
+"""Check a configuration against the deployed cluster before any resource is declared.
+
+Immutable settings cannot change. A manager change that temporarily puts the quorum at risk requires
+`acceptExposure`, and the error lists safe intermediate steps.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+
+from quorate.contract.zone_types import ZoneId
+from quorate.errors import Refused, UsageError
+from quorate.layout import LayoutError, Spread, quorum, slots
+from quorate.layout.moves import plan_move
+from quorate.layout.spreads import LOSSES
+from quorate.layout.transitions import exposed_layout, replaces_quorum
+from quorate.settings.changes.ingress import LivingIngress
+from quorate.settings.problems import Problem, SettingsRefused, is_configuration, qualified_key
+from quorate.settings.schema.cluster import MOST_MANAGERS, MOST_ZONES, Settings
+
+
+@dataclass(frozen=True)
+class LivingStack:
+    """The deployed state of a cluster. An empty string means unknown.
+
+    `slots` maps each occupied slot to its zone. `silent` lists the slots with an unreachable manager, and is
+    None without a recent report. `whole` is true if the plan, the outputs and the leader agree on the slots.
+    `existing_subnets` has the node subnets if the stack uses an existing VPC. `protected_files` is the file
+    system's ID if the previous update protected it.
+    """
+
+    cluster: str
+    region: str = ""
+    vpc_cidr: str = ""
+    overlay_cidr: str = ""
+    slots: Mapping[str, ZoneId] = field(default_factory=dict)
+    silent: frozenset[str] | None = None
+    whole: bool = False
+    vpc: str = ""
+    existing_subnets: Mapping[ZoneId, str] = field(default_factory=dict)
+    protected_files: str = ""
+    ingress: LivingIngress = field(default_factory=LivingIngress)
+    pools: tuple[str, ...] = ()
+    zones: tuple[ZoneId, ...] = ()
+
+
+class ExposureRefused(UsageError):
+    """A change requires `acceptExposure`. The lines after the first describe a safe alternative."""
+
+
+def check_names(living: LivingStack, cluster: str, region: str, namespace: str) -> None:
+    """Raise an error if the cluster's name or region would change."""
+    if living.cluster and living.cluster != cluster:
+        problem = Problem(
+            "cluster",
+            cluster,
+            f"must stay {living.cluster}",
+            "every resource would be replaced, including the managers; run `pulumi config set "
+            f"{namespace}:cluster {living.cluster}`",
+        )
+        raise SettingsRefused(namespace, [problem])
+    if living.region and living.region != region:
+        raise Refused(
+            f"aws:region = {region}",
+            f"must stay {living.region}",
+            "a cluster cannot move to another region",
+            "Revert the change or create a new stack",
+        )
+
+
+def check_changes(settings: Settings, living: LivingStack, namespace: str) -> tuple[str, ...]:
+    """Return one line per manager that describes the change, or nothing if no manager changes.
+
+    Raises an error if the change is not allowed, is currently unsafe, or requires `acceptExposure`.
+    """
+    if problems := list(_changed_vpc(settings, living)) or list(_changed_networks(settings, living)):
+        raise SettingsRefused(namespace, problems)
+    # Pulumi would also refuse, but only after deleting the mount targets.
+    if living.protected_files and not settings.efs:
+        reason = (
+            f"{living.protected_files} would be deleted with all its files; to proceed, first set protect"
+        )
+        reason += "to false in a separate `pulumi up`"
+        raise SettingsRefused(namespace, [Problem("efs", False, "must stay true with protect", reason)])
+    planned = {slot.name: ZoneId(slot.zone) for slot in slots(settings.zones, settings.spread)}
+    leaving = {name: zone for name, zone in living.slots.items() if name not in planned}
+    coming = {name: zone for name, zone in planned.items() if name not in living.slots}
+    if problems := list(_silent_managers(living, leaving)):
+        raise SettingsRefused(namespace, problems)
+    reason = _exposure(settings, living, planned, leaving)
+    if reason and not settings.accept_exposure:
+        problem = Problem("acceptExposure", False, "must be true for this change", reason)
+        way = _steps(settings, living, planned, namespace)
+        raise ExposureRefused("\n".join([problem.line(namespace), *way]))
+    if settings.accept_exposure and living.whole and not (reason or leaving or coming):
+        reason = "it applies to a single change, which is complete"
+        if is_configuration(namespace):
+            reason += f"; run `pulumi config rm {namespace}:acceptExposure`"
+        problem = Problem("acceptExposure", True, "must be removed", reason)
+        raise SettingsRefused(namespace, [problem])
+    if not (leaving or coming) or not living.slots:
+        return ()
+    return (
+        *(f"{name} will be added" for name in sorted(coming)),
+        *(f"{name} will be removed after any replacement has joined" for name in sorted(leaving)),
+        *(f"{name} is unchanged" for name in sorted(planned.keys() - coming.keys())),
+    )
+
+
+def _changed_vpc(settings: Settings, living: LivingStack) -> Iterator[Problem]:
+    """Yield a problem if nodes would have to move to another VPC or subnet."""
+    network, step = settings.network, "revert the change or create a new stack"
+    if network is None:
+        if living.existing_subnets:
+            reason = f"nodes cannot move to a new VPC; {step}"
+            yield Problem("network", "(not set)", f"must keep vpcId {living.vpc}", reason)
+    elif living.vpc and not living.existing_subnets:
+        reason = f"the cluster runs in the stack's own VPC {living.vpc}, which would be deleted; {step}"
+        yield Problem(
+            "network.vpcId", network.vpc_id, "must be omitted, along with the rest of network", reason
+        )
+    elif living.vpc and living.vpc != network.vpc_id:
+        reason = f"nodes cannot move to another VPC; {step}"
+        yield Problem("network.vpcId", network.vpc_id, f"must stay {living.vpc}", reason)
+    else:
+        for zone in settings.zones:
+            given = network.subnets[zone].private
+            if (present := living.existing_subnets.get(zone, given)) != given:
+                reason = (
+                    "every node in the zone would have to be replaced; revert the change or move to "
+                    "another zone"
+                )
+                yield Problem(f"network.subnets.{zone}.private", given, f"must stay {present}", reason)
+
+
+def _changed_networks(settings: Settings, living: LivingStack) -> Iterator[Problem]:
+    own_cidr = living.vpc_cidr if settings.network is None else ""
+    for key, given, present, what in (
+        ("vpcCidr", settings.vpc_cidr, own_cidr, "a VPC's primary CIDR block cannot be changed"),
+        (
+            "overlayCidr",
+            settings.overlay_cidr,
+            living.overlay_cidr,
+            "the address pool is fixed when the swarm is initialized",
+        ),
+    ):
+        if present and str(given) != present:
+            reason = f"{what}; revert the change or create a new stack"
+            yield Problem(key, str(given), f"must stay {present}", reason)
+
+
+def _silent_managers(living: LivingStack, leaving: Mapping[str, ZoneId]) -> Iterator[Problem]:
+    """Yield a problem if removing managers would leave too few reachable ones for a quorum."""
+    staying = living.slots.keys() - leaving.keys() - (living.silent or frozenset())
+    needed = quorum(len(living.slots)) if living.slots else 0
+    if living.silent and leaving and len(staying) < needed:
+        yield Problem(
+            "managers",
+            f"{len(living.slots)} now",
+            "must all be reachable before any is removed",
+            f"with {', '.join(sorted(living.silent))} unreachable, {len(staying)} would remain and the "
+            f"quorum is {needed}; wait until `quorate cluster status` shows all managers as reachable",
+        )
+
+
+def _exposure(
+    settings: Settings, living: LivingStack, planned: Mapping[str, ZoneId], leaving: Mapping[str, ZoneId]
+) -> str:
+    """Describe the risk of the change, or return an empty string if it is safe."""
+    if not living.slots or living.slots.keys() == planned.keys():
+        return ""
+    zones = sorted({*living.slots.values(), *planned.values()})
+    before, after = _spread(living.slots, zones), _spread(planned, zones)
+    goal, change = settings.survive, f"{_text(before)} becomes {_text(after)} over {', '.join(zones)}"
+    if layout := exposed_layout(before, after, goal):
+        return (
+            f"{change}, and the intermediate layout {_text(layout)} does not survive the loss of "
+            f"{LOSSES[goal]}"
+        )
+    if replaces_quorum(before, after):
+        return (
+            f"{change}, and the remaining managers are not a quorum: if the new ones do not join within two "
+            "days, AWS terminates the old ones anyway"
+        )
+    if leaving and living.silent is None:
+        return f"{change}, and there is no recent report on manager health"
+    return ""
+
+
+def _steps(
+    settings: Settings, living: LivingStack, planned: Mapping[str, ZoneId], namespace: str
+) -> Iterator[str]:
+    """Yield instructions for making the change safely, one manager at a time."""
+    zones = [*settings.zones, *sorted(set(living.slots.values()) - set(settings.zones))]
+    before, after = _spread(living.slots, zones), _spread(planned, zones)
+    most = min(max(sum(before), sum(after)) + 1, MOST_MANAGERS)
+    try:
+        move = plan_move(before, after, settings.survive, max_managers=most)
+    except LayoutError:
+        move = None
+    if move is None or move.unsafe_steps or len(zones) > MOST_ZONES:
+        words = f"{_listed(before)} {_listed(after)} --survive {settings.survive} --spare-zone"
+        yield (
+            "No safe sequence exists in these zones. To plan one with an extra zone: quorum-layout move "
+            f"{words}"
+        )
+        return
+    yield "To avoid the risk, run `pulumi up` with each layout in turn, waiting for all managers to join:"
+    yield f"  {qualified_key(namespace, 'zones')} = [{', '.join(zones)}]"
+    for layout in dict.fromkeys(move.config_layouts()):
+        yield f"  {qualified_key(namespace, 'layout')} = [{', '.join(map(str, layout))}]"
+    yield "Then apply the current configuration."
+
+
+def _spread(places: Mapping[str, ZoneId], zones: Sequence[str]) -> Spread:
+    return tuple(sum(zone == one for one in places.values()) for zone in zones)
+
+
+def _text(spread: Spread) -> str:
+    return "-".join(map(str, spread))
+
+
+def _listed(spread: Spread) -> str:
+    return ",".join(map(str, spread))

@@ -1,0 +1,1 @@
+"""Address ranges, load balancers and endpoints derived from the settings."""

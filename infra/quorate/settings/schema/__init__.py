@@ -1,0 +1,1 @@
+"""Configuration keys with their types, defaults and limits."""

@@ -1,0 +1,186 @@
+"""Keys for load balancers and their listeners."""
+
+from __future__ import annotations
+
+from enum import StrEnum
+from ipaddress import IPv4Network
+from typing import Annotated, Any, Literal
+
+from pydantic import AfterValidator, BaseModel, BeforeValidator, Field, StringConstraints
+
+from quorate.settings.schema.egress import A_PORT, LAST_PORT
+from quorate.settings.schema.fields import KEY_MODEL, Bound, Count, Text, check_unique
+from quorate.settings.schema.pools import POOL_NAME
+
+MOST_LISTENERS = 20
+LONGEST_DELAY = 3600  # seconds
+FROM_INTERNET, FROM_VPC = "internet", "vpc"
+CERTIFICATE = (
+    r"^(arn:aws[a-z-]*:acm:[a-z0-9-]+:[0-9]{12}:certificate/[0-9a-f-]{36}"
+    r"|arn:aws[a-z-]*:iam::[0-9]{12}:server-certificate/[!-~]{1,640})?$"
+)
+
+PortNumber = Annotated[Count, Field(ge=1, le=LAST_PORT)]
+
+
+class ClientAddress(StrEnum):
+    """How the client's IP address is passed to a service."""
+
+    PRESERVE = "preserve"
+    PROXY_PROTOCOL = "proxy-protocol"
+    NONE = "none"
+
+
+def _as_list(value: Any) -> Any:
+    return [value] if isinstance(value, str) else value
+
+
+def _check_source(source: str) -> str:
+    # EC2 would rewrite or reject forms such as 10.0.0.7 and 10.0.0.0/255.0.0.0.
+    if source not in (FROM_INTERNET, FROM_VPC) and str(IPv4Network(source)) != source:
+        raise ValueError("not a canonical CIDR block")
+    return source
+
+
+class HealthKeys(BaseModel):
+    """A custom health check."""
+
+    model_config = KEY_MODEL
+
+    path: Annotated[
+        Text,
+        StringConstraints(pattern=r"^(/[!-~]{0,1023})?$"),
+        Field(
+            description="The path for an HTTP check, which passes on status 200 to 399. If omitted, a "
+            "TCP check is used."
+        ),
+        Bound(
+            "must start with / and have at most 1,024 characters and no spaces",
+            "target groups require this format",
+        ),
+    ] = ""
+    port: Annotated[
+        PortNumber | None, Field(description="The TCP port to check. Defaults to target."), A_PORT
+    ] = None
+
+
+class ListenerKeys(BaseModel):
+    """A load balancer port and the node port that it forwards to."""
+
+    model_config = KEY_MODEL
+
+    name: Annotated[
+        Text,
+        StringConstraints(pattern=POOL_NAME),
+        Field(description="The listener name, used in outputs and commands."),
+        Bound(
+            "must be 1 to 32 lowercase letters, digits and hyphens, start with a letter, and not end with "
+            "a hyphen",
+            "it becomes part of its target group's name",
+        ),
+    ]
+    port: Annotated[PortNumber, Field(description="The port that clients connect to."), A_PORT]
+    protocol: Annotated[
+        Literal["tcp", "tls", "udp"],
+        Field(description="The protocol. With tls, the load balancer terminates TLS and forwards plain TCP."),
+        Bound("must be tcp, tls or udp", "a Network Load Balancer works at layer 4; use tcp for HTTP"),
+    ] = "tcp"
+    target: Annotated[
+        PortNumber | None,
+        Field(description="The port that the service publishes on the nodes. Defaults to port."),
+        A_PORT,
+    ] = None
+    pools: Annotated[
+        tuple[Text, ...],
+        Field(
+            description="The pools to forward to. Defaults to all pools. With managersSchedulable, "
+            "managers are also targets."
+        ),
+        AfterValidator(check_unique),
+        Bound("must be a list of unique pool names", "their groups are attached to the target group"),
+    ] = ()
+    sources: Annotated[
+        tuple[Annotated[Text, AfterValidator(_check_source)], ...],
+        Field(
+            alias="from",
+            min_length=1,
+            description="The allowed client addresses. If all are private, the listener uses an "
+            "internal load balancer; otherwise it uses an internet-facing one.",
+        ),
+        BeforeValidator(_as_list),
+        AfterValidator(check_unique),
+        Bound(
+            f"must be {FROM_INTERNET}, {FROM_VPC}, an IPv4 network such as 203.0.113.0/24 with no host bits "
+            "set, or a list of these without duplicates",
+            "each becomes a security group rule; use /32 for a single address",
+        ),
+    ] = (FROM_INTERNET,)
+    health: Annotated[
+        HealthKeys | None,
+        Field(
+            description="A custom health check. By default, the load balancer checks the ingress "
+            "stack's health service, which reports unhealthy before a node is drained."
+        ),
+        Bound("must be an object {path, port}", "omit it to use the default health check"),
+    ] = None
+    certificate: Annotated[
+        Text,
+        StringConstraints(pattern=CERTIFICATE),
+        Field(description="The certificate of a tls listener."),
+        Bound(
+            "must be the ARN of a certificate in ACM or IAM",
+            "`aws acm list-certificates` shows them",
+        ),
+    ] = ""
+    client_address: Annotated[
+        ClientAddress,
+        Field(
+            description="How to pass on the client's IP address: as the source address (preserve), in "
+            "a PROXY protocol v2 header (proxy-protocol), or not at all (none)."
+        ),
+        Bound(
+            f"must be one of {', '.join(ClientAddress)}", "Network Load Balancers only support these modes"
+        ),
+    ] = ClientAddress.PRESERVE
+
+    @property
+    def target_port(self) -> int:
+        """The port on the nodes."""
+        return self.target or self.port
+
+    @property
+    def transport(self) -> str:
+        """The transport protocol, tcp or udp."""
+        return "udp" if self.protocol == "udp" else "tcp"
+
+
+IngressSetting = Annotated[
+    tuple[ListenerKeys, ...],
+    Field(
+        max_length=MOST_LISTENERS,
+        description="Network Load Balancer listeners that forward to the nodes. Without listeners, "
+        "services are not reachable from outside the cluster. See docs/ingress.md.",
+    ),
+    Bound(
+        f"must be a list of at most {MOST_LISTENERS} listeners {{name, port, protocol, target, pools, from, "
+        "health, certificate, clientAddress}",
+        "each uses up to two of the 60 inbound rules in the nodes' security group",
+    ),
+]
+DeregistrationDelaySetting = Annotated[
+    Count,
+    Field(
+        le=LONGEST_DELAY,
+        description="How long a node keeps serving after it is deregistered, in seconds. AWS sends it "
+        "new connections for about 120 seconds, so values below the default drop requests.",
+    ),
+    Bound(f"must be an integer from 0 to {LONGEST_DELAY}", "target groups only support this range"),
+]
+CrossZoneSetting = Annotated[
+    bool,
+    Field(
+        description="Enables cross-zone load balancing. Load is spread evenly across nodes, but a zone "
+        "outage affects every client and AWS charges for traffic between zones."
+    ),
+    Bound("must be true or false", "it applies to all listeners"),
+]

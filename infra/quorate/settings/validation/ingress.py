@@ -1,0 +1,161 @@
+"""Validation rules for listeners. Each rule's docstring appears in docs/configuration.md."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from ipaddress import collapse_addresses
+
+from quorate.contract.port_numbers import (
+    GOSSIP_PORT,
+    HEALTH_PORT,
+    MANAGER_PORT,
+    OVERLAY_PORT,
+    PROXY_HEALTH_PORT,
+    SAMPLES_PORT,
+)
+from quorate.settings.network.load_balancers import (
+    EVERY_ADDRESS,
+    Scheme,
+    health_question,
+    scheme_of,
+    source_networks,
+)
+from quorate.settings.problems import Problem
+from quorate.settings.schema.cluster import Settings
+from quorate.settings.schema.ingress import ClientAddress, HealthKeys, ListenerKeys
+
+CLUSTER_PORTS = {
+    MANAGER_PORT: "Swarm uses it for joining and Raft",
+    GOSSIP_PORT: "Swarm uses it for gossip",
+    OVERLAY_PORT: "Swarm uses it for overlay networks",
+    SAMPLES_PORT: "the metrics sampler uses it",
+}
+SERVICE_PORTS = dict.fromkeys((HEALTH_PORT, PROXY_HEALTH_PORT), "the health service uses it")
+ENGINE_PORTS = (2375, 2376)
+"""The Docker API ports, without and with TLS."""
+MOST_SOURCES = 60
+"""The default quota of inbound rules per security group."""
+
+
+def _listeners(settings: Settings) -> Iterator[tuple[str, ListenerKeys]]:
+    return ((f"ingress[{position}]", listener) for position, listener in enumerate(settings.ingress))
+
+
+def repeated_listener_problems(settings: Settings) -> Iterator[Problem]:
+    """Listener names and ports must be unique. Listeners that share a target must agree on proxy-protocol."""
+    names, ports = dict[str, str](), dict[int, str]()
+    headers: dict[int, tuple[str, bool]] = {}
+    for key, listener in _listeners(settings):
+        if (owner := names.setdefault(listener.name, key)) != key:
+            reason = f"{owner} already uses this name"
+            yield Problem(f"{key}.name", listener.name, "must be unique", reason)
+        if (owner := ports.setdefault(listener.port, key)) != key:
+            reason = f"{owner} already uses this port; choose a different one"
+            yield Problem(f"{key}.port", listener.port, "must be unique", reason)
+        with_header = listener.client_address is ClientAddress.PROXY_PROTOCOL
+        if listener.transport == "tcp":
+            owner, expected = headers.setdefault(listener.target_port, (key, with_header))
+            if expected != with_header:
+                yield Problem(
+                    f"{key}.clientAddress",
+                    listener.client_address.value,
+                    f"must {'' if expected else 'not '}be proxy-protocol, to match {owner}",
+                    f"both forward to port {listener.target_port}, so a client could forge the PROXY "
+                    "header; use a different target",
+                )
+
+
+def listener_port_problems(settings: Settings) -> Iterator[Problem]:
+    """Listeners cannot use Swarm's or Quorate's ports, or open 2375 or 2376 to the internet."""
+    for key, listener in _listeners(settings):
+        target_key = "target" if listener.target else "port"
+        for name, port, taken in (
+            ("port", listener.port, CLUSTER_PORTS),
+            (target_key, listener.target_port, CLUSTER_PORTS | SERVICE_PORTS),
+            ("health.port", (listener.health and listener.health.port) or 0, CLUSTER_PORTS),
+        ):
+            if port in taken:
+                reason = f"{taken[port]}; publish the service on a different port"
+                yield Problem(f"{key}.{name}", port, "must not be a reserved port", reason)
+        # Collapse the ranges first: two /1 networks also cover the internet.
+        anybody = EVERY_ADDRESS in collapse_addresses(source_networks(listener, ()))
+        for port in sorted(
+            {listener.port, listener.target_port}.intersection(ENGINE_PORTS) if anybody else ()
+        ):
+            yield Problem(
+                f"{key}.from",
+                list(listener.sources),
+                f"must not be the whole internet on port {port}",
+                "the Docker API on this port grants root access; use `quorate cluster docker`, which needs "
+                "no open port",
+            )
+
+
+def listener_protocol_problems(settings: Settings) -> Iterator[Problem]:
+    """Only tls takes a certificate, and requires one. udp requires preserve, and a port in a custom check."""
+    for key, listener in _listeners(settings):
+        if listener.protocol == "tls" and not listener.certificate:
+            reason = "the load balancer needs it to terminate TLS; to terminate TLS in the service, use tcp"
+            yield Problem(f"{key}.certificate", "(not set)", "must be set with protocol: tls", reason)
+        if listener.certificate and listener.protocol != "tls":
+            bound = f"must be omitted with protocol: {listener.protocol}"
+            reason = "traffic would not be encrypted; remove it or set protocol: tls"
+            yield Problem(f"{key}.certificate", listener.certificate, bound, reason)
+        if listener.protocol == "udp" and listener.client_address is not ClientAddress.PRESERVE:
+            yield Problem(
+                f"{key}.clientAddress",
+                listener.client_address.value,
+                "must be preserve with protocol: udp",
+                "Network Load Balancers always preserve the client address for UDP; remove the key",
+            )
+        if listener.health == HealthKeys():
+            reason = "omit it to use the ingress stack's health service"
+            yield Problem(f"{key}.health", {}, "must have a path or a port", reason)
+        elif listener.protocol == "udp" and listener.health and listener.health.port is None:
+            reason = f"health checks use TCP, but port {health_question(listener).port} is published for UDP"
+            yield Problem(f"{key}.health.port", "(not set)", "must be set with protocol: udp", reason)
+
+
+def listener_target_problems(settings: Settings) -> Iterator[Problem]:
+    """Each listener needs targets: existing pools or schedulable managers."""
+    names = [pool.name for pool in settings.workers]
+    for key, listener in _listeners(settings):
+        for nth, pool in enumerate(listener.pools):
+            if pool not in names:
+                bound = f"must be a pool in workers ({', '.join(names) or 'none'})"
+                yield Problem(f"{key}.pools[{nth}]", pool, bound, "only this cluster's pools can be targets")
+        if not names and not settings.managers_schedulable:
+            reason = "no node runs tasks; add a pool to workers, or set managersSchedulable: true"
+            yield Problem(key, listener.name, "must have target nodes", reason)
+
+
+def listener_source_problems(settings: Settings) -> Iterator[Problem]:
+    """Listeners can have 60 sources in total. With network, public listeners need public subnets."""
+    sources = sum(len(listener.sources) for listener in settings.ingress)
+    if sources > MOST_SOURCES:
+        yield Problem(
+            "ingress",
+            f"{sources} sources",
+            f"must have at most {MOST_SOURCES} entries in from across all listeners",
+            "each is an inbound rule in the same security group; merge adjacent networks",
+        )
+    outside = [one.name for one in settings.ingress if scheme_of(one) is Scheme.INTERNET_FACING]
+    if settings.network is None or not outside:
+        return
+    for zone, subnets in settings.network.subnets.items():
+        if zone in settings.zones and not subnets.public:
+            yield Problem(
+                f"network.subnets.{zone}.public",
+                "(not set)",
+                f"must be set because the listener {outside[0]} is open to public addresses",
+                "the load balancer needs a public subnet in each zone; specify one or use from: vpc",
+            )
+
+
+LISTENER_RULES = (
+    repeated_listener_problems,
+    listener_port_problems,
+    listener_protocol_problems,
+    listener_target_problems,
+    listener_source_problems,
+)

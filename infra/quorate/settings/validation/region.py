@@ -1,0 +1,84 @@
+"""Check that zones, policies and image keys belong to the target region and account."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+
+from quorate.contract.zone_types import ZoneId, ZoneName
+from quorate.settings.problems import Problem, SettingsRefused
+from quorate.settings.schema.cluster import Settings
+
+
+@dataclass(frozen=True, slots=True)
+class Region:
+    """A region in one account. `zones` maps zone IDs to that account's zone names."""
+
+    name: str
+    partition: str
+    account: str
+    zones: dict[ZoneId, ZoneName]
+    instance_sizes: dict[str, tuple[int, int]] = field(default_factory=dict)
+    """The vCPUs and memory in bytes of each instance type in autoscaled pools."""
+
+    @property
+    def ecr_registry(self) -> str:
+        """The hostname of the account's ECR registry."""
+        return (
+            f"{self.account}.dkr.ecr.{self.name}.amazonaws.com{'.cn' if self.partition == 'aws-cn' else ''}"
+        )
+
+
+def check_zones(settings: Settings, region: Region, namespace: str) -> None:
+    """Raise `SettingsRefused` if a zone is not in the region."""
+    known = ", ".join(sorted(region.zones)) or "none"
+    problems = [
+        Problem(
+            f"zones[{position}]",
+            zone,
+            f"must be a zone of {region.name}, which has {known}",
+            "the zone is not available to this account there; choose one of these or change aws:region",
+        )
+        for position, zone in enumerate(settings.zones)
+        if zone not in region.zones
+    ]
+    if problems:
+        raise SettingsRefused(namespace, problems)
+
+
+def check_policies(settings: Settings, region: Region, namespace: str) -> None:
+    """Raise `SettingsRefused` if a managed policy belongs to another account."""
+    named = {"permissionsBoundary": settings.permissions_boundary}
+    named |= {f"managerPolicies[{nth}]": arn for nth, arn in enumerate(settings.manager_policies)}
+    for position, pool in enumerate(settings.workers):
+        named |= {
+            f"workers[{position}].workerPolicies[{n}]": arn for n, arn in enumerate(pool.worker_policies)
+        }
+    owners = tuple(f"arn:{region.partition}:iam::{owner}:" for owner in (region.account, "aws"))
+    problems = [
+        Problem(
+            key,
+            arn,
+            f"must begin with {' or '.join(owners)}",
+            "IAM cannot attach a policy from another account; copy it to this one",
+        )
+        for key, arn in named.items()
+        if arn and not arn.startswith(owners)
+    ]
+    if problems:
+        raise SettingsRefused(namespace, problems)
+
+
+def check_image_keys(settings: Settings, region: Region, namespace: str) -> None:
+    """Raise `SettingsRefused` if a key in `imageKeys` is in another region."""
+    problems = [
+        Problem(
+            f"imageKeys[{position}]",
+            key,
+            f"must be a key in {region.name}",
+            "KMS keys are regional; use the key that encrypts the AMI's copy in that region",
+        )
+        for position, key in enumerate(settings.image_keys)
+        if not key.startswith(f"arn:{region.partition}:kms:{region.name}:")
+    ]
+    if problems:
+        raise SettingsRefused(namespace, problems)

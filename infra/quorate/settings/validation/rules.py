@@ -1,0 +1,252 @@
+"""Validation rules that involve several keys. Each rule's docstring appears in docs/configuration.md."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator
+
+from quorate.layout import Goal, alternatives, even_spread, meets, quorum
+from quorate.layout.goals import worst_loss
+from quorate.layout.spreads import LOSSES
+from quorate.settings.network.cidrs import network_problems
+from quorate.settings.network.endpoints import endpoint_problems, flow_log_problems, outbound_problems
+from quorate.settings.problems import Problem
+from quorate.settings.schema.access import Access
+from quorate.settings.schema.cluster import MANAGER_TYPE, MOST_MANAGERS, MOST_ZONES, Egress, Settings
+from quorate.settings.schema.disks import disk_problems
+from quorate.settings.schema.engine import engine_problems, registry_problems
+from quorate.settings.schema.pools import Pool
+from quorate.settings.validation.autoscale import autoscale_problems
+from quorate.settings.validation.ingress import LISTENER_RULES
+
+# https://docs.aws.amazon.com/ec2/latest/instancetypes/instance-type-names.html: a g among the attributes
+ARM_FAMILY = re.compile(r"(a1|[a-z]+\d+[a-z]*g[a-z]*)(-[a-z0-9]+)?\.")
+RACKS_PER_ZONE = 7
+"""The maximum number of running instances per zone in a spread placement group."""
+
+
+def problems(settings: Settings) -> list[Problem]:
+    """Return the violations of all rules."""
+    return [problem for rule in RULES for problem in rule(settings)]
+
+
+def _survival(settings: Settings) -> Iterator[Problem]:
+    """The manager layout must have one number per zone and meet survive."""
+    zones, goal = len(settings.zones), settings.survive
+    if settings.layout and len(settings.layout) != zones:
+        yield Problem(
+            "layout",
+            list(settings.layout),
+            f"must have {zones} numbers, one per zone",
+            f"it lists {len(settings.layout)} zones, but the stack has {zones}",
+        )
+        return
+    spread = settings.layout or even_spread(settings.managers, zones)
+    if meets(spread, goal):
+        return
+    count, left = sum(spread), sum(spread) - min(worst_loss(spread, goal), sum(spread))
+    reason = (
+        f"after the loss of {LOSSES[goal]}, {left} of {count} managers may be left and the quorum is "
+        f"{quorum(count)}; alternatives: {_spreads_that_would_do(count, zones, goal)}"
+    )
+    if settings.layout:
+        yield Problem("layout", list(spread), f"must meet survive: {goal}", reason)
+    else:
+        bound = f"cannot be met by {_counted(settings.managers, 'manager')} over {_counted(zones, 'zone')}"
+        yield Problem("survive", goal.value, bound, reason)
+
+
+def _spreads_that_would_do(managers: int, zones: int, goal: Goal) -> str:
+    spreads = [
+        spread
+        for spread in alternatives(managers, zones, goal)
+        if sum(spread) <= MOST_MANAGERS and len(spread) <= MOST_ZONES
+    ]
+    named = [
+        f"{_counted(sum(s), 'manager')} over {_counted(len(s), 'zone')} as {'-'.join(map(str, s))}"
+        for s in spreads[:3]
+    ]
+    return ", ".join(named) or f"none with at most {MOST_MANAGERS} managers, so lower survive"
+
+
+def _counted(count: int, thing: str) -> str:
+    return f"{count} {thing}{'s' * (count != 1)}"
+
+
+def _egress(settings: Settings) -> Iterator[Problem]:
+    """egress: single cannot be used if the cluster must survive a zone outage."""
+    if settings.egress is Egress.SINGLE and settings.survive in (
+        Goal.ZONE,
+        Goal.ZONE_AND_NODE,
+        Goal.TWO_ZONES,
+    ):
+        yield Problem(
+            "egress",
+            settings.egress.value,
+            f"must be per-zone or endpoints with survive: {settings.survive}",
+            "an outage in the NAT gateway's zone would cut every manager off from AWS",
+        )
+
+
+def _sessions(settings: Settings) -> Iterator[Problem]:
+    """sessionLog and sessionKey cannot be used with access: none."""
+    for key, value in (("sessionLog", settings.session_log), ("sessionKey", settings.session_key)):
+        if value and settings.access is Access.NONE:
+            yield Problem(key, value, "must be omitted with access: none", "Session Manager is disabled")
+
+
+def _pools(settings: Settings) -> Iterator[Problem]:
+    """Pool names must be unique, desired must be between min and max, and spot cannot be used with warm."""
+    names = [pool.name for pool in settings.workers]
+    for position, pool in enumerate(settings.workers):
+        key = f"workers[{position}]"
+        if pool.name in names[:position]:
+            yield Problem(
+                f"{key}.name",
+                pool.name,
+                "must be unique",
+                f"workers[{names.index(pool.name)}] already uses this name",
+            )
+        yield from _pool_bounds(key, pool)
+        yield from _warm(key, pool)
+
+
+def _pool_bounds(key: str, pool: Pool) -> Iterator[Problem]:
+    if pool.min > pool.max:
+        yield Problem(
+            f"{key}.min", pool.min, f"must be at most max, which is {pool.max}", "lower min or raise max"
+        )
+    elif not pool.min <= pool.first_desired <= pool.max:
+        yield Problem(
+            f"{key}.desired",
+            pool.desired,
+            f"must be {pool.min} to {pool.max}",
+            "the desired capacity must be between min and max",
+        )
+
+
+def _warm(key: str, pool: Pool) -> Iterator[Problem]:
+    if pool.warm and pool.spot:
+        # https://docs.aws.amazon.com/autoscaling/ec2/userguide/ec2-auto-scaling-warm-pools.html
+        yield Problem(
+            f"{key}.warm", pool.warm, "must be 0 with spot: true", "warm pools do not support Spot Instances"
+        )
+    if pool.warm_images and not pool.warm:
+        yield Problem(
+            f"{key}.warmImages",
+            list(pool.warm_images),
+            "must be [] when warm is 0",
+            "only warm pool instances pull images in advance",
+        )
+
+
+def _zones_of_pools(settings: Settings) -> Iterator[Problem]:
+    """A pool's zones must be a subset of the stack's zones."""
+    for position, pool in enumerate(settings.workers):
+        for nth, zone in enumerate(pool.zones):
+            if zone not in settings.zones:
+                yield Problem(
+                    f"workers[{position}].zones[{nth}]",
+                    zone,
+                    f"must be one of the stack's zones ({', '.join(settings.zones)})",
+                    "subnets exist only in those zones",
+                )
+
+
+def _architecture(settings: Settings) -> Iterator[Problem]:
+    """Graviton instance types are not supported."""
+    lists = {"managerInstanceTypes": settings.manager_instance_types} | {
+        f"workers[{position}].instanceTypes": pool.instance_types
+        for position, pool in enumerate(settings.workers)
+    }
+    typed = {f"{key}[{nth}]": name for key, names in lists.items() for nth, name in enumerate(names)}
+    for key, name in {"managerInstanceType": settings.manager_instance_type, **typed}.items():
+        if ARM_FAMILY.match(name):
+            yield Problem(
+                key,
+                name,
+                "must have x86_64 processors",
+                "it is a Graviton type, and images are only built for x86_64; use a family such as t3 or m7i",
+            )
+
+
+def _engines(settings: Settings) -> Iterator[Problem]:
+    """Log options must match the driver, ca requires an https:// mirror, and noProxy requires proxy."""
+    yield from registry_problems(settings.registry)
+    yield from engine_problems(settings.engine)
+
+
+def _existing_network(settings: Settings) -> Iterator[Problem]:
+    """With network, every zone needs subnets, and keys that configure the VPC itself must be omitted."""
+    if settings.network is None:
+        return
+    if lacking := [zone for zone in settings.zones if zone not in settings.network.subnets]:
+        yield Problem(
+            "network.subnets",
+            list(settings.network.subnets),
+            f"must include subnets for {', '.join(lacking)}",
+            "Quorate does not create subnets in an existing VPC; add them or remove the zone from zones",
+        )
+    given = settings.model_dump(mode="json")
+    for name, reason in (
+        ("vpc_cidr", "the CIDR blocks of an existing VPC are read from AWS"),
+        ("flow_logs", "flow logs cover the entire VPC, so its owner must configure them"),
+        ("endpoint_resources", "the VPC's owner manages its endpoint policies; add the resource there"),
+    ):
+        field = Settings.model_fields[name]
+        # Pulumi passes defaults as if they were set explicitly.
+        if getattr(settings, name) != field.default:
+            yield Problem(str(field.alias), given[name], "must be omitted with network", reason)
+
+
+def _manager_types(settings: Settings) -> Iterator[Problem]:
+    """With managerInstanceTypes, managerInstanceType must be omitted or appear in the list."""
+    if settings.manager_instance_type not in (MANAGER_TYPE, *settings.manager_types):
+        yield Problem(
+            "managerInstanceType",
+            settings.manager_instance_type,
+            "must be omitted with managerInstanceTypes",
+            "only the list is used; add the type there",
+        )
+
+
+def _placement_group(settings: Settings) -> Iterator[Problem]:
+    """With managerPlacementGroup, a zone can have at most 6 managers."""
+    fullest = max(settings.layout or even_spread(settings.managers, len(settings.zones)))
+    if settings.manager_placement_group and fullest >= RACKS_PER_ZONE:
+        yield Problem(
+            "managerPlacementGroup",
+            True,
+            f"must be false with {fullest} managers in one zone",
+            f"a spread placement group allows {RACKS_PER_ZONE} instances per zone, and replacing a manager "
+            "needs one extra",
+        )
+
+
+def _disks(settings: Settings) -> Iterator[Problem]:
+    """Each disk's IOPS and throughput must be within the EBS limits for its type and size."""
+    yield from disk_problems("disk", settings.disk_of(None))
+    for position, pool in enumerate(settings.workers):
+        if pool.disk:
+            yield from disk_problems(f"workers[{position}].disk", pool.disk)
+
+
+RULES: tuple[Callable[[Settings], Iterator[Problem]], ...] = (
+    _survival,
+    _egress,
+    _sessions,
+    endpoint_problems,
+    outbound_problems,
+    flow_log_problems,
+    _pools,
+    _zones_of_pools,
+    autoscale_problems,
+    *LISTENER_RULES,
+    _architecture,
+    _engines,
+    _existing_network,
+    _manager_types,
+    _placement_group,
+    _disks,
+    network_problems,
+)

@@ -1,0 +1,1 @@
+"""Clients for AWS and the coordination table."""

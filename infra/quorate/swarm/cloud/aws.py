@@ -1,0 +1,380 @@
+"""The gateway to AWS through botocore: the few calls that a node makes, each failure as one of our errors.
+
+A client is made when it is first needed: EC2's model alone costs a tenth of a second to read.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
+
+import botocore.session
+from botocore.config import Config
+from botocore.exceptions import BotoCoreError, ClientError, NoCredentialsError
+
+from quorate.contract.cluster_names import TAG_CLUSTER
+from quorate.contract.items import ITEM_KEY
+from quorate.contract.zone_types import ZoneId, ZoneName
+from quorate.errors import Unknown
+from quorate.swarm.cloud.errors import Denied, failure_of, require_field
+from quorate.swarm.state.pool_size import failed_launch
+from quorate.swarm.state.registry_login import RegistryLogin, read_login
+from quorate.swarm.state.snapshot import Group, GroupInstance, Instance
+
+FILTER_VALUES = 200  # EC2 takes at most this many values in one filter
+GROUPS_A_CALL = 100  # Auto Scaling's bound on a page
+ENDING_REQUESTS = ("marked-for-termination", "instance-terminated-")
+"""How the status codes begin of spot requests whose instance EC2 ends, though it may still run:
+https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/spot-request-status.html"""
+NO_ACTION = "No active Lifecycle Action"  # how Auto Scaling says that a hook is complete, or not waiting
+
+ACCOUNTED = {"ReturnConsumedCapacity": "TOTAL"}
+"""Has DynamoDB answer with the capacity used: nothing else in the answer shows that a write was made, or that
+an item is absent."""
+
+
+class Aws:
+    """One region, as one node's role. Every method raises Unknown, Denied, Absent or ConditionFailed."""
+
+    def __init__(self, region: str, metadata: str | None = None) -> None:
+        self._region = region
+        self._metadata = metadata
+        self._session: botocore.session.Session | None = None
+        self._clients: dict[str, Any] = {}
+
+    def _client(self, service: str) -> Any:
+        if self._session is None:
+            self._session = botocore.session.Session()
+            self._session.set_config_variable("metadata_service_num_attempts", 3)
+            self._session.set_config_variable("ec2_metadata_v1_disabled", True)
+            if self._metadata:
+                self._session.set_config_variable("ec2_metadata_service_endpoint", self._metadata)
+        if service not in self._clients:
+            config = Config(
+                connect_timeout=2,
+                read_timeout=5,
+                retries={"total_max_attempts": 2, "mode": "standard"},
+                parameter_validation=False,
+            )
+            self._clients[service] = self._session.create_client(
+                service, region_name=self._region, config=config
+            )
+        return self._clients[service]
+
+    def _call(self, service: str, operation: str, **arguments: Any) -> Any:
+        what = f"{service} {operation}"
+        try:
+            return getattr(self._client(service), operation)(**arguments)
+        except NoCredentialsError as error:
+            self._session, self._clients = None, {}  # a client made without credentials never finds any
+            raise Denied(
+                f"{what}: the metadata service gave no credentials of this instance's role"
+            ) from error
+        except (ClientError, BotoCoreError) as error:
+            raise failure_of(what, error) from error
+
+    # The table
+
+    def get_item(self, table: str, key: str) -> dict[str, Any] | None:
+        """Return the item, read consistently; None if there is none."""
+        answer = self._call(
+            "dynamodb",
+            "get_item",
+            TableName=table,
+            Key={ITEM_KEY: {"S": key}},
+            ConsistentRead=True,
+            **ACCOUNTED,
+        )
+        require_field(answer, "ConsumedCapacity", "dynamodb get_item")
+        item: dict[str, Any] | None = answer.get("Item")
+        return item
+
+    def get_items(self, table: str, keys: Sequence[str]) -> dict[str, dict[str, Any]]:
+        """Return the items that there are among `keys`, by id, all read consistently in one call."""
+        what = "dynamodb batch_get_item"
+        asked = {"Keys": [{ITEM_KEY: {"S": key}} for key in keys], "ConsistentRead": True}
+        answer = self._call("dynamodb", "batch_get_item", RequestItems={table: asked}, **ACCOUNTED)
+        require_field(answer, "ConsumedCapacity", what)
+        found = require_field(answer, "Responses", what).get(table, [])
+        if answer.get("UnprocessedKeys"):
+            # DynamoDB was short of capacity. Which items it left out cannot be told from which are absent.
+            raise Unknown(f"{what}: AWS read {len(found)} items and left others unread: it is not complete")
+        return {item[ITEM_KEY]["S"]: item for item in found}
+
+    def put_item(
+        self,
+        table: str,
+        item: Mapping[str, Any],
+        condition: str | None,
+        names: Mapping[str, str] | None = None,
+        values: Mapping[str, Any] | None = None,
+    ) -> None:
+        """Write the whole item, if the condition holds; ConditionFailed if not, Unknown without an answer."""
+        more: dict[str, Any] = {"ConditionExpression": condition} if condition else {}
+        if names:
+            more["ExpressionAttributeNames"] = dict(names)
+        if values:
+            more["ExpressionAttributeValues"] = dict(values)
+        answer = self._call(
+            "dynamodb",
+            "put_item",
+            TableName=table,
+            Item=dict(item),
+            **more,
+            **ACCOUNTED,
+        )
+        require_field(answer, "ConsumedCapacity", "dynamodb put_item")
+
+    def set_attributes(self, table: str, key: str, attributes: Mapping[str, Any]) -> None:
+        """Write these attributes of an item, which is made if need be; its others stay."""
+        answer = self._call(
+            "dynamodb",
+            "update_item",
+            TableName=table,
+            Key={ITEM_KEY: {"S": key}},
+            UpdateExpression="SET " + ", ".join(f"#{name} = :{name}" for name in attributes),
+            ExpressionAttributeNames={f"#{name}": name for name in attributes},
+            ExpressionAttributeValues={f":{name}": value for name, value in attributes.items()},
+            **ACCOUNTED,
+        )
+        require_field(answer, "ConsumedCapacity", "dynamodb update_item")
+
+    # The worker token
+
+    def get_parameter(self, name: str) -> str:
+        """Return the decrypted value; Absent if there is no such parameter."""
+        answer = self._call("ssm", "get_parameter", Name=name, WithDecryption=True)
+        return str(require_field(answer, "Parameter", "ssm get_parameter")["Value"])
+
+    def put_parameter(self, name: str, value: str, key: str) -> None:
+        """Write a SecureString; the key is always named: without it SSM takes the account's default key."""
+        answer = self._call(
+            "ssm", "put_parameter", Name=name, Value=value, Type="SecureString", KeyId=key, Overwrite=True
+        )
+        require_field(answer, "Version", "ssm put_parameter")
+
+    # ECR
+
+    def registry_login(self, registry: str) -> RegistryLogin:
+        """Return a new login to the account's registry at this host, with the rights of this node's role."""
+        return read_login(registry, self._call("ecr", "get_authorization_token"), time.time())
+
+    # Auto Scaling
+
+    def groups(self, names: Sequence[str]) -> dict[str, Group]:
+        """Return the groups that exist among `names`, by name."""
+        found: dict[str, Group] = {}
+        for batch in _batches(names, GROUPS_A_CALL):
+            found |= self._groups(AutoScalingGroupNames=list(batch))
+        return found
+
+    def groups_tagged(self, cluster: str) -> dict[str, Group]:
+        """Return the groups that carry the cluster's tag, also those that no plan names any more."""
+        return self._groups(Filters=[{"Name": f"tag:{TAG_CLUSTER}", "Values": [cluster]}])
+
+    def _groups(self, **which: Any) -> dict[str, Group]:
+        arguments = {**which, "MaxRecords": GROUPS_A_CALL}
+        return {
+            raw["AutoScalingGroupName"]: read_group(raw)
+            for answer in self._pages("autoscaling", "describe_auto_scaling_groups", arguments)
+            for raw in require_field(answer, "AutoScalingGroups", "autoscaling describe_auto_scaling_groups")
+        }
+
+    def complete(self, hook: str, group: str, instance: str, result: str) -> bool:
+        """Complete a lifecycle hook (CONTINUE or ABANDON); False if it was not waiting any more."""
+        return self._hook("complete_lifecycle_action", hook, group, instance, LifecycleActionResult=result)
+
+    def heartbeat(self, hook: str, group: str, instance: str) -> bool:
+        """Start a lifecycle hook's time anew; False if it was not waiting any more."""
+        return self._hook("record_lifecycle_action_heartbeat", hook, group, instance)
+
+    def _hook(self, operation: str, hook: str, group: str, instance: str, **more: Any) -> bool:
+        try:
+            self._call(
+                "autoscaling",
+                operation,
+                LifecycleHookName=hook,
+                AutoScalingGroupName=group,
+                InstanceId=instance,
+                **more,
+            )
+        except Unknown as error:
+            if NO_ACTION.lower() in str(error).lower():
+                return False
+            raise
+        return True
+
+    def mark_unhealthy(self, instance: str) -> None:
+        """Have Auto Scaling replace the instance, whatever its age."""
+        self._call(
+            "autoscaling",
+            "set_instance_health",
+            InstanceId=instance,
+            HealthStatus="Unhealthy",
+            ShouldRespectGracePeriod=False,
+        )
+
+    def end_retained(self, instance: str) -> None:
+        """Have a retained instance terminated: its termination hook holds it again, and nothing replaces it.
+
+        AWS accepts the call only without a decrement, as the instance is in no desired capacity.
+        """
+        self.end_instance(instance, replaced=True)
+
+    def end_instance(self, instance: str, *, replaced: bool) -> None:
+        """End exactly this instance, by its termination hook; its group wants one less unless `replaced`."""
+        answer = self._call(
+            "autoscaling",
+            "terminate_instance_in_auto_scaling_group",
+            InstanceId=instance,
+            ShouldDecrementDesiredCapacity=not replaced,
+        )
+        require_field(answer, "Activity", "autoscaling terminate_instance_in_auto_scaling_group")
+
+    def set_desired(self, group: str, count: int) -> None:
+        """Have the group launch instances up to this count; AWS refuses one outside of its bounds."""
+        self._call(
+            "autoscaling",
+            "set_desired_capacity",
+            AutoScalingGroupName=group,
+            DesiredCapacity=count,
+            HonorCooldown=False,
+        )
+
+    def launch_failure(self, group: str, since: float) -> str:
+        """Return why a launch failed that began after `since`, in seconds since 1970; empty if none did."""
+        answer = self._call(
+            "autoscaling", "describe_scaling_activities", AutoScalingGroupName=group, MaxRecords=5
+        )
+        return failed_launch(
+            require_field(answer, "Activities", "autoscaling describe_scaling_activities"), since
+        )
+
+    # Load balancers
+
+    def target_states(self, target_group: str) -> dict[str, str]:
+        """Return the state of each target by instance id; Absent if there is no group of this ARN."""
+        answer = self._call("elbv2", "describe_target_health", TargetGroupArn=target_group)
+        found = require_field(answer, "TargetHealthDescriptions", "elbv2 describe_target_health")
+        return {one["Target"]["Id"]: one["TargetHealth"]["State"] for one in found}
+
+    def register_target(self, target_group: str, instance: str) -> None:
+        """Make a running instance a target at the group's port, also one whose deregistration is not over."""
+        self._call("elbv2", "register_targets", TargetGroupArn=target_group, Targets=[{"Id": instance}])
+
+    def deregister_target(self, target_group: str, instance: str) -> None:
+        """Begin the target's deregistration delay, after which the group lists it no more."""
+        self._call("elbv2", "deregister_targets", TargetGroupArn=target_group, Targets=[{"Id": instance}])
+
+    # EC2
+
+    def instances(self, asker: str, ids: Iterable[str]) -> dict[str, Instance]:
+        """Return the instances that EC2 describes among `ids`; Unknown unless each answer includes the asker.
+
+        By filter, not by id: asking by id fails as a whole if one is absent, and absence is what matters.
+        """
+        return self._instances(asker, "instance-id", asker, sorted(set(ids) - {asker}))
+
+    def instances_at(
+        self, asker: str, own_address: str, vpc: str, addresses: Iterable[str]
+    ) -> dict[str, Instance]:
+        """Return the instances at these addresses of the VPC; Unknown unless each answer includes the asker.
+
+        Another VPC of the account may use the same addresses.
+        """
+        others = sorted(set(addresses) - {own_address})
+        return self._instances(asker, "private-ip-address", own_address, others, vpc=vpc)
+
+    def _instances(
+        self, asker: str, name: str, own: str, values: Sequence[str], *, vpc: str | None = None
+    ) -> dict[str, Instance]:
+        within = [] if vpc is None else [{"Name": "vpc-id", "Values": [vpc]}]
+        found: dict[str, Instance] = {}
+        for batch in _batches(values, FILTER_VALUES - 1) or [()]:
+            part: dict[str, Instance] = {}
+            filters = [{"Name": name, "Values": [own, *batch]}, *within]
+            arguments = {"Filters": filters, "MaxResults": 1000}
+            for answer in self._pages("ec2", "describe_instances", arguments):
+                for reservation in require_field(answer, "Reservations", "ec2 describe_instances"):
+                    part |= {raw["InstanceId"]: read_instance(raw) for raw in reservation["Instances"]}
+            if asker not in part:
+                raise Unknown(
+                    f"ec2 describe_instances: the answer lacks {asker}, who asked: it is not complete"
+                )
+            found |= part
+        return found
+
+    def interrupted(self, ids: Iterable[str]) -> frozenset[str]:
+        """Return those among these spot instances whose capacity EC2 takes back.
+
+        Their requests alone say so: EC2 goes on to describe the instance as running for two minutes.
+        """
+        what, found = "ec2 describe_spot_instance_requests", set()
+        for batch in _batches(sorted(set(ids)), FILTER_VALUES):
+            arguments = {"Filters": [{"Name": "instance-id", "Values": list(batch)}], "MaxResults": 1000}
+            for answer in self._pages("ec2", "describe_spot_instance_requests", arguments):
+                for request in require_field(answer, "SpotInstanceRequests", what):
+                    if request["Status"]["Code"].startswith(ENDING_REQUESTS):
+                        found.add(request["InstanceId"])
+        return frozenset(found)
+
+    def zone_ids(self) -> dict[ZoneName, ZoneId]:
+        """Return zone ids by zone name. The names are this account's own, the ids everybody's."""
+        answer = self._call("ec2", "describe_availability_zones")
+        zones = require_field(answer, "AvailabilityZones", "ec2 describe_availability_zones")
+        return {ZoneName(zone["ZoneName"]): ZoneId(zone["ZoneId"]) for zone in zones}
+
+    def _pages(self, service: str, operation: str, arguments: Mapping[str, Any]) -> Iterable[Any]:
+        more: dict[str, str] = {}
+        while True:
+            answer = self._call(service, operation, **arguments, **more)
+            yield answer
+            if not answer.get("NextToken"):
+                return
+            more = {"NextToken": answer["NextToken"]}
+
+
+def _batches(values: Sequence[str], size: int) -> list[Sequence[str]]:
+    return [values[start : start + size] for start in range(0, len(values), size)]
+
+
+def read_group(raw: Mapping[str, Any]) -> Group:
+    """Read one entry of DescribeAutoScalingGroups, which has names of zones and no ids."""
+    policy = raw.get("InstanceLifecyclePolicy") or {}
+    suspended = {
+        one["ProcessName"]: one.get("SuspensionReason") or "no reason given"
+        for one in raw.get("SuspendedProcesses", [])
+    }
+    return Group(
+        name=raw["AutoScalingGroupName"],
+        desired=int(raw["DesiredCapacity"]),
+        deleting=bool(raw.get("Status")),
+        largest=int(raw["MaxSize"]),
+        retains=(policy.get("RetentionTriggers") or {}).get("TerminateHookAbandon") == "retain",
+        launches_nothing=suspended.get("Launch"),
+        smallest=int(raw.get("MinSize", 0)),
+        suspended=frozenset(suspended),
+        zone_names=tuple(map(ZoneName, raw.get("AvailabilityZones", ()))),
+        instances=tuple(
+            GroupInstance(
+                id=one["InstanceId"],
+                lifecycle=one["LifecycleState"],
+                healthy=one["HealthStatus"].lower() == "healthy",
+                zone_name=ZoneName(one["AvailabilityZone"]),
+                protected=bool(one.get("ProtectedFromScaleIn")),
+            )
+            for one in raw.get("Instances", [])
+        ),
+    )
+
+
+def read_instance(raw: Mapping[str, Any]) -> Instance:
+    """Read one entry of DescribeInstances. Once ended it has no address."""
+    state = raw["State"]["Name"]
+    return Instance(
+        id=raw["InstanceId"],
+        state=state,
+        address=raw.get("PrivateIpAddress") if state not in {"terminated", "shutting-down"} else None,
+        zone_name=ZoneName(raw.get("Placement", {}).get("AvailabilityZone", "")),
+    )

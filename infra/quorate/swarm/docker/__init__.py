@@ -1,0 +1,1 @@
+"""Clients for the Docker Engine and SwarmKit APIs."""

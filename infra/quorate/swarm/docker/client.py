@@ -1,0 +1,331 @@
+"""The gateway to a Docker engine, through the Docker SDK's low-level client.
+
+Three calls are posted by hand through that client's own transport. The SDK's init and join lack
+`Availability`: a node joins drained, so that nothing is placed on it before it is labelled. And these and
+leave take longer than any other call, on a slow machine longer than a client waits for those. The Docker
+command line is never used: it takes secrets as arguments, which everybody on the host can read.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Any, TypeVar, cast
+
+import requests
+from docker.api.client import APIClient
+from docker.errors import APIError, DockerException, create_api_error_from_http_exception
+
+from quorate.contract.port_numbers import MANAGER_PORT
+from quorate.errors import Failed, Unknown
+from quorate.placement import Occupancy
+from quorate.swarm.docker.json_stream import iter_objects
+from quorate.swarm.state.demand import Demand, PendingTask, TaskSummary, read_pending
+from quorate.swarm.state.occupancy import Raw
+from quorate.swarm.state.registry_login import RegistryLogin
+from quorate.swarm.state.services import UPDATING, ServiceTask, SwarmService, read_service, read_task
+from quorate.swarm.state.snapshot import Node
+
+T = TypeVar("T")
+
+OVERLAY_SUBNET_BITS = 24
+CHUNK_BYTES = 256 * 1024
+
+
+class EngineRefused(Failed):
+    """The engine answered with a refusal; `status` is the HTTP status."""
+
+    def __init__(self, asked: str, status: int, said: str) -> None:
+        super().__init__(f"{asked}: the engine said {status}: {said}")
+        self.status = status
+        self.said = said
+
+
+@dataclass(frozen=True)
+class Membership:
+    """An engine's part in a swarm, as it says itself. `state`: inactive, pending, active, error or locked."""
+
+    state: str
+    node_id: str = ""
+    manages: bool = False
+    cluster_id: str | None = None
+    error: str = ""
+
+    @property
+    def active(self) -> bool:
+        return self.state == "active"
+
+
+class _Client(APIClient):
+    def iter_tasks(self, filters: Mapping[str, list[str]]) -> Iterator[Raw]:
+        """Stream the task list. Each task repeats its service's spec, so 20,000 take 200 MB once decoded."""
+        url, query = f"{self.base_url}/v{self.api_version}/tasks", {"filters": json.dumps(filters)}
+        with self.get(url, params=query, timeout=self.timeout, stream=True) as response:
+            if not response.ok:
+                create_api_error_from_http_exception(requests.HTTPError(response=response))
+            try:
+                yield from iter_objects(response.iter_content(CHUNK_BYTES))
+            except ValueError as error:
+                raise Unknown(f"task list: the engine sent an {error}") from error
+
+
+class Engine:
+    """A client of one engine. Every method raises Unknown (no answer) or EngineRefused (a refusal)."""
+
+    def __init__(self, docker_host: str, timeout: float = 5.0) -> None:
+        self._timeout = timeout
+        self._docker_host = docker_host
+        self._api: _Client | None = None
+
+    def _client(self) -> _Client:
+        if self._api is None:
+            self._api = _Client(base_url=self._docker_host, version="auto", timeout=int(self._timeout))
+        return self._api
+
+    def _ask(self, what: str, call: Callable[[_Client], T]) -> T:
+        try:
+            return call(self._client())
+        except APIError as error:
+            status = error.response.status_code if error.response is not None else 0
+            raise EngineRefused(what, status, str(error.explanation or error).strip()) from error
+        except (DockerException, requests.RequestException, OSError) as error:
+            raise Unknown(f"{what}: the engine did not answer ({type(error).__name__})") from error
+
+    def _post(
+        self,
+        what: str,
+        path: str,
+        body: Mapping[str, Any] | None,
+        timeout: float,
+        headers: Mapping[str, str] | None = None,
+    ) -> Any:
+        def call(api: APIClient) -> Any:
+            url = f"{api.base_url}/v{api.api_version}{path}"
+            answer = api.post(url, json=body, headers=headers, timeout=timeout)
+            if answer.status_code >= requests.codes.bad_request:
+                create_api_error_from_http_exception(requests.HTTPError(response=answer))
+            return answer.json() if answer.content else None
+
+        return self._ask(what, call)
+
+    def membership(self) -> Membership:
+        """Return this engine's part in a swarm."""
+        swarm = self._ask("engine info", lambda api: api.info()).get("Swarm", {})
+        return Membership(
+            state=swarm.get("LocalNodeState", "inactive"),
+            node_id=swarm.get("NodeID", ""),
+            manages=bool(swarm.get("ControlAvailable")),
+            cluster_id=(swarm.get("Cluster") or {}).get("ID") or None,
+            error=swarm.get("Error", ""),
+        )
+
+    def init(self, address: str, overlay_cidr: str, timeout: float = 30.0) -> str:
+        """Create a swarm with this node as its drained manager; return the node's id."""
+        listen = f"{address}:{MANAGER_PORT}"
+        body = {
+            "ListenAddr": listen,
+            "AdvertiseAddr": listen,
+            "DataPathAddr": address,
+            "DefaultAddrPool": [overlay_cidr],
+            "SubnetSize": OVERLAY_SUBNET_BITS,
+            "Availability": "drain",
+        }
+        return str(self._post("swarm init", "/swarm/init", body, timeout))
+
+    def join(self, address: str, managers: tuple[str, ...], token: str, timeout: float = 30.0) -> None:
+        """Join drained through the managers (`ip:2377`); the engine itself gives up waiting after 20 s."""
+        listen = f"{address}:{MANAGER_PORT}"
+        body = {
+            "ListenAddr": listen,
+            "AdvertiseAddr": listen,
+            "DataPathAddr": address,
+            "RemoteAddrs": list(managers),
+            "JoinToken": token,
+            "Availability": "drain",
+        }
+        self._post("swarm join", "/swarm/join", body, timeout)
+
+    def leave(self, timeout: float = 30.0) -> None:
+        """Leave by force, whatever this node was. The engine answers when its node has stopped."""
+        self._post("swarm leave", "/swarm/leave?force=1", None, timeout)
+
+    def pull(self, image: str, meanwhile: Callable[[], None]) -> None:
+        """Pull an image without a login; `meanwhile` is called at every sign of progress."""
+        what = f"pull of {image}"
+
+        def call(api: APIClient) -> str:
+            for progress in api.pull(image, stream=True, decode=True):
+                if "error" in progress:
+                    return str(progress["error"])
+                meanwhile()
+            return ""
+
+        if trouble := self._ask(what, call):
+            raise EngineRefused(what, requests.codes.ok, trouble)
+
+    def swarm(self) -> tuple[str, str]:
+        """Return the cluster id and the worker token; only a manager knows them."""
+        found = self._ask("swarm inspect", lambda api: api.inspect_swarm())
+        return str(found["ID"]), str(found["JoinTokens"]["Worker"])
+
+    def nodes(self) -> tuple[Node, ...]:
+        """Return every node; only a manager of a swarm with a leader knows them."""
+        return read_nodes(self._ask("node list", lambda api: api.nodes()))
+
+    def update_node(
+        self,
+        node: Node,
+        *,
+        role: str | None = None,
+        availability: str | None = None,
+        labels: Mapping[str, str] | None = None,
+        name: str | None = None,
+        without_labels: Iterable[str] = (),
+    ) -> None:
+        """Write the node's spec at the version that was looked at; a newer version is refused by the engine.
+
+        With nothing to change it is a committed write all the same: the proof that this node leads.
+        """
+        former = {key: value for key, value in node.labels.items() if key not in set(without_labels)}
+        spec: Any = {
+            "Name": name or node.name,
+            "Role": role or node.role,
+            "Availability": availability or node.availability,
+            "Labels": {**former, **(labels or {})},
+        }
+        self._ask(f"node update {node.id}", lambda api: api.update_node(node.id, node.version, spec))
+
+    def prove_leadership(self, node_id: str) -> None:
+        """Commit a write through raft: this node's own spec, unchanged. It fails without a quorum.
+
+        A follower forwards writes to the leader, so the write alone would succeed on any manager.
+        """
+        node = read_node(self._ask("node inspect", lambda api: api.inspect_node(node_id)))
+        if not node.leader:
+            raise Failed(f"node {node_id} is not the leader")
+        self.update_node(node)
+
+    def remove_node(self, node_id: str) -> None:
+        """Remove a node that is no manager; one that is gone already is fine."""
+        try:
+            self._ask(f"node remove {node_id}", lambda api: api.remove_node(node_id, force=True))
+        except EngineRefused as refusal:
+            if refusal.status != requests.codes.not_found:
+                raise
+
+    def services(self, label: str | None = None) -> list[SwarmService]:
+        """Return every service, or those that carry this label."""
+        filters = {"label": label} if label else None
+        return [
+            read_service(raw)
+            for raw in self._ask("service list", lambda api: cast(Any, api).services(filters))
+        ]
+
+    def tasks(
+        self, *, nodes: Iterable[str] = (), services: Iterable[str] = (), wanted: str = ""
+    ) -> list[ServiceTask]:
+        """Return the tasks on these nodes or of these services, also ended ones that Swarm still lists.
+
+        With `wanted`, only those for which Swarm wants this state. Nodes and services are given by ID; one
+        that has been removed has no tasks.
+        """
+        filters = {"node": sorted(nodes), "service": sorted(services), "desired-state": wanted.split()}
+        given = {key: values for key, values in filters.items() if values}
+        return [read_task(raw) for raw in self._list_tasks(given)]
+
+    def _list_tasks(self, filters: Mapping[str, list[str]]) -> list[Raw]:
+        """List tasks. The engine rejects the whole request if a filter names a removed node or service."""
+        try:
+            return list(self._ask("task list", lambda api: cast(Any, api).tasks(filters=filters)))
+        except EngineRefused as refusal:
+            if refusal.status != requests.codes.not_found:
+                raise
+            existing = {node.id for node in self.nodes()} | {service.id for service in self.services()}
+            remaining = {
+                key: [one for one in values if one in existing] if key in {"node", "service"} else values
+                for key, values in filters.items()
+            }
+            if remaining == filters:
+                raise
+        return self._list_tasks(remaining) if all(remaining.values()) else []
+
+    def update_service(
+        self, service: SwarmService, spec: Mapping[str, Any], login: RegistryLogin | None = None
+    ) -> None:
+        """Write the service's whole spec at the version that was looked at; a newer version is refused.
+
+        The SDK would leave out what it does not know, and with that restart every task. Without a `login` the
+        service keeps the one that it has.
+        """
+        path = f"/services/{service.id}/update?version={service.version}"
+        headers = {"X-Registry-Auth": login.header} if login else None
+        self._post(f"service update {service.name}", path, spec, self._timeout, headers)
+
+    def occupancy(self) -> Occupancy:
+        """Return every node with its resources, every service, and the tasks that are alive."""
+        nodes = self._ask("node list", lambda api: api.nodes())
+        services = self._ask("service list", lambda api: cast(Any, api).services())
+        return self._summarize_tasks("running").occupancy(nodes, services)
+
+    def demand(self) -> Demand:
+        """Return the occupancy with the services' specs and the tasks that wait for a node."""
+        # Tasks before nodes: one that is pending must not miss the node that has joined meanwhile.
+        services = self._ask("service list", lambda api: cast(Any, api).services())
+        tasks = self._summarize_tasks("running", "ready")
+        return tasks.demand(self._ask("node list", lambda api: api.nodes()), services)
+
+    def _summarize_tasks(self, *desired: str) -> TaskSummary:
+        return self._ask("task list", lambda api: TaskSummary(api.iter_tasks({"desired-state": [*desired]})))
+
+    def pending_tasks(self) -> tuple[PendingTask, ...]:
+        """Return the tasks that wait for a node, without listing those of services that run all of theirs."""
+        services = self._ask("service list", lambda api: cast(Any, api).services(status=True))
+        unsure = [
+            raw["ID"]
+            for raw in services
+            if (status := raw.get("ServiceStatus") or {}).get("RunningTasks", 0)
+            < status.get("DesiredTasks", 1)
+            or read_service(raw).update in UPDATING
+        ]
+        wanted = {"desired-state": ["running"], "service": unsure}
+        return read_pending(self._list_tasks(wanted) if unsure else ())
+
+    def tasks_alive(self, node_id: str) -> int:
+        """Count the tasks on the node that have not ended."""
+        return sum(task.alive for task in self.tasks(nodes=[node_id]))
+
+
+def read_nodes(raws: Sequence[Mapping[str, Any]]) -> tuple[Node, ...]:
+    """Read the engine's node list. Of members at one address only the newest is reachable.
+
+    An engine that left by force and joined again is two members. Raft dials both at the same address, so
+    Swarm goes on to call the former one reachable (seen on 20.10), and it never votes again.
+    """
+    newest: dict[str, str] = {}
+    for raw in sorted(raws, key=lambda raw: str(raw.get("CreatedAt", ""))):
+        newest[(raw.get("ManagerStatus") or {}).get("Addr") or raw["ID"]] = raw["ID"]
+    living = set(newest.values())
+    nodes = (read_node(raw) for raw in raws)
+    return tuple(
+        replace(node, reachability="unreachable") if node.reachable and node.id not in living else node
+        for node in nodes
+    )
+
+
+def read_node(raw: Mapping[str, Any]) -> Node:
+    """Read one entry of the engine's node list."""
+    spec, status, manager = raw.get("Spec", {}), raw.get("Status", {}), raw.get("ManagerStatus") or None
+    return Node(
+        id=raw["ID"],
+        address=status.get("Addr", ""),
+        role=spec.get("Role", "worker"),
+        state=status.get("State", "unknown"),
+        availability=spec.get("Availability", "active"),
+        labels=spec.get("Labels") or {},
+        reachability=manager.get("Reachability", "unknown") if manager else None,
+        leader=bool(manager and manager.get("Leader")),
+        version=raw.get("Version", {}).get("Index", 0),
+        name=spec.get("Name", ""),
+        hostname=raw.get("Description", {}).get("Hostname", ""),
+    )

@@ -1,0 +1,1 @@
+"""Nodes, services, tasks and instances as plain values."""

@@ -1,0 +1,132 @@
+"""Everything that asks for room in a swarm at one moment: its tasks, and those that wait for a node."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import datetime
+from sys import intern
+
+from quorate.contract.pool_scaling import PoolHold
+from quorate.contract.requests import Request
+from quorate.placement import Occupancy, Task
+from quorate.swarm.state.occupancy import Raw, read_occupancy
+from quorate.swarm.state.services import ALIVE, SwarmService, read_service
+
+
+@dataclass(frozen=True)
+class PendingTask:
+    """A task for which Swarm's scheduler has found no node, since `since` in seconds since 1970.
+
+    `error`: Swarm's words, which name only the first filter that refuses. `bound`: it is a global service's,
+    and can run on one node alone.
+    """
+
+    id: str
+    service: str
+    since: float
+    error: str = ""
+    bound: bool = False
+
+
+@dataclass(frozen=True)
+class Demand:
+    """The swarm as the scaling of pools needs it, and what else decides whether the leader may act.
+
+    `leading_seconds`: for which this node has led. `holds`: by pool, also those whose time is over. `roll`:
+    one that is under way or was interrupted. `launch_failures`: by pool, AWS's reason why an instance that is
+    still missing was not launched.
+    """
+
+    occupancy: Occupancy
+    services: tuple[SwarmService, ...] = ()
+    pending: tuple[PendingTask, ...] = ()
+    leading_seconds: float = 0.0
+    holds: Mapping[str, PoolHold] = field(default_factory=dict)
+    roll: Request | None = None
+    launch_failures: Mapping[str, str] = field(default_factory=dict)
+    running: Mapping[str, int] = field(default_factory=dict)
+    """The number of running tasks by service ID."""
+    desired: Mapping[str, int] = field(default_factory=dict)
+    """The number of tasks that Swarm wants running or ready, by service ID."""
+
+
+def read_demand(nodes: Iterable[Raw], services: Sequence[Raw], tasks: Sequence[Raw]) -> Demand:
+    """Read the engine's lists; `tasks` are those that Swarm wants running, or ready to run."""
+    return TaskSummary(tasks).demand(nodes, services)
+
+
+class TaskSummary:
+    """What placement needs from a task list. It reads each entry once and keeps none."""
+
+    def __init__(self, tasks: Iterable[Raw]) -> None:
+        self._placed: list[Task] = []
+        self._pending: list[PendingTask] = []
+        self._running: dict[str, int] = defaultdict(int)
+        self._desired: dict[str, int] = defaultdict(int)
+        # The node of each task, by its service and its own reservations of CPU and memory.
+        self._nodes: dict[tuple[str, int, int], list[str]] = defaultdict(list)
+        for task in tasks:
+            service, state = intern(task.get("ServiceID", "")), task.get("Status", {}).get("State")
+            self._desired[service] += 1
+            if state == "pending":
+                self._pending += read_pending([task])
+            elif state in ALIVE and service and (node := intern(task.get("NodeID") or "")):
+                self._running[service] += state == "running"
+                self._placed.append(Task(service, node))
+                reserved = ((task.get("Spec") or {}).get("Resources") or {}).get("Reservations") or {}
+                self._nodes[service, reserved.get("NanoCPUs", 0), reserved.get("MemoryBytes", 0)].append(node)
+
+    def occupancy(self, nodes: Iterable[Raw], services: Iterable[Raw]) -> Occupancy:
+        return replace(read_occupancy(nodes, services, ()), tasks=tuple(self._placed))
+
+    def demand(self, nodes: Iterable[Raw], services: Sequence[Raw]) -> Demand:
+        return Demand(
+            self._as_reserved(self.occupancy(nodes, services)),
+            tuple(map(read_service, services)),
+            tuple(self._pending),
+            running=dict(self._running),
+            desired=dict(self._desired),
+        )
+
+    def _as_reserved(self, now: Occupancy) -> Occupancy:
+        """Correct each node's resources for its tasks that were created from an earlier spec.
+
+        Placement counts every task with its service's current reservations. During an update that changes
+        them, it would see capacity that Swarm does not.
+        """
+        services = {service.id: service for service in now.services}
+        cpus, memory = Counter[str](), Counter[str]()
+        for (service_id, task_cpus, task_memory), node_ids in self._nodes.items():
+            service = services.get(service_id)
+            if service and (task_cpus, task_memory) != (service.cpus, service.memory):
+                for node_id in node_ids:
+                    cpus[node_id] += task_cpus - service.cpus
+                    memory[node_id] += task_memory - service.memory
+        nodes = (
+            replace(node, cpus=node.cpus - cpus[node.id], memory=node.memory - memory[node.id])
+            if node.id in cpus
+            else node
+            for node in now.nodes
+        )
+        return replace(now, nodes=tuple(nodes))
+
+
+def read_pending(tasks: Iterable[Raw]) -> tuple[PendingTask, ...]:
+    """Read the tasks that wait for the scheduler. One that is `new` waits for an address, not for room."""
+    return tuple(
+        PendingTask(
+            id=task["ID"],
+            service=task["ServiceID"],
+            # Python reads six digits of a second, and Docker writes nine.
+            since=datetime.fromisoformat(re.sub(r"(\.\d{6})\d+", r"\1", task["CreatedAt"])).timestamp(),
+            error=task["Status"].get("Err", ""),
+            bound=bool(task.get("NodeID")),
+        )
+        for task in tasks
+        if task.get("Status", {}).get("State") == "pending"
+        and task.get("DesiredState") == "running"
+        and task.get("ServiceID")
+    )
