@@ -1,0 +1,144 @@
+"""A table without a claim makes no second swarm: whatever else a swarm leaves keeps a founder waiting."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+from types import SimpleNamespace
+from typing import Any
+
+import pytest
+
+from quorate.agent.join.boot import Boot
+from quorate.agent.join.cluster_id_check import NodeCertificate
+from quorate.agent.join.context import JoinContext
+from quorate.agent.journal import Journal
+from quorate.agent.metadata import InstanceIdentity
+from quorate.contract.plan import PlannedSlot
+from quorate.errors import Failed, Unknown
+from quorate.swarm.cloud.errors import Absent
+from quorate.swarm.state.snapshot import Claim, Group, GroupInstance
+
+from ..scenes import plan_of, whole
+from .test_init_claim import MANAGER
+
+OWN, OTHER = PlannedSlot(str(MANAGER.slot), "z", MANAGER.group), PlannedSlot("manager-z-2", "z", "other")
+READY = Claim("READY", cluster_id="ours", addresses=("10.0.0.2:2377",))
+
+
+class Lines(Journal):
+    def __init__(self) -> None:
+        super().__init__("join")
+        self.lines: list[str] = []
+
+    def say(self, text: str) -> None:
+        self.lines.append(text)
+
+
+def unanswered(*_: Any) -> Any:
+    raise Unknown("AWS did not answer")
+
+
+def absent(*_: Any) -> Any:
+    raise Absent("ParameterNotFound")
+
+
+@dataclass
+class Founder:
+    """A manager that boots while the table has no claim, by default at its cluster's first boot."""
+
+    token: Callable[..., str] = lambda *_: "none yet"
+    epoch: Callable[..., int] = lambda *_: 0
+    other: str = "Pending:Wait"
+    swarm: str | None = None
+    served: bool = False
+    claim: Claim | None = None
+    made: bool = False
+    heartbeats: int = 0
+
+    @staticmethod
+    def has_node(managers: Any, node_id: str) -> bool:
+        return True
+
+    def boot(self) -> Boot:
+        groups = {
+            OWN.group: Group(OWN.group, 1, (GroupInstance("i-1", "Pending:Wait"),)),
+            OTHER.group: Group(OTHER.group, 1, (GroupInstance("i-2", self.other),)),
+        }
+        aws: Any = SimpleNamespace(get_parameter=self.token, groups=lambda names: groups)
+        plan = replace(plan_of(whole()), slots=(OWN, OTHER))
+        table: Any = SimpleNamespace(
+            read_claim=lambda: self.claim,
+            read_plan=lambda: plan,
+            read_epoch=self.epoch,
+            create_claim=self._create,
+        )
+        engine: Any = SimpleNamespace(membership=lambda: SimpleNamespace(state="active", active=True))
+        hook: Any = SimpleNamespace(heartbeat=self._beat, was_completed=self.served, is_ending=lambda: False)
+        certificate = NodeCertificate(self.swarm, "swarm-manager") if self.swarm else None
+        identity = InstanceIdentity("i-1", "10.0.0.1")
+        context = JoinContext(
+            MANAGER, identity, engine, aws, table, Lines(), lambda: certificate, self.has_node
+        )
+        return Boot(context, hook)
+
+    def _create(self, claim: Claim) -> bool:
+        self.made = True
+        return False  # another manager was quicker
+
+    def _beat(self) -> None:
+        self.heartbeats += 1
+
+
+def said(boot: Boot) -> str:
+    journal: Any = boot.context.journal
+    return "\n".join(journal.lines)
+
+
+@pytest.mark.parametrize("token", [lambda *_: "none yet", absent], ids=["as Pulumi made it", "absent"])
+def test_at_a_cluster_s_first_boot_a_manager_claims_the_init(token: Any) -> None:
+    there = Founder(token=token)
+    there.boot().step(None)
+    assert there.made and there.heartbeats == 0
+
+
+@pytest.mark.parametrize(
+    ("there", "words"),
+    [
+        (Founder(token=lambda *_: "SWMTKN-1-x"), "holds a worker token"),
+        (Founder(epoch=lambda *_: 7), "epoch 7 has begun"),
+        (Founder(other="InService"), "i-2 serve"),
+        (Founder(token=unanswered), "AWS did not answer"),
+        (Founder(epoch=unanswered), "AWS did not answer"),
+    ],
+    ids=["token", "epoch", "another manager", "no answer about the token", "no answer about the epoch"],
+)
+def test_whatever_else_shows_a_swarm_keeps_a_manager_waiting_with_its_reason(
+    there: Founder, words: str
+) -> None:
+    boot = there.boot()
+    assert boot.step(None) is False
+    assert not there.made
+    assert there.heartbeats == 1
+    assert words in said(boot)
+    assert "write the item: id claim, state READY, cluster_id" in said(boot)
+    assert "SWMTKN" not in said(boot)
+
+
+def test_a_swarm_that_was_made_in_this_moment_is_joined_without_a_word() -> None:
+    there = Founder(epoch=lambda *_: 1, claim=READY)
+    boot = there.boot()
+    assert boot.step(None) is False
+    assert said(boot) == "" and not there.made
+
+
+def test_a_member_that_reboots_without_a_claim_goes_on_so_that_its_steward_can_write_it() -> None:
+    there = Founder(swarm="ours", served=True)
+    boot = there.boot()
+    boot.become_member()
+    assert "has no claim" in said(boot) and "back in swarm ours" in said(boot)
+
+
+def test_a_disk_of_another_cluster_is_no_membership() -> None:
+    with pytest.raises(Failed, match=r"member of swarm theirs.*names ours.*another cluster"):
+        Founder(swarm="theirs", claim=READY).boot().become_member()

@@ -1,0 +1,139 @@
+"""A node that boots as a member waits, and says for what; it joins anew if the swarm has dropped it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from functools import partial
+from types import SimpleNamespace
+from typing import Any
+
+import pytest
+
+from quorate.agent.join import boot as boot_module
+from quorate.agent.join.boot import Boot
+from quorate.agent.join.cluster_id_check import NodeCertificate
+from quorate.agent.join.context import JoinContext
+from quorate.agent.journal import Journal
+from quorate.agent.metadata import InstanceIdentity
+from quorate.contract.plan import PlannedSlot
+from quorate.errors import Unknown
+from quorate.swarm.docker.client import Membership
+from quorate.swarm.retry import Backoff, Deadline
+from quorate.swarm.state.snapshot import Claim, Group, GroupInstance
+
+from ..scenes import plan_of, whole
+from .test_init_claim import MANAGER
+
+CLAIM = Claim("READY", cluster_id="ours", addresses=("10.0.0.1:2377", "10.0.0.2:2377"))
+SLOT = PlannedSlot(str(MANAGER.slot), "z", MANAGER.group)
+HOUR = 3600.0
+
+
+class TimeIsUp(BaseException):
+    """Raised an hour after the boot: the node still waits."""
+
+
+@dataclass
+class Member(Journal):
+    """A node whose disk has a membership, with what its engine says; it is its own journal."""
+
+    name: str = "join"
+    role: str = "swarm-manager"
+    engine: Membership = Membership("pending")  # noqa: RUF009 - frozen
+    listed: Callable[[], bool] = lambda: True
+    groups: tuple[GroupInstance, ...] = (GroupInstance("i-1", "InService"),)
+    silent_until: float = 0.0  # its engine answers from then on
+    now: float = 0.0
+    lines: list[str] = field(default_factory=list)
+    asked: set[str] = field(default_factory=set)
+    left: bool = False
+
+    def say(self, text: str) -> None:
+        self.lines.append(text)
+
+    def sleep(self, seconds: float) -> None:
+        self.now += seconds
+        if self.now > HOUR:
+            raise TimeIsUp
+
+    def membership(self) -> Membership:
+        if self.now < self.silent_until:
+            raise Unknown("engine info: the engine did not answer")
+        return self.engine
+
+    def leave(self) -> None:
+        self.left = True
+
+    def has_node(self, managers: Any, node_id: str) -> bool:
+        self.asked |= set(managers)
+        assert node_id == "n1"
+        return self.listed()
+
+    def boot(self, monkeypatch: pytest.MonkeyPatch) -> bool:
+        """Boots for an hour at most; returns whether the node has gone on to join anew."""
+        monkeypatch.setattr(boot_module, "Backoff", partial(Backoff, sleep=self.sleep))
+        monkeypatch.setattr(boot_module, "Deadline", partial(Deadline, clock=lambda: self.now))
+        plan = replace(plan_of(whole()), slots=(SLOT,))
+        engine: Any = SimpleNamespace(membership=self.membership, leave=self.leave)
+        table: Any = SimpleNamespace(read_claim=lambda: CLAIM, read_plan=lambda: plan)
+        aws: Any = SimpleNamespace(groups=lambda names: {SLOT.group: Group(SLOT.group, 1, self.groups)})
+        hook: Any = SimpleNamespace(heartbeat=lambda: None, was_completed=True)
+        certificate = NodeCertificate("ours", self.role, "n1")
+        context = JoinContext(
+            MANAGER, InstanceIdentity("i-1", "10.0.0.1"), engine, aws, table, self,
+            lambda: certificate, self.has_node,
+        )  # fmt: skip
+        boot = Boot(context, hook, clock=lambda: self.now, deadline=Deadline(480.0, lambda: self.now))
+        joined: list[Claim | None] = []
+        monkeypatch.setattr(boot, "step", lambda claim: joined.append(claim) or True)
+        with suppress(TimeIsUp):
+            boot.become_member()
+        return bool(joined)
+
+
+def unknown() -> bool:
+    raise Unknown("no manager has a leader")
+
+
+@pytest.mark.parametrize("role", ["swarm-worker", "swarm-manager"])
+def test_a_node_that_was_removed_from_the_swarm_says_so_and_joins_anew(
+    role: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    member = Member(role=role, listed=lambda: False)
+    assert member.boot(monkeypatch)
+    assert member.left
+    assert member.asked == {"10.0.0.2:2377"}, "its own port knows nothing"
+    assert "node n1 was removed from the swarm: leaving, to join anew" in member.lines[-1]
+
+
+@pytest.mark.parametrize(
+    ("member", "words"),
+    [
+        (Member(listed=unknown), "waiting for a leader"),
+        (Member(role="swarm-worker", listed=unknown), "waiting for a leader"),
+        (Member(), "waiting for a leader"),
+        (Member(listed=lambda: False, groups=()), "does not list this instance"),
+        (Member(engine=Membership("locked")), "docker swarm unlock"),
+        (Member(engine=Membership("error", error="can't read WAL")), "cannot go on: can't read WAL"),
+    ],
+    ids=["no leader", "worker, no leader", "still listed", "not in its slot", "locked", "unreadable log"],
+)
+def test_a_member_that_may_come_back_keeps_its_copy_of_the_cluster_and_says_what_it_lacks(
+    member: Member, words: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    assert not member.boot(monkeypatch)
+    assert not member.left
+    assert any(words in line for line in member.lines), member.lines
+
+
+def test_a_worker_whose_engine_cannot_go_on_joins_anew(monkeypatch: pytest.MonkeyPatch) -> None:
+    member = Member(role="swarm-worker", engine=Membership("error", error="x509"), listed=unknown)
+    assert member.boot(monkeypatch) and member.left
+
+
+def test_a_member_waits_for_its_engine_longer_than_a_join_may_take(monkeypatch: pytest.MonkeyPatch) -> None:
+    member = Member(engine=Membership("active"), silent_until=HOUR / 2)
+    assert not member.boot(monkeypatch)
+    assert member.lines[-1] == "back in swarm ours"

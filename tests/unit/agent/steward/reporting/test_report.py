@@ -1,0 +1,49 @@
+"""The leader's report for operators: whoever waits for a new node reads of it there."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from quorate.agent.journal import Journal
+from quorate.agent.steward.reporting.report import CHANGE_SECONDS, REPORT_SECONDS, Reporter
+from quorate.agent.steward.state.actions import Decision
+from quorate.contract.reports import Report
+from quorate.placement import Occupancy
+from quorate.swarm.state.demand import Demand
+
+from ...scenes import changed, snapshot_of, whole
+
+
+class Ledger:
+    """Leads without a swarm, and keeps the reports that are written."""
+
+    epoch = 1
+
+    def __init__(self) -> None:
+        self.reports: list[Report] = []
+        self.engine = self.table = self
+
+    def demand(self) -> Demand:
+        return Demand(Occupancy((), (), ()))
+
+    def prove(self, node: str) -> None: ...
+
+    def write_report(self, report: Report) -> None:
+        self.reports.append(report)
+
+
+def test_a_change_that_comes_too_soon_after_a_report_is_written_as_soon_as_the_next_one_may_be() -> None:
+    now, ledger = 100.0, Ledger()
+    leadership: Any = ledger
+    reporter = Reporter(leadership, Journal("steward"), clock=lambda: now)
+    before = whole()
+    after = changed(before, {"hosts": {"w1": {"availability": "drain"}}})
+    assert reporter.report(snapshot_of(before), Decision(), ()) == REPORT_SECONDS
+
+    now += 0.4 * CHANGE_SECONDS
+    due = reporter.report(snapshot_of(after), Decision(), ())
+    assert len(ledger.reports) == 1 and 0 < due <= 0.6 * CHANGE_SECONDS + 1e-6
+
+    now += due
+    reporter.report(snapshot_of(after), Decision(), ())
+    assert [report.pools[0].nodes["i-w1"] for report in ledger.reports] == [True, False]

@@ -1,0 +1,46 @@
+"""Which instances may end when a pool is to be smaller, as the steward answers the check."""
+
+from __future__ import annotations
+
+from quorate.agent.steward.decide import decide
+from quorate.agent.steward.state.actions import WriteForecast
+from quorate.contract.forecasts import DrainForecast
+from quorate.contract.requests import SCALE_IN, Request
+
+from ..drain.test_drains import WORKERS, Cluster
+
+INSTANCES = tuple(f"i-w{number}" for number in range(1, WORKERS + 1))
+
+
+def chosen(cluster: Cluster, count: int, *instances: str, **allowed: bool) -> DrainForecast:
+    cluster.check = Request("a check", SCALE_IN, instances or INSTANCES, count=count, **allowed)
+    (action,) = decide(cluster.snapshot(), cluster.memory).actions
+    assert isinstance(action, WriteForecast)
+    return action.forecast
+
+
+def test_instances_without_a_node_and_those_whose_node_is_down_end_first_and_are_not_drained() -> None:
+    cluster = Cluster(1)
+    cluster.instances["w3"] = {"state": "down"}
+    found = chosen(cluster, 2, *INSTANCES, "i-new")
+    assert (dict(found.chosen), found.refused) == ({"i-w3": "", "i-new": ""}, "")
+
+
+def test_a_node_whose_tasks_fit_nowhere_else_stays_and_the_service_is_named_where_it_has_to_go() -> None:
+    cluster = Cluster(2)
+    pinned = cluster.swarm.services["s-web0"]
+    pinned.spec["TaskTemplate"] = {"Placement": {"Constraints": ["node.id==n-w1"]}}
+    assert "i-w1" not in chosen(cluster, 3, accept_exposure=True).chosen
+    refused = chosen(cluster, 4, accept_exposure=True).refused
+    assert "4 of its nodes are to end, and" in refused
+    assert "web0" in refused
+
+
+def test_a_service_that_would_stop_for_a_moment_is_named_unless_that_is_allowed() -> None:
+    cluster = Cluster(3)
+    single = cluster.swarm.services["s-web1"]
+    single.spec["Mode"] = {"Replicated": {"Replicas": 1}}
+    single.tasks = single.tasks[:1]
+    single.tasks[0].node = "n-w1"
+    assert "web1" in chosen(cluster, 1, "i-w1").refused
+    assert dict(chosen(cluster, 1, "i-w1", interrupt=True).chosen) == {"i-w1": "n-w1"}

@@ -1,0 +1,167 @@
+"""Roles are granted the calls that are made with them, and none besides: both are read from the code."""
+
+from __future__ import annotations
+
+import ast
+import json
+from pathlib import Path
+from typing import Any
+
+import botocore.session
+from botocore import xform_name
+
+from quorate.contract import items
+from quorate.operations.image.bundle import OPERATOR_ONLY
+
+ROOT = Path(__file__).resolve().parents[4]
+PACKAGE = ROOT / "infra/quorate"
+GATEWAY = PACKAGE / "swarm/cloud/aws.py"
+INGRESS_CHECK = PACKAGE / "operations/cluster/ingress/load_balancers.py"
+
+# Parameter Store uses the key in the caller's name:
+# https://docs.aws.amazon.com/systems-manager/latest/userguide/secure-string-parameter-kms-encryption.html
+BY_PARAMETER_STORE = {
+    "ssm:GetParameter": {"kms:Decrypt"},
+    "ssm:PutParameter": {"kms:Encrypt", "kms:GenerateDataKey"},
+}
+
+
+# The calls that only a stack with `ingress` makes.
+OF_TARGETS = {
+    f"elasticloadbalancing:{call}"
+    for call in ("RegisterTargets", "DeregisterTargets", "DescribeTargetHealth")
+}
+OF_INGRESS_CHECK = {
+    *(f"elasticloadbalancing:Describe{what}" for what in ("LoadBalancers", "Listeners", "TargetHealth")),
+    "ec2:DescribeSecurityGroupRules",
+}
+
+
+def called(*files: Path) -> set[str]:
+    """Returns every action that these files name, or the agent's gateway: services with their calls."""
+    texts = {
+        node.attr if isinstance(node, ast.Attribute) else node.value
+        for file in files or (GATEWAY,)
+        for node in ast.walk(ast.parse(file.read_text()))
+        if isinstance(node, ast.Attribute) or (isinstance(node, ast.Constant) and isinstance(node.value, str))
+    }
+    session = botocore.session.Session()
+    actions = {
+        f"{service.replace('elbv2', 'elasticloadbalancing')}:{operation}"
+        for service in texts & set(session.get_available_services())
+        for operation in session.get_service_model(service).operation_names
+        if xform_name(operation) in texts
+    }
+    return actions.union(*(BY_PARAMETER_STORE.get(action, set()) for action in actions))
+
+
+def statements(deploy: Any, role: str) -> list[dict[str, Any]]:
+    """Returns a role's statements without those of the SSM agent, which test_access_policies.py has."""
+    (document,) = [
+        policy.inputs["policy"]
+        for policy in deploy(access="none").of("aws:iam/rolePolicy:RolePolicy")
+        if policy.inputs["name"] == f"quorate-lab-{role}"
+    ]
+    return list(json.loads(document)["Statement"])
+
+
+def operator_statements(deploy: Any) -> list[dict[str, Any]]:
+    policy = deploy(workerImage="resolve:ssm:/images/worker:3").outputs["operatorPolicy"]
+    return list(json.loads(policy)["Statement"])
+
+
+def granted(deploy: Any, role: str) -> set[str]:
+    return {action for statement in statements(deploy, role) for action in statement["Action"]}
+
+
+def test_managers_are_granted_every_call_of_the_agent_and_no_other(deploy: Any) -> None:
+    assert len(called()) > 10
+    assert granted(deploy, "manager") == called() - {"ecr:GetAuthorizationToken"} - OF_TARGETS
+
+
+def test_workers_are_granted_only_calls_of_the_agent(deploy: Any) -> None:
+    assert granted(deploy, "worker-general") < called()
+
+
+def test_an_operator_is_granted_every_call_of_the_commands_and_playbooks_and_no_other(deploy: Any) -> None:
+    files = [*(PACKAGE / "operations/cluster").glob("*.py"), *(ROOT / "ansible").rglob("*.py")]
+    files.remove(INGRESS_CHECK)
+    assert called(INGRESS_CHECK) == OF_INGRESS_CHECK | {"ec2:DescribeInstances"}
+    # The inventory's plugin asks for the instances, and who one is may everybody ask.
+    needed = (called(*files) | {"ec2:DescribeInstances"}) - {"sts:GetCallerIdentity"}
+    needed.add("ssmmessages:OpenDataChannel")  # the call of AWS's session-manager-plugin
+    assert {action for one in operator_statements(deploy) for action in one["Action"]} == needed
+
+
+def test_ingress_adds_the_calls_of_steward_and_check_to_their_roles_and_none_to_workers(deploy: Any) -> None:
+    def actions(stack: Any) -> dict[str, set[str]]:
+        roles = stack.of("aws:iam/rolePolicy:RolePolicy")
+        policies = {one.inputs["name"]: one.inputs["policy"] for one in roles}
+        return {
+            name: {action for one in json.loads(policy)["Statement"] for action in one["Action"]}
+            for name, policy in (policies | {"operator": stack.outputs["operatorPolicy"]}).items()
+        }
+
+    before, after = actions(deploy()), actions(deploy(ingress=[{"name": "web", "port": 80}]))
+    added = {name: after[name] - before[name] for name in after if after[name] != before[name]}
+    assert added == {"quorate-lab-manager": OF_TARGETS, "operator": OF_INGRESS_CHECK}
+    assert called() > OF_TARGETS
+
+
+def test_an_operator_reads_the_parameter_that_names_the_workers_image_and_no_other(deploy: Any) -> None:
+    (read,) = [one for one in operator_statements(deploy) if "ssm:GetParameters" in one["Action"]]
+    assert read["Resource"].endswith(":parameter/images/worker")
+    policy = deploy(workerImage="ami-12345678").outputs["operatorPolicy"]
+    assert "ssm:GetParameter" not in policy
+
+
+def test_only_items_that_there_are_may_be_read_or_written(deploy: Any) -> None:
+    there = {value for name, value in vars(items).items() if name.endswith("_ITEM")}
+    named = [
+        set(statement["Condition"]["ForAllValues:StringLike"]["dynamodb:LeadingKeys"])
+        for granted_to in (
+            *(statements(deploy, role) for role in ("manager", "worker-general")),
+            operator_statements(deploy),
+        )
+        for statement in granted_to
+        if any(action.startswith("dynamodb:") for action in statement["Action"])
+    ]
+    own = "report#${ec2:SourceInstanceARN}"
+    assert set.union(*named) == there | {own, "report#*", "hold#*"}
+    assert [own in keys for keys in named].count(True) == 3, "both put their own, and a manager updates it"
+
+
+def test_nodes_call_aws_through_the_gateway_alone() -> None:
+    files = [
+        path
+        for path in PACKAGE.rglob("*.py")
+        if path.relative_to(PACKAGE).parts[0] not in (*OPERATOR_ONLY, "cli")
+    ]
+    using = {
+        path
+        for path in files
+        for node in ast.walk(ast.parse(path.read_text()))
+        if isinstance(node, ast.Import | ast.ImportFrom) and "boto" in ast.unparse(node)
+        if getattr(node, "module", "") != "botocore.exceptions"  # by which nobody makes a call
+    }
+    assert using == {GATEWAY}
+
+
+def test_with_ecr_managers_alone_may_pull_from_the_accounts_repositories_and_the_plan_names_them(
+    deploy: Any,
+) -> None:
+    stack = deploy(ecr=True)
+    found = [
+        (policy.inputs["name"], statement["Action"], statement["Resource"])
+        for policy in stack.of("aws:iam/rolePolicy:RolePolicy")
+        for statement in json.loads(policy.inputs["policy"])["Statement"]
+        if "ecr:" in str(statement["Action"])
+    ]
+    pulls = ["ecr:BatchCheckLayerAvailability", "ecr:BatchGetImage", "ecr:GetDownloadUrlForLayer"]
+    assert found == [
+        ("quorate-lab-manager", ["ecr:GetAuthorizationToken"], "*"),
+        ("quorate-lab-manager", pulls, "arn:aws:ecr:us-east-1:123456789012:repository/*"),
+    ]
+    (item,) = stack.of("aws:dynamodb/tableItem:TableItem")
+    plan = json.loads(json.loads(item.inputs["item"])["document"]["S"])
+    assert plan["ecr_registry"] == "123456789012.dkr.ecr.us-east-1.amazonaws.com" and "requires" not in plan

@@ -1,0 +1,105 @@
+"""`scripts/cluster scale` on a pool whose size is the leader's, with table and group as moto has them."""
+
+from __future__ import annotations
+
+import json
+import time
+from typing import Any
+
+import boto3
+import pytest
+
+from quorate.errors import Failed, UsageError
+from quorate.operations.cluster import playbook_task
+from quorate.operations.cluster.pools.scale import Scaling
+
+from ..test_scripts_cluster import (
+    CLUSTER,
+    REGION,
+    _aws,  # noqa: F401 - a fixture
+    cluster,
+)
+
+
+def make_pool(name: str, *, autoscale: bool) -> None:
+    client = boto3.client("autoscaling", region_name=REGION)
+    boto3.client("ec2", region_name=REGION).create_launch_template(
+        LaunchTemplateName=name, LaunchTemplateData={"ImageId": "ami-12c6146b", "InstanceType": "t3.small"}
+    )
+    client.create_auto_scaling_group(
+        AutoScalingGroupName=f"{CLUSTER}-worker-{name}",
+        LaunchTemplate={"LaunchTemplateName": name, "Version": "1"},
+        MinSize=0,
+        MaxSize=6,
+        DesiredCapacity=0,
+        AvailabilityZones=["us-east-1a"],
+        Tags=[{"Key": "quorate:autoscale", "Value": "true"}] if autoscale else [],
+    )
+
+
+def held_for() -> float | None:
+    """Returns the seconds that the item `hold#web` has left, None without one."""
+    answer = boto3.client("dynamodb", region_name=REGION).get_item(
+        TableName=CLUSTER, Key={"id": {"S": "hold#web"}}
+    )
+    if "Item" not in answer:
+        return None
+    hold = json.loads(answer["Item"]["document"]["S"])
+    assert hold["by"].startswith("arn:aws:")
+    return float(hold["until"]) - time.time()
+
+
+@pytest.fixture
+def meanwhile(monkeypatch: pytest.MonkeyPatch) -> list[float | None]:
+    """Replaces scaling and roll by a look at the hold; a scaling to five nodes fails."""
+    seen: list[float | None] = []
+
+    def change(table: Any, pool: Any, size: Any, request: Any, say: Any) -> Scaling:
+        seen.append(held_for())
+        if size == 5:
+            raise Failed("a launch failed")
+        return Scaling("web", 0, 4)
+
+    monkeypatch.setattr(playbook_task, "scale_pool", change)
+    monkeypatch.setattr(playbook_task, "roll_pool", change)
+    make_pool("web", autoscale=True)
+    return seen
+
+
+def test_without_a_hold_it_is_refused_with_the_key_that_moves_the_bounds(meanwhile: list[Any]) -> None:
+    for more in ((), ("--check",)):
+        with pytest.raises(Failed, match=r"from 0 to 6\. Ask with --hold 1h .* set `min` of the pool to 4"):
+            cluster("scale", "web=4", *more)
+    with pytest.raises(Failed, match=r"its max is 6\. Change `max`"):
+        cluster("scale", "web=7", "--hold", "1h")
+    assert cluster("scale", "web=4", "--hold", "1h", "--check") == 0
+    assert not meanwhile and held_for() is None
+
+
+def test_the_pool_is_held_before_its_size_changes_and_for_the_time_asked_afterwards(
+    meanwhile: list[Any],
+) -> None:
+    assert cluster("scale", "web=4", "--hold", "2h") == 0
+    assert meanwhile == [pytest.approx(7200 + 900, abs=300)]
+    assert held_for() == pytest.approx(7200, abs=300)
+    assert cluster("scale", "web=4", "--hold", "0") == 0
+    assert held_for() == pytest.approx(-150, abs=150)
+
+
+def test_a_roll_and_a_scaling_that_fails_hold_the_pool_meanwhile_and_leave_the_former_hold(
+    meanwhile: list[Any],
+) -> None:
+    assert cluster("roll", "web") == 0
+    assert meanwhile == [pytest.approx(900, abs=300)] and (held_for() or 0) < 0
+    cluster("scale", "web=4", "--hold", "1d")
+    with pytest.raises(Failed, match="a launch failed"):
+        cluster("scale", "web=5", "--hold", "7d")
+    assert held_for() == pytest.approx(86_400, abs=300)
+
+
+def test_a_hold_is_refused_where_nobody_would_change_the_size_or_where_it_is_no_time() -> None:
+    make_pool("web", autoscale=False)
+    with pytest.raises(Failed, match="has no autoscale"):
+        cluster("scale", "web=4", "--hold", "1h")
+    with pytest.raises(UsageError, match="'31d': expected a duration from 0s to 30d"):
+        cluster("scale", "web=4", "--hold", "31d")

@@ -1,0 +1,284 @@
+"""`scale` and `roll` delete no data without consent, and leave a pool at its size when they fail."""
+
+from dataclasses import replace
+from unittest.mock import Mock
+
+import pytest
+
+from quorate.agent.steward.requests import serve as serve_request
+from quorate.contract.forecasts import DrainForecast, shortened
+from quorate.contract.inventory import LocalMount, MountKind
+from quorate.contract.requests import KINDS, Request
+from quorate.errors import Failed, Unknown
+from quorate.operations.cluster.follow import forecast
+from quorate.operations.cluster.pools import older_leader
+from quorate.operations.cluster.pools.roll import outdated
+from quorate.swarm.state.inventories import NodeInventory
+
+from ....agent.steward.drain.test_drain_outcomes import VOLUME, add_service, run_to_end
+from .simulated_pool import NEW, ORIGINAL, World
+
+REPLICA = NodeInventory(replicated=(LocalMount(MountKind.VOLUME, "pgdata", ("db",)),))
+COMMANDS = pytest.mark.parametrize(
+    "run", [World.roll, lambda world, **options: world.scale(1, **options)], ids=["roll", "scale"]
+)
+
+
+@pytest.fixture
+def world(monkeypatch):
+    return World(monkeypatch)
+
+
+def assert_untouched(world):
+    assert (world.pool.writes, world.table.drains, world.table.record) == ([], [], None)
+
+
+def assert_restored(world):
+    assert (world.pool.desired, list(world.pool.members), world.table.record) == (4, ORIGINAL, None)
+    assert set(world.swarm.available.values()) == {"active"}
+
+
+def assert_rolled(world):
+    assert (world.pool.desired, list(world.pool.members.values()), world.table.record) == (4, [NEW] * 4, None)
+    assert not world.short()
+
+
+@COMMANDS
+@pytest.mark.parametrize("options", [{}, {"interrupt": True, "force": True}, {"delete_volumes": ("other",)}])
+def test_without_consent_every_volume_is_listed_and_nothing_changes(world, run, options):
+    for instance in ORIGINAL:
+        world.store(instance, "pgdata")
+    with pytest.raises(Failed, match="--delete-volumes") as refusal:
+        run(world, **options)
+    assert str(refusal.value).count(") holds volume pgdata") == 4
+    assert (refusal.value.exit_code, refusal.value.code) == (1, "holds-data")
+    assert_untouched(world)
+
+
+@COMMANDS
+@pytest.mark.parametrize("consent", [(), ("pgdata",)])
+def test_with_consent_each_deleted_volume_is_named(world, run, consent):
+    for instance in ORIGINAL:
+        world.store(instance, "pgdata")
+    went = run(world, delete_volumes=consent).went
+    assert len(went) >= 3
+    assert all(f"({one}) deletes volume pgdata" in " ".join(world.lines) for one in went)
+
+
+def test_a_lack_of_capacity_does_not_hide_the_volumes(world):
+    add_service(world, 4, Placement={"MaxReplicas": 2})
+    world.store("i-w1", "pgdata")
+    world.store("i-w2", "pgdata")
+    with pytest.raises(Failed, match=r"holds volume pgdata.*would have no place"):
+        world.scale(1)
+
+
+def test_scale_prefers_nodes_without_data(world):
+    world.store("i-w2", "pgdata")
+    world.scale(1)
+    assert list(world.pool.members) == ["i-w2"]
+
+
+@COMMANDS
+def test_no_flag_overrides_scale_in_protection(world, run):
+    world.pool.protected = {"i-w3", "i-w4"}
+    with pytest.raises(Failed, match="protected from scale-in"):
+        run(world, delete_volumes=(), interrupt=True, force=True)
+    assert_untouched(world)
+
+
+@COMMANDS
+def test_a_volume_that_appears_during_the_drain_saves_its_node(world, run):
+    world.on_step = lambda: world.table.drains and world.store(f"i-{world.table.drains[0][0][2:]}", "late")
+    with pytest.raises(Failed, match="holds volume late"):
+        run(world)
+    assert_restored(world)
+
+
+@pytest.mark.parametrize("command", ["roll", "scale"])
+def test_replicas_go_one_at_a_time_and_only_while_their_service_is_healthy(world, command):
+    service, running = add_service(world, 4), []
+    world.inventories = dict.fromkeys(ORIGINAL, REPLICA)
+    end = world.pool.end
+
+    def end_and_restart_a_replica(instance, **options):
+        running.append(service.running())
+        end(instance, **options)
+        service.tasks[0].starts_in = 15
+
+    world.pool.end = end_and_restart_a_replica
+    world.roll(surge=3) if command == "roll" else world.scale(2)
+    assert {len(nodes) for nodes in world.table.drains} == {1} and set(running) == {4}
+    assert any("db has 3 of 4 healthy tasks" in line for line in world.lines)
+
+
+@pytest.mark.parametrize("largest", [4, 9])
+def test_the_check_names_every_obstacle_and_the_advised_retry_works(world, largest):
+    world.pool.largest = largest
+    add_service(world, RestartPolicy={"Condition": "none"}).tasks[0].node = "n-w4"
+    world.store("i-w3", "pgdata")
+    refused = world.check_roll().refused
+    assert "--interrupt" in refused and "--delete-volumes" in refused
+    with pytest.raises(Failed, match="db, as it has one replica"):
+        world.roll()
+    assert_untouched(world)
+    world.roll(interrupt=True, delete_volumes=())
+    assert_rolled(world)
+
+
+def test_the_check_names_manual_labels_and_the_services_that_need_them(world):
+    world.labels = {"n-w1": {"disk": "ssd"}, "n-w2": {"disk": "ssd"}}
+    add_service(world, Placement={"Constraints": ["node.labels.disk==ssd"]})
+    plan = world.check_roll(interrupt=True)
+    assert plan.notes[0].startswith("w1 has labels that its replacement will not get: disk=ssd. ")
+    assert plan.code == "no-capacity" and "node.labels.disk==ssd" in plan.refused
+    assert world.check_roll(force=True).code == "needs-interrupt"
+
+
+@pytest.mark.parametrize(("largest", "code"), [(4, "no-capacity"), (5, "")])
+def test_the_check_counts_on_a_new_node_only_if_it_can_be_launched_first(world, largest, code):
+    world.pool.largest = largest
+    service = add_service(
+        world, 4, Placement={"MaxReplicas": 1, "Constraints": ["node.labels.tier==general"]}
+    )
+    for task in service.tasks:
+        task.node = f"n-w{task.slot}"
+    assert world.check_roll().code == code
+
+
+def test_the_check_refuses_a_service_whose_update_is_paused(world):
+    add_service(world, 2).halted = True
+    assert world.check_roll().code == "update-paused"
+
+
+def test_a_failed_drain_restores_the_pool_and_the_same_command_works_later(world):
+    service = add_service(world, 2)
+    service.hangs = True
+    with pytest.raises(Failed, match=r"task db\.\d .* is starting.*desired size is 4 again"):
+        world.roll()
+    assert_restored(world)
+    service.hangs = False
+    world.roll()
+    assert_rolled(world)
+
+
+def test_a_bad_image_costs_a_pool_at_its_max_one_node_however_often_it_is_tried(world):
+    world.pool.largest, world.pool.joins = 4, False
+    with pytest.raises(Failed, match="Already terminated: i-w1,"):
+        world.roll()
+    assert (world.pool.desired, world.table.record) == (4, None)
+    with pytest.raises(Failed, match="took no tasks"):
+        world.roll()
+    assert (world.pool.desired, list(world.pool.members)) == (4, ORIGINAL[1:])
+
+
+def interrupt_roll(world, when):
+    def press_ctrl_c():
+        if when():
+            world.on_step = lambda: None
+            raise KeyboardInterrupt
+
+    world.on_step = press_ctrl_c
+    with pytest.raises(KeyboardInterrupt):
+        world.roll()
+
+
+@pytest.mark.parametrize("largest", [4, 9])
+@pytest.mark.parametrize("seconds", range(1, 12, 2))
+def test_a_resumed_roll_respects_the_surge(world, seconds, largest):
+    world.pool.largest = largest
+    interrupt_roll(world, lambda: world.now >= seconds)
+    world.roll(resume=True)
+    assert {len(nodes) for nodes in world.table.drains} == {1} and world.pool.launched == 8
+    assert_rolled(world)
+
+
+def test_a_refused_resume_restores_the_pool(world):
+    interrupt_roll(world, lambda: world.table.drains)
+    world.store("i-w4", "pgdata")
+    with pytest.raises(Failed, match="holds volume pgdata"):
+        world.roll(resume=True)
+    assert_restored(world)
+
+
+def test_a_node_in_a_removed_zone_is_outdated(world):
+    first, *others = (replace(one, launch=NEW) for one in world.pool.instances())
+    world.pool.instances = lambda: (replace(first, zone_removed=True), *others)
+    assert [one.id for one in outdated(world.pool)] == [first.id]
+
+
+def test_a_refusal_for_a_thousand_nodes_fits_into_a_table_item():
+    volumes = {f"i-{number}": ("v" * 64,) * 20 for number in range(1000)}
+    found = DrainForecast(
+        "r", f"{volumes}. Move the data", notes=tuple(map(str, volumes.items())), volumes=volumes
+    )
+    assert len(shortened(found).to_json()) < 200_000 and shortened(found).refused.endswith("Move the data")
+
+
+# Mixed versions
+
+
+@pytest.mark.parametrize(("name", "state"), [("i-w1", "refused"), ("w1", "done"), ("i-w2", "done")])
+def test_an_older_clients_roll_cannot_drain_a_node_with_data(world, name, state):
+    world.store("i-w1", "pgdata")
+    world.ask("drain", name, interrupt=True, protocol=1)
+    assert run_to_end(world).state == state
+
+
+def test_an_older_client_cannot_scale_in_replicas(world):
+    add_service(world, 4)
+    world.inventories = dict.fromkeys(ORIGINAL, REPLICA)
+    check = Request("r", "scale-in", tuple(ORIGINAL), count=2, protocol=1)
+    assert forecast(world.table, check).code == "old-client"
+
+
+@pytest.fixture
+def older(world, monkeypatch):
+    """The leader knows no inventories, no roll or terminate check, and no protocol number."""
+    require_known, answer = serve_request.require_known, world.table.forecast
+    monkeypatch.setattr(
+        serve_request, "require_known", lambda one, *_: require_known(one, (*KINDS, "scale-in"))
+    )
+    world.table.forecast = lambda: (found := answer()) and replace(found, protocol=1, code="")
+    monkeypatch.setattr(
+        older_leader,
+        "read_swarm",
+        lambda _: older_leader.SwarmState(world.snapshot().nodes, world.swarm.workload()),
+    )
+    return world
+
+
+def test_an_older_leader_rolls_a_stateless_pool_without_any_flag(older):
+    older.roll()
+    assert_rolled(older)
+    assert any("according to service specs" in line for line in older.lines)
+
+
+@COMMANDS
+def test_with_an_older_leader_the_volumes_of_an_idle_service_need_consent(older, run):
+    service = add_service(older, ContainerSpec={"Mounts": [VOLUME]})
+    service.spec["Mode"], service.tasks = {"Replicated": {"Replicas": 0}}, []
+    with pytest.raises(Failed, match="holds volume pgdata"):
+        run(older, interrupt=True)
+    assert_untouched(older)
+    assert run(older, delete_volumes=("pgdata",)).went
+
+
+@pytest.mark.parametrize(
+    "service",
+    [
+        {"RestartPolicy": {"Condition": "none"}},
+        {"labels": {"quorate.volumes.replicated": "true"}, "ContainerSpec": {"Mounts": [VOLUME]}},
+    ],
+)
+def test_what_an_older_leader_cannot_do_safely_is_refused(older, service):
+    add_service(older, **service)
+    assert older.check_roll(interrupt=True, delete_volumes=()).code == "old-leader"
+
+
+@COMMANDS
+def test_nothing_changes_if_an_older_leaders_engine_is_unreachable(older, run, monkeypatch):
+    monkeypatch.setattr(older_leader, "read_swarm", Mock(side_effect=Unknown("no session")))
+    with pytest.raises(Failed, match="Give the managers the new image first"):
+        run(older)
+    assert_untouched(older)

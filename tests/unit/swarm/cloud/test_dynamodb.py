@@ -1,0 +1,90 @@
+"""An item of the table that was edited into another form is unknown, with its name and the reason."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from quorate.errors import Unknown
+from quorate.swarm.cloud.aws import Aws
+from quorate.swarm.cloud.dynamodb import CoordinationTable
+
+PLAN = (Path(__file__).resolve().parents[3] / "contract/reader_1/plan.json").read_text()
+READY = {
+    "state": {"S": "READY"},
+    "cluster_id": {"S": "c1"},
+    "addresses": {"L": [{"S": "10.0.0.1:2377"}]},
+}
+CREATING = {
+    "state": {"S": "CREATING"},
+    "owner": {"S": "i-1"},
+    "nonce": {"S": "one"},
+    "expiry": {"N": "100"},
+}
+ITEMS: dict[str, list[dict[str, Any]]] = {
+    "plan": [{"document": {"S": PLAN}}],
+    "claim": [READY, CREATING],
+    "epoch": [{"number": {"N": "7"}, "holder": {"S": "n1"}}],
+}
+READ = {"document", "state", "cluster_id", "addresses", "owner", "nonce", "expiry", "number"}
+
+
+class Table(Aws):
+    """A table that has the one item that a test gives it."""
+
+    def __init__(self, item: dict[str, Any]) -> None:
+        self._item = item
+
+    def get_item(self, table: str, key: str) -> dict[str, Any] | None:
+        return self._item
+
+
+def read(name: str, item: dict[str, Any]) -> object:
+    table = CoordinationTable(Table(item), "quorate-unit")
+    return {"plan": table.read_plan, "claim": table.read_claim, "epoch": table.read_epoch}[name]()
+
+
+@pytest.mark.parametrize("name", ITEMS)
+def test_an_item_as_it_is_written_can_be_read(name: str) -> None:
+    for item in ITEMS[name]:
+        assert read(name, item) is not None
+
+
+@pytest.mark.parametrize("wrong", [{}, {"BOOL": True}, {"M": {}}, None], ids=str)
+@pytest.mark.parametrize("name", ITEMS)
+def test_an_attribute_that_is_missing_or_of_another_type_is_named(name: str, wrong: Any) -> None:
+    for item in ITEMS[name]:
+        for attribute in READ & item.keys():
+            edited = {key: value for key, value in item.items() if key != attribute}
+            if wrong is not None:
+                edited[attribute] = wrong
+            with pytest.raises(Unknown, match=rf"^{name}: .*attribute {attribute} is [^\n]*$"):
+                read(name, edited)
+
+
+@pytest.mark.parametrize(
+    ("name", "item", "words"),
+    [
+        (
+            "claim",
+            READY | {"state": {"S": "READDY"}},
+            "its state is 'READDY', and CREATING or READY is needed",
+        ),
+        ("claim", READY | {"addresses": {"L": [{"N": "1"}]}}, "attribute addresses is of another type"),
+        ("claim", CREATING | {"expiry": {"N": "soon"}}, "soon"),
+        ("epoch", {"number": {"N": "seven"}}, "seven"),
+        ("plan", {"document": {"S": "{"}}, "Run pulumi up again"),
+    ],
+)
+def test_a_value_that_nobody_can_act_on_is_said(name: str, item: dict[str, Any], words: str) -> None:
+    with pytest.raises(Unknown, match=rf"^{name}: [^\n]*{words}"):
+        read(name, item)
+
+
+def test_a_plan_for_a_newer_agent_is_unknown_and_says_what_to_do() -> None:
+    document = json.dumps(json.loads(PLAN) | {"requires": 99})
+    with pytest.raises(Unknown, match=r"plan: it requires reader 99.*newer"):
+        read("plan", {"document": {"S": document}})
