@@ -57,10 +57,10 @@ format: venv
 	@$(python) -m ruff check -q --fix infra lab tests benchmarks ansible
 	@$(python) -m ruff format -q infra lab tests benchmarks ansible
 
-bench: venv system  ## the figures of docs/benchmarks.md, as ratios measured side by side
+bench: venv system  ## the figures of docs/reference/benchmarks.md, as ratios measured side by side
 	@PYTHONPATH=infra:lab $(python) benchmarks/run.py $(ONLY)
 
-reference: venv  ## docs/configuration.md and the keys in Pulumi.yaml, from the settings' types
+reference: venv  ## docs/reference/configuration.md and the keys in Pulumi.yaml, from the settings' types
 	@$(python) -m quorate.settings.reference
 	@$(python) -m quorate.components.iam_reference
 

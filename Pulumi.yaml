@@ -75,7 +75,7 @@ config:
       type: object
     description: >-
       Network Load Balancer listeners that forward to the nodes. Without listeners, services are not reachable from
-      outside the cluster. See docs/ingress.md. It must be a list of at most 20 listeners {name, port, protocol,
+      outside the cluster. See docs/guides/ingress.md. It must be a list of at most 20 listeners {name, port, protocol,
       target, pools, from, health, certificate, clientAddress}.
     default: []
   deregistrationDelay:
@@ -222,7 +222,7 @@ config:
     type: string
     description: >-
       The permissions boundary for every role that the stack creates. It must allow the actions listed in
-      docs/rights.md. It must be a managed policy ARN, such as arn:aws:iam::123456789012:policy/boundary.
+      docs/reference/iam.md. It must be a managed policy ARN, such as arn:aws:iam::123456789012:policy/boundary.
     default: ""
   drainSeconds:
     type: integer

@@ -128,7 +128,7 @@ def one_second() -> float:
 
 
 def figures() -> list[Figure]:
-    """The rows for docs/benchmarks.md."""
+    """The rows for docs/reference/benchmarks.md."""
     warnings.simplefilter("ignore", DeprecationWarning)
     return [
         paired(

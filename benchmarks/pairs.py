@@ -28,7 +28,7 @@ class Figure:
         return statistics.median(self.ratios)
 
     def row(self) -> str:
-        """A line of the table in docs/benchmarks.md."""
+        """A line of the table in docs/reference/benchmarks.md."""
         verdict = " | "
         if self.bound is not None and self.at_least:
             verdict = f"at least {self.bound:g} | {'yes' if self.ratio >= self.bound else 'NO'}"

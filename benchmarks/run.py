@@ -1,4 +1,4 @@
-"""The figures of docs/benchmarks.md, each a ratio of two things timed in turn in this one run.
+"""The figures of docs/reference/benchmarks.md, each a ratio of two things timed in turn in this one run.
 
 make bench                          all of them, about half an hour
 make bench ONLY=planner             those whose name holds the word

@@ -13,7 +13,7 @@ cli/           the commands
 compat/        import paths and names of earlier releases
 errors.py      every error that a person sees, with its exit code
 
-Which may import which is drawn in docs/architecture.md.
+Which may import which is drawn in docs/concepts/architecture.md.
 """
 
 from quorate._version import __version__

@@ -157,7 +157,7 @@ class PulumiCli:
             os.killpg(up.pid, signal.SIGKILL)
         for file in (self.directory / ".pulumi").rglob("*.attrs"):
             if not file.stat().st_size:
-                # The kill came while Pulumi wrote it, and docs/pulumi.md says to delete it.
+                # The kill came while Pulumi wrote it, and docs/guides/pulumi.md says to delete it.
                 file.unlink()
         self("cancel", "--stack", "lab", "--yes")
 

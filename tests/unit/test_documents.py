@@ -153,11 +153,11 @@ def anchors(page: Path) -> set[str]:
     return {re.sub(r"[^\w -]", "", head.lower()).replace(" ", "-") for head in heads}
 
 
-# docs/operations.md
+# docs/operations/runbooks.md
 
 
 def test_a_test_carries_out_each_runbook() -> None:
-    page = (ROOT / "docs/operations.md").read_text()
+    page = (ROOT / "docs/operations/runbooks.md").read_text()
     tests = (ROOT / "tests/lab/outages/test_runbooks.py").read_text()
     runbooks = set(re.findall(r"^## (.+)", page, re.MULTILINE)) - {"Before you begin"}
     assert set(re.findall(r'commands\("(.+?)"\)', tests)) == runbooks

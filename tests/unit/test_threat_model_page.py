@@ -1,4 +1,4 @@
-"""docs/threat-model.md names a test for each of its rows: each of them has to exist."""
+"""docs/reference/threat-model.md names a test for each of its rows: each of them has to exist."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import re
 from pathlib import Path
 
 ROOT = Path(__file__).parents[2]
-PAGE = (ROOT / "docs/threat-model.md").read_text()
+PAGE = (ROOT / "docs/reference/threat-model.md").read_text()
 HEADS = ("| Who |", "| The intruder |", "| Somebody |", "| Taken away |")
 
 

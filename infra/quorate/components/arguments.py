@@ -1,6 +1,6 @@
 """The keyword arguments of `Cluster`: the configuration keys in snake_case.
 
-docs/configuration.md describes each key. A test keeps these types in step with `Settings`.
+docs/reference/configuration.md describes each key. A test keeps these types in step with `Settings`.
 """
 
 from __future__ import annotations

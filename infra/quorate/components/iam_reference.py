@@ -1,4 +1,4 @@
-"""Generate the IAM tables of docs/rights.md from the policies. Run it with `make reference`."""
+"""Generate the IAM tables of docs/reference/iam.md from the policies. Run it with `make reference`."""
 
 from __future__ import annotations
 
@@ -78,11 +78,11 @@ def with_tables(page: str) -> str:
 
 
 def main() -> None:
-    """Update docs/rights.md in the source checkout."""
+    """Update docs/reference/iam.md in the source checkout."""
     checkout = source_checkout()
     if checkout is None:
         raise SystemExit("the reference can only be generated in a source checkout of Quorate")
-    page = checkout / "docs/rights.md"
+    page = checkout / "docs/reference/iam.md"
     page.write_text(with_tables(page.read_text()))
 
 

@@ -7,5 +7,5 @@ recorded_load.py  load of the past, from a record or from Prometheus
 replay.py         the same decisions over such load, on a virtual clock
 task_sizes.py     which reservation and limit a service's history suggests
 
-`quorate.agent.steward.autoscale` measures and acts; docs/autoscaling.md says it all for operators.
+`quorate.agent.steward.autoscale` measures and acts; docs/guides/autoscaling.md says it all for operators.
 """

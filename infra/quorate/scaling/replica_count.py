@@ -2,7 +2,7 @@
 
 The formula and its windows are those of Kubernetes' Horizontal Pod Autoscaler: `ceil(n * metric / target)`,
 the largest over all signals, with a tolerance. Up goes at once, down by the highest recommendation of a
-window. docs/autoscaling.md has the source.
+window. docs/guides/autoscaling.md has the source.
 
 A decision may be asked for at any moment, also twice with the same samples: it never adds to itself.
 """

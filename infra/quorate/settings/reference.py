@@ -1,4 +1,4 @@
-"""Generate docs/configuration.md and the `config` section of Pulumi.yaml. Run it with `make reference`."""
+"""Generate docs/reference/configuration.md and the `config` section of Pulumi.yaml. Run it with `make reference`."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from quorate.settings.schema.pools import Pool
 from quorate.settings.validation.rules import RULES
 
 REPOSITORY = source_checkout() or Path()
-PAGE = REPOSITORY / "docs/configuration.md"
+PAGE = REPOSITORY / "docs/reference/configuration.md"
 PROJECT = REPOSITORY / "Pulumi.yaml"
 SECTION = "\nconfig:\n"
 PAGE_WIDTH, PROJECT_WIDTH = 125, 115
@@ -30,7 +30,7 @@ complete example. `make reference` generates this page from the source.
 
 
 def page() -> str:
-    """Return the text of docs/configuration.md."""
+    """Return the text of docs/reference/configuration.md."""
     parts = [
         "# Configuration",
         _wrapped(INTRODUCTION),

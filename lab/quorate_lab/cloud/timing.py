@@ -23,7 +23,7 @@ class BalancerTiming:
 
 
 AWS_BALANCER_TIMING = BalancerTiming(initial=180.0, after_deregistration=120.0, after_unhealthy=20.0)
-"""The times that users have measured on AWS, which documents none; docs/aws.md has their sources."""
+"""The times that users have measured on AWS, which documents none; docs/reference/aws-assumptions.md has their sources."""
 
 
 @dataclass(frozen=True)

@@ -275,7 +275,7 @@ class MemberWatch:
     members; `changing` is the largest number of nodes that were on their way into Raft or out of it.
 
     Until a third member was seen, the swarm is forming: its second counts before it has the log, and there
-    is no way around that (docs/quorum.md).
+    is no way around that (docs/concepts/quorum.md).
     """
 
     cluster: Cluster

@@ -242,7 +242,7 @@ def test_of_two_deploys_at_once_one_waits_and_then_stands_whole(deployer: Deploy
 def test_a_pipeline_needs_the_documented_rights_and_each_that_the_lab_judges(
     shared: Witness, tmp_path: Path
 ) -> None:
-    (text,) = re.findall(r"```json\n(.*?)```", (REPOSITORY / "docs/deploy.md").read_text(), re.DOTALL)
+    (text,) = re.findall(r"```json\n(.*?)```", (REPOSITORY / "docs/guides/deploy.md").read_text(), re.DOTALL)
     account = shared.aws("sts").get_caller_identity()["Account"]
     policy = json.loads(
         text.replace("REGION", "us-east-1").replace("ACCOUNT", account).replace("CLUSTER", CLUSTER)

@@ -34,7 +34,7 @@ REGISTERED_AGO = timedelta(seconds=20)
 
 QUICK = ("swarm", "update", "--dispatcher-heartbeat", "3s")
 """So that Swarm misses a node, and moves its tasks, after ten seconds and not half a minute. With less than
-three a busy machine's nodes are missed that are there (docs/fidelity.md, "Of Swarm itself")."""
+three a busy machine's nodes are missed that are there (docs/reference/lab-fidelity.md, "Of Swarm itself")."""
 
 
 CHANGES = {
@@ -179,7 +179,7 @@ class OutageWitness(Witness):
     def _wait_for(self, state: Callable[[], bool], failure: str, seconds: float, *lost: str) -> None:
         """Waits for a state of the swarm. `failure` says what is so without it; `lost`: zones that are down.
 
-        What Swarm itself has lost is started again by hand, as docs/fidelity.md says, and a warning tells.
+        What Swarm itself has lost is started again by hand, as docs/reference/lab-fidelity.md says, and a warning tells.
         """
 
         def reached() -> bool:

@@ -1,4 +1,4 @@
-"""An operator who has docs/operations.md and follows it: takes the commands from the page and runs them.
+"""An operator who has docs/operations/runbooks.md and follows it: takes the commands from the page and runs them.
 
 Those of `# on your machine` run here, by the real AWS CLI against the lab's AWS; all others inside of a host.
 """
@@ -18,7 +18,7 @@ from typing import Any
 from quorate_lab.checkout import ROOT
 from quorate_lab.lab import Lab
 
-PAGE = ROOT / "docs/operations.md"
+PAGE = ROOT / "docs/operations/runbooks.md"
 HERE = "# on your machine"
 WHOLE = "Is the cluster whole?"
 CLUSTER = "quorate-lab"

@@ -1,4 +1,4 @@
-"""The runbooks of docs/operations.md, carried out as they are written."""
+"""The runbooks of docs/operations/runbooks.md, carried out as they are written."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""docs/fidelity.md names a test for each claim: each of them has to exist."""
+"""docs/reference/lab-fidelity.md names a test for each claim: each of them has to exist."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ ROOT = Path(__file__).parents[3]
 
 
 def test_every_test_that_the_page_names_exists() -> None:
-    page = (ROOT / "docs/fidelity.md").read_text()
+    page = (ROOT / "docs/reference/lab-fidelity.md").read_text()
     named = re.findall(r"`([\w/]+\.py)::(\w+)`", page)
     assert len(named) > 20
     tests = {path: path.read_text() for path in (ROOT / "tests").rglob("test_*.py")}
@@ -25,7 +25,7 @@ def test_every_test_that_the_page_names_exists() -> None:
 
 
 def test_every_row_of_the_page_names_a_test() -> None:
-    page = (ROOT / "docs/fidelity.md").read_text()
+    page = (ROOT / "docs/reference/lab-fidelity.md").read_text()
     rows = [line for line in page.splitlines() if line.startswith("| ") and "| Test |" not in line]
     assert rows
     assert [row for row in rows if "::test_" not in row] == []

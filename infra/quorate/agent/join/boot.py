@@ -260,7 +260,7 @@ class Boot:
             f"table {self.context.user_data.table} has no claim, but {found}. Nobody makes a second swarm: "
             f"the leader writes the claim again. If it cannot, write the item: id claim, state READY, "
             f"cluster_id of the swarm, addresses as a list of ip:{MANAGER_PORT}. "
-            f"See docs/operations.md, The claim is lost",
+            f"See docs/operations/runbooks.md, The claim is lost",
         )
         return False
 

@@ -94,7 +94,7 @@ class Questions:
         """Return one line that lists the skipped checks and the first error."""
         subjects = sorted(self.unanswered)
         return (
-            f"preflight could not check {', '.join(subjects)} ({self.unanswered[subjects[0]]}); docs/aws.md "
+            f"preflight could not check {', '.join(subjects)} ({self.unanswered[subjects[0]]}); docs/reference/aws-assumptions.md "
             "lists the required permissions"
         )
 

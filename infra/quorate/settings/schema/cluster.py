@@ -1,6 +1,6 @@
 """Stack configuration keys with their types, defaults, descriptions and constraints.
 
-`make reference` generates docs/configuration.md and the `config` section of Pulumi.yaml from this module.
+`make reference` generates docs/reference/configuration.md and the `config` section of Pulumi.yaml from this module.
 """
 
 from __future__ import annotations
@@ -334,7 +334,7 @@ class Settings(BaseModel):
         BoundaryArn,
         Field(
             description="The permissions boundary for every role that the stack creates. It must allow "
-            "the actions listed in docs/rights.md."
+            "the actions listed in docs/reference/iam.md."
         ),
     ] = ""
     drain_seconds: Annotated[

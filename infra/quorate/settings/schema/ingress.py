@@ -159,7 +159,7 @@ IngressSetting = Annotated[
     Field(
         max_length=MOST_LISTENERS,
         description="Network Load Balancer listeners that forward to the nodes. Without listeners, "
-        "services are not reachable from outside the cluster. See docs/ingress.md.",
+        "services are not reachable from outside the cluster. See docs/guides/ingress.md.",
     ),
     Bound(
         f"must be a list of at most {MOST_LISTENERS} listeners {{name, port, protocol, target, pools, from, "

@@ -1,4 +1,4 @@
-"""Validation rules for listeners. Each rule's docstring appears in docs/configuration.md."""
+"""Validation rules for listeners. Each rule's docstring appears in docs/reference/configuration.md."""
 
 from __future__ import annotations
 

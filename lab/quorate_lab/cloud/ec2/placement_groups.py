@@ -1,6 +1,6 @@
 """Spread placement groups, which moto does not have. The lab has no racks: it counts and refuses.
 
-Source: EC2 API Reference, CreatePlacementGroup and DeletePlacementGroup; docs/aws.md for the limit.
+Source: EC2 API Reference, CreatePlacementGroup and DeletePlacementGroup; docs/reference/aws-assumptions.md for the limit.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Member lists and compose files. docs/systems.md says which programs have printed the examples."""
+"""Member lists and compose files. docs/reference/other-systems.md says which programs have printed the examples."""
 
 from __future__ import annotations
 

@@ -86,14 +86,16 @@ def test_a_key_that_has_nodes_call_a_service_brings_its_endpoint(
 
 
 def test_the_iam_tables_are_up_to_date() -> None:
-    page = (ROOT / "docs/rights.md").read_text()
+    page = (ROOT / "docs/reference/iam.md").read_text()
     assert page == with_tables(page), "run: make reference"
 
 
 def test_the_page_lists_what_a_boundary_has_to_allow_and_no_more(deploy: Any) -> None:
     stack = deploy(**{key: value for _, keys in reversed(FEATURES.values()) for key, value in keys.items()})
     documents = [json.loads(one.inputs["policy"]) for one in stack.of("aws:iam/rolePolicy:RolePolicy")]
-    table = (ROOT / "docs/rights.md").read_text().partition("generated: boundary")[2].partition("<!--")[0]
+    table = (
+        (ROOT / "docs/reference/iam.md").read_text().partition("generated: boundary")[2].partition("<!--")[0]
+    )
     rows = re.findall(r"^\| `(\w+)`.* \| (.*) \|$", table, re.MULTILINE)
 
     listed = {f"{service}:{name}" for service, names in rows for name in re.findall(r"\w+", names)}

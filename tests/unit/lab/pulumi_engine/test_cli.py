@@ -296,7 +296,7 @@ def test_every_command_of_the_page_on_pulumi_does_what_it_says(
     pulumi.up()
     # which git would show as changed otherwise
     assert (pulumi.directory / "Pulumi.lab.yaml").read_text() == written
-    blocks = re.findall(r"```sh\n(.*?)```", (ROOT / "docs/pulumi.md").read_text(), re.DOTALL)
+    blocks = re.findall(r"```sh\n(.*?)```", (ROOT / "docs/guides/pulumi.md").read_text(), re.DOTALL)
     assert len(blocks) == 9
     for commands in blocks:
         delete_hooks(boto)  # nobody lives there who could let an instance go

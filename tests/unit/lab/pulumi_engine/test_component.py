@@ -64,7 +64,9 @@ def project(request, tmp_path):
 
 
 def test_the_documented_program_deploys(project):
-    project.write(re.search(r"```python\n(.*?)```", (ROOT / "docs/pulumi.md").read_text(), re.DOTALL)[1])
+    project.write(
+        re.search(r"```python\n(.*?)```", (ROOT / "docs/guides/pulumi.md").read_text(), re.DOTALL)[1]
+    )
     assert set(project.preview()) == {"create"}
     assert project.up()["hostname"].startswith("shop-lab-public-")
     assert project.preview() == {}

@@ -2,7 +2,7 @@
 
 A Network Load Balancer sends new connections for about 120 s after a deregistration, whatever its delay says,
 and for 30 to 40 s after a failed health check; it counts a new target healthy after about three minutes.
-docs/aws.md has the sources.
+docs/reference/aws-assumptions.md has the sources.
 """
 
 from __future__ import annotations

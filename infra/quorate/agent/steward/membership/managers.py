@@ -264,7 +264,7 @@ def _newest_catches_up(view: ClusterView, draft: Draft) -> bool:
     A leader that is demoted hands the lead to any other member (SwarmKit's transport.go, `longestActive`,
     compares with a time that it never sets). A new one cannot take it before it has applied the log since the
     last snapshot, and there it dials every former member for a second or two: then nothing can be changed for
-    half a minute. A member that is replaced writes some thirty entries (docs/benchmarks.md). Swarm tells the
+    half a minute. A member that is replaced writes some thirty entries (docs/reference/benchmarks.md). Swarm tells the
     log's length by the version of whatever was written last.
     """
     newest = max(draft.after.arrived_since.values(), default=draft.now)

@@ -12,7 +12,7 @@ from quorate.cli.command import (
 if TYPE_CHECKING:
     from quorate.contract.scaling_reports import ScalingReport
 
-NO_LEADER = "the swarm has no leader, or the leader cannot reach AWS; see docs/operations.md"
+NO_LEADER = "the swarm has no leader, or the leader cannot reach AWS; see docs/operations/runbooks.md"
 
 
 def is_present(report: ScalingReport, now: float) -> bool:
@@ -31,7 +31,7 @@ def explanations(report: ScalingReport, decisions: int) -> Iterator[str]:
 def scaling_lines(cluster: str, report: ScalingReport | None, now: float, unknown: str) -> Iterator[str]:
     """Yield the output of `status --scaling`."""
     if report is None:
-        nothing = "no service or pool uses autoscaling; see docs/autoscaling.md"
+        nothing = "no service or pool uses autoscaling; see docs/guides/autoscaling.md"
         yield f"{cluster}: {'the autoscaling state is unknown' if unknown else nothing}"
         return
     yield f"{cluster}, reported by {report.leader} {max(0.0, now - report.at):.0f} s ago:"
