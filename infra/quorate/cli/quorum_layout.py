@@ -27,7 +27,7 @@ VERBS = {
 COMMANDS = Group(
     PROGRAM,
     "Plan and verify manager layouts. `quorate layout` is the same command.",
-    [Subcommand(name, f"quorate.cli.planner.{name}", summary) for name, summary in VERBS.items()],
+    [Subcommand(name, f"quorate.cli.planner.commands.{name}", summary) for name, summary in VERBS.items()],
     examples="""\
 quorum-layout check 2,2,1
 quorum-layout plan --managers 5 --zones 3""",

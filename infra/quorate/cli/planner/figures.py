@@ -6,7 +6,7 @@ import argparse
 from collections.abc import Mapping
 
 from quorate.cli.command import Parser
-from quorate.cli.planner import arguments
+from quorate.cli.planner.inputs import arguments
 from quorate.errors import UsageError
 from quorate.layout.bounds import Spread
 from quorate.layout.checks import Check
@@ -146,7 +146,7 @@ def terms(asked: argparse.Namespace, zones: tuple[str, ...], given: Rates | None
     bill = Bill(instance_type=asked.instance_type, egress=asked.egress, ingress=asked.ingress)
     prices, round_trips = LIST_PRICES, None
     if asked.prices or asked.rtt:
-        from quorate.cli.planner import tables
+        from quorate.cli.planner.inputs import tables
 
         prices = tables.read_prices(asked.prices) if asked.prices else LIST_PRICES
         round_trips = tables.read_round_trips(asked.rtt, zones) if asked.rtt else None

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from quorate.cli.planner.gate import chosen_member
+from quorate.cli.planner.commands.gate import chosen_member
 from quorate.errors import UsageError
 from quorate.layout.live_tolerance import Member
 

@@ -1,4 +1,4 @@
-"""Member lists and compose files. docs/reference/other-systems.md says which programs have printed the examples."""
+"""Member lists and Compose files. See docs/reference/other-systems.md for the sources of the examples."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from quorate.cli.planner.compose_files import read_services
+from quorate.cli.planner.inputs.compose_files import read_services
 from quorate.cli.quorum_layout import run
 from quorate.errors import UsageError
 from quorate.operations.deploy.stack_file import read_stack_file

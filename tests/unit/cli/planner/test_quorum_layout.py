@@ -241,7 +241,7 @@ def test_words_that_cannot_be_used_get_one_clear_line_and_exit_2(refusal, words,
 
 def examples():
     for verb in ("check", "plan", "frontier", "pool", "move", "gate"):
-        module = importlib.import_module(f"quorate.cli.planner.{verb}")
+        module = importlib.import_module(f"quorate.cli.planner.commands.{verb}")
         yield from module.EXAMPLES
 
 

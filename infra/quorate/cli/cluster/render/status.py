@@ -8,7 +8,8 @@ from typing import TYPE_CHECKING, Any
 
 from quorate.cli.cluster.render.scaling import NO_LEADER, explanations, is_present
 from quorate.cli.command import WIDTH, printable
-from quorate.cli.planner import live, words
+from quorate.cli.planner.commands import live
+from quorate.cli.planner.render import formatting
 from quorate.contract.reports import OLD_SECONDS
 from quorate.layout.live_tolerance import LiveTolerance, Member, live_tolerance
 
@@ -110,7 +111,7 @@ class ClusterState:
 def shown(state: ClusterState) -> str:
     """Format the state as text."""
     lines = [*_managers(state), *map(printable, _details(state))]
-    return "\n".join(words.wrapped(line) if len(line) > WIDTH else line for line in lines)
+    return "\n".join(formatting.wrapped(line) if len(line) > WIDTH else line for line in lines)
 
 
 def _managers(state: ClusterState) -> Iterator[str]:
@@ -149,7 +150,9 @@ def _details(state: ClusterState) -> Iterator[str]:
     if state.outdated_unknown:
         yield f"cannot check for outdated nodes: {state.outdated_unknown}"
     for pool, instances in state.outdated.items():
-        behind = f"{words.count(len(instances), 'node')} in pool {pool} with an outdated image or template"
+        behind = (
+            f"{formatting.count(len(instances), 'node')} in pool {pool} with an outdated image or template"
+        )
         yield f"{behind}: {', '.join(instances)}. Replace them with `quorate cluster roll {pool}`"
     if report is not None and report.warnings:
         yield ""
@@ -158,7 +161,7 @@ def _details(state: ClusterState) -> Iterator[str]:
 
 def _workers(report: Report) -> Iterator[str]:
     for pool in report.pools:
-        total = words.count(len(pool.nodes), "node")
+        total = formatting.count(len(pool.nodes), "node")
         yield f"pool {pool.name or 'unknown'}: {sum(pool.nodes.values())} of {total} schedulable"
     yield from (f"unschedulable: {name} ({reason})" for name, reason in report.resting.items())
     yield from (
@@ -171,11 +174,11 @@ def _groups(groups: Sequence[GroupState]) -> Iterator[str]:
     if not groups:
         yield "AWS: no Auto Scaling groups found for this cluster"
     elif not lacking:
-        total = words.count(sum(one.desired for one in groups), "instance")
-        yield f"AWS: {words.count(len(groups), 'group')} with {total}, all in service"
+        total = formatting.count(sum(one.desired for one in groups), "instance")
+        yield f"AWS: {formatting.count(len(groups), 'group')} with {total}, all in service"
     for one in groups:
         if one.warm:
-            yield f"AWS: {words.count(one.warm, 'instance')} of {one.name} in its warm pool"
+            yield f"AWS: {formatting.count(one.warm, 'instance')} of {one.name} in its warm pool"
     for one in lacking:
         there = ", ".join(f"{count} {state}" for state, count in one.instances.items()) or "no instances"
         why = f"; its last activity failed: {one.failure}" if one.failure else ""

@@ -7,7 +7,8 @@ from collections.abc import Sequence
 
 from quorate.cli import output
 from quorate.cli.command import nearest
-from quorate.cli.planner import arguments, words
+from quorate.cli.planner.inputs import arguments
+from quorate.cli.planner.render import formatting
 from quorate.errors import UsageError
 from quorate.layout.bounds import Spread, text
 from quorate.layout.checks import FAILING_SHOWN
@@ -43,10 +44,12 @@ def check(asked: argparse.Namespace) -> int:
         system = system_of(asked.layout, model.names, asked.arbiter or ())
     try:
         chance = model.unavailability(system)
-        said = f"{chance:.3g} of the time ({words.a_year(chance)})"
+        said = f"{chance:.3g} of the time ({formatting.a_year(chance)})"
     except TooManyStates:
         chance, said = None, "not computed: too many different weights, groups or common causes"
-    return _answer(asked, system, asked.survive, {"unavailability": chance}, [words.entry("no quorum", said)])
+    return _answer(
+        asked, system, asked.survive, {"unavailability": chance}, [formatting.entry("no quorum", said)]
+    )
 
 
 def live(asked: argparse.Namespace) -> int:
@@ -60,7 +63,7 @@ def live(asked: argparse.Namespace) -> int:
     down = [peer.name for peer in system.peers if not peer.reachable]
     goal = asked.survive or (Goal.NONE if asked.zone_lost else Goal.ZONE)
     return _answer(
-        asked, system, goal, {"unreachable": down}, [words.entry("down", ", ".join(down) or "none")]
+        asked, system, goal, {"unreachable": down}, [formatting.entry("down", ", ".join(down) or "none")]
     )
 
 
@@ -134,25 +137,29 @@ def _print_layouts(
             for one in rated
         ]
         ended = {"complete": floor is None, "least_possible_unavailability": floor}
-        print(words.as_json({"layouts": layouts, "search": ended}, asked))
+        print(formatting.as_json({"layouts": layouts, "search": ended}, asked))
     else:
         best = f"Best: {text(rated[0].layout)} keeps its quorum through the loss of {loss}."
         rows = [["layout", "goal", "tolerates", "no quorum"]]
         for missed, _, layout, chance in rated:
-            held = words.tolerated(tolerance(layout))
+            held = formatting.tolerated(tolerance(layout))
             rows.append([text(layout), "fails" if missed else "holds", held, f"{chance:.3g}"])
         lines = [
-            words.wrapped(f"{refusal.capitalize()}." if rated[0].missed else best),
+            formatting.wrapped(f"{refusal.capitalize()}." if rated[0].missed else best),
             "",
             *output.table(rows),
         ]
-        print("\n".join([*lines, *(words.wrapped(f"advice: {line}") for line in words.left_out(floor))]))
-    return words.refuse(refusal, not asked.json) if rated[0].missed else 0
+        print(
+            "\n".join(
+                [*lines, *(formatting.wrapped(f"advice: {line}") for line in formatting.left_out(floor))]
+            )
+        )
+    return formatting.refuse(refusal, not asked.json) if rated[0].missed else 0
 
 
 def read_system(asked: argparse.Namespace) -> QuorumSystem:
     """Load --members and --zone-of, using --rule or the rule that the members imply."""
-    from quorate.cli.planner.member_lists import read_peers
+    from quorate.cli.planner.inputs.member_lists import read_peers
 
     peers = read_peers(asked.members, asked.zone_of)
     return QuorumSystem(peers, QuorumRule(asked.rule) if asked.rule else implied_rule(peers))
@@ -228,7 +235,7 @@ def _answer(
             "goal": goal,
             "meets_goal": fatal is None,
         }
-        print(words.as_json(document | more, asked))
+        print(formatting.as_json(document | more, asked))
     else:
         good = (
             "The cluster has a quorum."
@@ -242,9 +249,14 @@ def _answer(
             "voters": f"{voters} (rule {system.rule})",
             "no vote": ", ".join(peer.name for peer in system.peers if not peer.weight),
             "no data": ", ".join(peer.name for peer in system.peers if peer.arbiter),
-            "tolerates": words.tolerated(held) if held else "",
+            "tolerates": formatting.tolerated(held) if held else "",
             "fails with": ", ".join([*sets, *(f"member {name}" for name in system.fatal_peers())]),
         }
-        print(words.paint(words.wrapped(answer), words.BAD if fatal else words.GOOD), end="\n\n")
-        print("\n".join([*(words.entry(title, said) for title, said in entries.items() if said), *lines]))
-    return words.refuse(fatal, not asked.json) if fatal else 0
+        print(
+            formatting.paint(formatting.wrapped(answer), formatting.BAD if fatal else formatting.GOOD),
+            end="\n\n",
+        )
+        print(
+            "\n".join([*(formatting.entry(title, said) for title, said in entries.items() if said), *lines])
+        )
+    return formatting.refuse(fatal, not asked.json) if fatal else 0

@@ -5,8 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from quorate.cli.command import Parser
-from quorate.cli.planner import arguments, figures, words
+from quorate.cli.planner import figures
 from quorate.cli.planner.figures import Figures
+from quorate.cli.planner.inputs import arguments
+from quorate.cli.planner.render import formatting
 from quorate.errors import UsageError
 from quorate.layout.bounds import text
 from quorate.layout.checks import Check, check
@@ -77,7 +79,7 @@ def run(given: Sequence[str]) -> int:
     if asked.layout:
         arguments.refuse_even(sum(asked.layout), asked.strict)
     if arguments.beyond_layouts(asked):
-        from quorate.cli.planner import any_quorum
+        from quorate.cli.planner.commands import any_quorum
 
         return any_quorum.check(asked)
     rates = figures.set_outages(asked)
@@ -86,37 +88,40 @@ def run(given: Sequence[str]) -> int:
     found = check(asked.layout, over, asked.survive, asked.node_outage)
     computed = figures.compute(found, terms)
     if asked.svg or asked.html:
-        from quorate.cli.planner import pictures
+        from quorate.cli.planner.render import export
 
-        pictures.write(asked, [(found, computed)], shown(found, computed))
+        export.write(asked, [(found, computed)], shown(found, computed))
     if asked.json:
         names = tuple(zone.name for zone in over)
-        print(words.as_json({**found.to_json(), **computed.to_json(found.layout, names)}, asked))
+        print(formatting.as_json({**found.to_json(), **computed.to_json(found.layout, names)}, asked))
     else:
         print(shown(found, computed))
-    return 0 if found.meets_goal else words.refuse(reason(found), not asked.json)
+    return 0 if found.meets_goal else formatting.refuse(reason(found), not asked.json)
 
 
 def shown(found: Check, computed: Figures) -> str:
     """Format the verdict and its details as text."""
     lines = [
-        words.paint(words.wrapped(words.verdict(found)), words.GOOD if found.meets_goal else words.BAD),
+        formatting.paint(
+            formatting.wrapped(formatting.verdict(found)),
+            formatting.GOOD if found.meets_goal else formatting.BAD,
+        ),
         "",
         f"managers    {found.managers}, of which {found.quorum} are a quorum",
-        f"tolerates   {words.tolerated(found.tolerates)}",
+        f"tolerates   {formatting.tolerated(found.tolerates)}",
         _block("zones lost", [f"{o.zones_lost}: survived {o.survived} of {o.total}" for o in found.outages]),
         f"fails with  {_failing(found)}",
-        f"no quorum   {found.unavailability:.3g} of the time ({words.a_year(found.unavailability)})",
+        f"no quorum   {found.unavailability:.3g} of the time ({formatting.a_year(found.unavailability)})",
         *_figures(found, computed),
     ]
-    return "\n".join([*lines, *(words.entry("advice", line) for line in found.advice)])
+    return "\n".join([*lines, *(formatting.entry("advice", line) for line in found.advice)])
 
 
 def _figures(found: Check, computed: Figures) -> list[str]:
     held, terms = durability(found.layout), computed.terms
     lines = [
-        f"durable     every write through {words.count(held.nodes, 'node')} or "
-        f"{words.count(held.zones, 'zone')} destroyed",
+        f"durable     every write through {formatting.count(held.nodes, 'node')} or "
+        f"{formatting.count(held.zones, 'zone')} destroyed",
     ]
     if computed.loss is not None:
         lines.append(f"writes lost with a probability of {computed.loss:.3g}")
@@ -131,9 +136,9 @@ def _figures(found: Check, computed: Figures) -> list[str]:
             if zone.name != found.zones[latency.zone].name
         ]
         lead = f"leader in {found.zones[latency.zone].name} {latency.whole:g} ms"
-        lines.append(words.entry("commit", ", ".join([lead, *without])))
+        lines.append(formatting.entry("commit", ", ".join([lead, *without])))
     lines.append(
-        words.entry(
+        formatting.entry(
             "cost",
             f"{computed.cost:,.2f} {terms.prices.currency} a month ({terms.bill.instance_type}, "
             f"{terms.bill.ways}, {terms.prices.region}, prices of {terms.prices.date})",
@@ -147,7 +152,9 @@ def reason(found: Check) -> str:
     sets = [names for names in found.failing if len(names) <= (2 if found.goal == "2-zones" else 1)]
     named = ", ".join("+".join(names) for names in sets[:SETS_SHOWN])
     because = (
-        f"losing {named} breaks the quorum" if sets else f"it tolerates {words.tolerated(found.tolerates)}"
+        f"losing {named} breaks the quorum"
+        if sets
+        else f"it tolerates {formatting.tolerated(found.tolerates)}"
     )
     return f"{text(found.layout)} does not survive the loss of {LOSSES[found.goal]}: {because}"
 
@@ -155,7 +162,7 @@ def reason(found: Check) -> str:
 def _failing(found: Check) -> str:
     named = ["+".join(names) for names in found.failing[:SETS_SHOWN]]
     more = ", …" if len(found.failing) > SETS_SHOWN else ""
-    return words.wrapped(" " * 12 + (", ".join(named) or "nothing") + more, " " * 12).strip()
+    return formatting.wrapped(" " * 12 + (", ".join(named) or "nothing") + more, " " * 12).strip()
 
 
 def _block(title: str, parts: Sequence[str]) -> str:

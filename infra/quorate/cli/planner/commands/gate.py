@@ -6,7 +6,8 @@ import argparse
 from collections.abc import Sequence
 
 from quorate.cli.command import Parser
-from quorate.cli.planner import arguments, words
+from quorate.cli.planner.inputs import arguments
+from quorate.cli.planner.render import formatting
 from quorate.errors import UsageError
 from quorate.layout import bounds
 from quorate.layout.bounds import Spread, text
@@ -79,16 +80,18 @@ def run(given: Sequence[str]) -> int:
     asked = arguments.read(parser(), given)
     verdict = _judge(asked)
     if asked.json:
-        print(words.as_json(verdict.to_json(), asked))
+        print(formatting.as_json(verdict.to_json(), asked))
     else:
-        answer = words.paint("yes" if verdict.allowed else "no", words.GOOD if verdict.allowed else words.BAD)
-        print(words.wrapped(f"{answer}: {verdict.reason} (slack {verdict.slack})"))
-    return 0 if verdict.allowed else words.refuse(verdict.reason, not asked.json)
+        answer = formatting.paint(
+            "yes" if verdict.allowed else "no", formatting.GOOD if verdict.allowed else formatting.BAD
+        )
+        print(formatting.wrapped(f"{answer}: {verdict.reason} (slack {verdict.slack})"))
+    return 0 if verdict.allowed else formatting.refuse(verdict.reason, not asked.json)
 
 
 def _judge(asked: argparse.Namespace) -> Verdict:
     if isinstance(asked.members, str):
-        from quorate.cli.planner import any_quorum
+        from quorate.cli.planner.commands import any_quorum
 
         return any_quorum.gate(asked)
     asked.survive = arguments.goal(asked.survive)
@@ -131,7 +134,7 @@ def _by_zone(asked: argparse.Namespace) -> Verdict:
 
 
 def _of_node(asked: argparse.Namespace) -> Verdict:
-    from quorate.cli.planner import engines
+    from quorate.cli.planner.inputs import engines
 
     found = engines.steady_members(engines.engine(asked.docker_host))
     chosen = chosen_member(found, asked.node)

@@ -7,8 +7,8 @@ from collections.abc import Mapping
 from decimal import Decimal
 from typing import Any
 
-from quorate.cli.planner.arguments import shortened
 from quorate.cli.planner.files import read_text
+from quorate.cli.planner.inputs.arguments import shortened
 from quorate.cli.planner.packages import enable
 from quorate.errors import UsageError
 from quorate.placement import Service

@@ -9,7 +9,8 @@ from typing import NamedTuple
 
 from quorate.cli import output
 from quorate.cli.command import Parser, nearest
-from quorate.cli.planner import arguments, compose_files, engines, tables, words
+from quorate.cli.planner.inputs import arguments, compose_files, engines, tables
+from quorate.cli.planner.render import formatting
 from quorate.contract.labels import LABEL_ROLE, LABEL_ZONE
 from quorate.errors import UsageError
 from quorate.layout.cost import LIST_PRICES, SIZES, USUAL, Prices
@@ -110,10 +111,10 @@ def run(given: Sequence[str]) -> int:
         reason += "--instance-type, or another host port"
     if asked.json:
         found = [offer._asdict() for offer in offers[: asked.top]]
-        print(words.as_json({"workers": found, "currency": prices.currency, "advice": advice}, asked))
+        print(formatting.as_json({"workers": found, "currency": prices.currency, "advice": advice}, asked))
     elif offers:
         print(_shown(offers[: asked.top], len(nodes), prices, advice))
-    return 0 if offers else words.refuse(reason, shown=False)
+    return 0 if offers else formatting.refuse(reason, shown=False)
 
 
 def _offers(
@@ -196,10 +197,10 @@ def _shown(offers: Sequence[PoolOffer], zones: int, prices: Prices, advice: Sequ
     ]
     return "\n".join(
         [
-            words.paint(words.wrapped(answer), words.GOOD),
+            formatting.paint(formatting.wrapped(answer), formatting.GOOD),
             "",
             *output.table(rows, right=(1, 2, 3, 4)),
             f"prices of {prices.date}, {prices.region}, without the CPU credits of t types",
-            *(words.wrapped(f"advice: {line}") for line in advice),
+            *(formatting.wrapped(f"advice: {line}") for line in advice),
         ]
     )

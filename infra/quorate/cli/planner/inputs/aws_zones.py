@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 import re
 
-from quorate.cli.planner import arguments, tables
+from quorate.cli.planner.inputs import arguments, tables
 from quorate.cli.planner.packages import enable
 from quorate.errors import Failed, UsageError
 from quorate.layout.cost import LIST_PRICES

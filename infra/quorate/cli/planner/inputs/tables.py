@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import cast
 
-from quorate.cli.planner.arguments import shortened
 from quorate.cli.planner.files import read_json
+from quorate.cli.planner.inputs.arguments import shortened
 from quorate.errors import UsageError
 from quorate.layout.cost import LIST_PRICES, Prices
 from quorate.layout.errors import LayoutError

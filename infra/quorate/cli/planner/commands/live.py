@@ -7,8 +7,9 @@ from collections.abc import Mapping, Sequence
 
 from quorate.cli import output
 from quorate.cli.command import Parser
-from quorate.cli.planner import arguments, engines, words
-from quorate.cli.planner.words import count
+from quorate.cli.planner.inputs import arguments, engines
+from quorate.cli.planner.render import formatting
+from quorate.cli.planner.render.formatting import count
 from quorate.errors import UsageError
 from quorate.layout import bounds
 from quorate.layout.goals import as_goal
@@ -63,7 +64,7 @@ def parser() -> Parser:
 def run(given: Sequence[str]) -> int:
     asked = arguments.read(parser(), given)
     if asked.members:
-        from quorate.cli.planner import any_quorum
+        from quorate.cli.planner.commands import any_quorum
 
         return any_quorum.live(asked)
     asked.survive = asked.survive and arguments.goal(asked.survive)
@@ -76,11 +77,11 @@ def run(given: Sequence[str]) -> int:
         document = live.to_json()
         if asked.zone_lost:
             document["services"] = [fate.to_json() for fate in fates]
-        print(words.as_json(document, asked))
+        print(formatting.as_json(document, asked))
     else:
         print(shown(live, fates))
     reason = _reason(live, fates)
-    return words.refuse(reason, not asked.json) if reason else 0
+    return formatting.refuse(reason, not asked.json) if reason else 0
 
 
 def _planned(asked: argparse.Namespace) -> tuple[Mapping[str, int] | None, str]:
@@ -111,18 +112,21 @@ def shown(live: LiveTolerance, fates: Sequence[PlacementOutcome] = ()) -> str:
         [zone + (" (lost)" if zone in live.lost else ""), str(held), str(up)]
         for zone, held, up in zip(live.zones, live.members, live.reachable, strict=True)
     ]
-    lines = [words.paint(words.wrapped(answer(live)), words.GOOD if good else words.BAD), ""]
+    lines = [
+        formatting.paint(formatting.wrapped(answer(live)), formatting.GOOD if good else formatting.BAD),
+        "",
+    ]
     lines += output.table(rows, right=(1, 2))
-    lines += [words.wrapped(f"risk: {_failure(one)}") for one in live.failures[:FAILURES_SHOWN]]
+    lines += [formatting.wrapped(f"risk: {_failure(one)}") for one in live.failures[:FAILURES_SHOWN]]
     lines += [
-        words.wrapped(f"differs from the plan: zone {d.zone} has {d.found}, planned {d.planned}")
+        formatting.wrapped(f"differs from the plan: zone {d.zone} has {d.found}, planned {d.planned}")
         for d in live.differences
     ]
     if live.unlabelled:
-        lines.append(words.wrapped(f"without a zone label: {', '.join(live.unlabelled)}"))
+        lines.append(formatting.wrapped(f"without a zone label: {', '.join(live.unlabelled)}"))
     if live.unreachable:
-        lines.append(words.wrapped(f"not reachable: {', '.join(live.unreachable)}"))
-    lines += [words.wrapped(_fate(fate)) for fate in fates]
+        lines.append(formatting.wrapped(f"not reachable: {', '.join(live.unreachable)}"))
+    lines += [formatting.wrapped(_fate(fate)) for fate in fates]
     return "\n".join(lines)
 
 
@@ -133,13 +137,13 @@ def answer(live: LiveTolerance) -> str:
     if live.tolerates is None:
         return f"No quorum{when}: too few of {total} managers are reachable."
     if live.lost:
-        return f"The swarm has a quorum{when}, and tolerates {words.tolerated(live.tolerates)} more."
+        return f"The swarm has a quorum{when}, and tolerates {formatting.tolerated(live.tolerates)} more."
     if str(live.goal) == "none":
         return "The swarm has a quorum. No fault tolerance is required (survive: none)."
     verb = "survives" if live.meets_goal else "does not survive"
     return (
         f"The swarm {verb} the loss of {LOSSES[as_goal(live.goal)]}; it tolerates "
-        f"{words.tolerated(live.tolerates)}."
+        f"{formatting.tolerated(live.tolerates)}."
     )
 
 

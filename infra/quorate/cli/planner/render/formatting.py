@@ -9,7 +9,7 @@ from collections.abc import Mapping
 
 from quorate.cli.command import complain
 from quorate.cli.output import use_color
-from quorate.cli.planner.arguments import question
+from quorate.cli.planner.inputs.arguments import question
 from quorate.errors import DOES_NOT_HOLD
 from quorate.layout.bounds import text
 from quorate.layout.checks import Check

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from html import escape
 
-from quorate.cli.planner import words
+from quorate.cli.planner.render import formatting
 from quorate.layout.bounds import text
 from quorate.layout.checks import Check
 from quorate.layout.goals import Goal, meets
@@ -28,15 +28,18 @@ def draw(found: Check) -> str:
     rows = max(1, *(-(-count // PER_ROW) for count in found.layout))
     box = 44 + rows * (2 * DISC + GAP)
     width = len(found.layout) * (WIDTH + GAP) + GAP
-    lines = words.wrapped(words.verdict(found), "", max(20, width // 8)).splitlines()
-    lines.append(f"Quorum {found.quorum} of {found.managers}; tolerates {words.tolerated(found.tolerates)}.")
+    lines = formatting.wrapped(formatting.verdict(found), "", max(20, width // 8)).splitlines()
+    lines.append(
+        f"Quorum {found.quorum} of {found.managers}; tolerates {formatting.tolerated(found.tolerates)}."
+    )
     height = GAP + box + 12 + 20 * len(lines) + GAP
     kind = "word" if found.meets_goal else "weak"
     parts = [
         f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {height}" width="{width}" '
         f'height="{height}" role="img" aria-labelledby="title">',
         f'<title id="title">{escape(text(found.layout))} over '
-        f"{escape(', '.join(zone.name for zone in found.zones))}: {escape(words.verdict(found))}</title>",
+        f"{escape(', '.join(zone.name for zone in found.zones))}: "
+        f"{escape(formatting.verdict(found))}</title>",
         f"<style>{STYLE}</style>",
         *(
             _zone(zone.name, count, GAP + index * (WIDTH + GAP), box, zone.name in weak)

@@ -8,7 +8,9 @@ from functools import partial
 
 from quorate.cli import output
 from quorate.cli.command import Parser
-from quorate.cli.planner import arguments, drawing, figures, files, words
+from quorate.cli.planner import figures, files
+from quorate.cli.planner.inputs import arguments
+from quorate.cli.planner.render import formatting, svg
 from quorate.errors import UsageError
 from quorate.layout.bounds import MAX_ZONES, text
 from quorate.layout.cost import Prices
@@ -86,17 +88,18 @@ def run(given: Sequence[str]) -> int:
         if best and one.unavailability < best.unavailability and not meets(one.layout, asked.survive)
     ][:1]
     if asked.svg:
-        files.write_whole(
-            asked.svg, drawing.draw_frontier(found, asked.survive, terms.prices.currency, answer)
-        )
+        files.write_whole(asked.svg, svg.draw_frontier(found, asked.survive, terms.prices.currency, answer))
     if asked.json:
         layouts = [_document(one, asked.survive, terms.prices) for one in found]
-        print(words.as_json({"zones": names, "layouts": layouts, "advice": advice}, asked))
+        print(formatting.as_json({"zones": names, "layouts": layouts, "advice": advice}, asked))
     else:
-        print(words.paint(words.wrapped(answer), words.GOOD if best else words.BAD), end="\n\n")
+        print(
+            formatting.paint(formatting.wrapped(answer), formatting.GOOD if best else formatting.BAD),
+            end="\n\n",
+        )
         lines = _table(found, asked.survive, terms.prices)
-        print("\n".join([*lines, *(words.wrapped(f"advice: {line}") for line in advice)]))
-    return 0 if best else words.refuse(f"no such layout survives the loss of {loss}", not asked.json)
+        print("\n".join([*lines, *(formatting.wrapped(f"advice: {line}") for line in advice)]))
+    return 0 if best else formatting.refuse(f"no such layout survives the loss of {loss}", not asked.json)
 
 
 def _zones(asked: argparse.Namespace) -> tuple[Zone, ...]:
@@ -126,7 +129,7 @@ def _table(found: Sequence[Tradeoff], goal: Goal, prices: Prices) -> list[str]:
         [
             text(one.layout),
             "holds" if meets(one.layout, goal) else "fails",
-            words.tolerated(one.tolerates),
+            formatting.tolerated(one.tolerates),
             f"{one.unavailability:.3g}",
             f"{one.cost:,.2f}",
             f"{one.latency:g}" if timed else "",

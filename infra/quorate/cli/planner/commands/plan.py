@@ -8,8 +8,10 @@ from time import monotonic
 
 from quorate.cli import output
 from quorate.cli.command import Parser, complain
-from quorate.cli.planner import arguments, figures, words
+from quorate.cli.planner import figures
 from quorate.cli.planner.figures import Figures
+from quorate.cli.planner.inputs import arguments
+from quorate.cli.planner.render import formatting
 from quorate.cli.quorum_layout import PROGRAM
 from quorate.layout.bounds import Spread, text
 from quorate.layout.checks import Check
@@ -114,13 +116,13 @@ def run(given: Sequence[str]) -> int:
     counts = arguments.manager_counts(asked)
     arguments.refuse_without(asked, "--from-aws", ("--region",))
     if arguments.beyond_layouts(asked):
-        from quorate.cli.planner import any_quorum
+        from quorate.cli.planner.commands import any_quorum
 
         return any_quorum.search(asked, counts, _Progress().tell)
     rates = figures.set_outages(asked)
     of_account: list[str] = []
     if asked.from_aws:
-        from quorate.cli.planner.from_aws import name_zones
+        from quorate.cli.planner.inputs.aws_zones import name_zones
 
         of_account = name_zones(asked, max(counts))
     over = arguments.zones(asked)
@@ -130,29 +132,35 @@ def run(given: Sequence[str]) -> int:
     made = _search(asked, counts, over, work)
     computed = [(one, figures.compute(one, terms)) for one in made.layouts]
     best = made.layouts[0]
-    advice = [*best.advice, *_available(made, over, asked.node_outage, work), *words.left_out(made.floor)]
+    advice = [
+        *best.advice,
+        *_available(made, over, asked.node_outage, work),
+        *formatting.left_out(made.floor),
+    ]
     if not best.meets_goal:
         advice.append(_cheapest(best, terms))
     advice += of_account
     if asked.svg or asked.html:
-        from quorate.cli.planner import pictures
+        from quorate.cli.planner.render import export
 
-        pictures.write(asked, computed, shown(computed, advice, each=asked.by is None))
+        export.write(asked, computed, shown(computed, advice, each=asked.by is None))
     if asked.json:
         layouts = [
             {**one.to_json(), **found.to_json(one.layout, names), "adds": added(computed[0], (one, found))}
             for one, found in computed
         ]
         search = {"complete": made.floor is None, "least_possible_unavailability": made.floor}
-        print(words.as_json({"layouts": layouts, "advice": advice, "ties": TIES, "search": search}, asked))
+        print(
+            formatting.as_json({"layouts": layouts, "advice": advice, "ties": TIES, "search": search}, asked)
+        )
     else:
         print(shown(computed, advice, each=asked.by is None))
     if made.interrupted:
         raise KeyboardInterrupt("This is the best so far")
     if best.meets_goal:
         return 0
-    return words.refuse(
-        f"no spread of {_range(counts)} managers over {words.count(len(over), 'zone')} survives the "
+    return formatting.refuse(
+        f"no spread of {_range(counts)} managers over {formatting.count(len(over), 'zone')} survives the "
         f"loss of {LOSSES[best.goal]}",
         not asked.json,
     )
@@ -230,16 +238,20 @@ def shown(computed: Sequence[tuple[Check, Figures]], advice: Sequence[str], each
         head.append("commit ms")
     rows = [head, *(_row(one, found) for one, found in computed)]
     answer = (
-        f"Best: {words.verdict(best)}" if best.meets_goal else f"Goal not met. Nearest: {words.verdict(best)}"
+        f"Best: {formatting.verdict(best)}"
+        if best.meets_goal
+        else f"Goal not met. Nearest: {formatting.verdict(best)}"
     )
     return "\n".join(
         [
-            words.paint(words.wrapped(answer), words.GOOD if best.meets_goal else words.BAD),
+            formatting.paint(
+                formatting.wrapped(answer), formatting.GOOD if best.meets_goal else formatting.BAD
+            ),
             "",
             *output.table(rows),
             *(_additions(computed) if each else ()),
-            words.wrapped(f"ties: {TIES}; prices of {prices.date}, {prices.region}"),
-            *(words.wrapped(f"advice: {line}") for line in advice),
+            formatting.wrapped(f"ties: {TIES}; prices of {prices.date}, {prices.region}"),
+            *(formatting.wrapped(f"advice: {line}") for line in advice),
         ]
     )
 
@@ -256,15 +268,19 @@ def _additions(computed: Sequence[tuple[Check, Figures]]) -> list[str]:
         if first.meets_goal and one.meets_goal and one.managers > first.managers:
             parts = [f"survives {LOSSES[goal]}" for goal in _more_goals(first, one)]
             nodes = one.tolerates.nodes - first.tolerates.nodes
-            parts.append(f"tolerates {words.count(nodes, 'node')} more")
+            parts.append(f"tolerates {formatting.count(nodes, 'node')} more")
             saved = first.unavailability - one.unavailability
-            parts.append(f"{words.a_year(abs(saved))} {'less' if saved > 0 else 'more'} without a quorum")
+            parts.append(
+                f"{formatting.a_year(abs(saved))} {'less' if saved > 0 else 'more'} without a quorum"
+            )
             if figured.lifetime is not None and found.lifetime is not None:
                 parts.append(f"lost after {figures.years(found.lifetime)}")
             if figured.latencies and found.latencies:
                 parts.append(f"{worst(found.latencies) - worst(figured.latencies):+g} ms per write")
             parts.append(f"{found.cost - figured.cost:+,.2f} {figured.terms.prices.currency} a month")
-            lines.append(words.wrapped(f"{text(one.layout)} vs.{text(first.layout)}: {', '.join(parts)}"))
+            lines.append(
+                formatting.wrapped(f"{text(one.layout)} vs.{text(first.layout)}: {', '.join(parts)}")
+            )
     return lines
 
 
@@ -272,7 +288,7 @@ def _row(one: Check, found: Figures) -> list[str]:
     row = [
         text(one.layout),
         "holds" if one.meets_goal else "fails",
-        words.tolerated(one.tolerates),
+        formatting.tolerated(one.tolerates),
         f"{one.unavailability:.3g}",
         f"{found.cost:,.2f}",
     ]

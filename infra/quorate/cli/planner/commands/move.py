@@ -8,7 +8,8 @@ from collections.abc import Iterator, Sequence
 
 from quorate.cli import output
 from quorate.cli.command import Parser, nearest
-from quorate.cli.planner import arguments, words
+from quorate.cli.planner.inputs import arguments
+from quorate.cli.planner.render import formatting
 from quorate.errors import UsageError
 from quorate.layout import bounds
 from quorate.layout.bounds import text
@@ -160,12 +161,12 @@ def _plan(asked: argparse.Namespace) -> int:
         _write(asked.out, json.dumps(document, indent=2) + "\n")
     if asked.html:
         _page(asked, plan, shown(plan, advice))
-    print(words.as_json(document, asked) if asked.json else shown(plan, advice))
+    print(formatting.as_json(document, asked) if asked.json else shown(plan, advice))
     if asked.out and not asked.json:
         print(f"\nwritten to {asked.out}; before each step: quorum-layout move --verify {asked.out}")
     if move.unsafe_steps == 0:
         return 0
-    return words.refuse(
+    return formatting.refuse(
         f"the move includes {_layouts(move.unsafe_steps)} that cannot survive the loss of "
         f"{LOSSES[move.goal]}",
         not asked.json,
@@ -174,7 +175,7 @@ def _plan(asked: argparse.Namespace) -> int:
 
 def _start_from_members(asked: argparse.Namespace) -> None:
     """Take FROM and the zones from the member list, and treat the positional layout as TO."""
-    from quorate.cli.planner import any_quorum
+    from quorate.cli.planner.commands import any_quorum
 
     if asked.start is None or asked.end is not None:
         raise UsageError("--members FILE sets the current layout: pass only the target layout")
@@ -192,11 +193,11 @@ def shown(plan: MovePlan, advice: Sequence[str]) -> str:
     """Format the summary, steps and recommendations as text."""
     move = plan.move
     rows = [["step", "", "zone", "layout", "tolerates", ""], *_rows(plan)]
-    colour = words.BAD if move.unsafe_steps else words.GOOD
-    lines = [words.paint(words.wrapped(_answer(plan)), colour)]
+    colour = formatting.BAD if move.unsafe_steps else formatting.GOOD
+    lines = [formatting.paint(formatting.wrapped(_answer(plan)), colour)]
     if move.steps:
         lines += ["", *output.table(rows, right=(0,))]
-    return "\n".join([*lines, *(words.wrapped(f"advice: {line}") for line in advice)])
+    return "\n".join([*lines, *(formatting.wrapped(f"advice: {line}") for line in advice)])
 
 
 def _rows(plan: MovePlan) -> Iterator[list[str]]:
@@ -209,24 +210,26 @@ def _rows(plan: MovePlan) -> Iterator[list[str]]:
         signs = "".join("+" if half.action == ADD else "-" for half in halves)
         where = plan.zones[step.zone] + (f" (slot {step.slot})" if step.in_slot else "")
         last = f"{number}" if len(halves) == 1 else f"{number}-{number + 1}"
-        yield [last, signs, where, text(step.layout), words.tolerated(step.tolerates), ", ".join(notes)]
+        yield [last, signs, where, text(step.layout), formatting.tolerated(step.tolerates), ", ".join(notes)]
 
 
 def _answer(plan: MovePlan) -> str:
     move = plan.move
     if not move.steps:
         return f"The layout is already {text(move.start)}: nothing to do."
-    count = words.count(len(move.steps), "step")
+    count = formatting.count(len(move.steps), "step")
     if move.replacements:
-        count += f" with {words.count(move.replacements, 'replacement')} within a slot"
+        count += f" with {formatting.count(move.replacements, 'replacement')} within a slot"
     if move.unsafe_steps:
         return f"{count}, {move.unsafe_steps} unsafe: no safer sequence exists within these limits."
-    exposed = f", {words.count(move.unsafe_catch_ups, 'exposed catch-up')}" if move.unsafe_catch_ups else ""
+    exposed = (
+        f", {formatting.count(move.unsafe_catch_ups, 'exposed catch-up')}" if move.unsafe_catch_ups else ""
+    )
     return f"{count}, and after each the quorum survives the loss of {LOSSES[move.goal]}{exposed}."
 
 
 def _layouts(number: int) -> str:
-    return words.count(number, "layout")
+    return formatting.count(number, "layout")
 
 
 def _zones(asked: argparse.Namespace) -> tuple[str, ...]:
@@ -253,7 +256,7 @@ def _slot(zones: Sequence[str], name: str) -> SlotNumber:
 
 
 def _page(asked: argparse.Namespace, plan: MovePlan, answer: str) -> None:
-    from quorate.cli.planner.page import Page, render
+    from quorate.cli.planner.render.page import Page, render
     from quorate.layout.cost import LIST_PRICES, USUAL
     from quorate.layout.probability import NODE_OUTAGE
     from quorate.layout.zones import as_zones
@@ -269,7 +272,8 @@ def _write(name: str, content: str) -> None:
 
 
 def _verify(asked: argparse.Namespace) -> int:
-    from quorate.cli.planner import any_quorum, engines
+    from quorate.cli.planner.commands import any_quorum
+    from quorate.cli.planner.inputs import engines
 
     if asked.start is not None:
         raise UsageError("--verify FILE takes the layouts from the file: omit FROM and TO")
@@ -293,19 +297,19 @@ def _verify(asked: argparse.Namespace) -> int:
             "layout": list(members),
             "next": None if step is None or verified.done is None else plan.to_json()["steps"][verified.done],  # type: ignore[index]
         }
-        print(words.as_json(document, asked))
+        print(formatting.as_json(document, asked))
     else:
         print(_said(plan, verified))
-    return 0 if verified.allowed else words.refuse(verified.reason, not asked.json)
+    return 0 if verified.allowed else formatting.refuse(verified.reason, not asked.json)
 
 
 def _said(plan: MovePlan, verified: Verified) -> str:
     step = verified.step
     if step is None or verified.done is None:
-        return words.wrapped(f"{'yes' if verified.allowed else 'no'}: {verified.reason}")
+        return formatting.wrapped(f"{'yes' if verified.allowed else 'no'}: {verified.reason}")
     what = f"{step.action} {plan.slot(step)}, resulting in {text(step.layout)}"
     answer = "is allowed" if verified.allowed else "is blocked"
-    return words.wrapped(
+    return formatting.wrapped(
         f"step {verified.done + 1} of {len(plan.move.steps)} {answer}: {what}. {verified.reason}"
     )
 

@@ -8,8 +8,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from quorate.cli.command import nearest
-from quorate.cli.planner.arguments import shortened
 from quorate.cli.planner.files import read_text
+from quorate.cli.planner.inputs.arguments import shortened
 from quorate.contract.labels import LABEL_ZONE
 from quorate.errors import UsageError
 from quorate.layout import bounds

@@ -5,9 +5,9 @@ from __future__ import annotations
 import argparse
 from collections.abc import Sequence
 
-from quorate.cli.planner.drawing import draw
 from quorate.cli.planner.figures import Figures
 from quorate.cli.planner.files import write_whole
+from quorate.cli.planner.render.svg import draw
 from quorate.layout.checks import Check
 
 
@@ -19,7 +19,7 @@ def write(asked: argparse.Namespace, computed: Sequence[tuple[Check, Figures]], 
     if asked.svg:
         write_whole(asked.svg, draw(computed[0][0]))
     if asked.html:
-        from quorate.cli.planner.page import Page, render
+        from quorate.cli.planner.render.page import Page, render
 
         found, figured = computed[0]
         page = Page(found.zones, found.goal, asked.node_outage, figured.terms.bill, figured.terms.prices)

@@ -1,0 +1,1 @@
+"""Planner output: text, JSON, SVG and the interactive HTML page."""
