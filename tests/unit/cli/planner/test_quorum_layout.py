@@ -517,7 +517,8 @@ def test_an_answer_in_json_carries_its_question():
 def documented():
     """Each `$ quorum-layout …` of the planner's pages with what stands beneath it."""
     words, shown, found = None, [], []
-    pages = "".join((ROOT / "docs" / page).read_text() for page in ("quorum.md", "systems.md"))
+    names = ("concepts/quorum.md", "reference/planner.md", "reference/other-systems.md")
+    pages = "".join((ROOT / "docs" / name).read_text() for name in names)
     for line in [*pages.splitlines(), "end"]:
         if line.startswith("    $ quorum-layout "):
             words, shown = line.split()[2:], []
