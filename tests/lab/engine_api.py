@@ -7,20 +7,10 @@ from __future__ import annotations
 
 import http.client
 import json
-import socket
 from typing import Any
 from urllib.parse import quote
 
-
-class _Connection(http.client.HTTPConnection):
-    def __init__(self, path: str, timeout: float) -> None:
-        super().__init__("localhost", timeout=timeout)
-        self._path = path
-
-    def connect(self) -> None:
-        self.sock = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM)
-        self.sock.settimeout(self.timeout)
-        self.sock.connect(self._path)
+from quorate.swarm.docker.local_socket import UnixHTTPConnection
 
 
 def ask(engine: str, path: str, timeout: float = 60.0, **filters: list[str]) -> Any:
@@ -28,7 +18,7 @@ def ask(engine: str, path: str, timeout: float = 60.0, **filters: list[str]) -> 
 
     Raises OSError when the engine does not answer in time, AssertionError with its words when it refuses.
     """
-    connection = _Connection(engine.removeprefix("unix://"), timeout)
+    connection = UnixHTTPConnection(engine.removeprefix("unix://"), timeout)
     try:
         connection.request("GET", f"{path}?filters={quote(json.dumps(filters))}" if filters else path)
         response = connection.getresponse()

@@ -1,57 +1,116 @@
-"""An agent's journal: one plain line per event to stderr, from where systemd takes it.
+"""Agent logging: one line per event on stderr, which systemd collects.
 
-No caller may pass a token or a credential; what AWS and the engine say is quoted without line breaks.
+    2026-01-05T09:30:00.123Z WARNING join: heartbeat failed instance=i-0a1b
+
+Records go to the standard logger `quorate.agent.<name>`. Never log a token or a credential.
 """
 
 from __future__ import annotations
 
 import io
+import json
+import logging
 import os
+import re
 import select
 import sys
-import time
+from collections.abc import Mapping
 from dataclasses import dataclass, field
+
+from quorate.timestamps import format_timestamp
+
+_PARENT = logging.getLogger("quorate.agent")
 
 
 @dataclass
 class Journal:
-    """Writes the lines of one agent, each with the time in UTC and the agent's name."""
+    """The logger of one agent process.
+
+    Keyword arguments become `key=value` fields. With `once="topic"`, a message is dropped if it repeats the
+    previous message on that topic, so that polling loops do not flood the log.
+    """
 
     name: str
     quiet: bool = False
     _last: dict[str, str] = field(default_factory=dict)
 
+    def info(self, text: str, /, *, once: str | None = None, **fields: object) -> None:
+        """Log normal progress."""
+        self._log(logging.INFO, text, once, fields)
+
+    def warning(self, text: str, /, *, once: str | None = None, **fields: object) -> None:
+        """Log a problem that the agent retries or works around."""
+        self._log(logging.WARNING, text, once, fields)
+
+    def error(self, text: str, /, *, once: str | None = None, **fields: object) -> None:
+        """Log a failure that is final or needs an operator."""
+        self._log(logging.ERROR, text, once, fields)
+
     def say(self, text: str) -> None:
-        if self.quiet:
-            return
-        now = time.time()
-        stamp = time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime(now)) + f".{int(now % 1 * 1000):03d}Z"
-        line = " ".join(text.split())
-        _write(f"{stamp} {self.name}: {line}\n")
+        """Log at INFO level. Equivalent to `info(text)`."""
+        self.info(text)
 
     def say_once(self, topic: str, text: str) -> None:
-        """Say it unless it is the last line on this topic: a loop repeats itself, a journal must not."""
-        if self._last.get(topic) != text:
-            self._last[topic] = text
-            self.say(text)
+        """Log at INFO level without repeats. Equivalent to `info(text, once=topic)`."""
+        self.info(text, once=topic)
 
     def forget(self, topic: str) -> None:
-        """Have the next line on this topic said in any case."""
+        """Log the next message on this topic even if it is a repeat."""
         self._last.pop(topic, None)
 
+    def emit(self, text: str, level: int, fields: Mapping[str, object]) -> None:
+        """Pass a message that is not a repeat to `logging`."""
+        if not self.quiet:
+            _PARENT.getChild(self.name).log(level, text, extra={"fields": fields})
 
-def _write(line: str) -> None:
-    """Write a line to stderr, if that takes one now: no agent waits for the reader of its journal.
+    def _log(self, level: int, text: str, topic: str | None, fields: Mapping[str, object]) -> None:
+        if topic is not None:
+            message = text + _format_fields(fields)
+            if self._last.get(topic) == message:
+                return
+            self._last[topic] = message
+        self.emit(text, level, fields)
 
-    Python's own buffer is left out. What that cannot write it tries again at the end, and then has an agent
-    that has done its work end with an error.
+
+def _format_fields(fields: Mapping[str, object]) -> str:
+    values = ((key, str(value)) for key, value in fields.items() if value is not None)
+    return "".join(
+        f" {key}={value if re.fullmatch(r'[A-Za-z0-9_.:/@,+-]+', value) else json.dumps(value)}"
+        for key, value in values
+    )
+
+
+class _LineFormatter(logging.Formatter):
+    """Formats a record as a single line, even if it quotes a multi-line error from AWS or Docker."""
+
+    def format(self, record: logging.LogRecord) -> str:
+        stamp = format_timestamp(record.created, milliseconds=True)
+        name = record.name.removeprefix(f"{_PARENT.name}.")
+        message = " ".join(record.getMessage().split())
+        return f"{stamp} {record.levelname} {name}: {message}{_format_fields(getattr(record, 'fields', {}))}"
+
+
+class _NonBlockingHandler(logging.Handler):
+    """Writes to stderr, and drops the line instead of waiting for a stalled reader.
+
+    Bypasses Python's buffer, because a failed flush at exit would turn a successful run into a failure.
     """
-    try:
-        descriptor = sys.stderr.fileno()
-        if select.select([], [descriptor], [], 0)[1]:
-            os.write(descriptor, line.encode("utf-8", "backslashreplace"))
-    except io.UnsupportedOperation:
-        sys.stderr.write(line)  # it is no file, as in a test
-    except (AttributeError, OSError, ValueError):
-        # The reader has ended, the disk is full, or stderr is closed: nobody is left who could be told.
-        return
+
+    def emit(self, record: logging.LogRecord) -> None:
+        line = self.format(record) + "\n"
+        try:
+            descriptor = sys.stderr.fileno()
+            if select.select([], [descriptor], [], 0)[1]:
+                os.write(descriptor, line.encode("utf-8", "backslashreplace"))
+        except io.UnsupportedOperation:
+            sys.stderr.write(line)  # an in-memory stream, as in tests
+        except (AttributeError, OSError, ValueError):
+            # The reader exited, the disk is full or stderr is closed, so there is nowhere to report this.
+            return
+
+
+_HANDLER = _NonBlockingHandler()
+_HANDLER.setFormatter(_LineFormatter())
+_PARENT.addHandler(_HANDLER)
+_PARENT.setLevel(logging.INFO)
+_PARENT.propagate = False  # a handler on the root logger could block

@@ -29,8 +29,10 @@ def socket_path(docker_host: str) -> str:
     return docker_host.removeprefix("unix://")
 
 
-class _UnixConnection(http.client.HTTPConnection):
-    def __init__(self, path: str, timeout: float) -> None:
+class UnixHTTPConnection(http.client.HTTPConnection):
+    """An HTTP connection over a Unix socket."""
+
+    def __init__(self, path: str, timeout: float | None) -> None:
         super().__init__("localhost", timeout=timeout)
         self._path = path
 
@@ -42,7 +44,7 @@ class _UnixConnection(http.client.HTTPConnection):
 
 def ask(docker_host: str, path: str, timeout: float = 5.0) -> tuple[int, Any]:
     """GET `path`; return the status and the decoded answer. Unknown if the engine does not answer."""
-    connection = _UnixConnection(socket_path(docker_host), timeout)
+    connection = UnixHTTPConnection(socket_path(docker_host), timeout)
     try:
         connection.request("GET", path)
         answer = connection.getresponse()

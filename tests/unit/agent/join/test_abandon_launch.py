@@ -60,7 +60,7 @@ class FailingJoin:
             monkeypatch.setattr(join_main, name, stand_in)
         monkeypatch.setattr(join_main.Boot, "become_member", self._fail)
         journal = Journal("join")
-        monkeypatch.setattr(journal, "say", self.lines.append)
+        monkeypatch.setattr(journal, "emit", lambda text, *_: self.lines.append(text))
         metadata: Any = SimpleNamespace(
             endpoint="",
             identity=lambda _: SimpleNamespace(instance="i-1"),

@@ -156,7 +156,7 @@ def test_the_journal_says_once_an_hour_for_how_long_aws_holds_the_instance(hook_
     aws = AutoScaling()
     hook = hook_of(aws, clock=lambda: aws.now)
     said: list[str] = []
-    hook.journal.say = said.append  # type: ignore[method-assign]
+    hook.journal.emit = lambda text, *_: said.append(text)
     for _ in range(2 * 60):
         aws.now += 60
         hook.heartbeat()

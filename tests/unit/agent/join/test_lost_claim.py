@@ -31,7 +31,7 @@ class Lines(Journal):
         super().__init__("join")
         self.lines: list[str] = []
 
-    def say(self, text: str) -> None:
+    def emit(self, text: str, *_: object) -> None:
         self.lines.append(text)
 
 

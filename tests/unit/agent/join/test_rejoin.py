@@ -50,7 +50,7 @@ class Member(Journal):
     asked: set[str] = field(default_factory=set)
     left: bool = False
 
-    def say(self, text: str) -> None:
+    def emit(self, text: str, *_: object) -> None:
         self.lines.append(text)
 
     def sleep(self, seconds: float) -> None:

@@ -39,7 +39,7 @@ class Lines(Journal):
 
     lines: list[str] = field(default_factory=list)
 
-    def say(self, text: str) -> None:
+    def emit(self, text: str, *_: object) -> None:
         self.lines.append(text)
 
 

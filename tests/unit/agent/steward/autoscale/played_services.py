@@ -82,7 +82,7 @@ class PlayedSwarm:
     def elect(self) -> None:
         """Has a new leader begin."""
         journal: Any = Journal("test")
-        journal.say = self.said.append
+        journal.emit = lambda text, *_: self.said.append(text)
         engine: Any = SimpleNamespace(
             services=self._list, tasks=self._list_tasks, update_service=self._update
         )

@@ -259,13 +259,19 @@ class ServedCluster:
             write_answer=self._write_answer, write_forecast=self._write_forecast, publish_addresses=bool
         )
         journal = SimpleNamespace(
-            say=lambda line: self.done.append((self.now, line)),
-            say_once=lambda _key, line: self.troubles.append(line),
+            **dict.fromkeys(("say", "info", "warning", "error"), self._log),
+            say_once=lambda topic, line: self._log(line, once=topic),
             forget=lambda _key: None,
         )
         leadership = SimpleNamespace(prove=self._write, table=table, epoch=1)
         parts: Any = (None, engine, aws, None, journal, leadership)
         Applier(*parts).apply(snapshot, self.decision)
+
+    def _log(self, line: str, once: str | None = None, **_fields: object) -> None:
+        if once is None:
+            self.done.append((self.now, line))
+        else:
+            self.troubles.append(line)
 
     def _write(self, node: str) -> None:
         self.versions[node] = self.versions.get(node, 0) + 1
