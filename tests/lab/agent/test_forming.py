@@ -11,6 +11,7 @@ from docker.api.client import APIClient
 from quorate.agent.steward.membership.check_voters import CHECK_SECONDS, CheckedNodes, VoterCheck
 from quorate.operations.image.build import require_tested_engine
 from quorate.swarm.docker.client import Engine
+from quorate.swarm.docker.node_lookup import has_node
 from quorate.swarm.state.snapshot import Node
 from quorate_lab.hosts.namespaces import inside
 
@@ -81,7 +82,19 @@ def test_nodes_form_one_swarm_as_planned_and_those_with_wrong_orders_stay_out(cl
         eventually(lambda pool=pool: _abandoned(cluster, f"quorate-hand-worker-{pool}"))  # type: ignore[misc]
         assert f"failed: user-data: {reason}" in cluster.said("join") or reason in cluster.said("join")
     assert "SWMTKN" not in cluster.said("join") + cluster.said("steward")
+    _assert_that_every_manager_tells_members_from_unknown_nodes(cluster)
     _assert_that_voters_answer_the_leader_until_their_way_is_cut(cluster)
+
+
+def _assert_that_every_manager_tells_members_from_unknown_nodes(cluster: Cluster) -> None:
+    host, leader = cluster.leading_host(), cluster.leader()
+    root = cluster.certificate(host).with_name("swarm-root-ca.crt")
+    managers = [f"{node.address}:2377" for node in cluster.members()]
+
+    def look_up():
+        return {(has_node([one], root, leader.id), has_node([one], root, "x" * 25)) for one in managers}
+
+    assert inside(cluster.lab.names.netns(host.instance_id), look_up) == {(True, False)}
 
 
 def _assert_that_voters_answer_the_leader_until_their_way_is_cut(cluster: Cluster) -> None:

@@ -1,31 +1,29 @@
-"""Asks a swarm's managers whether it still has a node.
+"""Ask a swarm's managers whether a node is still a member.
 
-An engine whose node was taken off the list does not say so: it is `active` until it restarts, and then
-`pending` like one that has lost its managers, with the same error (tried on 20.10). But Swarm's NodeCA
-service tells anybody on the managers' port about a node's certificate, by the node's id, and only its leader
-answers (SwarmKit's ca/server.go, NodeCertificateStatus). So "not found" is the word of a swarm that has its
-quorum.
+An engine does not report that its node was removed. It stays `active` until it restarts, and then becomes
+`pending` with the same error as a node that cannot reach its managers (observed on 20.10). However, Swarm's
+NodeCA service returns the status of a node's certificate to any client on the manager port, and only the
+leader serves that call (NodeCertificateStatus in SwarmKit's ca/server.go). A NOT_FOUND response therefore
+comes from a swarm that has quorum.
 
-It is one gRPC call, HTTP/2 over TLS. For that alone a gRPC library on every node would be much to keep
-patched, so its frames are written here (RFC 9113), and of the answer only the status is read. Engines send it
-as a literal, its name in the Huffman code (RFC 7541, 5.2): a connection's first answer refers to no other.
+Only the status of this one gRPC call is needed, so nodes use `h2` instead of a full gRPC library.
 """
 
 from __future__ import annotations
 
-import re
 import socket
 import ssl
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from pathlib import Path
+
+from h2.connection import H2Connection
+from h2.events import ConnectionTerminated, ResponseReceived, StreamEnded, StreamReset, TrailersReceived
+from h2.exceptions import H2Error
 
 from quorate.errors import Unknown
 
-SECONDS = 3.0  # for which a manager has time to connect, and again for each part of its answer
-MANAGER_NAME = "swarm-manager"  # what a manager's certificate is issued for, and a worker's is not
-PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
-DATA, HEADERS, RESET, SETTINGS, GO_AWAY = 0x0, 0x1, 0x3, 0x4, 0x7
-END_STREAM, END_HEADERS = 0x1, 0x4
+SECONDS = 3.0  # timeout for connecting, and for each read
+MANAGER_NAME = "swarm-manager"  # a name that only manager certificates contain
 CALL = {
     ":method": "POST",
     ":scheme": "https",
@@ -34,7 +32,6 @@ CALL = {
     "content-type": "application/grpc",
     "te": "trailers",
 }
-STATUS = re.compile(rb"(?:\x88\x9a\xca\xc8\xb2\x12\x34\xda\x8f|\x0bgrpc-status)(?:\x01(\d)|\x02(\d\d))")
 OK, NOT_FOUND = 0, 5
 
 
@@ -47,7 +44,7 @@ def has_node(managers: Sequence[str], root: Path, node_id: str) -> bool:
     for manager in managers:
         try:
             status = _ask(manager, root, node_id)
-        except (OSError, ValueError) as error:
+        except (OSError, ValueError, H2Error) as error:
             trouble = f"{manager}: {error or type(error).__name__}"
             continue
         if status in {OK, NOT_FOUND}:
@@ -60,37 +57,29 @@ def _ask(manager: str, root: Path, node_id: str) -> int:
     tls = ssl.create_default_context(cafile=str(root))
     tls.set_alpn_protocols(["h2"])
     host, _, port = manager.rpartition(":")
-    name = node_id.encode("ascii")
-    message = b"\x0a" + bytes([len(name)]) + name  # the request's first field, a text
-    headers = b"".join(b"\x00" + _text(key) + _text(value) for key, value in CALL.items())
     with (
         socket.create_connection((host, int(port)), timeout=SECONDS) as plain,
         tls.wrap_socket(plain, server_hostname=MANAGER_NAME) as stream,
     ):
-        stream.sendall(
-            PREFACE
-            + _frame(SETTINGS, 0, 0, b"")
-            + _frame(HEADERS, END_HEADERS, 1, headers)
-            + _frame(DATA, END_STREAM, 1, b"\x00" + len(message).to_bytes(4, "big") + message)
-        )
-        for kind, body in _frames(stream):
-            if kind == HEADERS and (found := STATUS.search(body)):
-                return int(found[1] or found[2])
-            if kind in {RESET, GO_AWAY}:
-                break
-    raise ValueError("it ended the call without a status")
+        return _grpc_status(stream, node_id)
 
 
-def _text(value: str) -> bytes:
-    return bytes([len(value)]) + value.encode("ascii")
-
-
-def _frame(kind: int, flags: int, stream: int, body: bytes) -> bytes:
-    return len(body).to_bytes(3, "big") + bytes([kind, flags]) + stream.to_bytes(4, "big") + body
-
-
-def _frames(stream: ssl.SSLSocket) -> Iterator[tuple[int, bytes]]:
-    """Yield kind and body of each frame that the manager sends."""
-    with stream.makefile("rb") as answer:
-        while len(head := answer.read(9)) == 9:
-            yield head[3], answer.read(int.from_bytes(head[:3], "big"))
+def _grpc_status(stream: socket.socket, node_id: str) -> int:
+    """Call NodeCertificateStatus on an open connection and return its gRPC status."""
+    name = node_id.encode("ascii")
+    message = b"\x0a" + bytes([len(name)]) + name  # protobuf field 1, a string
+    connection = H2Connection()
+    connection.initiate_connection()
+    connection.send_headers(1, list(CALL.items()))
+    connection.send_data(1, b"\x00" + len(message).to_bytes(4, "big") + message, end_stream=True)
+    stream.sendall(connection.data_to_send())
+    while data := stream.recv(65536):
+        for event in connection.receive_data(data):
+            # An error response has the status in its headers, and a successful one in its trailers.
+            if isinstance(event, ResponseReceived | TrailersReceived):
+                if status := dict(event.headers).get(b"grpc-status"):
+                    return int(status)
+            elif isinstance(event, StreamEnded | StreamReset | ConnectionTerminated):
+                raise ValueError("the call ended without a gRPC status")
+        stream.sendall(connection.data_to_send())
+    raise ValueError("the connection closed without a gRPC status")
