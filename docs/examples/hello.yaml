@@ -1,4 +1,4 @@
-# A first service: scripts/cluster deploy hello docs/examples/hello.yaml
+# A first service: quorate cluster deploy hello docs/examples/hello.yaml
 version: "3.8"
 services:
   web:
@@ -14,7 +14,7 @@ services:
       resources:
         reservations: {memory: 16M}
       update_config: {order: start-first}
-  # Asks `web` by its name every five seconds, and logs the answer.
+  # Requests `web` by name every five seconds and logs the response.
   visitor:
     image: ${HELLO_IMAGE:-busybox:stable}
     command:
