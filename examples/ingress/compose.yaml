@@ -1,12 +1,12 @@
-# The way into the swarm: scripts/cluster deploy ingress examples/ingress/compose.yaml
+# HTTP ingress: quorate cluster deploy ingress examples/ingress/compose.yaml
 version: "3.8"
 services:
-  # One on each node that runs tasks, on the node's own port: so it sees the client's address.
+  # Runs on every schedulable node. Host mode preserves the client address.
   proxy:
-    image: ${INGRESS_IMAGE:?name an image that has HAProxy, see examples/README.md}
+    image: ${INGRESS_IMAGE:?set it to an image with HAProxy, see examples/README.md}
     command: [haproxy, -W, -db, -f, /etc/haproxy/common.cfg, -f, /etc/haproxy/proxy.cfg, -f, /etc/haproxy/routes.cfg]
     user: "65534:65534"
-    # Docker's resolver knows a task by its host name, and by this one the health service of the same node asks it.
+    # The health service finds its node's proxy by resolving this hostname.
     hostname: "proxy-{{.Node.ID}}"
     environment:
       BACKEND: ${INGRESS_BACKEND:-web}
@@ -28,14 +28,14 @@ services:
     deploy:
       mode: global
       endpoint_mode: dnsrr
-      # A node's port has room for one task. The next node waits until the load balancer has taken this one back.
+      # Only one task can bind the host port. The delay lets each target become healthy before the next update.
       update_config:
         parallelism: 1
         order: stop-first
         delay: ${INGRESS_UPDATE_DELAY:-60s}
       restart_policy: {delay: 1s}
 
-  # Answers the load balancer's health checks. The steward ends it, by the label, before it drains a node.
+  # Serves load balancer health checks. The steward stops it before a drain by removing the node label.
   health:
     image: ${INGRESS_IMAGE}
     command: [haproxy, -W, -db, -f, /etc/haproxy/common.cfg, -f, /etc/haproxy/health.cfg]
@@ -64,7 +64,7 @@ networks:
   edge:
     name: edge
 
-# Swarm's configs never change. After editing a file, deploy with another INGRESS_REVISION.
+# Swarm configs are immutable. After editing a file, deploy with a new INGRESS_REVISION.
 configs:
   common:
     file: common.cfg

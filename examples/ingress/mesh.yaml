@@ -1,5 +1,5 @@
-# The same through the routing mesh: every node answers, and a few proxies do the work.
-#   scripts/cluster deploy ingress examples/ingress/compose.yaml examples/ingress/mesh.yaml
+# Routing mesh override: every node accepts connections and forwards them to a few proxies.
+#   quorate cluster deploy ingress examples/ingress/compose.yaml examples/ingress/mesh.yaml
 version: "3.8"
 services:
   proxy:
@@ -18,7 +18,7 @@ services:
     environment:
       PROXY: tasks.ingress_proxy
 
-  # The mesh gives a container that calls its own node the load balancer's source address, and with it its trust.
+  # Blocks local containers, which the mesh would give the same trusted source address as the load balancer.
   guard:
     image: ${INGRESS_IMAGE}
     command:

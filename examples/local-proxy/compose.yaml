@@ -1,8 +1,8 @@
-# An HAProxy on each node, whose port 9000 leads to the tasks of `target`, wherever they run.
+# HAProxy on each node forwards port 9000 to the tasks of `target`.
 version: "3.8"
 services:
   proxy:
-    image: ${PROXY_IMAGE:?name the larger image of the examples, see examples/README.md}
+    image: ${PROXY_IMAGE:?set it to the example image named all, see examples/README.md}
     command: [bash, /etc/haproxy/follow.sh]
     user: "65534:65534"
     environment:
@@ -12,7 +12,7 @@ services:
     configs:
       - {source: follow, target: /etc/haproxy/follow.sh}
       - {source: haproxy, target: /etc/haproxy/local.cfg}
-    # No listener names this port, so the firewall leaves it to the node's own programs.
+    # This port has no listener, so it is reachable only from the node itself.
     ports:
       - {target: 9000, published: 9000, mode: host}
     deploy:

@@ -1,4 +1,4 @@
-# Beside compose.yaml: each engine's events wake the proxies of all nodes, so that none waits for its next look-up.
+# Override for compose.yaml: Docker events trigger an immediate DNS lookup in every proxy.
 version: "3.8"
 services:
   events:
@@ -7,7 +7,7 @@ services:
     init: true
     configs:
       - {source: announce, target: /etc/haproxy/announce.sh}
-    # Whoever has the socket is root on the node, and on a manager in the whole swarm. So this task listens on no port.
+    # The socket gives root on the node, and on a manager control of the swarm, so this task opens no port.
     volumes: ["/var/run/docker.sock:/var/run/docker.sock"]
     deploy:
       mode: global

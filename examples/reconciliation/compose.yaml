@@ -1,8 +1,8 @@
-# Two services whose counts the file declares. Swarm starts and stops what the difference asks for.
+# Two services with declared replica counts. Swarm starts or stops tasks to match.
 version: "3.8"
 
 x-idle: &idle
-  image: ${WEB_IMAGE:?name the image of the examples, see examples/README.md}
+  image: ${WEB_IMAGE:?set it to an example image, see examples/README.md}
   command: [sleep, infinity]
   user: "65534:65534"
   init: true

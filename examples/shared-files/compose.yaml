@@ -1,10 +1,10 @@
-# A file that outlives its task, its node and its zone. README.md beside this file says how to run it.
+# A file that survives the loss of its task, node and zone. See README.md.
 version: "3.8"
 
 services:
   journal:
     image: ${FILES_IMAGE:?an image with busybox}
-    # Each task adds the name of its node to the file, and serves it.
+    # Each task appends its node's name to the file and serves it.
     command:
       - busybox
       - sh
@@ -16,17 +16,17 @@ services:
     ports:
       - ${FILES_PORT:-8090}:8080
     volumes:
-      # Without nocopy an engine would fill an empty file system from the image.
+      # Without nocopy, Docker would populate an empty file system from the image.
       - { type: volume, source: files, target: /files, volume: { nocopy: true } }
     deploy:
       update_config: { order: start-first }
 
 volumes:
   files:
-    # A node keeps the options with which it first saw a volume's name, so the name says which file system it is.
+    # Nodes keep a volume's original options, so each file system needs its own volume name.
     name: ${EFS_NAME:?the stack's output efs.dnsName}
     driver_opts:
-      # For this type the engine resolves the name in addr; for nfs4 it does not.
+      # Docker resolves the hostname in addr for type nfs, but not for nfs4.
       type: nfs
       device: ":/"
       o: addr=${EFS_NAME},nfsvers=4.1,rsize=1048576,wsize=1048576,hard,timeo=600,retrans=2,noresvport,nosuid,nodev

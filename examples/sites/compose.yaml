@@ -1,8 +1,8 @@
-# Two services behind the one port of examples/ingress, which routes.cfg tells apart by host name.
+# Two services behind examples/ingress. routes.cfg routes to them by hostname.
 version: "3.8"
 
 x-site: &site
-  image: ${WEB_IMAGE:?name the image of the examples, see examples/README.md}
+  image: ${WEB_IMAGE:?set it to an example image, see examples/README.md}
   command: [nginx, -e, stderr, -c, /etc/web/nginx.conf]
   user: "65534:65534"
   environment:

@@ -1,8 +1,8 @@
-# A page that computes, behind examples/ingress: scripts/cluster deploy web examples/web/compose.yaml
+# A CPU-bound page behind examples/ingress: quorate cluster deploy web examples/web/compose.yaml
 version: "3.8"
 services:
   web:
-    image: ${WEB_IMAGE:?name the image of the examples, see examples/README.md}
+    image: ${WEB_IMAGE:?set it to an example image, see examples/README.md}
     command: [nginx, -e, stderr, -c, /etc/web/nginx.conf]
     user: "65534:65534"
     environment:
@@ -13,12 +13,12 @@ services:
       - {source: nginx, target: /etc/web/nginx.conf}
       - {source: page, target: /etc/web/page.js}
     networks: [edge]
-    # Docker lists a task under its service's name once it is healthy. Under load the check waits in line with the requests.
+    # Docker adds a task to DNS once it is healthy. The timeout is long because checks queue behind requests.
     healthcheck:
       test: [CMD, wget, -q, -O, /dev/null, "http://127.0.0.1:8080/who"]
       interval: 3s
       timeout: 30s
-    # nginx answers what it has taken, and then ends.
+    # Shut down gracefully.
     stop_signal: SIGQUIT
     stop_grace_period: 30s
     deploy:

@@ -1,8 +1,8 @@
-# WordPress in front of MariaDB with Galera, behind examples/ingress. README.md says how the first member begins.
+# WordPress with MariaDB Galera, behind examples/ingress. See README.md to bootstrap the database.
 version: "3.8"
 services:
   wordpress:
-    image: ${WORDPRESS_IMAGE:?name the larger image of the examples, see examples/README.md}
+    image: ${WORDPRESS_IMAGE:?set it to the example image named all, see examples/README.md}
     command: [sh, -c, "php /etc/wordpress/wait.php && exec apache2 -DFOREGROUND -f /etc/wordpress/apache.conf"]
     user: www-data
     configs:
@@ -12,7 +12,7 @@ services:
       - {source: connect, target: /var/lib/wordpress/wp-content/db.php}
     secrets: [wordpress-password, wordpress-keys]
     networks: [edge, database]
-    # Apache answers what it has taken, and then ends.
+    # Shut down gracefully.
     stop_signal: SIGWINCH
     deploy:
       replicas: 2
@@ -31,7 +31,7 @@ services:
     secrets: [wordpress-password]
     volumes: ["data:/var/lib/mysql"]
     networks: [database]
-    # Swarm counts a joining member, and lists it under the service's name, only once it has all data.
+    # A joining member becomes healthy, and appears in DNS, only after it has synchronized.
     healthcheck:
       test: [CMD, test, -e, /tmp/listed]
       interval: 3s
