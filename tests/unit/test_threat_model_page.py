@@ -7,11 +7,11 @@ from pathlib import Path
 
 ROOT = Path(__file__).parents[2]
 PAGE = (ROOT / "docs/reference/threat-model.md").read_text()
-HEADS = ("| Who |", "| The intruder |", "| Somebody |", "| Taken away |")
+HEADER = "| Property |"
 
 
 def rows() -> list[str]:
-    return [line for line in PAGE.splitlines() if line.startswith("| ") and not line.startswith(HEADS)]
+    return [line for line in PAGE.splitlines() if line.startswith("| ") and not line.startswith(HEADER)]
 
 
 def test_every_row_names_a_test() -> None:

@@ -52,10 +52,10 @@ def go_back(deployer: Deployer, command: str) -> None:
     assert ended.code == 0, ended.said
 
 
-def test_the_first_service_of_the_readme_answers_and_each_bad_one_beside_it_is_named(
+def test_the_first_service_of_the_guide_answers_and_each_bad_one_beside_it_is_named(
     deployer: Deployer,
 ) -> None:
-    assert f"cluster deploy hello {HELLO}" in (REPOSITORY / "README.md").read_text()
+    assert f"cluster deploy hello {HELLO}" in (REPOSITORY / "docs/guides/deploy.md").read_text()
     broken = deployer.file(
         crashes=deployer.service(script="exit 3", restart_policy=ONCE),
         missing={**deployer.service(restart_policy=ONCE), "image": f"{deployer.image}:no-such-tag"},
