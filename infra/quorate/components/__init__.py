@@ -2,6 +2,15 @@
 
 Use `Cluster` in your own program, or `run_program` to configure one cluster from the stack file.
 Validation and layout decisions live in `quorate.settings` and `quorate.layout`.
+
+    cluster.py    the `Cluster` component; its arguments are in arguments.py
+    lookup/       reads and checks that run before any resource is declared
+    vpc/          subnets, routes, endpoints, flow logs and security groups
+    iam/          roles, KMS keys and policies
+    compute/      launch templates, user data and Auto Scaling groups
+    ingress/      load balancers, listeners and target groups
+    dynamodb.py   the coordination table
+    efs.py        the shared file system
 """
 
 from __future__ import annotations

@@ -1,7 +1,12 @@
 """Typed, validated stack configuration. This package does not call Pulumi or AWS.
 
-`keys` declares the keys, `parsing` reads them, and `rules` checks how they combine. The `*_changes` modules
-compare the result with the deployed cluster, and `preflight` compares it with the account.
+schema/       keys with their types, defaults and limits
+parsing.py    conversion of stack configuration to `Settings`
+validation/   rules that involve several keys
+network/      derived address ranges, load balancers and endpoints
+changes/      checks against the deployed cluster
+preflight/    checks against the AWS account
+reference.py  the configuration reference generator
 """
 
 from __future__ import annotations

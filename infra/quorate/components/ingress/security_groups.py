@@ -1,7 +1,8 @@
 """The load balancers' security group and its rules to the nodes.
 
 Nodes accept published ports only from this group. The reference also works with client IP preservation
-(docs/reference/aws-assumptions.md). Clients therefore cannot reach a node directly or forge a PROXY protocol header.
+(docs/reference/aws-assumptions.md). Clients therefore cannot reach a node directly or forge a PROXY
+protocol header.
 """
 
 from __future__ import annotations

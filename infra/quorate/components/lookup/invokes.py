@@ -94,8 +94,8 @@ class Questions:
         """Return one line that lists the skipped checks and the first error."""
         subjects = sorted(self.unanswered)
         return (
-            f"preflight could not check {', '.join(subjects)} ({self.unanswered[subjects[0]]}); docs/reference/aws-assumptions.md "
-            "lists the required permissions"
+            f"preflight could not check {', '.join(subjects)} ({self.unanswered[subjects[0]]}); "
+            "docs/reference/aws-assumptions.md lists the required permissions"
         )
 
 

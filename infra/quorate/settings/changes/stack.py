@@ -202,7 +202,7 @@ def _steps(
     if move is None or move.unsafe_steps or len(zones) > MOST_ZONES:
         words = f"{_listed(before)} {_listed(after)} --survive {settings.survive} --spare-zone"
         yield (
-            "No safe sequence exists in these zones. To plan one with an extra zone: quorum-layout move "
+            "No safe sequence exists in these zones. To plan one with an extra zone: quorate layout move "
             f"{words}"
         )
         return

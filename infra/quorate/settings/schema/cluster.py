@@ -1,6 +1,7 @@
 """Stack configuration keys with their types, defaults, descriptions and constraints.
 
-`make reference` generates docs/reference/configuration.md and the `config` section of Pulumi.yaml from this module.
+`make reference` generates docs/reference/configuration.md and the `config` section of Pulumi.yaml
+from this module.
 """
 
 from __future__ import annotations

@@ -1,4 +1,7 @@
-"""Validation rules that involve several keys. Each rule's docstring appears in docs/reference/configuration.md."""
+"""Validation rules that involve several keys.
+
+Each rule's docstring appears in docs/reference/configuration.md.
+"""
 
 from __future__ import annotations
 
