@@ -54,7 +54,9 @@ def test_it_has_each_unbeaten_layout_or_an_equal_one_and_no_other(counts, fewest
         as_zones(4),
         node_outage=0.01,
         bill=Bill("x"),
-        prices=LIST_PRICES._replace(hours=1, instances={"x": 2}, disk_gib=0, nat_gateway=gateway),
+        prices=LIST_PRICES._replace(
+            hours=1, instances={"x": 2}, disk_gib=0, nat_gateway=gateway, public_address=0
+        ),
         round_trips=round_trips,
     )
     assert [figures(one.layout, gateway, round_trips) for one in found] == sorted(unbeaten)
