@@ -220,7 +220,8 @@ class _Search:
                     heappush(queue, (promise, next(order), reached, after))
         raise LayoutError(
             f"cannot move from {text(_counts(first))} to {text(self.finish)} with at most {self.most} "
-            f"managers: the last one can only leave once another has joined. Allow {self.most + 1} (--max-managers)"
+            "managers: the last one can only leave once another has joined. "
+            f"Allow {self.most + 1} (--max-managers)"
         )
 
     @staticmethod
