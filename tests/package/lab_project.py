@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from .installation import Installation
+from .tutorial import commands
 
 
 @dataclass(frozen=True)
@@ -14,8 +15,11 @@ class LabProject:
     installation: Installation
     root: Path
 
+    def run(self, command, **options):
+        return self.installation.run(*shlex.split(command), cwd=self.root, **options).stdout
+
     def quorate(self, arguments, **options):
-        return self.installation.run("quorate", *shlex.split(arguments), cwd=self.root, **options).stdout
+        return self.run(f"quorate {arguments}", **options)
 
     def status(self):
         return json.loads(self.quorate("lab status --json", code=None))
@@ -28,9 +32,10 @@ class LabProject:
 
 @contextmanager
 def lab_project(installation, parent):
-    """Create the project `mine`, and take its lab down afterwards."""
-    installation.run("quorate", "init", "mine", "--lab", cwd=parent)
-    project = LabProject(installation, parent / "mine")
+    """Create the local tutorial's project, and take its lab down afterwards."""
+    init, cd, *_ = commands("local", "Create the cluster")
+    installation.run(*shlex.split(init), cwd=parent)
+    project = LabProject(installation, parent / cd.removeprefix("cd "))
     try:
         yield project
     finally:

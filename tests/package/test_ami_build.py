@@ -7,6 +7,7 @@ loopback (set up as root), and the SSM agent is a dummy package. The AMI is only
 
 import json
 import os
+import shlex
 import shutil
 
 import boto3
@@ -23,6 +24,7 @@ from quorate_lab.cloud import Cloud
 from quorate_lab.cloud.ec2.machine_images import PUBLIC_IMAGES, add_public_images
 
 from .installation import run
+from .tutorial import commands
 
 USER = {"user": "nobody", "group": "nogroup", "extra_groups": []}
 BASE_AMI = "debian-12-amd64-20990101-1"
@@ -90,12 +92,20 @@ def test_one_command_pins_builds_and_publishes(without_extras, home, instance, a
         "AWS_SECRET_ACCESS_KEY": "lab",
     }
 
-    def quorate(*arguments, cwd):
-        command = without_extras.commands / "quorate"
-        return without_extras.run(command, *arguments, cwd=cwd, env=environment, **USER)
+    def execute(command, **options):
+        program, *arguments = shlex.split(command)
+        executable = without_extras.commands / program
+        return without_extras.run(executable, *arguments, env=environment, **USER, **options)
 
-    project = home / "my projects/mine"
-    quorate("init", project, "--region", "us-east-1", cwd=home)
+    init, cd, _login, doctor, build_images, up = commands("aws", "Create the cluster")
+    parent = home / "my projects"
+    run("mkdir", parent, **USER)
+    execute(init.replace("eu-central-1", "us-east-1"), cwd=parent)
+    project = parent / cd.removeprefix("cd ")
+    checks = json.loads(execute(f"{doctor} --json", cwd=project, code=1).stdout)["checks"]
+    statuses = {check["name"]: check["status"] for check in checks}
+    # Pulumi is not among this user's tools.
+    assert [statuses[name] for name in ("pulumi", "packer", "credentials")] == ["failed", "ok", "ok"]
     variables = project / "image.pkrvars.hcl"
     write_variables(
         "region",
@@ -111,14 +121,14 @@ def test_one_command_pins_builds_and_publishes(without_extras, home, instance, a
         },
     )
 
-    build = quorate("image", "build", "--json", cwd=project)
+    build = execute(f"{build_images} --json", cwd=project)
 
     pins = own_variables("base", variables)
     assert (pins["source_ami_name"], pins["ssm_agent_version"]) == (BASE_AMI, "3.3.1.0")
     (published,) = json.loads(build.stdout)["parameters"]
     parameter = aws("ssm").get_parameter(Name="/quorate/images/manager:stack.mine-trial")["Parameter"]
     assert parameter["Value"] == published["image"]
-    assert "pulumi up --stack trial" in build.stderr
+    assert up in build.stderr
     (image,) = ec2.describe_images(ImageIds=[published["image"]])["Images"]
     assert {"Key": "quorate:git", "Value": __version__} in image["Tags"]
     (reservation,) = ec2.describe_instances()["Reservations"]

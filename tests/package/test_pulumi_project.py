@@ -10,9 +10,12 @@ from quorate_lab.lab import DEFAULT_PORT, Lab
 from ..pulumi_cli.command import built_program
 from .installation import CHECKOUT, SYSTEM_PATH, install_into_venv
 from .lab_project import lab_project
+from .tutorial import commands
 
 
 def test_pulumi_creates_and_destroys_the_generated_cluster(from_wheel, tmp_path):
+    _init, _cd, login, _doctor, _build, up = commands("aws", "Create the cluster")
+    select, show_destroy, destroy = commands("aws", "Remove the cluster")
     with lab_project(from_wheel, tmp_path) as mine:
         install_into_venv(mine.root / ".venv", "--requirements", mine.root / "requirements.txt")
         mine.quorate("lab start")
@@ -24,17 +27,21 @@ def test_pulumi_creates_and_destroys_the_generated_cluster(from_wheel, tmp_path)
         )
         environment = pulumi_environment(mine, tmp_path)
 
-        def pulumi(arguments):
-            return mine.shell(f"pulumi {arguments} --non-interactive", env=environment)
+        def run(command):
+            """Run a Pulumi command, with the lab's stack in place of the tutorial's."""
+            return mine.shell(f"{command.replace('trial', 'lab')} --non-interactive", env=environment)
 
-        pulumi("stack init lab")
-        pulumi("up --yes --skip-preview")
+        run(f'{login} "${{PULUMI_BACKEND_URL:?}}"')
+        run("pulumi stack init lab")
+        run(f"{up} --yes --skip-preview")
 
         assert sorted(lab.wait_healthy().spread.values()) == [1, 2, 2]
-        assert json.loads(pulumi("stack output --json"))["cluster"] == "mine-lab"
-        pulumi("preview --expect-no-changes")
+        assert json.loads(run("pulumi stack output --json"))["cluster"] == "mine-lab"
+        run("pulumi preview --expect-no-changes")
 
-        pulumi("destroy --yes --skip-preview")
+        run(select)
+        assert "aws autoscaling" in run(show_destroy)
+        run(f"{destroy} --yes --skip-preview")
 
         assert lab.aws.client("autoscaling").describe_auto_scaling_groups()["AutoScalingGroups"] == []
         assert lab.aws.client("dynamodb").list_tables()["TableNames"] == []

@@ -83,7 +83,7 @@ def _checks(arguments: argparse.Namespace) -> Iterator[Check]:
 
 
 def _lab_checks() -> Iterator[Check]:
-    from quorate.operations.doctor.tools import Tool, check_tool
+    from quorate.operations.doctor.tools import TOOLS, Tool, check_tool
 
     if not all(map(find_spec, lab_extra.REQUIRED)):
         yield Check(
@@ -105,4 +105,8 @@ def _lab_checks() -> Iterator[Check]:
         yield Check("system packages", Status.FAILED, message, fix)
     else:
         yield Check("system packages", Status.OK, "all installed")
-        yield check_tool(Tool("docker", "--version", (20, 10), "run the lab", "Upgrade Docker"))
+        docker = check_tool(Tool("docker", "--version", (20, 10), "run the lab", "Upgrade Docker"))
+        if docker.status is Status.OK:
+            # Deploy checks need a newer CLI than the lab does.
+            docker = check_tool(next(tool for tool in TOOLS if tool.name == "docker"))
+        yield docker
