@@ -153,12 +153,20 @@ def anchors(page: Path) -> set[str]:
     return {re.sub(r"[^\w -]", "", head.lower()).replace(" ", "-") for head in heads}
 
 
-# docs/operations/runbooks.md
-
-
-def test_a_test_carries_out_each_runbook() -> None:
-    page = (ROOT / "docs/operations/runbooks.md").read_text()
+def test_a_test_executes_each_runbook() -> None:
+    text = "".join(page.read_text() for page in (ROOT / "docs/operations").glob("*.md"))
+    runbooks = {section.partition("\n")[0] for section in text.split("\n## ") if "```sh" in section}
     tests = (ROOT / "tests/lab/outages/test_runbooks.py").read_text()
-    runbooks = set(re.findall(r"^## (.+)", page, re.MULTILINE)) - {"Before you begin"}
-    assert set(re.findall(r'commands\("(.+?)"\)', tests)) == runbooks
-    assert set(re.findall(r"\| \[(.+?)\]\(#", page)) == runbooks
+    executed = set(re.findall(r'commands\("(.+?)"\)', tests))
+    assert executed == runbooks - {"Before you begin", "Check cluster health"}
+
+
+def test_the_symptom_table_lists_every_troubleshooting_section() -> None:
+    text = (ROOT / "docs/operations/troubleshooting.md").read_text()
+    assert re.findall(r"\| \[(.+?)\]\(#", text) == re.findall(r"^## (.+)", text, re.MULTILINE)
+
+
+def test_pages_cited_in_the_source_exist() -> None:
+    source = "".join(path.read_text() for path in (ROOT / "infra").rglob("*.py"))
+    for page, anchor in set(re.findall(r"(?<!/)(docs/[\w/-]+\.md)(?:#([\w-]+))?", source)):
+        assert anchor in {"", *anchors(ROOT / page)}, page

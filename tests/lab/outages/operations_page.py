@@ -1,4 +1,4 @@
-"""An operator who has docs/operations/runbooks.md and follows it: takes the commands from the page and runs them.
+"""Run the commands of the maintenance and troubleshooting pages as an operator would.
 
 Those of `# on your machine` run here, by the real AWS CLI against the lab's AWS; all others inside of a host.
 """
@@ -18,17 +18,17 @@ from typing import Any
 from quorate_lab.checkout import ROOT
 from quorate_lab.lab import Lab
 
-PAGE = ROOT / "docs/operations/runbooks.md"
+PAGES = (ROOT / "docs/operations/maintenance.md", ROOT / "docs/operations/troubleshooting.md")
 HERE = "# on your machine"
-WHOLE = "Is the cluster whole?"
+WHOLE = "Check cluster health"
 CLUSTER = "quorate-lab"
 
 
 def section(heading: str) -> str:
     """Returns the text below a heading of the page, up to the next heading."""
     below = rf"^#+ {re.escape(heading)}\n(.*?)(?=^##+ |\Z)"
-    found = re.search(below, PAGE.read_text(), re.DOTALL | re.MULTILINE)
-    assert found, f"{PAGE.name} has no section {heading!r}"
+    found = re.search(below, "".join(page.read_text() for page in PAGES), re.DOTALL | re.MULTILINE)
+    assert found, f"docs/operations has no section {heading!r}"
     return found[1]
 
 

@@ -1,4 +1,4 @@
-"""The runbooks of docs/operations/runbooks.md, carried out as they are written."""
+"""The runbooks of docs/operations, carried out as they are written."""
 
 from __future__ import annotations
 
@@ -86,7 +86,7 @@ def running_destroy(lab: Lab) -> Iterator[subprocess.Popen[bytes]]:
 
 
 def test_a_lost_claim_is_seen_and_written_again_by_the_leader(five: OutageWitness, operator: Operator):
-    look, *_ = commands("The claim is lost")
+    look, *_ = commands("The claim is missing")
     (cluster,) = five.cluster_ids()
     assert operator.run(look).split() == ["READY", cluster]
     five.aws("dynamodb").delete_item(TableName=CLUSTER, Key={"id": {"S": "claim"}})
@@ -96,7 +96,7 @@ def test_a_lost_claim_is_seen_and_written_again_by_the_leader(five: OutageWitnes
 def test_a_claim_that_an_operator_writes_is_the_one_that_the_leader_writes(
     five: OutageWitness, operator: Operator
 ):
-    look, ask, write = commands("The claim is lost")
+    look, ask, write = commands("The claim is missing")
     words = operator.run(ask, hosts(five, "manager")[0].instance_id).split()
     assert words.pop(0) == "export"
     variables = dict(word.split("=") for word in words)
@@ -154,7 +154,7 @@ def test_a_manager_stays_while_its_zone_has_no_capacity_for_its_successor(
 
 @long
 def test_a_pool_becomes_larger_and_as_small_as_it_was(five: OutageWitness, operator: Operator) -> None:
-    (scale,) = commands("Make a pool larger or smaller")
+    (scale,) = commands("Scale a pool")
     before = len(hosts(five, "worker"))
     for size in (before + 1, before):
         operator.run(scale, cluster=CLUSTER, pool="general", size=f"{size}")
@@ -164,7 +164,7 @@ def test_a_pool_becomes_larger_and_as_small_as_it_was(five: OutageWitness, opera
 
 @long
 def test_every_node_of_a_pool_gets_another_image(five: OutageWitness, operator: Operator) -> None:
-    (roll,) = commands("Give a pool's nodes a new image")
+    (roll,) = commands("Roll a pool")
     before = {host.instance_id for host in hosts(five, "worker")}
     five.lab.deploy({"quorate:workerImage": "ami-0900d0900d0900d09"})
     try:
@@ -177,7 +177,7 @@ def test_every_node_of_a_pool_gets_another_image(five: OutageWitness, operator: 
 
 @long
 def test_every_manager_gets_a_new_image_and_no_request_fails(five: OutageWitness, operator: Operator):
-    order, replace = commands("Give every manager a new image")
+    order, replace = commands("Replace the managers")
     before = {host.instance_id for host in hosts(five, "manager")}
     clusters, web = five.cluster_ids(), tasks(five, "web")
 
@@ -204,7 +204,7 @@ def test_every_manager_gets_a_new_image_and_no_request_fails(five: OutageWitness
 
 @long
 def test_a_quorum_lost_for_good_is_restored_from_one_survivor(five: OutageWitness, operator: Operator):
-    end_others, restore = commands("The quorum is lost")
+    end_others, restore = commands("Quorum is lost")
     clusters = five.cluster_ids()
     survivor, *others = hosts(five, "manager")
     ended = [host.instance_id for host in others[:3]]
@@ -244,7 +244,7 @@ def test_a_cluster_whose_instances_were_all_stopped_for_long_is_started_and_whol
 def test_a_leader_that_aws_does_not_answer_is_seen_and_another_one_takes_the_lead(
     five: OutageWitness, operator: Operator
 ):
-    look, hand_over = commands("The leader does not reach AWS")
+    look, hand_over = commands("The leader cannot reach AWS")
     clusters, leader = five.cluster_ids(), five.lab.host(eventually(five.led))
     with five.fault(kind="error", principal=f"*/{leader.instance_id}"):
         seen = eventually(
@@ -261,7 +261,7 @@ def test_a_leader_that_aws_does_not_answer_is_seen_and_another_one_takes_the_lea
 
 @long
 def test_a_worker_promoted_by_hand_is_found_and_replaced(five: OutageWitness, operator: Operator):
-    (find,) = commands("A worker was promoted by hand")
+    (find,) = commands("A worker was promoted manually")
     manager, worker = hosts(five, "manager")[0], hosts(five, "worker")[0]
 
     def strangers() -> list[list[str]]:
@@ -281,7 +281,7 @@ def test_a_worker_promoted_by_hand_is_found_and_replaced(five: OutageWitness, op
 def test_a_lost_table_is_created_again_by_the_command_that_status_names(
     five: OutageWitness, operator: Operator
 ):
-    (create,) = commands("The table is lost")
+    (create,) = commands("The table is missing")
     before, clusters = five.shape(), five.cluster_ids()
     five.aws("dynamodb").delete_table(TableName=CLUSTER)
     (said,) = eventually(lambda: [line for line in five.lab.status().trouble if "no plan" in line])
@@ -291,7 +291,7 @@ def test_a_lost_table_is_created_again_by_the_command_that_status_names(
 
     operator.run(create)
 
-    look, *_ = commands("The claim is lost")
+    look, *_ = commands("The claim is missing")
     eventually(lambda: operator.run(look).split() == ["READY", *clusters], pause=1)
     eventually(lambda: five.lab.status().healthy)
     five.regains(before)
@@ -320,7 +320,7 @@ def test_a_locked_manager_is_unlocked_and_autolock_is_switched_off(five: OutageW
 
 @long
 def test_a_destroy_that_no_leader_helps_is_ended_by_the_stacks_output(tmp_path: Path):
-    look, end = commands("A destroy does not end")
+    look, end = commands("pulumi destroy hangs")
     with folder() as directory:
         lab = Lab(directory)
         lab.start()

@@ -12,7 +12,7 @@ from quorate.cli.command import (
 if TYPE_CHECKING:
     from quorate.contract.scaling_reports import ScalingReport
 
-NO_LEADER = "the swarm has no leader, or the leader cannot reach AWS; see docs/operations/runbooks.md"
+NO_LEADER = "the swarm has no leader, or the leader cannot reach AWS; see docs/operations/troubleshooting.md"
 
 
 def is_present(report: ScalingReport, now: float) -> bool:
