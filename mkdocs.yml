@@ -1,0 +1,52 @@
+site_name: Quorate
+site_description: Docker Swarm on AWS that keeps its quorum when a zone fails
+strict: true
+use_directory_urls: false  # The site also works from the file system.
+
+theme:
+  name: readthedocs
+  highlightjs: false  # It would be loaded from a CDN.
+extra_css: [style.css]
+markdown_extensions:
+  - toc: {permalink: true}
+
+validation:
+  omitted_files: warn
+  absolute_links: warn
+  unrecognized_links: warn
+  anchors: warn
+
+nav:
+  - index.md
+  - Start:
+      - start/local.md
+      - start/aws.md
+  - Concepts:
+      - concepts/architecture.md
+      - concepts/quorum.md
+      - concepts/glossary.md
+  - Guides:
+      - guides/deploy.md
+      - guides/access.md
+      - guides/ingress.md
+      - guides/ingress-stack.md
+      - guides/autoscaling.md
+      - guides/storage.md
+      - guides/registries.md
+      - guides/images.md
+      - guides/pulumi.md
+  - Operations:
+      - operations/maintenance.md
+      - operations/upgrades.md
+      - operations/troubleshooting.md
+  - Reference:
+      - reference/limits.md
+      - reference/cli.md
+      - reference/configuration.md
+      - reference/planner.md
+      - reference/other-systems.md
+      - reference/iam.md
+      - reference/threat-model.md
+      - reference/aws-assumptions.md
+      - reference/lab-fidelity.md
+      - reference/benchmarks.md
