@@ -75,8 +75,8 @@ config:
       type: object
     description: >-
       Network Load Balancer listeners that forward to the nodes. Without listeners, services are not reachable from
-      outside the cluster. See docs/guides/ingress.md. It must be a list of at most 20 listeners {name, port, protocol,
-      target, pools, from, health, certificate, clientAddress}.
+      outside the cluster. See docs/guides/ingress.md. It must be a list of at most 20 listeners {name, port,
+      protocol, target, pools, from, health, certificate, clientAddress}.
     default: []
   deregistrationDelay:
     type: integer

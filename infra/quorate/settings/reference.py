@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import textwrap
 from collections.abc import Iterator, Mapping
 from pathlib import Path
@@ -21,10 +22,11 @@ PAGE = REPOSITORY / "docs/reference/configuration.md"
 PROJECT = REPOSITORY / "Pulumi.yaml"
 SECTION = "\nconfig:\n"
 PAGE_WIDTH, PROJECT_WIDTH = 125, 115
+ESCAPES = {"<": "&lt;", "*": r"\*", "|": r"\|"}
 
 INTRODUCTION = """\
 Set these keys in `Pulumi.<stack>.yaml` or with `pulumi config set quorate:KEY VALUE`. Invalid values are
-reported before any resource is declared. See [Pulumi.aws-example.yaml](../Pulumi.aws-example.yaml) for a
+reported before any resource is declared. See `Pulumi.aws-example.yaml` for a
 complete example. `make reference` generates this page from the source.
 """
 
@@ -38,9 +40,9 @@ def page() -> str:
         *_entries(Settings),
         "## Pool keys",
         "These keys apply to each entry in `workers`.",
-        *_entries(Pool),
+        *_entries(Pool, "workers."),
         "## Validation rules",
-        "\n".join(_wrapped(f"- {rule.__doc__}") for rule in RULES),
+        "\n".join(_wrapped(_escaped(f"- {rule.__doc__}")) for rule in RULES),
     ]
     return "\n\n".join(parts) + "\n"
 
@@ -67,15 +69,34 @@ def _keys(model: type[BaseModel]) -> Iterator[tuple[str, Mapping[str, Any], Boun
 
 
 def _entries(model: type[BaseModel], prefix: str = "") -> Iterator[str]:
-    """Yield the paragraphs for each key, followed by those for its nested keys."""
+    """Yield a table of the model's keys, followed by a section for each nested object."""
+    rows = ["Key | Type, default | Description and *valid values*", "---|---|---"]
+    sections = []
     for (name, schema, bound), field in zip(_keys(model), model.model_fields.values(), strict=True):
-        default = f"default `{json.dumps(schema['default'])}`" if "default" in schema else "no default"
-        yield f"### {prefix}{name}"
-        yield _wrapped(schema["description"])
-        yield f"- {schema['type']}, {default}\n" + _wrapped(f"- {bound.accepts}; {bound.reason}")
-        # Pools have a section of their own.
-        if (inner := model_within(field.annotation)) and inner is not Pool:
-            yield from _entries(inner, f"{prefix}{name}.")
+        key, inner = f"`{name}`", model_within(field.annotation)
+        if inner is Pool:
+            key = f"[{key}](#pool-keys)"
+        elif inner and prefix and inner in _stack_objects():
+            key = f"[{key}](#{_stack_objects()[inner].lower()})"
+        elif inner:
+            key = f"[{key}](#{(prefix + name).replace('.', '').lower()})"
+            sections += [f"### {prefix}{name}", *_entries(inner, f"{prefix}{name}.")]
+        default = f"`{json.dumps(schema['default'])}`" if "default" in schema else "no default"
+        accepts = bound.accepts.removeprefix("must be ")
+        text = f"{_escaped(schema['description'])}<br>*{_escaped(f'{accepts}; {bound.reason}')}*"
+        rows.append(f"{key} | {schema['type']}, {default} | {text}")
+    yield "\n".join(rows)
+    yield from sections
+
+
+def _stack_objects() -> dict[type[BaseModel] | None, str]:
+    """Return the stack key of each nested model, so that a model that pools share is described once."""
+    return {model_within(field.annotation): str(field.alias) for field in Settings.model_fields.values()}
+
+
+def _escaped(text: str) -> str:
+    """Keep placeholders such as <stack> and wildcards from being read as markup, except in code spans."""
+    return re.sub(r"(`[^`]*`)|[<*|]", lambda found: found[1] or ESCAPES[found[0]], text)
 
 
 def _wrapped(text: str, indent: str = "", width: int = PAGE_WIDTH) -> str:

@@ -1,0 +1,18 @@
+"""The CLI reference matches the parsers."""
+
+from quorate.cli import reference
+from quorate.resources import source_checkout
+
+
+def test_the_page_is_current():
+    text = (source_checkout() / reference.PAGE).read_text()
+    assert text == reference.page(text), "run: make reference"
+
+
+def test_shared_options_appear_once_with_their_commands():
+    text = reference.page("")
+    assert text.count("- `--delete-volumes") == 1
+    assert "**scale, roll**\n\n- `--delete-volumes" in text
+    assert "--surge" in text.partition("### cluster roll\n")[2].partition("###")[0]
+    assert "Alias: `level`" in text
+    assert "%(default)" not in text
