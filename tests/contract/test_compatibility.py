@@ -47,7 +47,7 @@ def test_a_document_that_was_ever_written_is_read_whole_and_written_again_the_sa
 def test_an_unknown_key_is_ignored_and_named(path: Path) -> None:
     document = read(path, log_driver="journald", answer=[42])
     assert document == read(path)
-    assert document.warning == "ignored what this image does not know: 'answer', 'log_driver'"
+    assert document.warning == "ignored keys that this image does not support: 'answer', 'log_driver'"
     assert "log_driver" not in document.to_json()
 
 
@@ -57,7 +57,7 @@ def test_a_document_that_requires_a_newer_reader_is_refused_with_the_way_out(pat
     for required in (READER + 1, "2", None):
         with pytest.raises(QuorateError) as refusal:
             read(path, requires=required)
-        assert str(refusal.value).endswith(f"this is reader {READER}: {OLDER_IMAGE}")
+        assert str(refusal.value).endswith(f"this image has version {READER}: {OLDER_IMAGE}")
         assert "\n" not in str(refusal.value)
 
 

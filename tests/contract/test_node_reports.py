@@ -24,7 +24,7 @@ def test_a_report_cannot_move_the_cursor_or_fill_the_screen_of_its_reader() -> N
 
 @pytest.mark.parametrize("written", ["[]", "no JSON", "{}", '{"at": "now", "failure": "", "free_disk": 1}'])
 def test_what_is_no_report_is_unknown(written: str) -> None:
-    with pytest.raises(Unknown, match="report of a node"):
+    with pytest.raises(Unknown, match="node report"):
         read_node_report(written)
 
 

@@ -21,7 +21,7 @@ READER = 2
 Reader 2 gives the engine the mirror, log driver and proxy that user-data names.
 """
 
-OLDER_IMAGE = "this image is older than the program: build and publish a newer one"
+OLDER_IMAGE = "this node image is older than the Pulumi program: build and publish a newer image"
 _READER_OF_KEY = "reader"
 
 
@@ -70,7 +70,7 @@ class Document:
         if not self.ignored_keys:
             return ""
         named = ", ".join(f"{key!r:.60}" for key in self.ignored_keys[:5])
-        return f"ignored what this image does not know: {named}"
+        return f"ignored keys that this image does not support: {named}"
 
 
 def older_than(document: Mapping[str, Any]) -> str:
@@ -78,7 +78,7 @@ def older_than(document: Mapping[str, Any]) -> str:
     required = document.get("requires", 1)
     if isinstance(required, int) and required <= READER:
         return ""
-    return f"it requires reader {required!r:.20} and this is reader {READER}: {OLDER_IMAGE}"
+    return f"requires reader version {required!r:.20}, but this image has version {READER}: {OLDER_IMAGE}"
 
 
 def unknown_keys(document: Mapping[str, Any], known: frozenset[str]) -> tuple[str, ...]:

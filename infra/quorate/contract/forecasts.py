@@ -100,7 +100,7 @@ def _fitting(items: Sequence[_T]) -> list[_T]:
 
 def read_forecast(document: str) -> DrainForecast:
     """Return the forecast; Unknown if somebody has edited it into something else."""
-    raw = read_document(document, "answer to a check")
+    raw = read_document(document, "check result")
     try:
         return DrainForecast(
             request=str(raw["request"]),
@@ -124,5 +124,5 @@ def read_forecast(document: str) -> DrainForecast:
         )
     except (AttributeError, KeyError, OverflowError, TypeError, ValueError) as error:
         raise Unknown(
-            f"answer to a check: the table's item cannot be read ({error}). Ask again: it is written anew"
+            f"check result: the table item cannot be read ({error}). Run the check again to replace it"
         ) from error

@@ -43,11 +43,11 @@ def node_report_item(partition: str, region: str, account: str, instance: str) -
 
 def read_node_report(document: str) -> NodeReport:
     """Returns the report, its text without control characters; Unknown if it cannot be read."""
-    raw = read_document(document, "report of a node")
+    raw = read_document(document, "node report")
     try:
         printable = "".join(
             one if one.isprintable() else " " for one in str(raw["failure"])[:MOST_CHARACTERS]
         )
         return NodeReport(finite(raw["at"]), printable, int(raw["free_disk"]), int(raw["free_inodes"]))
     except (KeyError, TypeError, ValueError, OverflowError) as error:
-        raise Unknown(f"report of a node: it cannot be read ({error})") from error
+        raise Unknown(f"the node report cannot be read ({error})") from error

@@ -116,8 +116,8 @@ def read_plan(document: str) -> Plan:
         raw: dict[str, Any] = json.loads(document, parse_float=finite, parse_constant=finite)
         if raw["schema"] != SCHEMA:
             raise Failed(
-                f"plan: schema {raw['schema']!r}; this steward reads schema {SCHEMA}. "
-                "Update the node images first"
+                f"plan: unsupported schema {raw['schema']!r}; this steward reads schema {SCHEMA}. Update "
+                "the node images first"
             )
         if older := older_than(raw):
             raise Failed(f"plan: {older}")

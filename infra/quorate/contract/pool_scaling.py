@@ -101,7 +101,7 @@ def read_hold(document: str) -> PoolHold:
     try:
         hold = PoolHold(str(raw["by"])[:200], finite(raw["until"]))
         if not 0 <= hold.until < 1e11:
-            raise ValueError(f"until is {hold.until}, which is no time")
+            raise ValueError(f"invalid timestamp {hold.until} in `until`")
     except (KeyError, TypeError, ValueError) as error:
         raise Unknown(f"hold: the table's item cannot be read ({error}). Delete it") from error
     return hold

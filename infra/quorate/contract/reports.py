@@ -167,5 +167,5 @@ def read_report(document: str) -> Report:
         )
     except (AttributeError, KeyError, OverflowError, TypeError, ValueError) as error:
         raise Unknown(
-            f"report: the table's item cannot be read ({error}). The leader writes it anew within a minute"
+            f"report: the table's item cannot be read ({error}). The leader replaces it within a minute"
         ) from error

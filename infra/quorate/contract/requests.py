@@ -187,7 +187,7 @@ def read_request(document: str) -> Request:
         )
     except (KeyError, OverflowError, TypeError, ValueError) as error:
         raise Unknown(
-            f"request: the table's item cannot be read ({error}). Delete it, and ask again"
+            f"request: the table's item cannot be read ({error}). Delete it and try again"
         ) from error
 
 
@@ -213,7 +213,7 @@ def read_answer(document: str) -> StewardAnswer:
         )
     except (AttributeError, KeyError, OverflowError, TypeError, ValueError) as error:
         raise Unknown(
-            f"answer: the table's item cannot be read ({error}). Delete it, and ask again"
+            f"answer: the table's item cannot be read ({error}). Delete it and try again"
         ) from error
 
 
@@ -224,7 +224,7 @@ def read_document(document: str, name: str) -> dict[str, Any]:
     except (ValueError, RecursionError):
         raw = None
     if not isinstance(raw, dict):
-        raise Unknown(f"{name}: the table's item is no JSON object. Delete it, and ask again")
+        raise Unknown(f"{name}: the table's item is not a JSON object. Delete it and try again")
     return raw
 
 
@@ -235,5 +235,5 @@ def _consent(names: object) -> tuple[str, ...] | None:
 
 def _texts(values: Sequence[Any]) -> tuple[str, ...]:
     if isinstance(values, str):
-        raise TypeError(f"{values!r:.60} is no list")
+        raise TypeError(f"{values!r:.60} is not a list")
     return tuple(str(one) for one in values)

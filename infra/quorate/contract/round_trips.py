@@ -33,11 +33,11 @@ class RoundTrips:
 
 def read_round_trips(document: str) -> RoundTrips:
     """Returns a manager's measurement; Unknown if it cannot be read, or a time is none."""
-    raw = read_document(document, "round trips of a manager")
+    raw = read_document(document, "round-trip times")
     try:
         times = {str(zone): float(time) for zone, time in raw["milliseconds"].items()}
         if not all(0 <= time <= LONGEST_MILLISECONDS for time in times.values()):
-            raise ValueError(f"a time is not from 0 to {LONGEST_MILLISECONDS:g} ms")
+            raise ValueError(f"expected times from 0 to {LONGEST_MILLISECONDS:g} ms")
         return RoundTrips(finite(raw["at"]), str(raw["zone"]), times)
     except (AttributeError, KeyError, TypeError, ValueError, OverflowError) as error:
-        raise Unknown(f"round trips of a manager: they cannot be read ({error})") from error
+        raise Unknown(f"a manager's round-trip times cannot be read ({error})") from error

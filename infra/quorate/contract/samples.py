@@ -59,7 +59,7 @@ class OwnMetric:
     def __post_init__(self) -> None:
         well_formed = METRIC_PATH.fullmatch(self.path) and METRIC_NAME.fullmatch(self.name)
         if not (well_formed and 1 <= self.port <= 65_535 and self.kind in {"rate", "value"}):
-            raise ValueError(f"{self!r:.200} is no port, path, name and kind of a metric")
+            raise ValueError(f"invalid port, path, name or kind in {self!r:.200}")
 
 
 @dataclass(frozen=True)
@@ -81,7 +81,9 @@ def read_question(query: str) -> SampleQuestion:
     keys = parse_qs(query)
     seconds = float(keys.get("seconds", [SAMPLE_SECONDS])[0])
     if not 0 < seconds <= 4 * SAMPLE_SECONDS:
-        raise ValueError(f"seconds={seconds:g} is not above 0 and at most {4 * SAMPLE_SECONDS:g}")
+        raise ValueError(
+            f"invalid seconds={seconds:g}: expected a value above 0 and at most {4 * SAMPLE_SECONDS:g}"
+        )
     metrics = {}
     for words in keys.get("metric", ()):
         service, port, path, name, kind = words.split(" ")

@@ -144,7 +144,7 @@ def read_scaling_report(document: str) -> ScalingReport:
         )
     except (AttributeError, KeyError, TypeError, ValueError, OverflowError) as error:
         raise Unknown(
-            f"report#scaling: it cannot be read ({error}). The leader writes it anew within "
+            f"report#scaling: the item cannot be read ({error}). The leader replaces it within "
             f"{SCALING_SECONDS:.0f} s"
         ) from error
 
@@ -178,7 +178,7 @@ def _pool(raw: Mapping[str, Any]) -> ScaledPool:
 def _number(raw: Any, most: float = 1e40) -> float:
     number = float(raw)
     if not 0 <= number < most:
-        raise ValueError(f"{raw!r:.40} is no count, load or time")
+        raise ValueError(f"{raw!r:.40} is not a valid count, load or timestamp")
     return number
 
 

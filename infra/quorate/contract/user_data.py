@@ -16,7 +16,7 @@ from quorate.contract.compatibility import SCHEMA, Document, added_key, older_th
 from quorate.errors import UsageError
 
 LIMIT = 16 * 1024  # bytes; EC2's own bound
-NEXT = "Set the launch template's user-data by pulumi up"
+NEXT = "Run `pulumi up` to restore the launch template's user data"
 NO_IMAGES = "-"
 """The text of `warm_images` where there are none: no key may be empty."""
 UNSET = "-"
@@ -100,15 +100,17 @@ def write_user_data(user_data: UserData) -> str:
 def read_user_data(body: bytes) -> UserData:
     """Returns the checked document; UsageError says in one line what is wrong with it."""
     if not body.strip():
-        raise _bad("it is empty", "a JSON document is needed")
+        raise _bad("it is empty", "expected a JSON document")
     if len(body) > LIMIT:
-        raise _bad(f"{len(body)} bytes", f"at most {LIMIT}")
+        raise _bad(f"{len(body)} bytes", f"expected at most {LIMIT}")
     try:
         raw = json.loads(body.decode("utf-8"))
     except (ValueError, RecursionError) as error:
-        raise _bad("no JSON", str(error).splitlines()[0] if str(error) else "it cannot be decoded") from error
+        raise _bad(
+            "invalid JSON", str(error).splitlines()[0] if str(error) else "it cannot be decoded"
+        ) from error
     if not isinstance(raw, dict):
-        raise _bad(f"a JSON {type(raw).__name__}", "an object is needed")
+        raise _bad(f"a JSON {type(raw).__name__}", "expected an object")
     if raw.get("schema") != SCHEMA or isinstance(raw["schema"], bool):
         raise _bad(f"schema {raw.get('schema')!r:.40}", f"this image reads schema {SCHEMA}")
     if older := older_than(raw):
@@ -134,7 +136,9 @@ def _checked(raw: dict[str, Any]) -> UserData:
             continue
         longest = LONGEST_CA if key == "registry_ca" else LONGEST_TEXT
         if not isinstance(value, str) or not value.strip() or len(value) > longest:
-            raise _bad(f"{key} = {value!r:.60}", "a text that is not empty is needed")
+            raise _bad(
+                f"{key} = {value!r:.60}", f"expected a non-empty string of at most {longest} characters"
+            )
     values: dict[str, Any] = {key: raw.get(key) for key in given}
     user_data = UserData(**values, ignored_keys=unknown_keys(raw, known))
     _check_meaning(user_data)
@@ -144,14 +148,14 @@ def _checked(raw: dict[str, Any]) -> UserData:
 
 def _check_meaning(user_data: UserData) -> None:
     if user_data.role not in {"manager", "worker"}:
-        raise _bad(f"role = {user_data.role!r:.40}", "manager or worker")
+        raise _bad(f"role = {user_data.role!r:.40}", "expected manager or worker")
     wanted, other = ("slot", "pool") if user_data.manages else ("pool", "slot")
     if getattr(user_data, wanted) is None or getattr(user_data, other) is not None:
-        raise _bad(f"role {user_data.role}", f"it needs {wanted} and no {other}")
+        raise _bad(f"role {user_data.role}", f"{wanted} must be set and {other} must not")
     if user_data.warm not in {"yes", "no"}:
-        raise _bad(f"warm = {user_data.warm!r:.40}", "yes or no")
+        raise _bad(f"warm = {user_data.warm!r:.40}", "expected yes or no")
     if user_data.manages and user_data.token_key is None:
-        raise _bad("role manager", "it needs token_key, the key under which the worker token is kept")
+        raise _bad("role manager", "requires token_key, the key that encrypts the worker token")
     try:
         ipaddress.IPv4Network(user_data.overlay_cidr)
     except ValueError as error:
@@ -163,18 +167,21 @@ def _check_engine(user_data: UserData) -> None:
         url = getattr(user_data, key)
         if url != UNSET and not SERVER_URL.fullmatch(url):
             # The value is left out: what is wrong with it may be a password.
-            raise _bad(key, "http://host:port or https://host:port is needed")
+            raise _bad(key, "expected http://host:port or https://host:port")
     if user_data.registry_ca != UNSET and user_data.registry_mirror == UNSET:
-        raise _bad("registry_ca", "it needs registry_mirror, the host that it vouches for")
+        raise _bad("registry_ca", "requires registry_mirror, the host that the certificate applies to")
     if not all(DIRECT_HOST.fullmatch(host) for host in user_data.hosts_without_proxy):
-        raise _bad(f"engine_no_proxy = {user_data.engine_no_proxy!r:.60}", "names or ranges are needed")
+        raise _bad(
+            f"engine_no_proxy = {user_data.engine_no_proxy!r:.60}", "expected hostnames or address ranges"
+        )
     try:
         texts = all(isinstance(value, str) for value in user_data.log_options.values())
     except (ValueError, RecursionError, AttributeError):
         texts = False
     if not texts:
         raise _bad(
-            f"engine_log_options = {user_data.engine_log_options!r:.60}", "an object of texts is needed"
+            f"engine_log_options = {user_data.engine_log_options!r:.60}",
+            ("expected an object with string values"),
         )
 
 

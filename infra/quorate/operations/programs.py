@@ -38,7 +38,9 @@ def output_of(argv: Sequence[str | Path], *, env: Mapping[str, str] | None = Non
             _end_all(process)
             raise
     if process.returncode != 0:
-        raise Failed(f"`{' '.join(words)}` failed with {process.returncode}: {_tail(complained or said)}")
+        raise Failed(
+            f"`{' '.join(words)}` failed with exit code {process.returncode}: {_tail(complained or said)}"
+        )
     return said
 
 
@@ -85,7 +87,7 @@ def run_logged(
 
 def failure_in(log: Path, program: str, code: int) -> str:
     """Returns in one line why a program that `run_logged` ran has failed."""
-    return f"{program} failed with {code}: {_reason(log)} All of it: {log}"
+    return f"{program} failed with exit code {code}: {_reason(log)} Full log: {log}"
 
 
 def _started(
@@ -173,7 +175,7 @@ def _end_all(process: subprocess.Popen[str]) -> None:
 
 def _tail(text: str) -> str:
     lines = [line.strip() for line in text.splitlines() if line.strip()]
-    return " | ".join(lines[-3:]) if lines else "without a word"
+    return " | ".join(lines[-3:]) if lines else "no output"
 
 
 def _reason(log: Path) -> str:

@@ -52,7 +52,7 @@ def test_an_ssh_that_never_comes_ends_the_build(
     monkeypatch.setenv("PKR_VAR_ssh_port", "9")
     monkeypatch.setenv("PKR_VAR_ssh_timeout", "5s")
     shop = replace(shop, packer=replace(shop.packer, environment=dict(os.environ)))
-    assert "ssh never did" in failure(shop)
+    assert "SSH did not become available" in failure(shop)
     assert_nothing_is_left(shop.paths, ec2)
 
 
@@ -82,7 +82,7 @@ def test_a_mirror_that_cannot_be_reached_is_named(tmp_path: Path, monkeypatch: p
 
     monkeypatch.setattr(base, "MIRROR", "http://127.0.0.1:9/debian")
     shop = Workshop(BuildPaths(tmp_path / "images"), Packer(), print)
-    with pytest.raises(Failed, match=r"no base disk.*127\.0\.0\.1:9"):
+    with pytest.raises(Failed, match=r"cannot build the base disk.*127\.0\.0\.1:9"):
         build_disk(shop, "worker")
     assert not shop.paths.base.exists() and not shop.paths.work.exists()
 
@@ -121,7 +121,7 @@ def test_a_disk_that_runs_full_in_the_middle_of_an_ami_ends_the_build(
 ) -> None:
     shop = Workshop(small, replace(shop.packer, log=small.top / "packer.log"), filled_at(step, small))
     words = failure(shop)
-    assert f"{small.top} ran full" in words and "--directory" in words
+    assert f"{small.top} ran out of space" in words and "--directory" in words
     assert_nothing_is_left(small, ec2, besides={str(small.top.parent)})
 
 
@@ -131,7 +131,7 @@ def test_a_disk_that_runs_full_in_the_middle_of_a_disk_ends_the_build(
     small.top.mkdir()
     small.base.symlink_to(base.folder)
     shop = Workshop(small, Packer(PACKER, log=small.top / "packer.log"), filled_at("Engine's files", small))
-    with pytest.raises(Failed, match="ran full") as caught:
+    with pytest.raises(Failed, match="ran out of space") as caught:
         build_disk(shop, "worker")
     assert "\n" not in str(caught.value)
     assert not small.disk("worker").folder.exists()

@@ -75,7 +75,7 @@ ON_AWS = (
     "Waiting for AMI to become ready",
     "Terminating the source AWS instance",
 )
-HERE = ("Starting VM", "Waiting for SSH", "Engine's files", "disk: compressed")
+HERE = ("Starting VM", "Waiting for SSH", "Engine's files", "disk: compressing")
 
 
 @pytest.fixture
@@ -119,7 +119,9 @@ def test_an_ami_build_whose_packer_is_killed_says_so_and_leaves_nothing(
 ) -> None:
     monkeypatch.setenv("FAULT", "packer")
     done = build(step, playbook, "ami", "worker", "--without-ssm-agent", "--directory", shop.paths.top)
-    assert done.returncode == 1 and "packer failed with -9" in done.stderr.splitlines()[-1], done.stderr
+    assert done.returncode == 1 and "packer failed with exit code -9" in done.stderr.splitlines()[-1], (
+        done.stderr
+    )
     assert_nothing_is_left(shop.paths, ec2)
 
 

@@ -78,7 +78,7 @@ def test_nodes_form_one_swarm_as_planned_and_those_with_wrong_orders_stay_out(cl
     )
     eventually(lambda: layout.token() == Engine(cluster.managers()[0].docker_host, timeout=20).swarm()[1])
 
-    for pool, reason in (("script", "no JSON"), ("foreign", "this image reads schema 1")):
+    for pool, reason in (("script", "invalid JSON"), ("foreign", "this image reads schema 1")):
         eventually(lambda pool=pool: _abandoned(cluster, f"quorate-hand-worker-{pool}"))  # type: ignore[misc]
         assert f"failed: user-data: {reason}" in cluster.said("join") or reason in cluster.said("join")
     assert "SWMTKN" not in cluster.said("join") + cluster.said("steward")

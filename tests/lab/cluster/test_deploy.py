@@ -96,8 +96,8 @@ def test_the_first_service_of_the_guide_answers_and_each_bad_one_beside_it_is_na
         ("shop", "services: {web: {image: '${TAG:?set TAG}'}}", "set TAG"),
         ("shop", "services: {web: {build: .}}", "has no image"),
         ("shop", "services: {}", "defines no services"),
-        ("shop", None, "is no file"),
-        ("shop.yaml", "", "is no stack name"),
+        ("shop", None, "is not a file"),
+        ("shop.yaml", "", "invalid stack name"),
         ("s" * 41, "", "at most 40"),
     ],
 )
@@ -157,7 +157,7 @@ def test_a_service_that_follows_its_load_keeps_its_count_through_an_update_and_t
         assert deployer.deploy("--revision", "1").code == 0
     assert deployer.running() == ["other 1", *["web 1"] * 3]
     assert counts == {3}
-    assert "its scale labels own its count, which is 3" in updated.said
+    assert "keeping the autoscaled replica count of 3" in updated.said
 
 
 @pytest.mark.part("account")
@@ -229,7 +229,7 @@ def test_of_two_deploys_at_once_one_waits_and_then_stands_whole(deployer: Deploy
     eventually((gate / "arrived").exists)
     holder = int((gate / "arrived").read_text())
     first, second = sorted(begun, key=lambda process: process.pid != holder)
-    read_until(second, "waits for another deploy, by ")
+    read_until(second, "waiting for another deployment by ")
     (gate / "open").touch()
 
     ended = [end_of(first), end_of(second)]

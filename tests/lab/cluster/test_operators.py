@@ -277,7 +277,7 @@ def test_a_roll_to_an_image_that_does_not_join_costs_no_old_node(shared: Witness
         stopped = operator.cluster("roll", "general", "--timeout", "60")
         assert stopped.returncode == 1, stopped.stderr
         assert "roll-back" in stopped.stderr
-        assert "said: the engine at" in stopped.stderr
+        assert "reported: the engine at" in stopped.stderr
         assert eventually(lambda: images_of_pool(shared) == before)
     finally:
         shared.lab.deploy()
@@ -297,9 +297,9 @@ def test_a_roll_replaces_a_node_by_one_of_another_image_and_goes_on_after_an_int
         assert all(one in checked.stdout for one in before)
         code, said = operator.interrupt("roll", "general", "--bake-time", "2")
         assert (code, "--resume" in said) == (130, True), said
-        assert "roll of general is under way" in operator.cluster("roll", "general").stderr
+        assert "roll of general is in progress" in operator.cluster("roll", "general").stderr
         there, over = images(), f"{datetime.now(UTC) - timedelta(days=1):%a 00:00-00:01 UTC}"
-        assert "is replaced from" in operator.interrupt("roll", "general", "--resume", "--window", over)[1]
+        assert "maintenance window" in operator.interrupt("roll", "general", "--resume", "--window", over)[1]
         assert images() == there
         rolled = operator.cluster("roll", "general", "--resume", "--bake-time", "2", "--max", "1")
         assert rolled.returncode == 0, rolled.stderr
@@ -324,7 +324,7 @@ def test_a_roll_stops_at_a_node_whose_engine_dies_soon_after_it_took_tasks(
         shared.lab.deploy({"quorate:workerImage": dying})
         stopped = operator.cluster("roll", "general", "--bake-time", "60")
         assert stopped.returncode == 1, stopped.stderr
-        assert "took tasks, and soon did not any more" in stopped.stderr
+        assert "became unschedulable shortly after joining" in stopped.stderr
         assert eventually(lambda: {one["InstanceId"] for one in shared.groups()[pool]["Instances"]} == before)
     finally:
         shared.lab.deploy()

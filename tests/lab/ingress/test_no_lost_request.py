@@ -57,7 +57,7 @@ def change_nodes(site: IngressSite, operator: Operator) -> None:
     site.config["quorate:workerImage"] = "ami-0900d0900d0900d09"
     site.lab.deploy(site.config)
     with asking(site, "roll of the pool"):
-        assert "is no healthy target yet" in run(
+        assert "is not a healthy target yet" in run(
             operator, "roll", "general", "--bake-time", "1", "--surge", "2"
         )
         eventually(lambda: old.isdisjoint(workers(site)))

@@ -19,7 +19,7 @@ from quorate.errors import Unknown
 from quorate.swarm.cloud.dynamodb import TableItems
 
 WRITTEN = Path(__file__).resolve().parents[2] / "contract/reader_1"
-IGNORED = "ignored what this image does not know: 'log_driver'"
+IGNORED = "ignored keys that this image does not support: 'log_driver'"
 
 
 class NewerUserData:

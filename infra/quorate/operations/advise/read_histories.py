@@ -54,7 +54,7 @@ def read_histories(
     path = f"{HISTORY_PATH}?{urlencode({'since': int(since), 'service': sorted(services)}, doseq=True)}"
 
     def fetch(node: Node) -> bytes | str:
-        return "it is down" if node.down else _fetch(shell, PageAddress(node.address, port, path))
+        return "the node is down" if node.down else _fetch(shell, PageAddress(node.address, port, path))
 
     found = NodeHistories()
     added: dict[tuple[str, int, float, float], UsagePeriod] = {}
@@ -74,8 +74,8 @@ def read_histories(
     if nodes and len(found.missing) == len(nodes):
         name, reason = next(iter(found.missing.items()))
         raise Unknown(
-            f"no node gave its history at port {port} ({name}: {reason}). Nodes need an image that has "
-            "quorate-sampler, and the stack an `up` that opens the port"
+            f"no node returned its history on port {port} ({name}: {reason}). Check that the node image "
+            "includes quorate-sampler, and run `pulumi up` to open the port"
         )
     for (service, *_), one in sorted(added.items()):
         found.periods.setdefault(service, []).append(one)
@@ -87,11 +87,11 @@ def _fetch(shell: LeaderShell, address: PageAddress) -> bytes | str:
     try:
         connect = f"exec 3<>/dev/tcp/{IPv4Address(address.host)}/{address.port}"
         script = f"{connect} && cat >&3 && head -c {MOST_BYTES} <&3"
-        late = f"[ $? != 124 ] || echo no answer in {NODE_SECONDS} s >&2; exit 1"
+        late = f"[ $? != 124 ] || echo timed out after {NODE_SECONDS} s >&2; exit 1"
         command = f"timeout {NODE_SECONDS} bash -c {shlex.quote(script)} || {{ {late}; }}"
         page = read_page(shell(command, address.request))
         return page.trouble or zlib.decompressobj(wbits=31).decompress(page.body, MOST_BYTES)
     except Unknown as error:
         return str(error).rpartition(": ")[2].lower()
     except (ValueError, zlib.error):
-        return "its answer is no history"
+        return "invalid history response"

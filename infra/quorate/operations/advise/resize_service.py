@@ -39,11 +39,14 @@ def _obstacle(advice: ServiceAdvice, tasks: Sequence[ServiceTask], occupancy: Oc
     service = advice.service
     fate, reason = fate_on_drain(service)
     if fate is not Leaving.MOVES:
-        return f"its tasks cannot be replaced without a gap, as {reason}. Run the command yourself"
+        return (
+            f"its tasks cannot be replaced without downtime, because {reason}. Run the update command "
+            "manually"
+        )
     if service.update in HALTED:
         return "its last update failed and is paused. Roll it back, or deploy it again"
     if service.touched or service.update in UPDATING or in_flight(tasks):
-        return "its tasks are being moved or updated. Try again when that is over"
+        return "its tasks are being moved or updated. Try again when that has finished"
     return None if occupancy is None else _lack_of_room(advice, occupancy)
 
 
@@ -62,10 +65,11 @@ def _lack_of_room(advice: ServiceAdvice, occupancy: Occupancy) -> str | None:
     ]
     for outcome in with_services(occupancy, wanted)[1]:
         if not outcome.fits:
-            reasons = ", ".join(reason for reason, _ in outcome.reasons) or "no node is left"
+            reasons = ", ".join(reason for reason, _ in outcome.reasons) or "no nodes available"
             return (
-                f"there is room for {outcome.placed} tasks of that size, and starting first needs "
-                f"{outcome.wanted} ({reasons}). Make a pool larger, or give --force if one grows by itself"
+                f"the nodes have capacity for {outcome.placed} tasks of that size, but a start-first update "
+                f"needs {outcome.wanted} ({reasons}). Scale out a pool, or pass --force if a pool uses "
+                "autoscaling"
             )
     return None
 
@@ -98,12 +102,12 @@ class ServiceResize:
             name = advice.service.name
             if reason := self._begin(advice):
                 self.outcomes[name] = "refused"
-                refused.append(f"{name} is not resized: {reason}")
+                refused.append(f"{name} was not resized: {reason}")
                 self.say(name, f"not resized: {reason}")
             else:
                 self._finish(advice.service, advice.resources)
         if refused:
-            raise Failed(f"{len(refused)} services are left as they are. " * (len(refused) > 1) + refused[0])
+            raise Failed(f"{len(refused)} services were not changed. " * (len(refused) > 1) + refused[0])
 
     def _begin(self, advice: ServiceAdvice) -> str | None:
         """Writes the new resources; returns instead why that cannot be."""
@@ -113,7 +117,7 @@ class ServiceResize:
             if same_resources(service.resources, advice.resources):
                 return None  # an earlier attempt has arrived, though its answer has not
             if not same_resources(service.resources, advice.service.resources):
-                return "somebody has changed its resources meanwhile. Ask for advice again"
+                return "its resources were changed by another client. Run `quorate cluster advise` again"
             reason = _obstacle(
                 replace(advice, service=service), tasks, None if self.force else engine.occupancy()
             )
@@ -127,22 +131,29 @@ class ServiceResize:
         """Follows a resize to `resources` until it is through. Else takes it back, and raises Failed."""
         if self.check:
             self.outcomes[service.name] = "would be applied"
-            self.say(service.name, "would be resized, each new task first")
+            self.say(service.name, "would be resized with a start-first update")
             return
         self.outcomes[service.name] = "failed"
         failure = self._follow(service, resources, Deadline(self.seconds))
         if failure is None:
             self.outcomes[service.name] = "applied"
-            self.say(service.name, "done. Write the size into its compose file, or a deploy undoes it")
+            self.say(
+                service.name,
+                "resized. Update its Compose file, or the next deployment will revert the change",
+            )
             return
-        self.say(service.name, f"{failure}; it gets its former size back")
+        self.say(service.name, f"{failure}; rolling back to the previous size")
         deadline = Deadline(BACK_SECONDS)
         while (former := self.leader.ask(lambda engine: _turn_back(engine, service))) is None:
             if deadline.passed:
                 break
             time.sleep(LOOK_SECONDS)
         back = former is not None and self._follow(service, former, deadline) is None
-        state = "It has its former size" if back else "The way back is not complete: `advise --apply` goes on"
+        state = (
+            "It was rolled back to its previous size"
+            if back
+            else ("The rollback is incomplete: run `quorate cluster advise --apply` to resume it")
+        )
         raise Failed(
             f"{service.name} was not resized: {failure}. {state}. See "
             f"`quorate cluster docker -- service ps --no-trunc {service.name}`"
@@ -162,10 +173,13 @@ class ServiceResize:
         while True:
             service, tasks, over = self.leader.ask(step)
             if not same_resources(service.resources, resources) or service.update.startswith("rollback"):
-                raise Failed(f"{named.name} was deployed or rolled back meanwhile. Ask for advice again")
+                raise Failed(
+                    f"{named.name} was deployed or rolled back during the resize. Run "
+                    "`quorate cluster advise` again"
+                )
             new = [one for one in tasks if same_resources(one.template.get("Resources") or {}, resources)]
             running = sum(one.stays and one.state == "running" for one in new)
-            if (progress := f"{running} of {service.replicas} tasks run at that size") != said:
+            if (progress := f"{running} of {service.replicas} tasks are running at that size") != said:
                 self.say(named.name, said := progress)
             if over:
                 return None
@@ -181,7 +195,7 @@ def _look(engine: Engine, named: SwarmService) -> tuple[SwarmService, list[Servi
     for service in engine.services():
         if service.id == named.id:
             return service, engine.tasks(services=[service.id])
-    raise Failed(f"service {named.name} was removed meanwhile")
+    raise Failed(f"service {named.name} was removed during the resize")
 
 
 def _turn_back(engine: Engine, named: SwarmService) -> Raw | None:
@@ -189,7 +203,7 @@ def _turn_back(engine: Engine, named: SwarmService) -> Raw | None:
     service, tasks = _look(engine, named)
     former = service.former_resources
     if former is None:
-        raise Failed(f"{named.name} was changed by somebody else meanwhile. Ask for advice again")
+        raise Failed(f"{named.name} was changed by another client. Run `quorate cluster advise` again")
     if in_flight(tasks):
         return None
     engine.update_service(service, resized_spec(service, former))

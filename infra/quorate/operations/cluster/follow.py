@@ -16,8 +16,8 @@ TAKEN_SECONDS = 45.0  # for which a request waits to be taken: an election, and 
 OVERDUE_SECONDS = 300.0  # past its timeout, after which a request is no longer followed
 TABLE_SECONDS = 0.25  # between two looks at the table
 NO_STEWARD = (
-    "Either the swarm has no leader, the leader cannot list services and tasks, "
-    "or its image is too old to read requests. See `status`"
+    "Either the swarm has no leader, the leader cannot list services and tasks, or its image is too old to "
+    "read requests. Check `quorate cluster status`"
 )
 
 Say = Callable[[str, str], None]
@@ -42,11 +42,14 @@ def submit(table: RequestTable, request: Request) -> tuple[Request, bool]:
         if _goal(last) == _goal(request) and not last.cancel:
             return last, True
         raise Failed(
-            f"{last.subject} is under way since {last.at}, asked for by {last.by}: "
-            f"one request at a time. Follow it with `follow`, or take it back with `cancel`"
+            f"{last.subject} is in progress (requested by {last.by} at {last.at}), and the cluster runs one "
+            "request at a time. Watch it with `quorate cluster follow`, or stop it with "
+            "`quorate cluster cancel`"
         )
     if not table.post(request, last):
-        raise Failed("somebody else asked at this very moment. Look with `follow`, then ask again")
+        raise Failed(
+            "another request was submitted at the same time. Run `quorate cluster follow`, then try again"
+        )
     return request, False
 
 
@@ -60,7 +63,7 @@ def open_request(table: RequestTable) -> Request:
     """Returns the request that is open now; raises Failed if there is none."""
     last = find_open(table)
     if last is None:
-        raise Failed("no request is open: there is nothing to follow or to cancel")
+        raise Failed("there is no active request to follow or cancel")
     return last
 
 
@@ -74,7 +77,7 @@ def follow(table: RequestTable, request: Request, show: Callable[[ProgressEvent]
             if time.monotonic() - began > TAKEN_SECONDS:
                 table.withdraw(request)
                 raise Unknown(
-                    f"no steward took the request within {TAKEN_SECONDS:.0f} s, and it was withdrawn. "
+                    f"no steward accepted the request within {TAKEN_SECONDS:.0f} s, so it was withdrawn. "
                     f"{NO_STEWARD}"
                 )
         else:
@@ -90,8 +93,8 @@ def follow(table: RequestTable, request: Request, show: Callable[[ProgressEvent]
                 and time.monotonic() - began > TAKEN_SECONDS
             ):
                 raise Unknown(
-                    f"{request.subject} has timed out, but the leader has not ended it. It stays open until "
-                    "a leader with a current agent does: see `status`"
+                    f"{request.subject} has timed out, but the leader has not closed it. It remains active "
+                    "until a leader with a current agent closes it. Check `quorate cluster status`"
                 )
         time.sleep(TABLE_SECONDS)
 
@@ -119,7 +122,7 @@ def _await_forecast(table: RequestTable, request: Request) -> DrainForecast:
             # Somebody else has checked at the same moment, and is answered first.
             table.post_check(request)
         time.sleep(TABLE_SECONDS)
-    raise Unknown(f"no steward answered the check within {TAKEN_SECONDS:.0f} s. {NO_STEWARD}")
+    raise Unknown(f"no steward responded to the check within {TAKEN_SECONDS:.0f} s. {NO_STEWARD}")
 
 
 def succeeded(answer: StewardAnswer) -> bool:

@@ -41,12 +41,12 @@ def zone_latencies(zones: Iterable[str], measured: Iterable[RoundTrips]) -> Zone
     for report in reports:
         for zone in report.milliseconds.keys() & set(names):
             samples.setdefault(frozenset((report.zone, zone)), []).append(report.milliseconds[zone])
-    later = "A manager first measures two minutes after its start, if its image knows how: ask again later"
+    later = "Managers with a current image start measuring two minutes after boot. Try again later"
     for one, other in combinations(names, 2):
         if frozenset((one, other)) not in samples:
-            raise Unknown(f"no manager has timed the way between {one} and {other}. {later}")
+            raise Unknown(f"no manager has measured the round-trip time between {one} and {other}. {later}")
     if not samples:
-        raise Unknown(f"no manager has timed another, and it takes two of them. {later}")
+        raise Unknown(f"no round-trip times have been measured; at least two managers are required. {later}")
     medians = {pair: statistics.median(times) for pair, times in samples.items()}
     within = [time for pair, time in medians.items() if len(pair) == 1]
     usual = statistics.median(within) if within else min(medians.values())

@@ -131,7 +131,7 @@ def _foresee(table: RequestTable, request: Request) -> dict[str, Any]:
 def _carry_out(table: RequestTable, request: Request, say: Callable[[str], None]) -> dict[str, Any]:
     request, before = submit(table, request)
     if before:
-        by = f"the same was asked for by {request.by} at {request.at}"
+        by = f"already requested by {request.by} at {request.at}"
         say(f"{now()}  {request.command}  {by}: following that request")
     answer = follow(table, request, lambda event: say(f"{event.at}  {event.about}  {event.text}"))
     named = request.nodes or request.services
@@ -146,7 +146,7 @@ def _carry_out(table: RequestTable, request: Request, say: Callable[[str], None]
 
 def _foresee_scaling(table: RequestTable, request: Request, pool: PoolGroup, size: int) -> dict[str, Any]:
     found = require_size(pool, size)
-    change = f"{found.desired} nodes of pool {pool.pool} would become {size}"
+    change = f"pool {pool.pool} would scale from {found.desired} to {size} nodes"
     if size >= len(found.staying):
         same = found.desired == size == len(found.staying)
         words = f"pool {pool.pool} has {size} nodes: nothing would change" if same else change
@@ -160,7 +160,7 @@ def _foresee_scaling(table: RequestTable, request: Request, pool: PoolGroup, siz
             code=would.code,
             forecast=document,
         )
-    words = f"{change}: {', '.join(would.chosen)} would end"
+    words = f"{change}: {', '.join(would.chosen)} would be terminated"
     return _result(HOLDS, words, changed=True, forecast=document)
 
 
@@ -173,14 +173,14 @@ def _foresee_roll(table: RequestTable, request: Request, pool: PoolGroup, pace: 
         )
     behind = [one for one in outdated(pool, pace.only) if one.id in plan.chosen]
     if not behind:
-        which = "each of these nodes" if pace.only else "every node"
-        words = f"{which} of pool {pool.pool} is as its group would launch it now: nothing would change"
+        which = "every selected node" if pace.only else "every node"
+        words = f"{which} of pool {pool.pool} is up to date: nothing would change"
     else:
         wanted = pool.next_launch()
         now_as = [f"{one.id} ({one.launch.image}, template {one.launch.template})" for one in behind]
         words = (
-            f"{len(behind)} nodes of pool {pool.pool} would be replaced: {', '.join(now_as)}. "
-            f"Its group launches {wanted.image} by template {wanted.template} now"
+            f"{len(behind)} nodes of pool {pool.pool} would be replaced: {', '.join(now_as)}. New nodes use "
+            f"{wanted.image} and template {wanted.template}"
         )
     return _result(HOLDS, words, changed=bool(behind), forecast=document)
 

@@ -32,7 +32,7 @@ class ScalingRecorder:
         self._begin()
         # The report that is there may be that of a leader of long ago.
         if last is None or time.time() - last.at > 4 * LOOK_SECONDS:
-            self.say("waiting for a report: the leader writes none while nothing follows its load")
+            self.say("waiting for a report: the leader writes one only while autoscaling is in use")
         else:
             self._add(last)
         while (left := end - self.clock()) > 0:
@@ -41,7 +41,7 @@ class ScalingRecorder:
                 report, trouble = self.read(), ""
             except Unknown as error:
                 if trouble != str(error):
-                    self.say(f"the record has a gap until this ends: {error}")
+                    self.say(f"the recording will have a gap until this error is resolved: {error}")
                 trouble = str(error)
                 continue
             if report is not None and report != last:
@@ -60,7 +60,9 @@ class ScalingRecorder:
                 if file.read(1) != b"\n":
                     file.write(b"\n")
         except Unknown:
-            raise UsageError(f"{str(self.path)!r:.80} holds something else. Name another file") from None
+            raise UsageError(
+                f"{str(self.path)!r:.80} exists and is not a recording. Choose another file"
+            ) from None
         except OSError as error:
             raise UsageError(f"{str(self.path)!r:.80} cannot be written: {error.strerror or error}") from None
 

@@ -135,14 +135,16 @@ class RequestTable:
                     found[items[item[ITEM_KEY]["S"]]] = read(item[attribute]["S"])
             unread = answer.get("UnprocessedKeys", {}).get(self._table, {}).get("Keys", [])
             if len(unread) == len(asked):
-                raise Unknown(f"dynamodb BatchGetItem in {self._table}: AWS read none of {len(asked)} items")
+                raise Unknown(
+                    f"dynamodb BatchGetItem in {self._table}: AWS processed none of {len(asked)} items"
+                )
             names += [key[ITEM_KEY]["S"] for key in unread]
         return found
 
     def take_back(self, request: Request) -> None:
         """Asks the steward to stop carrying the request out; raises Failed if another one followed it."""
         if not self.post(replace(request, cancel=True), request):
-            raise Failed(f"request {request.id} is not the last one any more: nothing was cancelled")
+            raise Failed(f"request {request.id} is no longer the latest request: nothing was cancelled")
 
     def roll(self) -> Request | None:
         """Returns the roll that is under way, or was interrupted; its `count` is its pool's size before."""
@@ -203,7 +205,7 @@ class RequestTable:
             return None
         document = item.get(DOCUMENT, {}).get("S")
         if document is None:
-            raise Unknown(f"{name}: the table's item has no document. Delete it, and ask again")
+            raise Unknown(f"{name}: the table's item has no document. Delete it and try again")
         return read(str(document))
 
     def _put(self, request: Request, name: str, **condition: Any) -> bool:
@@ -232,6 +234,6 @@ def asking(what: str, not_found: Callable[[], str] | None = None) -> Iterator[No
         said = error.response.get("Error", {})
         if not_found and said.get("Code") == "ResourceNotFoundException":
             raise Unknown(not_found()) from error
-        raise Unknown(f"{what}: AWS said {said.get('Code')}: {said.get('Message')}") from error
+        raise Unknown(f"{what}: AWS returned {said.get('Code')}: {said.get('Message')}") from error
     except BotoCoreError as error:
         raise Unknown(describe_setup_error(error) or f"{what}: no response from AWS ({error})") from error

@@ -29,8 +29,9 @@ def check_stack_name(name: str) -> None:
     """Raises UsageError for a name that Swarm would refuse in the middle of a deploy."""
     if len(name) > LONGEST_NAME or not STACK_NAME.fullmatch(name):
         raise UsageError(
-            f"{name!r:.80} is no stack name: at most {LONGEST_NAME} letters and digits, with - or _ between "
-            "them, as it begins the name of each service. Give the name first: deploy shop shop.yaml"
+            f"invalid stack name {name!r:.80}: it prefixes service names, so it must be at most "
+            f"{LONGEST_NAME} letters and digits, optionally separated by - or _. Put the name first: "
+            "quorate cluster deploy shop shop.yaml"
         )
 
 
@@ -41,7 +42,10 @@ def stack_config(files: Sequence[str]) -> str | None:
     """
     for name in files:
         if not Path(name).is_file():
-            raise UsageError(f"{name!r:.200} is no file. Give a compose file; it is read twice, so no pipe")
+            raise UsageError(
+                f"{name!r:.200} is not a file. Specify a Compose file; pipes are not supported because it "
+                "is read twice"
+            )
     code, printed, complaint = _run(NO_ENGINE, ["config", *_file_options(files)], lambda: None)
     if code == 0:
         return printed
@@ -49,8 +53,8 @@ def stack_config(files: Sequence[str]) -> str | None:
     if "unknown flag: --compose-file" in complaint:
         return None
     raise UsageError(
-        f"{', '.join(files):.200} cannot be deployed: {_one_line(complaint)}. "
-        "`docker stack config --compose-file FILE` reads it in the same way"
+        f"{', '.join(files):.200} cannot be deployed: {_one_line(complaint)}. Reproduce the error with "
+        "`docker stack config --compose-file FILE`"
     )
 
 
@@ -67,7 +71,7 @@ def stack_deploy(
     if code == 0:
         return lines
     kind = Unknown if lines and PASSING.search(lines[-1]) else Failed
-    raise kind(f"`docker stack deploy` stopped: {_one_line(' '.join(lines[-3:]))}")
+    raise kind(f"`docker stack deploy` failed: {_one_line(' '.join(lines[-3:]))}")
 
 
 def _file_options(files: Sequence[str]) -> list[str]:
@@ -99,4 +103,4 @@ def _run(docker_host: str, words: Sequence[str], meanwhile: Callable[[], None]) 
 
 
 def _one_line(text: str) -> str:
-    return " ".join(text.split())[-600:].rstrip(".") or "the CLI gave no reason"
+    return " ".join(text.split())[-600:].rstrip(".") or "no error message"

@@ -102,7 +102,7 @@ class Convergence:
         return [
             self._progress(stack, living[name], name in converged, now)
             if name in living
-            else ServiceProgress(name, "failed", 0, 0, reason="somebody else has removed it")
+            else ServiceProgress(name, "failed", 0, 0, reason="another client removed the service")
             for name in self._names
         ]
 
@@ -138,7 +138,7 @@ class Convergence:
             return replace(progress, state="converged", task=None)
         if any(now - self._pending[task.id] >= PENDING_SECONDS for task in pending):
             return replace(
-                progress, state="failed", reason=f"a task has had no node for {PENDING_SECONDS:g} s"
+                progress, state="failed", reason=f"a task has been unschedulable for {PENDING_SECONDS:g} s"
             )
         served = {_slot(task) for task in stack.tasks if task.id in ready}
         for task in reversed(failed):
@@ -149,9 +149,9 @@ class Convergence:
     def _update_ended(self, service: SwarmService, now: float) -> str:
         """Returns why Swarm no longer works towards what was written; empty while it does."""
         if service.update.startswith("rollback"):
-            return "Swarm takes the update back, as its file asks"
+            return "Swarm is rolling back the update, as the Compose file specifies"
         if container_settings(service.spec.get("TaskTemplate")) != self._templates.get(service.name):
-            return "somebody else has changed it meanwhile"
+            return "another client changed the service"
         # The write that brings a login also resumes the update.
         paused = service.update in HALTED and not self._may_lack_login(service.id, now)
         return "Swarm has paused the update" if paused else ""
@@ -163,9 +163,11 @@ class Convergence:
         condition = policy.get("Condition", "any")
         restarts = condition == "any" or (condition == "on-failure" and task.state != "complete")
         if not restarts or 0 < policy.get("MaxAttempts", 0) < count:
-            return "its restart policy starts no other"
+            return "the restart policy allows no further attempts"
         return (
-            f"{count} tasks in a row have ended" if count >= ATTEMPTS and task.id not in self._excused else ""
+            f"{count} consecutive tasks have failed"
+            if count >= ATTEMPTS and task.id not in self._excused
+            else ""
         )
 
 
@@ -211,7 +213,7 @@ def _slot(task: ServiceTask) -> str:
 def _named(stack: StackState, service: SwarmService, task: ServiceTask | None) -> FailedTask | None:
     if task is None:
         return None
-    error = " ".join(task.error.split()) or "its program ended with exit code 0"
+    error = " ".join(task.error.split()) or "the process exited with code 0"
     return FailedTask(
         task.id, f"{service.name}.{_slot(task)}", stack.hostnames.get(task.node, task.node), error
     )

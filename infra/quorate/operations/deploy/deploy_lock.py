@@ -46,7 +46,7 @@ class DeployLock:
             if seen != self._watched[0]:
                 self._watched = seen, self._clock()
             if self._clock() - self._watched[1] < EXPIRY_SECONDS:
-                return f"{found.labels.get(LABEL_HOLDER, 'somebody')} since {found.created[:19]}Z"
+                return f"{found.labels.get(LABEL_HOLDER, 'an unknown user')} since {found.created[:19]}Z"
             engine.remove_config(found)
             found = None
         if found is None:
@@ -56,7 +56,7 @@ class DeployLock:
             except EngineRefused as refusal:
                 if refusal.status != HTTPStatus.CONFLICT:
                     raise
-                return "somebody who came at the same moment"
+                return "a concurrent client"
         self._renewed = self._clock()
         return None
 
@@ -67,9 +67,9 @@ class DeployLock:
         found = self._find(engine)
         if found is None or found.data != self._nonce:
             raise Failed(
-                f"this deploy of {self._stack} has lost its lock: it was removed, or taken over after "
-                f"{EXPIRY_SECONDS:g} s without a sign of life. Another deploy may run; "
-                "`--check` compares what stands with the file"
+                f"this deployment of {self._stack} has lost its lock: it was removed, or expired after "
+                f"{EXPIRY_SECONDS:g} s without renewal. Another deployment may be running. Use --check to "
+                "compare the services with the file"
             )
         engine.label_config(found, {LABEL_HEARTBEAT: str(found.version)})
         self._renewed = self._clock()

@@ -132,15 +132,15 @@ class StackDeploy:
             if not found:
                 return
             if found != last:
-                self.say(self.stack, f"waits for {found}")
+                self.say(self.stack, f"waiting for {found}")
             last = found
         raise Failed(
-            f"{self.stack} has waited {self.deadline.seconds:g} s for {last}; nothing was changed. "
-            "Run the command again, or give a longer --timeout"
+            f"{self.stack}: timed out after {self.deadline.seconds:g} s waiting for {last}; nothing was "
+            "changed. Run the command again, or increase --timeout"
         )
 
     def _wait_for_lock(self, lock: DeployLock) -> None:
-        self._wait(lambda: (holder := self._ask(lock.take)) and f"another deploy, by {holder}")
+        self._wait(lambda: (holder := self._ask(lock.take)) and f"another deployment by {holder}")
         self._lock = lock
 
     def _wait_for_moves(self) -> StackState:
@@ -151,7 +151,7 @@ class StackDeploy:
             looks[:] = [self._look()]
             # A move that is paused does not end by itself, and a new spec may be what mends it.
             names = [one.name for one in looks[0].services if one.touched and one.update not in HALTED]
-            return f"the steward, which moves tasks of {', '.join(names)}" if names else None
+            return f"the steward to finish moving tasks of {', '.join(names)}" if names else None
 
         self._wait(moving)
         return looks[0]
@@ -165,7 +165,9 @@ class StackDeploy:
             if revision.number == number:
                 return revision
         known = ", ".join(str(revision.number) for revision in revisions) or "none"
-        raise UsageError(f"{self.stack} has no revision {number}: it has {known}. `--revisions` shows them")
+        raise UsageError(
+            f"{self.stack} has no revision {number} (available: {known}). List them with --revisions"
+        )
 
     def _keep_counts(self, source: ComposeFiles | Revision, now: StackState) -> ComposeFiles | Revision:
         """Returns the source with the present counts of the services that follow their load."""
@@ -175,7 +177,7 @@ class StackDeploy:
             labels = {name: one.labels for name, one in (source.services or {}).items()}
         counts = present_counts(labels, now.specs, time.time())
         for name, count in counts.items():
-            self.say(name, f"its scale labels own its count, which is {count}")
+            self.say(name, f"keeping the autoscaled replica count of {count}")
         return _with_counts(source, counts) if counts else source
 
     def _preview(self, source: ComposeFiles | Revision, before: StackState, *, ask_registries: bool) -> None:
@@ -244,7 +246,7 @@ class StackDeploy:
         self._lock.renew(engine)
         if self.deadline.passed:
             raise Failed(
-                f"`docker stack deploy` has not ended in {self.deadline.seconds:g} s. Give a longer --timeout"
+                f"`docker stack deploy` timed out after {self.deadline.seconds:g} s. Increase --timeout"
             )
 
     def _record_after(
@@ -275,7 +277,7 @@ def progress_text(progress: ServiceProgress) -> str:
     """Says how far a service is, with the task that failed and its error."""
     parts = [f"{progress.ready} of {progress.wanted} tasks"]
     if progress.state == "converged":
-        parts.append("it stands")
+        parts.append("converged")
     if task := progress.task:
         parts.append(f"task {task.name} ({task.id:.12}){task.node and f' on {task.node}'}: {task.error}")
     return "; ".join([*parts, progress.reason] if progress.reason else parts)

@@ -59,8 +59,8 @@ class LeaderCalls:
                     self._say(f"{error}; trying again")
                 if deadline.passed:
                     raise Unknown(
-                        f"no leader has answered for {SUCCESSOR_SECONDS:g} s ({error}). "
-                        "`quorate cluster status` shows the managers; the same command goes on where it was"
+                        f"no leader has responded for {SUCCESSOR_SECONDS:g} s ({error}). Check the managers "
+                        "with `quorate cluster status`, then run the same command again to resume"
                     ) from error
                 if OVERTAKEN not in str(error):
                     self.close()

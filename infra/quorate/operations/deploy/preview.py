@@ -88,7 +88,9 @@ def change_by_file(
     if REPLICAS in living and living[REPLICAS] != replicas:
         details.append(f"replicas {living[REPLICAS]} -> {replicas}")
     if last is None or name not in last.fingerprints:
-        details.append("other settings cannot be compared, as it was last written by other means")
+        details.append(
+            "other settings cannot be compared, because the service was last updated by another tool"
+        )
     else:
         details += _differing(last.fingerprints[name], service.fingerprints, but=("image", "deploy.replicas"))
         drift = _differing(by_path(last.specs[name]), living, but=(REPLICAS,))

@@ -90,7 +90,7 @@ class ImageRegion:
 
     def images_in_use(self) -> dict[str, str]:
         """Maps AMI ids to their users: instances not terminated, launch templates as they now are."""
-        with asking(f"what uses AMIs in {self.name}"):
+        with asking(f"AMI usage in {self.name}"):
             used: dict[str, str] = {}
             for reservations in self._ec2.get_paginator("describe_instances").paginate():
                 for reservation in reservations["Reservations"]:

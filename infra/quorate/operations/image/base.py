@@ -58,7 +58,7 @@ def base_disk(paths: BuildPaths, say: Callable[[str], None], *, fresh: bool = Fa
     if not fresh and base.recipe.exists() and base.recipe.read_text() == recipe:
         return base
     if os.geteuid() != 0:
-        raise Failed("a base disk is made as root. Run: sudo quorate image base")
+        raise Failed("building a base disk requires root. Run: sudo quorate image base")
     say(f"base disk: {SUITE} from {MIRROR}")
     making = BaseDisk(paths.work / "base")
     making.folder.mkdir(parents=True)
@@ -104,7 +104,8 @@ def install_debian(root: Path, suite: str, packages: Iterable[str]) -> None:
         with contextlib.suppress(FileNotFoundError):
             shutil.rmtree(root)
         raise Failed(
-            f"no base disk: Debian {suite} cannot be had from {MIRROR}. Is the mirror reachable? {error}"
+            f"cannot build the base disk: failed to install Debian {suite} from {MIRROR}. Check that the "
+            f"mirror is reachable. {error}"
         ) from error
 
 

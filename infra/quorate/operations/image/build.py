@@ -74,7 +74,7 @@ def build_disk(
         shop.packer.build("qemu", work, variables, shop.say)
         making = NodeDisk(work / "disk")
         making.folder.mkdir()
-        shop.say("disk: compressed, looked at, its bill of materials written")
+        shop.say("disk: compressing, inspecting and writing the bill of materials")
         output_of(["qemu-img", "convert", "-c", "-O", "qcow2", work / "output/disk.qcow2", making.image])
         with contents.mounted(making.image, work) as root:
             contents.take_kernel(root, making.folder)
@@ -98,7 +98,7 @@ def build_ami(shop: Workshop, role: str, *, without_ssm_agent: bool = False) -> 
         _require_base_ami(shop)
         settings = shop.packer.given("region")
         caller = caller_network(settings.get("caller_cidr", ""), settings.get("ssh_interface", ""))
-        shop.say(f"builder: reached by ssh from {caller} alone")
+        shop.say(f"builder: allowing SSH only from {caller}")
         variables = _variables(shop, role, without_ssm_agent=without_ssm_agent)
         variables["caller_cidr"] = str(caller)
         variables["imds_v2_command"] = imds_v2_command(settings["region"], variables["build"])
@@ -116,7 +116,7 @@ def build_ami(shop: Workshop, role: str, *, without_ssm_agent: bool = False) -> 
             log = shop.packer.log_in(shop.paths.work)
             clear = remove_leftovers(regions, _name(variables), variables["build"], log, shop.say)
             if isinstance(error, KeyboardInterrupt) and not clear:
-                raise KeyboardInterrupt("what may be left on AWS is named above") from error
+                raise KeyboardInterrupt("resources that may remain in AWS are listed above") from error
             raise
         return manifest
 
@@ -143,7 +143,7 @@ def _variables(shop: Workshop, role: str, *, without_ssm_agent: bool) -> dict[st
         else fetch_ssm_agent(read_variables("access", shop.packer.vars_folder), work)
     )
     if package is None:
-        shop.say("no SSM agent on this image: nobody but its own units reaches a node booted from it")
+        shop.say("this image has no SSM agent: you will not be able to connect to its nodes")
     return {
         "role": role,
         "revision": revision(),

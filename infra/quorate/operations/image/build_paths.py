@@ -58,7 +58,7 @@ class BuildPaths:
             try:
                 fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
             except BlockingIOError as error:
-                raise Failed(f"another build is running in {self.top}. Wait for its end") from error
+                raise Failed(f"another build is running in {self.top}. Wait for it to finish") from error
             shutil.rmtree(self.work, ignore_errors=True)
             self.require_room(needed)
             self.work.mkdir()
@@ -77,8 +77,8 @@ class BuildPaths:
         if free >= FULL_BYTES and getattr(error, "errno", None) != errno.ENOSPC:
             return None
         return Failed(
-            f"{self.top} ran full in the middle of the build: {free / 2**20:.0f} MiB are free. Nothing of "
-            f"it was kept. Free some (it takes {needed / 2**30:.1f} GiB), or build elsewhere with "
+            f"{self.top} ran out of space during the build: {free / 2**20:.0f} MiB are free. The partial "
+            f"build was removed. Free up space ({needed / 2**30:.1f} GiB required), or build elsewhere with "
             f"--directory ({error})"
         )
 
@@ -88,9 +88,9 @@ class BuildPaths:
         if free < needed:
             raise Refused(
                 f"a build in {self.top}",
-                f"it takes {needed / 2**30:.1f} GiB and {free / 2**30:.1f} GiB are free",
-                "a disk that fills up half way leaves nothing of use",
-                "Free some, or build elsewhere with --directory",
+                f"requires {needed / 2**30:.1f} GiB, but only {free / 2**30:.1f} GiB are free",
+                "the build would fail when the disk fills up",
+                "Free up space, or build elsewhere with --directory",
             )
 
 

@@ -38,14 +38,14 @@ def caller_network(given: str, ssh_interface: str, check_ip: str = CHECK_IP) -> 
         raise Refused(
             f"ssh_interface {ssh_interface!r:.60}",
             "needs caller_cidr",
-            "the builder sees a private address of this machine, which AWS cannot name",
+            "the builder sees this machine's private address, which cannot be detected automatically",
             SET_IT,
         )
     answer = download(check_ip, SET_IT).decode(errors="replace").strip()
     try:
         return IPv4Network(IPv4Address(answer))
     except ValueError:
-        raise Failed(f"{check_ip} answers {answer!r:.60}, which is no IPv4 address. {SET_IT}") from None
+        raise Failed(f"{check_ip} returned {answer!r:.60}, which is not an IPv4 address. {SET_IT}") from None
 
 
 def _given_network(given: str) -> IPv4Network:
@@ -57,7 +57,7 @@ def _given_network(given: str) -> IPv4Network:
         raise Refused(
             f"caller_cidr {given!r:.60}",
             f"must be an IPv4 network from /{WIDEST} to /32, no host bits set",
-            "all of it may reach the builder's sshd",
+            "the entire range gets SSH access to the builder",
             SET_IT,
         )
     return network
@@ -81,8 +81,8 @@ def require_tokens(region: ImageRegion, build: str) -> None:
             return
         if time.monotonic() > deadline:
             raise Failed(
-                f"EC2 in {region.name} does not say within {APPLIED_WITHIN:.0f} s that the instance of build "
-                f"{build} takes IMDSv2 only. Nothing was installed on it; build again"
+                f"EC2 in {region.name} did not confirm within {APPLIED_WITHIN:.0f} s that the instance of "
+                f"build {build} requires IMDSv2. Nothing was installed on it; run the build again"
             )
         if lax := {instance for instance, required in instances.items() if not required} - asked:
             for instance in sorted(lax):

@@ -14,10 +14,10 @@ LARGEST = 200 * 2**20
 def download(url: str, next_step: str) -> bytes:
     """Returns the body at an https address; raises Failed with the address, the reason and `next_step`."""
     if not url.startswith(("https://", "http://127.0.0.1:")):
-        raise Failed(f"{url}: only https is fetched")
+        raise Failed(f"{url}: only https URLs are supported")
     try:
         with urllib.request.urlopen(url, timeout=SECONDS) as answer:  # noqa: S310 - the scheme is checked above
             body: bytes = answer.read(LARGEST)
     except (urllib.error.URLError, OSError) as error:
-        raise Failed(f"{url} cannot be fetched from here: {error}. {next_step}") from error
+        raise Failed(f"{url} cannot be downloaded: {error}. {next_step}") from error
     return body

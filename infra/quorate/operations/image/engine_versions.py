@@ -43,7 +43,7 @@ def require_tested_engine(version: str) -> None:
     if not is_tested(version):
         raise Refused(
             f"engine_version {version!r:.60}",
-            f"images take {' or '.join(TESTED_ENGINES)}",
+            f"must be {' or '.join(TESTED_ENGINES)}",
             "drains are not tested on any other engine",
             "Run `quorate image pin engine`",
         )
@@ -61,9 +61,9 @@ def offered_versions(package: str, indexes: Iterable[str]) -> list[str]:
 
 
 def _unpacked(url: str) -> str:
-    body = download(url, "The engine's pin stays")
+    body = download(url, "The engine pin was not changed")
     try:
         text = lzma.decompress(body) if url.endswith(".xz") else gzip.decompress(body)
     except (lzma.LZMAError, zlib.error, OSError, EOFError) as error:
-        raise Failed(f"{url} is no package list: {error}. The engine's pin stays") from error
+        raise Failed(f"{url} is not a valid package list: {error}. The engine pin was not changed") from error
     return text.decode(errors="replace")

@@ -56,11 +56,14 @@ def remove_leftovers(regions: Iterable[str], name: str, build: str, log: Path, s
 
 def _removed(what: str, remove: Callable[[], Iterable[str]], say: Say) -> bool:
     try:
-        lines, clear = [f"{one} was taken away again" for one in remove()], True
+        lines, clear = [f"{one} was removed" for one in remove()], True
     except Unknown as error:
-        lines, clear = [f"{what} may be left: remove by hand. {error}"], False
+        lines, clear = [f"{what} may still exist and must be removed manually. {error}"], False
     except KeyboardInterrupt:
-        lines, clear = [f"{what} may be left: remove by hand. This was interrupted"], False
+        lines, clear = (
+            [f"{what} may still exist and must be removed manually. The cleanup was interrupted"],
+            False,
+        )
     _report(say, lines)
     return clear
 
@@ -69,7 +72,13 @@ def _end_instances(build_region: ImageRegion, build: str, text: str, say: Say) -
     never_learnt = LAUNCH in text and LAUNCHED not in text
     if never_learnt:
         _report(
-            say, [f"Packer asked for an instance and never learnt which: {LISTED_WITHIN:.0f} s to find it"]
+            say,
+            [
+                (
+                    "Packer requested an instance but did not receive its ID: searching for up to "
+                    f"{LISTED_WITHIN:.0f} s"
+                )
+            ],
         )
     deadline = time.monotonic() + (LISTED_WITHIN if never_learnt else 0)
     while not (ended := build_region.end_instances(build)) and time.monotonic() < deadline:

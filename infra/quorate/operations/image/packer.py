@@ -136,5 +136,5 @@ def _progress(line: str) -> str | None:
 
 def _plainly(words: str) -> str:
     if "waiting for SSH" in words:
-        return f"the machine came up, but ssh never did: {words}"
+        return f"the machine started, but SSH did not become available: {words}"
     return words

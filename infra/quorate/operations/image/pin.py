@@ -14,7 +14,7 @@ from quorate.operations.image.engine_versions import INDEXES, TESTED_ENGINES, is
 from quorate.operations.image.variables import own_variables, read_variables, write_variables
 
 PATTERN = "debian-12-amd64-*"
-PIN_STAYS = "The SSM agent's pin stays"
+PIN_STAYS = "The SSM agent pin was not changed"
 PINS = {
     "base": ("base", ("source_ami_name",)),
     "engine": ("engine", ("engine_version",)),
@@ -52,7 +52,7 @@ def pin_base(region: ImageRegion, vars_folder: Path, pattern: str = PATTERN) -> 
     newest = region.newest_name(owner, pattern)
     if newest is None:
         raise Failed(
-            f"account {owner} has no available AMI named {pattern} in {region.name}; the pin stays "
+            f"account {owner} has no available AMI named {pattern} in {region.name}; the pin remains "
             f"{pinned['source_ami_name']}"
         )
     write_variables("base", vars_folder, {"source_ami_name": newest})
@@ -64,13 +64,15 @@ def pin_engine(vars_folder: Path, indexes: Mapping[str, Sequence[str]] = INDEXES
     pinned = read_variables("engine", vars_folder)
     source, package, before = pinned["engine_source"], pinned["engine_package"], pinned["engine_version"]
     if source not in indexes:
-        raise Failed(f"engine_source {source!r:.60} is not {' or '.join(indexes)}; the pin stays {before}")
+        raise Failed(
+            f"invalid engine_source {source!r:.60}: expected {' or '.join(indexes)}; the pin remains {before}"
+        )
     offered = offered_versions(package, indexes[source])
     tested = [version for version in offered if is_tested(version)]
     if not tested:
         raise Failed(
-            f"{source} has {package} in {', '.join(offered[-3:]) or 'no version'}, and drains are tested on "
-            f"{' and '.join(TESTED_ENGINES)} alone; the pin stays {before}"
+            f"{source} offers {package} in {', '.join(offered[-3:]) or 'no version'}, but drains are tested "
+            f"only on {' and '.join(TESTED_ENGINES)}; the pin remains {before}"
         )
     write_variables("engine", vars_folder, {"engine_version": tested[-1]})
     return before, tested[-1]
@@ -84,7 +86,7 @@ def pin_ssm_agent(vars_folder: Path, version: str = "") -> tuple[str, str]:
     version = version or download(latest_url, PIN_STAYS).decode(errors="replace").strip()
     if not re.fullmatch(r"[0-9]+(\.[0-9]+)+", version):
         raise Failed(
-            f"{address}: invalid version {version!r:.60}; the pin stays {pinned['ssm_agent_version']!r}"
+            f"{address}: invalid version {version!r:.60}; the pin remains {pinned['ssm_agent_version']!r}"
         )
     package = download(address.replace("{version}", version), PIN_STAYS)
     checksum = hashlib.sha256(package).hexdigest()

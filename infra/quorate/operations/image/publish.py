@@ -82,7 +82,7 @@ def roll_back(
         if was.current is None or was.previous is None or was.previous == was.current:
             raise Refused(
                 f"roll back of {parameter}{f' for {stack}' if stack else ''}",
-                f"it names {was.current or 'nothing'} and there is no image before it",
+                f"there is no previous image (current: {was.current or 'none'})",
                 "nothing would change",
                 "Publish another image instead",
             )
@@ -127,12 +127,12 @@ def prune(
 def _require_ready(region: ImageRegion, image: str, role: str) -> None:
     found = next((one for one in region.images() if one.id == image), None)
     if found is None or found.state != "available" or found.role != role:
-        state = "not there" if found is None else f"{found.state}, an image for a {found.role or 'nobody'}"
+        state = "missing" if found is None else f"{found.state}, with role {found.role or 'unset'}"
         raise Refused(
             f"{image} in {region.name} for {role} nodes",
-            "an available image of that role is needed",
+            "expected an available image for that role",
             f"it is {state}",
-            "Build it again, or wait until AWS has it ready",
+            "Build it again, or wait until it is available",
         )
 
 

@@ -48,9 +48,9 @@ def _tied(image: Image, in_use: Mapping[str, str], published: Collection[str]) -
     if image.id in in_use:
         return f"in use: {in_use[image.id]}"
     if image.id in published:
-        return "published, or what a roll back would take"
+        return "published, or kept for rollback"
     if image.shared_with:
-        return f"shared with {', '.join(image.shared_with)}, whose use cannot be seen from here"
+        return f"shared with {', '.join(image.shared_with)}, whose usage cannot be checked"
     return None
 
 

@@ -9,7 +9,7 @@ from pathlib import Path
 from quorate.errors import Failed, Refused
 from quorate.operations.image.downloads import download
 
-NOT_BUILT = "The image was not built; without the SSM agent: --without-ssm-agent"
+NOT_BUILT = "The image was not built. To build without the SSM agent, pass --without-ssm-agent"
 
 
 def fetch_ssm_agent(pin: Mapping[str, str], folder: Path) -> Path:
@@ -26,8 +26,8 @@ def fetch_ssm_agent(pin: Mapping[str, str], folder: Path) -> Path:
     found = hashlib.sha256(body).hexdigest()
     if found != checksum:
         raise Failed(
-            f"the SSM agent {version} is not the one that was pinned: its SHA-256 is {found}, pinned is "
-            f"{checksum}. Find out why before you run quorate image pin"
+            f"checksum mismatch for SSM agent {version}: its SHA-256 is {found}, but {checksum} is pinned. "
+            "Investigate the cause before you run `quorate image pin`"
         )
     folder.mkdir(parents=True, exist_ok=True)
     package = folder / "amazon-ssm-agent.deb"

@@ -97,15 +97,17 @@ class CreatedResources:
     def find(self, type_: str, inputs: Mapping[str, Any]) -> list[str]:
         """Returns the ids of what AWS has of a type with these inputs; Unknown where it does not answer."""
         if type_ not in self.types:
-            raise Unknown(f"{type_}: nobody knows how to find one on AWS. Import it by `pulumi import`")
+            raise Unknown(
+                f"{type_}: looking up this resource type is not supported. Import it with `pulumi import`"
+            )
         try:
             return self._tagged(type_, inputs) if type_ in TAGGED else self._named[type_](inputs)
         except ClientError as error:
             if ABSENT.search(str(error)):
                 return []
-            raise Unknown(f"{type_}: AWS said {error}. Nothing was changed") from error
+            raise Unknown(f"{type_}: AWS returned an error: {error}. Nothing was changed") from error
         except BotoCoreError as error:
-            raise Unknown(f"{type_}: AWS did not answer ({error}). Nothing was changed") from error
+            raise Unknown(f"{type_}: no response from AWS ({error}). Nothing was changed") from error
 
     def _tagged(self, type_: str, inputs: Mapping[str, Any]) -> list[str]:
         call, listed, id_ = TAGGED[type_]

@@ -50,8 +50,8 @@ def repair(state: State, find: FindCreated) -> RepairedState:
         ids = [id_ for id_ in find(one["type"], one.get("inputs", {})) if id_ not in known]
         if len(ids) > 1:
             raise Failed(
-                f"{name_of(one['urn'])}: AWS has {', '.join(ids)}, and one of them is the stack's. Delete "
-                f"the others, and run it again"
+                f"{name_of(one['urn'])}: found several matches in AWS ({', '.join(ids)}). Delete those that "
+                "do not belong to the stack, and run the command again"
             )
         if not ids:
             absent.append(one["urn"])

@@ -195,14 +195,15 @@ def test_a_drain_waits_for_a_service_that_is_being_resized() -> None:
 
 
 @pytest.mark.parametrize(
-    ("fate", "seconds", "said"), [("failed", 600, "a new task failed"), ("pending", 0.01, "0 of 3 tasks run")]
+    ("fate", "seconds", "said"),
+    [("failed", 600, "a new task failed"), ("pending", 0.01, "0 of 3 tasks are running")],
 )
 def test_a_resize_that_fails_is_taken_back_and_no_other_begins(fate: str, seconds: float, said: str) -> None:
     swarm = Swarm()
     swarm.big_tasks_become = fate
     web, api = swarm.create("web"), swarm.create("api")
 
-    with pytest.raises(Failed, match=f"web was not resized: {said}.*It has its former size"):
+    with pytest.raises(Failed, match=f"web was not resized: {said}.*It was rolled back"):
         apply(swarm, web, api, seconds=seconds)
 
     assert (swarm.fewest, swarm.sizes("web"), swarm.stored["web"].spec) == (1, [1, 1, 1], web.service.spec)
@@ -218,7 +219,7 @@ def test_a_resize_that_fails_after_its_command_was_killed_stays_paused_until_the
         swarm.tick()
     assert swarm.stored["web"].update == "paused"
 
-    with pytest.raises(Failed, match="It has its former size"):
+    with pytest.raises(Failed, match="It was rolled back"):
         apply(swarm, ServiceAdvice(swarm.stored["web"]))
 
     assert (swarm.fewest, swarm.stored["web"].spec) == (1, web.service.spec)
@@ -232,7 +233,7 @@ def test_a_resize_that_fails_after_its_command_was_killed_stays_paused_until_the
             {"ContainerSpec": {"Mounts": [{"Type": "volume", "Source": "data"}]}},
             "its volume data is on its node",
         ),
-        ({"replicas": 7}, "there is room for 7 tasks of that size, and starting first needs 8"),
+        ({"replicas": 7}, "capacity for 7 tasks of that size, but a start-first update needs 8"),
     ],
 )
 def test_a_service_that_would_have_a_gap_is_refused_and_the_others_go_on(
@@ -241,7 +242,7 @@ def test_a_service_that_would_have_a_gap_is_refused_and_the_others_go_on(
     swarm = Swarm()
     bound, web = swarm.create("bound", **made), swarm.create("web", 2)
 
-    with pytest.raises(Failed, match=f"bound is not resized: .*{said}"):
+    with pytest.raises(Failed, match=f"bound was not resized: .*{said}"):
         apply(swarm, bound, web)
 
     assert (swarm.stored["bound"].version, swarm.sizes("web")) == (1, [2, 2])
@@ -262,7 +263,7 @@ def test_a_deploy_since_the_advice_is_not_overwritten() -> None:
     web = swarm.create("web")
     swarm.update_service(web.service, with_resources(web, {"Reservations": {"MemoryBytes": 3 * GIB}}))
 
-    with pytest.raises(Failed, match="somebody has changed its resources meanwhile"):
+    with pytest.raises(Failed, match="its resources were changed by another client"):
         apply(swarm, web)
     assert swarm.writes == 1
 

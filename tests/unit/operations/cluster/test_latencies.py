@@ -28,7 +28,7 @@ def test_where_no_zone_has_two_managers_each_inside_is_the_shortest_way_between_
     assert [found.milliseconds[zone][zone] for zone in range(3)] == [1, 1, 1]
 
 
-@pytest.mark.parametrize(("zones", "said"), [("abc", "between a and c"), ("c", "takes two")])
+@pytest.mark.parametrize(("zones", "said"), [("abc", "between a and c"), ("c", "at least two")])
 def test_a_way_that_nobody_has_timed_is_unknown_and_not_guessed(zones: str, said: str) -> None:
     with pytest.raises(Unknown, match=said):
         zone_latencies(zones, [RoundTrips(0, "a", {"b": 1})])

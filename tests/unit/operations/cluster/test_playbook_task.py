@@ -118,5 +118,5 @@ def test_an_interrupted_check_is_withdrawn(table, monkeypatch):
 def test_the_command_ends_when_the_leader_leaves_a_request_open_past_its_timeout(table, monkeypatch):
     monkeypatch.setattr(follow, "TAKEN_SECONDS", 0.0)
     monkeypatch.setattr(RequestTable, "answer", lambda _: StewardAnswer("r", until=1.0))
-    with pytest.raises(Unknown, match="the leader has not ended it"):
+    with pytest.raises(Unknown, match="the leader has not closed it"):
         follow.follow(RequestTable(CLUSTER, REGION), Request("r", "drain"), print)

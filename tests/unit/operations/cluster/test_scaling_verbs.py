@@ -185,7 +185,7 @@ def test_record_adds_the_item_as_it_is_to_a_file_of_its_own_kind_alone(
     assert json.loads(capsys.readouterr().out)["reports"] == 1
     assert file.read_text().splitlines() == [item(), item()[:40], item()]
     file.write_text("my notes\n")
-    for name, said in ((file, "holds something else"), (tmp_path, "cannot be written")):
+    for name, said in ((file, "is not a recording"), (tmp_path, "cannot be written")):
         with pytest.raises(UsageError, match=said):
             cluster("scaling", "--record", str(name))
     assert file.read_text() == "my notes\n"
@@ -211,5 +211,5 @@ def test_record_takes_each_report_once_and_goes_on_after_aws_has_failed(tmp_path
     ]
     assert [line.split(":")[0] for line in said] == [
         "waiting for a report",
-        "the record has a gap until this ends",
+        "the recording will have a gap until this error is resolved",
     ]

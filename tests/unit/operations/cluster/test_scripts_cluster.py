@@ -106,12 +106,12 @@ def test_a_second_operator_follows_the_same_goal_and_is_refused_another(
     assert follow.submit(RequestTable(CLUSTER, REGION), first) == (first, False)
     table().write_answer(StewardAnswer("first", OPEN))
     with pytest.raises(
-        Failed, match="drain of w1, w2 is under way since 2026-12-21T03:00:00Z, asked for by arn:first"
+        Failed, match=r"drain of w1, w2 is in progress \(requested by arn:first at 2026-12-21T03:00:00Z"
     ):
         cluster("undrain", "w1")
     threading.Timer(0.2, lambda: table().write_answer(done(first))).start()
     assert cluster("drain", "w2", "w1") == 0
-    assert "the same was asked for by arn:first" in capsys.readouterr().err
+    assert "already requested by arn:first" in capsys.readouterr().err
 
 
 def test_of_many_operators_who_ask_at_the_same_moment_one_is_heard() -> None:
@@ -150,7 +150,7 @@ def test_every_event_is_shown_once_and_the_last_answer_is_the_document(
 
 def test_cancel_and_follow_without_an_open_request_say_so() -> None:
     for verb in ("cancel", "follow"):
-        with pytest.raises(Failed, match="no request is open"):
+        with pytest.raises(Failed, match="no active request"):
             cluster(verb)
 
 
@@ -261,7 +261,7 @@ def test_round_trips_that_a_worker_reports_are_not_believed() -> None:
     item = f"report#arn:aws:ec2:{REGION}:{found['OwnerId']}:instance/{found['Instances'][0]['InstanceId']}"
     table().write_round_trips(item, RoundTrips(time.time(), "z0", {"z1": 1}))
     assert RequestTable(CLUSTER, REGION).round_trips([found["Instances"][0]["InstanceId"]])
-    with pytest.raises(Unknown, match="no manager has timed the way between z0 and z1"):
+    with pytest.raises(Unknown, match="no manager has measured the round-trip time between z0 and z1"):
         cluster("rtt")
 
 

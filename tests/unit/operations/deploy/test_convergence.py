@@ -143,7 +143,7 @@ def test_a_task_may_find_no_node_for_half_a_minute() -> None:
     ("now", "reason"),
     [
         ([service(update="paused")], "paused"),
-        ([service(update="rollback_completed", image="old")], "takes the update back"),
+        ([service(update="rollback_completed", image="old")], "rolling back the update"),
     ],
 )
 def test_an_update_that_swarm_gives_up_has_failed_by_its_task(now: list[dict], reason: str) -> None:
@@ -157,7 +157,7 @@ def test_an_update_that_swarm_gives_up_has_failed_by_its_task(now: list[dict], r
 def test_what_somebody_else_writes_meanwhile_is_no_success(now: list[dict]) -> None:
     story = Story(service())
     found = [story.at(at, task("a", service(image="theirs")), services=now) for at in (0, 100)][-1]
-    assert (found.state, found.reason[:13]) == ("failed", "somebody else")
+    assert (found.state, found.reason[:14]) == ("failed", "another client")
 
 
 def test_a_job_is_done_when_the_tasks_of_this_run_are_complete() -> None:

@@ -65,5 +65,5 @@ def test_a_cluster_that_is_not_reached_at_all_is_not_waited_for() -> None:
 
 def test_a_swarm_without_a_leader_is_given_up_as_not_known(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(leader_calls, "SUCCESSOR_SECONDS", 0.0)
-    with pytest.raises(Unknown, match="no leader has answered"):
+    with pytest.raises(Unknown, match="no leader has responded"):
         ask(["a", "b"], [SILENCE, "answer"], [])

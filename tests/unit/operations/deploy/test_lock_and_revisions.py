@@ -128,7 +128,7 @@ def test_a_file_s_settings_are_known_only_as_long_as_the_spec_is_the_one_made_fr
 
 
 @pytest.mark.parametrize(
-    ("update", "said"), [("updating", "moves tasks of shop_web"), ("paused", "no revision 7")]
+    ("update", "said"), [("updating", "moving tasks of shop_web"), ("paused", "no revision 7")]
 )
 def test_a_deploy_waits_for_a_move_that_goes_on_and_leaves_no_lock(
     swarm: Configs, update: str, said: str

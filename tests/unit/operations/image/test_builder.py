@@ -90,7 +90,7 @@ def test_the_build_ends_where_ec2_never_says_that_it_is_in_force(
     monkeypatch.setattr(builder.ImageRegion, "require_tokens_of", lambda *_: None)
     monkeypatch.setattr(builder, "APPLIED_WITHIN", 0.1)
     assert builder.main(["us-east-1", build]) == 1
-    assert "IMDSv2 only" in capsys.readouterr().err
+    assert "requires IMDSv2" in capsys.readouterr().err
 
 
 def test_the_command_that_packer_gets_runs_anywhere_and_fails_in_one_line_without_aws(tmp_path: Path) -> None:

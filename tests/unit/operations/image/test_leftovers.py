@@ -92,7 +92,7 @@ def test_what_aws_does_not_answer_is_named(ec2: Any, tmp_path: Path, monkeypatch
     monkeypatch.setenv("AWS_ENDPOINT_URL", "http://127.0.0.1:1")
     monkeypatch.setenv("AWS_MAX_ATTEMPTS", "1")
     said = clear(tmp_path / "log", BEGUN, all_of_it=False)
-    left = [line for line in said if "may be left: remove by hand" in line]
+    left = [line for line in said if "must be removed manually" in line]
     assert len(left) == 3
     assert f"quorate:build={OURS}" in left[0] and GROUP in left[1] and KEY in left[1]
     assert "AMIs named quorate-worker-x" in left[2]
@@ -108,5 +108,5 @@ def test_an_interrupt_gives_up_what_is_being_removed_and_names_it(
     monkeypatch.setattr(leftovers.time, "sleep", sleep)
     ec2.create_key_pair(KeyName=KEY)
     said = clear(tmp_path / "log", BEGUN, all_of_it=False)
-    assert any(f"quorate:build={OURS} in us-east-1 may be left" in line for line in said)
+    assert any(f"quorate:build={OURS} in us-east-1 may still exist" in line for line in said)
     assert not ec2.describe_key_pairs()["KeyPairs"]

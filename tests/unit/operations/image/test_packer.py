@@ -33,7 +33,7 @@ def test_a_crash_leaves_nothing_where_the_command_was_run(
     work, here = tmp_path / "work", tmp_path / "here"
     work.mkdir(), here.mkdir()
     monkeypatch.chdir(here)
-    with pytest.raises(Failed, match="failed with 1"):
+    with pytest.raises(Failed, match="failed with exit code 1"):
         Packer(str(panicking)).build("qemu", work, {}, print)
     assert not list(here.iterdir())
     assert not list(tmp_path.rglob("crash.log"))

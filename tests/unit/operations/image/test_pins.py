@@ -57,7 +57,7 @@ def test_the_pinned_package_is_fetched(source: str, tmp_path: Path) -> None:
 
 
 def test_another_package_than_the_pinned_one_is_not_used(source: str, tmp_path: Path) -> None:
-    with pytest.raises(Failed, match="not the one that was pinned"):
+    with pytest.raises(Failed, match="checksum mismatch"):
         fetch_ssm_agent(pin(source, "0" * 64), tmp_path)
     assert not (tmp_path / "amazon-ssm-agent.deb").exists()
 
@@ -122,9 +122,9 @@ def test_pinning_takes_the_newest_tested_engine_of_all_lists_without_its_rebuild
 @pytest.mark.parametrize(
     ("name", "said"),
     [
-        ("main.xz", "27.5.1-1, and drains are tested"),
+        ("main.xz", "27.5.1-1, but drains are tested"),
         ("gone.xz", "404"),
-        ("latest/VERSION", "no package list"),
+        ("latest/VERSION", "not a valid package list"),
     ],
 )
 def test_the_engine_s_pin_stays_where_no_tested_one_is_seen(
@@ -132,6 +132,6 @@ def test_the_engine_s_pin_stays_where_no_tested_one_is_seen(
 ) -> None:
     before = (folder / "engine.pkrvars.hcl").read_text()
     address = package_list(source, tmp_path, "main.xz", "27.5.1-1").replace("main.xz", name)
-    with pytest.raises(Failed, match=f"{said}.*pin stays"):
+    with pytest.raises(Failed, match=f"{said}.*pin (remains|was not changed)"):
         pin_engine(folder, {"debian": [address]})
     assert (folder / "engine.pkrvars.hcl").read_text() == before

@@ -165,7 +165,7 @@ def _workers(report: Report) -> Iterator[str]:
         yield f"pool {pool.name or 'unknown'}: {sum(pool.nodes.values())} of {total} schedulable"
     yield from (f"unschedulable: {name} ({reason})" for name, reason in report.resting.items())
     yield from (
-        f"no healthy target yet: {instance} ({reason})" for instance, reason in report.awaited.items()
+        f"not a healthy target yet: {instance} ({reason})" for instance, reason in report.awaited.items()
     )
 
 

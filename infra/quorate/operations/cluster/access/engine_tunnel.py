@@ -80,7 +80,9 @@ def engine_tunnel(session: Session, node: RunningNode, first_command: str = "tru
     """
     with ssh_call(session, node) as call:
         if len(os.fsencode(call.folder)) > LONGEST_FOLDER:
-            raise Failed(f"{call.folder.parent}: too long a path for a socket. Set TMPDIR to a shorter one")
+            raise Failed(
+                f"{call.folder.parent}: the path is too long for a socket. Set TMPDIR to a shorter path"
+            )
         path = call.folder / "docker.sock"
         with _connection(call, first_command) as (ssh, said), _listening(path, call):
             yield EngineTunnel(node, f"unix://{path}", said, ssh, _shared_ssh(call))
@@ -110,8 +112,8 @@ def _connection(call: SshCall, first_command: str) -> Iterator[tuple[subprocess.
             while (line := ssh.stdout.readline()) and line.strip() != READY:
                 said.append(line.strip())
             if not line:
-                why = " ".join(complaints.read_text(errors="replace").split())[-300:] or "it gave no reason"
-                raise Unknown(f"ssh to {call.node.name} did not succeed: {why}")
+                why = " ".join(complaints.read_text(errors="replace").split())[-300:] or "no error message"
+                raise Unknown(f"ssh to {call.node.name} failed: {why}")
             yield ssh, tuple(said)
         finally:
             # In order, ssh says goodbye to sshd; the SSM agent then ends the session.

@@ -49,7 +49,10 @@ def managers_leader_first(table: RequestTable) -> list[RunningNode]:
     """Returns the slots' instances: the last report's leader, its reachable managers, then the others."""
     managers = [node for node in running_nodes(table) if node.slot]
     if not managers:
-        raise Unknown(f"cluster {table.cluster}: no manager runs. `quorate cluster status` shows its groups")
+        raise Unknown(
+            f"cluster {table.cluster} has no running managers. Run `quorate cluster status` to check its "
+            "groups"
+        )
     report = None
     # The report only saves attempts, and the way in is wanted most when the table is in trouble.
     with suppress(Unknown):
@@ -64,13 +67,13 @@ def named_node(word: str, nodes: Sequence[RunningNode]) -> RunningNode:
     found = [node for node in nodes if word and word in (node.name, node.instance, node.address, node.slot)]
     if len(found) > 1:
         instances = ", ".join(node.instance for node in found)
-        raise UsageError(f"node {word!r}: it stands for {instances} at the moment. Name one of these")
+        raise UsageError(f"node {word!r} is ambiguous: it matches {instances}. Specify one instance ID")
     if not found:
         known = [LEADER, *(name for node in nodes for name in (node.name, node.instance, node.slot) if name)]
         near = "".join(f" (did you mean {name!r}?)" for name in get_close_matches(word, known, n=1))
         raise UsageError(
-            f"node {word!r:.80}: no running instance of the cluster has this host name, id, address or slot"
-            f"{near}. `quorate cluster docker -- node ls` lists the nodes"
+            f"node {word!r:.80} not found: no running instance has this hostname, ID, address or "
+            f"slot{near}. List the nodes with `quorate cluster docker -- node ls`"
         )
     return found[0]
 

@@ -29,8 +29,8 @@ def require_docker() -> None:
     """Raises Failed unless this machine has the docker CLI."""
     if shutil.which("docker") is None:
         raise Failed(
-            "docker is not on PATH; the docker CLI runs on this machine, and needs no engine here. "
-            "Install it: https://docs.docker.com/engine/install/"
+            "docker is not on PATH. Install the Docker CLI (a local engine is not required): "
+            "https://docs.docker.com/engine/install/"
         )
 
 
@@ -47,8 +47,9 @@ def leader_engine(table: RequestTable, patience: float = PATIENCE) -> Iterator[E
         while isinstance(found := _try_managers(table, stack), str):
             if time.monotonic() >= deadline:
                 raise Unknown(
-                    f"cluster {table.cluster}: no leader was reached in {patience:.0f} s ({found}). "
-                    "`quorate cluster shell NODE` and `quorate cluster docker --node NODE` need none"
+                    f"cluster {table.cluster}: could not reach a leader in {patience:.0f} s ({found}). "
+                    "`quorate cluster shell NODE` and `quorate cluster docker --node NODE` work without a "
+                    "leader"
                 )
             time.sleep(PAUSE_SECONDS)
         yield found
@@ -71,6 +72,6 @@ def _try_managers(table: RequestTable, stack: ExitStack) -> EngineTunnel | str:
                 stack.push(attempt.pop_all())
                 return tunnel
         said = " ".join(tunnel.first_output)[:300] or "nothing"
-        trouble = f"{node.name} follows {leaders[0]}" if leaders else f"{node.name} says: {said}"
+        trouble = f"{node.name} follows {leaders[0]}" if leaders else f"{node.name} reports: {said}"
         waiting.sort(key=lambda other: other.name not in leaders)
     return trouble

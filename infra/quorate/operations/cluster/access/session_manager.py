@@ -46,20 +46,19 @@ def require_plugin() -> None:
     """Raises Failed unless this machine has a session-manager-plugin that can be used."""
     if shutil.which(PLUGIN) is None:
         raise Failed(
-            f"{PLUGIN} is not on PATH; AWS's plugin carries every session to a node. "
-            f"Install it: {INSTALL_PLUGIN}"
+            f"{PLUGIN} is not on PATH, and is required to connect to nodes. Install it: {INSTALL_PLUGIN}"
         )
     try:
         said = subprocess.run(
             [PLUGIN, "--version"], stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
         ).stdout.strip()
     except OSError as error:
-        raise Failed(f"{PLUGIN} cannot be run: {error.strerror}. Install it anew: {INSTALL_PLUGIN}") from None
+        raise Failed(f"{PLUGIN} cannot be run: {error.strerror}. Reinstall it: {INSTALL_PLUGIN}") from None
     if not re.fullmatch(r"\d+(\.\d+)+", said) or tuple(map(int, said.split("."))) <= LAST_WITHOUT_VARIABLE:
         bound = ".".join(map(str, LAST_WITHOUT_VARIABLE))
         raise Failed(
-            f"{PLUGIN} has version {said!r:.40}: one after {bound} is needed; older ones show the session's "
-            f"token in the list of processes. Install a newer one: {INSTALL_PLUGIN}"
+            f"{PLUGIN} has version {said!r:.40}, but must be newer than {bound}: older versions expose the "
+            f"session token in the process list. Upgrade it: {INSTALL_PLUGIN}"
         )
 
 
@@ -82,7 +81,7 @@ def start_session(session: Session, node: RunningNode, public_key: str) -> Plugi
         ssm: Any = session.client("ssm", config=CALLS)
         answer = ssm.start_session(**request)
         if not all(answer.get(name) for name in ("SessionId", "TokenValue", "StreamUrl")):
-            raise Unknown(f"ssm StartSession for {node.name}: AWS's answer names no session. Try again")
+            raise Unknown(f"ssm StartSession for {node.name}: the response contains no session. Try again")
     response = json.dumps({name: answer[name] for name in ("SessionId", "TokenValue", "StreamUrl")})
     profile = os.environ.get("AWS_PROFILE", "")
     words = (ssm.meta.region_name, "StartSession", profile, json.dumps(request), ssm.meta.endpoint_url)
@@ -99,12 +98,13 @@ def _opening(call: str, node: RunningNode) -> Iterator[None]:
             said = error.response.get("Error", {})
             if said.get("Code") == "AccessDeniedException":
                 raise Failed(
-                    f"{call} for {node.name} is denied: {said.get('Message')}. The stack's output "
-                    "`operatorPolicy` has the right, unless the stack says `access: none`"
+                    f"{call} for {node.name} was denied: {said.get('Message')}. The stack output "
+                    "`operatorPolicy` grants this permission, unless the stack sets `access: none`"
                 ) from error
             if said.get("Code") == "TargetNotConnected":
                 raise Unknown(
-                    f"{node.name} is not connected to Session Manager: it is starting or cut off, its image "
-                    "has no SSM agent, or the stack says `access: none`. `quorate cluster status` shows more"
+                    f"{node.name} is not connected to Session Manager: it is starting or unreachable, its "
+                    "image has no SSM agent, or the stack sets `access: none`. Check "
+                    "`quorate cluster status`"
                 ) from error
             raise

@@ -24,7 +24,7 @@ from quorate.swarm.state.ingress import DEREGISTERED, HEALTHY, INITIAL
 
 REPAIR = "Run pulumi up --refresh"
 CONSTRAINT = f"node.labels.{LABEL_INGRESS}=={INGRESS_IN}"
-STEWARD = "`quorate cluster status` shows what the steward waits for"
+STEWARD = "Run `quorate cluster status` to see what the steward is waiting for"
 
 
 @dataclass(frozen=True)
@@ -53,8 +53,8 @@ def find_gaps(swarm: SwarmIngress, aws: AwsIngress, ignored: Collection[int] = (
     for port in swarm.published:
         if port.port not in ignored and not _is_reached(port, swarm):
             text = (
-                f"it publishes {port.port}/{port.protocol}, and no listener leads there. Add one to "
-                f"`ingress` in the stack's configuration, or ask with --ignore {port.port}"
+                f"it publishes {port.port}/{port.protocol}, but no listener forwards to that port. Add one "
+                f"to `ingress` in the stack's configuration, or pass --ignore {port.port}"
             )
             gaps.append(IngressGap(f"service {port.service}", "listener", text))
     return gaps
@@ -72,7 +72,7 @@ def _at_balancer(one: PlannedListener, balancer: FoundBalancer | None) -> Iterat
         yield f"the load balancer {one.balancer} does not exist. {REPAIR}"
         return
     if balancer.state != "active":
-        yield f"the load balancer {one.balancer} is {balancer.state}, not active. Ask again in some minutes"
+        yield f"the load balancer {one.balancer} is {balancer.state}, not active. Try again in a few minutes"
     found = balancer.forwards.get((one.protocol, one.port))
     if found is None:
         yield f"the load balancer does not listen on {one.port}/{one.protocol}. {REPAIR}"
@@ -100,7 +100,7 @@ def _in_rules(
         if not all(any(rule.names_addresses or rule.peer in groups for rule in leaving) for groups in kinds):
             yield f"no rule lets the load balancer send to {port}/{kind} of the nodes. {REPAIR}"
         if not all(any(rule.peer in balancer.groups for rule in there) for there in at_nodes):
-            yield f"no rule lets the nodes take {port}/{kind} from the load balancer. {REPAIR}"
+            yield f"no rule lets the nodes accept {port}/{kind} from the load balancer. {REPAIR}"
         direct = {(rule.group, rule.peer) for there in at_nodes for rule in there if rule.names_addresses}
         for group, peer in sorted(direct):
             yield f"{group} lets {peer} reach {port}/{kind} of the nodes directly. Revoke that rule"
@@ -114,11 +114,14 @@ def _in_services(one: PlannedListener, swarm: SwarmIngress) -> Iterator[str]:
         yield f"no service publishes {'; '.join([wanted, *near])}. Deploy one that does"
     for port in serving:
         if port.service in swarm.without_tasks:
-            yield f"{port.service} publishes {wanted} and has no task. See `docker service ps {port.service}`"
+            yield (
+                f"{port.service} publishes {wanted} but has no running tasks. See "
+                f"`docker service ps {port.service}`"
+            )
         if port.needs_label and not port.mesh:
             yield (
-                f"{port.service} has the constraint {CONSTRAINT}, so a drain would stop it while connections "
-                f"still arrive. Leave that constraint to the health service"
+                f"{port.service} has the constraint {CONSTRAINT}, so a drain would stop it while it still "
+                "receives connections. Use that constraint only on the health service"
             )
 
 
@@ -132,8 +135,8 @@ def _in_health_service(one: PlannedListener, swarm: SwarmIngress) -> Iterator[st
     for port in answering:
         if port.mesh or not port.needs_label:
             yield (
-                f"{port.service} would go on to answer the health checks of a node that is drained. Publish "
-                f"{port.port} in host mode, and give it the constraint {CONSTRAINT}"
+                f"{port.service} would keep passing health checks on a drained node. Publish {port.port} in "
+                f"host mode, and add the constraint {CONSTRAINT}"
             )
 
 
@@ -149,13 +152,13 @@ def _in_targets(
         yield f"not registered, though labelled {LABEL_INGRESS}: {', '.join(missing)}. {STEWARD}"
     states = {target.state for target in targets}
     if HEALTHY not in states:
-        new = ", and a new one takes about three minutes" if INITIAL in states else ""
+        new = " (a new target takes about three minutes)" if INITIAL in states else ""
         yield f"no target is healthy{new}. See `docker service ls`"
     elif any(port.answers_checks(one) and (port.mesh or port.is_global) for port in swarm.published):
         # Where only some nodes run a task, the others are meant to fail the check.
         for target in (registered[instance] for instance in expected if instance in registered):
             if target.state not in {HEALTHY, INITIAL}:
-                yield f"{target.instance} is {target.state} ({target.reason}). Look at the tasks of that node"
+                yield f"{target.instance} is {target.state} ({target.reason}). Check the tasks on that node"
 
 
 def _unplanned(
@@ -164,7 +167,7 @@ def _unplanned(
     about = f"load balancer {balancer.name}"
     planned = {(one.protocol, one.port) for one in swarm.listeners if one.balancer == balancer.name}
     for protocol, port in sorted(balancer.forwards.keys() - planned):
-        text = f"it listens on {port}/{protocol}, which the stack does not name. Delete that listener"
+        text = f"it listens on {port}/{protocol}, which the stack does not define. Delete that listener"
         yield IngressGap(about, "listener", text)
     for rule in rules:
         if rule.outbound or rule.group not in balancer.groups:
@@ -175,7 +178,10 @@ def _unplanned(
             for one in swarm.listeners
         )
         if not meant:
-            text = f"{rule.group} lets {rule.peer} reach {_ports(rule)}, unlike any listener. Revoke it"
+            text = (
+                f"{rule.group} lets {rule.peer} reach {_ports(rule)}, which matches no listener. Revoke the "
+                "rule"
+            )
             yield IngressGap(about, "rule", text)
 
 

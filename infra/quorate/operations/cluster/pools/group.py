@@ -92,7 +92,7 @@ class PoolGroup:
             parameters = self._session.client("ssm", config=CALLS)
             found = parameters.get_parameters(Names=[name])["Parameters"]
         if not found:
-            raise Unknown(f"{name} names the image of pool {self.pool}, and there is no such parameter")
+            raise Unknown(f"the image parameter {name} of pool {self.pool} does not exist")
         return str(found[0]["Value"])
 
     def instances(self) -> tuple[PoolInstance, ...]:
@@ -154,7 +154,9 @@ class PoolGroup:
         names = ClusterNames(self.cluster)
         groups = (names.slot_or_pool(one.name) for one in group_states(self.cluster, self._session))
         known = ", ".join(pool for _, pool in groups if pool) or "none"
-        raise UsageError(f"{self.pool!r:.80} is no pool of {self.cluster}. Its pools: {known}")
+        raise UsageError(
+            f"pool {self.pool!r:.80} not found in cluster {self.cluster}. Available pools: {known}"
+        )
 
     def set_desired(self, count: int) -> None:
         """Has the group launch instances up to this count. Where it has more, AWS chooses whom it ends."""

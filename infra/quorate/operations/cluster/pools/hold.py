@@ -22,12 +22,12 @@ def require_hold(pool: PoolGroup, size: int, seconds: float | None) -> None:
     if autoscaled and seconds is None:
         key = "max" if size < found.desired else "min"
         raise Failed(
-            f"pool {pool.pool} has autoscale: its size is the leader's, from {found.smallest} to "
-            f"{found.largest}. Ask with --hold 1h to have {size} nodes for an hour, or set `{key}` of the "
-            f"pool to {size} in the stack's configuration and run pulumi up"
+            f"pool {pool.pool} autoscales between {found.smallest} and {found.largest} nodes. Pass --hold "
+            f"1h to keep {size} nodes for an hour, or set the pool's `{key}` to {size} in the stack's "
+            "configuration and run `pulumi up`"
         )
     if not autoscaled and seconds is not None:
-        raise Failed(f"pool {pool.pool} has no autoscale, so nobody changes its size: ask without --hold")
+        raise Failed(f"pool {pool.pool} does not use autoscaling, so there is nothing to pause. Omit --hold")
 
 
 @contextmanager
@@ -64,4 +64,4 @@ def holding(
     after = before if seconds is None else PoolHold(request.by, time.time() + seconds)
     table.write_hold(pool.pool, after)
     held = after.until > time.time()
-    say(pool.pool, f"it is held until {after.end}" if held else "its size is the leader's again")
+    say(pool.pool, f"autoscaling is paused until {after.end}" if held else "autoscaling resumed")

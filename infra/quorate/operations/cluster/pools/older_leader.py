@@ -30,7 +30,7 @@ from quorate.swarm.state.task_progress import starting_services
 CALL_SECONDS = 30.0
 OLDER = "the leader runs an older agent"
 FROM_SPECS = f"according to service specs, because {OLDER}; leftover volumes may be missing"
-UPGRADE = "Give the managers the new image first"
+UPGRADE = "Upgrade the managers to the new image first"
 
 
 @dataclass(frozen=True)

@@ -81,8 +81,8 @@ def require_named(pool: PoolGroup, only: Iterable[str]) -> None:
         if not _named(pool, [word]):
             there = ", ".join(f"{one.id} ({one.host}, {one.zone})" for one in pool.instances())
             raise UsageError(
-                f"--only {word!r:.80}: no node of pool {pool.pool} has this id, name or zone. "
-                f"Its nodes: {there or 'none'}"
+                f"--only {word!r:.80}: no node of pool {pool.pool} has this ID, hostname or zone. Available "
+                f"nodes: {there or 'none'}"
             )
 
 
@@ -113,7 +113,10 @@ def plan_roll(table: RequestTable, pool: PoolGroup, pace: Pace, request: Request
     if not (behind := _due(table, pool, pace)):
         return DrainForecast("")
     if roll is None and (other := find_open(table)):
-        raise Failed(f"{other.subject} is under way since {other.at}. Wait for its end: see `follow`")
+        raise Failed(
+            f"{other.subject} is in progress (started at {other.at}). Wait for it with "
+            "`quorate cluster follow`"
+        )
     found = pool.size()
     spare = 0 if pace.only else max(0, found.largest - (roll.count if roll else found.desired))
     return ask_gate(table, pool, request, behind[: pace.most or None], kind=ROLL, count=spare)
@@ -165,12 +168,12 @@ class _Roll:
             self.table.end_roll(self.record)
             raise
         except Failed as error:
-            self.say(self.pool.pool, f"the roll stops: {error}")
+            self.say(self.pool.pool, f"stopping the roll: {error}")
             message = f"{error}. {self._roll_back()}"
             self.table.end_roll(self.record)
             if isinstance(error, NotReady):
                 back = f"quorate image roll-back --stack {self.pool.cluster}"
-                message += f". Publish a fixed image, or go back with `{back}`, and roll again"
+                message += f". Publish a fixed image or run `{back}`, then roll again"
             raise RequestFailed(message, error.code if isinstance(error, RequestFailed) else "") from error
         self.table.end_roll(self.record)
         size = self.record.count
@@ -181,7 +184,7 @@ class _Roll:
         if last and last.kind == "drain" and last.by == self.record.by and last.at >= self.record.at:
             self.drained_earlier = [one for one, node in self.plan.chosen.items() if node in last.nodes]
         if drain := find_open(self.table):
-            self.say(self.pool.pool, f"{drain.subject} is still under way")
+            self.say(self.pool.pool, f"{drain.subject} is still in progress")
             follow(self.table, drain, lambda event: self.say(event.about, event.text))
         if self._in_place():
             # The successor of the last terminated node may still be missing.
@@ -200,7 +203,7 @@ class _Roll:
                 if not self.went:
                     self._launch(size)  # An earlier roll may have left the pool one node short.
                 reason = "only these nodes are replaced" if self.pace.only else "the pool is at its max"
-                self.say(pool.pool, f"{reason}: each node is terminated before its successor is launched")
+                self.say(pool.pool, f"{reason}: each node is terminated before its replacement is launched")
                 going = left[:1]
                 self._terminate(going, replaced=True)
                 if new := self._launch(size):
@@ -216,7 +219,9 @@ class _Roll:
                 self._terminate(going)
             self.went += going
         if remaining := len(outdated(pool, self.pace.only)):
-            self.say(pool.pool, f"{remaining} nodes are still to be replaced: run the command again for them")
+            self.say(
+                pool.pool, f"{remaining} nodes are still to be replaced: run the command again to continue"
+            )
         if pool.size().desired > size:
             # An old node has been terminated by AWS, or an interrupted roll had launched more.
             scale_in(self.table, pool, size, self.request, self.say)
@@ -253,9 +258,9 @@ class _Roll:
         table, pool, size = self.table, self.pool, self.record.count
         found, states = pool.size(), reported_nodes(table, pool)
         gone = ", ".join(one for one in self.plan.chosen if one not in found.staying)
-        old = f"Already terminated: {gone}" if gone else f"The old nodes of pool {pool.pool} stay"
+        old = f"Already terminated: {gone}" if gone else f"The old nodes of pool {pool.pool} were kept"
         if (record := table.roll()) is None or record.id != self.record.id:
-            return f"{old}, and a `scale` has taken over the pool's size"
+            return f"{old}, and `quorate cluster scale` has since changed the pool's size"
         reactivate(table, self.request, found.staying.intersection(self.drained_earlier), self.say)
         found = pool.size()
         if found.desired != (launched := max(size, len(found.staying))):
@@ -266,7 +271,10 @@ class _Roll:
         try:
             empty_and_end(table, pool, dict.fromkeys(ids[size:], ""), self.request, self.say)
         except Failed as error:
-            return f"{old}. Its spare nodes could not be removed ({error}): run `scale {pool.pool}={size}`"
+            return (
+                f"{old}. The spare nodes could not be removed ({error}): run "
+                f"`quorate cluster scale {pool.pool}={size}`"
+            )
         return f"{old}, and the pool's desired size is {size} again"
 
 
@@ -285,8 +293,9 @@ def _require_allowed(pool: PoolGroup, plan: DrainForecast) -> None:
 def _under_way(roll: Request) -> Failed:
     name = roll.nodes[0]
     return Failed(
-        f"{roll.subject} is under way since {roll.at}, asked for by {roll.by}. If it was interrupted, "
-        f"go on with `roll {name} --resume`, or end it with `scale {name}={roll.count}`"
+        f"{roll.subject} is in progress (requested by {roll.by} at {roll.at}). If it was interrupted, "
+        f"continue with `quorate cluster roll {name} --resume`, or stop it with "
+        f"`quorate cluster scale {name}={roll.count}`"
     )
 
 
@@ -295,11 +304,11 @@ def _renew_warm(pool: PoolGroup, request: Request, say: Say) -> None:
     wanted, end, asked = pool.next_launch(), time.monotonic() + request.seconds, set[str]()
     while behind := [one.id for one in pool.warm_instances() if one.launch != wanted]:
         if time.monotonic() > end:
-            raise Failed(f"AWS has not replaced {', '.join(behind)}, which stand by with a former image")
+            raise Failed(f"AWS has not replaced the outdated warm pool instances {', '.join(behind)}")
         for instance in behind:
             if instance not in asked:
                 pool.replace_warm(instance)
-                say(instance, "stands by with a former image or template: another one takes its place")
+                say(instance, "replacing this warm pool instance, which has an outdated image or template")
         asked |= set(behind)
         time.sleep(LOOK_SECONDS)
 
@@ -316,7 +325,7 @@ def _start_next(pool: PoolGroup, size: int) -> frozenset[str]:
 def _wait_for_window(pace: Pace, pool: PoolGroup, say: Say) -> None:
     """Returns once nodes may be replaced; a person may interrupt it as any other step."""
     while pace.window and (opening := pace.window.next_opening(now := datetime.now(UTC))) > now:
-        say(pool.pool, f"the next node is replaced from {opening:%a %Y-%m-%d %H:%M} UTC on")
+        say(pool.pool, f"waiting for the maintenance window at {opening:%a %Y-%m-%d %H:%M} UTC")
         time.sleep((opening - now).total_seconds())
 
 
@@ -326,7 +335,7 @@ def _require_steady(table: RequestTable, pool: PoolGroup, came: Sequence[str], s
     while True:
         there, states = pool.size().staying, reported_nodes(table, pool)
         if lost := [one for one in came if one not in there or not states.get(one)]:
-            raise NotReady(f"{', '.join(lost)} took tasks, and soon did not any more")
+            raise NotReady(f"{', '.join(lost)} became unschedulable shortly after joining")
         if time.monotonic() >= end:
             return
         time.sleep(LOOK_SECONDS)

@@ -57,8 +57,8 @@ def require_size(pool: PoolGroup, size: int) -> PoolSize:
     if not found.smallest <= size <= found.largest:
         key, bound = ("max", found.largest) if size > found.largest else ("min", found.smallest)
         raise Failed(
-            f"pool {pool.pool} cannot have {size} nodes: its {key} is {bound}. Change `{key}` of the pool in "
-            f"the stack's configuration, run pulumi up, and ask again"
+            f"pool {pool.pool} cannot have {size} nodes: its {key} is {bound}. Change the pool's `{key}` in "
+            "the stack's configuration, run `pulumi up`, and try again"
         )
     return found
 
@@ -89,17 +89,17 @@ def await_targets(
     while waiting := {one: why for one, why in _recent_report(table, pool).awaited.items() if one in asked}:
         for instance, reason in waiting.items():
             if shown.get(instance) != reason:
-                say(instance, f"is no healthy target yet: {reason}")
+                say(instance, f"is not a healthy target yet: {reason}")
         shown |= waiting
         if time.monotonic() > end:
             reasons = "; ".join(f"{instance}: {reason}" for instance, reason in waiting.items())
             raise NotReady(
-                f"nodes of pool {pool.pool} take tasks and are no healthy targets after {seconds:.0f} s "
-                f"({reasons}): `quorate cluster ingress` says more"
+                f"nodes of pool {pool.pool} are schedulable but are not healthy targets after {seconds:.0f} "
+                f"s ({reasons}). Run `quorate cluster ingress` for details"
             )
         time.sleep(LOOK_SECONDS)
     if shown and (gone := sorted(shown.keys() - pool.size().staying)):
-        raise NotReady(f"{', '.join(gone)} ended before the load balancer counted them healthy")
+        raise NotReady(f"{', '.join(gone)} terminated before passing the load balancer's health checks")
 
 
 def scale_out(
@@ -118,13 +118,16 @@ def scale_out(
     ended, and none are wanted in their place: NotReady.
     """
     if other := find_open(table):
-        raise Failed(f"{other.subject} is under way since {other.at}. Wait for its end: see `follow`")
+        raise Failed(
+            f"{other.subject} is in progress (started at {other.at}). Wait for it with "
+            "`quorate cluster follow`"
+        )
     began, end = datetime.now(UTC), time.monotonic() + request.seconds
     before = pool.size()
     old = before_asking or frozenset(reported_nodes(table, pool)) & before.staying
     if before.desired != size:
         pool.set_desired(size)
-        say(pool.pool, f"{before.desired} nodes become {size}")
+        say(pool.pool, f"scaling from {before.desired} to {size} nodes")
     shown: set[str] = set()
     seen: set[str] = set()
     ended: dict[str, str] = {}
@@ -132,16 +135,16 @@ def scale_out(
     while True:
         found, states = pool.size(), reported_nodes(table, pool)
         if found.desired != size:
-            raise Resized(f"somebody else has given pool {pool.pool} {found.desired} nodes meanwhile")
+            raise Resized(f"another client has resized pool {pool.pool} to {found.desired} nodes")
         new = found.staying - old
         arrived = {one for one in new if states.get(one)}
         for instance in sorted(arrived - shown):
-            say(instance, "takes tasks")
+            say(instance, "is schedulable")
         shown |= arrived
         seen |= new
         for instance in sorted(seen - new - shown - ended.keys()):
             ended[instance] = _reason_given(table, instance)
-            say(instance, f"has ended: it {ended[instance]}")
+            say(instance, f"was terminated: it {ended[instance]}")
         if len(found.staying) == size and arrived == new:
             return Scaling(pool.pool, before.desired, size, came=tuple(sorted(new)))
         if len(found.staying) < size and (reason := pool.launch_failure(began)) not in {"", failure}:
@@ -160,11 +163,9 @@ def scale_out(
             reasons.append(refused)
     left = _take_back(pool, late)
     if failure:
-        reasons.append(f"AWS said: {failure}")
+        reasons.append(f"AWS reported: {failure}")
     spent = request.seconds - max(0.0, end - time.monotonic())
-    raise NotReady(
-        f"pool {pool.pool} has {left} nodes and no {size} after {spent:.0f} s: {'; '.join(reasons)}"
-    )
+    raise NotReady(f"pool {pool.pool} has {left} of {size} nodes after {spent:.0f} s: {'; '.join(reasons)}")
 
 
 def _wait_for_news(table: RequestTable, pool: PoolGroup, states: Mapping[str, bool]) -> None:
@@ -180,12 +181,12 @@ def _reason_given(table: RequestTable, instance: str) -> str:
         report = table.node_report(instance)
     except Unknown as error:
         # Whoever has taken over a node can write anything there.
-        return f"took no tasks, and its reason is not known: {error}"
+        return f"did not become schedulable, and its report is unavailable: {error}"
     if report is None:
-        return "took no tasks and left no reason: look at its console output"
+        return "did not become schedulable and reported no reason: check its console output"
     free = {"disk": report.free_disk, "inodes": report.free_inodes}
-    short = [f"{left} % of its {what} were free" for what, left in free.items() if left < 10]
-    return f"took no tasks and said: {'; '.join([report.failure, *short])}"
+    short = [f"free {what}: {left}%" for what, left in free.items() if left < 10]
+    return f"did not become schedulable and reported: {'; '.join([report.failure, *short])}"
 
 
 def _take_back(pool: PoolGroup, late: list[str]) -> int:
@@ -212,8 +213,8 @@ def foresee_scale_in(
     free = found.unprotected
     if len(free) < count:
         raise RequestFailed(
-            f"pool {pool.pool}: {count} nodes are to end, and {len(free)} may: the others are protected from "
-            f"scale-in. See `aws autoscaling set-instance-protection`",
+            f"pool {pool.pool}: only {len(free)} of the required {count} nodes can be terminated; the "
+            "others are protected from scale-in. See `aws autoscaling set-instance-protection`",
             ReasonCode.PROTECTED,
         )
     return foresee_end(table, pool, free, count, request)
@@ -256,7 +257,7 @@ def scale_in(
         plan = _plan_scale_in(table, pool, size, request)
     if plan is None:
         return Scaling(pool.pool, before.desired, size)
-    say(pool.pool, f"{len(before.staying)} nodes become {size}")
+    say(pool.pool, f"scaling from {len(before.staying)} to {size} nodes")
     for note in plan.notes:
         say(pool.pool, note)
     empty_and_end(table, pool, plan.chosen, request, say, plan=plan, just_checked=True)
@@ -286,7 +287,7 @@ def _recent_report(table: RequestTable, pool: PoolGroup) -> Report:
     report = table.report()
     if report is None or report.age(time.time()) > OLD_SECONDS:
         raise Unknown(
-            f"no leader has reported within {OLD_SECONDS:.0f} s: nothing is known of the nodes of pool "
-            f"{pool.pool}. See `status`"
+            f"no leader has reported within {OLD_SECONDS:.0f} s, so the state of pool {pool.pool} is "
+            "unknown. Check `quorate cluster status`"
         )
     return report

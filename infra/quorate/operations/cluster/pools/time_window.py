@@ -35,11 +35,11 @@ def read_time_window(words: str) -> TimeWindow:
     found = FORM.fullmatch(words.strip())
     days = _days(found["days"] or "mon-sun") if found else None
     if not found or not days:
-        raise UsageError(f"{words!r:.80} is no time window. Write it as {EXAMPLE}")
+        raise UsageError(f"invalid time window {words!r:.80}: expected a value such as {EXAMPLE}")
     hours = [int(found[group]) for group in (2, 4)]
     minutes = [int(found[group]) for group in (3, 5)]
     if max(hours) > 23 or max(minutes) > 59:
-        raise UsageError(f"{words!r:.80}: a time of day is between 00:00 and 23:59")
+        raise UsageError(f"invalid time window {words!r:.80}: times must be between 00:00 and 23:59")
     opens, closes = (timedelta(hours=h, minutes=m) for h, m in zip(hours, minutes, strict=True))
     # Where it closes at the hour at which it opens, it is open all day; past midnight it closes a day later.
     length = closes - opens if closes > opens else closes - opens + timedelta(days=1)

@@ -93,7 +93,7 @@ def test_a_missing_program_is_named_before_aws_is_asked(
 @pytest.mark.parametrize("version", ["1.2.497.0", "1.1.61.0", "no such option"])
 def test_a_plugin_that_would_show_the_token_is_refused(machine: Path, version: str) -> None:
     install("session-manager-plugin", f"#!/bin/sh\necho {version}\n")
-    assert f"version '{version}': one after 1.2.497.0" in refusal(Failed, "shell", "leader")
+    assert f"version '{version}', but must be newer than 1.2.497.0" in refusal(Failed, "shell", "leader")
 
 
 @pytest.mark.parametrize("words", [["docker"], ["docker", "--"], ["docker", "node", "ls"]])

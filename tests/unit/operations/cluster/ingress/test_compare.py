@@ -134,26 +134,26 @@ def test_where_nothing_is_missing_it_shows_each_listener_with_its_service_and_ta
         ([PROXY], ["service: no service publishes the health port 8404/tcp"]),
         (
             [PROXY, HEALTH, service("db", 3306)],
-            ["listener: it publishes 3306/tcp, and no listener leads there"],
+            ["listener: it publishes 3306/tcp, but no listener forwards to that port"],
         ),
         (
             [service("proxy", 8080, protocol="udp"), HEALTH],
             [
                 "service: no service publishes 8080/tcp; proxy has 8080/udp",
-                "listener: it publishes 8080/udp, and no listener leads there",
+                "listener: it publishes 8080/udp, but no listener forwards to that port",
             ],
         ),
         (
             [service("proxy", 8080, bound=True), HEALTH],
             [
                 "service: proxy has the constraint node.labels.quorate.ingress==in, so a drain would stop it "
-                "while connections still arrive"
+                "while it still receives connections"
             ],
         ),
         *(
             (
                 [PROXY, health],
-                ["service: health would go on to answer the health checks of a node that is drained"],
+                ["service: health would keep passing health checks on a drained node"],
             )
             for health in (service("health", 8404), service("health", 8404, mode="ingress", bound=True))
         ),
@@ -168,7 +168,7 @@ def test_it_says_what_is_missing_in_the_swarm(site: Site, specs: list[Any], gaps
 def test_a_port_may_be_meant_for_the_nodes_themselves_and_a_service_may_have_no_task(site: Site) -> None:
     site.specs.append(service("db", 3306))
     site.swarm = replace(site.swarm, without_tasks=("proxy",))
-    assert site.gaps("--ignore", "3306") == ["service: proxy publishes 8080/tcp and has no task"]
+    assert site.gaps("--ignore", "3306") == ["service: proxy publishes 8080/tcp but has no running tasks"]
     with pytest.raises(UsageError, match="'70000': expected a port from 1 to 65535"):
         site.gaps("--ignore", "70000")
 
@@ -179,8 +179,8 @@ def test_a_port_may_be_meant_for_the_nodes_themselves_and_a_service_may_have_no_
         ("ingress", "ingress", 80, "no rule lets 203.0.113.0/24 reach 80/tcp of the load balancer"),
         ("ingress", "egress", 8080, "no rule lets the load balancer send to 8080/tcp of the nodes"),
         ("ingress", "egress", 8404, "no rule lets the load balancer send to 8404/tcp of the nodes"),
-        ("nodes", "ingress", 8080, "no rule lets the nodes take 8080/tcp from the load balancer"),
-        ("nodes", "ingress", 8404, "no rule lets the nodes take 8404/tcp from the load balancer"),
+        ("nodes", "ingress", 8080, "no rule lets the nodes accept 8080/tcp from the load balancer"),
+        ("nodes", "ingress", 8404, "no rule lets the nodes accept 8404/tcp from the load balancer"),
     ],
 )
 def test_it_names_a_rule_that_somebody_has_revoked(
@@ -200,7 +200,7 @@ def test_it_names_a_rule_that_somebody_has_revoked(
 @pytest.mark.parametrize(
     ("group", "gap"),
     [
-        ("ingress", "lets 0.0.0.0/0 reach 8000-8100/tcp, unlike any listener"),
+        ("ingress", "lets 0.0.0.0/0 reach 8000-8100/tcp, which matches no listener"),
         ("nodes", "lets 0.0.0.0/0 reach 8080/tcp of the nodes directly"),
     ],
 )
@@ -222,7 +222,7 @@ def test_it_names_a_listener_that_somebody_has_moved(site: Site) -> None:
     try:
         assert site.gaps() == [
             "listener: the load balancer does not listen on 80/tcp",
-            "listener: it listens on 81/tcp, which the stack does not name",
+            "listener: it listens on 81/tcp, which the stack does not define",
         ]
     finally:
         elb.modify_listener(ListenerArn=listener["ListenerArn"], Port=80)
@@ -270,7 +270,7 @@ def test_the_rights_that_ingress_gives_an_operator_are_enough_for_it(
 def test_without_ingress_aws_is_not_asked_and_a_published_port_is_named(site: Site) -> None:
     site.swarm, site.specs = SwarmIngress(), [PROXY]
     before = site.account.cloud.calls()
-    assert site.gaps() == ["listener: it publishes 8080/tcp, and no listener leads there"]
+    assert site.gaps() == ["listener: it publishes 8080/tcp, but no listener forwards to that port"]
     assert site.account.cloud.calls() == before
 
 
@@ -279,7 +279,7 @@ def test_nothing_is_called_missing_where_aws_or_an_old_steward_does_not_answer(
 ) -> None:
     site.account.deny("*:DescribeTargetHealth")
     try:
-        with pytest.raises(Unknown, match="elbv2 DescribeTargetHealth: AWS said AccessDenied"):
+        with pytest.raises(Unknown, match="elbv2 DescribeTargetHealth: AWS returned AccessDenied"):
             site.gaps()
     finally:
         site.account.cloud.faults.clear()

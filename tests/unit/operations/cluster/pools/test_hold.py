@@ -68,7 +68,7 @@ def meanwhile(monkeypatch: pytest.MonkeyPatch) -> list[float | None]:
 
 def test_without_a_hold_it_is_refused_with_the_key_that_moves_the_bounds(meanwhile: list[Any]) -> None:
     for more in ((), ("--check",)):
-        with pytest.raises(Failed, match=r"from 0 to 6\. Ask with --hold 1h .* set `min` of the pool to 4"):
+        with pytest.raises(Failed, match=r"between 0 and 6 nodes\. Pass --hold 1h .* pool's `min` to 4"):
             cluster("scale", "web=4", *more)
     with pytest.raises(Failed, match=r"its max is 6\. Change `max`"):
         cluster("scale", "web=7", "--hold", "1h")
@@ -99,7 +99,7 @@ def test_a_roll_and_a_scaling_that_fails_hold_the_pool_meanwhile_and_leave_the_f
 
 def test_a_hold_is_refused_where_nobody_would_change_the_size_or_where_it_is_no_time() -> None:
     make_pool("web", autoscale=False)
-    with pytest.raises(Failed, match="has no autoscale"):
+    with pytest.raises(Failed, match="does not use autoscaling"):
         cluster("scale", "web=4", "--hold", "1h")
     with pytest.raises(UsageError, match="'31d': expected a duration from 0s to 30d"):
         cluster("scale", "web=4", "--hold", "31d")

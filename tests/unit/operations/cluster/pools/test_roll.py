@@ -175,4 +175,4 @@ def test_a_larger_pool_is_done_when_its_new_targets_are_healthy(monkeypatch: pyt
     said: list[str] = []
     scale_pool.scale_pool(table, pool, 4, Request("r", "scale"), lambda _, text: said.append(text))
     assert not table.unhealthy()
-    assert said[-1] == "is no healthy target yet: listener http counts it unhealthy"
+    assert said[-1] == "is not a healthy target yet: listener http counts it unhealthy"

@@ -72,9 +72,9 @@ def test_after_three_nodes_that_gave_up_a_pool_stops_to_grow_and_says_what_they_
     with pytest.raises(NotReady) as ended:
         scale_out(table, pool, 2, Request("r1", "scale"), lambda about, text: said.append(f"{about} {text}"))
 
-    assert "i-1 took no tasks and said: the engine did not answer; 2 % of its disk were free" in str(
+    assert "i-1 did not become schedulable and reported: the engine did not answer; free disk: 2%" in str(
         ended.value
     )
-    assert "i-2 took no tasks, and its reason is not known" in str(ended.value)
-    assert "i-3 took no tasks and left no reason" in str(ended.value)
+    assert "i-2 did not become schedulable, and its report is unavailable" in str(ended.value)
+    assert "i-3 did not become schedulable and reported no reason" in str(ended.value)
     assert len(said) == 4, "the new size, and a line for each node that ended"

@@ -47,5 +47,5 @@ def test_a_window_is_open_in_its_minutes_and_opens_at_the_next_of_them(
     ["", "Sat", "Sat 2:00-4:00 UTC", "02:00-04:00", "Caturday 02:00-04:00 UTC", "Sat 24:00-25:00 UTC"],
 )
 def test_what_is_no_window_is_refused_with_an_example_or_a_bound(words: str) -> None:
-    with pytest.raises(UsageError, match=r"Write it as 'Sat 02:00-04:00 UTC'|between 00:00 and 23:59"):
+    with pytest.raises(UsageError, match=r"such as 'Sat 02:00-04:00 UTC'|between 00:00 and 23:59"):
         read_time_window(words)
