@@ -1,19 +1,23 @@
-"""Docker Swarm clusters on AWS that keep their quorum when a zone is lost.
+"""Docker Swarm clusters on AWS that keep their quorum when a zone fails.
 
-settings/      a stack's configuration as typed, checked values
-components/    the resources on AWS, as Pulumi components
-contract/      what program and node agree on: documents, names, labels, ports
-agent/         what runs on a node: join and steward
-swarm/         a living swarm and its side of AWS: values and gateways
-layout/        the mathematics of quorum
-placement/     where Swarm would put which task
-scaling/       how many replicas a load needs
-operations/    what an operator asks for: node images
-cli/           the commands
-compat/        import paths and names of earlier releases
-errors.py      every error that a person sees, with its exit code
+    cli/           the `quorate` command: arguments and output
+    operations/    the work behind the commands: init, deploy, scale, roll, image builds
+    settings/      typed, validated stack configuration
+    components/    Pulumi components for the AWS resources
+    agent/         the services that run on nodes, such as join, steward and sampler
+    contract/      documents, names, labels and ports shared by the program, the CLI and nodes
+    swarm/         cluster state, and clients for Docker and AWS
+    layout/        quorum calculations
+    placement/     a model of Swarm's scheduler
+    scaling/       autoscaling and task size calculations
+    compat/        import paths and names of earlier releases
+    durations.py   duration parsing and formatting
+    errors.py      user-facing errors and their exit codes
+    project.py     the user's Pulumi project and its stacks
+    resources.py   paths of packaged data files
+    timestamps.py  the UTC timestamp format
 
-Which may import which is drawn in docs/concepts/architecture.md.
+See docs/concepts/architecture.md for the import rules.
 """
 
 from quorate._version import __version__

@@ -1,4 +1,4 @@
-"""Names that follow from the cluster's own, so that policies can name what is yet to come."""
+"""Resource names derived from the cluster name, so that policies can refer to them before they exist."""
 
 from __future__ import annotations
 
@@ -9,10 +9,10 @@ TERMINATION_HOOK = "quorate-termination"
 TAG_PREFIX = "quorate:"
 TAG_CLUSTER = f"{TAG_PREFIX}cluster"
 TAG_AUTOSCALE = f"{TAG_PREFIX}autoscale"
-"""On the group of a pool whose size is the leader's, for operators: they cannot read the plan."""
+"""Marks the group of an autoscaled pool for operators, who cannot read the plan."""
 
 SLOT_PREFIX = "manager-"
-"""Each slot's name begins so: manager-<zone id>-<number>."""
+"""The prefix of slot names, which have the form manager-<zone id>-<number>."""
 POOL_PREFIX = "worker-"
 
 
@@ -32,26 +32,26 @@ class ClusterNames:
 
     @property
     def image_label(self) -> str:
-        """Returns the label of a parameter's version whose image this cluster's next instances boot.
+        """Return the SSM label of the parameter version that this cluster's new instances boot from.
 
-        SSM takes no label that begins with aws, ssm or a number (LabelParameterVersion).
+        LabelParameterVersion rejects labels that start with aws, ssm or a digit.
         """
         return f"stack.{self.cluster}"
 
     def role(self, role: str) -> str:
-        """Returns the name of the IAM role, its policy and its profile; `role` is manager or worker."""
+        """Return the name of the IAM role, its policy and its profile; `role` is manager or worker."""
         return f"{self.cluster}-{role}"
 
     def slot_group(self, slot: str) -> str:
-        """Returns the name of a manager slot's Auto Scaling group."""
+        """Return the name of a manager slot's Auto Scaling group."""
         return f"{self.cluster}-{slot}"
 
     def pool_group(self, pool: str) -> str:
-        """Returns the name of a worker pool's Auto Scaling group."""
+        """Return the name of a worker pool's Auto Scaling group."""
         return f"{self.cluster}-{POOL_PREFIX}{pool}"
 
     def slot_or_pool(self, group: str) -> tuple[str | None, str | None]:
-        """Returns the slot or the pool whose group has this name; neither if it is not this cluster's."""
+        """Return the slot or pool that a group belongs to. Neither is set for another cluster's group."""
         name = group.removeprefix(f"{self.cluster}-")
         if name == group:
             return None, None

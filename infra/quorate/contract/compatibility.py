@@ -1,11 +1,11 @@
-"""The compatibility rule of the documents that the program writes and nodes read.
+"""Versioning rules for the documents that the program writes and nodes read.
 
-A reader ignores a key that it does not know, and its agent says so once in the journal. A document may carry
-`requires`: the lowest reader that may act on it. An older reader refuses the document.
+A reader ignores unknown keys, and the agent logs them once. A document may set `requires` to the minimum
+reader version; older readers reject it.
 
-The first images refuse user-data with any key that they do not know. A key that is added later is therefore
-written only where it differs from its default, which must mean what was done before the key existed. A stack
-that does not use the key keeps its documents, and with them its launch templates, to the byte.
+The earliest images reject user data with unknown keys. A newer key is therefore written only if it differs
+from its default, and the default must preserve the earlier behaviour. For a stack that does not use the key,
+the documents and launch templates remain byte-for-byte identical.
 """
 
 from __future__ import annotations
@@ -16,9 +16,9 @@ from typing import Any
 
 SCHEMA = 1
 READER = 2
-"""This version's reader. Raise it with a key that an older reader must not ignore, and name it there.
+"""The reader version. Increase it when you add a key that older readers must not ignore.
 
-Reader 2 gives the engine the mirror, log driver and proxy that user-data names.
+Version 2 applies the registry mirror, log driver and proxy from user data.
 """
 
 OLDER_IMAGE = "this node image is older than the Pulumi program: build and publish a newer image"
@@ -26,32 +26,32 @@ _READER_OF_KEY = "reader"
 
 
 def added_key(default: Any, reader: int = 1) -> Any:
-    """Declares a document's key that older documents lack.
+    """Declare a key that older documents do not have.
 
-    `reader` is the lowest reader that may act on a document which sets the key; 1 if any may ignore it.
+    `reader` is the minimum reader version for a document that sets the key, or 1 if it is safe to ignore.
     """
     return field(default=default, metadata={_READER_OF_KEY: reader})
 
 
 @dataclass(frozen=True, kw_only=True)
 class Document:
-    """The base of both documents: a subclass's fields are the document's keys, in the order written."""
+    """Base class for user data and the plan. Fields are serialized as keys, in declaration order."""
 
     ignored_keys: tuple[str, ...] = field(default=(), compare=False)
-    """Keys that the document had and this reader does not know; never written."""
+    """Unknown keys found when parsing. They are never serialized."""
 
     @classmethod
     def keys(cls) -> frozenset[str]:
-        """Returns the keys that this reader knows, beside `schema` and `requires`."""
+        """Return the supported keys, excluding `schema` and `requires`."""
         return frozenset(one.name for one in fields(cls)) - {"ignored_keys"}
 
     @classmethod
     def added_keys(cls) -> frozenset[str]:
-        """Returns the keys that older documents lack."""
+        """Return the keys that older documents lack."""
         return frozenset(one.name for one in fields(cls) if _READER_OF_KEY in one.metadata)
 
     def to_json(self) -> dict[str, Any]:
-        """Returns the document as the program writes it."""
+        """Serialize the document."""
         values = asdict(self)
         del values["ignored_keys"]
         requires = 1
@@ -66,7 +66,7 @@ class Document:
 
     @property
     def warning(self) -> str:
-        """The line for the journal about ignored keys; empty if there are none."""
+        """The log message about ignored keys, or an empty string."""
         if not self.ignored_keys:
             return ""
         named = ", ".join(f"{key!r:.60}" for key in self.ignored_keys[:5])
@@ -74,7 +74,7 @@ class Document:
 
 
 def older_than(document: Mapping[str, Any]) -> str:
-    """Says why this reader is too old for `document`; empty if it may act on it."""
+    """Return an error message if this reader is too old for `document`, otherwise an empty string."""
     required = document.get("requires", 1)
     if isinstance(required, int) and required <= READER:
         return ""
@@ -82,5 +82,5 @@ def older_than(document: Mapping[str, Any]) -> str:
 
 
 def unknown_keys(document: Mapping[str, Any], known: frozenset[str]) -> tuple[str, ...]:
-    """Returns the keys of `document` that a reader of `known` ignores, sorted."""
+    """Return the sorted keys of `document` that are not in `known`."""
     return tuple(sorted(document.keys() - known - {"schema", "requires"}))

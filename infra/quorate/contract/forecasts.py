@@ -1,7 +1,7 @@
-"""Forecasts: what a request would do, asked and answered through items of their own beside any open change.
+"""Forecasts: dry runs of requests. They have their own items, so they can run during a change.
 
-An operator writes `request#check`, a request like any other; the leader's steward answers in `answer#check`
-and writes nothing else.
+An operator writes a request to `request#check`. The leader's steward responds in `answer#check` and changes
+nothing else.
 """
 
 from __future__ import annotations
@@ -19,14 +19,14 @@ from quorate.errors import Unknown
 _T = TypeVar("_T")
 
 MOST_SERVICES = 500
-"""In one answer: an item of the table holds 400 KB."""
+"""Limit per forecast, because a DynamoDB item holds at most 400 KB."""
 MOST_BYTES = 40_000
-"""Of the refusal, the notes and the volumes of one answer, each."""
+"""Applies separately to the refusal, the notes and the volumes of a forecast."""
 
 
 @dataclass(frozen=True)
 class ServiceForecast:
-    """The fate, a word of `Leaving`, of the tasks that a service has on the nodes to be drained."""
+    """The effect of a drain on a service's tasks. `fate` is a `Leaving` value."""
 
     service: str
     tasks: int
@@ -36,13 +36,14 @@ class ServiceForecast:
 
 @dataclass(frozen=True)
 class DrainForecast:
-    """The answer to a check.
+    """The result of a check.
 
-    `refused`: why the request would be refused, empty if it would begin. `changes`: the names of the nodes,
-    or services, that are not yet as asked for. `unplaced`: by zone, the services that would not all fit any
-    more if that zone were lost while the nodes are drained. `left_out`: how many services there are besides
-    those listed. `chosen`: the ids of the instances that may end, each with that of its node, or an empty
-    text if nothing runs there. `notes`: what else would happen. `ingress`: the answer to a check of ports.
+    `refused` is the reason the request would be rejected, or empty. `changes` names the nodes or services
+    that would change. `unplaced` lists, by zone, the services that would be unschedulable if that zone failed
+    after the drain. `left_out` counts the omitted services.
+
+    `chosen` maps the instances that can be terminated to their node IDs, or to an empty string if no node is
+    running. `notes` describes other effects. `ingress` is the result of a port check.
     """
 
     request: str
@@ -63,7 +64,7 @@ class DrainForecast:
     starting: Mapping[str, str] = field(default_factory=dict)
     """By name, services with a task that is not running yet and that no drain waits for."""
     active: tuple[str, ...] = ()
-    """The chosen instances whose nodes take tasks now."""
+    """The chosen instances whose nodes are currently schedulable."""
     protocol: int = PROTOCOL
 
     def to_json(self) -> str:
@@ -71,7 +72,7 @@ class DrainForecast:
 
 
 def shortened(forecast: DrainForecast) -> DrainForecast:
-    """Return what of a forecast fits into an item of the table."""
+    """Truncate a forecast to fit in a DynamoDB item."""
     services = tuple(
         replace(one, reason=one.reason[:MOST_CHARACTERS]) for one in forecast.services[:MOST_SERVICES]
     )
@@ -99,7 +100,7 @@ def _fitting(items: Sequence[_T]) -> list[_T]:
 
 
 def read_forecast(document: str) -> DrainForecast:
-    """Return the forecast; Unknown if somebody has edited it into something else."""
+    """Parse a forecast. Raises Unknown if it is malformed."""
     raw = read_document(document, "check result")
     try:
         return DrainForecast(

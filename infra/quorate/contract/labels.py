@@ -1,4 +1,4 @@
-"""Labels that the leader's steward puts on the swarm's nodes, and that services may place by."""
+"""Node and service labels. Services can use the node labels in placement constraints."""
 
 from __future__ import annotations
 
@@ -11,34 +11,34 @@ LABEL_POOL = "quorate.pool"
 LABEL_SCHEDULABLE = "quorate.schedulable"
 
 LABEL_INGRESS = "quorate.ingress"
-"""With the value INGRESS_IN on a node that load balancers are to send to: the health service runs there."""
+"""Set to INGRESS_IN on nodes that should receive traffic. The health service runs on those nodes."""
 INGRESS_IN = "in"
 LABEL_INGRESS_LEFT = "quorate.ingress-left"
-"""In its place on a node that is to get no connections: since when, in seconds since 1970."""
+"""Replaces the ingress label when a node is taken out of service. The value is a Unix time."""
 
 LABEL_AWS_QUESTION = "quorate.aws-question"
-"""On every other manager's node, by a leader that AWS does not answer: a nonce, new for each question."""
+"""A nonce that a leader without AWS access sets on the other managers, to probe their access."""
 LABEL_AWS_ANSWER = "quorate.aws-answer"
-"""On a manager's own node, once AWS has answered it: the nonce of the question."""
+"""The probe's nonce, which a manager sets on its own node after it has reached AWS."""
 LABEL_HANDED_OVER = "quorate.handed-over"
-"""The time in UTC at which this node, as the leader, last gave up the lead because AWS did not answer it."""
+"""The UTC time at which this node last gave up leadership because it could not reach AWS."""
 
 LABEL_DRAIN_UNTIL = "quorate.drain-until"
-"""On a node whose tasks are being moved: the time in UTC at which that has to be done."""
+"""The UTC deadline of a drain, set on the node being drained."""
 LABEL_UNNEEDED = "quorate.unneeded"
-"""On a node that the leader drains in order to give it back; the value is `true`."""
+"""Set to `true` on a node that the leader is draining for scale-in."""
 LABEL_MOVING = "quorate.moving"
-"""On a service that leaves nodes, is levelled or resized: which nodes, and its own settings until then."""
+"""Set on a service during a drain, rebalance or resize. Stores the nodes and its original settings."""
 
 LABEL_DRAIN_RULE = "quorate.drain"
-"""Set by people on a service: `hold` has a drain wait for it, `ignore` has its tasks end with the node."""
+"""Set by users on a service: `hold` makes a drain wait for it, `ignore` stops its tasks with the node."""
 LABEL_DRAIN_ORDER = "quorate.drain.order"
-"""Set by people on a service: `start-first` or `stop-first`, for the time of a drain."""
+"""Set by users on a service: the update order during a drain, `start-first` or `stop-first`."""
 LABEL_DRAIN_PARALLEL = "quorate.drain.parallel"
-"""Set by people on a service: how many of its tasks may move at a time."""
+"""Set by users on a service: the number of tasks that may move concurrently."""
 
 LABEL_SCALE = "quorate.scale."
-"""Set by people on a service that is to follow its load, before `min`, `max`, `cpu` and the others."""
+"""The prefix of a service's autoscaling labels, such as `min`, `max` and `cpu`."""
 
 LABEL_DISPOSABLE = "quorate.volumes.disposable"
 """Set by users on a service: `true`, or patterns of the mounts that may be deleted with a node."""

@@ -1,4 +1,4 @@
-"""The listeners of a cluster's load balancers, as the plan carries them."""
+"""Load balancer listeners, as stored in the plan."""
 
 from __future__ import annotations
 
@@ -7,19 +7,21 @@ from dataclasses import dataclass
 from typing import Any
 
 DEREGISTRATION_SECONDS = 180
-"""The default time for which a target that leaves keeps its connections."""
+"""The default time for which a deregistering target keeps its connections."""
 HEALTH_PATH = "/health"
-"""The path that a load balancer asks the health service for."""
+"""The path of the load balancer's health check."""
 
 
 @dataclass(frozen=True, kw_only=True)
 class PlannedListener:
-    """One port of a load balancer, and the target group behind it.
+    """A load balancer port and its target group.
 
-    `protocol`: tcp, tls or udp. `target`: the port on the nodes. `target_group`: an ARN. `balancer`: the load
-    balancer's name. `groups`: the Auto Scaling groups whose instances are targets. `sources`: the networks
-    that may connect. `client_address`: preserve, proxy-protocol or none. `health_path`: empty where the check
-    only connects. `own_health`: the check asks something of the operator's, which no node label switches off.
+    `protocol` is tcp, tls or udp, and `target` is the node port. `target_group` is an ARN, `balancer` the
+    load balancer's name, and `groups` the Auto Scaling groups that supply targets. `sources` are the allowed
+    client networks. `client_address` is preserve, proxy-protocol or none.
+
+    `health_path` is empty for a TCP check. `own_health` marks a custom check, which node labels do not
+    affect.
     """
 
     name: str
@@ -37,7 +39,7 @@ class PlannedListener:
 
 
 def read_listener(raw: Mapping[str, Any]) -> PlannedListener:
-    """Returns one of the plan's listeners. Raises KeyError, TypeError or ValueError if it is none."""
+    """Parse a listener from the plan. Raises KeyError, TypeError or ValueError if it is invalid."""
     return PlannedListener(
         name=raw["name"],
         port=int(raw["port"]),

@@ -1,7 +1,7 @@
-"""Names the way to a node, on which the operator's policy, the commands and the image agree."""
+"""Node access settings shared by the operator policy, the CLI and the image."""
 
 LOGIN_USER = "admin"
-"""The only account that the image's sshd lets in."""
+"""The only account that can log in over SSH."""
 SSH_DOCUMENT = "AWS-StartSSHSession"
-"""AWS's session document that joins a session to a port on the node's loopback."""
+"""The SSM document that connects a session to a port on the node's loopback interface."""
 SSH_PORT = 22

@@ -1,7 +1,7 @@
-"""The complaint of a node, such as why it gave up; it stays in the table when the instance is gone.
+"""Problems that nodes report, such as a failed join. A report outlives its instance.
 
-Each node writes the item that its own instance's ARN names, and no other; the table forgets it after a week.
-Any node may write anything there, so a reader shows it to people and believes nothing else of it.
+A node can write only the item named after its instance ARN, and the item expires after a week. The content is
+untrusted: display it, but never act on it.
 """
 
 from __future__ import annotations
@@ -14,17 +14,18 @@ from quorate.contract.requests import MOST_CHARACTERS, SCHEMA, read_document
 from quorate.errors import Unknown
 
 NODE_REPORT = "report#"
-"""Before the instance's ARN, in the item's id."""
+"""The prefix of the item ID, followed by the instance ARN."""
 EXPIRES = "expires"
-"""The table's attribute after whose time, in seconds since 1970, DynamoDB deletes an item."""
+"""The TTL attribute: the Unix time after which DynamoDB deletes the item."""
 KEEP_SECONDS = 7 * 86400
 
 
 @dataclass(frozen=True)
 class NodeReport:
-    """The complaint of a node at `at`, in seconds since 1970, and what was free where its engine works.
+    """A problem that a node reported at the Unix time `at`.
 
-    `failure`: why it gave up, or what it is short of. `free_disk` and `free_inodes` are percentages.
+    `failure` describes the error or resource shortage. `free_disk` and `free_inodes` are percentages of the
+    engine's filesystem.
     """
 
     at: float
@@ -37,12 +38,12 @@ class NodeReport:
 
 
 def node_report_item(partition: str, region: str, account: str, instance: str) -> str:
-    """Returns the id of an instance's item; policies name it by `ec2:SourceInstanceARN`."""
+    """Return the ID of an instance's item. Policies match it with `ec2:SourceInstanceARN`."""
     return f"{NODE_REPORT}arn:{partition}:ec2:{region}:{account}:instance/{instance}"
 
 
 def read_node_report(document: str) -> NodeReport:
-    """Returns the report, its text without control characters; Unknown if it cannot be read."""
+    """Parse a report and remove control characters. Raises Unknown if it is malformed."""
     raw = read_document(document, "node report")
     try:
         printable = "".join(

@@ -1,4 +1,4 @@
-"""Parses the numbers in table items and labels."""
+"""Parse the numbers in table items and labels."""
 
 from __future__ import annotations
 

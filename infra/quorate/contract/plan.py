@@ -20,7 +20,7 @@ from quorate.errors import Failed
 
 @dataclass(frozen=True)
 class PlannedSlot:
-    """A manager's slot: `zone` is a zone id, `group` the name of its Auto Scaling group."""
+    """A manager's slot: `zone` is a zone ID, `group` the name of its Auto Scaling group."""
 
     name: str
     zone: ZoneId
@@ -47,12 +47,12 @@ class PoolVolumes:
 
 @dataclass(frozen=True, kw_only=True)
 class Plan(Document):
-    """The goal, every slot and every pool with its group. `layout` is managers per zone, `zones` zone ids.
+    """The desired layout, slots and pools. `layout` is managers per zone, and `zones` are zone IDs.
 
-    `drain_seconds`: for which an instance that AWS ends may give its tasks away. `spot_pools`: the names of
-    the pools on spot capacity. `ecr_registry`: the host of the account's ECR, for which services are given a
-    login; empty if none is. `deregistration_seconds`: the delay of every target group of `listeners`.
-    `autoscaled`: those of `pools` whose size is the leader's.
+    `drain_seconds` is the drain timeout for an instance that AWS terminates. `spot_pools` names the pools
+    that use Spot Instances. `ecr_registry` is the ECR host for which services get credentials, or empty.
+    `deregistration_seconds` applies to every target group. `autoscaled` lists the pools that the leader
+    resizes.
     """
 
     cluster: str
@@ -86,18 +86,21 @@ class Plan(Document):
         return next((one for one in self.pool_volumes if one.pool == pool), PoolVolumes(pool or ""))
 
     def listeners_of(self, group: str) -> tuple[PlannedListener, ...]:
-        """Returns the listeners that have the instances of an Auto Scaling group as their targets."""
+        """Return the listeners that target the instances of an Auto Scaling group."""
         return tuple(one for one in self.listeners if group in one.groups)
 
     def group_of(self, slot: str | None, pool: str | None) -> str:
-        """Returns the group's name of a slot or a pool, also of one that has left the plan."""
+        """Return the group name of a slot or pool, even if it is no longer in the plan."""
         names = ClusterNames(self.cluster)
         if slot:
             return next((one.group for one in self.slots if one.name == slot), names.slot_group(slot))
         return next((one.group for one in self.pools if one.name == pool), names.pool_group(f"{pool}"))
 
     def assignment_of(self, group: str) -> tuple[str | None, str | None]:
-        """Returns the slot or the pool of a group, also of one that has left the plan; neither: not ours."""
+        """Return a group's slot or pool, even if it is no longer in the plan.
+
+        Neither is set for another cluster's group.
+        """
         slots = {one.group: one.name for one in self.slots}
         pools = {one.group: one.name for one in self.pools}
         if group in slots or group in pools:
@@ -106,12 +109,12 @@ class Plan(Document):
 
 
 def write_plan(plan: Plan) -> str:
-    """Returns the table's item that holds the plan, in DynamoDB's own JSON."""
+    """Serialize the plan as an item in DynamoDB JSON."""
     return json.dumps({ITEM_KEY: {"S": PLAN_ITEM}, DOCUMENT: {"S": json.dumps(plan.to_json())}})
 
 
 def read_plan(document: str) -> Plan:
-    """Returns the plan in the item's document; Failed if this version cannot act on it."""
+    """Parse the plan. Raises Failed if it is malformed or requires a newer version."""
     try:
         raw: dict[str, Any] = json.loads(document, parse_float=finite, parse_constant=finite)
         if raw["schema"] != SCHEMA:

@@ -1,4 +1,4 @@
-"""Pools whose size is the leader's: what the plan says of them, and an operator's hold on one."""
+"""Autoscaled pools in the plan, and the holds that pause their autoscaling."""
 
 from __future__ import annotations
 
@@ -15,12 +15,12 @@ from quorate.contract.zone_types import ZoneId
 from quorate.errors import Unknown
 
 UNNEEDED_SECONDS = 600
-"""For which a node has to be unneeded before it is given back, where its pool says nothing else."""
+"""The default time for which a node must be unneeded before scale-in."""
 
 
 @dataclass(frozen=True)
 class NodeType:
-    """An instance type: its vCPUs and its bytes of memory as EC2 states them, and its price for an hour."""
+    """An instance type's vCPUs and bytes of memory according to EC2, and its hourly price."""
 
     name: str
     cpus: int
@@ -30,9 +30,10 @@ class NodeType:
 
 @dataclass(frozen=True)
 class AutoscaledPool:
-    """A pool with `autoscale`. Its group and its labels are those of the plan's pool of the same name.
+    """The `autoscale` settings of the planned pool with the same name.
 
-    `headroom`: the largest task has to fit once more. `zone_headroom`: all has to fit with one zone lost.
+    `headroom` reserves capacity for one more copy of the largest task. `zone_headroom` reserves enough for
+    all tasks to fit after a zone outage.
     """
 
     name: str
@@ -46,16 +47,16 @@ class AutoscaledPool:
 
     @property
     def smallest(self) -> NodeType:
-        """The type with which the pool counts, as Auto Scaling may launch any of them.
+        """The type to assume for capacity planning, because Auto Scaling may launch any of them.
 
-        Where one type has the fewest CPUs and another the least memory, it has both.
+        It combines the lowest CPU count and the lowest memory of all the types.
         """
         least = min(self.types, key=lambda one: (one.cpus, one.memory))
         return NodeType(least.name, least.cpus, min(one.memory for one in self.types), least.price)
 
 
 def read_autoscaled_pool(raw: Mapping[str, Any]) -> AutoscaledPool:
-    """Reads one entry of the plan's `autoscaled`; KeyError, TypeError or ValueError if it is none."""
+    """Parse an `autoscaled` entry. Raises KeyError, TypeError or ValueError if it is invalid."""
     types = tuple(
         NodeType(str(one["name"]), int(one["cpus"]), int(one["memory"]), finite(one["price"]))
         for one in raw["types"]
@@ -76,14 +77,14 @@ def read_autoscaled_pool(raw: Mapping[str, Any]) -> AutoscaledPool:
 
 @dataclass(frozen=True)
 class PoolHold:
-    """Keeps the leader from changing a pool's size. `until` is in seconds since 1970."""
+    """Pauses a pool's autoscaling until the Unix time `until`."""
 
     by: str
     until: float
 
     @property
     def end(self) -> str:
-        """`until` in UTC, for people."""
+        """`until` as a UTC timestamp."""
         return datetime.fromtimestamp(self.until, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
 
     def to_json(self) -> str:
@@ -91,12 +92,12 @@ class PoolHold:
 
 
 def hold_item(pool: str) -> str:
-    """Returns the id of the item that holds a pool."""
+    """Return the ID of a pool's hold item."""
     return f"{HOLD_PREFIX}{pool}"
 
 
 def read_hold(document: str) -> PoolHold:
-    """Returns the hold in an item's document; Unknown if somebody has edited it into something else."""
+    """Parse a hold. Raises Unknown if it is malformed."""
     raw = read_document(document, "hold")
     try:
         hold = PoolHold(str(raw["by"])[:200], finite(raw["until"]))

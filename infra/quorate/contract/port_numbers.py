@@ -6,15 +6,15 @@ https://docs.docker.com/engine/swarm/swarm-tutorial/#open-protocols-and-ports-be
 from __future__ import annotations
 
 MANAGER_PORT = 2377
-"""TCP, on managers alone: joining and raft."""
+"""TCP, managers only: joins and Raft."""
 GOSSIP_PORT = 7946
 """TCP and UDP."""
 OVERLAY_PORT = 4789
 """UDP: VXLAN packets of overlay networks."""
 SAMPLES_PORT = 9377
-"""TCP, Quorate's own: every node's sampler answers the managers here."""
+"""TCP: each node's sampler serves metrics to the managers."""
 
 HEALTH_PORT = 8404
-"""TCP: load balancers ask the health service there whether its node takes connections."""
+"""TCP: the health service responds to load balancer health checks."""
 PROXY_HEALTH_PORT = 8405
-"""TCP: the same for target groups with the PROXY protocol, whose health checks begin with its header too."""
+"""TCP: the health port for target groups with the PROXY protocol, whose checks also send its header."""

@@ -1,4 +1,4 @@
-"""The swarm's side of ingress, as the leader's steward answers it to `quorate cluster ingress`."""
+"""The published ports that the leader's steward reports to `quorate cluster ingress`."""
 
 from __future__ import annotations
 
@@ -11,10 +11,10 @@ from quorate.contract.listeners import PlannedListener, read_listener
 
 @dataclass(frozen=True)
 class PublishedPort:
-    """A port that a service, given by name, opens on nodes; `protocol` is tcp, udp or sctp.
+    """A port that a service publishes. `protocol` is tcp, udp or sctp.
 
-    `mesh`: on every node by the routing mesh; otherwise only where a task runs. `is_global`: the service has
-    a task on every node that fits. `needs_label`: it runs only on nodes with the label `quorate.ingress`.
+    With `mesh`, the port is open on every node; otherwise only where a task runs. `is_global` marks a global
+    service, and `needs_label` one that is constrained to nodes labelled `quorate.ingress`.
     """
 
     service: str
@@ -25,20 +25,20 @@ class PublishedPort:
     needs_label: bool = False
 
     def serves(self, listener: PlannedListener) -> bool:
-        """Says whether the listener's connections arrive at this port."""
+        """Return whether the listener's connections arrive at this port."""
         return (self.protocol, self.port) == (node_protocol(listener), listener.target)
 
     def answers_checks(self, listener: PlannedListener) -> bool:
-        """Says whether the listener's health checks arrive at this port."""
+        """Return whether the listener's health checks arrive at this port."""
         return (self.protocol, self.port) == ("tcp", listener.health_port)
 
 
 @dataclass(frozen=True)
 class SwarmIngress:
-    """The plan's listeners, and the ports that services publish.
+    """The planned listeners and the published ports.
 
-    `without_tasks`: the names of the services among them of which no task is alive. `labelled`: by a
-    listener's name the instances that are to be its targets, as their node has the label `quorate.ingress`.
+    `without_tasks` names the publishing services that have no running task. `labelled` maps each listener to
+    its expected targets: the instances whose nodes are labelled `quorate.ingress`.
     """
 
     listeners: tuple[PlannedListener, ...] = ()
@@ -48,12 +48,12 @@ class SwarmIngress:
 
 
 def node_protocol(listener: PlannedListener) -> str:
-    """Returns the protocol in which a listener's traffic reaches the nodes: TLS ends at the load balancer."""
+    """Return the protocol between a listener and the nodes. The load balancer terminates TLS."""
     return "udp" if listener.protocol == "udp" else "tcp"
 
 
 def read_swarm_ingress(raw: Mapping[str, Any]) -> SwarmIngress:
-    """Returns the steward's answer. Raises KeyError, TypeError or ValueError if it is none."""
+    """Parse the steward's response. Raises KeyError, TypeError or ValueError if it is invalid."""
     return SwarmIngress(
         listeners=tuple(map(read_listener, raw["listeners"])),
         published=tuple(

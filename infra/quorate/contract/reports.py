@@ -1,6 +1,6 @@
-"""The report: how the leader finds its cluster, for operators with AWS credentials and no shell on a node.
+"""The leader's status report, which operators can read without access to a node.
 
-The leader's steward writes it into the item `report`, on every change and at least each REPORT_SECONDS.
+The steward writes the `report` item on every change, and at least every REPORT_SECONDS.
 """
 
 from __future__ import annotations
@@ -16,11 +16,11 @@ from quorate.contract.requests import MOST_CHARACTERS, SCHEMA, read_document
 from quorate.errors import Unknown
 
 REPORT_SECONDS = 60.0
-"""Between two reports while nothing changes."""
+"""The report interval when nothing changes."""
 OLD_SECONDS = 150.0
-"""After which a report says nothing about the present; the clocks of its readers may differ a little."""
+"""The age at which a report is stale. It allows for some clock skew."""
 MOST_NAMES = 200
-"""In each list of a report: an item of the table holds 400 KB."""
+"""Limit per list in a report, because a DynamoDB item holds at most 400 KB."""
 MAX_WARNINGS_BYTES = 64_000
 """Limit on the JSON size of all warnings in one report."""
 
@@ -40,7 +40,7 @@ class ReportedWarning:
 
 @dataclass(frozen=True)
 class ReportedManager:
-    """A member of raft; slot and zone are empty while its node has no labels."""
+    """A Raft member. The slot and zone are empty until its node is labelled."""
 
     name: str
     slot: str
@@ -50,7 +50,7 @@ class ReportedManager:
 
 @dataclass(frozen=True)
 class ReportedPool:
-    """A pool's nodes by instance, or by node id before they have labels; whether each takes tasks."""
+    """Whether each node of a pool is schedulable, by instance ID or, until it is labelled, by node ID."""
 
     name: str
     nodes: Mapping[str, bool]
@@ -58,9 +58,9 @@ class ReportedPool:
 
 @dataclass(frozen=True)
 class FragileServices:
-    """Services that one fault would stop: by name, as found at `at`, in seconds since 1970.
+    """The services that a single failure would stop, as of the Unix time `at`.
 
-    `one_replica`: a single task is all there is. `one_zone`: all tasks stand in the same zone.
+    Services in `one_replica` have a single task. Those in `one_zone` run all their tasks in the same zone.
     """
 
     at: float = 0.0
@@ -70,12 +70,11 @@ class FragileServices:
 
 @dataclass(frozen=True)
 class Report:
-    """The cluster as its leader found it at `at`, in seconds since 1970 by the leader's clock.
+    """The cluster's state at the Unix time `at`, according to the leader's clock.
 
-    `planned`: managers by zone id. `resting`: workers that take no tasks, each with the reason. `notes`: what
-    the steward waits for or refuses to do. `troubles`: what AWS did not answer. `reader`: the version of the
-    contract that the leader's image reads. `awaited`: instances that take tasks and that a load balancer
-    does not count healthy yet, each with the reason.
+    `planned` is the number of managers by zone ID. `resting` has the unschedulable workers, and `awaited` the
+    schedulable instances that are not healthy targets yet, each with a reason. `notes` describes pending or
+    blocked actions, and `troubles` failed AWS calls. `reader` is the leader's reader version.
     """
 
     at: float
@@ -95,7 +94,7 @@ class Report:
     warnings: tuple[ReportedWarning, ...] = ()
 
     def age(self, now: float) -> float:
-        """Returns its seconds at `now`, in seconds since 1970."""
+        """Return the report's age in seconds at the Unix time `now`."""
         return max(0.0, now - self.at)
 
     def to_json(self) -> str:
@@ -103,7 +102,7 @@ class Report:
 
 
 def shortened_texts(texts: Any) -> tuple[str, ...]:
-    """Return as many of these texts, and as much of each, as a report has room for."""
+    """Limit the number and length of the strings so that they fit in a report."""
     return tuple(str(text)[:MOST_CHARACTERS] for text in list(texts)[:MOST_NAMES])
 
 
@@ -131,7 +130,7 @@ def bounded_warnings(warnings: Iterable[ReportedWarning]) -> tuple[ReportedWarni
 
 
 def read_report(document: str) -> Report:
-    """Return the report; Unknown if somebody has edited it into something else."""
+    """Parse a report. Raises Unknown if it is malformed."""
     raw = read_document(document, "report")
     try:
         fragile = raw["fragile"]

@@ -1,8 +1,8 @@
-"""Requests: what an operator asks of a cluster through its table, and what the leader's steward answers.
+"""Operator requests and the steward's responses, exchanged through the DynamoDB table.
 
-There is one open change at a time. An operator writes the item `request#change`, by compare and swap on the
-request that was last seen answered; the leader alone writes `answer#change`, after a proof of leadership. The
-answer is finished once its state is one of FINISHED; then the next request may be written.
+Only one change is active at a time. An operator writes `request#change` with a compare-and-swap against the
+last completed request. Only the leader writes `answer#change`, after verifying its leadership. The next
+request can be submitted once the response's state is in FINISHED.
 """
 
 from __future__ import annotations
@@ -20,9 +20,9 @@ SCHEMA = 1
 PROTOCOL = 2
 """Written into requests and forecasts. A peer that omits it predates the termination gate."""
 KINDS = ("drain", "undrain", "level")
-"""What this steward can do; an unknown kind is refused with this list."""
+"""The supported request kinds. The error for an unknown kind lists them."""
 SCALE_IN = "scale-in"
-"""The kind of a check that asks which nodes of a pool may end. Nobody asks for it as a change."""
+"""The kind of a check that selects nodes for scale-in. It is never submitted as a change."""
 ROLL = "roll"
 """The kind of a check that forecasts the replacement of instances; `count` is 0 without spare capacity."""
 TERMINATE = "terminate"
@@ -35,7 +35,7 @@ FINISHED = frozenset({DONE, REFUSED, FAILED, CANCELLED})
 
 MOST_EVENTS = 100
 MOST_CHARACTERS = 300
-"""Of one event; an item of the table holds 400 KB."""
+"""Limit per event, because a DynamoDB item holds at most 400 KB."""
 
 
 class ReasonCode(StrEnum):
@@ -66,14 +66,14 @@ class RequestRefused(Refused):
 
 @dataclass(frozen=True)
 class Request:
-    """A request: `nodes` as the operator named them, `seconds` for how long it may take, `at` in UTC.
+    """An operator's request. `nodes` are as typed, `seconds` is the timeout, and `at` is in UTC.
 
-    `services`: the names of those to level; none means all.
-    `interrupt`: services that cannot move without a gap may stop for a moment. `force`: also what fits
-    nowhere else. `cancel`: the operator has taken it back.
+    `services` names the services to rebalance; empty means all. `interrupt` allows brief downtime for
+    services that cannot move without it. `force` allows stopping tasks that cannot run elsewhere. `cancel` is
+    set when the operator cancels the request.
 
-    Of a check for a smaller pool, `count` says how many of `nodes` are to end, and `accept_exposure` that
-    the loss of a zone may then leave tasks without a place.
+    In a scale-in check, `count` is how many of `nodes` to terminate, and `accept_exposure` accepts that a
+    zone outage could then leave tasks unschedulable.
     """
 
     id: str
@@ -100,7 +100,7 @@ class Request:
 
     @property
     def subject(self) -> str:
-        """The request in words: `drain of web-1`, `rebalance of all services`."""
+        """A description such as `drain of web-1` or `rebalance of all services`."""
         return f"{self.command} of {', '.join((*self.nodes, *self.services)) or 'all services'}"
 
     def to_json(self) -> str:
@@ -109,7 +109,7 @@ class Request:
 
 @dataclass(frozen=True)
 class ProgressEvent:
-    """One line of progress: about what, and since when by the steward's clock, in UTC."""
+    """A progress message, with its subject and a UTC timestamp from the steward's clock."""
 
     at: str
     about: str
@@ -118,12 +118,12 @@ class ProgressEvent:
 
 @dataclass(frozen=True)
 class StewardAnswer:
-    """Where a request stands.
+    """The status of a request.
 
-    `until`: when its time is over, in seconds since 1970; `reason`: why it ended so; `nodes`: their ids.
-    `stops`: ids of services that fit nowhere else, and that the operator lets stop with the nodes.
-    `levelled`: by service id, how many of its tasks a level has moved, or tried to.
-    `changed`: the steward had to do something for it; what is as asked for already is left alone.
+    `until` is the deadline as a Unix time, `reason` explains the outcome, and `nodes` are node IDs. `stops`
+    has the IDs of services that cannot run elsewhere and that the operator has allowed to stop. `levelled`
+    counts a rebalance's attempted task moves by service ID. `changed` is false if the cluster was already in
+    the requested state.
     """
 
     request: str
@@ -150,7 +150,7 @@ class StewardAnswer:
         return self.state in FINISHED
 
     def with_events(self, at: str, texts: Mapping[str, str]) -> tuple[ProgressEvent, ...]:
-        """Return the events and, for each subject whose text has changed, a new one."""
+        """Append an event for each subject whose message has changed, and return all events."""
         last = {event.about: event.text for event in self.events}
         new = [
             ProgressEvent(at, about, text[:MOST_CHARACTERS])
@@ -164,7 +164,7 @@ class StewardAnswer:
 
 
 def read_request(document: str) -> Request:
-    """Return the request, of a later schema only id and kind; Unknown if it cannot even be answered."""
+    """Parse a request, or only its ID and kind if the schema is newer. Raises Unknown if it is malformed."""
     raw = read_document(document, "request")
     try:
         if raw.get("schema") != SCHEMA:
@@ -192,7 +192,7 @@ def read_request(document: str) -> Request:
 
 
 def read_answer(document: str) -> StewardAnswer:
-    """Return the answer; Unknown if somebody has edited it into something else."""
+    """Parse a response. Raises Unknown if it is malformed."""
     raw = read_document(document, "answer")
     try:
         return StewardAnswer(
@@ -218,7 +218,7 @@ def read_answer(document: str) -> StewardAnswer:
 
 
 def read_document(document: str, name: str) -> dict[str, Any]:
-    """Return an item's JSON object; Unknown, with the item's name, if it is none."""
+    """Parse an item's JSON object. Raises Unknown, naming the item, for any other content."""
     try:
         raw = json.loads(document)
     except (ValueError, RecursionError):

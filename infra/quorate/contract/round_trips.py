@@ -1,6 +1,6 @@
-"""Round trips from one manager to the others, for `scripts/cluster rtt`.
+"""Round-trip times between managers, for `quorate cluster rtt`.
 
-Each manager writes them into the attribute ROUND_TRIPS of its own `report#` item, beside any complaint.
+Each manager writes them to the ROUND_TRIPS attribute of its own `report#` item.
 """
 
 from __future__ import annotations
@@ -15,13 +15,13 @@ from quorate.errors import Unknown
 
 ROUND_TRIPS = "round_trips"
 ROUND_TRIP_SECONDS = 3600.0
-"""Between two measurements of a manager."""
+"""The interval between a manager's measurements."""
 LONGEST_MILLISECONDS = 60_000.0
 
 
 @dataclass(frozen=True)
 class RoundTrips:
-    """The median round trip from a manager in `zone` to those of each zone, at `at` in seconds since 1970."""
+    """Median round-trip times from a manager in `zone` to each zone, measured at the Unix time `at`."""
 
     at: float
     zone: str
@@ -32,7 +32,7 @@ class RoundTrips:
 
 
 def read_round_trips(document: str) -> RoundTrips:
-    """Returns a manager's measurement; Unknown if it cannot be read, or a time is none."""
+    """Parse a manager's measurements. Raises Unknown if they are malformed or out of range."""
     raw = read_document(document, "round-trip times")
     try:
         times = {str(zone): float(time) for zone, time in raw["milliseconds"].items()}

@@ -1,7 +1,7 @@
-"""Samples: how much each task uses, as a node's sampler writes it and the leader reads it.
+"""Task resource usage, as a node's sampler serves it to the leader.
 
-`GET /metrics` on SAMPLES_PORT answers in Prometheus's text format, with the series named here. The leader
-adds a `SampleQuestion` as the query, because a worker's engine does not show the labels of services.
+`GET /metrics` on SAMPLES_PORT returns these series in the Prometheus text format. The leader sends a
+`SampleQuestion` as the query string, because a worker's engine does not expose service labels.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from urllib.parse import parse_qs, urlencode
 
 SAMPLE_SECONDS = 15.0
-"""Between two samples."""
+"""The sampling interval."""
 METRICS_PATH = "/metrics"
 
 SERIES_CPU = "quorate_task_cpu_cores"
@@ -25,16 +25,16 @@ SERIES_METRIC_ERROR = "quorate_task_metric_error"
 
 METRIC_NAME = re.compile(r"[a-zA-Z_:][a-zA-Z0-9_:]*")
 METRIC_PATH = re.compile(r"/[!-~]*")
-"""Without a space or a line break, so that it cannot end the request that it stands in."""
+"""Excludes spaces and line breaks, which would allow injection into the HTTP request."""
 
 
 @dataclass(frozen=True)
 class TaskSample:
-    """The load of one task; None is not known.
+    """The load of one task. None means unknown.
 
-    `cpu`: cores in use since the sample before. `memory`: bytes in use, without the file cache that the
-    kernel would drop first. `metric`: the service's own, per second if it is a rate. `age`: seconds since the
-    container started. `throttled`: the share of the scheduler's periods in which it met its CPU limit.
+    `cpu` is the cores used since the previous sample. `memory` is in bytes and excludes inactive file cache.
+    `metric` is the custom metric, per second for a rate. `age` is the container's age in seconds. `throttled`
+    is the fraction of scheduler periods in which it reached its CPU limit.
     """
 
     cpu: float | None = None
@@ -46,9 +46,9 @@ class TaskSample:
 
 @dataclass(frozen=True)
 class OwnMetric:
-    """A metric that each task of a service exposes as Prometheus text; all series of the name are added.
+    """A custom Prometheus metric that each task exposes. All series with the name are summed.
 
-    `kind` is `rate` for a counter and `value` for a gauge. Raises ValueError for what cannot be asked.
+    `kind` is `rate` for a counter and `value` for a gauge. Raises ValueError for invalid fields.
     """
 
     port: int
@@ -64,7 +64,7 @@ class OwnMetric:
 
 @dataclass(frozen=True)
 class SampleQuestion:
-    """The leader's request for a new sample. It asks every `seconds`; `metrics` are by service id."""
+    """The leader's request for a sample. `seconds` is its poll interval; `metrics` is by service ID."""
 
     seconds: float = SAMPLE_SECONDS
     metrics: Mapping[str, OwnMetric] = field(default_factory=dict)
@@ -77,7 +77,7 @@ class SampleQuestion:
 
 
 def read_question(query: str) -> SampleQuestion:
-    """Returns the question in a query, or raises ValueError. Keys of a newer leader are ignored."""
+    """Parse a query string, ignoring unknown keys. Raises ValueError if it is invalid."""
     keys = parse_qs(query)
     seconds = float(keys.get("seconds", [SAMPLE_SECONDS])[0])
     if not 0 < seconds <= 4 * SAMPLE_SECONDS:

@@ -1,7 +1,7 @@
-"""The scaling report: the load that the leader measures, and what it decides for services and pools.
+"""The autoscaling report: the measured load and the leader's decisions for services and pools.
 
-The leader's steward writes it into the item `report#scaling` each SCALING_SECONDS and after a decision, for
-as long as a service or a pool follows its load. `quorate cluster scaling --record` collects it in a file.
+While autoscaling is in use, the steward writes `report#scaling` every SCALING_SECONDS and after each
+decision. `quorate cluster scaling --record` saves the reports to a file.
 """
 
 from __future__ import annotations
@@ -15,23 +15,23 @@ from quorate.contract.requests import MOST_CHARACTERS, SCHEMA, read_document
 from quorate.errors import Unknown
 
 SCALING_SECONDS = 15.0
-"""Between two reports while nothing is decided."""
+"""The report interval when there are no new decisions."""
 STALE_SECONDS = 90.0
-"""After which a report says nothing about the present; the clocks of its readers may differ a little."""
+"""The age at which a report is stale. It allows for some clock skew."""
 MOST_BYTES = 100_000
-"""Of one report: DynamoDB charges a write by the kilobyte."""
+"""The size limit of a report. DynamoDB charges for writes by the kilobyte."""
 MOST_DECISIONS = 100
 LAST_SECOND = 253_402_214_400
-"""Since 1970, of the times that can be written as a date in every time zone."""
+"""An upper limit on Unix times, so that they can be formatted in every time zone."""
 
 
 @dataclass(frozen=True)
 class ScaledService:
-    """A service that follows its load. `reason`: one line that says why it has so many `replicas`.
+    """An autoscaled service. `reason` explains its number of `replicas`.
 
-    `labels`: its scale labels, without their prefix. `load`: by signal the sum over its running tasks; `cpu`
-    and `memory` in shares of one task's limit or reservation, `metric` in its own unit. A signal without a
-    sample is missing. `cpus` and `memory`: what one task reserves, in cores and bytes.
+    `labels` are its autoscaling labels without the prefix. `load` sums each sampled signal over the running
+    tasks: `cpu` and `memory` relative to one task's limit or reservation, and `metric` in its own unit. The
+    fields `cpus` and `memory` are one task's reservations, in cores and bytes.
     """
 
     name: str
@@ -46,9 +46,10 @@ class ScaledService:
 
 @dataclass(frozen=True)
 class ScaledPool:
-    """A pool whose size the leader owns: `nodes` take tasks, `wanted` is its group's desired capacity.
+    """An autoscaled pool. `nodes` counts schedulable nodes, and `wanted` is the desired capacity.
 
-    `reason`: one line that says why. `node_cpus` and `node_memory`: of its smallest type, in cores and bytes.
+    `reason` explains the size. `node_cpus` and `node_memory` describe the smallest instance type, in cores
+    and bytes.
     """
 
     name: str
@@ -63,7 +64,7 @@ class ScaledPool:
 
 @dataclass(frozen=True)
 class ScalingDecision:
-    """A change of the leader's at `at`, in seconds since 1970; `about` is `service web` or `pool big`."""
+    """A scaling decision at the Unix time `at`. `about` is, for example, `service web` or `pool big`."""
 
     at: float
     about: str
@@ -72,10 +73,11 @@ class ScalingDecision:
 
 @dataclass(frozen=True)
 class ScalingReport:
-    """Services and pools as the leader found them at `at`, in seconds since 1970 by its clock.
+    """The autoscaling state at the Unix time `at`, according to the leader's clock.
 
-    `decisions`: its last ones, the oldest first. `notes`: wrong labels, missing samples, what is halted and
-    what no pool can cure. `left_out`: how many entries of any kind had no room. `nodes`: all that take tasks.
+    `decisions` are the most recent ones, oldest first. `notes` covers invalid labels, missing samples,
+    suspended scaling and tasks that no pool can run. `left_out` counts omitted entries, and `nodes` all
+    schedulable nodes.
     """
 
     at: float
@@ -90,7 +92,7 @@ class ScalingReport:
 
     @property
     def empty(self) -> bool:
-        """Whether nothing follows its load, and nothing was meant to."""
+        """Whether no service or pool is configured for autoscaling."""
         return not (self.services or self.pools or self.notes or self.left_out)
 
     def to_json(self) -> str:
@@ -125,7 +127,7 @@ def within_size(report: ScalingReport) -> ScalingReport:
 
 
 def read_scaling_report(document: str) -> ScalingReport:
-    """Return the report, its texts without control characters; Unknown if it is something else."""
+    """Parse a report and remove control characters. Raises Unknown if it is malformed."""
     raw = read_document(document, "report#scaling")
     try:
         return ScalingReport(
@@ -183,7 +185,7 @@ def _number(raw: Any, most: float = 1e40) -> float:
 
 
 def _text(raw: Any) -> str:
-    # Some of it quotes what a service or a worker has said, and all of it reaches a terminal.
+    # The text is shown in a terminal, and may quote untrusted output from a service or worker.
     return "".join(one if one.isprintable() else " " for one in str(raw))
 
 

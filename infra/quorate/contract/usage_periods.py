@@ -1,7 +1,7 @@
-"""The history of a node: how much each service used there in every five minutes of the last day.
+"""A node's usage history: per-service resource usage for the last day, in five-minute periods.
 
-The sampler stores one JSON object a line. `GET /history?since=SECONDS&service=NAME` on SAMPLES_PORT answers
-with such lines, compressed by gzip; `quorate cluster advise` reads them.
+The sampler stores it as JSON Lines. `GET /history?since=SECONDS&service=NAME` on SAMPLES_PORT returns the
+gzip-compressed lines to `quorate cluster advise`.
 """
 
 from __future__ import annotations
@@ -18,11 +18,11 @@ LARGEST_NUMBER = 2**50
 
 @dataclass(frozen=True, slots=True)
 class UsagePeriod:
-    """The tasks of one service that had the same limits, in the five minutes from `start` (since 1970).
+    """Usage by a service's tasks with identical limits, in the five minutes from the Unix time `start`.
 
-    CPU is in cores and memory in bytes, each for one task; a limit of 0 is none. `task_seconds`: for how long
-    tasks were measured, all added. `throttled`: the share of that time in which they met their CPU limit.
-    `oom_kills`: processes that the kernel ended for memory.
+    CPU is in cores and memory in bytes, per task. A limit of 0 means unlimited. `task_seconds` is the total
+    measured time, and `throttled` the fraction of it spent at the CPU limit. `oom_kills` counts out-of-memory
+    kills.
     """
 
     start: int
@@ -40,7 +40,7 @@ class UsagePeriod:
     oom_kills: int = 0
 
     def to_line(self) -> bytes:
-        """Returns its line, without the numbers that are 0."""
+        """Serialize the period as one line, omitting zero values."""
         given = {key: value for key, value in asdict(self).items() if value or key == "start"}
         return json.dumps(given, separators=(",", ":")).encode() + b"\n"
 
@@ -49,7 +49,7 @@ _NUMBERS = tuple(one.name for one in fields(UsagePeriod) if one.name != "service
 
 
 def read_period(line: bytes) -> UsagePeriod | None:
-    """Returns the period of a line; None for one that was cut short, or has a number that nothing uses."""
+    """Parse a line. Return None if it is truncated or has an implausible value."""
     try:
         raw = json.loads(line)
         numbers = {name: raw[name] for name in _NUMBERS if name in raw}

@@ -1,6 +1,6 @@
-"""User-data: a small JSON document that tells a node which cluster it is for. Nothing in it is secret.
+"""User data: a small JSON document that tells a node which cluster to join. It contains no secrets.
 
-It is checked by hand, with the standard library: it has a dozen plain keys, and every node pays for imports.
+Validation uses only the standard library, because the keys are simple and imports add to boot time.
 """
 
 from __future__ import annotations
@@ -15,31 +15,31 @@ from typing import Any
 from quorate.contract.compatibility import SCHEMA, Document, added_key, older_than, unknown_keys
 from quorate.errors import UsageError
 
-LIMIT = 16 * 1024  # bytes; EC2's own bound
+LIMIT = 16 * 1024  # EC2's limit, in bytes
 NEXT = "Run `pulumi up` to restore the launch template's user data"
 NO_IMAGES = "-"
-"""The text of `warm_images` where there are none: no key may be empty."""
+"""The value of `warm_images` when there are none, because empty values are invalid."""
 UNSET = "-"
-"""The text of a key of the engine that the stack does not set."""
-LONGEST_TEXT = 2048  # letters of a value
-LONGEST_CA = 6144  # letters: three certificates with keys of 4096 bits
+"""The value of an engine setting that the stack does not configure."""
+LONGEST_TEXT = 2048  # characters per value
+LONGEST_CA = 6144  # characters; enough for three certificates with 4096-bit keys
 SERVER_URL = re.compile(r"https?://[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?(:[1-9][0-9]{0,4})?")
-"""A mirror or a proxy: no path, which the engine refuses, and no login, which would be a secret."""
+"""A mirror or proxy URL without a path, which Docker rejects, or credentials, which are secret."""
 DIRECT_HOST = re.compile(r"[A-Za-z0-9.][A-Za-z0-9.:/-]{0,98}")
-"""An entry of NO_PROXY: a name, a domain with its dot in front, an address or a range."""
+"""A NO_PROXY entry: a hostname, a domain with a leading dot, an address or a range."""
 NULLABLE = frozenset({"token_key", "slot", "pool"})
 
 
 @dataclass(frozen=True)
 class UserData(Document):
-    """Names the cluster and the group that a node is for.
+    """Identifies a node's cluster and Auto Scaling group.
 
-    Exactly one of `slot` (a manager's) and `pool` (a worker's) is set. `warm` is yes where the group has a
-    warm pool: its instances start once, pull `warm_images` (with a space between them) and are stopped.
+    Managers set `slot` and workers set `pool`. `warm` is yes if the group has a warm pool, whose instances
+    boot once, pull the space-separated `warm_images` and stop.
 
-    The keys `registry_*` and `engine_*` are the engine's settings: `registry_ca` is in PEM and belongs to the
-    mirror, `engine_log_options` is a JSON object, `engine_no_proxy` has a space between its entries. A node
-    that ignored them would pull and log elsewhere than the stack says, so an older image refuses them.
+    `registry_*` and `engine_*` configure Docker. `registry_ca` is the mirror's CA in PEM format,
+    `engine_log_options` is a JSON object, and `engine_no_proxy` is space-separated. Older images reject these
+    keys, because ignoring them would send pulls and logs to the wrong destination.
     """
 
     cluster: str
@@ -74,7 +74,7 @@ class UserData(Document):
 
     @property
     def sets_engine(self) -> bool:
-        """Whether anything of the engine is to differ from the image."""
+        """Whether any engine setting overrides the image's defaults."""
         keys = (self.registry_mirror, self.engine_log_driver, self.engine_log_options, self.engine_proxy)
         return any(value != UNSET for value in keys)
 
@@ -88,17 +88,17 @@ class UserData(Document):
 
     @property
     def hosts_without_proxy(self) -> tuple[str, ...]:
-        """The hosts that the stack wants reached past the proxy, beside the VPC."""
+        """The configured hosts that bypass the proxy, in addition to the VPC."""
         return () if self.engine_no_proxy == UNSET else tuple(self.engine_no_proxy.split())
 
 
 def write_user_data(user_data: UserData) -> str:
-    """Returns the document as a launch template takes it: JSON in base64."""
+    """Serialize the document as base64-encoded JSON for a launch template."""
     return base64.b64encode(json.dumps(user_data.to_json()).encode()).decode()
 
 
 def read_user_data(body: bytes) -> UserData:
-    """Returns the checked document; UsageError says in one line what is wrong with it."""
+    """Parse and validate user data. Raises UsageError with a one-line message."""
     if not body.strip():
         raise _bad("it is empty", "expected a JSON document")
     if len(body) > LIMIT:
@@ -119,7 +119,7 @@ def read_user_data(body: bytes) -> UserData:
 
 
 def group_in(body: bytes) -> str:
-    """Returns the group named by a document that cannot be used otherwise; empty when it names none."""
+    """Extract the group name from otherwise invalid user data, or return an empty string."""
     try:
         group = json.loads(body)["group"]
     except (ValueError, RecursionError, LookupError, TypeError):
@@ -166,7 +166,7 @@ def _check_engine(user_data: UserData) -> None:
     for key in ("registry_mirror", "engine_proxy"):
         url = getattr(user_data, key)
         if url != UNSET and not SERVER_URL.fullmatch(url):
-            # The value is left out: what is wrong with it may be a password.
+            # Omit the value from the message, because it may contain a password.
             raise _bad(key, "expected http://host:port or https://host:port")
     if user_data.registry_ca != UNSET and user_data.registry_mirror == UNSET:
         raise _bad("registry_ca", "requires registry_mirror, the host that the certificate applies to")

@@ -1,13 +1,13 @@
-"""A zone's id and its name: two texts that look alike, so each has a type of its own."""
+"""Distinct types for zone IDs and zone names, which are easy to confuse."""
 
 from __future__ import annotations
 
 from typing import NewType
 
 ZoneId = NewType("ZoneId", str)
-"""The same place in every account, such as use1-az1; Quorate names zones by it."""
+"""A zone ID such as use1-az1, which is the same in every account. Quorate identifies zones by ID."""
 ZoneName = NewType("ZoneName", str)
-"""An account's own name of a zone, such as us-east-1a; EC2 and Auto Scaling answer with it."""
+"""An account-specific zone name such as us-east-1a, as EC2 and Auto Scaling return it."""
 
 NO_ZONE_ID, NO_ZONE_NAME = ZoneId(""), ZoneName("")
-"""Stand where a zone is not known."""
+"""Placeholders for an unknown zone."""

@@ -1,10 +1,13 @@
-"""The work behind an operator's commands, the larger kinds in folders of their own.
+"""The implementation of the operator's commands.
 
-image/            node images: built, published, rolled back, pruned
-cluster/          requests to the steward of a living cluster: posted, followed, cancelled
-deploy/           a compose file brought onto a living cluster, and the way back
-advise/           bigger containers, by the nodes' histories
-stack/            a stack's state after a `pulumi up` that was killed
-offered_zones.py  the zones of an account that offer an instance type
-programs.py       other programs, run to their end or interrupted
+init/             create a project
+doctor/           check tools, credentials and the AWS account
+image/            build, publish, roll back and prune node images
+cluster/          drain, scale, roll, inspect and connect to a running cluster
+deploy/           deploy and roll back Compose files
+advise/           recommend and apply task sizes
+stack/            repair a stack's state after a killed `pulumi up`
+aws_errors.py     explain errors in the local AWS configuration
+offered_zones.py  find the zones that offer an instance type
+programs.py       run and interrupt external programs
 """

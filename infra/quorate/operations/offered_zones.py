@@ -1,4 +1,4 @@
-"""Asks an account which zones of a region it has, and in which of them EC2 offers an instance type."""
+"""List a region's zones, and those in which EC2 offers an instance type."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from quorate.operations.cluster.request_table import CALLS, asking
 
 @dataclass(frozen=True)
 class OfferedZones:
-    """The ids of a region's available zones, in their order, and those of them that offer the type."""
+    """The sorted IDs of a region's available zones, and the subset that offers the instance type."""
 
     region: str
     available: tuple[str, ...]
@@ -20,9 +20,9 @@ class OfferedZones:
 
 
 def offered_zones(region: str | None, instance_type: str) -> OfferedZones:
-    """Asks EC2 in `region`, or in that of AWS's own settings; Unknown where it does not answer.
+    """Query EC2 in `region` or the default region. Raises Unknown if the call fails.
 
-    Local and Wavelength Zones are left out: they depend on a zone of the region.
+    Local Zones and Wavelength Zones are excluded, because they depend on a parent zone.
     """
     with asking("ec2 DescribeAvailabilityZones"):
         ec2 = boto3.session.Session(region_name=find_region(region)).client("ec2", config=CALLS)

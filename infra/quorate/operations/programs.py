@@ -1,4 +1,4 @@
-"""Runs other programs for operators, to their end or interrupted."""
+"""Run external programs, and stop them cleanly on an interrupt."""
 
 from __future__ import annotations
 
@@ -16,19 +16,19 @@ from pathlib import Path
 from quorate.errors import Failed
 
 PREFIX = re.compile(r"^(==> |--> |\s)*([\w-]+\.[\w-]+:)?")
-"""What Packer puts before a line: arrows, and the build's name."""
+"""The prefix of Packer's output lines: an arrow and the build name."""
 CAUSE = re.compile(r"\bmsg: |No AMI|No space|stderr:")
 OUTCOME = re.compile(r"[Ee]rror|errored|Timeout")
 PATIENCE = 30.0
-"""Seconds for a program that was told to end."""
+"""Seconds to wait for a program to exit before killing it."""
 KILLED_WITHIN = 5.0
-"""Seconds for killed processes to be gone. A bound, since zombies stay where no init collects them."""
+"""Seconds to wait for killed processes. Zombies remain forever if no init process reaps them."""
 
 
 def output_of(argv: Sequence[str | Path], *, env: Mapping[str, str] | None = None) -> str:
-    """Returns the program's standard output; raises Failed with its words, exit code and last lines.
+    """Return a program's standard output, or raise Failed with its command, exit code and last lines.
 
-    Interrupted, it ends the program and all that this one has started.
+    An interrupt terminates the program and its children.
     """
     words = [str(word) for word in argv]
     with _started(words, env, stderr=subprocess.PIPE) as process:
@@ -53,13 +53,12 @@ def run_logged(
     say: Callable[[str], None] = lambda _: None,
     progress: Callable[[str], str | None] = lambda _: None,
 ) -> int:
-    """Runs a program in `cwd`, its output into `log`, what `progress` makes of a line to `say`.
+    """Run a program in `cwd`, write its output to `log`, and pass each line through `progress` to `say`.
 
-    Returns its exit code; `failure_in` has the reason for one that is not 0. Nothing of its process
-    group outlives the call.
+    Return the exit code; `failure_in` explains a nonzero one. No process in its group outlives the call.
 
-    Interrupted, or when nobody takes what it says any more, it interrupts the program and its children once,
-    as a terminal would, and waits until they have cleaned up; interrupted again, it kills them.
+    On an interrupt or a closed output, send SIGINT to the group and wait for it to clean up. A second
+    interrupt kills it.
     """
     words = [str(word) for word in argv]
     log.parent.mkdir(parents=True, exist_ok=True)
@@ -75,7 +74,7 @@ def run_logged(
         except BaseException as error:
             with _killed_in_the_end(process):
                 if isinstance(error, KeyboardInterrupt):
-                    with contextlib.suppress(OSError):  # nobody may be listening any more
+                    with contextlib.suppress(OSError):  # The output may be closed.
                         say(f"interrupted: waiting until {Path(words[0]).name} has cleaned up")
                 rest = _interrupt(process)
             with contextlib.suppress(OSError):  # the disk may be full
@@ -86,17 +85,16 @@ def run_logged(
 
 
 def failure_in(log: Path, program: str, code: int) -> str:
-    """Returns in one line why a program that `run_logged` ran has failed."""
+    """Return a one-line explanation of a `run_logged` failure."""
     return f"{program} failed with exit code {code}: {_reason(log)} Full log: {log}"
 
 
 def _started(
     words: Sequence[str], env: Mapping[str, str] | None, stderr: int, cwd: Path | None = None
 ) -> subprocess.Popen[str]:
-    """Starts a program in a session of its own, its output piped; it hears an interrupt also where its
-    starter must not.
+    """Start a program in a new session, with piped output and SIGINT enabled.
 
-    A shell's background job ignores interrupts, and so would all that it starts.
+    A shell's background job ignores SIGINT, and its children would otherwise inherit that.
     """
     if shutil.which(words[0], path=(os.environ if env is None else env).get("PATH")) is None:
         raise Failed(f"`{words[0]}` is not installed or not on PATH. Install it and try again")
@@ -123,13 +121,13 @@ def _restore_interrupts() -> None:
 
 
 def _interrupt(process: subprocess.Popen[str]) -> Callable[[], str]:
-    """Interrupts the program and its children once, as a terminal would; returns when it has cleaned up.
+    """Send SIGINT to the process group, and wait for the program to clean up.
 
-    The answer gives what they said meanwhile, once all of them have ended.
+    The result provides the remaining output once all processes have exited.
     """
     with contextlib.suppress(ProcessLookupError):
         os.killpg(process.pid, signal.SIGINT)
-    # it must not wait for a reader while it cleans up
+    # Keep reading, so that a full pipe does not block the cleanup.
     rest: list[str] = []
     reader = threading.Thread(target=lambda: rest.extend(process.stdout or ()), daemon=True)
     reader.start()
@@ -144,7 +142,7 @@ def _interrupt(process: subprocess.Popen[str]) -> Callable[[], str]:
 
 @contextlib.contextmanager
 def _killed_in_the_end(process: subprocess.Popen[str]) -> Iterator[None]:
-    """Kills the rest of its group: a child that was left behind, or all after a second interrupt."""
+    """Kill the remaining processes on exit: orphaned children, or all after a second interrupt."""
     try:
         yield
     finally:
@@ -152,11 +150,11 @@ def _killed_in_the_end(process: subprocess.Popen[str]) -> Iterator[None]:
 
 
 def _kill_group(process: subprocess.Popen[str]) -> None:
-    """Kills the program's process group, and returns when it is gone."""
+    """Kill the program's process group and wait for it to exit."""
     deadline = time.monotonic() + KILLED_WITHIN
-    # macOS answers "not permitted" for a group of zombies
+    # macOS returns EPERM for a group that contains only zombies.
     with contextlib.suppress(ProcessLookupError, PermissionError):
-        # a killed process holds its files until its memory is freed, and a VM has gigabytes of it
+        # A killed process keeps its files open until its memory is freed, which is slow for a VM.
         while time.monotonic() < deadline:
             os.killpg(process.pid, signal.SIGKILL)
             process.poll()
@@ -165,7 +163,7 @@ def _kill_group(process: subprocess.Popen[str]) -> None:
 
 
 def _end_all(process: subprocess.Popen[str]) -> None:
-    """Asks a program to end, so that it can clean up; kills whatever of its group is left after a while."""
+    """Terminate a program gracefully, then kill the rest of its group after a timeout."""
     with contextlib.suppress(ProcessLookupError):
         os.killpg(process.pid, signal.SIGTERM)
         with contextlib.suppress(subprocess.TimeoutExpired):
@@ -179,7 +177,7 @@ def _tail(text: str) -> str:
 
 
 def _reason(log: Path) -> str:
-    """Returns the log's lines that say why: causes, else what came of them, else the last; each once."""
+    """Return the distinct log lines that best explain a failure: causes, errors, or the last lines."""
     lines = [PREFIX.sub("", line).strip() for line in log.read_text(errors="replace").splitlines()]
     causes = [line for line in lines if CAUSE.search(line)]
     outcomes = [line for line in lines if OUTCOME.search(line)]

@@ -1,8 +1,8 @@
-"""Advises bigger containers from the nodes' histories, and makes them so without a gap.
+"""Recommend task sizes from usage history, and apply them without downtime.
 
-read_histories.py   every node's history, fetched by way of the leader
-service_advice.py   the advice about one service, as words and as its new resources
-resize_service.py   the update that starts each bigger task first, followed to its end
+    read_histories.py  fetch each node's history through the leader
+    service_advice.py  compute a service's recommended resources
+    resize_service.py  apply them with a start-first update
 
-The arithmetic is in `quorate.scaling.task_sizes`.
+The calculations are in `quorate.scaling.task_sizes`.
 """

@@ -1,4 +1,4 @@
-"""Fetches the history of every node. Only managers reach the samplers, so the leader's shell asks them."""
+"""Fetch each node's usage history through the leader, because only managers can reach the samplers."""
 
 from __future__ import annotations
 
@@ -23,17 +23,17 @@ from quorate.scaling.task_sizes import add_periods
 from quorate.swarm.metrics.scrape import PageAddress, read_page
 from quorate.swarm.state.snapshot import Node
 
-AT_ONCE = 16  # nodes, each a session of the one ssh connection
+AT_ONCE = 16  # concurrent sessions on the shared SSH connection, one per node
 NODE_SECONDS = 30
-MOST_BYTES = 2 * MOST_HISTORY_BYTES  # the file, and the period that is not stored yet
+MOST_BYTES = 2 * MOST_HISTORY_BYTES  # allows for the file and the period that is not stored yet
 
 LeaderShell = Callable[[str, bytes], bytes]
-"""Runs a command on the leader with this input, and returns its output; raises Unknown with its complaint."""
+"""Runs a command on the leader with the given input and returns its output, or raises Unknown."""
 
 
 @dataclass
 class NodeHistories:
-    """The periods of all nodes added, by service's name. `missing`: why a node gave none, by its name."""
+    """The usage periods of all nodes, by service name. `missing` maps node names to fetch errors."""
 
     periods: dict[str, list[UsagePeriod]] = field(default_factory=dict)
     missing: dict[str, str] = field(default_factory=dict)
@@ -46,9 +46,9 @@ def read_histories(
     services: Collection[str] = (),
     port: int = SAMPLES_PORT,
 ) -> NodeHistories:
-    """Returns the periods between two times (since 1970) of these services, or of all.
+    """Return the usage periods between two Unix times for the given services, or for all.
 
-    Raises Unknown if no node answers.
+    Raises Unknown if no node responds.
     """
     since, until = hours
     path = f"{HISTORY_PATH}?{urlencode({'since': int(since), 'service': sorted(services)}, doseq=True)}"
@@ -83,7 +83,7 @@ def read_histories(
 
 
 def _fetch(shell: LeaderShell, address: PageAddress) -> bytes | str:
-    """Returns a node's lines, or in words why there are none."""
+    """Return a node's history lines, or an error message."""
     try:
         connect = f"exec 3<>/dev/tcp/{IPv4Address(address.host)}/{address.port}"
         script = f"{connect} && cat >&3 && head -c {MOST_BYTES} <&3"

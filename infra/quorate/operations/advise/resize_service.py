@@ -1,7 +1,7 @@
-"""Gives a service other resources by the rules of a drain: each new task runs before the old one stops.
+"""Change a service's resources with a start-first update, as a drain does.
 
-The service carries the label of a move meanwhile, with the resources that it had. So nothing else writes to
-it, and if this command is killed the leader's steward gives it its own settings back once it is through.
+During the update, the service's move label stores its previous resources and keeps other writers away. If
+this command is killed, the steward restores the service's update settings when the update completes.
 """
 
 from __future__ import annotations
@@ -31,11 +31,11 @@ from quorate.swarm.state.services import (
 from quorate.swarm.state.start_first import resized_spec, restored_spec
 
 LOOK_SECONDS = 1.0
-BACK_SECONDS = 300.0  # for the way back, after the way there has failed
+BACK_SECONDS = 300.0  # rollback timeout after a failed resize
 
 
 def _obstacle(advice: ServiceAdvice, tasks: Sequence[ServiceTask], occupancy: Occupancy | None) -> str | None:
-    """Returns why the advice cannot be followed without a gap now; room is judged by `occupancy`."""
+    """Return the reason, if any, that the service cannot be resized now without downtime."""
     service = advice.service
     fate, reason = fate_on_drain(service)
     if fate is not Leaving.MOVES:
@@ -51,7 +51,7 @@ def _obstacle(advice: ServiceAdvice, tasks: Sequence[ServiceTask], occupancy: Oc
 
 
 def _lack_of_room(advice: ServiceAdvice, occupancy: Occupancy) -> str | None:
-    """If one task more than it has fits at the new size, then there is room for the next at every step."""
+    """Check capacity. If one extra task fits at the new size, every step of the update fits."""
     reserved = advice.resources.get("Reservations") or {}
     wanted = [
         replace(
@@ -76,10 +76,10 @@ def _lack_of_room(advice: ServiceAdvice, occupancy: Occupancy) -> str | None:
 
 @dataclass
 class ServiceResize:
-    """Resizes services through the leader's engine, each within `seconds`.
+    """Resizes services through the leader's engine, with a timeout of `seconds` for each.
 
-    `say` takes a service's name and a line of progress. `check`: nothing is written. `force`: the nodes need
-    no room now. `outcomes` has by name what became of each service, however the run ends.
+    `say` receives a service name and a progress message. `check` is a dry run, and `force` skips the capacity
+    check. `outcomes` records the result for each service, even if the run fails.
     """
 
     leader: LeaderCalls
@@ -90,13 +90,16 @@ class ServiceResize:
     outcomes: dict[str, str] = field(default_factory=dict)
 
     def run(self, found: Sequence[ServiceAdvice]) -> None:
-        """Resizes one after the other. Raises Failed at the first that fails, or at last for a refusal."""
-        # What an interrupted command has begun comes first, so that there is one at a time.
+        """Resize the services in turn.
+
+        Raises Failed on the first failure, or at the end if any service was skipped.
+        """
+        # Finish interrupted resizes first, so that only one runs at a time.
         for service in (one.service for one in found):
             if (former := service.former_resources) is not None:
                 self._finish(service, service.resources)
                 if same_resources(former, service.resources):
-                    del self.outcomes[service.name]  # it was on its way back
+                    del self.outcomes[service.name]  # It was being rolled back.
         refused = []
         for advice in (one for one in found if one.changes and one.service.name not in self.outcomes):
             name = advice.service.name
@@ -110,12 +113,12 @@ class ServiceResize:
             raise Failed(f"{len(refused)} services were not changed. " * (len(refused) > 1) + refused[0])
 
     def _begin(self, advice: ServiceAdvice) -> str | None:
-        """Writes the new resources; returns instead why that cannot be."""
+        """Submit the new resources, or return the reason that prevents it."""
 
         def attempt(engine: Engine) -> str | None:
             service, tasks = _look(engine, advice.service)
             if same_resources(service.resources, advice.resources):
-                return None  # an earlier attempt has arrived, though its answer has not
+                return None  # An earlier attempt succeeded, but its response was lost.
             if not same_resources(service.resources, advice.service.resources):
                 return "its resources were changed by another client. Run `quorate cluster advise` again"
             reason = _obstacle(
@@ -128,7 +131,7 @@ class ServiceResize:
         return self.leader.ask(attempt)
 
     def _finish(self, service: SwarmService, resources: Raw) -> None:
-        """Follows a resize to `resources` until it is through. Else takes it back, and raises Failed."""
+        """Wait for a resize to complete. If it fails, roll it back and raise Failed."""
         if self.check:
             self.outcomes[service.name] = "would be applied"
             self.say(service.name, "would be resized with a start-first update")
@@ -160,7 +163,10 @@ class ServiceResize:
         )
 
     def _follow(self, named: SwarmService, resources: Raw, deadline: Deadline) -> str | None:
-        """Returns None when every task has these resources and the service its own settings; else why not."""
+        """Wait until all tasks are resized and the update settings are restored.
+
+        Return None on success, otherwise the reason.
+        """
 
         def step(engine: Engine) -> tuple[SwarmService, list[ServiceTask], bool]:
             service, tasks = _look(engine, named)
@@ -199,7 +205,10 @@ def _look(engine: Engine, named: SwarmService) -> tuple[SwarmService, list[Servi
 
 
 def _turn_back(engine: Engine, named: SwarmService) -> Raw | None:
-    """Writes the former resources and returns them; None while a write would end an old task at once."""
+    """Restore and return the previous resources.
+
+    Return None while an update would stop an old task immediately.
+    """
     service, tasks = _look(engine, named)
     former = service.former_resources
     if former is None:

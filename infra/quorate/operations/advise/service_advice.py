@@ -1,4 +1,4 @@
-"""Puts a service's spec and its history together: the advice, and the resources that follow from it."""
+"""Compute a service's recommended resources from its spec and usage history."""
 
 from __future__ import annotations
 
@@ -14,14 +14,14 @@ from quorate.scaling.task_sizes import MIB, ResourceSize, SizeAdvice, advise_siz
 from quorate.swarm.state.services import SwarmService
 
 UNITS = {"cpu": ("NanoCPUs", 1e9), "memory": ("MemoryBytes", 1)}
-"""By resource: the engine's key, and how many of its units make a core or a byte."""
+"""For each resource, the Docker API key and its units per core or byte."""
 KINDS = {"reservation": ("Reservations", "--reserve"), "limit": ("Limits", "--limit")}
-"""By field of a size: the engine's key, and how the docker CLI's option begins."""
+"""For each size field, the Docker API key and the prefix of the CLI option."""
 
 
 @dataclass(frozen=True)
 class ServiceAdvice:
-    """The advice about a service, from its history between `since` and `until`; both are 0 without any."""
+    """A recommendation based on usage from `since` to `until`. Both are 0 if there is no history."""
 
     service: SwarmService
     since: float = 0.0
@@ -30,7 +30,7 @@ class ServiceAdvice:
 
     @property
     def changes(self) -> list[tuple[str, str, float]]:
-        """Resource, `reservation` or `limit`, and the new value, of all that would be different."""
+        """The changes, as tuples of resource, `reservation` or `limit`, and new value."""
         return [
             (one.resource, kind, getattr(one.suggested, kind))
             for one in self.sizes
@@ -40,7 +40,7 @@ class ServiceAdvice:
 
     @property
     def options(self) -> list[str]:
-        """The options of `docker service update` that follow the advice."""
+        """The `docker service update` options that apply the recommendation."""
         words = []
         for resource, kind, value in self.changes:
             words += [
@@ -51,7 +51,7 @@ class ServiceAdvice:
 
     @property
     def resources(self) -> dict[str, Any]:
-        """The `Resources` of its task template that follow the advice."""
+        """The task template's `Resources` with the recommendation applied."""
         resources = deepcopy(dict(self.service.resources))
         for resource, kind, value in self.changes:
             (key, unit), part = UNITS[resource], KINDS[kind][0]
@@ -62,13 +62,13 @@ class ServiceAdvice:
 def advise_service(
     service: SwarmService, periods: Sequence[UsagePeriod], nodes: Sequence[NodeInfo], now: float
 ) -> ServiceAdvice:
-    """Returns the advice that the service's periods suggest; no task is to be larger than these nodes."""
+    """Return a recommendation from the service's usage, capped at the size of the given nodes."""
     if not periods:
         return ServiceAdvice(service)
     try:
         targets = read_rule(scale_labels(service.labels)).targets
     except WrongLabel:
-        targets = {}  # it does not follow its load
+        targets = {}  # The service is not autoscaled.
     takers = [node for node in nodes if node.ready and node.active] or nodes
     most = {
         "cpu": max(node.cpus for node in takers) / 1e9,

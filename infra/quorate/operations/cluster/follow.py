@@ -1,4 +1,4 @@
-"""Posts a request, or finds the open one that asks for the same, and follows it to its end."""
+"""Submit a request, or attach to an identical active one, and wait for its result."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ from quorate.contract.requests import DONE, ProgressEvent, Request, StewardAnswe
 from quorate.errors import Failed, Unknown
 from quorate.operations.cluster.request_table import RequestTable
 
-TAKEN_SECONDS = 45.0  # for which a request waits to be taken: an election, and a steward's next look
-OVERDUE_SECONDS = 300.0  # past its timeout, after which a request is no longer followed
-TABLE_SECONDS = 0.25  # between two looks at the table
+TAKEN_SECONDS = 45.0  # time for a steward to accept a request: an election plus one poll
+OVERDUE_SECONDS = 300.0  # how long to keep following a request after its timeout
+TABLE_SECONDS = 0.25  # poll interval
 NO_STEWARD = (
     "Either the swarm has no leader, the leader cannot list services and tasks, or its image is too old to "
     "read requests. Check `quorate cluster status`"
@@ -33,9 +33,9 @@ class RequestFailed(Failed):
 
 
 def submit(table: RequestTable, request: Request) -> tuple[Request, bool]:
-    """Returns the request that is now open, and whether it was open before.
+    """Submit a request. Return the active request and whether it already existed.
 
-    An open one with the same goal is followed instead of a second one. Raises Failed beside any other.
+    An active request with the same goal is reused. Raises Failed if a different one is active.
     """
     last, answer = table.request(), table.answer()
     if last is not None and not _is_finished(last, answer):
@@ -54,13 +54,13 @@ def submit(table: RequestTable, request: Request) -> tuple[Request, bool]:
 
 
 def find_open(table: RequestTable) -> Request | None:
-    """Returns the request that is open now, if there is one."""
+    """Return the active request, if any."""
     last = table.request()
     return None if last is None or _is_finished(last, table.answer()) else last
 
 
 def open_request(table: RequestTable) -> Request:
-    """Returns the request that is open now; raises Failed if there is none."""
+    """Return the active request, or raise Failed if there is none."""
     last = find_open(table)
     if last is None:
         raise Failed("there is no active request to follow or cancel")
@@ -68,7 +68,10 @@ def open_request(table: RequestTable) -> Request:
 
 
 def follow(table: RequestTable, request: Request, show: Callable[[ProgressEvent], None]) -> StewardAnswer:
-    """Shows each event once, and returns the last answer. Raises Unknown if no steward takes the request."""
+    """Show each event once and return the final response.
+
+    Raises Unknown if no steward accepts the request.
+    """
     shown: list[ProgressEvent] = []
     began = time.monotonic()
     while True:
@@ -100,7 +103,7 @@ def follow(table: RequestTable, request: Request, show: Callable[[ProgressEvent]
 
 
 def forecast(table: RequestTable, request: Request) -> DrainForecast:
-    """Asks what a drain would do, and waits for the answer. Raises Unknown if no steward gives one."""
+    """Submit a check and wait for its forecast. Raises Unknown if no steward responds."""
     try:
         return _await_forecast(table, request)
     except (Unknown, KeyboardInterrupt):
@@ -119,7 +122,7 @@ def _await_forecast(table: RequestTable, request: Request) -> DrainForecast:
             return found
         last = table.check()
         if last is None or last.id != request.id:
-            # Somebody else has checked at the same moment, and is answered first.
+            # Another client submitted a check concurrently, and is served first.
             table.post_check(request)
         time.sleep(TABLE_SECONDS)
     raise Unknown(f"no steward responded to the check within {TAKEN_SECONDS:.0f} s. {NO_STEWARD}")
@@ -130,7 +133,7 @@ def succeeded(answer: StewardAnswer) -> bool:
 
 
 def now() -> str:
-    """Returns the time in UTC, as requests and events have it."""
+    """Return the current time in the format of requests and events."""
     return datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
 
 

@@ -1,4 +1,4 @@
-"""Makes one table of round trips between zones from what each manager has measured."""
+"""Combine the managers' measurements into a matrix of round-trip times between zones."""
 
 from __future__ import annotations
 
@@ -13,9 +13,10 @@ from quorate.errors import Unknown
 
 @dataclass(frozen=True)
 class ZoneLatencies:
-    """Round trips in milliseconds between `zones`, the same both ways; `at`: the oldest measurement.
+    """Symmetric round-trip times between `zones`, in milliseconds.
 
-    `assumed`: zones within which nothing was measured, as each has one manager.
+    `at` is the time of the oldest measurement. `assumed` lists the zones whose internal latency is estimated
+    because they have only one manager.
     """
 
     zones: tuple[str, ...]
@@ -24,16 +25,16 @@ class ZoneLatencies:
     at: float
 
     def to_json(self) -> Mapping[str, object]:
-        """Returns the document that `quorum-layout --rtt` reads."""
+        """Return the document that `quorum-layout --rtt` reads."""
         table = {"zones": self.zones, "rtt_ms": self.milliseconds}
         return {"schema": 1, **table, "assumed_within": self.assumed, "measured_at": self.at}
 
 
 def zone_latencies(zones: Iterable[str], measured: Iterable[RoundTrips]) -> ZoneLatencies:
-    """Returns the median of all measurements of each pair of `zones`; Unknown where a pair has none.
+    """Return the median for each pair of `zones`. Raises Unknown if a pair has no measurement.
 
-    A zone without a measurement of its own inside gets the median of the others' insides, or else the
-    shortest time between two zones, which is too long rather than too short.
+    A missing intra-zone time defaults to the median of the other zones, or else to the shortest inter-zone
+    time, which is a conservative estimate.
     """
     names = tuple(sorted(set(zones)))
     reports = [one for one in measured if one.zone in names]

@@ -1,4 +1,4 @@
-"""Carries out one task of a playbook: a request to the steward, from its posting to its end."""
+"""Run a playbook task: submit a request to the steward and wait for its result."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Collects the leader's scaling reports in a file, one JSON line each, for a later replay."""
+"""Record the leader's autoscaling reports as JSON Lines, for replay."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ LOOK_SECONDS = 5.0  # a third of the time between two reports, so that none is m
 
 @dataclass
 class ScalingRecorder:
-    """Adds to the file at `path` each report that is written from now on. `count`: how many it has added."""
+    """Appends each new report to the file at `path`. `count` is the number appended so far."""
 
     read: Callable[[], ScalingReport | None]
     path: Path
@@ -26,11 +26,11 @@ class ScalingRecorder:
     count: int = 0
 
     def record(self, seconds: float) -> None:
-        """Records for so long. Raises Unknown if the first look fails; later ones that fail leave a gap."""
+        """Record reports. Raises Unknown if the first poll fails; later failures leave a gap."""
         end, trouble = self.clock() + seconds, ""
         last = self.read()
         self._begin()
-        # The report that is there may be that of a leader of long ago.
+        # The existing report may be stale.
         if last is None or time.time() - last.at > 4 * LOOK_SECONDS:
             self.say("waiting for a report: the leader writes one only while autoscaling is in use")
         else:
@@ -49,7 +49,7 @@ class ScalingRecorder:
                 last = report
 
     def _begin(self) -> None:
-        """Refuses a file that holds something else, and ends a line that a killed recorder has left open."""
+        """Reject a file that is not a recording, and terminate a partial line from a killed recorder."""
         try:
             with self.path.open("a+b") as file:
                 if file.tell() == 0:

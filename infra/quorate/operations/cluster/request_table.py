@@ -1,4 +1,4 @@
-"""Posts requests into a cluster's table, with the operator's own AWS credentials, and reads the answers."""
+"""Write requests to a cluster's table and read the responses, with the operator's credentials."""
 
 from __future__ import annotations
 
@@ -37,15 +37,15 @@ from quorate.operations.aws_errors import describe_missing_cluster, describe_set
 T = TypeVar("T")
 
 CALLS = Config(connect_timeout=5, read_timeout=10, retries={"total_max_attempts": 3, "mode": "standard"})
-"""How AWS is called when a person waits."""
-MOST_ITEMS = 100  # that one BatchGetItem reads
+"""AWS client settings for interactive commands."""
+MOST_ITEMS = 100  # the BatchGetItem limit
 CONDITION_FAILED = "ConditionalCheckFailedException"
 
 
 class RequestTable:
-    """One cluster's requests. Every method raises Unknown where AWS does not answer.
+    """A client for one cluster's table. All methods raise Unknown if an AWS call fails.
 
-    `session` is for other clients as well: a second one would read all of AWS's endpoints again.
+    Reuse `session` for other clients, because a new session would reload the AWS endpoint data.
     """
 
     def __init__(self, cluster: str, region: str | None) -> None:
@@ -57,20 +57,20 @@ class RequestTable:
             self._dynamodb = self.session.client("dynamodb", config=CALLS)
 
     def caller(self) -> str:
-        """Returns the ARN of whoever asks, for other operators to read."""
+        """Return the caller's ARN, which identifies the requester to other operators."""
         with asking("sts GetCallerIdentity"):
             return str(self.session.client("sts", config=CALLS).get_caller_identity()["Arn"])
 
     def request(self) -> Request | None:
-        """Returns the last request that anybody posted."""
+        """Return the latest request."""
         return self._read(REQUEST_ITEM, read_request)
 
     def answer(self) -> StewardAnswer | None:
-        """Returns the steward's last answer."""
+        """Return the steward's latest response."""
         return self._read(ANSWER_ITEM, read_answer)
 
     def post(self, request: Request, after: Request | None) -> bool:
-        """Writes a request if `after` is still the last one; returns whether it was written."""
+        """Write a request if `after` is still the latest one. Return whether it was written."""
         if after is None:
             return self._put(request, REQUEST_ITEM, ConditionExpression="attribute_not_exists(id)")
         return self._put(
@@ -82,43 +82,43 @@ class RequestTable:
         )
 
     def post_check(self, request: Request) -> None:
-        """Asks what a drain would do, in place of any former check."""
+        """Submit a check, replacing any previous one."""
         self._put(request, CHECK_ITEM)
 
     def check(self) -> Request | None:
-        """Returns the last check that anybody posted."""
+        """Return the latest check."""
         return self._read(CHECK_ITEM, read_request)
 
     def forecast(self) -> DrainForecast | None:
-        """Returns the steward's answer to the last check that it saw."""
+        """Return the steward's latest forecast."""
         return self._read(FORECAST_ITEM, read_forecast)
 
     def report(self) -> Report | None:
-        """Returns the cluster as its leader last found it."""
+        """Return the leader's latest status report."""
         return self._read(REPORT_ITEM, read_report)
 
     def scaling_report(self) -> ScalingReport | None:
-        """Returns the last load and decisions of services and pools that follow the load."""
+        """Return the leader's latest autoscaling report."""
         return self._read(SCALING_ITEM, read_scaling_report)
 
     def node_report(self, instance: str) -> NodeReport | None:
-        """Returns why an instance did not become a node, if it said so; it may have ended long ago."""
+        """Return the failure that an instance reported, if any. The instance may no longer exist."""
         _, partition, _, _, account, *_ = self.caller().split(":")
         item = node_report_item(partition, str(self.session.region_name), account, instance)
         return self._read(item, read_node_report)
 
     def node_reports(self, instances: Iterable[str]) -> dict[str, NodeReport]:
-        """Returns what these instances say is wrong with them; most say nothing."""
+        """Return the problems that these instances have reported, if any."""
         return self._of_instances(instances, DOCUMENT, read_node_report)
 
     def round_trips(self, instances: Iterable[str]) -> list[RoundTrips]:
-        """Returns the round trips that these managers have measured."""
+        """Return the round trips that these managers have measured."""
         return list(self._of_instances(instances, ROUND_TRIPS, read_round_trips).values())
 
     def _of_instances(
         self, instances: Iterable[str], attribute: str, read: Callable[[str], T]
     ) -> dict[str, T]:
-        """Returns what `read` makes of an attribute of each instance's own report, where it can be read."""
+        """Parse an attribute of each instance's report with `read`, skipping malformed values."""
         _, partition, _, _, account, *_ = self.caller().split(":")
         region = str(self.session.region_name)
         items = {node_report_item(partition, region, account, one): one for one in instances}
@@ -130,7 +130,7 @@ class RequestTable:
             with asking(f"dynamodb BatchGetItem in {self._table}", self._not_found):
                 answer = self._dynamodb.batch_get_item(RequestItems={self._table: {"Keys": keys}})
             for item in answer["Responses"].get(self._table, []):
-                # Whoever has taken over a node can write anything there.
+                # A compromised node can write arbitrary content to its report.
                 with suppress(Unknown, KeyError):
                     found[items[item[ITEM_KEY]["S"]]] = read(item[attribute]["S"])
             unread = answer.get("UnprocessedKeys", {}).get(self._table, {}).get("Keys", [])
@@ -142,34 +142,34 @@ class RequestTable:
         return found
 
     def take_back(self, request: Request) -> None:
-        """Asks the steward to stop carrying the request out; raises Failed if another one followed it."""
+        """Cancel a request. Raises Failed if a newer request has replaced it."""
         if not self.post(replace(request, cancel=True), request):
             raise Failed(f"request {request.id} is no longer the latest request: nothing was cancelled")
 
     def roll(self) -> Request | None:
-        """Returns the roll that is under way, or was interrupted; its `count` is its pool's size before."""
+        """Return the active or interrupted roll. Its `count` is the pool's original size."""
         return self._read(ROLL_ITEM, read_request)
 
     def begin_roll(self, request: Request) -> bool:
-        """Remembers a roll unless there is one already; returns whether it did."""
+        """Record a roll unless one already exists. Return whether it was recorded."""
         return self._put(request, ROLL_ITEM, ConditionExpression="attribute_not_exists(id)")
 
     def end_roll(self, request: Request) -> None:
-        """Forgets a roll that has ended."""
+        """Delete the record of a finished roll."""
         self._delete(request, ROLL_ITEM)
 
     def hold(self, pool: str) -> PoolHold | None:
-        """Returns the last hold on a pool; its time may be over."""
+        """Return a pool's latest hold, which may have expired."""
         return self._read(hold_item(pool), read_hold)
 
     def write_hold(self, pool: str, hold: PoolHold) -> None:
-        """Holds a pool, in place of any former hold."""
+        """Write a pool's hold, replacing any previous one."""
         item = {ITEM_KEY: {"S": hold_item(pool)}, DOCUMENT: {"S": hold.to_json()}}
         with asking(f"dynamodb PutItem in {self._table}", self._not_found):
             self._dynamodb.put_item(TableName=self._table, Item=item)
 
     def withdraw(self, request: Request) -> None:
-        """Deletes a request that nobody has taken, so that none is carried out when nobody expects it."""
+        """Delete a request that no steward has accepted, so that it cannot run unexpectedly later."""
         self._delete(request, REQUEST_ITEM)
 
     def withdraw_check(self, request: Request) -> None:
@@ -180,7 +180,7 @@ class RequestTable:
         return describe_missing_cluster(self.session, self.cluster)
 
     def _delete(self, request: Request, name: str) -> None:
-        """Deletes an item if it still holds this request."""
+        """Delete an item if it still holds this request."""
         with asking(f"dynamodb DeleteItem in {self._table}", self._not_found):
             try:
                 self._dynamodb.delete_item(
@@ -195,7 +195,7 @@ class RequestTable:
                     raise
 
     def _read(self, name: str, read: Callable[[str], T]) -> T | None:
-        """Returns what `read` makes of the item's document; None if there is no such item."""
+        """Parse an item's document with `read`. Return None if the item does not exist."""
         with asking(f"dynamodb GetItem in {self._table}", self._not_found):
             answer = self._dynamodb.get_item(
                 TableName=self._table, Key={ITEM_KEY: {"S": name}}, ConsistentRead=True
@@ -209,7 +209,7 @@ class RequestTable:
         return read(str(document))
 
     def _put(self, request: Request, name: str, **condition: Any) -> bool:
-        """Writes a request into an item; returns whether the condition held."""
+        """Write a request conditionally, and return whether the write succeeded."""
         item = {
             ITEM_KEY: {"S": name},
             REQUEST_ID: {"S": request.id},
@@ -227,7 +227,7 @@ class RequestTable:
 
 @contextmanager
 def asking(what: str, not_found: Callable[[], str] | None = None) -> Iterator[None]:
-    """Raises AWS's errors as Unknown: what was asked, what AWS said, and what to look at."""
+    """Convert AWS errors to Unknown, with the operation, the error and a next step."""
     try:
         yield
     except ClientError as error:

@@ -1,4 +1,4 @@
-"""Runs the docker CLI, which alone reads compose files: merging, variables and defaults are its own."""
+"""Run the Docker CLI, which handles the merging, interpolation and defaults of Compose files."""
 
 from __future__ import annotations
 
@@ -11,22 +11,22 @@ from pathlib import Path
 from quorate.errors import Failed, Unknown, UsageError
 
 STACK_NAME = re.compile(r"[a-zA-Z0-9](?:[-_]*[a-zA-Z0-9])*")
-"""SwarmKit's rule for the name of a service, which begins with that of its stack."""
+"""SwarmKit's rule for service names, which start with the stack name."""
 LONGEST_NAME = 40
-"""Leaves room for a revision's name within the 64 characters of a config's."""
+"""Keeps revision names within the 64-character limit for config names."""
 PASSING = re.compile(
     r"out of sequence|error during connect|[Cc]annot connect|failed to connect|\bEOF\b"
     r"|connection reset|broken pipe"
     r"|closed network connection|not a swarm manager|not have a leader|lost leader|[Dd]eadline ?[Ee]xceeded"
     r"|code = (Unavailable|Canceled|AlreadyExists)|network with name \S+ already exists"
 )
-"""Complaints of the CLI about a lost connection, an election or another writer: a second run may succeed."""
+"""Retryable CLI errors, caused by a lost connection, an election or a concurrent writer."""
 ENGINE_VARIABLES = ("DOCKER_HOST", "DOCKER_CONTEXT", "DOCKER_TLS", "DOCKER_TLS_VERIFY", "DOCKER_CERT_PATH")
 NO_ENGINE = "unix:///dev/null"
 
 
 def check_stack_name(name: str) -> None:
-    """Raises UsageError for a name that Swarm would refuse in the middle of a deploy."""
+    """Raise UsageError for a name that Swarm would refuse in the middle of a deploy."""
     if len(name) > LONGEST_NAME or not STACK_NAME.fullmatch(name):
         raise UsageError(
             f"invalid stack name {name!r:.80}: it prefixes service names, so it must be at most "
@@ -36,9 +36,9 @@ def check_stack_name(name: str) -> None:
 
 
 def stack_config(files: Sequence[str]) -> str | None:
-    """Returns the files as one YAML document, with variables filled in; None if this CLI cannot print it.
+    """Return the merged and interpolated YAML, or None if the Docker CLI is too old to print it.
 
-    Asks no engine. Raises UsageError with the CLI's words for a file that it refuses.
+    No engine is needed. Raises UsageError with the CLI's message if a file is invalid.
     """
     for name in files:
         if not Path(name).is_file():
@@ -49,7 +49,7 @@ def stack_config(files: Sequence[str]) -> str | None:
     code, printed, complaint = _run(NO_ENGINE, ["config", *_file_options(files)], lambda: None)
     if code == 0:
         return printed
-    # A CLI without the verb takes its option for one of `docker stack`.
+    # A CLI without this subcommand treats the option as one of `docker stack`.
     if "unknown flag: --compose-file" in complaint:
         return None
     raise UsageError(
@@ -61,12 +61,12 @@ def stack_config(files: Sequence[str]) -> str | None:
 def stack_deploy(
     docker_host: str, stack: str, files: Sequence[str], options: Sequence[str], meanwhile: Callable[[], None]
 ) -> list[str]:
-    """Runs `docker stack deploy` at an engine, calls `meanwhile` each second, and returns the CLI's warnings.
+    """Run `docker stack deploy`, calling `meanwhile` every second, and return the CLI's warnings.
 
-    Raises Unknown where a second run may succeed, else Failed. Some services may be written by then.
+    Raises Unknown for a retryable error, otherwise Failed. Some services may already have been updated.
     """
     code, _, complaint = _run(docker_host, ["deploy", *_file_options(files), *options, stack], meanwhile)
-    # The CLI advises to let it wait for the tasks, which it would do for ever where one fails.
+    # Drop the CLI's advice to let it wait for tasks: it would wait forever for one that fails.
     lines = [line for line in complaint.splitlines() if line.strip() and "--detach=false" not in line]
     if code == 0:
         return lines
@@ -75,7 +75,7 @@ def stack_deploy(
 
 
 def _file_options(files: Sequence[str]) -> list[str]:
-    """Quotes each name as a field of CSV: the CLI splits this option at commas."""
+    """Quote each filename as a CSV field, because the CLI splits this option at commas."""
     return ['--compose-file="{}"'.format(name.replace('"', '""')) for name in files]
 
 

@@ -1,7 +1,7 @@
-"""Decides from looks at a stack when each service stands at its count, and when it has failed.
+"""Decide from successive polls whether each service has converged or failed.
 
-Swarm says neither. It starts a failing task again for ever, lets one wait for a node for ever, and has no
-state for a service that is new. So tasks are counted. Everything here is plain values; times are in seconds.
+Swarm reports neither: it restarts failing tasks and keeps tasks pending indefinitely, and a new service has
+no update status. This module therefore counts tasks. It performs no I/O, and times are in seconds.
 """
 
 from __future__ import annotations
@@ -14,18 +14,18 @@ from quorate.swarm.state.services import HALTED, UPDATING, ServiceTask, SwarmSer
 from quorate.swarm.state.stacks import StackState, container_settings
 
 STABLE_SECONDS = 5.0
-"""For which the same tasks have to run, unless the service's `update_config.monitor` says otherwise."""
+"""How long the same tasks must keep running, unless the service sets `update_config.monitor`."""
 ATTEMPTS = 3
-"""Tasks that fail in one slot, before their service is given up."""
+"""The number of task failures in one slot after which the service counts as failed."""
 LOGIN_SECONDS = 15.0
-"""For which tasks may be rejected, from the first: a service gets its login to ECR after it is written."""
+"""Grace period after the first rejected task: a service gets its ECR credentials after it is written."""
 PENDING_SECONDS = 30.0
-"""For which a task may find no node: after an election all nodes are unknown for a moment."""
+"""Grace period for unschedulable tasks: all nodes are briefly unknown after an election."""
 
 
 @dataclass(frozen=True)
 class FailedTask:
-    """A task that ended or finds no node. `name` is as in `docker service ps`; `node` is a host name."""
+    """A failed or unschedulable task. `name` is as in `docker service ps`, and `node` is a hostname."""
 
     id: str
     name: str
@@ -35,9 +35,9 @@ class FailedTask:
 
 @dataclass(frozen=True)
 class ServiceProgress:
-    """The progress of one service. `ready` counts its present tasks that run, or of a job are complete.
+    """A service's progress. `ready` counts up-to-date tasks that are running or, for a job, complete.
 
-    `task`: the last one that failed, unless the service has converged. `reason`: why it is given up.
+    `task` is the last failed task, unless the service has converged. `reason` explains a failure.
     """
 
     service: str
@@ -49,14 +49,17 @@ class ServiceProgress:
 
 
 def _at_count(stack: StackState, service: SwarmService) -> bool:
-    """Says whether the service has all its tasks at this moment, and none of a former spec."""
+    """Return whether the service has all of its tasks, and none from a previous spec."""
     ready, wanted = _count(stack, service)
     former = any(task.stays and task.id in stack.outdated for task in stack.tasks_of(service))
     return len(ready) == wanted and not former and service.update not in UPDATING | HALTED
 
 
 def found_whole(stack: StackState) -> bool:
-    """Says by one look whether a stack is fit to go back to; a task that crashes runs now and then, too."""
+    """Return whether a stack is a healthy rollback target, based on one poll.
+
+    Counting running tasks is not enough, because a crash-looping task also runs intermittently.
+    """
     return all(
         _at_count(stack, service)
         and not any(_has_failed(stack, service, task) for task in stack.tasks_of(service))
@@ -65,7 +68,7 @@ def found_whole(stack: StackState) -> bool:
 
 
 class Convergence:
-    """Follows the services of these `names`, from the look `before` they were written and the one after."""
+    """Tracks the services in `names`, starting from snapshots taken before and after the update."""
 
     def __init__(self, names: Sequence[str], before: StackState, written: StackState) -> None:
         self._names = sorted(names)
@@ -73,7 +76,7 @@ class Convergence:
         self._templates = {
             name: container_settings(spec.get("TaskTemplate")) for name, spec in written.specs.items()
         }
-        self._failed: dict[str, ServiceTask] = {}  # Swarm itself forgets all but the last few of a slot
+        self._failed: dict[str, ServiceTask] = {}  # Swarm keeps only the last few tasks of a slot.
         self._excused: set[str] = set()
         self._converged: set[str] = set()
         self._stable: dict[str, tuple[frozenset[str], float]] = {}
@@ -81,7 +84,7 @@ class Convergence:
         self._first_rejection: dict[str, float] = {}
 
     def look(self, stack: StackState, now: float) -> list[ServiceProgress]:
-        """Returns how far each service is. The deploy is over when none is converging."""
+        """Return each service's progress. The deployment is finished when none is converging."""
         waiting = (task for task in stack.tasks if task.state == "pending" and task.wanted != "shutdown")
         self._pending = {task.id: self._pending.get(task.id, now) for task in waiting if task.error}
         living = {service.name: service for service in stack.services}
@@ -96,7 +99,7 @@ class Convergence:
                     self._excused.add(task.id)
         converged = {service.name for service in services if self._is_stable(stack, service, now)}
         if converged - self._converged:
-            # Swarm knows no order among services: what failed so far may only have missed this one.
+            # Swarm does not order services, so earlier failures may have been waiting for this one.
             self._excused = set(self._failed)
             self._converged |= converged
         return [
@@ -116,7 +119,7 @@ class Convergence:
         ready = _count(stack, service)[0]
         if service.id not in self._stable or self._stable[service.id][0] != ready:
             self._stable[service.id] = ready, now
-        # Swarm has watched an update for that time itself, before it calls it completed.
+        # Swarm has already monitored an update for this long when it marks it completed.
         monitor = (
             0 if service.update == "completed" else (service.spec.get("UpdateConfig") or {}).get("Monitor", 0)
         )
@@ -147,17 +150,17 @@ class Convergence:
         return progress
 
     def _update_ended(self, service: SwarmService, now: float) -> str:
-        """Returns why Swarm no longer works towards what was written; empty while it does."""
+        """Return the reason that Swarm stopped applying the update, or an empty string."""
         if service.update.startswith("rollback"):
             return "Swarm is rolling back the update, as the Compose file specifies"
         if container_settings(service.spec.get("TaskTemplate")) != self._templates.get(service.name):
             return "another client changed the service"
-        # The write that brings a login also resumes the update.
+        # Adding the registry credentials also resumes the update.
         paused = service.update in HALTED and not self._may_lack_login(service.id, now)
         return "Swarm has paused the update" if paused else ""
 
     def _given_up(self, service: SwarmService, task: ServiceTask, failed: Sequence[ServiceTask]) -> str:
-        """Returns why no further task in the slot of this one is waited for; empty while one is."""
+        """Return the reason to stop waiting for this task's slot, or an empty string."""
         count = sum(_slot(other) == _slot(task) for other in failed)
         policy = (service.spec.get("TaskTemplate") or {}).get("RestartPolicy") or {}
         condition = policy.get("Condition", "any")
@@ -172,7 +175,7 @@ class Convergence:
 
 
 def _count(stack: StackState, service: SwarmService) -> tuple[frozenset[str], int]:
-    """Returns the ids of the tasks that count, and how many there have to be."""
+    """Return the IDs of the ready tasks and the desired number of tasks."""
     tasks = [task for task in stack.tasks_of(service) if task.id not in stack.outdated]
     mode = service.spec.get("Mode") or {}
     if _is_job(service):
@@ -180,7 +183,7 @@ def _count(stack: StackState, service: SwarmService) -> tuple[frozenset[str], in
         job = mode.get("ReplicatedJob")
         nodes = {task.node for task in tasks}
         return ready, len(nodes) if job is None else job.get("TotalCompletions", job.get("MaxConcurrent", 1))
-    # A task on a node that is down says for ever that it runs; Swarm no longer wants it to.
+    # A task on a down node stays in the running state, so check its desired state too.
     ready = frozenset(task.id for task in tasks if task.state == "running" and task.stays)
     if service.replicas is not None:
         return ready, service.replicas
@@ -199,14 +202,14 @@ def _is_job(service: SwarmService) -> bool:
 
 
 def _has_failed(stack: StackState, service: SwarmService, task: ServiceTask) -> bool:
-    """Says whether the task ended by itself. One of a former spec may fail as it is stopped."""
+    """Return whether the task stopped unexpectedly. Outdated tasks may fail during shutdown."""
     if task.id in stack.outdated and not service.update.startswith("rollback"):
         return False
     return task.state in {"failed", "rejected"} or (task.state == "complete" and not _is_job(service))
 
 
 def _slot(task: ServiceTask) -> str:
-    """Returns what a task shares with its successor: its number, or in a global service its node."""
+    """Return the task's slot number or, for a global service, its node."""
     return str(task.slot or task.node)
 
 

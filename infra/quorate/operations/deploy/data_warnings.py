@@ -1,4 +1,4 @@
-"""Warns before a deploy about data that will exist on one node's disk only."""
+"""Warn before a deploy about data that will exist on one node's disk only."""
 
 from __future__ import annotations
 

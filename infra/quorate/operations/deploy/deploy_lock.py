@@ -1,8 +1,8 @@
-"""Lets one deploy of a stack run at a time, so that two pipelines never leave a mixture of their files.
+"""Allow one deployment per stack at a time, so that concurrent pipelines cannot mix their files.
 
-The lock is a config of the swarm, whose name only one can have. So it outlives a leader and needs no right on
-AWS. Its holder changes a label every few seconds. Whoever waits takes it over after seeing no change for
-a while, so no two clocks are compared.
+The lock is a Swarm config, whose name is unique. It survives leader changes and needs no AWS permission. The
+holder updates a label every few seconds. A waiting client takes over when the label stops changing, so clocks
+are never compared.
 """
 
 from __future__ import annotations
@@ -24,11 +24,11 @@ LABEL_HOLDER = "quorate.holder"
 LABEL_HEARTBEAT = "quorate.heartbeat"
 RENEWAL_SECONDS = 10.0
 EXPIRY_SECONDS = 90.0
-"""Longer than a holder needs to find the successor of a leader that is lost."""
+"""Longer than the holder needs to reconnect after a leader failure."""
 
 
 class DeployLock:
-    """The lock of one stack, as one command sees it. Every method may be repeated after a lost answer."""
+    """One client's handle on a stack's lock. All methods are safe to retry after a lost response."""
 
     def __init__(self, stack: str, clock: Callable[[], float] = time.monotonic) -> None:
         self._stack = stack
@@ -38,10 +38,10 @@ class DeployLock:
         self._watched: tuple[tuple[object, ...], float] = (), 0.0
 
     def take(self, engine: StackEngine) -> str | None:
-        """Takes the lock and returns None, or returns who holds it."""
+        """Acquire the lock and return None, or return its current holder."""
         found = self._find(engine)
         if found and found.data != self._nonce:
-            # With the engine in it: while there was no leader, the holder could not renew either.
+            # Restart the timer on a new connection: the holder could not renew without a leader either.
             seen = (found.id, found.version, engine)
             if seen != self._watched[0]:
                 self._watched = seen, self._clock()
@@ -61,7 +61,7 @@ class DeployLock:
         return None
 
     def renew(self, engine: StackEngine) -> None:
-        """Shows that the holder lives, if that is due; raises Failed if the lock is no longer its own."""
+        """Renew the lock if a renewal is due. Raises Failed if the lock was lost."""
         if self._clock() - self._renewed < RENEWAL_SECONDS:
             return
         found = self._find(engine)
@@ -75,7 +75,7 @@ class DeployLock:
         self._renewed = self._clock()
 
     def release(self, engine: StackEngine) -> None:
-        """Removes the lock if it is this one's."""
+        """Release the lock if this client holds it."""
         found = self._find(engine)
         if found and found.data == self._nonce:
             engine.remove_config(found)
@@ -85,6 +85,6 @@ class DeployLock:
 
 
 def _this_user() -> str:
-    with suppress(KeyError, OSError):  # a pipeline's container may run under a number without a name
+    with suppress(KeyError, OSError):  # A CI container may run as a UID that has no username.
         return f"{getpass.getuser()}@{socket.gethostname()}"
     return socket.gethostname()

@@ -1,6 +1,6 @@
-"""Deploys a stack step by step: lock, preview, a revision of what stands, the write, and every task.
+"""Deploy a stack: lock it, preview, record the current revision, update, and wait for the tasks.
 
-Each step may be repeated, so a command that is interrupted or loses the leader goes on by the same steps.
+Every step is idempotent, so a deployment can resume after an interruption or a leader change.
 """
 
 from __future__ import annotations
@@ -33,14 +33,14 @@ T = TypeVar("T")
 
 LOOKS = Backoff(first=0.5, most=1.5)
 REGISTRATION_SECONDS = 30.0
-"""For which nodes may be unknown to a new leader; it calls those down that do not register."""
+"""How long nodes may be unknown to a new leader before it marks them as down."""
 
 
 @dataclass(frozen=True)
 class ComposeFiles:
-    """Files to deploy. `services` is None where the docker CLI cannot print them.
+    """The files to deploy. `services` is None if the Docker CLI cannot print them.
 
-    `version`: of their format. `counts`: by service, those that take the place of the files' own.
+    `version` is the Compose format version. `counts` overrides replica counts by service.
     """
 
     names: Sequence[str]
@@ -52,10 +52,10 @@ class ComposeFiles:
 
 @dataclass
 class DeployOutcome:
-    """Grows with each step, so that a deploy that stops anywhere can say how far it came.
+    """The result so far. It is updated at each step, so that a failed deployment can report its progress.
 
-    `written`: a service may have been changed. `former`: the revision to go back to, for which `added`
-    services have to be removed. `new_stack`: there was no service before.
+    `written` means that a service may have changed. `former` is the rollback revision, and `added` the
+    services that a rollback must remove. `new_stack` means that the stack had no services.
     """
 
     preview: DeployPreview | None = None
@@ -69,7 +69,7 @@ class DeployOutcome:
 
 @dataclass
 class StackDeploy:
-    """One deploy of `source`, files or the number of a revision. `say` takes a subject and a text."""
+    """A deployment of `source`, either files or a revision number. `say` takes a subject and a message."""
 
     leader: LeaderCalls
     stack: str
@@ -81,12 +81,12 @@ class StackDeploy:
     _lock: DeployLock | None = None
 
     def check(self) -> None:
-        """Makes the preview, and writes nothing."""
+        """Compute the preview without changing anything."""
         source, now = self._read_source(), self._look()
         self._preview(self._keep_counts(source, now), now, ask_registries=True)
 
     def run(self, approve: Callable[[DeployPreview], None]) -> None:
-        """Deploys, unless `approve` raises; returns when no service is converging, or the time is over."""
+        """Deploy unless `approve` raises. Return when no service is converging, or on timeout."""
         lock = DeployLock(self.stack)
         try:
             self._wait_for_lock(lock)
@@ -102,7 +102,7 @@ class StackDeploy:
                 # An old docker CLI cannot print the file, so the specs are known only now.
                 for warning in data_warnings(written.specs.values()):
                     self.say("warning", warning)
-            # A spec that Swarm has taken back already is not the file's.
+            # A spec that Swarm has already rolled back does not match the file.
             taken_back = {one.name for one in written.services if one.update.startswith("rollback")}
             fingerprints = {name: known for name, known in fingerprints.items() if name not in taken_back}
             self._record_after(written, fingerprints, converged=False)
@@ -110,7 +110,7 @@ class StackDeploy:
             if all(one.state == "converged" for one in self.outcome.services):
                 self._record_after(written, fingerprints, converged=True)
         finally:
-            with suppress(QuorateError):  # a lock that stays runs out by itself
+            with suppress(QuorateError):  # An unreleased lock expires.
                 self.leader.ask_once(lock.release)
 
     def _ask(self, call: Callable[[StackEngine], T]) -> T:
@@ -125,7 +125,7 @@ class StackDeploy:
         return self._ask(lambda engine: engine.stack(self.stack))
 
     def _wait(self, obstacle: Callable[[], str | None]) -> None:
-        """Returns when there is no obstacle, and says each new one; raises Failed when the time is over."""
+        """Wait until nothing blocks the deployment, reporting each blocker. Raises Failed on timeout."""
         last = None
         for _ in LOOKS.rounds(self.deadline):
             found = obstacle()
@@ -144,12 +144,12 @@ class StackDeploy:
         self._lock = lock
 
     def _wait_for_moves(self) -> StackState:
-        """Waits for a drain: a write to a service that moves ends its old tasks before the new ones run."""
+        """Wait for drains: updating a moving service would stop old tasks before the new ones run."""
         looks: list[StackState] = []
 
         def moving() -> str | None:
             looks[:] = [self._look()]
-            # A move that is paused does not end by itself, and a new spec may be what mends it.
+            # A paused move never finishes on its own, and the new spec may fix it.
             names = [one.name for one in looks[0].services if one.touched and one.update not in HALTED]
             return f"the steward to finish moving tasks of {', '.join(names)}" if names else None
 
@@ -170,7 +170,7 @@ class StackDeploy:
         )
 
     def _keep_counts(self, source: ComposeFiles | Revision, now: StackState) -> ComposeFiles | Revision:
-        """Returns the source with the present counts of the services that follow their load."""
+        """Return the source with the current replica counts of autoscaled services."""
         if isinstance(source, Revision):
             labels = {name: spec.get("Labels") or {} for name, spec in source.specs.items()}
         else:
@@ -207,7 +207,7 @@ class StackDeploy:
         self.outcome.preview = replace(found, warnings=warnings)
 
     def _record_before(self, before: StackState) -> None:
-        """Stores what stands, whoever has written it, and notes the way back before anything is changed."""
+        """Store the current specs and select the rollback revision, before changing anything."""
         self.outcome.new_stack = not before.services
         if before.services:
             converged = found_whole(before)
@@ -219,7 +219,7 @@ class StackDeploy:
             self.outcome.added = any(change.action == "create" for change in changes)
 
     def _write(self, source: ComposeFiles | Revision) -> tuple[Sequence[str], Mapping[str, Fingerprints]]:
-        """Writes every service; returns their names, and the settings of the file that each was made from."""
+        """Update all services. Return their names and the file settings that each was built from."""
         self.outcome.written = True
         if isinstance(source, Revision):
             self._ask(partial(_restore, stack=self.stack, revision=source, prune=self.prune))
@@ -241,7 +241,7 @@ class StackDeploy:
         return list(files.services), {name: one.fingerprints for name, one in files.services.items()}
 
     def _go_on(self, engine: StackEngine) -> None:
-        """Runs beside the CLI, which has no time limit. The renewal also finds a leader that is lost."""
+        """Enforce the timeout while the CLI runs, and renew the lock, which also detects a lost leader."""
         assert self._lock is not None
         self._lock.renew(engine)
         if self.deadline.passed:
@@ -274,7 +274,7 @@ class StackDeploy:
 
 
 def progress_text(progress: ServiceProgress) -> str:
-    """Says how far a service is, with the task that failed and its error."""
+    """Describe a service's progress, including any failed task and its error."""
     parts = [f"{progress.ready} of {progress.wanted} tasks"]
     if progress.state == "converged":
         parts.append("converged")
@@ -298,9 +298,9 @@ def _with_counts(source: ComposeFiles | Revision, counts: Mapping[str, int]) -> 
 
 
 def _restore(engine: StackEngine, stack: str, revision: Revision, prune: bool) -> None:
-    """Writes the specs of a revision. Services that have theirs are left alone: a job would run again."""
+    """Apply a revision's specs. Unchanged services are skipped, because a job would run again."""
     living = {service.name: service for service in engine.stack(stack).services}
-    # Those that go first, as they may hold a port that another one had.
+    # Remove services first, because they may hold a port that a restored service needs.
     for name in sorted(set(living) - set(revision.specs)) if prune else ():
         engine.remove_service(living[name].id)
     for name, spec in revision.specs.items():

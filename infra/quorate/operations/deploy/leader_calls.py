@@ -1,4 +1,4 @@
-"""Makes calls to the leader's engine, and makes them again at its successor when it is lost."""
+"""Call the leader's engine, and retry on the new leader after a failover."""
 
 from __future__ import annotations
 
@@ -15,9 +15,9 @@ from quorate.swarm.retry import Backoff, Deadline
 T = TypeVar("T")
 
 CALL_SECONDS = 30.0
-"""For one answer. An engine without a leader says so after 20 seconds."""
+"""The timeout per call. An engine without a leader returns an error after 20 seconds."""
 SUCCESSOR_SECONDS = 180.0
-"""In which a call is made again: a silent node is given up, its successor elected, and a session begun."""
+"""The retry period. It covers detecting a dead node, an election, and starting a new session."""
 PAUSES = Backoff(first=0.5, most=5.0)
 OVERTAKEN = "update out of sequence"
 
@@ -28,7 +28,7 @@ class _Connection(Protocol):
 
 
 class LeaderCalls:
-    """Holds a connection for as long as it works. `connect` opens one to whoever leads at that moment."""
+    """Reuses a connection until it fails. `connect` opens one to the current leader."""
 
     def __init__(
         self, connect: Callable[[], AbstractContextManager[_Connection]], say: Callable[[str], None]
@@ -40,10 +40,10 @@ class LeaderCalls:
         self.docker_host = ""
 
     def ask(self, call: Callable[[StackEngine], T]) -> T:
-        """Returns what `call` returns. It may be made several times, so it reads before it writes.
+        """Return the result of `call`. It may be retried, so it must read before it writes.
 
-        Raises Unknown where no leader answers, at the first connection without a second try; and
-        EngineRefused where the engine refuses for a reason that time does not take away.
+        Raises Unknown if no leader responds; the first connection is not retried. Raises EngineRefused for a
+        permanent error.
         """
         if not self.docker_host:
             self._connected()
@@ -67,7 +67,7 @@ class LeaderCalls:
             PAUSES.sleep(next(pauses))
 
     def ask_once(self, call: Callable[[StackEngine], None]) -> None:
-        """Makes a last call if there is a connection, and waits for no other."""
+        """Make a final call if a connection is open, without reconnecting."""
         if self._engine is not None:
             call(self._engine)
 
@@ -84,5 +84,5 @@ class LeaderCalls:
 
 
 def _passes(refusal: EngineRefused) -> bool:
-    """Says whether the refusal may come of an election, a demotion, or a race with another writer."""
+    """Return whether the error may be transient: an election, a demotion or a concurrent write."""
     return refusal.status >= HTTPStatus.INTERNAL_SERVER_ERROR and refusal.status != HTTPStatus.NOT_IMPLEMENTED

@@ -1,4 +1,4 @@
-"""Says before a deploy what it changes, what fits nowhere, and what the loss of a zone would then stop."""
+"""Preview a deployment: changes, unschedulable tasks, and services that a zone outage would stop."""
 
 from __future__ import annotations
 
@@ -19,9 +19,10 @@ NAMED_IMAGE = f"Labels.{LABEL_IMAGE}"
 
 @dataclass(frozen=True)
 class ServiceChange:
-    """The change of one service. `leave`: it is in the stack and not in what is deployed.
+    """The change to one service. `leave` means that it exists but is no longer defined.
 
-    `details` name the settings that change. Only image and count have their values: others may be secret.
+    `details` names the changed settings. Only the image and replica count show values, because others may be
+    secret.
     """
 
     service: str
@@ -31,7 +32,7 @@ class ServiceChange:
 
 @dataclass(frozen=True)
 class DeployPreview:
-    """Holds all that is known before. `zone_loss`: by zone, the services whose tasks would not all fit."""
+    """A deployment preview. `zone_loss` lists, by failed zone, the services with unschedulable tasks."""
 
     changes: tuple[ServiceChange, ...]
     unplaced: tuple[PlacementOutcome, ...]
@@ -47,9 +48,9 @@ def preview(
     prune: bool,
     stack: Sequence[str],
 ) -> DeployPreview:
-    """Places the `arriving` services beside all others; `stack` names those that the stack has now.
+    """Simulate scheduling the `arriving` services. `stack` names the stack's current services.
 
-    The loss of a zone is reported for these services, and of others that would have survived it before.
+    Zone outages are reported for the arriving services, and for others that would previously have survived.
     """
     names = {service.name for service in arriving}
     others = sorted(set(stack) - names)
@@ -70,10 +71,10 @@ def preview(
 def change_by_file(
     service: FileService, spec: Raw | None, last: Revision | None, digest: str | None
 ) -> ServiceChange:
-    """Compares a file's service with its living `spec`; `digest` is what its image's tag means now, if known.
+    """Compare a service definition with its live `spec`. `digest` is its tag's current digest, if known.
 
-    Only the docker CLI knows which spec it makes of a file. So the file is compared with the file of the
-    `last` revision, and that revision's spec with the living one.
+    Only the Docker CLI can convert a file to a spec. The file is therefore compared with that of the `last`
+    revision, and that revision's spec with the live one.
     """
     name, replicas = service.demands.name, service.demands.replicas
     if spec is None:
@@ -99,7 +100,7 @@ def change_by_file(
 
 
 def change_by_spec(wanted: Raw, spec: Raw | None) -> ServiceChange:
-    """Compares a revision's spec of a service with the living one."""
+    """Compare a service's spec in a revision with its live spec."""
     name, new = wanted["Name"], by_path(wanted)
     if spec is None:
         return ServiceChange(name, "create", (f"image {new.get(IMAGE)}",))

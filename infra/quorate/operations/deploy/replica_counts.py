@@ -1,7 +1,7 @@
-"""Finds the services that keep their present count in a deploy, as it is the steward's. Pure.
+"""Preserve the replica counts of autoscaled services during a deployment.
 
-The steward restores a count that a deploy has reset, but writes nothing while an update runs. A new image
-would meet the whole load with the count of its file.
+The steward restores a count that a deployment resets, but not during an update. Until then, the new image
+would have to serve the full load with the count from the Compose file.
 """
 
 from __future__ import annotations
@@ -15,10 +15,10 @@ from quorate.swarm.state.services import Raw
 def present_counts(
     labels: Mapping[str, Mapping[str, str]], living: Mapping[str, Raw], utc: float
 ) -> dict[str, int]:
-    """Returns by name the count of each service that exists and goes on following its load or a schedule.
+    """Return the replica count of each existing service that remains scaled by load or schedule.
 
-    `labels`: by name, those that each service is about to get; the count is within their bounds
-    at `utc`, in seconds since 1970. `living`: the present specs by name.
+    `labels` has each service's new labels, and `living` its current spec. Counts are clamped to the limits
+    that the labels set at the Unix time `utc`.
     """
     counts = {}
     for name, own in labels.items():
@@ -28,7 +28,7 @@ def present_counts(
         try:
             rule = read_rule(scale_labels(own))
         except WrongLabel:
-            # The steward will name the label and leave the service as it is, so nothing would raise it again.
+            # The steward does not scale a service with an invalid label, so it would not restore the count.
             counts[name] = present.get("Replicas", 0)
             continue
         if rule.targets or rule.schedule:

@@ -1,10 +1,10 @@
-"""Stores the specs that a stack has had in the swarm itself, so that any operator or pipeline can go back.
+"""Store a stack's previous specs in the swarm, so that any operator or pipeline can roll back.
 
-`docker service rollback` cannot do that. Swarm remembers one former spec, and every write replaces it: a
-drain's, the renewal of a registry's token, and a deploy that is run twice.
+`docker service rollback` is not enough. Swarm keeps one previous spec, and every update replaces it,
+including a drain, a registry token renewal or a repeated deployment.
 
-A revision is a config that no service uses, so it stays in the managers' Raft log, where the specs are in any
-case. It has the stack's label: `docker stack rm` removes it with the networks that its specs name by id.
+A revision is a config that no service uses, so it stays in the managers' Raft log, which already contains the
+specs. It has the stack's label, so `docker stack rm` removes it along with the networks that it refers to.
 """
 
 from __future__ import annotations
@@ -27,10 +27,10 @@ MOST_REVISIONS = 10
 
 @dataclass(frozen=True)
 class Revision:
-    """The spec of each service of a stack at one time, by name.
+    """A snapshot of a stack's service specs, by name.
 
-    `converged`: all of them were seen at their counts. `fingerprints`: of the services whose spec was made
-    from a file by this command, that file's settings.
+    `converged` means that all services were seen to converge. `fingerprints` has the file settings of the
+    services that this command deployed from a file.
     """
 
     number: int
@@ -40,12 +40,12 @@ class Revision:
     created: str = ""
 
     def has(self, specs: Mapping[str, Raw]) -> bool:
-        """Says whether the stack is at this revision when it has these specs."""
+        """Return whether these specs match the revision."""
         return by_path(self.specs) == by_path(specs)
 
 
 def read_revisions(engine: StackEngine, stack: str) -> list[Revision]:
-    """Returns the revisions of a stack, the oldest first."""
+    """Return the revisions of a stack, the oldest first."""
     return [revision for revision, _ in _stored(engine, stack)]
 
 
@@ -57,7 +57,7 @@ def record_revision(
     *,
     converged: bool,
 ) -> Revision:
-    """Makes these specs the newest revision unless they are, and removes the oldest. May be repeated."""
+    """Store these specs as the latest revision and prune the oldest ones. Idempotent."""
     stored = _stored(engine, stack)
     last = stored[-1][0] if stored else Revision(0, {}, {})
     unchanged = {
@@ -74,7 +74,7 @@ def record_revision(
     data = gzip.compress(json.dumps({"specs": specs, "fingerprints": new.fingerprints}).encode())
     labels = {LABEL_STACK: stack, LABEL_REVISION_OF: stack, **mark}
     engine.create_config(f"quorate-revision.{stack}.{new.number}", labels, data)
-    # However many deploys fail in a row, the last good one stays.
+    # Keep the last good revision, however many deployments fail.
     good = [revision for revision, _ in stored if revision.converged][-1:]
     for revision, config in stored[: 1 - MOST_REVISIONS]:
         if revision not in good:
@@ -83,7 +83,7 @@ def record_revision(
 
 
 def former_revision(revisions: Sequence[Revision], specs: Mapping[str, Raw]) -> Revision | None:
-    """Returns where to go back to from these specs: the newest other revision, a converged one if any is."""
+    """Return the rollback target: the latest different revision, preferring one that converged."""
     others = [revision for revision in revisions if not revision.has(specs)]
     return max(others, key=lambda revision: (revision.converged, revision.number), default=None)
 
@@ -95,7 +95,7 @@ def _stored(engine: StackEngine, stack: str) -> list[tuple[Revision, SwarmConfig
             number, content = int(config.name.rpartition(".")[2]), json.loads(gzip.decompress(config.data))
             specs, fingerprints = content["specs"], content["fingerprints"]
         except (OSError, EOFError, zlib.error, ValueError, LookupError, TypeError):
-            continue  # somebody else's config with our label
+            continue  # an unrelated config with the same label
         converged = LABEL_CONVERGED in config.labels
         found.append((Revision(number, specs, fingerprints, converged, f"{config.created[:19]}Z"), config))
     return sorted(found, key=lambda pair: pair[0].number)

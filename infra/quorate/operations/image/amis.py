@@ -1,4 +1,4 @@
-"""Asks AWS for what images need: plain values out, and AWS's errors turned into Unknown in one place."""
+"""EC2 and SSM calls for images. Results are plain values, and AWS errors are raised as Unknown."""
 
 from __future__ import annotations
 
@@ -23,9 +23,9 @@ if TYPE_CHECKING:
 
 TAG_ROLE = "quorate:image"
 TAG_BUILD = "quorate:build"
-"""On what a build starts; drawn anew for each."""
+"""Tags the resources of a build with a value that is unique to it."""
 ENDING: WaiterConfigTypeDef = {"Delay": 5, "MaxAttempts": 60}
-"""Five minutes for an instance to end, a look every five seconds."""
+"""Wait five minutes for an instance to terminate, polling every five seconds."""
 CURRENT_VERSIONS = ["$Latest", "$Default"]
 VALIDATION_TIMEOUT_SECONDS = 120.0
 POLL_SECONDS = 1.0
@@ -33,7 +33,7 @@ POLL_SECONDS = 1.0
 
 @dataclass(frozen=True)
 class Image:
-    """Describes an AMI that a build of Quorate made."""
+    """An AMI built by Quorate."""
 
     id: str
     name: str
@@ -47,9 +47,9 @@ class Image:
 
 @dataclass(frozen=True)
 class Published:
-    """The image that a role's parameter names now, and the one before; None where there is none.
+    """The current and previous image of a role's parameter, or None if unset.
 
-    `version` and `previous_version` are those of the parameter, 0 where there is none.
+    `version` and `previous_version` are parameter versions, or 0 if unset.
     """
 
     current: str | None
@@ -59,7 +59,7 @@ class Published:
 
 
 class ImageRegion:
-    """Calls one region's EC2 and SSM. Every method raises Unknown when AWS gives no answer to rely on."""
+    """A client for one region's EC2 and SSM. All methods raise Unknown if an AWS call fails."""
 
     def __init__(self, name: str, ec2: EC2Client, ssm: SSMClient) -> None:
         self.name = name
@@ -75,7 +75,7 @@ class ImageRegion:
         )
 
     def images(self) -> tuple[Image, ...]:
-        """Lists every AMI of this account that carries the tag of a role, oldest first."""
+        """List every AMI of this account that carries the tag of a role, oldest first."""
         with asking(f"the AMIs in {self.name}"):
             pages = self._ec2.get_paginator("describe_images").paginate(
                 Owners=["self"], Filters=[{"Name": "tag-key", "Values": [TAG_ROLE]}]
@@ -89,7 +89,7 @@ class ImageRegion:
         return replace(image, shared_with=tuple(accounts))
 
     def images_in_use(self) -> dict[str, str]:
-        """Maps AMI ids to their users: instances not terminated, launch templates as they now are."""
+        """Map AMI IDs to the non-terminated instances and current launch templates that use them."""
         with asking(f"AMI usage in {self.name}"):
             used: dict[str, str] = {}
             for reservations in self._ec2.get_paginator("describe_instances").paginate():
@@ -123,24 +123,24 @@ class ImageRegion:
             return any(page["Reservations"] for page in pages)
 
     def require_imds_v2(self, image: str) -> None:
-        """Makes instances of this AMI take IMDSv2 only, whatever their launch template says."""
+        """Require IMDSv2 on instances launched from this AMI."""
         with asking(f"IMDSv2 for {image}"):
             self._ec2.modify_image_attribute(ImageId=image, ImdsSupport={"Value": "v2.0"})
 
     def remove(self, image: Image) -> None:
-        """Deregisters the AMI, then deletes its snapshots."""
+        """Deregister the AMI, then delete its snapshots."""
         with asking(f"removing {image.id}"):
             self._ec2.deregister_image(ImageId=image.id)
             for snapshot in image.snapshots:
                 self._ec2.delete_snapshot(SnapshotId=snapshot)
 
     def remove_named(self, names: Sequence[str]) -> tuple[Image, ...]:
-        """Removes this account's AMIs of these exact names, finished or not, with all of their snapshots."""
+        """Remove this account's AMIs of these exact names, finished or not, with all of their snapshots."""
         with asking(f"the AMIs named {', '.join(names)} in {self.name}"):
             answer = self._ec2.describe_images(
                 Owners=["self"], Filters=[{"Name": "name", "Values": list(names)}]
             )
-            # an AMI that is still being made does not list its snapshots; their descriptions name it
+            # A pending AMI does not list its snapshots, but their descriptions contain its ID.
             found = tuple(
                 replace(image, snapshots=tuple({*image.snapshots, *self._snapshots_for(image.id)}))
                 for image in map(_image, answer["Images"])
@@ -156,7 +156,7 @@ class ImageRegion:
         return {snapshot["SnapshotId"] for page in pages for snapshot in page["Snapshots"]}
 
     def end_instances(self, build: str) -> tuple[str, ...]:
-        """Terminates this build's instances, found by tag, and waits for their end; returns their ids."""
+        """Terminate the instances tagged with this build, wait for them, and return their IDs."""
         with asking(f"instances of build {build} in {self.name}"):
             pages = self._ec2.get_paginator("describe_instances").paginate(
                 Filters=[
@@ -176,7 +176,7 @@ class ImageRegion:
             return found
 
     def token_requirements(self, build: str) -> dict[str, bool]:
-        """Maps this build's running instances to whether IMDSv2 alone is in force on them."""
+        """Return whether each of the build's running instances requires IMDSv2."""
         with asking(f"instances of build {build} in {self.name}"):
             answer = self._ec2.describe_instances(
                 Filters=[
@@ -195,14 +195,14 @@ class ImageRegion:
         }
 
     def require_tokens_of(self, instance: str) -> None:
-        """Asks for IMDSv2 alone on an instance; EC2 applies that a moment later."""
+        """Require IMDSv2 on an instance. EC2 applies the change asynchronously."""
         with asking(f"IMDSv2 for {instance}"):
             self._ec2.modify_instance_metadata_options(
                 InstanceId=instance, HttpEndpoint="enabled", HttpTokens="required", HttpPutResponseHopLimit=1
             )
 
     def remove_helpers(self, groups: Sequence[str], keys: Sequence[str]) -> tuple[str, ...]:
-        """Removes security groups and key pairs by name; returns the names of those that were there."""
+        """Delete security groups and key pairs by name, and return the names of those that existed."""
         removed = []
         with asking(f"temporary security groups and key pairs in {self.name}"):
             if groups:
@@ -220,7 +220,7 @@ class ImageRegion:
         return tuple(removed)
 
     def newest_name(self, owner: str, pattern: str) -> str | None:
-        """Returns the name of an owner's newest available AMI whose name matches; None when there is none."""
+        """Return the name of an owner's newest available AMI whose name matches; None when there is none."""
         with asking(f"AMIs of {owner} named {pattern} in {self.name}"):
             filters = [{"Name": "name", "Values": [pattern]}, {"Name": "state", "Values": ["available"]}]
             answer = self._ec2.describe_images(Owners=[owner], Filters=filters)  # type: ignore[arg-type]
@@ -228,7 +228,7 @@ class ImageRegion:
             return names[-1][1] if names else None
 
     def published(self, parameter: str, stack: str = "") -> Published:
-        """Returns the parameter's value, or the one that a stack reads by its label, and the one before."""
+        """Return the current and previous value of the parameter, or of a stack's label on it."""
         current = self._parameter(f"{parameter}:{ClusterNames(stack).image_label}" if stack else parameter)
         previous = self._parameter(f"{parameter}:{_before(stack)}") if current else None
         return Published(
@@ -239,7 +239,7 @@ class ImageRegion:
         )
 
     def labelled_images(self, parameter: str) -> frozenset[str]:
-        """Returns the images that some label of the parameter names."""
+        """Return the images in the parameter's labelled versions."""
         with asking(f"the versions of {parameter} in {self.name}"):
             pages = self._ssm.get_paginator("get_parameter_history").paginate(Name=parameter)
             try:
@@ -256,7 +256,7 @@ class ImageRegion:
                 return None
 
     def give_to_stack(self, parameter: str, version: int, stack: str, was: Published) -> None:
-        """Moves a stack's label to this version; the one that it was on gets the label of the one before."""
+        """Move a stack's label to this version, and label the old version as its previous one."""
         with asking(f"the label {stack} of {parameter} in {self.name}"):
             for number, label in (
                 (was.version, _before(stack)),
@@ -266,9 +266,9 @@ class ImageRegion:
                     self._ssm.label_parameter_version(Name=parameter, ParameterVersion=number, Labels=[label])
 
     def publish(self, parameter: str, image: str, was: Published) -> None:
-        """Makes the parameter name `image`; what it named before gets the label `previous`.
+        """Set the parameter to `image`, and label the old version `previous`.
 
-        The label goes first: between the two calls `previous` is what is current, which rolls back nothing.
+        The label moves first, so a rollback between the two calls changes nothing.
         """
         with asking(f"parameter {parameter} in {self.name}"):
             if was.version:
@@ -291,7 +291,7 @@ class ImageRegion:
 
 @contextlib.contextmanager
 def asking(what: str) -> Iterator[None]:
-    """Raises AWS's errors as Unknown: what was asked, and what AWS said."""
+    """Convert AWS errors to Unknown, with the operation and the error."""
     try:
         yield
     except (BotoCoreError, ClientError) as error:
@@ -300,7 +300,7 @@ def asking(what: str) -> Iterator[None]:
 
 
 def _before(stack: str) -> str:
-    """Returns the label of what a stack read before, or of what the parameter named."""
+    """Return the label of the previous version, for a stack or for the parameter itself."""
     return f"{ClusterNames(stack).image_label}.previous" if stack else "previous"
 
 

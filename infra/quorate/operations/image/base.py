@@ -1,7 +1,6 @@
-"""Makes the disk that a local build starts from: Debian 12 as its cloud images are, without any part of
-Quorate.
+"""Build the base disk for local builds: plain Debian 12, configured like its cloud images.
 
-It is an ext4 filesystem without a partition table; kernel and initial ramdisk lie beside it.
+The disk is an ext4 filesystem without a partition table. The kernel and initrd are separate files.
 """
 
 from __future__ import annotations
@@ -52,7 +51,7 @@ FILES = {
 
 
 def base_disk(paths: BuildPaths, say: Callable[[str], None], *, fresh: bool = False) -> BaseDisk:
-    """Returns the base disk; makes it when there is none, its recipe has changed, or `fresh` is asked for."""
+    """Return the base disk. Build it if it is missing, its recipe has changed, or `fresh` is set."""
     base = BaseDisk(paths.base)
     recipe = repr((SUITE, MIRROR, SECURITY_MIRROR, PACKAGES, SIZE, USER, FILES))
     if not fresh and base.recipe.exists() and base.recipe.read_text() == recipe:
@@ -80,14 +79,14 @@ def base_disk(paths: BuildPaths, say: Callable[[str], None], *, fresh: bool = Fa
 
 
 def install_debian(root: Path, suite: str, packages: Iterable[str]) -> None:
-    """Makes a folder that holds a release of Debian with these packages; Failed where it cannot be had."""
+    """Install a Debian release and these packages into a directory. Raises Failed on error."""
     sources = [
         f"deb {MIRROR} {suite} main",
         f"deb {MIRROR} {suite}-updates main",
         f"deb {SECURITY_MIRROR} {suite}-security main",
     ]
     try:
-        # what is mounted below the root is mounted for mmdebstrap alone, and gone with it
+        # Use a private mount namespace, so that the mounts disappear when mmdebstrap exits.
         output_of(
             [
                 *("unshare", "--mount", "--"),

@@ -1,4 +1,4 @@
-"""Builds an image from end to end: a disk with what lies beside it, or an AMI with its manifest."""
+"""Build a node image: a disk with its boot files, or an AMI with its manifest."""
 
 from __future__ import annotations
 
@@ -29,13 +29,13 @@ from quorate.resources import source_checkout
 
 ROLES = ("manager", "worker")
 SSH_TIMEOUT = "30m"
-"""For a VM without KVM on a busy machine; an instance gets the template's time."""
+"""Allows for a VM without KVM on a busy host. EC2 builds use the template's timeout."""
 Say = Callable[[str], None]
 
 
 @dataclass(frozen=True)
 class Workshop:
-    """Holds what all builds use: where they write, their Packer, and where their progress goes."""
+    """The build environment: output paths, Packer and the progress callback."""
 
     paths: BuildPaths
     packer: Packer
@@ -51,9 +51,9 @@ def build_disk(
     fresh_base: bool = False,
     without_ssm_agent: bool = False,
 ) -> NodeDisk:
-    """Builds a node's disk for local VMs. The one before it stays until the new one is complete.
+    """Build a node disk for local VMs. The previous disk is kept until the new one is complete.
 
-    Unlike an AMI it is built without the SSM agent as long as none is pinned: nothing on it needs AWS.
+    Unlike an AMI, the disk does not need the SSM agent, and omits it if no version is pinned.
     """
     require_tested_engine(read_variables("engine", shop.packer.vars_folder)["engine_version"])
     pinned = bool(read_variables("access", shop.packer.vars_folder).get("ssm_agent_sha256"))
@@ -88,10 +88,9 @@ def build_disk(
 
 
 def build_ami(shop: Workshop, role: str, *, without_ssm_agent: bool = False) -> Path:
-    """Builds an AMI; returns the path of its manifest, which `publish` takes, its bill of materials beside
-    it.
+    """Build an AMI without publishing it, and return the path of its manifest.
 
-    Nothing is published here.
+    The bill of materials is written next to the manifest.
     """
     require_tested_engine(read_variables("engine", shop.packer.vars_folder)["engine_version"])
     with shop.paths.one_build(AMI_BYTES):
@@ -122,7 +121,7 @@ def build_ami(shop: Workshop, role: str, *, without_ssm_agent: bool = False) -> 
 
 
 def _require_base_ami(shop: Workshop) -> None:
-    """Raises Failed when the pinned AMI is not there (any more), before anything is started."""
+    """Raise Failed if the pinned base AMI is unavailable, before any resource is created."""
     pinned = read_variables("base", shop.packer.vars_folder)
     owner, name = pinned["source_ami_owner"], pinned["source_ami_name"]
     region = ImageRegion.of(read_variables("region", shop.packer.vars_folder)["region"])
@@ -167,7 +166,7 @@ def revision() -> str:
 
 
 def _manifest(variables: Mapping[str, str]) -> dict[str, Any]:
-    """Turns Packer's manifest of this build into the one that readers rely on."""
+    """Convert Packer's manifest to Quorate's stable format."""
     build = json.loads(Path(variables["manifest"]).read_text())["builds"][-1]
     return {
         "schema": 1,
@@ -177,12 +176,12 @@ def _manifest(variables: Mapping[str, str]) -> dict[str, Any]:
 
 
 def _name(variables: Mapping[str, str]) -> str:
-    """Returns the image's name, as the template gives it."""
+    """Return the image's name, as the template gives it."""
     return f"quorate-{variables['role']}-{variables['build_time']}"
 
 
 def _amis(packer_manifest: Path) -> dict[str, str]:
-    """Maps regions to AMI ids, from Packer's `region:ami,region:ami`."""
+    """Map regions to AMI IDs, from Packer's `region:ami,region:ami`."""
     build = json.loads(packer_manifest.read_text())["builds"][-1]
     return dict(pair.split(":", 1) for pair in build["artifact_id"].split(","))
 

@@ -1,4 +1,4 @@
-"""Names the files of builds: where they write, and what a finished disk is made of."""
+"""Paths of build directories and output files."""
 
 from __future__ import annotations
 
@@ -18,18 +18,18 @@ NEEDED_BYTES = 6 * 2**30
 AMI_BYTES = 2**29
 """An AMI build stores only the bundle, the SSM agent and logs on this machine."""
 FULL_BYTES = 8 * 2**20
-"""With less than this free whatever fails has failed of it: not every program says so."""
+"""Below this much free space, a failure is attributed to a full disk. Not all programs report that."""
 
 
 def digest(path: Path) -> str:
-    """Returns the file's SHA-256 in hexadecimal."""
+    """Return the file's SHA-256 in hexadecimal."""
     with path.open("rb") as file:
         return hashlib.file_digest(file, "sha256").hexdigest()
 
 
 @dataclass(frozen=True)
 class BuildPaths:
-    """Names the folders of builds; everything that a build writes is below `top`."""
+    """The build directories. A build writes only under `top`."""
 
     top: Path = field(default_factory=lambda: (source_checkout() or Path.cwd()) / ".images")
 
@@ -46,7 +46,7 @@ class BuildPaths:
 
     @contextlib.contextmanager
     def one_build(self, needed: int = NEEDED_BYTES) -> Iterator[None]:
-        """Lets one build run at a time, with room for it; removes what a killed one left in `work`."""
+        """Take the build lock, check free space, and remove files that a killed build left in `work`."""
         try:
             self.top.mkdir(parents=True, exist_ok=True)
             lock = (self.top / "lock").open("w")
@@ -72,7 +72,7 @@ class BuildPaths:
                 shutil.rmtree(self.work, ignore_errors=True)
 
     def _full(self, error: Exception, needed: int) -> Failed | None:
-        """Returns the real reason of a failure if nothing more could be written, None if there is room."""
+        """Return an out-of-space error if the disk is full, otherwise None."""
         free = shutil.disk_usage(self.top).free
         if free >= FULL_BYTES and getattr(error, "errno", None) != errno.ENOSPC:
             return None
@@ -83,7 +83,7 @@ class BuildPaths:
         )
 
     def require_room(self, needed: int = NEEDED_BYTES) -> None:
-        """Raises Refused when the filesystem has less free than a build takes."""
+        """Raise Refused if there is not enough free space for a build."""
         free = shutil.disk_usage(self.top).free
         if free < needed:
             raise Refused(
@@ -96,9 +96,9 @@ class BuildPaths:
 
 @dataclass(frozen=True)
 class DiskFolder:
-    """A folder with a disk and, beside it, the kernel and initial ramdisk that boot it.
+    """A directory with a disk and the kernel and initrd that boot it.
 
-    It is there complete or not at all: a build makes it elsewhere and renames it.
+    A build creates it atomically by renaming a temporary directory.
     """
 
     folder: Path
@@ -121,12 +121,12 @@ class BaseDisk(DiskFolder):
 
     @property
     def key(self) -> Path:
-        """The SSH key that opens the account for as long as a build lasts; it is on no finished disk."""
+        """The SSH key used during builds. It is removed from finished disks."""
         return self.folder / "build-key"
 
     @property
     def recipe(self) -> Path:
-        """Everything that the disk was made from, as text: where it differs the disk is made anew."""
+        """A record of the disk's build inputs. The disk is rebuilt when they change."""
         return self.folder / "recipe"
 
 

@@ -1,9 +1,9 @@
-"""Guards the builder, the instance on which an AMI is made: ssh from its caller alone, and IMDSv2 only.
+"""Secure the instance that builds an AMI: allow SSH only from the caller, and require IMDSv2.
 
-Packer 1.6.6 can neither find its own address nor set an instance's metadata options. So the build works out
-the first, and the template's first provisioner runs this module for the second:
+Packer 1.6.6 can neither detect the caller's address nor set instance metadata options. Quorate detects the
+address, and the template's first provisioner sets the options by running:
 
-    python -m quorate.operations.image.builder REGION BUILD
+`python -m quorate.operations.image.builder REGION BUILD`
 """
 
 from __future__ import annotations
@@ -19,18 +19,18 @@ from quorate.operations.image.amis import ImageRegion
 from quorate.operations.image.downloads import download
 
 CHECK_IP = "https://checkip.amazonaws.com"
-"""Answers with the address from which it was asked; current Packer asks there as well."""
+"""Returns the caller's public IP address. Current Packer versions use the same service."""
 WIDEST = 16
-"""The prefix length of the largest VPC: a caller's network is no larger."""
+"""The widest allowed caller network, which is the size of the largest VPC."""
 APPLIED_WITHIN = 120.0  # seconds
 PAUSE = 2.0
 SET_IT = "Set caller_cidr in the image variables to this machine's address, as a /32"
 
 
 def caller_network(given: str, ssh_interface: str, check_ip: str = CHECK_IP) -> IPv4Network:
-    """Returns the network from which ssh reaches the builder: `given`, or this machine's public address.
+    """Return the network that gets SSH access to the builder: `given`, or this machine's public address.
 
-    Raises Refused for a value that cannot be used, and Failed where the address cannot be found.
+    Raises Refused for an invalid value, and Failed if the address cannot be detected.
     """
     if given:
         return _given_network(given)
@@ -64,14 +64,14 @@ def _given_network(given: str) -> IPv4Network:
 
 
 def imds_v2_command(region: str, build: str) -> str:
-    """Returns the shell command by which Packer has `require_tokens` called for this build."""
+    """Return the shell command that Packer runs to call `require_tokens` for this build."""
     return shlex.join([sys.executable, "-P", "-m", __name__, region, build])
 
 
 def require_tokens(region: ImageRegion, build: str) -> None:
-    """Has this build's instance answer IMDSv2 only, and returns once EC2 says that it does.
+    """Require IMDSv2 on the build's instance, and wait for EC2 to confirm it.
 
-    Raises Failed if EC2 does not say so in time, and Unknown if it gives no answer.
+    Raises Failed on timeout, and Unknown if EC2 does not respond.
     """
     deadline = time.monotonic() + APPLIED_WITHIN
     asked: set[str] = set()
@@ -93,7 +93,7 @@ def require_tokens(region: ImageRegion, build: str) -> None:
 
 
 def main(words: Sequence[str]) -> int:
-    """Returns the exit code for Packer, which ends the build on any but 0."""
+    """Return the exit code for Packer, which aborts the build if it is nonzero."""
     region, build = words
     try:
         require_tokens(ImageRegion.of(region), build)

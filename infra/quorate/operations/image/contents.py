@@ -1,4 +1,4 @@
-"""Looks at a finished disk without booting it: mounted read-only, nothing on it is run."""
+"""Inspect a finished disk by mounting it read-only, without running anything on it."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from quorate.operations.programs import output_of
 
 @contextlib.contextmanager
 def mounted(image: Path, work: Path) -> Iterator[Path]:
-    """Mounts the root filesystem of a qcow2 disk as a folder that cannot be written to."""
+    """Mount the root filesystem of a qcow2 disk read-only."""
     raw, root = work / f"{image.stem}-{uuid.uuid4().hex[:8]}.raw", work / f"root-{uuid.uuid4().hex[:8]}"
     root.mkdir(parents=True)
     try:
@@ -35,7 +35,7 @@ def mounted(image: Path, work: Path) -> Iterator[Path]:
 
 
 def unpacked(lists: Path) -> Path:
-    """Unpacks a node's lists of installed packages as a root folder with nothing else."""
+    """Unpack a node's package metadata into an otherwise empty root directory."""
     root = lists.with_suffix("")
     with tarfile.open(lists) as tar:
         # Debian 12's Python predates the extraction filters of tarfile.
@@ -52,7 +52,7 @@ def unpacked(lists: Path) -> Path:
 
 
 def take_kernel(root: Path, folder: Path) -> None:
-    """Copies the newest kernel and its initial ramdisk beside the disk as `vmlinuz` and `initrd`."""
+    """Copy the newest kernel and its initial ramdisk beside the disk as `vmlinuz` and `initrd`."""
     kernels = sorted(root.glob("boot/vmlinuz-*"), key=lambda path: path.stat().st_mtime)
     if not kernels:
         raise Failed(f"{root}: no kernel in /boot")
@@ -79,7 +79,7 @@ def write_json(path: Path, document: Mapping[str, Any]) -> None:
 
 
 def debian_packages(root: Path) -> Iterator[dict[str, Any]]:
-    """Yields the packages that dpkg lists as installed, from the disk's own database."""
+    """Yield the packages that dpkg lists as installed, from the disk's own database."""
     database = (root / "var/lib/dpkg/status").read_text(encoding="utf-8", errors="replace")
     for paragraph in database.split("\n\n"):
         fields = dict(re.findall(r"^([\w-]+): (.*)$", paragraph, re.MULTILINE))
@@ -91,7 +91,7 @@ def debian_packages(root: Path) -> Iterator[dict[str, Any]]:
 
 
 def python_distributions(root: Path) -> Iterator[dict[str, Any]]:
-    """Yields the packages in the agent's virtual environment, from the names of its dist-info folders."""
+    """Yield the packages in the agent's virtual environment, from the names of its dist-info folders."""
     for folder in sorted(root.glob("opt/quorate/lib/python3*/site-packages/*.dist-info")):
         name, _, version = folder.name.removesuffix(".dist-info").rpartition("-")
         purl = f"pkg:pypi/{quote(name.lower().replace('_', '-'))}@{quote(version, safe='')}"

@@ -1,4 +1,4 @@
-"""Fetches the few files that builds and pins read from the web."""
+"""Download the files that builds and version pins need."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ LARGEST = 200 * 2**20
 
 
 def download(url: str, next_step: str) -> bytes:
-    """Returns the body at an https address; raises Failed with the address, the reason and `next_step`."""
+    """Return the content of an HTTPS URL. Raises Failed with the URL, the reason and `next_step`."""
     if not url.startswith(("https://", "http://127.0.0.1:")):
         raise Failed(f"{url}: only https URLs are supported")
     try:

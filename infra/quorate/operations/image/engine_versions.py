@@ -1,7 +1,7 @@
-"""Versions of the engine's package: which of them images take, and which an archive offers.
+"""Supported and available versions of the Docker Engine package.
 
-A pin names a version without the suffix of a rebuild (`+b6`). Debian rebuilds a package from the same source
-whenever a library of it has changed, and its mirrors then drop the former build.
+A pin omits the rebuild suffix, such as `+b6`. Debian rebuilds a package when one of its libraries changes,
+and its mirrors then drop the previous build.
 """
 
 from __future__ import annotations
@@ -16,9 +16,9 @@ from quorate.errors import Failed, Refused
 from quorate.operations.image.downloads import download
 
 TESTED_ENGINES = ("20.10.24", "26.1.5")
-"""The versions of Docker Engine on which the tests of joins, replacements and drains have run.
+"""The Docker Engine versions on which joins, replacements and drains are tested.
 
-A drain rests on rules of Swarm that no interface promises (`quorate.swarm.state.start_first`).
+Drains depend on undocumented Swarm behaviour; see `quorate.swarm.state.start_first`.
 """
 INDEXES = {
     "debian": (
@@ -33,13 +33,13 @@ REBUILD = re.compile(r"\+b\d+$")
 
 
 def is_tested(version: str) -> bool:
-    """Says whether a package's version, such as `5:26.1.5-1~debian.12`, is of a tested engine."""
+    """Return whether a package's version, such as `5:26.1.5-1~debian.12`, is of a tested engine."""
     found = re.match(r"(?:\d+:)?(\d+\.\d+\.\d+)", version)
     return found is not None and found[1] in TESTED_ENGINES
 
 
 def require_tested_engine(version: str) -> None:
-    """Raises Refused unless a package's version is of a tested engine."""
+    """Raise Refused unless a package's version is of a tested engine."""
     if not is_tested(version):
         raise Refused(
             f"engine_version {version!r:.60}",
@@ -50,7 +50,7 @@ def require_tested_engine(version: str) -> None:
 
 
 def offered_versions(package: str, indexes: Iterable[str]) -> list[str]:
-    """Returns the versions of a package in these package lists, as pins, the newest last.
+    """Return the versions of a package in these package lists, as pins, the newest last.
 
     They are ordered by their numbers, which is dpkg's order for the releases of one suite. Raises Failed for
     a list that cannot be fetched or unpacked.

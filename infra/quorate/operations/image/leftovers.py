@@ -1,9 +1,8 @@
-"""Removes what a failed or interrupted build leaves on AWS although Packer has cleaned up after itself.
+"""Remove the AWS resources that Packer leaves behind after a failed or interrupted build.
 
-Packer forgets an AMI when it is stopped before it has its id, and keeps one that was complete by then. A
-build makes two in turn: an unencrypted one under a name drawn at random, which its log has, and the encrypted
-copy under the image's own name. Current Packer, stopped while it asks for an instance, a security group or a
-key pair, forgets that too; a Packer that was killed forgets everything.
+A build creates two AMIs: an unencrypted one with a random name, found in the log, and its encrypted copy. An
+interrupted Packer leaks an AMI that is already complete or whose ID it has not received. Current versions
+also leak an instance, security group or key pair that is being created. A killed Packer cleans up nothing.
 """
 
 from __future__ import annotations
@@ -23,17 +22,17 @@ GROUP = re.compile(r"Creating temporary security group for this instance: (packe
 KEY = re.compile(r"Creating temporary keypair: (packer_\S+)")
 LAUNCH, LAUNCHED = "Launching a source AWS instance", "Instance ID: "
 LISTED_WITHIN = 30.0
-"""Seconds for EC2 to list an instance that it started: eventually consistent, says its API Reference."""
+"""Seconds to wait for a new instance to be listed, because the EC2 API is eventually consistent."""
 PAUSE = 5.0
 
 Say = Callable[[str], None]
 
 
 def remove_leftovers(regions: Iterable[str], name: str, build: str, log: Path, say: Say) -> bool:
-    """Removes every AMI of the build in these regions, with its snapshots, and in the first its instance.
+    """Remove the build's AMIs and snapshots in all regions, and its instance in the first.
 
-    `build` is the token that its instance is tagged with. What could not be removed is named: False then. An
-    interrupt gives up what is being removed, and no more.
+    `build` is the instance's tag value. If a resource cannot be removed, report it and return False. An
+    interrupt skips only the current removal.
     """
     text = log.read_text(errors="replace") if log.exists() else ""
     found = [ImageRegion.of(where) for where in dict.fromkeys(regions)]
@@ -91,6 +90,6 @@ def _remove_images(region: ImageRegion, names: list[str]) -> list[str]:
 
 
 def _report(say: Say, lines: Iterable[str]) -> None:
-    with contextlib.suppress(OSError):  # nobody may be listening any more
+    with contextlib.suppress(OSError):  # The output may be closed.
         for line in lines:
             say(line)

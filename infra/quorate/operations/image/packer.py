@@ -1,4 +1,4 @@
-"""Runs Packer: the template with its variables, to its end or until it has cleaned up."""
+"""Run Packer with the template and its variables, and let it clean up if it is interrupted."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from quorate.resources import resource_path
 
 OLDEST = (1, 6, 6)
 WITH_PLUGINS = (1, 7, 0)
-"""From here on Packer reads required_plugins, and `packer init` exists."""
+"""The first version that supports required_plugins and `packer init`."""
 BUILDER_MARK = "  # current/builder.hcl stands here for a Packer that knows it\n"
 INSTALL = "Install Packer 1.6.6 or later: https://developer.hashicorp.com/packer/install"
 
@@ -45,7 +45,7 @@ class Packer:
     environment: Mapping[str, str] = field(default_factory=lambda: dict(os.environ))
 
     def version(self) -> tuple[int, ...]:
-        """Returns Packer's version; raises Failed when it is missing or too old for the template."""
+        """Return Packer's version. Raises Failed when it is missing or too old for the template."""
         if shutil.which(self.program) is None:
             raise Failed(f"`{self.program}` was not found. {INSTALL}")
         words = output_of([self.program, "version"], env={**os.environ, "CHECKPOINT_DISABLE": "1"})
@@ -58,7 +58,7 @@ class Packer:
     def build(
         self, target: str, work: Path, variables: Mapping[str, str], say: Callable[[str], None]
     ) -> None:
-        """Builds `target`, qemu or amazon-ebs. Raises Failed once Packer has cleaned up."""
+        """Build `target`, qemu or amazon-ebs. Raises Failed once Packer has cleaned up."""
         with self._environment(work) as environment:
             words: list[str | Path] = [self.program, "build", "-color=false", f"-only={target}.node"]
             words += self._variables(variables)
@@ -66,7 +66,7 @@ class Packer:
             code = run_logged(
                 [*words, self._template(work, environment)],
                 log,
-                cwd=Path(environment["TMPDIR"]),  # when a plugin panics it leaves a crash.log there
+                cwd=Path(environment["TMPDIR"]),  # A plugin that panics writes crash.log here.
                 env=environment,
                 say=say,
                 progress=_progress,
@@ -75,7 +75,7 @@ class Packer:
                 raise Failed(_plainly(failure_in(log, Path(self.program).name, code)))
 
     def given(self, concern: str) -> dict[str, str]:
-        """Returns the texts that Packer reads from PKR_VAR_<name>, and over them those of a var file."""
+        """Return the string variables from PKR_VAR_<name>, overridden by those in a variable file."""
         named = {
             name.removeprefix("PKR_VAR_"): value
             for name, value in self.environment.items()
@@ -84,11 +84,11 @@ class Packer:
         return named | read_variables(concern, self.vars_folder)
 
     def log_in(self, work: Path) -> Path:
-        """Returns the file that Packer's output goes to."""
+        """Return the file that Packer's output goes to."""
         return self.log or work / "packer.log"
 
     def _template(self, work: Path, environment: Mapping[str, str]) -> Path:
-        """Returns the template's folder; with current Packer, a copy with what `current` adds."""
+        """Return the template directory. For current Packer, this is a copy that includes `current`."""
         if self.version() < WITH_PLUGINS:
             return self.images
         copy = work / "template/images/packer"
@@ -103,10 +103,9 @@ class Packer:
 
     @contextlib.contextmanager
     def _environment(self, work: Path) -> Iterator[dict[str, str]]:
-        """Gives Packer a scratch folder with a short name, wherever builds lie: its plugins listen on sockets
-        in it.
+        """Give Packer a temporary directory with a short path for its plugin sockets.
 
-        A socket's path has 107 bytes at most (unix(7)).
+        Socket paths are limited to 107 bytes; see unix(7).
         """
         # Packer 1.6.6 ignores these variables, and would build on AWS while boto3 calls another endpoint.
         endpoint = self.environment.get("AWS_ENDPOINT_URL_EC2") or self.environment.get("AWS_ENDPOINT_URL")
@@ -127,7 +126,7 @@ class Packer:
 
 
 def _progress(line: str) -> str | None:
-    """Turns a line of Packer's into a step worth showing, or None."""
+    """Convert a line of Packer output to a progress message, or return None."""
     if found := re.search(r"TASK \[(.*?)\] \*", line):
         return found[1]
     found = re.match(r"==> [\w.-]+: (?!Executing|\s)(.*)", line)

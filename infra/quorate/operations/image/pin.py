@@ -1,4 +1,4 @@
-"""Pins what builds start from: base AMI by name, engine by version, SSM agent by checksum."""
+"""Pin the build inputs: the base AMI by name, the engine by version, and the SSM agent by checksum."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ def update_pin(pin: str, source: Path, region: str, *, keep_version: bool = Fals
 
 
 def pin_base(region: ImageRegion, vars_folder: Path, pattern: str = PATTERN) -> tuple[str, str]:
-    """Pins the owner's newest base AMI; returns the name that was pinned, and the one that is pinned now."""
+    """Pin the owner's latest base AMI, and return the old and new name."""
     pinned = read_variables("base", vars_folder)
     owner = pinned["source_ami_owner"]
     newest = region.newest_name(owner, pattern)
@@ -60,7 +60,7 @@ def pin_base(region: ImageRegion, vars_folder: Path, pattern: str = PATTERN) -> 
 
 
 def pin_engine(vars_folder: Path, indexes: Mapping[str, Sequence[str]] = INDEXES) -> tuple[str, str]:
-    """Pins the newest package of a tested engine that its source has; returns the pin before and now."""
+    """Pin the latest available package of a tested engine, and return the old and new version."""
     pinned = read_variables("engine", vars_folder)
     source, package, before = pinned["engine_source"], pinned["engine_package"], pinned["engine_version"]
     if source not in indexes:

@@ -1,7 +1,4 @@
-"""Publishes built AMIs, rolls back to the ones before, and removes old ones by the rule.
-
-`amis.py` makes the calls to AWS.
-"""
+"""Publish, roll back and prune AMIs. The AWS calls are in `amis.py`."""
 
 from __future__ import annotations
 
@@ -26,7 +23,7 @@ def parameter_of(prefix: str, role: str) -> str:
 
 
 def read_manifest(path: Path) -> dict[str, Any]:
-    """Returns a build's manifest with its AMIs; raises Failed when it is not there or is none."""
+    """Read an AMI build manifest. Raises Failed if it is missing or invalid."""
     try:
         document = json.loads(path.read_bytes())
     except OSError as error:
@@ -52,9 +49,9 @@ def publish(
     *,
     check: bool = False,
 ) -> list[dict[str, Any]]:
-    """Publishes the manifests' AMIs under their roles' parameters; none if one of them is not ready.
+    """Write each manifest's AMIs to its role's parameter. Nothing is published unless all are available.
 
-    A stack's next instances boot them only if it is among `stacks`. `check` changes nothing.
+    Only the clusters in `stacks` start using the images. `check` is a dry run.
     """
     wanted = [
         (document, *pair) for document in map(read_manifest, manifests) for pair in document["amis"].items()
@@ -71,9 +68,9 @@ def publish(
 def roll_back(
     roles: Sequence[str], region: ImageRegion, prefix: str = PREFIX, stack: str = "", *, check: bool = False
 ) -> list[dict[str, Any]]:
-    """Gives each role's parameter its value before, or a stack the image that it had before.
+    """Restore the previous image of each role, for the parameter or for a stack.
 
-    Raises Refused, and changes nothing, where there is none for one of them.
+    Raises Refused without changing anything if a role has no previous image.
     """
     steps = []
     for role in roles:
@@ -107,9 +104,9 @@ def prune(
     prefix: str = PREFIX,
     really: bool = False,
 ) -> tuple[Judged, ...]:
-    """Says which images stay, why, and which go; removes those only when `really`.
+    """Return the retention decision for each image, and delete expired images if `really` is set.
 
-    Every answer that the rule needs is had before the first image is removed.
+    All queries complete before the first deletion.
     """
     parameters = [parameter_of(prefix, role) for role in roles]
     named = {image for one in parameters if (image := region.published(one).current)}
@@ -173,7 +170,7 @@ def _outcome(
     changed: bool,
     stacks: Sequence[str] = (),
 ) -> dict[str, Any]:
-    """Returns what became of a parameter; `stacks` are those whose next instances boot another image now."""
+    """Describe the change to a parameter. `stacks` are those whose image has changed."""
     return {
         "region": region.name,
         "parameter": parameter,

@@ -1,4 +1,4 @@
-"""Decides which old images go: pure, values in and values out."""
+"""Decide which old images to delete, without I/O."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from quorate.operations.image.amis import Image
 
 @dataclass(frozen=True)
 class RetentionRule:
-    """Keeps of each role the newest `newest`, and everything younger than `days`."""
+    """Keeps the `newest` images of each role, and all images younger than `days`."""
 
     newest: int = 3
     days: int = 14
@@ -19,7 +19,7 @@ class RetentionRule:
 
 @dataclass(frozen=True)
 class Judged:
-    """Names one image and why it stays; it goes when there is no such reason."""
+    """An image and the reason to keep it. Without a reason, it can be deleted."""
 
     image: Image
     stays: str | None
@@ -33,7 +33,10 @@ def judge(
     published: Collection[str],
     now: datetime,
 ) -> tuple[Judged, ...]:
-    """Judges images, newest first; one in use, published (now or before) or shared never goes."""
+    """Apply the rule, newest first.
+
+    Images that are in use, published, needed for rollback or shared are always kept.
+    """
     ordered = sorted(images, key=lambda image: image.created, reverse=True)
     ranks: dict[str, int] = {}
     verdicts = []

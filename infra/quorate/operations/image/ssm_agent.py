@@ -1,4 +1,4 @@
-"""Fetches the SSM agent's package from AWS by a pinned version and checksum: Debian has none."""
+"""Download the pinned SSM agent package from AWS, because Debian does not package it."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ NOT_BUILT = "The image was not built. To build without the SSM agent, pass --wit
 
 
 def fetch_ssm_agent(pin: Mapping[str, str], folder: Path) -> Path:
-    """Returns the package below `folder`. Raises Refused without a pin, Failed if its bytes differ."""
+    """Download the package to `folder`. Raises Refused without a pin, and Failed on a checksum mismatch."""
     version, checksum = pin.get("ssm_agent_version", ""), pin.get("ssm_agent_sha256", "")
     if not version or not checksum:
         raise Refused(

@@ -1,5 +1,5 @@
-"""The stack's own state, where a `pulumi up` was killed.
+"""Repair a stack's state after a killed `pulumi up`.
 
-interrupted_creates.py  the creates that got no answer, and the state with what came of them
-created_resources.py    what AWS has of them
+interrupted_creates.py  resolve pending create operations in the state
+created_resources.py    find their resources in AWS
 """

@@ -1,6 +1,6 @@
-"""Finds resources of the program on AWS by what they were created with: their name, or their tags.
+"""Find the program's resources in AWS by name or tags.
 
-The ids are those of pulumi_aws, which takes them from terraform-provider-aws.
+IDs use the format of pulumi_aws, which follows terraform-provider-aws.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from quorate.errors import Unknown
 
 ABSENT = re.compile(r"NotFound|NoSuchEntity|ResourceNotFound|does not exist")
 GONE = {"deleted", "deleting", "failed"}
-"""States of gateways and endpoints that AWS lists for a while after their end."""
+"""States of deleted gateways and endpoints, which AWS continues to list for a while."""
 
 TAGGED = {
     "aws:ec2/vpc:Vpc": ("describe_vpcs", "Vpcs", "VpcId"),
@@ -55,11 +55,11 @@ TAGGED = {
         "SecurityGroupRuleId",
     ),
 }
-"""Types of EC2 without a name of their own: the call that lists them, its list, and the id there."""
+"""For EC2 types without a unique name: the describe call, its result key and the ID key."""
 
 
 class CreatedResources:
-    """Asks AWS with an operator's credentials: `client` returns boto3's client of a service."""
+    """Looks up resources with the operator's credentials. `client` returns a service's boto3 client."""
 
     def __init__(self, client: Callable[[str], Any]) -> None:
         self._client = client
@@ -95,7 +95,7 @@ class CreatedResources:
         return frozenset(TAGGED) | frozenset(self._named)
 
     def find(self, type_: str, inputs: Mapping[str, Any]) -> list[str]:
-        """Returns the ids of what AWS has of a type with these inputs; Unknown where it does not answer."""
+        """Return the IDs of the resources that match a type and inputs. Raises Unknown if a call fails."""
         if type_ not in self.types:
             raise Unknown(
                 f"{type_}: looking up this resource type is not supported. Import it with `pulumi import`"

@@ -1,9 +1,9 @@
-"""Finds out what came of the creates of a `pulumi up` that was killed, and repairs the stack's state.
+"""Resolve the pending creates of a killed `pulumi up`, and repair the stack's state.
 
-Pulumi writes each create into the state before it asks AWS, with all inputs. Killed before the answer, it
-never learns the id: the next `up` creates the resource again, and AWS refuses a name that is taken.
-`pulumi import` knows no table item and wants each parent by hand, so the found resources go into the exported
-state, as Pulumi would have written them, and `pulumi refresh` reads the rest.
+Pulumi records each create and its inputs before calling AWS. If it is killed before the response, the ID is
+lost, and the next `up` fails because the name is taken. `pulumi import` does not support table items and
+needs each parent specified manually. This module therefore adds the resources to the exported state, and
+`pulumi refresh` fills in the rest.
 """
 
 from __future__ import annotations
@@ -18,25 +18,25 @@ from quorate.errors import Failed
 CREATING = "creating"
 
 State = Mapping[str, Any]
-"""What `pulumi stack export` writes."""
+"""The output of `pulumi stack export`."""
 FindCreated = Callable[[str, Mapping[str, Any]], list[str]]
-"""Returns the ids of what AWS has of a type with these inputs."""
+"""Returns the IDs of the AWS resources that match a type and inputs."""
 
 
 @dataclass(frozen=True)
 class RepairedState:
-    """The state without interrupted creates: `found` has the id of each that AWS has, by URN."""
+    """The state without pending creates. `found` maps the URNs of existing resources to their IDs."""
 
     state: State
     found: Mapping[str, str] = field(default_factory=dict)
     absent: tuple[str, ...] = ()
-    """The URNs of those that AWS does not have."""
+    """The URNs of the resources that do not exist in AWS."""
 
 
 def repair(state: State, find: FindCreated) -> RepairedState:
-    """Returns the state with what AWS has of the interrupted creates, and no pending create any more.
+    """Return the state with existing resources adopted and all pending creates removed.
 
-    Raises Failed where AWS has several that could be it.
+    Raises Failed if several resources match one create.
     """
     repaired = deepcopy(dict(state))
     deployment = repaired["deployment"]
@@ -44,7 +44,7 @@ def repair(state: State, find: FindCreated) -> RepairedState:
     pending = deployment.get("pending_operations") or ()
     found, absent = dict[str, str](), list[str]()
     creates = [operation["resource"] for operation in pending if operation["type"] == CREATING]
-    # Pulumi's own resources, such as a provider, are in its state alone: the next `up` makes them anew.
+    # Resources such as providers exist only in the state, and the next `up` recreates them.
     for one in (create for create in creates if not create["type"].startswith("pulumi:")):
         known = {other.get("id") for other in resources if other["type"] == one["type"]}
         ids = [id_ for id_ in find(one["type"], one.get("inputs", {})) if id_ not in known]
@@ -58,7 +58,7 @@ def repair(state: State, find: FindCreated) -> RepairedState:
             continue
         for former in resources:
             if former["urn"] == one["urn"]:
-                # It was being replaced: Pulumi deletes the former one once its successor is there.
+                # This was a replacement: Pulumi deletes the old resource once the new one exists.
                 former["delete"] = True
         inputs = one.get("inputs", {})
         resources.append({**one, "id": ids[0], "outputs": {**inputs, "id": ids[0]}})
@@ -69,6 +69,6 @@ def repair(state: State, find: FindCreated) -> RepairedState:
 
 
 def name_of(urn: str) -> str:
-    """Returns the type and the name of a resource, as Pulumi shows them."""
+    """Return the type and the name of a resource, as Pulumi shows them."""
     _, _, type_, name = urn.split("::", 3)
     return f"{type_.rpartition('$')[2]} {name}"

@@ -90,7 +90,7 @@ def _panels(replay: ServiceReplay) -> Iterator[tuple[str, list[Curve]]]:
 
 def _panel(title: str, curves: Sequence[Curve], bottom: int, begin: float, end: float) -> list[str]:
     highest = max((value or 0 for curve in curves for _, value in curve.points), default=0)
-    # The middle of the axis is a whole number of one digit, with zeros after it.
+    # Round the midpoint of the axis to one significant digit.
     unit = 10 ** math.floor(math.log10(max(1.0, highest / 2)))
     top = 2 * unit * max(1, math.ceil(highest / 2 / unit))
     parts = ["<g>", _text(LEFT, bottom - PANEL - 10, title if len(title) <= 64 else f"…{title[-63:]}")]

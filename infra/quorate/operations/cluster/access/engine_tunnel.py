@@ -1,7 +1,7 @@
-"""Brings a node's engine to a socket on this machine.
+"""Forward a node's Docker Engine to a local socket.
 
-One ssh connection carries everything. Each client of the socket gets a `docker system dial-stdio` of its
-own on the node, so that the docker CLI and Docker's Python library work as on a local engine.
+All clients share one SSH connection. Each gets its own `docker system dial-stdio` process on the node, so the
+Docker CLI and SDK work as they do with a local engine.
 """
 
 from __future__ import annotations
@@ -24,16 +24,16 @@ from quorate.operations.cluster.access.ssh import SshCall, ssh_call
 
 READY = "quorate-ready"
 OTHER_ENGINES = ("DOCKER_CONTEXT", "DOCKER_TLS", "DOCKER_TLS_VERIFY", "DOCKER_CERT_PATH")
-"""Variables by which the docker CLI would speak to another engine, or TLS to this one."""
+"""Environment variables that would make the Docker CLI use another engine or TLS."""
 LONGEST_FOLDER = 78
-"""Bytes: a socket's path holds 103 on macOS, and ssh adds 17 to its control socket's name for a moment."""
+"""In bytes. macOS limits socket paths to 103, and ssh temporarily appends 17 to its control socket."""
 END_SECONDS = 2.0
 CLOSING_SECONDS = 0.2
 
 
 @dataclass(frozen=True)
 class EngineTunnel:
-    """A node's engine at `docker_host`. `first_output` is what the node said to the first command."""
+    """A node's engine, served at `docker_host`. `first_output` is the output of the first command."""
 
     running_node: RunningNode
     docker_host: str
@@ -43,22 +43,22 @@ class EngineTunnel:
 
     @property
     def node(self) -> str:
-        """The node's host name."""
+        """The node's hostname."""
         return self.running_node.name
 
     @property
     def environment(self) -> dict[str, str]:
-        """This process's variables, with those by which the docker CLI speaks to this engine alone."""
+        """This process's environment, modified so that the Docker CLI uses this engine."""
         others = {name: value for name, value in os.environ.items() if name not in OTHER_ENGINES}
         return {**others, "DOCKER_HOST": self.docker_host}
 
     @property
     def lost(self) -> bool:
-        """Whether the connection has ended; a silent node is given up after some 20 seconds."""
+        """Whether the connection is closed. An unresponsive node times out after about 20 seconds."""
         return self._ssh.poll() is not None
 
     def run(self, command: str, given: bytes) -> bytes:
-        """Runs a command in the node's shell with this input; returns its output, or raises Unknown."""
+        """Run a shell command on the node and return its output. Raises Unknown on failure."""
         done = subprocess.run([*self._shared, command], input=given, capture_output=True, check=False)
         if done.returncode:
             said = done.stderr.decode(errors="replace").strip().rpartition("\n")[2][:200]
@@ -66,7 +66,7 @@ class EngineTunnel:
         return done.stdout
 
     def ends_soon(self) -> bool:
-        """Tells the same after a client has failed: ssh closes its clients' connections before it ends."""
+        """Like `lost`, but wait briefly, because ssh disconnects its clients before it exits."""
         with suppress(subprocess.TimeoutExpired):
             self._ssh.wait(CLOSING_SECONDS)
         return self.lost
@@ -74,9 +74,9 @@ class EngineTunnel:
 
 @contextmanager
 def engine_tunnel(session: Session, node: RunningNode, first_command: str = "true") -> Iterator[EngineTunnel]:
-    """Logs in to a node, runs `first_command` in its shell, and serves its engine until the block ends.
+    """Connect to a node, run `first_command`, and forward its engine until the block exits.
 
-    Raises Unknown where the node cannot be reached, and Failed where a right is missing.
+    Raises Unknown if the node is unreachable, and Failed if a permission is missing.
     """
     with ssh_call(session, node) as call:
         if len(os.fsencode(call.folder)) > LONGEST_FOLDER:
@@ -90,8 +90,8 @@ def engine_tunnel(session: Session, node: RunningNode, first_command: str = "tru
 
 @contextmanager
 def _connection(call: SshCall, first_command: str) -> Iterator[tuple[subprocess.Popen[str], tuple[str, ...]]]:
-    """Holds the ssh connection that all others share; yields it with the lines of the first command."""
-    # `cat` ends with this process, however that ends, and the connection with it.
+    """Open the shared SSH connection, and yield it with the output of the first command."""
+    # `cat` exits when this process does, even if it is killed, which closes the connection.
     command = f"{first_command} 2>&1; echo {READY}; exec cat"
     complaints = call.folder / "ssh.log"
     with complaints.open("w") as log:
@@ -103,7 +103,7 @@ def _connection(call: SshCall, first_command: str) -> Iterator[tuple[subprocess.
             stderr=log,
             text=True,
             errors="replace",
-            start_new_session=True,  # Ctrl-C is for the docker CLI, which may have more to say to the engine
+            start_new_session=True,  # The Docker CLI may still need the connection after Ctrl-C.
         )
     assert ssh.stdin is not None and ssh.stdout is not None
     with ssh:
@@ -116,7 +116,7 @@ def _connection(call: SshCall, first_command: str) -> Iterator[tuple[subprocess.
                 raise Unknown(f"ssh to {call.node.name} failed: {why}")
             yield ssh, tuple(said)
         finally:
-            # In order, ssh says goodbye to sshd; the SSM agent then ends the session.
+            # Let ssh disconnect cleanly, so that the SSM agent terminates the session.
             ssh.terminate()
             with suppress(subprocess.TimeoutExpired):
                 ssh.wait(END_SECONDS)
@@ -125,15 +125,15 @@ def _connection(call: SshCall, first_command: str) -> Iterator[tuple[subprocess.
 
 
 def _shared_ssh(call: SshCall) -> tuple[str, ...]:
-    """Returns the words before a command that is to run by the connection which is there."""
-    # Without the shared connection ssh would make one of its own: the session's token is used up.
+    """Return the ssh arguments that run a command over the shared connection."""
+    # Prevent ssh from falling back to a new connection: the session token is single-use.
     shared = ["-F", "/dev/null", "-T", "-S", str(call.folder / "ssh"), "-oProxyCommand=false"]
     return ("ssh", *shared, "--", call.node.instance)
 
 
 @contextmanager
 def _listening(path: Path, call: SshCall) -> Iterator[None]:
-    """Joins each client of a new socket to a `dial-stdio` on the node."""
+    """Listen on a new socket, and connect each client to `dial-stdio` on the node."""
     argv = [*_shared_ssh(call), "docker system dial-stdio"]
     dials: list[subprocess.Popen[bytes]] = []
     ending = threading.Event()
@@ -141,7 +141,7 @@ def _listening(path: Path, call: SshCall) -> Iterator[None]:
     def accept() -> None:
         while True:
             client, _ = listener.accept()
-            with client, suppress(OSError):  # a client that gets no process sees its connection end
+            with client, suppress(OSError):  # If the process cannot start, disconnect the client.
                 if ending.is_set():
                     return
                 dials[:] = [one for one in dials if one.poll() is None]
@@ -160,7 +160,7 @@ def _listening(path: Path, call: SshCall) -> Iterator[None]:
             yield
         finally:
             ending.set()
-            with socket.socket(socket.AF_UNIX) as last:  # only a client wakes accept() on every system
+            with socket.socket(socket.AF_UNIX) as last:  # the only portable way to wake accept()
                 last.connect(str(path))
                 thread.join()
             for dial in dials:

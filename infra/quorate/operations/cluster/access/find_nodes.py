@@ -1,4 +1,4 @@
-"""Finds the instance behind a word for a node, and the managers in the order in which they may lead."""
+"""Resolve node names to instances, and find the likely leader."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ from quorate.operations.aws_errors import describe_clusters
 from quorate.operations.cluster.request_table import CALLS, RequestTable, asking
 
 LEADER = "leader"
-"""The word for whichever manager leads."""
+"""The node name that selects the current leader."""
 
 
 @dataclass(frozen=True)
 class RunningNode:
-    """A running instance of the cluster. `name` is its host name; `slot` is empty for a worker."""
+    """A running instance of the cluster. `name` is its hostname; `slot` is empty for a worker."""
 
     instance: str
     name: str
@@ -28,7 +28,7 @@ class RunningNode:
 
 
 def running_nodes(table: RequestTable) -> list[RunningNode]:
-    """Returns the cluster's running instances by name; raises Unknown where there is none, or no answer."""
+    """Return the running instances by name. Raises Unknown if there are none or the AWS call fails."""
     filters = [
         {"Name": f"tag:{TAG_CLUSTER}", "Values": [table.cluster]},
         {"Name": "instance-state-name", "Values": ["running"]},
@@ -46,7 +46,7 @@ def running_nodes(table: RequestTable) -> list[RunningNode]:
 
 
 def managers_leader_first(table: RequestTable) -> list[RunningNode]:
-    """Returns the slots' instances: the last report's leader, its reachable managers, then the others."""
+    """Return the managers in order: the last reported leader, reachable managers, then the rest."""
     managers = [node for node in running_nodes(table) if node.slot]
     if not managers:
         raise Unknown(
@@ -54,7 +54,7 @@ def managers_leader_first(table: RequestTable) -> list[RunningNode]:
             "groups"
         )
     report = None
-    # The report only saves attempts, and the way in is wanted most when the table is in trouble.
+    # The report is only a hint. Node access must still work when the table is unavailable.
     with suppress(Unknown):
         report = table.report()
     leader = report.leader if report else ""
@@ -63,7 +63,7 @@ def managers_leader_first(table: RequestTable) -> list[RunningNode]:
 
 
 def named_node(word: str, nodes: Sequence[RunningNode]) -> RunningNode:
-    """Returns the one node with this host name, instance id, address or slot; raises UsageError otherwise."""
+    """Resolve a hostname, instance ID, address or slot to exactly one node, or raise UsageError."""
     found = [node for node in nodes if word and word in (node.name, node.instance, node.address, node.slot)]
     if len(found) > 1:
         instances = ", ".join(node.instance for node in found)
@@ -81,6 +81,6 @@ def named_node(word: str, nodes: Sequence[RunningNode]) -> RunningNode:
 def _read(raw: Mapping[str, Any]) -> RunningNode:
     address = str(raw.get("PrivateIpAddress", ""))
     tags = {tag["Key"]: tag["Value"] for tag in raw.get("Tags", ())}
-    # The image names a host after its address, whatever EC2's DNS calls it.
+    # The image derives the hostname from the IP address, regardless of the EC2 DNS name.
     name = f"ip-{address.replace('.', '-')}"
     return RunningNode(raw["InstanceId"], name, address, tags.get(f"{TAG_PREFIX}slot", ""))

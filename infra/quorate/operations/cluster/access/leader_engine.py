@@ -1,6 +1,6 @@
-"""Finds the manager that leads now, and brings its engine to this machine.
+"""Find the current leader and open a tunnel to its engine.
 
-The leader's report may be a minute old, so it only says where to begin: who leads is asked of the engines.
+The leader's report may be a minute old, so it only determines which manager to query first.
 """
 
 from __future__ import annotations
@@ -19,14 +19,14 @@ from quorate.operations.cluster.request_table import RequestTable
 __all__ = ["EngineTunnel", "leader_engine", "require_docker"]
 
 PATIENCE = 30.0
-"""Seconds in which managers are asked again: an election takes ten to twenty."""
+"""How long to retry the managers, in seconds. An election takes 10 to 20."""
 PAUSE_SECONDS = 2.0
 WHO_LEADS = "timeout 25 docker node ls --filter role=manager --format '{{.ManagerStatus}} {{.Hostname}}'"
-"""An engine without a leader says so after 20 seconds; one that hangs says nothing."""
+"""An engine without a leader returns an error after 20 seconds, but a hung engine never responds."""
 
 
 def require_docker() -> None:
-    """Raises Failed unless this machine has the docker CLI."""
+    """Raise Failed unless this machine has the Docker CLI."""
     if shutil.which("docker") is None:
         raise Failed(
             "docker is not on PATH. Install the Docker CLI (a local engine is not required): "
@@ -36,10 +36,10 @@ def require_docker() -> None:
 
 @contextmanager
 def leader_engine(table: RequestTable, patience: float = PATIENCE) -> Iterator[EngineTunnel]:
-    """Yields the engine of the manager that leads now; open it again to find the next leader.
+    """Yield a tunnel to the current leader's engine. Call this again after the leader changes.
 
-    Every manager is tried, and all of them again until `patience` seconds have passed. Raises Unknown where
-    none leads or AWS does not answer, and Failed where a program or a right is missing.
+    All managers are retried for `patience` seconds. Raises Unknown if there is no leader or AWS does not
+    respond, and Failed if a program or permission is missing.
     """
     require_ssh()
     deadline = time.monotonic() + patience
@@ -56,7 +56,7 @@ def leader_engine(table: RequestTable, patience: float = PATIENCE) -> Iterator[E
 
 
 def _try_managers(table: RequestTable, stack: ExitStack) -> EngineTunnel | str:
-    """Returns the leader's engine, which ends with `stack`, or what stood in the way at the last manager."""
+    """Return a tunnel to the leader that closes with `stack`, or the error from the last manager."""
     waiting = managers_leader_first(table)
     trouble = ""
     while waiting:

@@ -1,6 +1,6 @@
-"""Opens the way to a node's sshd: a key by EC2 Instance Connect, then a session of Session Manager.
+"""Authorize an SSH key with EC2 Instance Connect, and start a Session Manager session to sshd.
 
-AWS's session-manager-plugin carries the session's bytes. It is called as the AWS CLI calls it
+The session-manager-plugin transports the data. It is invoked as the AWS CLI invokes it
 (awscli/customizations/sessionmanager.py).
 """
 
@@ -36,14 +36,14 @@ LAST_WITHOUT_VARIABLE = (1, 2, 497, 0)
 
 @dataclass(frozen=True)
 class PluginCall:
-    """The command that joins its standard input and output to a node's sshd; it can be run once."""
+    """A single-use command that connects its standard input and output to a node's sshd."""
 
     argv: tuple[str, ...]
     environment: Mapping[str, str] = field(repr=False)
 
 
 def require_plugin() -> None:
-    """Raises Failed unless this machine has a session-manager-plugin that can be used."""
+    """Raise Failed unless a supported session-manager-plugin is installed."""
     if shutil.which(PLUGIN) is None:
         raise Failed(
             f"{PLUGIN} is not on PATH, and is required to connect to nodes. Install it: {INSTALL_PLUGIN}"
@@ -63,9 +63,9 @@ def require_plugin() -> None:
 
 
 def start_session(session: Session, node: RunningNode, public_key: str) -> PluginCall:
-    """Puts the key on the node for a minute and starts a session to its sshd.
+    """Authorize the key on the node for one minute, and start a session to its sshd.
 
-    Raises Failed where a right is missing, and Unknown where AWS or the node's SSM agent does not answer.
+    Raises Failed if a permission is missing, and Unknown if AWS or the SSM agent does not respond.
     """
     with _opening("ec2-instance-connect SendSSHPublicKey", node):
         connect: Any = session.client("ec2-instance-connect", config=CALLS)
@@ -90,7 +90,7 @@ def start_session(session: Session, node: RunningNode, public_key: str) -> Plugi
 
 @contextmanager
 def _opening(call: str, node: RunningNode) -> Iterator[None]:
-    """Raises AWS's errors as `asking` does, and the two that are common here with their next step."""
+    """Convert AWS errors like `asking`, with advice for denied access and disconnected nodes."""
     with asking(f"{call} for {node.name}"):
         try:
             yield

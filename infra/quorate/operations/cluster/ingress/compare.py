@@ -1,7 +1,7 @@
-"""Compares the ports that services publish with listeners, rules and targets: pure functions.
+"""Compare published ports with listeners, security group rules and targets, without I/O.
 
-A client's connection passes a rule, a listener, two more rules, a healthy target and a published port. Each
-of them that is missing is one gap, with its next step.
+A connection needs an inbound rule, a listener, two rules between load balancer and node, a healthy target and
+a published port. Each missing part is reported with its fix.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ STEWARD = "Run `quorate cluster status` to see what the steward is waiting for"
 
 @dataclass(frozen=True)
 class IngressGap:
-    """Something that is missing or too much. `part`: service, listener, rule or target."""
+    """A missing or unexpected part of the ingress path. `part` is service, listener, rule or target."""
 
     about: str
     part: str
@@ -37,7 +37,7 @@ class IngressGap:
 
 
 def find_gaps(swarm: SwarmIngress, aws: AwsIngress, ignored: Collection[int] = ()) -> list[IngressGap]:
-    """Returns all gaps, listener by listener. `ignored`: ports that are meant to have no listener."""
+    """Return the problems of each listener. Ports in `ignored` intentionally have no listener."""
     gaps: list[IngressGap] = []
     for one in swarm.listeners:
         balancer, targets = aws.balancers.get(one.balancer), aws.targets.get(one.target_group)
@@ -62,7 +62,7 @@ def find_gaps(swarm: SwarmIngress, aws: AwsIngress, ignored: Collection[int] = (
 
 def _is_reached(port: PublishedPort, swarm: SwarmIngress) -> bool:
     if swarm.listeners and port.protocol == "tcp" and port.port in {HEALTH_PORT, PROXY_HEALTH_PORT}:
-        # The health service opens both, whichever of them the listeners ask.
+        # The health service publishes both ports, whichever one the listeners check.
         return True
     return any(port.serves(one) or port.answers_checks(one) for one in swarm.listeners)
 
@@ -91,7 +91,7 @@ def _in_rules(
     for source in one.sources:
         if not any(not r.outbound and r.opens(protocol, one.port) and r.covers(source) for r in own):
             yield f"no rule lets {source} reach {one.port}/{protocol} of the load balancer. {REPAIR}"
-    # Instances of one group have the same security groups, and one that has ended has none.
+    # Instances in a group share their security groups. A terminated instance has none.
     kinds = sorted({target.groups for target in targets if target.groups})
     for kind, port in dict.fromkeys([(protocol, one.target), ("tcp", one.health_port)]):
         leaving = [rule for rule in own if rule.outbound and rule.opens(kind, port)]

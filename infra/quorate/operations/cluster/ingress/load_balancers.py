@@ -1,4 +1,4 @@
-"""Asks AWS how the plan's listeners stand now: load balancers, targets, and the rules between them."""
+"""Read the load balancers, targets and security group rules of the planned listeners from AWS."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ PROTOCOL_NAMES = {"6": "tcp", "17": "udp"}
 
 @dataclass(frozen=True)
 class FoundRule:
-    """A rule of a security group. `peer`: a network, or the id of a group or of a prefix list."""
+    """A security group rule. `peer` is a CIDR block, a security group ID or a prefix list ID."""
 
     group: str
     outbound: bool
@@ -33,11 +33,11 @@ class FoundRule:
 
     @property
     def names_addresses(self) -> bool:
-        """Whether its peer is no security group."""
+        """Whether the peer is a set of addresses rather than a security group."""
         return not self.peer.startswith("sg-")
 
     def covers(self, network: str) -> bool:
-        """Says whether its peer is a network that has all addresses of this one."""
+        """Return whether the peer is a network that contains the given one."""
         if "/" not in self.peer:
             return False
         own, asked = ip_network(self.peer, strict=False), ip_network(network, strict=False)
@@ -57,7 +57,7 @@ class FoundBalancer:
 
 @dataclass(frozen=True)
 class FoundTarget:
-    """A target; `reason`: AWS's words where it is not healthy. `groups`: its instance's security groups."""
+    """A target, with AWS's `reason` if it is unhealthy and its instance's security `groups`."""
 
     instance: str
     state: str
@@ -68,7 +68,7 @@ class FoundTarget:
 
 @dataclass(frozen=True)
 class AwsIngress:
-    """Load balancers by name, and targets by their group's ARN; what does not exist is missing in them."""
+    """Existing load balancers by name, and targets by target group ARN."""
 
     balancers: Mapping[str, FoundBalancer] = field(default_factory=dict)
     targets: Mapping[str, tuple[FoundTarget, ...]] = field(default_factory=dict)
@@ -76,7 +76,7 @@ class AwsIngress:
 
 
 def read_balancers(session: Session, listeners: Sequence[PlannedListener]) -> AwsIngress:
-    """Returns what AWS has for these listeners; Unknown where it does not answer."""
+    """Return the AWS resources of these listeners. Raises Unknown if a call fails."""
     if not listeners:
         return AwsIngress()
     with asking("elbv2 DescribeLoadBalancers and DescribeListeners"):
@@ -131,7 +131,7 @@ def _health(client: Any, target_group: str) -> list[Any] | None:
 
 
 def _filtered(ec2: Any, operation: str, name: str, values: Iterable[str], key: str) -> list[Any]:
-    """Returns the entries under `key` of a question by filter, which a value that is gone does not fail."""
+    """Return the entries under `key` of a filtered query, which tolerates deleted resources."""
     asked = sorted(values)
     return [
         entry

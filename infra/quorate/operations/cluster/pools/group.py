@@ -1,4 +1,4 @@
-"""Asks and changes the Auto Scaling group of a worker pool, with the operator's own credentials."""
+"""Read and modify a worker pool's Auto Scaling group with the operator's credentials."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from quorate.operations.cluster.request_table import CALLS, asking
 from quorate.swarm.state.pool_size import PoolSize, failed_launch
 
 RESOLVE = "resolve:ssm:"
-"""Before the name of a parameter that holds an image's id, in a launch template."""
+"""The prefix of an SSM parameter reference in a launch template's image ID."""
 
 
 @dataclass(frozen=True)
@@ -29,9 +29,9 @@ class Launch:
 
 @dataclass(frozen=True)
 class PoolInstance:
-    """An instance that AWS does not end already, and since when it has been there.
+    """An instance that is not terminating, with its launch time.
 
-    `host`: its host name, without the domain. `zone`: the name of its zone in this account.
+    `host` is its short hostname, and `zone` the account-specific zone name.
     """
 
     id: str
@@ -44,7 +44,7 @@ class PoolInstance:
 
 
 class PoolGroup:
-    """The group of one pool. Every method raises Unknown where AWS does not answer."""
+    """A pool's Auto Scaling group. All methods raise Unknown if an AWS call fails."""
 
     def __init__(self, cluster: str, session: Session, pool: str) -> None:
         self.pool = pool
@@ -55,7 +55,7 @@ class PoolGroup:
             self._ec2 = session.client("ec2", config=CALLS)
 
     def size(self) -> PoolSize:
-        """Returns how large the pool is; UsageError if the cluster has none of this name."""
+        """Return the pool's size. Raises UsageError if the pool does not exist."""
         raw = self._describe()
         return PoolSize(
             desired=raw["DesiredCapacity"],
@@ -69,11 +69,11 @@ class PoolGroup:
         )
 
     def autoscaled(self) -> bool:
-        """Says whether the pool's size is the leader's."""
+        """Return whether the pool uses autoscaling."""
         return any(tag["Key"] == TAG_AUTOSCALE for tag in self._describe().get("Tags", ()))
 
     def next_launch(self) -> Launch:
-        """Returns the image and the template version that the group would launch now."""
+        """Return the image and the template version that the group would launch now."""
         wanted = _template(self._describe())
         with asking("ec2 DescribeLaunchTemplateVersions"):
             answer = self._ec2.describe_launch_template_versions(
@@ -84,7 +84,7 @@ class PoolGroup:
         return Launch(self._resolved(image), str(version["VersionNumber"]))
 
     def _resolved(self, image: str) -> str:
-        """Returns the id of an image that the template names by a parameter."""
+        """Resolve an SSM parameter reference to an image ID."""
         name = image.removeprefix(RESOLVE)
         if name == image:
             return image
@@ -96,14 +96,14 @@ class PoolGroup:
         return str(found[0]["Value"])
 
     def instances(self) -> tuple[PoolInstance, ...]:
-        """Returns the instances that AWS does not end already, the oldest first."""
+        """Return the instances that are not terminating, oldest first."""
         group = self._describe()
         zones = group.get("AvailabilityZones") or ()
         instances = self._with_launch(group["Instances"])
         return tuple(replace(one, zone_removed=bool(zones) and one.zone not in zones) for one in instances)
 
     def warm_instances(self) -> tuple[PoolInstance, ...]:
-        """Returns the instances that stand by in the warm pool, if the group has one, the oldest first."""
+        """Return the instances in the warm pool, if any, oldest first."""
         if not self._describe().get("WarmPoolConfiguration"):
             return ()
         with asking(f"autoscaling DescribeWarmPool of {self.name}"):
@@ -112,15 +112,15 @@ class PoolGroup:
             )
 
     def replace_warm(self, instance: str) -> None:
-        """Has the group end an instance that stands by, and launch another one in its place.
+        """Replace a warm pool instance by marking it unhealthy.
 
-        AWS refuses TerminateInstanceInAutoScalingGroup for it, and replaces one that is unhealthy.
+        AWS rejects TerminateInstanceInAutoScalingGroup for these instances.
         """
         with asking(f"autoscaling SetInstanceHealth of {instance}"):
             self._client.set_instance_health(InstanceId=instance, HealthStatus="Unhealthy")
 
     def _with_launch(self, listed: Iterable[Mapping[str, Any]]) -> tuple[PoolInstance, ...]:
-        """Returns those of a group's instances that AWS does not end, with what they were launched from."""
+        """Return the instances that are not terminating, with their image and template version."""
         raw = {one["InstanceId"]: one for one in listed if "Terminat" not in one["LifecycleState"]}
         if not raw:
             return ()
@@ -140,7 +140,7 @@ class PoolGroup:
         return tuple(sorted(instances, key=lambda one: (one.since, one.id)))
 
     def zone_ids(self) -> Mapping[str, str]:
-        """Returns the region's zone ids by the names that this account gives them."""
+        """Map the account's zone names to zone IDs."""
         with asking("ec2 DescribeAvailabilityZones"):
             zones = self._ec2.describe_availability_zones()["AvailabilityZones"]
         return {one["ZoneName"]: one["ZoneId"] for one in zones}
@@ -159,16 +159,17 @@ class PoolGroup:
         )
 
     def set_desired(self, count: int) -> None:
-        """Has the group launch instances up to this count. Where it has more, AWS chooses whom it ends."""
+        """Set the desired capacity. If this shrinks the group, AWS chooses the instances to terminate."""
         with asking(f"autoscaling SetDesiredCapacity of {self.name}"):
             self._client.set_desired_capacity(
                 AutoScalingGroupName=self.name, DesiredCapacity=count, HonorCooldown=False
             )
 
     def end(self, instance: str, *, replaced: bool = False) -> None:
-        """Ends exactly this instance, unless AWS does already. The group wants one less if not `replaced`.
+        """Terminate an instance unless it is already terminating.
 
-        A group at its min replaces each instance: AWS refuses to end one otherwise.
+        The desired capacity is decremented unless `replaced` is set or the group is at its minimum size,
+        where AWS would reject the decrement.
         """
         found = self.size()
         if instance not in found.staying:
@@ -185,7 +186,7 @@ class PoolGroup:
             )
 
     def launch_failure(self, since: datetime) -> str:
-        """Returns why the newest launch failed that began after `since`; empty if it did not fail."""
+        """Return the error of the latest launch after `since`, or an empty string if it did not fail."""
         with asking(f"autoscaling DescribeScalingActivities of {self.name}"):
             answer: Any = self._client.describe_scaling_activities(
                 AutoScalingGroupName=self.name, MaxRecords=5
@@ -194,7 +195,7 @@ class PoolGroup:
 
 
 def _template(group: Mapping[str, Any]) -> Mapping[str, Any]:
-    """Returns the launch template that a group names, directly or in its mix of instance types."""
+    """Return a group's launch template, which may be part of its mixed instances policy."""
     mixed = group.get("MixedInstancesPolicy")
     found: Mapping[str, Any] = (
         mixed["LaunchTemplate"]["LaunchTemplateSpecification"] if mixed else group["LaunchTemplate"]

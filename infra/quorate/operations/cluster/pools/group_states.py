@@ -1,4 +1,4 @@
-"""Asks AWS how a cluster's Auto Scaling groups stand now, and why a group that lacks instances has none."""
+"""Read the state of a cluster's Auto Scaling groups, including launch failures."""
 
 from __future__ import annotations
 
@@ -17,9 +17,10 @@ IN_SERVICE = "InService"
 
 @dataclass(frozen=True)
 class GroupState:
-    """A group now: `instances` by lifecycle state; `failure`: its newest activity, if that failed.
+    """The state of an Auto Scaling group.
 
-    `ids`: its instances. `warm`: how many stand by in its warm pool, which AWS lists apart.
+    `instances` is by lifecycle state, and `ids` lists their IDs. `failure` describes the latest activity if
+    it failed. `warm` is the size of the warm pool, which AWS lists separately.
     """
 
     name: str
@@ -31,12 +32,12 @@ class GroupState:
 
     @property
     def full(self) -> bool:
-        """Whether as many instances are in service as it should have, and no others are there."""
+        """Whether the group is at its desired capacity with all instances in service."""
         return dict(self.instances) == ({IN_SERVICE: self.desired} if self.desired else {})
 
 
 def group_states(cluster: str, session: Session) -> tuple[GroupState, ...]:
-    """Returns the cluster's groups by name; raises Unknown where AWS does not answer."""
+    """Return the cluster's groups by name. Raises Unknown if an AWS call fails."""
     with asking("autoscaling DescribeAutoScalingGroups"):
         client = session.client("autoscaling", config=CALLS)
         pages = client.get_paginator("describe_auto_scaling_groups").paginate(

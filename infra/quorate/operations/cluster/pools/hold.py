@@ -1,4 +1,4 @@
-"""Keeps the leader from changing the size of a pool with `autoscale` while an operator does."""
+"""Pause a pool's autoscaling while an operator changes the pool."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from quorate.operations.cluster.request_table import RequestTable
 
 
 def require_hold(pool: PoolGroup, size: int, seconds: float | None) -> None:
-    """Raises Failed for a scaling without a hold where the pool has `autoscale`, or with one elsewhere."""
+    """Raise Failed if a hold is missing for an autoscaled pool, or is given for any other pool."""
     found = require_size(pool, size)
     autoscaled = pool.autoscaled()
     if autoscaled and seconds is None:
@@ -34,17 +34,16 @@ def require_hold(pool: PoolGroup, size: int, seconds: float | None) -> None:
 def holding(
     table: RequestTable, pool: PoolGroup, request: Request, seconds: float | None, say: Say
 ) -> Iterator[Say]:
-    """Holds a pool with `autoscale` while the block runs, and for `seconds` after it has succeeded.
+    """Pause autoscaling while the block runs, and for `seconds` after it succeeds.
 
-    Without `seconds`, and after a failure, the hold that there was before is left. The block says its
-    progress by what is yielded: each line renews the hold for the time that one step may take, so the hold
-    of a command that was killed runs out by itself.
+    Without `seconds`, or after a failure, the previous hold is restored. The yielded progress callback renews
+    the hold for the duration of one step, so the hold expires if the command is killed.
     """
     if not pool.autoscaled():
         yield say
         return
     before = PoolHold(request.by, 0.0)
-    with suppress(Unknown):  # an item that cannot be read is written anew
+    with suppress(Unknown):  # A malformed item is overwritten.
         before = table.hold(pool.pool) or before
 
     def renew() -> None:

@@ -1,7 +1,7 @@
-"""Stands in for the termination gate while the leader runs an agent that has none.
+"""Emulate the termination gate while the leader runs an agent that has none.
 
-Such a leader's forecasts omit the volumes of global and idle services, so the service specs are read from
-its engine. Anything that only a current leader can do safely is refused.
+Such a leader's forecasts omit the volumes of global and idle services, so the service specs are read from its
+engine. Anything that only a current leader can do safely is refused.
 """
 
 from __future__ import annotations

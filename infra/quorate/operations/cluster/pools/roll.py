@@ -1,8 +1,8 @@
-"""Replaces the workers of a pool that their group would launch otherwise now: from another image or template.
+"""Replace the workers of a pool that have an outdated image or launch template.
 
-The first new node is a canary: no old one goes before it has taken tasks, and connections, for a while.
-Which nodes are outdated is found by comparing again, and the table remembers the pool's size: an interrupted
-roll can go on.
+The first new node is a canary: no old node is removed until it has been healthy for the bake time. An
+interrupted roll can resume, because outdated nodes are detected again and the table stores the pool's
+original size.
 """
 
 from __future__ import annotations
@@ -41,12 +41,12 @@ from quorate.operations.cluster.request_table import RequestTable
 
 @dataclass(frozen=True)
 class Pace:
-    """`surge`: nodes that come at a time; `bake_seconds`: for which the first one has to take tasks.
+    """Options for a roll.
 
-    A `surge` of 0 is a quarter of the pool. `most`: after so many replaced nodes the roll pauses; 0 is
-    without a limit. `resume`: a roll that was interrupted goes on. `window`: outside of it no new node
-    begins; without one it is always open. `only`: the nodes to replace, each by instance id, host name or
-    zone; without any all that are outdated.
+    `surge` is the number of nodes to launch at a time; 0 means a quarter of the pool. `bake_seconds` is how
+    long the canary must be schedulable. The roll pauses after `most` replacements; 0 means no limit. `resume`
+    continues an interrupted roll. Replacements start only within `window`, if set. `only` selects nodes by
+    instance ID, hostname or zone; empty means all outdated nodes.
     """
 
     surge: int = 0
@@ -58,11 +58,9 @@ class Pace:
 
 
 def outdated(pool: PoolGroup, only: Iterable[str] = ()) -> tuple[PoolInstance, ...]:
-    """Returns the instances that the group would launch otherwise now, in the order in which they go.
+    """Return the outdated instances in replacement order. For `only`, see `Pace`.
 
-    `only` is that of a `Pace`.
-
-    Each is the oldest of the zone that is the fullest by then, so that the zones stay balanced.
+    Each step picks the oldest instance in the largest zone, which keeps the zones balanced.
     """
     wanted, there = pool.next_launch(), _named(pool, only)
     behind = [one for one in there if one.launch != wanted or one.zone_removed]
@@ -76,7 +74,7 @@ def outdated(pool: PoolGroup, only: Iterable[str] = ()) -> tuple[PoolInstance, .
 
 
 def require_named(pool: PoolGroup, only: Iterable[str]) -> None:
-    """Raises UsageError for a word that names no node of the pool."""
+    """Raise UsageError if a selector matches no node in the pool."""
     for word in only:
         if not _named(pool, [word]):
             there = ", ".join(f"{one.id} ({one.host}, {one.zone})" for one in pool.instances())
@@ -87,7 +85,7 @@ def require_named(pool: PoolGroup, only: Iterable[str]) -> None:
 
 
 def _named(pool: PoolGroup, only: Iterable[str]) -> tuple[PoolInstance, ...]:
-    """Returns the pool's instances that these words name; all of them without a word."""
+    """Return the instances that match the selectors, or all instances if there are no selectors."""
     there, words = pool.instances(), frozenset(only)
     if not words:
         return there
@@ -98,7 +96,7 @@ def _named(pool: PoolGroup, only: Iterable[str]) -> tuple[PoolInstance, ...]:
 def outdated_by_pool(
     cluster: str, session: Session, groups: Iterable[GroupState]
 ) -> dict[str, tuple[str, ...]]:
-    """Returns the ids of the outdated instances of each pool that has some; `groups`: the cluster's."""
+    """Return the IDs of the outdated instances in the cluster's `groups`, by pool."""
     names = ClusterNames(cluster)
     pools = [pool for one in groups if one.instances and (pool := names.slot_or_pool(one.name)[1])]
     found = {pool: outdated(PoolGroup(cluster, session, pool)) for pool in pools}
@@ -232,7 +230,7 @@ class _Roll:
         return [one for one in due if one in self.plan.chosen and one not in self.went]
 
     def _in_place(self) -> bool:
-        # Auto Scaling launches where a node is missing, so a zone of its own keeps its number of nodes.
+        # Auto Scaling launches into the zone that lost a node, so a selected zone keeps its size.
         return bool(self.pace.only) or self.record.count >= self.pool.size().largest
 
     def _launch(self, size: int, before_asking: frozenset[str] = frozenset()) -> list[str]:
@@ -240,7 +238,7 @@ class _Roll:
         table, pool, seconds = self.table, self.pool, self.request.seconds
         done = scale_out(table, pool, size, self.request, self.say, before_asking=before_asking)
         spare = [one.id for one in pool.instances()[self.record.count :]]
-        # An old node that arrived shortly before the roll has to go like the others.
+        # An outdated node that joined just before the roll must be replaced too.
         new = sorted({*done.came, *spare} - {*self.plan.chosen, *self.came})
         self.came += new
         await_targets(table, pool, new, seconds, self.say)
@@ -254,7 +252,7 @@ class _Roll:
         empty_and_end(self.table, self.pool, going, self.request, self.say, plan=self.plan, replaced=replaced)
 
     def _roll_back(self) -> str:
-        """Remove the spare nodes, or ask for the missing ones, and describe the state of the pool."""
+        """Remove spare nodes or launch missing ones, and describe the state of the pool."""
         table, pool, size = self.table, self.pool, self.record.count
         found, states = pool.size(), reported_nodes(table, pool)
         gone = ", ".join(one for one in self.plan.chosen if one not in found.staying)
@@ -265,7 +263,7 @@ class _Roll:
         found = pool.size()
         if found.desired != (launched := max(size, len(found.staying))):
             pool.set_desired(launched)
-        # Keep the old nodes, then the new ones that take tasks, and among those the oldest.
+        # Prefer to keep old nodes, then schedulable new nodes, oldest first.
         ids = [one.id for one in pool.instances()]
         ids.sort(key=lambda one: (one not in self.plan.chosen, not states.get(one)))
         try:
@@ -300,7 +298,7 @@ def _under_way(roll: Request) -> Failed:
 
 
 def _renew_warm(pool: PoolGroup, request: Request, say: Say) -> None:
-    """Has the instances that stand by replaced where they are outdated, so that none becomes the canary."""
+    """Replace outdated warm pool instances, so that none of them becomes the canary."""
     wanted, end, asked = pool.next_launch(), time.monotonic() + request.seconds, set[str]()
     while behind := [one.id for one in pool.warm_instances() if one.launch != wanted]:
         if time.monotonic() > end:
@@ -314,7 +312,7 @@ def _renew_warm(pool: PoolGroup, request: Request, say: Say) -> None:
 
 
 def _start_next(pool: PoolGroup, size: int) -> frozenset[str]:
-    """Has the group start the next new nodes, while old ones are emptied; returns those there before."""
+    """Launch the next batch while old nodes drain. Return the instances that existed before."""
     found = pool.size()
     if (wanted := min(size, found.largest)) <= found.desired:
         return frozenset()
@@ -323,14 +321,14 @@ def _start_next(pool: PoolGroup, size: int) -> frozenset[str]:
 
 
 def _wait_for_window(pace: Pace, pool: PoolGroup, say: Say) -> None:
-    """Returns once nodes may be replaced; a person may interrupt it as any other step."""
+    """Wait until the maintenance window is open. The wait can be interrupted."""
     while pace.window and (opening := pace.window.next_opening(now := datetime.now(UTC))) > now:
         say(pool.pool, f"waiting for the maintenance window at {opening:%a %Y-%m-%d %H:%M} UTC")
         time.sleep((opening - now).total_seconds())
 
 
 def _require_steady(table: RequestTable, pool: PoolGroup, came: Sequence[str], seconds: float) -> None:
-    """Returns after so many seconds in which all newcomers took tasks; NotReady as soon as one does not."""
+    """Wait for the bake time. Raises NotReady as soon as a new node becomes unschedulable."""
     end = time.monotonic() + seconds
     while True:
         there, states = pool.size().staying, reported_nodes(table, pool)

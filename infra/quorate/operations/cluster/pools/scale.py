@@ -1,8 +1,8 @@
-"""Makes a worker pool larger or smaller; no service runs fewer tasks for it.
+"""Resize a worker pool without reducing any service's running tasks.
 
-Larger: the group gets its new size, and the leader's report says when the new nodes take tasks. Smaller:
-the steward chooses the nodes and empties them, then exactly these end. Nothing is remembered here: what AWS,
-the table and the swarm say is enough to go on with a scaling that was interrupted.
+Scale-out sets the desired capacity and waits until the leader reports the new nodes as schedulable. Scale-in
+terminates the nodes that the steward has selected and drained. There is no local state: an interrupted
+operation resumes from the state of AWS, the table and the swarm.
 """
 
 from __future__ import annotations
@@ -27,14 +27,14 @@ from quorate.operations.cluster.pools.termination import ask_gate, empty_and_end
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.swarm.state.pool_size import PoolSize
 
-LOOK_SECONDS = 1.0  # between two questions to Auto Scaling, which slows down whoever asks more often
+LOOK_SECONDS = 1.0  # poll interval; Auto Scaling throttles more frequent calls
 MOST_FAILED = 3
-"""Newcomers that end by themselves before a pool stops growing: each costs money, and its image is broken."""
+"""Failed launches after which a scale-out stops. Each costs money, and the image is probably broken."""
 
 
 @dataclass(frozen=True)
 class Scaling:
-    """A scaling that was carried out: from which size to which, and the instances that came or went."""
+    """A completed resize: the old and new size, and the launched or terminated instances."""
 
     pool: str
     size_before: int
@@ -44,7 +44,7 @@ class Scaling:
 
 
 class NotReady(Failed):
-    """New nodes have not come, or have not stayed."""
+    """New nodes did not become ready, or did not stay ready."""
 
 
 class Resized(Failed):
@@ -52,7 +52,7 @@ class Resized(Failed):
 
 
 def require_size(pool: PoolGroup, size: int) -> PoolSize:
-    """Returns the pool's present size; Failed where its group does not let it become the new one."""
+    """Return the current size. Raises Failed if the new size is outside the group's limits."""
     found = pool.size()
     if not found.smallest <= size <= found.largest:
         key, bound = ("max", found.largest) if size > found.largest else ("min", found.smallest)
@@ -64,7 +64,7 @@ def require_size(pool: PoolGroup, size: int) -> PoolSize:
 
 
 def scale_pool(table: RequestTable, pool: PoolGroup, size: int, request: Request, say: Say) -> Scaling:
-    """Gives the pool this size, whatever it was to have before; a roll that was interrupted is forgotten."""
+    """Resize the pool, overriding its desired capacity and discarding any interrupted roll."""
     found = require_size(pool, size)
     plan = _plan_scale_in(table, pool, size, request)
     if (roll := table.roll()) and roll.nodes == (pool.pool,):
@@ -72,7 +72,7 @@ def scale_pool(table: RequestTable, pool: PoolGroup, size: int, request: Request
     if size < max(found.desired, len(found.staying)):
         return scale_in(table, pool, size, request, say, plan=plan)
     done = scale_out(table, pool, size, request, say)
-    # All of them: the newcomers of a command that was interrupted take tasks already.
+    # Check all nodes, because those from an interrupted command are already schedulable.
     await_targets(table, pool, done.came or found.staying, request.seconds, say)
     return done
 
@@ -80,9 +80,9 @@ def scale_pool(table: RequestTable, pool: PoolGroup, size: int, request: Request
 def await_targets(
     table: RequestTable, pool: PoolGroup, instances: Iterable[str], seconds: float, say: Say
 ) -> None:
-    """Returns once load balancers count these instances healthy; NotReady after so many seconds.
+    """Wait until these instances are healthy targets. Raises NotReady on timeout.
 
-    The leader's report says for which of them that is worth waiting: without listeners for none.
+    The leader's report lists the instances to wait for. Without listeners there are none.
     """
     asked, end = frozenset(instances), time.monotonic() + seconds
     shown: dict[str, str] = {}
@@ -111,11 +111,11 @@ def scale_out(
     *,
     before_asking: frozenset[str] = frozenset(),
 ) -> Scaling:
-    """Has the group launch nodes, and returns once all of them take tasks.
+    """Launch nodes and wait until all of them are schedulable.
 
-    `before_asking`: the instances that were there before the group was asked for this size, if it was.
-    After `request.seconds`, or once MOST_FAILED have ended by themselves, the newcomers that do not are
-    ended, and none are wanted in their place: NotReady.
+    If the desired capacity was already raised, `before_asking` has the instances from before that. After
+    `request.seconds` or MOST_FAILED failed launches, new nodes that are not schedulable are terminated
+    without replacement, and NotReady is raised.
     """
     if other := find_open(table):
         raise Failed(
@@ -169,18 +169,18 @@ def scale_out(
 
 
 def _wait_for_news(table: RequestTable, pool: PoolGroup, states: Mapping[str, bool]) -> None:
-    """Returns once the leader reports other states of the pool's nodes; after LOOK_SECONDS at the latest."""
+    """Wait up to LOOK_SECONDS for the leader to report a change in the pool's nodes."""
     end = time.monotonic() + LOOK_SECONDS
     while time.monotonic() < end and reported_nodes(table, pool) == states:
         time.sleep(TABLE_SECONDS)
 
 
 def _reason_given(table: RequestTable, instance: str) -> str:
-    """Returns what an instance reported that does not take tasks, and what its engine's disk was short of."""
+    """Return the failure that an unschedulable instance reported, including any disk shortage."""
     try:
         report = table.node_report(instance)
     except Unknown as error:
-        # Whoever has taken over a node can write anything there.
+        # A compromised node can write arbitrary content to its report.
         return f"did not become schedulable, and its report is unavailable: {error}"
     if report is None:
         return "did not become schedulable and reported no reason: check its console output"
@@ -190,9 +190,9 @@ def _reason_given(table: RequestTable, instance: str) -> str:
 
 
 def _take_back(pool: PoolGroup, late: list[str]) -> int:
-    """Ends these newcomers, wants none of those that were never launched, and returns the size that is left.
+    """Terminate these new instances, cancel pending launches, and return the resulting size.
 
-    With a smaller desired capacity alone AWS would choose whom it ends: an old node with tasks on it.
+    Only lowering the desired capacity would let AWS terminate an old node that runs tasks.
     """
     for instance in late:
         pool.end(instance)
@@ -205,9 +205,9 @@ def _take_back(pool: PoolGroup, late: list[str]) -> int:
 def foresee_scale_in(
     table: RequestTable, pool: PoolGroup, found: PoolSize, size: int, request: Request
 ) -> DrainForecast:
-    """Asks the steward which nodes would end, and what would become of their services.
+    """Forecast which nodes a scale-in would terminate, and the effect on their services.
 
-    `request` carries what the operator allows. Raises Failed where the group itself would not let them go.
+    `request` carries the operator's consent. Raises Failed if too many instances are protected from scale-in.
     """
     count = len(found.staying) - size
     free = found.unprotected
@@ -223,12 +223,12 @@ def foresee_scale_in(
 def foresee_end(
     table: RequestTable, pool: PoolGroup, instances: Iterable[str], count: int, request: Request
 ) -> DrainForecast:
-    """Asks the steward which `count` of the instances may end, and what would become of their services."""
+    """Ask the steward to select `count` instances for termination and forecast the effect."""
     return ask_gate(table, pool, request, sorted(instances), kind=SCALE_IN, count=count)
 
 
 def _plan_scale_in(table: RequestTable, pool: PoolGroup, size: int, request: Request) -> DrainForecast | None:
-    """Return the steward's choice, or None if no instance has to go. Raises Failed if it refuses."""
+    """Return the steward's selection, or None if no termination is needed. Raises Failed on a refusal."""
     found = pool.size()
     if len(found.staying) <= size:
         return None
@@ -250,7 +250,7 @@ def scale_in(
     plan = plan or _plan_scale_in(table, pool, size, request)
     before = pool.size()
     if len(before.staying) < before.desired:
-        # These were never launched: nobody has to go for them.
+        # This capacity was never launched, so removing it terminates nothing.
         pool.set_desired(max(size, len(before.staying)))
     if len(before.staying) - size > (len(plan.chosen) if plan else 0):
         # Auto Scaling has launched a missing instance since the plan was made.
@@ -265,9 +265,9 @@ def scale_in(
 
 
 def chosen_nodes(pool: PoolGroup, foreseen: DrainForecast) -> Mapping[str, str]:
-    """Returns the instances that the steward has chosen, each with its node's id, empty where none is up.
+    """Map the selected instances to their node IDs, which are empty for nodes that are not up.
 
-    Raises Failed where it refuses.
+    Raises Failed if the steward refused the scale-in.
     """
     if foreseen.refused:
         raise RequestFailed(f"pool {pool.pool} cannot be scaled in: {foreseen.refused}", foreseen.code)
@@ -275,14 +275,14 @@ def chosen_nodes(pool: PoolGroup, foreseen: DrainForecast) -> Mapping[str, str]:
 
 
 def reported_nodes(table: RequestTable, pool: PoolGroup) -> Mapping[str, bool]:
-    """Returns by instance whether its node takes tasks; Unknown where the leader has not said so lately."""
+    """Return whether each instance is schedulable. Raises Unknown without a recent report."""
     return next((one.nodes for one in _recent_report(table, pool).pools if one.name == pool.pool), {})
 
 
 def _recent_report(table: RequestTable, pool: PoolGroup) -> Report:
-    """Returns the leader's report; Unknown where it is old.
+    """Return the leader's report, or raise Unknown if it is stale.
 
-    Whoever ends instances because nothing is known of them would end all of them without a leader.
+    Without this check, a cluster with no leader would have all of its unreported instances terminated.
     """
     report = table.report()
     if report is None or report.age(time.time()) > OLD_SECONDS:

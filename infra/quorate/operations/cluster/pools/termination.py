@@ -1,4 +1,4 @@
-"""Drains and terminates instances for `scale` and `roll`, asking the termination gate before each step."""
+"""Drain and terminate instances for `scale` and `roll`, asking the termination gate before each step."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Reads the times of a week in which nodes may be replaced, such as `Sat,Sun 02:00-04:00 UTC`."""
+"""Parse weekly maintenance windows such as `Sat,Sun 02:00-04:00 UTC`."""
 
 from __future__ import annotations
 
@@ -15,23 +15,23 @@ EXAMPLE = "'Sat 02:00-04:00 UTC', 'Mon-Fri 22:00-01:00 UTC' or '03:00-04:00 UTC'
 
 @dataclass(frozen=True)
 class TimeWindow:
-    """Opens on these `days`, 0 for Monday, so long after midnight in UTC, and stays open for `length`."""
+    """A window that opens on `days` (0 is Monday) at an offset from midnight UTC, and lasts `length`."""
 
     days: frozenset[int]
     opens: timedelta
     length: timedelta
 
     def next_opening(self, now: datetime) -> datetime:
-        """Returns when it opens next; `now` itself while it is open."""
+        """Return the next opening time, or `now` if the window is open."""
         midnight = now.astimezone(UTC).replace(hour=0, minute=0, second=0, microsecond=0)
-        # It may have opened yesterday, and a week from today is the day of today's name again.
+        # The window may have opened yesterday, or may not open until a week from today.
         days = [midnight + timedelta(days=day) for day in range(-1, 8)]
         openings = [day + self.opens for day in days if day.weekday() in self.days]
         return max(now, next(opening for opening in openings if opening + self.length > now))
 
 
 def read_time_window(words: str) -> TimeWindow:
-    """Returns the window that an operator writes; UsageError for words that are none."""
+    """Parse a maintenance window. Raises UsageError if it is invalid."""
     found = FORM.fullmatch(words.strip())
     days = _days(found["days"] or "mon-sun") if found else None
     if not found or not days:
@@ -41,13 +41,13 @@ def read_time_window(words: str) -> TimeWindow:
     if max(hours) > 23 or max(minutes) > 59:
         raise UsageError(f"invalid time window {words!r:.80}: times must be between 00:00 and 23:59")
     opens, closes = (timedelta(hours=h, minutes=m) for h, m in zip(hours, minutes, strict=True))
-    # Where it closes at the hour at which it opens, it is open all day; past midnight it closes a day later.
+    # Equal start and end times mean 24 hours. An earlier end time falls on the next day.
     length = closes - opens if closes > opens else closes - opens + timedelta(days=1)
     return TimeWindow(days, opens, length)
 
 
 def _days(words: str) -> frozenset[int] | None:
-    """Returns the days that `Mon,Wed-Fri` names; None if one of them is no day."""
+    """Parse a list of days such as `Mon,Wed-Fri`. Return None if it is invalid."""
     found: set[int] = set()
     for part in words.lower().split(","):
         first, _, last = part.partition("-")
