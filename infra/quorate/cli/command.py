@@ -10,7 +10,6 @@ import argparse
 import io
 import os
 import sys
-import time
 from collections.abc import Callable, Iterable, Sequence
 
 from quorate.errors import INTERRUPTED, NOT_KNOWN, QuorateError, UsageError
@@ -104,7 +103,9 @@ def nearest(word: str, known: Iterable[str]) -> str:
 
 def clock_time(at: float) -> str:
     """Format a Unix time as an ISO 8601 timestamp in UTC."""
-    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(at))
+    from quorate.timestamps import format_timestamp  # Importing datetime would slow down startup.
+
+    return format_timestamp(at)
 
 
 class HelpFormatter(argparse.RawDescriptionHelpFormatter):

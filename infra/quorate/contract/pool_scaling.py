@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass
-from datetime import UTC, datetime
 from typing import Any
 
 from quorate.contract.items import HOLD_PREFIX
@@ -13,6 +12,7 @@ from quorate.contract.numbers import finite
 from quorate.contract.requests import SCHEMA, read_document
 from quorate.contract.zone_types import ZoneId
 from quorate.errors import Unknown
+from quorate.timestamps import format_timestamp
 
 UNNEEDED_SECONDS = 600
 """The default time for which a node must be unneeded before scale-in."""
@@ -85,7 +85,7 @@ class PoolHold:
     @property
     def end(self) -> str:
         """`until` as a UTC timestamp."""
-        return datetime.fromtimestamp(self.until, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
+        return format_timestamp(self.until)
 
     def to_json(self) -> str:
         return json.dumps({"schema": SCHEMA, **asdict(self)})

@@ -5,12 +5,12 @@ from __future__ import annotations
 import time
 from collections.abc import Callable
 from contextlib import suppress
-from datetime import UTC, datetime
 
 from quorate.contract.forecasts import DrainForecast
 from quorate.contract.requests import DONE, ProgressEvent, Request, StewardAnswer
 from quorate.errors import Failed, Unknown
 from quorate.operations.cluster.request_table import RequestTable
+from quorate.timestamps import format_timestamp
 
 TAKEN_SECONDS = 45.0  # time for a steward to accept a request: an election plus one poll
 OVERDUE_SECONDS = 300.0  # how long to keep following a request after its timeout
@@ -134,7 +134,7 @@ def succeeded(answer: StewardAnswer) -> bool:
 
 def now() -> str:
     """Return the current time in the format of requests and events."""
-    return datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
+    return format_timestamp()
 
 
 def _goal(request: Request) -> tuple[str, frozenset[str], frozenset[str]]:
