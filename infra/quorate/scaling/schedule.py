@@ -9,9 +9,12 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import dataclass
-from datetime import UTC, date, datetime, time, timedelta
+from datetime import UTC, datetime, timedelta
 from zoneinfo import ZoneInfo
+
+from cronsim import CronSim, CronSimError
 
 from quorate.durations import parse_duration
 
@@ -20,8 +23,11 @@ MOST_ENTRIES = 20
 MOST_REPLICAS = 10_000
 LONGEST_SECONDS = 366 * 86_400  # of `for`
 DAYS_BACK = 8 * 366  # between two 29ths of February, over the turn of a century
-MONTHS = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")
-WEEKDAYS = ("sun", "mon", "tue", "wed", "thu", "fri", "sat")
+_FIELDS = {"minute": "0 to 59", "hour": "0 to 23", "day": "1 to 31", "month": "1 to 12", "weekday": "0 to 7"}
+_VALUE = r"(?:[0-9]{1,2}|[a-z]{3})"
+_TERM = re.compile(rf"(?:\*|{_VALUE}(?:-{_VALUE})?)(?:/[1-9][0-9]?)?")
+"""Excludes cronsim's extensions (`L`, `LW`, `#`), which older agents reject."""
+_REFERENCE = datetime(2030, 1, 1, tzinfo=UTC)
 
 
 @dataclass(frozen=True)
@@ -40,26 +46,23 @@ class CronTimes:
     zone: ZoneInfo
 
     def last(self, utc: float) -> float | None:
-        """Return the latest of these times up to `utc`, in seconds since 1970; None if there is none.
+        """Return the latest matching Unix time at or before `utc`, or None.
 
-        A time that the change to summer skips comes an hour later, and one that autumn repeats comes once.
+        A time skipped by daylight saving occurs an hour later, and a repeated time occurs only once. cronsim
+        follows Debian's cron, which differs in both cases, so it is given local times without a zone.
         """
-        today = datetime.fromtimestamp(utc, self.zone).date()
-        for day in (today - timedelta(days=back) for back in range(DAYS_BACK)):
-            if not self._names(day):
-                continue
-            for hour in reversed(self.hours):
-                if self._at(day, hour, self.minutes[0]) <= utc:
-                    times = (self._at(day, hour, minute) for minute in reversed(self.minutes))
-                    return next(one for one in times if one <= utc)
+        # In a repeated hour, use the earlier offset so that the search covers the whole first occurrence.
+        offset = datetime.fromtimestamp(utc, self.zone).replace(fold=0).utcoffset() or timedelta()
+        start = datetime.fromtimestamp(utc + 1, UTC).replace(tzinfo=None) + offset
+        fields = self.minutes, self.hours, self.days, self.months, self.weekdays
+        matches = CronSim(" ".join(",".join(map(str, values)) for values in fields), start, reverse=True)
+        matches.day_and = not self.either_day
+        for local in matches:
+            if (start - local).days >= DAYS_BACK:
+                break
+            if (at := local.replace(tzinfo=self.zone).timestamp()) <= utc:
+                return at
         return None
-
-    def _names(self, day: date) -> bool:
-        matches = day.day in self.days, day.isoweekday() % 7 in self.weekdays
-        return day.month in self.months and (any(matches) if self.either_day else all(matches))
-
-    def _at(self, day: date, hour: int, minute: int) -> float:
-        return datetime.combine(day, time(hour, minute), self.zone).timestamp()
 
 
 @dataclass(frozen=True)
@@ -131,32 +134,28 @@ def _read_times(fields: Sequence[str], zone_name: str) -> CronTimes:
     except (KeyError, ValueError, OSError):
         raise ValueError(f"{zone_name!r:.40} is no time zone, such as Europe/Berlin or UTC") from None
     times = CronTimes(
-        minutes=_read_field(fields[0], "minute", 0, 59),
-        hours=_read_field(fields[1], "hour", 0, 23),
-        days=_read_field(fields[2], "day", 1, 31),
-        months=_read_field(fields[3], "month", 1, 12, MONTHS),
-        weekdays=tuple(sorted({day % 7 for day in _read_field(fields[4], "weekday", 0, 7, WEEKDAYS)})),
+        minutes=_read_field(fields[0], "minute"),
+        hours=_read_field(fields[1], "hour"),
+        days=_read_field(fields[2], "day"),
+        months=_read_field(fields[3], "month"),
+        weekdays=tuple(sorted({day % 7 for day in _read_field(fields[4], "weekday")})),
         either_day=not fields[2].startswith("*") and not fields[4].startswith("*"),
         zone=zone,
     )
-    if times.last(datetime(2030, 1, 1, tzinfo=UTC).timestamp()) is None:
+    if times.last(_REFERENCE.timestamp()) is None:
         raise ValueError(f"no year has day {fields[2]:.40} in month {fields[3]:.40}")
     return times
 
 
-def _read_field(text: str, what: str, least: int, most: int, names: Sequence[str] = ()) -> tuple[int, ...]:
-    """Return the values of `*`, `5`, `1-5`, `*/15`, `mon-fri`, or of a list of these."""
-    words = {str(n): n for n in range(least, most + 1)} | {f"{n:02}": n for n in range(least, most + 1)}
-    words |= {name: n for n, name in enumerate(names, least)}
-    found: set[int] = set()
-    for part in text.lower().split(","):
-        match = re.fullmatch(r"(?:\*|(\w+)(?:-(\w+))?)(?:/([1-9][0-9]?))?", part)
-        first = words.get(match[1] or str(least)) if match else None
-        # `5/15` runs from 5 to the end, as `*/15` does from the beginning.
-        last = words.get(match[2] or (None if match[3] else match[1]) or str(most)) if match else None
-        if match and match[2] == "sun":
-            last = 7
-        if match is None or first is None or last is None or first > last:
-            raise ValueError(f"{part!r:.40} is no {what}: {least} to {most}, a range of these, or *")
-        found.update(range(first, last + 1, int(match[3] or 1)))
-    return tuple(sorted(found))
+def _read_field(text: str, name: str) -> tuple[int, ...]:
+    """Expand `*`, `5`, `1-5`, `*/15`, `mon-fri`, or a comma-separated list of these."""
+    return tuple(sorted({value for term in text.lower().split(",") for value in _read_term(term, name)}))
+
+
+def _read_term(term: str, name: str) -> set[int]:
+    if _TERM.fullmatch(term):
+        # cronsim always reads `sun` as 0, so it would reject `fri-sun`.
+        expression = " ".join(term.replace("-sun", "-7") if field == name else "*" for field in _FIELDS)
+        with suppress(CronSimError):
+            return set(getattr(CronSim(expression, _REFERENCE), f"{name}s"))
+    raise ValueError(f"invalid {name} {term!r:.40}: expected {_FIELDS[name]}, an ascending range, or *")
