@@ -1,16 +1,16 @@
-"""Every error that Quorate shows to a person, and the exit code of a command that ends with it.
+"""User-facing errors and their exit codes.
 
     QuorateError            1
-    ├── UsageError          2   the words of a call, or a configuration value, cannot be used
-    │   └── LayoutError         a number, a spread or a goal cannot be worked with (quorate.layout.errors)
-    ├── Refused             1   a request is understood and not carried out
-    ├── Unknown             3   AWS, Docker or a file gave no answer to rely on; nothing was changed
-    └── Failed              1   something was tried and did not succeed
+    ├── UsageError          2   an argument or a configuration value is invalid
+    │   └── LayoutError         a count, distribution or goal is invalid (quorate.layout.errors)
+    ├── Refused             1   a valid request was rejected
+    ├── Unknown             3   AWS, Docker or a file gave no reliable result; nothing was changed
+    └── Failed              1   an operation was attempted and failed
 
-Each message is one line: the value given, the bound, the reason, the next step.
+Each message is one line that states the value, the limit, the reason and the next step.
 
-`quorate.cli.command` turns an error into its exit code for every command. The node's agent (join, steward)
-exits with the same codes; its systemd units only ask whether a run ended by a signal, or succeeded (0).
+`quorate.cli.command` converts errors to exit codes for every command. The node agent uses the same codes, but
+its systemd units only check whether a process succeeded or was killed by a signal.
 """
 
 from __future__ import annotations
@@ -23,19 +23,19 @@ INTERRUPTED = 130
 
 
 class QuorateError(Exception):
-    """The base of the tree; `str()` is one line for a person, `exit_code` ends a command that raises it."""
+    """The base class. `str()` is a one-line message, and `exit_code` is the command's exit code."""
 
     exit_code = DOES_NOT_HOLD
 
 
 class UsageError(QuorateError):
-    """The words of a call or a configuration value cannot be used."""
+    """An argument or a configuration value is invalid."""
 
     exit_code = BAD_USAGE
 
 
 class Refused(QuorateError):
-    """A request is understood and not carried out: value, bound, reason, next safe action."""
+    """A valid request was rejected. Carries the value, the limit, the reason and a safe next step."""
 
     def __init__(self, given: str, bound: str, reason: str, next_step: str) -> None:
         super().__init__(f"{given}: {bound}; {reason}. {next_step}")
@@ -46,13 +46,13 @@ class Refused(QuorateError):
 
 
 class Unknown(QuorateError):
-    """AWS, Docker or a file did not answer, or not completely; nothing was changed because of it.
+    """AWS, Docker or a file gave no result or an incomplete one, so nothing was changed.
 
-    It has an exit code of its own, so that a script never takes a missing answer for the answer "no".
+    The separate exit code lets scripts distinguish an unknown result from a negative one.
     """
 
     exit_code = NOT_KNOWN
 
 
 class Failed(QuorateError):
-    """Something was tried and did not succeed."""
+    """An operation was attempted and failed."""

@@ -1,13 +1,13 @@
-"""The programs that run on a node: `join` once per boot, `sampler`, and on managers `steward`.
+"""The node agent: `join` runs once per boot, `sampler` on every node, and `steward` on managers.
 
-join/                        from a fresh engine to a verified member
+join/                        creates or joins the swarm and verifies the membership
 steward/                     the controller: observe, decide, apply
-sampler/                     measures the tasks of its node
-configure_engine.py          mirror, log driver and proxy from user-data, before the engine's first start
-dissolve_without_leader.py   the end of a whole cluster that has no leader any more
-environment.py               where the engine, the metadata service and the agent's files are
-report_node.py               what is wrong with this node, for operators to read
-time_peers.py                round trips to the other managers, for the planner
-metadata.py                  the instance metadata service, IMDSv2 only
-journal.py                   one line per event to stderr
+sampler/                     collects task metrics
+configure_engine.py          applies the registry mirror, log driver and proxy before Docker starts
+dissolve_without_leader.py   tears down a cluster that has no leader
+environment.py, timers.py    endpoints, paths and timeouts
+journal.py                   logging
+metadata.py                  IMDSv2 client
+report_node.py               reports node problems to operators
+time_peers.py                measures round-trip times between managers
 """

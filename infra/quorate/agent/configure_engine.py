@@ -1,8 +1,8 @@
-"""`python -m quorate.agent.configure_engine`: gives the engine what user-data sets, before its first start.
+"""Apply the engine settings in user data before Docker first starts.
 
-It runs once in an instance's life, so a change reaches a cluster with its next instances. Where user-data
-sets nothing of the engine, the image's files stay as they are. The engine waits for this program, which
-therefore imports the standard library alone.
+`python -m quorate.agent.configure_engine` runs once per instance, so changed settings apply only to new
+instances. Without engine settings, the image's files are left unchanged. Docker waits for this program, so it
+imports no third-party packages.
 """
 
 from __future__ import annotations
@@ -24,16 +24,16 @@ from quorate.swarm.retry import Deadline
 
 DAEMON_FILE = "daemon.json"
 PROXY_FILE = "proxy.env"
-"""The engine's unit reads it as its `EnvironmentFile`: 20.10 does not start with `proxies` in daemon.json."""
+"""The Docker unit's `EnvironmentFile`. Docker 20.10 fails to start with `proxies` in daemon.json."""
 NEVER_BY_PROXY = ("localhost", "127.0.0.0/8", "169.254.169.254", ".internal")
-"""This node, the metadata service, and the names that EC2 gives to instances."""
+"""Loopback, the metadata service and EC2 private DNS names."""
 
 
 def engine_files(user_data: UserData, daemon: Mapping[str, Any], vpc: Sequence[str]) -> dict[str, str]:
-    """Return the files that are to differ from the image's, by their path below /etc/docker.
+    """Return the files that differ from the image's, keyed by path relative to /etc/docker.
 
-    `daemon`: the image's daemon.json. `vpc`: the VPC's address ranges. They go past the proxy, which the
-    engine would otherwise take to reach the other nodes as well.
+    `daemon` is the image's daemon.json. `vpc` lists the VPC's CIDR blocks, which must bypass the proxy so
+    that the engine connects to other nodes directly.
     """
     files = {}
     wanted = {**daemon, **_logging(user_data, daemon)}
@@ -52,36 +52,36 @@ def engine_files(user_data: UserData, daemon: Mapping[str, Any], vpc: Sequence[s
 
 def _logging(user_data: UserData, daemon: Mapping[str, Any]) -> dict[str, Any]:
     if user_data.engine_log_driver not in {UNSET, daemon.get("log-driver")}:
-        # The engine does not start with an option that its driver does not know, such as the image's own.
+        # Drop the image's options: Docker fails to start with an option that the driver does not support.
         return {"log-driver": user_data.engine_log_driver, "log-opts": user_data.log_options}
     if user_data.log_options:
-        # The image's bounds on the size of logs stay, unless these options name others.
+        # Keep the image's log size limits unless these options override them.
         return {"log-opts": {**daemon.get("log-opts", {}), **user_data.log_options}}
     return {}
 
 
 def configure(environment: Environment, metadata: Metadata, journal: Journal) -> None:
-    """Write the engine's files, and then the record of that. It may be interrupted and repeated.
+    """Write the engine's files, then the completion marker. Safe to interrupt and repeat.
 
-    Raises Failed if the metadata service does not answer, OSError if a file cannot be read or written.
+    Raises Failed if the metadata service does not respond, and OSError if a file cannot be read or written.
     """
     deadline = Deadline(METADATA_SECONDS)
     try:
         user_data = read_user_data(metadata.wait_for("user-data", deadline))
     except UsageError:
-        journal.say("nothing is changed: join says what is wrong with this instance's document")
+        journal.warning("invalid user data; skipping engine configuration. See `journalctl -u quorate-join`")
         return
     if user_data.sets_engine:
         vpc = metadata.vpc_ranges(deadline) if user_data.engine_proxy != UNSET else ()
         daemon = json.loads((environment.engine_files / DAEMON_FILE).read_text())
         for name, text in engine_files(user_data, daemon, vpc).items():
             _write(environment.engine_files / name, text)
-            journal.say(f"wrote {environment.engine_files / name}")
+            journal.info("wrote engine configuration", path=environment.engine_files / name)
     _write(environment.engine_record, "")
 
 
 def _write(path: Path, text: str) -> None:
-    """Replace a file so that a power cut leaves the old one or the new one, and never half of one."""
+    """Replace a file atomically, even across a power failure."""
     path.parent.mkdir(parents=True, exist_ok=True)
     new = path.with_name(f"{path.name}.new")
     with new.open("w") as file:
@@ -96,7 +96,7 @@ def main() -> int:
     try:
         configure(environment, Metadata(environment.metadata), journal)
     except (QuorateError, OSError) as error:
-        journal.say(f"failed: {error}")
+        journal.error(f"failed: {error}")
         return 1
     return 0
 

@@ -1,6 +1,6 @@
-"""The end of a cluster that has no leader any more: each manager completes its own termination hook.
+"""Teardown of a cluster without a leader: each manager completes its own termination hook.
 
-While there is a leader its steward completes the hooks of all (`quorate.agent.steward.membership.teardown.dissolve`).
+If there is a leader, it completes all hooks (see `quorate.agent.steward.membership.teardown`).
 """
 
 from __future__ import annotations
@@ -12,29 +12,30 @@ from quorate.swarm.cloud.dynamodb import CoordinationTable
 
 
 def release_hook(user_data: UserData, identity: InstanceIdentity, metadata: str) -> bool:
-    """Complete this instance's own termination hook if the whole cluster is to end.
+    """Complete this instance's termination hook if the cluster is being destroyed.
 
-    Return whether that was done. Raises what `Aws` raises. What shows the end is the same as for a leader:
+    Return whether the hook was completed. Errors from `Aws` propagate. The conditions match the leader's, in
     `quorate.agent.steward.membership.teardown.being_deleted`.
     """
     aws = Aws(user_data.region, metadata)
     items = CoordinationTable(aws, user_data.table).read_items()
     plan = items.plan()
     if plan is None:
-        # Which groups must be ending as well is not known.
+        # Without the plan, the cluster's other groups are unknown.
         return False
     slots = {slot.group for slot in plan.slots} | {user_data.group}
     pools = {pool.group for pool in plan.pools}
     groups = aws.groups(sorted(slots | pools))
     own = groups.get(user_data.group)
     if own is None or identity.instance not in {one.id for one in own.instances}:
-        # An answer without the asker is not complete.
+        # A response that omits this instance is incomplete.
         return False
     if not all(groups[name].emptying for name in slots & groups.keys()):
-        # One group that stays means a cluster that is to live: then a person decides, not this node.
+        # If any group remains, the cluster is not being destroyed. Leave the decision to an operator.
         return False
     if not pools or not all(groups[name].closing for name in pools & groups.keys()):
-        # No pool tells the end of the cluster from a replacement of its managers' groups; an operator can.
+        # Unless the pools are being deleted too, this may only be a replacement of the manager groups.
+        # Require an operator's confirmation.
         dissolve, claim = items.dissolve(), items.claim()
         if dissolve is None or claim is None or dissolve != claim.cluster_id:
             return False

@@ -1,4 +1,4 @@
-"""Where an agent finds its engine, the metadata service and its files. A real node uses the defaults."""
+"""The agent's endpoints and paths. Production nodes use the defaults."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ from quorate.agent.timers import DEFAULT_TIMERS, Timers, parse_timers
 
 @dataclass(frozen=True)
 class Environment:
-    """The engine's socket, the metadata service, directories on tmpfs and on disk, the node's certificate.
+    """The Docker socket, metadata endpoint, runtime and state directories, and node certificate.
 
-    `engine_files` is the directory from which the engine reads its settings.
+    `engine_files` is Docker's configuration directory.
     """
 
     docker: str
@@ -27,22 +27,22 @@ class Environment:
 
     @property
     def engine_record(self) -> Path:
-        """The file that says that the engine has its settings; `configure_engine` runs until it is there."""
+        """The marker file that `configure_engine` writes on success, which prevents further runs."""
         return self.state / "engine-configured"
 
     @property
     def root_certificate(self) -> Path:
-        """The certificate of the swarm's CA, which the engine stores beside the node's."""
+        """The swarm's CA certificate, which Docker stores next to the node certificate."""
         return self.certificate.with_name("swarm-root-ca.crt")
 
     @property
     def history(self) -> Path:
-        """The file in which the sampler stores how much each service has used."""
+        """The sampler's history of resource usage per service."""
         return self.state / "sampler/history.jsonl"
 
 
 def read_environment(variables: Mapping[str, str] = os.environ) -> Environment:
-    """Read QUORATE_ and DOCKER, METADATA, RUN, STATE, CERTIFICATE or TIMERS, each with its default."""
+    """Read the QUORATE_* environment variables, using defaults for any that are unset."""
     return Environment(
         docker=variables.get("QUORATE_DOCKER", "unix:///run/docker.sock"),
         metadata=variables.get("QUORATE_METADATA", "http://169.254.169.254"),

@@ -1,4 +1,4 @@
-"""The instance metadata service, version 2 only: a session token first, then everything else with it."""
+"""A client for the EC2 instance metadata service (IMDSv2 only)."""
 
 from __future__ import annotations
 
@@ -12,26 +12,26 @@ from quorate.contract.node_reports import node_report_item
 from quorate.errors import Failed, Unknown
 from quorate.swarm.retry import Backoff, Deadline
 
-SESSION_SECONDS = 21600  # the longest that the service grants
-METADATA_SECONDS = 180.0  # for which an agent waits at boot until the service answers
+SESSION_SECONDS = 21600  # the maximum session token lifetime
+METADATA_SECONDS = 180.0  # how long to wait for the service at boot
 
 
 @dataclass(frozen=True)
 class InstanceIdentity:
-    """An instance's id and its private address."""
+    """An instance's ID and private IP address."""
 
     instance: str
     address: str
 
 
 class Metadata:
-    """A client of this instance's metadata service. Every method raises Unknown when it gave no answer."""
+    """A client for this instance's metadata. Methods raise Unknown if the service does not respond."""
 
     def __init__(self, endpoint: str = "http://169.254.169.254", timeout: float = 2.0) -> None:
         self.endpoint = endpoint.rstrip("/")
         self._timeout = timeout
         self._token: str | None = None
-        # No proxy, whatever the environment says: the answer must come from this instance's own link.
+        # Ignore proxy variables: the response must come from this instance's link-local endpoint.
         self._opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
     def _request(self, method: str, path: str, headers: dict[str, str]) -> bytes:
@@ -41,7 +41,7 @@ class Metadata:
         return body
 
     def get(self, path: str) -> bytes | None:
-        """Return the body under /latest/`path`; None for 404. A session that was refused is renewed once."""
+        """Return the body of /latest/`path`, or None on a 404. Renew a rejected session token once."""
         for last in (False, True):
             try:
                 if self._token is None:
@@ -54,15 +54,15 @@ class Metadata:
                 if error.code == http.client.UNAUTHORIZED and not last:
                     self._token = None
                     continue
-                raise Unknown(f"metadata {path}: the service said {error.code}") from error
+                raise Unknown(f"metadata {path}: the service returned {error.code}") from error
             except (OSError, http.client.HTTPException, ValueError) as error:
-                raise Unknown(f"metadata {path}: no answer ({error or type(error).__name__})") from error
-        raise Unknown(f"metadata {path}: no session")
+                raise Unknown(f"metadata {path}: no response ({error or type(error).__name__})") from error
+        raise Unknown(f"metadata {path}: cannot obtain a session token")
 
     def wait_for(self, path: str, deadline: Deadline) -> bytes:
-        """Return the body under `path`, asking again until the deadline; Failed after it.
+        """Return the body of `path`, retrying because the network may be down early in a boot.
 
-        Early in a boot the link may not be up.
+        Raises Failed at the deadline.
         """
         trouble: Unknown | None = None
         for _ in Backoff(first=0.2, most=2.0).rounds(deadline):
@@ -73,29 +73,29 @@ class Metadata:
                 continue
             if found is not None:
                 return found
-            trouble = Unknown(f"metadata {path}: the service has none (404)")
+            trouble = Unknown(f"metadata {path}: not found (404)")
         raise Failed(f"{trouble}. Check that the instance's metadata service is enabled")
 
     def identity(self, deadline: Deadline) -> InstanceIdentity:
-        """Return who this instance is; Failed after the deadline."""
+        """Return the instance's identity. Raises Failed at the deadline."""
         return InstanceIdentity(
             instance=self.wait_for("meta-data/instance-id", deadline).decode("ascii").strip(),
             address=self.wait_for("meta-data/local-ipv4", deadline).decode("ascii").strip(),
         )
 
     def vpc(self) -> str:
-        """Return the id of the VPC that this instance is in."""
+        """Return the ID of the instance's VPC."""
         mac = self._text("meta-data/mac")
         return self._text(f"meta-data/network/interfaces/macs/{mac}/vpc-id")
 
     def vpc_ranges(self, deadline: Deadline) -> tuple[str, ...]:
-        """Return every IPv4 range of the VPC that this instance is in; Failed after the deadline."""
+        """Return the IPv4 CIDR blocks of the instance's VPC. Raises Failed at the deadline."""
         mac = self.wait_for("meta-data/mac", deadline).decode("ascii").strip()
         ranges = self.wait_for(f"meta-data/network/interfaces/macs/{mac}/vpc-ipv4-cidr-blocks", deadline)
         return tuple(ranges.decode("ascii").split())
 
     def node_report_item(self) -> str:
-        """Return the id of the table's item that this instance alone may write."""
+        """Return the ID of the table item that only this instance may write."""
         try:
             document = json.loads(self._text("dynamic/instance-identity/document"))
             place = [str(document[key]) for key in ("region", "accountId", "instanceId")]
@@ -106,10 +106,10 @@ class Metadata:
     def _text(self, path: str) -> str:
         found = (self.get(path) or b"").decode("ascii", "replace").strip()
         if not found:
-            raise Unknown(f"metadata {path}: the service has none")
+            raise Unknown(f"metadata {path}: not found")
         return found
 
     def must_terminate(self) -> bool:
-        """Whether Auto Scaling has decided to terminate this instance."""
+        """Return whether Auto Scaling has decided to terminate this instance."""
         state = self.get("meta-data/autoscaling/target-lifecycle-state")
         return state is not None and state.decode("ascii", "replace").strip().endswith("Terminated")

@@ -1,7 +1,7 @@
-"""Writes into the cluster's table what is wrong with this node, for operators to read.
+"""Report a node problem to operators through the cluster's table.
 
-`join` says there why it gives up: AWS ends its instance, and its journal with it. The hourly disk guard runs
-`python -m quorate.agent.report_node TEXT` where a disk is filling up though nothing is left to remove.
+`join` reports why it failed, because its logs are lost when AWS terminates the instance. The hourly disk
+guard runs `python -m quorate.agent.report_node TEXT` if the disk is still nearly full after pruning.
 """
 
 from __future__ import annotations
@@ -26,19 +26,19 @@ METADATA_SECONDS = 30.0
 
 
 def report_node(table: CoordinationTable, metadata: Metadata, trouble: str, journal: Journal) -> None:
-    """Write what is wrong, with what is free on the engine's disk. A failure is said, and raises nothing."""
+    """Report a problem and the free space on Docker's disk. Failures are logged, not raised."""
     try:
         disk = os.statvfs(ENGINE_DATA if ENGINE_DATA.exists() else "/")
         report = NodeReport(
             time.time(),
             trouble,
             free_disk=100 * disk.f_bavail // max(1, disk.f_blocks),
-            # some filesystems count no inodes
+            # Some filesystems do not report inodes.
             free_inodes=100 * disk.f_favail // disk.f_files if disk.f_files else 100,
         )
         table.write_node_report(metadata.node_report_item(), report)
-    except Exception as error:  # noqa: BLE001 - whoever reports has more important things to do
-        journal.say(f"the report could not be written into the table: {error}")
+    except Exception as error:  # noqa: BLE001 - a failed report must not interrupt the caller
+        journal.warning(f"cannot write the node report: {error}")
 
 
 def main(trouble: str) -> None:
@@ -47,7 +47,7 @@ def main(trouble: str) -> None:
     try:
         user_data = read_user_data(metadata.wait_for("user-data", Deadline(METADATA_SECONDS)))
     except QuorateError as error:
-        journal.say(f"the report is not written: {error}")
+        journal.warning(f"cannot write the node report: {error}")
         return
     aws = Aws(user_data.region, environment.metadata)
     report_node(CoordinationTable(aws, user_data.table), metadata, trouble, journal)

@@ -1,7 +1,7 @@
-"""Times the Raft port of the other managers, and writes the medians into this node's own report.
+"""Measure round-trip times to the other managers' Raft ports and report the medians.
 
-The steward runs `python -m quorate.agent.time_peers` as a process of its own: it neither waits for a peer
-that is silent, nor holds botocore in memory while it does not lead.
+The steward runs `python -m quorate.agent.time_peers` as a subprocess, so that it never blocks on an
+unresponsive peer and followers do not keep botocore in memory.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ from quorate.errors import QuorateError
 from quorate.swarm.docker.local_socket import ask
 from quorate.swarm.retry import Deadline
 
-FIRST_PAUSES = (120.0, 600.0)  # seconds; the second is for a manager that was alone at the first
+FIRST_PAUSES = (120.0, 600.0)  # seconds; the second run covers a manager that had no peers at first
 SAMPLES = 9
 CONNECT_SECONDS = 2.0
 TCP_INFO = struct.Struct("68xI")
@@ -37,7 +37,7 @@ TCP_INFO = struct.Struct("68xI")
 
 
 def time_peers_for_ever() -> None:
-    """Run this module again and again; for a thread of the steward."""
+    """Run this module periodically. The steward calls this in a thread."""
     environment = {**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)}
     for pause in chain(FIRST_PAUSES, repeat(ROUND_TRIP_SECONDS)):
         time.sleep(pause)
@@ -46,9 +46,9 @@ def time_peers_for_ever() -> None:
 
 
 def handshake_milliseconds(address: str) -> float:
-    """Return the time of one TCP handshake with `ip:port`; OSError if there is none.
+    """Return the duration of a TCP handshake with `ip:port`. Raises OSError if it fails.
 
-    The kernel's own figure is taken, as a clock around the call would also count the wait for a processor.
+    Uses the kernel's measurement, because timing the call would include CPU scheduling delays.
     """
     host, _, port = address.rpartition(":")
     with socket.create_connection((host, int(port)), timeout=CONNECT_SECONDS) as connection:
@@ -59,7 +59,7 @@ def handshake_milliseconds(address: str) -> float:
 
 
 def measure(own_id: str, nodes: Iterable[Mapping[str, Any]]) -> RoundTrips | None:
-    """Time the members among Docker's `nodes`; None if this node is none, or no other answers."""
+    """Measure the managers in `nodes`. Return None if this node is not a manager or no peer responds."""
     members = {
         node["ID"]: (zone, node["ManagerStatus"]["Addr"])
         for node in nodes
@@ -70,7 +70,7 @@ def measure(own_id: str, nodes: Iterable[Mapping[str, Any]]) -> RoundTrips | Non
     own_zone, _ = members.pop(own_id)
     samples: dict[str, list[float]] = {}
     for zone, address in members.values():
-        # A silent peer is the steward's matter; here it has no time.
+        # Skip unresponsive peers. The steward handles them.
         with suppress(OSError, ValueError):
             times = [handshake_milliseconds(address) for _ in range(SAMPLES)]
             samples.setdefault(zone, []).extend(times)
@@ -82,17 +82,17 @@ def main() -> None:
     environment = read_environment()
     try:
         (_, info), (status, nodes) = ask(environment.docker, "/info"), ask(environment.docker, "/nodes")
-        # An engine lists no nodes before its promotion, nor without a leader.
+        # Listing nodes fails before promotion and while there is no leader.
         measured = measure(info["Swarm"]["NodeID"], nodes) if status == HTTPStatus.OK else None
         if measured is not None:
             _write(measured, Metadata(environment.metadata))
     except (QuorateError, LookupError, TypeError) as error:
-        Journal("steward").say(f"round trips to the other managers are not reported: {error}")
+        Journal("steward").warning(f"cannot report round-trip times to the other managers: {error}")
 
 
 def _write(measured: RoundTrips, metadata: Metadata) -> None:
-    from quorate.swarm.cloud.aws import Aws  # noqa: PLC0415 - heavy
-    from quorate.swarm.cloud.dynamodb import CoordinationTable  # noqa: PLC0415 - heavy
+    from quorate.swarm.cloud.aws import Aws  # noqa: PLC0415 - slow import
+    from quorate.swarm.cloud.dynamodb import CoordinationTable  # noqa: PLC0415 - slow import
 
     user_data = read_user_data(metadata.wait_for("user-data", Deadline(METADATA_SECONDS)))
     table = CoordinationTable(Aws(user_data.region, metadata.endpoint), user_data.table)

@@ -1,8 +1,8 @@
-"""Reads the label `schedule`, and says which of its entries is in force at a time.
+"""Parse the `schedule` label and find the entry that is active at a given time.
 
-An entry is `0 7 * * 1-5 Europe/Berlin min=5`: the five fields of crontab(5), a time zone, and the bounds that
-hold from then on. They hold until the time of another entry comes, or `for=10h` if that is sooner. An entry
-that stands alone and has no `for` ends with its day, as nothing else would ever end it.
+An entry such as `0 7 * * 1-5 Europe/Berlin min=5` has five crontab(5) fields, a time zone and replica limits.
+It applies until another entry starts or its duration (`for=10h`) expires. If a schedule has a single entry
+without `for`, that entry expires at midnight, because no other entry would replace it.
 """
 
 from __future__ import annotations
@@ -21,8 +21,8 @@ from quorate.durations import parse_duration
 EXAMPLE = "0 7 * * 1-5 Europe/Berlin min=5"
 MOST_ENTRIES = 20
 MOST_REPLICAS = 10_000
-LONGEST_SECONDS = 366 * 86_400  # of `for`
-DAYS_BACK = 8 * 366  # between two 29ths of February, over the turn of a century
+LONGEST_SECONDS = 366 * 86_400  # maximum value of `for`
+DAYS_BACK = 8 * 366  # the longest gap between leap days
 _FIELDS = {"minute": "0 to 59", "hour": "0 to 23", "day": "1 to 31", "month": "1 to 12", "weekday": "0 to 7"}
 _VALUE = r"(?:[0-9]{1,2}|[a-z]{3})"
 _TERM = re.compile(rf"(?:\*|{_VALUE}(?:-{_VALUE})?)(?:/[1-9][0-9]?)?")
@@ -32,9 +32,9 @@ _REFERENCE = datetime(2030, 1, 1, tzinfo=UTC)
 
 @dataclass(frozen=True)
 class CronTimes:
-    """The times that five fields of cron name, on the clocks of `zone`. Sunday is weekday 0.
+    """The expanded fields of a cron expression in `zone`. Sunday is weekday 0.
 
-    `either_day`: both the day of the month and the weekday are restricted, so one of them is enough.
+    `either_day` is set if both the day of the month and the weekday are restricted, so either may match.
     """
 
     minutes: tuple[int, ...]
@@ -67,7 +67,7 @@ class CronTimes:
 
 @dataclass(frozen=True)
 class ScheduleEntry:
-    """Bounds from certain times on; None leaves a bound to its label. `seconds`: for how long at most."""
+    """Scheduled replica limits. A limit of None defaults to its label. `seconds` is the maximum duration."""
 
     text: str
     times: CronTimes
@@ -77,7 +77,7 @@ class ScheduleEntry:
 
 
 def entry_in_force(entries: Sequence[ScheduleEntry], utc: float) -> ScheduleEntry | None:
-    """Return the entry whose time came last, unless it has ended. Of two with one time the later counts."""
+    """Return the most recently started entry unless it has expired. On a tie, the last one listed wins."""
     begun = [(at, place) for place, one in enumerate(entries) if (at := one.times.last(utc)) is not None]
     if not begun:
         return None
@@ -90,17 +90,17 @@ def entry_in_force(entries: Sequence[ScheduleEntry], utc: float) -> ScheduleEntr
 
 
 def read_schedule(text: str) -> tuple[ScheduleEntry, ...]:
-    """Return the entries between semicolons; ValueError says which bound the text breaks."""
+    """Parse semicolon-separated entries. Raises ValueError for invalid input."""
     parts = [" ".join(part.split()) for part in re.split(r"[;\n]", text) if part.strip()]
     if not 1 <= len(parts) <= MOST_ENTRIES:
-        raise ValueError(f"1 to {MOST_ENTRIES} entries such as '{EXAMPLE}' are needed, between semicolons")
+        raise ValueError(f"expected 1 to {MOST_ENTRIES} entries separated by semicolons, such as '{EXAMPLE}'")
     return tuple(map(_read_entry, parts))
 
 
 def read_count(text: str) -> int:
-    """Return a number of replicas; ValueError says its bounds."""
+    """Parse a replica count. Raises ValueError, which states the limits."""
     if not re.fullmatch(r"[0-9]{1,6}", text) or int(text) > MOST_REPLICAS:
-        raise ValueError(f"a whole number from 0 to {MOST_REPLICAS} is needed")
+        raise ValueError(f"expected a whole number from 0 to {MOST_REPLICAS}")
     return int(text)
 
 
@@ -112,17 +112,17 @@ def read_duration(text: str, least: int, most: int) -> int:
 def _read_entry(text: str) -> ScheduleEntry:
     words = text.split()
     if len(words) < 7:
-        raise ValueError(f"an entry has five fields of cron, a time zone and a bound, as in '{EXAMPLE}'")
+        raise ValueError(f"expected five cron fields, a time zone and a limit, such as '{EXAMPLE}'")
     times = _read_times(words[:5], words[5])
     given: dict[str, int] = {}
     for word in words[6:]:
         key, _, value = word.partition("=")
         if key not in {"min", "max", "for"} or key in given:
-            raise ValueError(f"{word!r:.40} is none of min=N, max=N and for=TIME, each once")
+            raise ValueError(f"invalid option {word!r:.40}: expected min=N, max=N or for=TIME, once each")
         try:
             given[key] = read_duration(value, 60, LONGEST_SECONDS) if key == "for" else read_count(value)
         except ValueError as error:
-            raise ValueError(f"in {word!r:.40} {error}") from None
+            raise ValueError(f"invalid option {word!r:.40}: {error}") from None
     if given.keys() == {"for"}:
         raise ValueError(f"an entry needs min=N or max=N, as in '{EXAMPLE}'")
     return ScheduleEntry(text, times, given.get("min"), given.get("max"), given.get("for"))
@@ -132,7 +132,9 @@ def _read_times(fields: Sequence[str], zone_name: str) -> CronTimes:
     try:
         zone = ZoneInfo(zone_name)
     except (KeyError, ValueError, OSError):
-        raise ValueError(f"{zone_name!r:.40} is no time zone, such as Europe/Berlin or UTC") from None
+        raise ValueError(
+            f"unknown time zone {zone_name!r:.40}: expected a name such as Europe/Berlin or UTC"
+        ) from None
     times = CronTimes(
         minutes=_read_field(fields[0], "minute"),
         hours=_read_field(fields[1], "hour"),
@@ -143,7 +145,7 @@ def _read_times(fields: Sequence[str], zone_name: str) -> CronTimes:
         zone=zone,
     )
     if times.last(_REFERENCE.timestamp()) is None:
-        raise ValueError(f"no year has day {fields[2]:.40} in month {fields[3]:.40}")
+        raise ValueError(f"day {fields[2]:.40} never occurs in month {fields[3]:.40}")
     return times
 
 

@@ -246,8 +246,8 @@ def test_a_node_that_finds_another_cluster_leaves_it_and_says_so(swarm: Site) ->
             lambda: next((o for o in swarm.managers() if o.view.id not in known), None), "a new VM"
         )
         # then it says on its console why it is no member, and is none
-        log = wait_for(lambda: new.qemu.log if "left it again" in new.qemu.log else "", "its reason")
-        assert "but this cluster's is another0cluster0than0this" in log
+        log = wait_for(lambda: new.qemu.log if "the node has left it" in new.qemu.log else "", "its reason")
+        assert "but expected another0cluster0than0this" in log
         wait_for(
             lambda: nodes(others[0]).get(new.plug.address, {}).get("state") != "ready",
             "no such node any more",

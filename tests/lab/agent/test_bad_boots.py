@@ -60,14 +60,14 @@ def test_hosts_whose_clock_is_an_hour_off_join_once_it_is_right_and_say_why_not_
     for host, words in ((ahead, "Signature not yet current"), (behind, "Signature expired")):
         eventually(lambda host=host, words=words: words in three.log(host.instance_id, "join"))  # type: ignore[misc]
     eventually(lambda: len([node for node in three.nodes() if node.reachable]) == 1)
-    assert "swarm made" in three.log(right.instance_id, "join")
+    assert "swarm created" in three.log(right.instance_id, "join")
     assert len(three.nodes()) == 1
 
     for host in (ahead, behind):
         three.lab.switches.host_clock(host.name, 0)
     eventually(three.is_whole)
     assert len(three.cluster_ids()) == 1
-    assert three.said("join").count("swarm made") == 1
+    assert three.said("join").count("swarm created") == 1
 
 
 def test_a_claim_with_addresses_of_nobody_is_written_anew_and_a_waiting_node_joins(three: Cluster) -> None:

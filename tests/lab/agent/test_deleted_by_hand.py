@@ -45,12 +45,12 @@ def test_a_claim_and_nodes_that_were_deleted_come_back_without_a_second_swarm(cl
     for host in hosts:
         cluster.lab.switches.host_start(host)
     for host, node in zip(hosts, removed, strict=True):
-        words = f"node {node.id} was removed from the swarm: leaving, to join anew"
+        words = f"node {node.id} was removed from the swarm: leaving to rejoin"
         eventually(lambda host=host, words=words: words in cluster.log(host, "join"))  # type: ignore[misc]
     eventually(cluster.is_whole)
 
     assert cluster.cluster_ids() == {swarm}
-    assert cluster.said("join").count("swarm made") == 1
+    assert cluster.said("join").count("swarm created") == 1
     assert {node.labels["quorate.instance"] for node in cluster.nodes()} >= set(hosts)
 
 

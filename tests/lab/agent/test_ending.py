@@ -69,7 +69,7 @@ def test_a_manager_that_was_restarted_and_finds_no_quorum_ends_with_its_cluster(
     eventually(lambda: cluster.log(hosts[0].instance_id, "join").count("waiting for a leader") > before)
     cluster.layout.close()
     eventually(lambda: _instances(cluster) <= 2)
-    assert "this instance may end" in cluster.log(hosts[0].instance_id, "join")
+    assert "completed the termination hook" in cluster.log(hosts[0].instance_id, "join")
 
 
 def _instances(cluster: Cluster) -> int:

@@ -13,7 +13,7 @@ from quorate_lab.hosts.states import HostState
 from ..waiting import PATIENCE, eventually
 from .cluster import BackgroundLoop, Cluster
 
-STEPS = ("claimed the cluster's only init", "swarm made", "is ready to be joined", "joined swarm")
+STEPS = ("claimed swarm initialization", "swarm created", "is ready to be joined", "joined swarm")
 """What join says as soon as it has done a step: the kill comes then."""
 TRIES = 5
 
@@ -49,7 +49,7 @@ def test_the_owner_of_the_claim_ends_before_ready_and_another_takes_over(cluster
     layout.pools.clear()
     cluster.fault("error", action="ssm:PutParameter")
     layout.launch()
-    eventually(lambda: "swarm made" in cluster.said("join"))
+    eventually(lambda: "swarm created" in cluster.said("join"))
     claim = layout.item("claim")
     assert claim is not None and claim["state"]["S"] == "CREATING"
     owner = claim["owner"]["S"]
@@ -76,7 +76,7 @@ def test_an_init_that_a_power_cut_has_cut_short_is_thrown_away_and_made_anew(clu
         cluster.lab.switches.host_start(founder.instance_id)
         eventually(cluster.is_whole)
         assert len(cluster.cluster_ids()) == 1
-        if "cut short: leaving, then init" in cluster.log(founder.instance_id, "join"):
+        if "after an interrupted init" in cluster.log(founder.instance_id, "join"):
             return
         cluster.reset()  # the first write was committed already: some tenths of a second lie between the two
     raise AssertionError(f"the power was cut too late {TRIES} times")
@@ -111,7 +111,7 @@ def test_an_expired_claim_is_left_alone_while_its_owner_lives(cluster: Cluster) 
     layout.pools.clear()
     cluster.fault("error", action="ssm:PutParameter")
     layout.launch()
-    eventually(lambda: "swarm made" in cluster.said("join"))
+    eventually(lambda: "swarm created" in cluster.said("join"))
     claim = layout.item("claim")
     assert claim is not None
     layout.aws("dynamodb").put_item(TableName="quorate-hand", Item=claim | {"expiry": {"N": "1"}})
@@ -121,7 +121,7 @@ def test_an_expired_claim_is_left_alone_while_its_owner_lives(cluster: Cluster) 
     eventually(cluster.is_whole)
     assert len(cluster.cluster_ids()) == 1
     assert "took over" not in cluster.said("join")
-    assert cluster.said("join").count("swarm made") == 1, "what it had made was sound"
+    assert cluster.said("join").count("swarm created") == 1, "what it had made was sound"
     assert claim["owner"]["S"] in {node.labels["quorate.instance"] for node in cluster.nodes()}
 
 

@@ -25,7 +25,7 @@ def test_a_node_that_ends_up_in_another_swarm_leaves_it_and_is_given_up(cluster:
         TableName=CLUSTER, Item=right | {"cluster_id": {"S": "thisisnotthecluster"}}
     )
     layout.scale(f"{CLUSTER}-worker-general", 1)
-    eventually(lambda: "this cluster's is thisisnotthecluster: left it again" in cluster.said("join"))
+    eventually(lambda: "expected thisisnotthecluster: the node has left it" in cluster.said("join"))
     given_up = {host.instance_id for host in cluster.lab.hosts() if host.role == "worker"}
     eventually(lambda: "launch hook abandoned: joined swarm" in cluster.said("join"))
 
@@ -50,12 +50,12 @@ def test_when_all_managers_are_gone_at_once_their_successors_wait_and_name_the_w
     instances = [node.labels["quorate.instance"] for node in before]
     layout.aws("ec2").terminate_instances(InstanceIds=instances)
     eventually(lambda: _new_managers(cluster, instances) == sum(spread))
-    eventually(lambda: cluster.said("join").count("Nobody will make a second swarm") >= sum(spread))
+    eventually(lambda: cluster.said("join").count("A second swarm will not be created") >= sum(spread))
     waiting = {host.instance_id for host in cluster.managers()}
     time.sleep(10 * sum(spread))
     assert {host.instance_id for host in cluster.managers()} == waiting
     assert "failed:" not in cluster.said("join")
-    assert cluster.said("join").count("swarm made") == 1
+    assert cluster.said("join").count("swarm created") == 1
     claim = layout.item("claim")
     assert claim is not None and claim["state"]["S"] == "READY"
 

@@ -97,10 +97,10 @@ def test_a_service_that_is_not_well_is_asked_again_until_it_answers(service: Ser
 
 def test_a_service_that_never_gets_well_is_named_with_its_answer(service: Service) -> None:
     service.script = [503] * 1000
-    with pytest.raises(Failed, match="the service said 503"):
+    with pytest.raises(Failed, match="the service returned 503"):
         client(service).wait_for("user-data", Deadline(0.5))
 
 
 def test_a_service_that_is_not_there_is_unknown() -> None:
-    with pytest.raises(Unknown, match="no answer"):
+    with pytest.raises(Unknown, match="no response"):
         Metadata("http://127.0.0.1:9").get("user-data")

@@ -1,6 +1,7 @@
-"""`python -m quorate.agent.join`: exit 0 as a verified member, or standing by in a warm pool.
+"""The entry point of `python -m quorate.agent.join`.
 
-Else it says why not, and the launch hook is abandoned.
+Exits with 0 once the node is a verified member or is ready for the warm pool. Otherwise it logs the reason
+and abandons the launch hook.
 """
 
 from __future__ import annotations
@@ -29,9 +30,9 @@ from quorate.swarm.docker.local_socket import answers
 from quorate.swarm.docker.node_lookup import has_node
 from quorate.swarm.retry import Backoff, Deadline
 
-ENGINE_SECONDS = 180.0  # for which the engine has time to answer
-SERVICE_RECORD = "in-service"  # under the agent's directory on disk
-STANDBY_RECORD = "stood-by"  # beside it
+ENGINE_SECONDS = 180.0  # how long to wait for the engine to start
+SERVICE_RECORD = "in-service"  # in the agent's state directory
+STANDBY_RECORD = "stood-by"  # in the same directory
 
 
 def main() -> int:
@@ -41,22 +42,22 @@ def main() -> int:
     try:
         body = metadata.wait_for("user-data", Deadline(METADATA_SECONDS))
         user_data = read_user_data(body)
-    except Exception as error:  # noqa: BLE001 - whatever it is, the launch hook is answered
+    except Exception as error:  # noqa: BLE001 - the launch hook must be handled after any error
         reason, code = _describe(error)
-        journal.say(f"failed: {reason}")
+        journal.error(f"failed: {reason}")
         _abandon_without_user_data(environment, metadata, journal, reason, body)
         return code
     if user_data.warning:
-        journal.say(f"user-data: {user_data.warning}")
+        journal.warning(f"user-data: {user_data.warning}")
     return _boot(environment, journal, metadata, user_data)
 
 
 def _boot(environment: Environment, journal: Journal, metadata: Metadata, user_data: UserData) -> int:
     try:
         identity = metadata.identity(Deadline(METADATA_SECONDS))
-    except Exception as error:  # noqa: BLE001 - without its id no instance can answer its hook
+    except Exception as error:  # noqa: BLE001 - the hook cannot be completed without the instance ID
         reason, code = _describe(error)
-        journal.say(f"failed: {reason}")
+        journal.error(f"failed: {reason}")
         return code
     aws = Aws(user_data.region, environment.metadata)
     hook = LaunchHook(
@@ -92,15 +93,15 @@ def _boot(environment: Environment, journal: Journal, metadata: Metadata, user_d
         stood_by = ServiceRecord(environment.state / STANDBY_RECORD)
         if user_data.warm == "yes" and not stood_by.names(identity.instance) and stands_by(metadata, journal):
             pull_images(context.engine, user_data.images_to_pull, hook.heartbeat, journal)
-            # First: AWS stops the instance as soon as it has the answer.
+            # Write the marker first: AWS stops the instance as soon as the hook completes.
             stood_by.write(identity.instance)
             hook.complete_warming()
             return 0
         boot.become_member()
         hook.complete()
-    except Exception as error:  # noqa: BLE001 - whatever it is, the launch hook is answered
+    except Exception as error:  # noqa: BLE001 - the launch hook must be handled after any error
         reason, code = _describe(error)
-        journal.say(f"failed: {reason}")
+        journal.error(f"failed: {reason}")
         report_node(table, metadata, reason, journal)
         boot.give_up(reason)
         return code
@@ -108,40 +109,42 @@ def _boot(environment: Environment, journal: Journal, metadata: Metadata, user_d
 
 
 def _describe(error: Exception) -> tuple[str, int]:
-    """Return what to say of an error in one line, and the exit code."""
+    """Return a one-line message and the exit code for an error."""
     if isinstance(error, QuorateError):
         return str(error), error.exit_code
     at = traceback.extract_tb(error.__traceback__)[-1]
     place = f"{Path(at.filename).name}:{at.lineno}"
-    return f"a fault of join itself, {type(error).__name__} in {place}: {error}. Please report it", NOT_KNOWN
+    return f"internal error: {type(error).__name__} in {place}: {error}. Please report it", NOT_KNOWN
 
 
 def _wait_for_engine(docker: str) -> None:
     for _ in Backoff(first=0.1, most=1.0, factor=1.2).rounds(Deadline(ENGINE_SECONDS)):
         if answers(docker):
             return
-    raise Failed(f"the engine at {docker} did not answer within {ENGINE_SECONDS:.0f} s. Look at its journal")
+    raise Failed(
+        f"the engine at {docker} did not respond within {ENGINE_SECONDS:.0f} s. See `journalctl -u docker`"
+    )
 
 
 def _require_configured_engine(user_data: UserData, environment: Environment) -> None:
     if user_data.sets_engine and not environment.engine_record.exists():
         raise Failed(
-            "the engine has started without the stack's keys registry and engine. "
-            "`journalctl -u quorate-configure-engine` says why"
+            "the engine started without the stack's `registry` and `engine` settings. "
+            "See `journalctl -u quorate-configure-engine`"
         )
 
 
 def _abandon_without_user_data(
     environment: Environment, metadata: Metadata, journal: Journal, reason: str, body: bytes
 ) -> None:
-    """Abandon the launch hook of an instance whose user-data cannot be used.
+    """Abandon the launch hook of an instance with invalid user data.
 
-    Instance and region are the metadata service's to say. The group is named by the instance's tags, where
-    the service shows them, or by the user-data, as far as it can be read: the role's policy sees to it that
-    no hook but one of this cluster can be meant.
+    The instance ID and region come from the metadata service. The group name comes from the instance tags, if
+    available, or from the readable part of the user data. The IAM policy restricts the call to this cluster's
+    hooks.
     """
     if environment.certificate.exists():
-        journal.say("launch hook: not abandoned, as this node may be a member")
+        journal.warning("launch hook not abandoned because this node may be a member")
         return
     try:
         instance, region, group = (
@@ -153,11 +156,11 @@ def _abandon_without_user_data(
             )
         )
     except QuorateError as error:
-        journal.say(f"launch hook: not abandoned: {error}")
+        journal.warning(f"launch hook not abandoned: {error}")
         return
     group = group or group_in(body)
     if not (instance and region and group):
-        journal.say("launch hook: not abandoned, as nothing names this instance's group: it will time out")
+        journal.warning("launch hook not abandoned because the instance's group is unknown; it will time out")
         return
     record = ServiceRecord(environment.state / SERVICE_RECORD)
     aws = Aws(region, metadata.endpoint)

@@ -1,4 +1,4 @@
-"""The steps of a boot, in their order, and what a node says that cannot go on: no leader, a locked engine."""
+"""The boot sequence: resume a previous membership, create the swarm, or join it."""
 
 from __future__ import annotations
 
@@ -21,20 +21,20 @@ from quorate.swarm.docker.client import EngineRefused, Membership
 from quorate.swarm.retry import Backoff, Deadline
 from quorate.swarm.state.snapshot import Claim, Group
 
-JOIN_SECONDS = 480.0  # more than a claim's time, less than the launch hook's
-END_SECONDS = 10.0  # between two looks whether the cluster is to end
-LOOKUP_SECONDS = 5.0  # between two questions whether the swarm still has this node
+JOIN_SECONDS = 480.0  # longer than the claim's lifetime, shorter than the launch hook's timeout
+END_SECONDS = 10.0  # interval between checks for cluster teardown
+LOOKUP_SECONDS = 5.0  # interval between checks that this node is still a member
 RECOVERY_HINT = (
-    "Nobody will make a second swarm. Start the instances of its managers again until a majority answers, "
-    "or restore one from a backup"
+    "A second swarm will not be created. Start the manager instances until a majority is reachable, "
+    "or restore a manager from a backup"
 )
 
 
 @dataclass
 class Boot:
-    """One boot of one node.
+    """One boot of a node.
 
-    `release_hook` completes this instance's termination hook if the whole cluster is to end, and returns
+    `release_hook` completes this instance's termination hook if the cluster is being destroyed, and returns
     whether it did.
     """
 
@@ -52,7 +52,7 @@ class Boot:
         self._joining = Joining(self.context)
 
     def become_member(self) -> None:
-        """Go from whatever this boot finds to a verified member; Failed says why that cannot be."""
+        """Make this node a verified member from any initial state. Raises Failed if that is impossible."""
         certificate = self._former_certificate()
         if certificate is None or not self._resume_membership(certificate):
             self._retry_until(
@@ -60,17 +60,20 @@ class Boot:
             )
 
     def give_up(self, reason: str) -> None:
-        """Abandon the launch hook, unless this node may be a member: AWS would end that without its leaving.
+        """Abandon the launch hook, unless this node may be a member.
 
-        The leader completes the hook of a member that it has labelled.
+        AWS would terminate a member before it left the swarm. The leader completes the hook of any member
+        that it has labelled.
         """
         if self._may_be_member():
-            self.context.journal.say(f"launch hook not abandoned, as this node may be a member: {reason}")
+            self.context.journal.warning(
+                f"launch hook not abandoned because this node may be a member: {reason}"
+            )
         else:
             self.hook.abandon(reason)
 
     def _may_be_member(self) -> bool:
-        """Say whether the cluster's swarm may count on this node; what does not answer may do so."""
+        """Return whether this node may be a member. Assume that it is if the check fails."""
         try:
             certificate = self.context.certificate()
             if certificate is None or self.context.engine.membership().state == "inactive":
@@ -81,11 +84,11 @@ class Boot:
         return claim is None or certificate.is_from(claim)
 
     def _former_certificate(self) -> NodeCertificate | None:
-        """Return the certificate of a membership from before this boot; None on a fresh node.
+        """Return the certificate of a previous membership, or None on a new node.
 
-        An engine that is pending with a certificate is a member that waits for its managers: it must never
-        be made to leave, as a manager's copy of the cluster is on its disk. Without one it is the remains
-        of a join that was cut short.
+        A pending engine with a certificate is a member waiting for its managers. It must never be forced to
+        leave, because a manager stores the Raft state on its disk. A pending engine without a certificate is
+        left over from an interrupted join.
         """
         certificate = self.context.certificate()
         state = ""
@@ -95,38 +98,40 @@ class Boot:
             state = self.context.engine.membership().state
             return True
 
-        # A member's engine asks the leader before it answers, so it is waited for as long as its swarm is.
-        self._retry_until(ask, "the engine did not answer", patient=certificate is not None)
+        # A member's engine queries the leader before responding, so wait without a deadline.
+        self._retry_until(ask, "the engine did not respond", patient=certificate is not None)
         return None if state == "inactive" else certificate
 
     def _resume_membership(self, certificate: NodeCertificate) -> bool:
-        """Wait until the former membership is active; False if it has ended, and the node may join anew."""
+        """Wait for the previous membership to resume. Return False if the node must join again."""
         left, self._resumes = False, True
         engine, journal = self.context.engine, self.context.journal
 
         def step(claim: Claim | None) -> bool:
             nonlocal left
             if claim is not None and not claim.ready and claim.owner == self.context.identity.instance:
-                # An earlier run of this boot was killed while it created the swarm.
+                # An earlier run was killed while creating the swarm.
                 return self._create_swarm(claim)
             self._check_cluster(certificate, claim)
             membership = engine.membership()
             if membership.active:
-                journal.say(f"back in swarm {certificate.cluster_id}")
+                journal.info(
+                    f"resumed membership in swarm {certificate.cluster_id}", node=certificate.node_id
+                )
                 return True
             ended = self._ended_membership(certificate, membership, claim)
             if ended:
-                journal.say(f"{ended}: leaving, to join anew")
+                journal.warning(f"{ended}: leaving to rejoin")
                 engine.leave()
                 left = True
                 return True
             self._wait_with_reason(certificate, membership)
             return False
 
-        # Nothing takes the place of a member whose hook is done, and no steward runs before this ends: it
-        # waits for AWS and engine for as long as they need.
+        # Wait for AWS and the engine without a deadline. A member whose hook has completed is not replaced by
+        # a hook timeout, and its steward starts only after join exits.
         self._retry_until(
-            lambda: step(self.context.table.read_claim()), "the claim was not read", patient=True
+            lambda: step(self.context.table.read_claim()), "cannot read the claim", patient=True
         )
         self._resumes = False
         return not left
@@ -134,11 +139,11 @@ class Boot:
     def _ended_membership(
         self, certificate: NodeCertificate, membership: Membership, claim: Claim | None
     ) -> str:
-        """Say why the swarm goes on without the disk's membership; empty if that may still come back."""
+        """Return why the stored membership is no longer valid, or "" if it may still resume."""
         manager = certificate.role == "swarm-manager"
         if membership.state == "error" and not manager:
-            # A worker's disk holds nothing of the cluster, so it may join as a new node.
-            return f"the engine cannot go on as a worker ({membership.error})"
+            # A worker stores no Raft state, so it can join as a new node.
+            return f"the engine cannot resume as a worker ({membership.error})"
         if claim is None or self.clock() - self._looked_up_at < LOOKUP_SECONDS:
             return ""
         self._looked_up_at = self.clock()
@@ -148,36 +153,36 @@ class Boot:
             if self.context.has_node(others, certificate.node_id):
                 return ""
         except Unknown:
-            # No leader, or no way to it: then this disk may hold the last copy of the cluster.
+            # No leader is reachable, so this disk may have the last copy of the Raft state.
             return ""
         if manager:
-            # A leader has committed without it that it is no member: its copy of the cluster is worthless. It
-            # joins as every node does, and is promoted only if its group still lists it: for a slot that has
-            # left the plan, AWS ends the instance.
+            # A quorum has removed this manager, so its Raft state is obsolete. It rejoins as a worker and is
+            # promoted only if its group still lists it. If its slot was removed from the plan, AWS terminates
+            # the instance.
             self._check_slot()
         return f"node {certificate.node_id} was removed from the swarm"
 
     def _wait_with_reason(self, certificate: NodeCertificate, membership: Membership) -> None:
-        """Wait for what the engine lacks, and say what that is."""
+        """Keep waiting, and log why the engine is not active."""
         if membership.state == "locked":
             self._wait(
                 "engine",
-                "the engine is locked, as the swarm has autolock: run `docker swarm unlock` on this node, "
+                "the engine is locked because autolock is enabled: run `docker swarm unlock` on this node, "
                 "with the key that `docker swarm unlock-key` shows on a manager",
             )
         elif membership.state == "error":
             self._wait(
                 "engine",
-                f"this manager cannot go on: {membership.error}. Where the others have a quorum, terminate "
-                f"its instance, and its group launches another",
+                f"this manager cannot resume: {membership.error}. If the others have quorum, terminate "
+                f"this instance so that its group launches a replacement",
             )
         else:
             self._wait_for_leader(f"the engine is {membership.state} {membership.error}".strip())
 
     def _check_cluster(self, certificate: NodeCertificate, claim: Claim | None) -> None:
-        """Compare the swarm of the disk's membership with the table's.
+        """Compare the cluster ID in the node certificate with the claim.
 
-        Raises Failed if this is not the cluster's node, and Unknown if it is and the claim is wrong.
+        Raises Failed if the node belongs to another cluster, and Unknown if the claim is missing or wrong.
         """
         if certificate.is_from(claim):
             return
@@ -185,27 +190,27 @@ class Boot:
         known = "has no claim" if claim is None else f"names {claim.cluster_id or 'none yet'}"
         trouble = f"this node's disk is a member of swarm {certificate.cluster_id}, and table {table} {known}"
         if claim is None and self.hook.was_completed:
-            # This instance was verified once. A steward writes a lost claim again, and runs after this boot:
-            # if every manager were to wait for the claim, nobody would write it.
-            self.context.journal.say_once("claim", f"{trouble}: the leader writes it again")
+            # This instance has already been verified. The steward restores a missing claim, but starts only
+            # after join exits, so waiting here on every manager would deadlock.
+            self.context.journal.warning(f"{trouble}: the leader will restore it", once="claim")
             return
         if claim is None or self.hook.was_completed:
-            raise Unknown(f"{trouble}. Nothing is changed until the claim names this node's swarm")
-        raise Failed(f"{trouble}. Nothing was changed: look whether the disk comes from another cluster")
+            raise Unknown(f"{trouble}. Waiting for the claim to match this node's swarm")
+        raise Failed(f"{trouble}. Nothing was changed. Check whether the disk comes from another cluster")
 
     def step(self, claim: Claim | None) -> bool:
-        """Take one step of a fresh node; return whether it is a member. `claim` may be an old answer."""
+        """Advance a new node by one step and return whether it is a member. `claim` may be stale."""
         if claim is not None and claim.ready:
             return self._join(claim)
         if not self.context.user_data.manages:
-            # A worker has no part in creating the swarm.
-            self.context.journal.say_once("claim", "waiting for the managers to make the swarm")
+            # Workers never create the swarm.
+            self.context.journal.info("waiting for the managers to create the swarm", once="claim")
             self.hook.heartbeat()
             return False
         return self._advance(claim)
 
     def _advance(self, claim: Claim | None) -> bool:
-        """Take one step of a manager towards READY; return whether this node has created the swarm."""
+        """Advance the claim towards READY. Return whether this manager created the swarm."""
         me, wall, table, journal = (
             self.context.identity.instance,
             self.context.wall(),
@@ -225,49 +230,50 @@ class Boot:
                 self._check_slot()
                 mine = new_claim(me, wall)
                 if not table.replace_claim(claim.nonce, mine):
-                    # Another manager was quicker, or the owner has renewed it after all.
+                    # Another manager took it over first, or the owner renewed it.
                     return False
-                journal.say(f"took over the claim of {claim.owner}, which EC2 says is gone")
+                journal.warning(f"took over the claim of {claim.owner}, which is terminated")
                 return self._create_swarm(mine)
             case ClaimAction.WAIT | ClaimAction.ASK | ClaimAction.JOIN:
-                journal.say_once("claim", f"waiting for {claim.owner}, which makes the swarm")
+                journal.info(f"waiting for {claim.owner} to create the swarm", once="claim")
                 return False
             case _:
                 assert_never(action)
 
     def _claim_init(self) -> bool:
-        """Claim the init and create the swarm; False if another manager was quicker."""
+        """Acquire the claim and create the swarm. Return False if another manager acquired it first."""
         mine = new_claim(self.context.identity.instance, self.context.wall())
         if not self.context.table.create_claim(mine):
             return False
-        self.context.journal.say("claimed the cluster's only init")
+        self.context.journal.info("claimed swarm initialization", instance=mine.owner)
         return self._create_swarm(mine)
 
     def _may_found(self) -> bool:
-        """Say whether an absent claim means that the cluster has no swarm; if not, or not known, wait."""
+        """Return True if no swarm exists. If one exists or the check fails, keep waiting."""
         plan, groups = self._check_slot()
         try:
             found = evidence_of_swarm(self.context, plan, groups)
             if not found:
                 return True
             if self.context.table.read_claim() is not None:
-                # Another manager has made the swarm since the claim was read.
+                # Another manager created the swarm after the claim was read.
                 return False
         except Unknown as error:
-            found = f"whether there is a swarm is not known: {error}"
+            found = f"the check for an existing swarm was inconclusive: {error}"
         self._wait(
             "claim",
-            f"table {self.context.user_data.table} has no claim, but {found}. Nobody makes a second swarm: "
-            f"the leader writes the claim again. If it cannot, write the item: id claim, state READY, "
+            f"table {self.context.user_data.table} has no claim, but {found}. "
+            f"Refusing to create a second swarm. "
+            f"The leader will restore the claim. If it cannot, write the item: id claim, state READY, "
             f"cluster_id of the swarm, addresses as a list of ip:{MANAGER_PORT}. "
-            f"See docs/operations/runbooks.md, The claim is lost",
+            f"See docs/operations/troubleshooting.md#the-claim-is-missing",
         )
         return False
 
     def _check_slot(self) -> tuple[Plan, dict[str, Group]]:
-        """Raise Unknown unless plan and Auto Scaling say, too, that this instance is in its manager's slot.
+        """Verify this instance's manager slot against the plan and Auto Scaling, or raise Unknown.
 
-        User-data alone makes no founder: who creates the swarm is a manager, and all that follows trusts it.
+        User data is not sufficient, because the node that creates the swarm becomes a fully trusted manager.
         Return the plan and the groups of its slots.
         """
         user_data = self.context.user_data
@@ -276,22 +282,22 @@ class Boot:
             raise Unknown(f"table {user_data.table}: the plan is not written yet")
         slot, group = user_data.slot, user_data.group
         if not any(one.name == slot and one.group == group for one in plan.slots):
-            raise Unknown(f"user-data says slot {slot} of group {group}: the plan has no such slot")
+            raise Unknown(f"user data specifies slot {slot} of group {group}: the plan has no such slot")
         groups = self.context.aws.groups([one.group for one in plan.slots])
         listed = groups.get(group)
         if listed is None or self.context.identity.instance not in {one.id for one in listed.instances}:
-            raise Unknown(f"user-data says group {group}: Auto Scaling does not list this instance there")
+            raise Unknown(f"user data specifies group {group}, which does not list this instance")
         return plan, groups
 
     def _create_swarm(self, claim: Claim) -> bool:
         return self._founding.create_swarm(claim) is not None
 
     def _owner_state(self, owner: str) -> OwnerState:
-        """Ask EC2 what has become of a claim's owner."""
+        """Look up the state of a claim's owner in EC2."""
         try:
             answer = self.context.aws.instances(self.context.identity.instance, [owner])
         except Unknown as error:
-            self.context.journal.say_once("owner", f"the claim's owner {owner}: {error}")
+            self.context.journal.warning(f"cannot look up claim owner {owner}: {error}", once="owner")
             return OwnerState.UNKNOWN
         return OwnerState.GONE if owner not in answer or answer[owner].terminated else OwnerState.PRESENT
 
@@ -301,52 +307,50 @@ class Boot:
         except OutOfReach as error:
             self._wait_for_leader(f"swarm {claim.cluster_id}: {error}")
             return False
-        self.context.journal.say(f"joined swarm {claim.cluster_id} as a drained worker")
+        self.context.journal.info(f"joined swarm {claim.cluster_id} as a drained worker")
         return True
 
     def _wait_for_leader(self, trouble: str) -> None:
         self._wait("leader", f"waiting for a leader: {trouble}. {RECOVERY_HINT}")
 
     def _wait(self, topic: str, text: str) -> None:
-        """Keep the boot waiting: no time and no failure makes a second swarm beside one without a leader."""
+        """Extend the wait. A timeout or a missing leader must never result in a second swarm."""
         self.hook.heartbeat()
         self.deadline = Deadline(JOIN_SECONDS)
-        self.context.journal.say_once(topic, text)
+        self.context.journal.warning(text, once=topic)
         self._end_without_leader()
         if not self._resumes and self.hook.is_ending():
-            # Its group would retain an instance that was never a member.
-            raise Failed(f"AWS ends this instance, and it has not joined: {text}")
+            # Otherwise the group would retain an instance that never joined.
+            raise Failed(f"AWS is terminating this instance before it has joined: {text}")
 
     def _end_without_leader(self) -> None:
-        """Ask now and then whether the whole cluster is to end.
+        """Periodically check whether the cluster is being destroyed.
 
-        No steward runs before this boot ends, and without a leader nobody else completes the hook.
+        The steward is not running yet, and without a leader no other node completes the termination hook.
         """
         if self.clock() - self._end_asked_at < END_SECONDS:
             return
         self._end_asked_at = self.clock()
         if self.release_hook():
-            self.context.journal.say(
-                "every slot is being deleted and there is no leader: this instance may end"
+            self.context.journal.info(
+                "completed the termination hook: every slot is being deleted and there is no leader"
             )
 
     def _retry_until(self, done: Callable[[], bool], trouble: str, *, patient: bool = False) -> None:
-        """Try again with growing pauses until it is done; Failed when the deadline has passed.
+        """Retry with backoff until `done` returns True. Raises Failed at the deadline.
 
-        `patient`: each trouble moves the deadline, so that only another reason ends it.
-
-        What AWS or the engine refuses meanwhile is said once and tried again: in a node's first seconds its
-        role may not have reached every endpoint.
+        With `patient`, every retryable error extends the deadline. Errors from AWS and the engine are logged
+        once and retried, because a new instance's IAM role may not have propagated yet.
         """
         for _ in Backoff(first=0.25, most=4.0, factor=1.25).rounds():
             if self.deadline.passed:
-                raise Failed(f"no member after {JOIN_SECONDS:.0f} s: {trouble}")
+                raise Failed(f"timed out joining the swarm after {JOIN_SECONDS:.0f} s: {trouble}")
             try:
                 if done():
                     return
             except (Unknown, EngineRefused) as error:
                 trouble = str(error)
-                self.context.journal.say_once("trouble", f"{trouble}; trying again")
+                self.context.journal.warning(f"{trouble}; trying again", once="trouble")
                 if patient:
                     self.hook.heartbeat()
                     self.deadline = Deadline(JOIN_SECONDS)

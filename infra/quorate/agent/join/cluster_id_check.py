@@ -1,9 +1,10 @@
-"""Reads which swarm issued a node's certificate: its subject's organisation is the cluster's id.
+"""Read the cluster ID from the organization field of a node certificate.
 
-A worker's API has no cluster id (it is null there), so this file is how a node knows where it has ended up.
-`NodeCertificate.is_from` compares it with the claim's, after a join and when a node comes back.
-Only the subject is read, by walking the certificate's DER (X.690; RFC 5280 section 4.1): for one field of a
-file that the engine itself wrote, a cryptography package on every node would be much to keep patched.
+A worker's API reports a null cluster ID, so only the certificate shows which swarm a node joined.
+`NodeCertificate.is_from` compares it with the claim after a join and after a reboot.
+
+The subject is parsed directly from DER (X.690; RFC 5280 section 4.1). One field of a file written by Docker
+does not justify maintaining a cryptography package on every node.
 """
 
 from __future__ import annotations
@@ -33,12 +34,12 @@ class NodeCertificate:
     node_id: str = ""
 
     def is_from(self, claim: Claim | None) -> bool:
-        """Say whether the swarm that issued it is the one that the cluster's claim names."""
+        """Return whether the swarm named in the claim issued this certificate."""
         return claim is not None and claim.ready and claim.cluster_id == self.cluster_id
 
 
 def read_certificate(path: Path) -> NodeCertificate | None:
-    """Return the node's certificate; None if there is none; Failed if it cannot be read."""
+    """Return the node certificate, or None if it is missing. Raises Failed if it is unreadable."""
     try:
         text = path.read_text("ascii")
     except (FileNotFoundError, NotADirectoryError):
@@ -52,7 +53,7 @@ def read_certificate(path: Path) -> NodeCertificate | None:
             names[ORGANISATION], names.get(ORGANISATIONAL_UNIT, ""), names.get(COMMON_NAME, "")
         )
     except (IndexError, KeyError, ValueError, binascii.Error) as error:
-        raise Failed(f"{path}: this is no node certificate with an organisation in its subject") from error
+        raise Failed(f"{path}: invalid node certificate: expected a subject with an organization") from error
 
 
 def _subject(der: bytes) -> dict[bytes, str]:
@@ -63,7 +64,7 @@ def _subject(der: bytes) -> dict[bytes, str]:
     names: dict[bytes, str] = {}
     for tag, relative in _children(subject[1]):
         if tag != SET:
-            raise ValueError("a name is a sequence of sets")
+            raise ValueError("expected a sequence of sets in the subject")
         for _, pair in _children(relative):
             (_, kind), (_, value) = _children(pair)
             names[kind] = value.decode("utf-8")
@@ -71,7 +72,7 @@ def _subject(der: bytes) -> dict[bytes, str]:
 
 
 def _children(der: bytes) -> Iterator[tuple[int, bytes]]:
-    """Yield tag and content of each element in `der`."""
+    """Yield the tag and content of each element in `der`."""
     at = 0
     while at < len(der):
         tag, length = der[at], der[at + 1]
@@ -81,6 +82,6 @@ def _children(der: bytes) -> Iterator[tuple[int, bytes]]:
             length = int.from_bytes(der[at : at + size], "big")
             at += size
         if at + length > len(der):
-            raise ValueError("an element is longer than what holds it")
+            raise ValueError("an element is longer than its container")
         yield tag, der[at : at + length]
         at += length

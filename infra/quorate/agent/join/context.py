@@ -1,4 +1,4 @@
-"""The node's identity and its gateways, as every step of a boot needs them."""
+"""The node identity and API clients shared by the boot steps."""
 
 from __future__ import annotations
 
@@ -17,9 +17,10 @@ from quorate.swarm.docker.client import Engine
 
 @dataclass(frozen=True)
 class JoinContext:
-    """One per boot. `wall` is the wall clock in epoch seconds: a claim's expiry is compared across nodes.
+    """The dependencies of one boot.
 
-    `has_node`: whether the swarm behind these managers has a node of this id, as `node_lookup` asks them.
+    `wall` returns Unix time, because claim expiry is compared across nodes. `has_node` asks the given
+    managers whether a node ID is still a member (see `node_lookup`).
     """
 
     user_data: UserData

@@ -1,8 +1,8 @@
-"""Looks for a swarm where the table has no claim.
+"""Detect an existing swarm when the table has no claim.
 
-A claim can be lost: somebody deletes the item, or the table is replaced under a living cluster. A founder
-that goes by its absence alone makes a second swarm, and overwrites the token of the first. So it looks for
-what only a swarm leaves behind. None of it is there at a cluster's first boot, when the claim is absent, too.
+The claim is lost if the item is deleted or the table is replaced while the cluster is running. Relying only
+on its absence would create a second swarm and overwrite the first one's token. This module checks for state
+that only a swarm produces, none of which exists at a cluster's first boot.
 """
 
 from __future__ import annotations
@@ -17,23 +17,23 @@ from quorate.swarm.state.snapshot import Group
 
 
 def evidence_of_swarm(context: JoinContext, plan: Plan, groups: Mapping[str, Group]) -> str:
-    """Return in words what shows that there is a swarm; empty if nothing does.
+    """Describe the evidence of an existing swarm, or return "" if there is none.
 
-    Raises Unknown where AWS gave no answer: that is neither a yes nor a no.
+    Raises Unknown if AWS does not respond.
     """
     found = []
-    # The founder publishes it before READY, and it is never taken back.
+    # The token is published before READY and is never deleted.
     if _token(context).startswith(PUBLISHED_FORM):
-        found.append(f"{context.user_data.token_parameter} holds a worker token")
-    # The first leader begins it.
+        found.append(f"{context.user_data.token_parameter} contains a worker token")
+    # The first leader starts the first epoch.
     if epoch := context.table.read_epoch():
         found.append(f"epoch {epoch} has begun")
-    # Launch hooks are there from a group's birth, so an instance is in service only after it has joined.
+    # Groups are created with launch hooks, so an instance is in service only after it has joined.
     own = context.user_data.group
     managers = [groups[slot.group] for slot in plan.slots if slot.group in groups and slot.group != own]
     serving = [one.id for group in managers for one in group.instances if one.in_service]
     if serving:
-        found.append(f"{', '.join(serving)} serve as managers")
+        found.append(f"{', '.join(serving)} are in service as managers")
     return " and ".join(found)
 
 

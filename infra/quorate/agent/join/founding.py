@@ -1,10 +1,10 @@
-"""The claim's owner creates the swarm: init, worker token, READY; from wherever a crash has left it.
+"""Create the swarm as the claim's owner: initialize, publish the worker token, and mark the claim READY.
 
-A swarm whose init this very run did not see answered is thrown away, and made anew. It may be one that
-nobody can join: an engine killed in the middle of init has saved its certificates and not yet the key of its
-CA, and comes up again as the leader of a swarm that signs for nobody ("no valid signer found"; SwarmKit's
-manager.becomeLeader writes the cluster object from what the first start had in memory). From outside it looks
-like any other. Nobody has joined what was not READY, so nothing is lost.
+After a crash, any swarm whose initialization this process did not see succeed is discarded and recreated,
+because it may be impossible to join. An engine killed during initialization can have saved its certificates
+but not its CA key. It restarts as a leader that appears healthy but cannot sign certificates ("no valid
+signer found"; SwarmKit's manager.becomeLeader writes the cluster object from state that only the first start
+had in memory). No node joins before READY, so discarding the swarm loses nothing.
 """
 
 from __future__ import annotations
@@ -17,25 +17,25 @@ from quorate.contract.port_numbers import MANAGER_PORT
 from quorate.errors import Failed
 from quorate.swarm.state.snapshot import Claim
 
-RENEW_BELOW_SECONDS = 60.0  # left of a claim, below which its owner renews it before it goes on
+RENEW_BELOW_SECONDS = 60.0  # the owner renews a claim that has less time left than this
 
 
 @dataclass
 class Founding:
-    """Creates the cluster's one swarm, for the owner of the claim."""
+    """Creates the swarm on the manager that owns the claim."""
 
     context: JoinContext
     _made: bool = field(default=False, init=False)
-    """Whether the engine has answered an init of this run, and was not made to leave since."""
+    """Whether this process initialized a swarm and has not left it since."""
 
     def create_swarm(self, claim: Claim) -> str | None:
-        """Carry the node's own claim to READY; return the cluster id.
+        """Advance this node's claim to READY and return the cluster ID.
 
-        None if the claim turned out to be another's. Every step may have been done by a run before this one.
+        Return None if another manager now owns the claim. An earlier run may have completed any of the steps.
         """
         context = self.context
         if not self._made or claim.expiry - context.wall() < RENEW_BELOW_SECONDS:
-            # With a new nonce, too, a READY that an earlier run has sent and that is still under way fails.
+            # The new nonce also invalidates a READY write from an earlier run that is still in flight.
             renewed = new_claim(claim.owner, context.wall())
             if not context.table.replace_claim(claim.nonce, renewed):
                 return None
@@ -44,13 +44,13 @@ class Founding:
             self._init()
         cluster_id, token = context.engine.swarm()
         if context.user_data.token_key is None:
-            raise Failed("user-data: token_key is missing: the worker token has no place to be kept")
+            raise Failed("user-data: token_key is missing, so the worker token cannot be stored")
         context.aws.put_parameter(context.user_data.token_parameter, token, context.user_data.token_key)
         address = f"{context.identity.address}:{MANAGER_PORT}"
         ready = Claim(state="READY", cluster_id=cluster_id, addresses=(address,))
         if not context.table.replace_claim(claim.nonce, ready):
             return self._claim_lost(cluster_id)
-        context.journal.say(f"swarm {cluster_id} is ready to be joined at {address}")
+        context.journal.info(f"swarm {cluster_id} is ready to be joined at {address}")
         return cluster_id
 
     def _init(self) -> None:
@@ -58,21 +58,19 @@ class Founding:
         found = engine.membership()
         if found.state != "inactive":
             said = f"{found.state} ({found.error or 'no error'})"
-            journal.say(f"the engine is {said} from an init that was cut short: leaving, then init")
+            journal.warning(f"the engine is {said} after an interrupted init: leaving and reinitializing")
             engine.leave()
         node = engine.init(self.context.identity.address, self.context.user_data.overlay_cidr)
         self._made = True
-        journal.say(f"swarm made; this node is {node}")
+        journal.info("swarm created", node=node)
 
     def _claim_lost(self, cluster_id: str) -> str | None:
-        """Return the cluster id if READY was there already; else leave the swarm, and return None."""
+        """Return the cluster ID if the claim is already READY. Otherwise leave the swarm."""
         claim = self.context.table.read_claim()
         if claim is not None and claim.ready and claim.cluster_id == cluster_id:
-            # The write before this one took effect, and only its answer was lost.
+            # The previous write succeeded, but its response was lost.
             return cluster_id
-        self.context.journal.say(
-            f"the claim is no longer this node's: leaving swarm {cluster_id}, which nobody has joined"
-        )
+        self.context.journal.warning(f"lost the claim: leaving swarm {cluster_id}, which no node has joined")
         self.context.engine.leave()
         self._made = False
         return None

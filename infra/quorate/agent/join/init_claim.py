@@ -1,11 +1,13 @@
-"""The protocol by which exactly one manager may call `docker swarm init`, as a pure decision on one item.
+"""Elect exactly one manager to run `docker swarm init`, using a single table item. Performs no I/O.
 
     absent -> CREATING{owner, nonce, expiry} -> READY{cluster id, addresses}
 
-An owner goes on with its own claim after any crash. Another manager takes a claim over only if it has
-expired and EC2 says that its owner is gone: an owner that is merely slow would make a second swarm. Expired
-is what the item says, or what a watcher saw unchanged for as long by its own monotonic clock, so that a
-clock an hour off delays nothing; and as the owner must be gone besides, a clock that runs ahead does no harm.
+An owner resumes its claim after a crash. Another manager takes over only if the claim has expired and EC2
+reports that the owner is terminated, because a slow owner could still create a second swarm.
+
+A claim expires at its stored time, or once a manager has seen it unchanged for its full lifetime on the
+monotonic clock. A slow wall clock therefore causes no delay. A fast one is harmless, because the owner must
+also be terminated.
 """
 
 from __future__ import annotations
@@ -16,7 +18,7 @@ from enum import Enum
 
 from quorate.swarm.state.snapshot import Claim
 
-CLAIM_SECONDS = 120.0  # until a claim expires; less than join's deadline, and that less than the hook's
+CLAIM_SECONDS = 120.0  # claim lifetime; shorter than the join deadline and the launch hook's timeout
 
 
 class OwnerState(Enum):
@@ -28,7 +30,7 @@ class OwnerState(Enum):
 
 
 class ClaimAction(Enum):
-    """A manager's next action on a claim that is there. ASK: ask EC2 about its owner, then decide again."""
+    """A manager's next action on an existing claim. ASK means query EC2 for the owner and decide again."""
 
     CREATE_SWARM = "create the swarm"
     ASK = "ask"
@@ -39,13 +41,13 @@ class ClaimAction(Enum):
 
 @dataclass
 class ClaimWatch:
-    """Measures for how long one claim has been seen unchanged, by the watcher's own monotonic clock."""
+    """Measures how long a claim has been unchanged, on the local monotonic clock."""
 
     nonce: str | None = None
     since: float = 0.0
 
     def seconds(self, claim: Claim, now: float) -> float:
-        """Return the seconds for which this very claim has been seen."""
+        """Return the seconds since this claim was first seen."""
         if claim.nonce != self.nonce:
             self.nonce, self.since = claim.nonce, now
         return now - self.since
@@ -54,25 +56,25 @@ class ClaimWatch:
 def next_action(
     claim: Claim, me: str, wall: float, watched: float, owner: OwnerState | None = None
 ) -> ClaimAction:
-    """Decide what manager `me` (an instance id) does about a claim; an absent claim is there to be created.
+    """Choose the action of manager `me` (an instance ID) on an existing claim.
 
-    `wall` is the wall clock in epoch seconds, `watched` for how many seconds this claim has been seen
-    unchanged, `owner` what EC2 said of its owner: None if it was not asked, and then the answer may be ASK.
+    `wall` is Unix time, and `watched` is how many seconds the claim has been unchanged. `owner` is the
+    owner's state in EC2. If it is None (not queried yet), the result may be ASK.
     """
     if claim.ready:
         return ClaimAction.JOIN
     if claim.owner == me:
-        # An earlier run of this boot made it, and was killed.
+        # An earlier run created the claim and was killed.
         return ClaimAction.CREATE_SWARM
     if wall < claim.expiry and watched < CLAIM_SECONDS:
-        # Its owner is most likely at work.
+        # The owner is probably still creating the swarm.
         return ClaimAction.WAIT
     if owner is None:
         return ClaimAction.ASK
-    # An owner that is merely slow, or that nobody knows about, could still make its swarm.
+    # An owner that is slow, or whose state is unknown, could still create a swarm.
     return ClaimAction.TAKE_OVER if owner is OwnerState.GONE else ClaimAction.WAIT
 
 
 def new_claim(me: str, wall: float) -> Claim:
-    """Return a claim by `me` from now on, with a nonce of its own."""
+    """Return a new claim owned by `me`, with a random nonce."""
     return Claim(state="CREATING", owner=me, nonce=secrets.token_hex(8), expiry=wall + CLAIM_SECONDS)

@@ -1,4 +1,4 @@
-"""Joining a swarm that exists: with the worker token, drained, and verified by the node's new certificate."""
+"""Join an existing swarm as a drained worker, and verify the new node certificate."""
 
 from __future__ import annotations
 
@@ -12,14 +12,14 @@ from quorate.swarm.retry import Backoff, Deadline
 from quorate.swarm.state.snapshot import Claim
 
 PUBLISHED_FORM = "SWMTKN-"
-LISTEN_SECONDS = 1.0  # for which an address has time to accept a connection
-ACTIVE_SECONDS = 4.0  # for a join that goes on in the background after its call gave up
-# Parts of what the engine says when waiting for a leader would not help. All else is a swarm out of reach.
+LISTEN_SECONDS = 1.0  # connection timeout for each manager
+ACTIVE_SECONDS = 4.0  # how long to wait for a join that continues after the API call fails
+# Engine errors that waiting for a leader cannot fix. Any other error means that the swarm is unreachable.
 LOCAL_ERRORS = ("x509", "fingerprint", "invalid join token", "already part of a swarm", "remote ca")
 
 
 class OutOfReach(Unknown):
-    """No manager answered, or the swarm has no leader: a reason to wait, never to give up or to init."""
+    """No manager responded, or there is no leader. The node must wait, not fail or create a swarm."""
 
 
 @dataclass
@@ -29,19 +29,20 @@ class Joining:
     context: JoinContext
 
     def attempt(self, claim: Claim) -> None:
-        """Join once; on return the node is a verified member. The token is read anew: it may have changed.
+        """Make one attempt to join and verify. Read the token each time, because it may be rotated.
 
-        OutOfReach, Unknown or EngineRefused: try again later. Failed: it is the wrong swarm.
+        OutOfReach, Unknown and EngineRefused are retryable. Failed means that the node joined the wrong
+        swarm.
         """
         context = self.context
         self._leave_former_attempt()
         token = context.aws.get_parameter(context.user_data.token_parameter)
         if not token.startswith(PUBLISHED_FORM):
-            # Pulumi creates the parameter with another value, which the first manager replaces.
+            # Pulumi creates the parameter with a placeholder, which the first manager replaces.
             raise Unknown(f"{context.user_data.token_parameter}: no worker token has been published yet")
         own = f"{context.identity.address}:"
         managers = tuple(one for one in claim.addresses if not one.startswith(own)) or claim.addresses
-        # The engine takes any one of them, and waits 20 s for one that is gone.
+        # The engine picks any address and waits 20 s if it is unreachable.
         reachable = listening(managers, LISTEN_SECONDS) or managers
         try:
             context.engine.join(context.identity.address, reachable, token)
@@ -51,30 +52,30 @@ class Joining:
                 raise _classified(error, managers) from error
         if not self._becomes_active():
             context.engine.leave()
-            raise Unknown("swarm join: it did not become active; left again")
+            raise Unknown("swarm join: the node did not become active and has left the swarm")
         self.verify(claim)
 
     def verify(self, claim: Claim) -> None:
-        """Raise Failed, after leaving, if the node's certificate is of another swarm than the claim's."""
+        """Leave and raise Failed if the node certificate does not match the claim."""
         certificate = self.context.certificate()
         if certificate is None:
-            raise Unknown("swarm join: active, and no certificate yet")
+            raise Unknown("swarm join: the node is active but has no certificate yet")
         if not certificate.is_from(claim):
             try:
                 self.context.engine.leave()
-                left = "left it again"
+                left = "the node has left it"
             except (EngineRefused, Unknown) as error:
-                left = f"leaving it again, but {error}"
+                left = f"cannot leave it ({error})"
             raise Failed(
-                f"joined swarm {certificate.cluster_id}, but this cluster's is {claim.cluster_id}: {left}. "
+                f"joined swarm {certificate.cluster_id}, but expected {claim.cluster_id}: {left}. "
                 f"Look for a second swarm at {', '.join(claim.addresses)}"
             )
 
     def _leave_former_attempt(self) -> None:
-        """Leave what an earlier attempt, or an earlier boot, has left behind; never a real membership."""
+        """Clean up an incomplete join from an earlier attempt or boot. Never leave an active swarm."""
         state = self.context.engine.membership().state
         if state not in {"inactive", "active"}:
-            self.context.journal.say(f"the engine is {state} from an attempt before: leaving first")
+            self.context.journal.warning(f"the engine is {state} after an earlier attempt: leaving first")
             self.context.engine.leave()
 
     def _becomes_active(self) -> bool:
@@ -91,8 +92,8 @@ class Joining:
 
 
 def _classified(error: QuorateError, managers: tuple[str, ...]) -> QuorateError:
-    """Return the engine's error as Unknown if it is about this node, else as OutOfReach."""
+    """Classify an engine error as Unknown if it is local to this node, or otherwise as OutOfReach."""
     said = str(error)
     if any(mark in said.lower() for mark in LOCAL_ERRORS):
         return Unknown(said)
-    return OutOfReach(f"no leader could be joined through {', '.join(managers)}: {said}")
+    return OutOfReach(f"cannot reach a leader through {', '.join(managers)}: {said}")

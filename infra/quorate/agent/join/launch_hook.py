@@ -1,14 +1,15 @@
-"""The launch hook: it gets heartbeats while there is reason to wait, and answers until AWS takes one.
+"""Send heartbeats for the launch lifecycle hook, and retry its completion until AWS accepts it.
 
-An instance is `Pending` first, and in `Pending:Wait` some seconds later. Until then, and for a moment after,
-AWS refuses an answer with "No active Lifecycle Action found". It uses the same words once a hook is over. A
-hook that is taken for over too early ends a healthy member: nobody answers it, and its default is ABANDON.
+An instance enters `Pending:Wait` a few seconds after `Pending`. Until shortly after that, AWS rejects
+completion with "No active Lifecycle Action found". It returns the same error once the hook has finished.
+Assuming too early that the hook has finished would terminate a healthy member, because the default result is
+ABANDON.
 
-What a node can know of it: its disk says whether AWS has taken an answer of this instance before, also after
-a reboot. The metadata service says when Auto Scaling ends the instance. Otherwise its target-lifecycle-state
-is InService before, during and after the wait (EC2 Auto Scaling User Guide, "Retrieve the target lifecycle
-state through instance metadata"). A manager may ask for its group, which lists the state itself. A worker may
-not, and goes by the time.
+A node distinguishes these cases as follows. A file on disk records an earlier completion across reboots. The
+metadata service reports when Auto Scaling is terminating the instance, but otherwise its
+target-lifecycle-state is InService before, during and after the wait (EC2 Auto Scaling User Guide, "Retrieve
+the target lifecycle state through instance metadata"). Managers read the actual state from their group.
+Workers lack that permission and rely on a timeout.
 """
 
 from __future__ import annotations
@@ -27,14 +28,14 @@ from quorate.errors import Unknown
 from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.retry import HEARTBEAT_SECONDS, Backoff, Deadline
 
-OVER_SECONDS = 300.0  # of refusals, after which a hook is taken for over where nothing else tells
-GIVE_UP_SECONDS = 600.0  # for which a node tries to give its instance up; then the hook's timeout has done it
-END_SECONDS = 60.0  # from there until the termination hook waits
+OVER_SECONDS = 300.0  # assume that the hook has finished after this long of continuous rejections
+GIVE_UP_SECONDS = 600.0  # how long to retry ABANDON; after that the hook has timed out anyway
+END_SECONDS = 60.0  # how long to wait for the termination hook after ABANDON
 WAITING = frozenset({"Pending", "Pending:Wait"})
 
 
 class Ending(Enum):
-    """The end of answering a hook."""
+    """The outcome of completing a hook."""
 
     TAKEN = "taken"
     OVER = "over"
@@ -43,9 +44,9 @@ class Ending(Enum):
 
 @dataclass(frozen=True)
 class ServiceRecord:
-    """A file on the node's disk: the id of the instance that AWS was told to put into service, or to stop.
+    """A marker file with the ID of the instance that entered service or the warm pool.
 
-    It outlives a reboot. On a disk that was copied, it names another instance, and says nothing.
+    It survives reboots. On a copied disk the ID does not match, so the marker is ignored.
     """
 
     path: Path
@@ -57,22 +58,23 @@ class ServiceRecord:
             return False
 
     def write(self, instance: str) -> None:
-        """Write the instance's id; Unknown if that is not possible."""
+        """Write the instance ID. Raises Unknown on failure."""
         new = self.path.with_suffix(".new")
         try:
             self.path.parent.mkdir(parents=True, exist_ok=True)
             new.write_text(f"{instance}\n", "ascii")
             new.replace(self.path)
         except OSError as error:
-            raise Unknown(f"{self.path}: {error.strerror}: the next boot asks AWS again") from error
+            raise Unknown(f"{self.path}: {error.strerror}; the next boot will query AWS again") from error
 
 
 @dataclass
 class LaunchHook:
-    """This instance's launch hook: until it is over the instance stays in Pending:Wait.
+    """The launch hook that keeps this instance in Pending:Wait.
 
-    `is_ending`: whether Auto Scaling ends this instance, by its metadata. `lists_group`: whether its role may
-    ask for the group. `termination`: the hook that holds the instance once it was given up.
+    `is_ending` returns whether the metadata shows that Auto Scaling is terminating the instance.
+    `lists_group` is whether the role may describe the group. `termination` is the name of the termination
+    hook, which runs after the launch is abandoned.
     """
 
     aws: Aws
@@ -92,14 +94,13 @@ class LaunchHook:
 
     @property
     def was_completed(self) -> bool:
-        """Whether this instance was put into service before: it was then a verified member."""
+        """Whether this instance has already entered service as a verified member."""
         return self.record.names(self.instance)
 
     def heartbeat(self) -> None:
-        """Start the hook's time anew, if the last heartbeat was long enough ago.
+        """Extend the hook's timeout if a heartbeat is due.
 
-        One that fails is said in the journal and has no other consequence. AWS takes them for a limited time,
-        of which the journal says once an hour how much is left.
+        Failures are only logged. AWS limits the total wait, so the remaining time is logged every hour.
         """
         if self.clock() - self._heartbeat_at < HEARTBEAT_SECONDS:
             return
@@ -107,76 +108,71 @@ class LaunchHook:
         waited = self._heartbeat_at - self._began
         if waited >= LAUNCH_SECONDS and not self.was_completed:
             hours = max(0, math.ceil((longest_wait(LAUNCH_SECONDS) - waited) / 3600))
-            self.journal.say_once(
-                "limit",
-                f"launch hook: AWS lets this instance wait for {hours} h more, and replaces it if it has not "
-                f"joined by then",
+            self.journal.warning(
+                f"launch hook: AWS will replace this instance unless it joins within {hours} h", once="limit"
             )
         try:
             self.aws.heartbeat(self.name, self.group, self.instance)
         except Unknown as error:
-            self.journal.say(f"launch hook: no heartbeat: {error}")
+            self.journal.warning(f"launch hook: cannot send a heartbeat: {error}")
 
     def complete(self) -> None:
-        """Let the instance into service; return when AWS has taken that, however long it does not answer."""
+        """Put the instance into service, retrying indefinitely while AWS does not respond."""
         if self.was_completed:
             return
         ending = self._answer("CONTINUE")
-        self.journal.say(f"launch hook {'completed' if ending is Ending.TAKEN else 'is over already'}")
+        self.journal.info(f"launch hook {_describe(ending, 'completed')}", instance=self.instance)
         try:
             self.record.write(self.instance)
         except Unknown as error:
-            self.journal.say(str(error))
+            self.journal.warning(str(error))
 
     def complete_warming(self) -> None:
-        """Let the instance be stopped. Once its group needs it, the hook waits for it again."""
+        """Allow AWS to stop the instance. The hook runs again when it leaves the warm pool."""
         ending = self._answer("CONTINUE")
-        self.journal.say(f"standing by: launch hook {ending.value}")
+        self.journal.info(f"entering the warm pool: launch hook {_describe(ending, 'completed')}")
 
     def abandon(self, reason: str) -> None:
-        """Give the instance up, so that Auto Scaling launches another."""
+        """Abandon the launch so that Auto Scaling replaces the instance."""
         if self.was_completed:
-            self.journal.say(
-                "launch hook: nothing waits for it, as this instance was put into service before"
-            )
+            self.journal.info("launch hook not abandoned because this instance has already entered service")
             return
         ending = self._answer("ABANDON", Deadline(GIVE_UP_SECONDS))
-        done = "abandoned" if ending is Ending.TAKEN else f"not abandoned, as it is {ending.value}"
-        self.journal.say(f"launch hook {done}: {reason}")
+        self.journal.error(f"launch hook {_describe(ending, 'abandoned')}: {reason}")
         self._complete_termination()
 
     def _complete_termination(self) -> None:
-        """Let an instance go that was given up.
+        """Complete the termination hook of an abandoned instance.
 
-        Its termination hook holds it as it would hold a member, and a group may keep an instance for whose
-        end nobody has vouched. That this one was no member, nobody but itself knows for certain.
+        The group may retain an instance whose termination hook is never completed, and only this node knows
+        for certain that it never joined.
         """
         for _ in Backoff(first=0.3, most=5.0).rounds(Deadline(END_SECONDS)):
             try:
                 if self.aws.complete(self.termination, self.group, self.instance, "CONTINUE"):
                     return
             except Unknown as error:
-                self.journal.say_once("hook", f"termination hook: {error}; trying again")
+                self.journal.warning(f"termination hook: {error}; trying again", once="hook")
 
     def _answer(self, result: str, deadline: Deadline | None = None) -> Ending:
-        """Answer the launch hook until AWS takes it, or waits for it no more."""
+        """Send the result until AWS accepts it or the hook is no longer active."""
         refused: Deadline | None = None
         for number in Backoff(first=0.3, most=5.0).rounds(deadline):
             try:
                 if self.aws.complete(self.name, self.group, self.instance, result):
                     return Ending.TAKEN
                 refused = refused or Deadline(OVER_SECONDS)
-                trouble = "AWS does not wait for the answer, or not yet"
+                trouble = "no lifecycle action is active"
             except Unknown as error:
                 trouble = str(error)
             if self._is_over() or (refused is not None and refused.passed):
                 return Ending.OVER
-            if number:  # a first refusal is usual
-                self.journal.say_once("hook", f"launch hook: {trouble}; trying again")
+            if number:  # the first attempt is often rejected
+                self.journal.warning(f"launch hook: {trouble}; trying again", once="hook")
         return Ending.UNANSWERED
 
     def _is_over(self) -> bool:
-        """Say whether AWS waits for the launch hook no more, as far as this node is told."""
+        """Return whether the launch hook is known to have finished."""
         try:
             if self.is_ending():
                 return True
@@ -185,3 +181,11 @@ class LaunchHook:
             return False
         listed = {one.id: one.lifecycle for one in group.instances} if group else {}
         return self.instance in listed and listed[self.instance] not in WAITING
+
+
+def _describe(ending: Ending, action: str) -> str:
+    return {
+        Ending.TAKEN: action,
+        Ending.OVER: "is no longer active",
+        Ending.UNANSWERED: f"not {action} before the timeout",
+    }[ending]

@@ -1,8 +1,8 @@
-"""The first start of an instance in a warm pool: it pulls images, and is stopped until its group needs it.
+"""The first boot of a warm pool instance, which pulls images and is then stopped until it is needed.
 
-Its launch hook waits twice: in `Warmed:Pending:Wait`, and in `Pending:Wait` when it is started for the group
-(EC2 Auto Scaling User Guide, "Use lifecycle hooks with a warm pool"). It joins at the second only: a node's
-certificate lives for 90 days, and a stopped node renews none.
+The launch hook runs twice: in `Warmed:Pending:Wait`, and in `Pending:Wait` when the instance leaves the warm
+pool (EC2 Auto Scaling User Guide, "Use lifecycle hooks with a warm pool"). The node joins only the second
+time, because node certificates expire after 90 days and a stopped node cannot renew them.
 """
 
 from __future__ import annotations
@@ -15,24 +15,24 @@ from quorate.errors import QuorateError
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.retry import Backoff, Deadline
 
-STATE_SECONDS = 180.0  # for which AWS has time to say what an instance was launched for
-PULL_SECONDS = 120.0  # of failures, after which an instance stands by without an image
+STATE_SECONDS = 180.0  # how long to wait for the target lifecycle state
+PULL_SECONDS = 120.0  # how long to retry a failing pull before skipping the image
 
 
 def stands_by(metadata: Metadata, journal: Journal) -> bool:
-    """Say whether this start is one into the warm pool; where AWS does not say so, the node joins."""
+    """Return whether the instance is entering the warm pool. If that is unknown, the node joins."""
     path = "meta-data/autoscaling/target-lifecycle-state"
     try:
         return metadata.wait_for(path, Deadline(STATE_SECONDS)).startswith(b"Warmed:")
     except QuorateError as error:
-        journal.say(f"joining, as nothing says that this instance is to stand by: {error}")
+        journal.warning(f"cannot read the target lifecycle state, so joining the swarm: {error}")
         return False
 
 
 def pull_images(
     engine: Engine, images: Iterable[str], meanwhile: Callable[[], None], journal: Journal
 ) -> None:
-    """Pull the images. One that cannot be had is said and left out: a task pulls it when it needs it."""
+    """Pull the images. Log and skip any that fail, because tasks pull missing images on demand."""
     for image in images:
         trouble = ""
         for _ in Backoff(first=1.0, most=10.0).rounds(Deadline(PULL_SECONDS)):
@@ -42,7 +42,7 @@ def pull_images(
                 trouble = str(error)
                 meanwhile()
             else:
-                journal.say(f"pulled {image}")
+                journal.info(f"pulled {image}")
                 break
         else:
-            journal.say(f"standing by without an image: {trouble}")
+            journal.warning(f"skipping image: {trouble}", image=image)

@@ -1,4 +1,4 @@
-"""`python -m quorate.agent.sampler`: runs until SIGTERM, beside the engine of every node."""
+"""The entry point of `python -m quorate.agent.sampler`, which runs on every node until SIGTERM."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from quorate.agent.sampler.take_samples import Sampler
 from quorate.agent.sampler.task_containers import TaskContainers
 from quorate.contract.port_numbers import SAMPLES_PORT
 
-EVERY_ADDRESS = "0.0.0.0"  # noqa: S104 - the node's own is known to the metadata service, which is closed to us
+EVERY_ADDRESS = "0.0.0.0"  # noqa: S104 - the sampler is blocked from reading its address from IMDS
 
 
 def main() -> int:
@@ -29,18 +29,18 @@ def main() -> int:
     try:
         server = SampleServer((EVERY_ADDRESS, SAMPLES_PORT), sampler, history, managers.includes, inventory)
     except OSError as error:
-        journal.say(f"failed: port {SAMPLES_PORT}: {error.strerror}. No service may publish it")
+        journal.error(f"failed: port {SAMPLES_PORT}: {error.strerror}. Check that no service publishes it")
         return 1
-    # Nobody calls `shutdown`, for which it would wake up twice a second.
+    # `shutdown` is never called, so avoid the default of polling for it twice a second.
     Thread(target=server.serve_forever, args=(3600.0,), daemon=True).start()
-    journal.say(f"started on port {SAMPLES_PORT}")
+    journal.info(f"started on port {SAMPLES_PORT}")
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
         while True:
             time.sleep(sampler.tick())
     except KeyboardInterrupt:
         history.store(time.time(), everything=True)
-        journal.say("stopped")
+        journal.info("stopped")
     return 0
 
 

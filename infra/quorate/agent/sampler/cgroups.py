@@ -1,8 +1,7 @@
-"""Reads a container's counters from its control group, of version 1 or 2.
+"""Read a container's counters from cgroup v1 or v2.
 
-The group is found by the container's process, so it does not matter who made it (systemd or the engine) and
-below which parent. Sources: cgroups(7), proc(5), and the kernel's admin-guide/cgroup-v2.rst,
-cgroup-v1/memory.rst and scheduler/sched-bwc.rst.
+The cgroup is found through the container's process, so any cgroup driver and parent work. See cgroups(7),
+proc(5), and the kernel's admin-guide/cgroup-v2.rst, cgroup-v1/memory.rst and scheduler/sched-bwc.rst.
 """
 
 from __future__ import annotations
@@ -11,14 +10,14 @@ from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 
 UNIFIED = ""
-"""In place of a controller's name: the one hierarchy of version 2 lists none."""
+"""The controller name of the unified v2 hierarchy, which lists no controllers."""
 
 
 @dataclass(frozen=True)
 class CgroupCounters:
-    """A group's counters since it was made, and its `memory` now, in bytes.
+    """A cgroup's cumulative counters and its current `memory` usage in bytes.
 
-    `periods`: those of the scheduler in which it ran under a CPU limit; `throttled`: in which it met that.
+    `periods` counts scheduler periods under a CPU limit, and `throttled` counts the periods that reached it.
     """
 
     cpu_seconds: float
@@ -30,7 +29,7 @@ class CgroupCounters:
 
 @dataclass(frozen=True)
 class Cgroup:
-    """The folders of one container's group; in version 2 they are the same."""
+    """A container's cgroup directories, which are identical in v2."""
 
     version: int
     cpu: Path
@@ -38,7 +37,7 @@ class Cgroup:
     memory: Path
 
     def read(self) -> CgroupCounters | None:
-        """Return the counters; None once the container has ended."""
+        """Return the counters, or None if the container has exited."""
         try:
             cpu, memory = _table(self.cpu / "cpu.stat"), _table(self.memory / "memory.stat")
             if self.version == 1:
@@ -53,7 +52,7 @@ class Cgroup:
                 cpu_seconds=seconds,
                 periods=int(cpu.get(b"nr_periods", 0)),
                 throttled=int(cpu.get(b"nr_throttled", 0)),
-                # As `docker stats` counts: a task that has read a large file needs no further replica.
+                # Exclude cache as `docker stats` does, so that reading a large file does not add replicas.
                 memory=max(0, used - int(cache)),
                 oom_kills=int(events.get(b"oom_kill", 0)),
             )
@@ -62,7 +61,7 @@ class Cgroup:
 
 
 def find_cgroup(pid: int, container: str, root: Path = Path("/")) -> Cgroup | None:
-    """Return the group of the container with this id and first process; None if that has ended."""
+    """Return the cgroup for a container's ID and main process, or None if the process has exited."""
     try:
         memberships = (root / f"proc/{pid}/cgroup").read_text().splitlines()
         mounts = _mounts((root / "proc/self/mountinfo").read_text())
@@ -71,21 +70,21 @@ def find_cgroup(pid: int, container: str, root: Path = Path("/")) -> Cgroup | No
     folders = {}
     for line in memberships:
         _, controllers, path = line.split(":", 2)
-        # An init system in the container moves itself further down; a reused pid is somewhere else.
+        # An init system in the container moves to a child cgroup. A reused PID is in an unrelated cgroup.
         above, own, below = path.partition(container)
         group = PurePosixPath(above + own + below.partition("/")[0])
         for controller in controllers.split(","):
             for shown, point in mounts.get(controller, ()) if own else ():
                 if group.is_relative_to(shown):
                     folders[controller] = root / point.lstrip("/") / group.relative_to(shown)
-    # A machine with both versions has its controllers in the first.
+    # On a hybrid host, the controllers are in v1.
     if {"cpu", "cpuacct", "memory"} <= folders.keys():
         return Cgroup(1, folders["cpu"], folders["cpuacct"], folders["memory"])
     return Cgroup(2, *[folders[UNIFIED]] * 3) if UNIFIED in folders else None
 
 
 def _mounts(mountinfo: str) -> dict[str, list[tuple[str, str]]]:
-    """Return by controller which part of its hierarchy is mounted, and where."""
+    """Return the (hierarchy root, mount point) pairs of each controller."""
     found: dict[str, list[tuple[str, str]]] = {}
     for line in mountinfo.splitlines():
         mount, is_cgroup, filesystem = line.partition(" - cgroup")

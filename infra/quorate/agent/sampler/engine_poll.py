@@ -1,4 +1,4 @@
-"""Asks the engine in a thread. An engine is slowest under load, when samples are wanted most."""
+"""Poll the engine in a thread, because it is slowest under load, when samples matter most."""
 
 from __future__ import annotations
 
@@ -6,11 +6,11 @@ from collections.abc import Callable
 from threading import Lock, Thread
 
 ENGINE_SECONDS = 30.0
-"""For one answer of the engine; nobody waits for as long."""
+"""The timeout of a background request to the engine."""
 
 
 class EngineLook:
-    """Runs `look` again and again, one run at a time. A run that is late still serves whoever comes next."""
+    """Runs `look` on demand, one call at a time. A late result is available to the next caller."""
 
     def __init__(self, look: Callable[[], None]) -> None:
         self._look = look
@@ -18,7 +18,7 @@ class EngineLook:
         self._thread: Thread | None = None
 
     def run(self, seconds: float) -> None:
-        """Begin a run unless one is under way, and wait for it for so long at most."""
+        """Start a poll unless one is in progress, and wait up to `seconds` for it."""
         with self._lock:
             if self._thread is None or not self._thread.is_alive():
                 self._thread = Thread(target=self._look, daemon=True)

@@ -1,7 +1,7 @@
-"""Stores for each service the maximum and 95th percentile of every five minutes, for a day.
+"""Store a day of each service's maximum and 95th-percentile usage in five-minute periods.
 
-A period that is over is appended to the file. Once an hour, and before the file would grow beyond its size,
-it is written anew without its oldest lines.
+Completed periods are appended to a file. The oldest lines are pruned every hour, and whenever the file would
+exceed its size limit.
 """
 
 from __future__ import annotations
@@ -26,12 +26,12 @@ from quorate.contract.usage_periods import (
 )
 
 PRUNE_SECONDS = 3600.0
-PRUNED_SHARE = 0.9  # of its size, to which a full file is cut: else each period would write all of it
+PRUNED_SHARE = 0.9  # prune below the limit, so that a full file is not rewritten every period
 
 
 @dataclass
 class _Samples:
-    """The samples of one service in a period that is not stored yet, each with the seconds that it covers."""
+    """A service's samples in an unsaved period, with the duration of each."""
 
     seconds: list[float] = field(default_factory=list)
     cpu: list[float] = field(default_factory=list)
@@ -49,7 +49,7 @@ _Key = tuple[int, str, float, int]
 
 
 class HistoryFile:
-    """The history of one node; any thread may call it. Times are seconds since 1970."""
+    """A node's usage history. Thread-safe. Times are Unix times."""
 
     def __init__(self, file: Path, journal: Journal, most_bytes: int = MOST_HISTORY_BYTES) -> None:
         self._file, self._journal, self._most_bytes = file, journal, most_bytes
@@ -59,7 +59,7 @@ class HistoryFile:
         self._pruned_at = -math.inf
 
     def add(self, now: float, container: TaskContainer, sample: TaskSample, seconds: float) -> None:
-        """Count a sample that stands for the last `seconds`."""
+        """Record a sample that covers the last `seconds`."""
         if sample.cpu is None or sample.memory is None:
             return
         with self._lock:
@@ -70,7 +70,7 @@ class HistoryFile:
             samples.throttled.append(sample.throttled or 0.0)
 
     def count_kills(self, now: float, container: TaskContainer, total: int) -> None:
-        """Count those of a container's `total` kills for memory that were not counted yet."""
+        """Record a container's new OOM kills, given its cumulative `total`."""
         if not total:
             return
         with self._lock:
@@ -80,7 +80,7 @@ class HistoryFile:
                 self._open[_key(now, container)].oom_kills += total - counted
 
     def store(self, now: float, *, everything: bool = False) -> None:
-        """Write the periods that are over; with `everything`, at the program's end, the present one too."""
+        """Write completed periods. With `everything`, used at shutdown, write the current one too."""
         with self._lock:
             over = [key for key in self._open if everything or key[0] != _start(now)]
             lines = [_period(key, self._open.pop(key)).to_line() for key in over]
@@ -88,12 +88,12 @@ class HistoryFile:
             try:
                 self._write(now, lines)
             except OSError as error:
-                # Samples do not depend on the disk.
+                # Sampling continues even if the disk is unwritable.
                 self._pruned_at = -math.inf if lines else now
-                self._journal.say_once("history", f"the history is not stored: {error}")
+                self._journal.warning(f"cannot write the usage history: {error}", once="history")
 
     def lines(self, since: float, services: Collection[str] = ()) -> list[bytes]:
-        """Return the periods that end after `since`, the present one too, of these services or of all."""
+        """Return stored and current periods that end after `since`, optionally filtered by service."""
         with self._lock:
             present = [_period(key, samples) for key, samples in self._open.items()]
             return [
@@ -105,7 +105,7 @@ class HistoryFile:
     def _write(self, now: float, lines: Sequence[bytes]) -> None:
         size = self._file.stat().st_size if self._file.exists() else 0
         full = size + sum(map(len, lines)) > self._most_bytes
-        # The first time as well: a power cut may have left half a line at the end.
+        # Also prune on the first write, because a power failure may have left a partial line.
         if full or abs(now - self._pruned_at) >= PRUNE_SECONDS:
             self._prune(now, lines)
         elif lines:
@@ -155,5 +155,5 @@ def _period(key: _Key, samples: _Samples) -> UsagePeriod:
 
 
 def _percentile_95(values: Sequence[float]) -> float:
-    """Return the smallest of the values that 95 % of them do not exceed."""
+    """Return the 95th percentile by the nearest-rank method."""
     return sorted(values)[math.ceil(len(values) * 95 / 100) - 1] if values else 0

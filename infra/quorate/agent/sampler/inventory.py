@@ -82,7 +82,9 @@ class InventoryReader:
         except FileNotFoundError:
             return ()
         except (OSError, ValueError) as error:
-            self._journal.say(f"cannot read {self._ledger}, so earlier bind mounts are forgotten: {error}")
+            self._journal.warning(
+                f"cannot read {self._ledger}, so earlier bind mounts are forgotten: {error}"
+            )
             return ()
 
     def _save(self, mounts: tuple[LocalMount, ...]) -> None:
@@ -100,7 +102,7 @@ class InventoryReader:
             temporary.replace(self._ledger)
             self._saved = self._known
         except OSError as error:
-            self._journal.say_once("ledger", f"cannot write {self._ledger}: {error.strerror}")
+            self._journal.warning(f"cannot write {self._ledger}: {error.strerror}", once="ledger")
 
 
 def _mounts_of(container: Mapping[str, Any], volumes: set[str]) -> Iterator[LocalMount]:

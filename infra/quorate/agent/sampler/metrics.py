@@ -1,4 +1,4 @@
-"""Writes a node's samples as Prometheus text: the leader and a Prometheus read the same."""
+"""Format a node's samples in the Prometheus text format, for both the leader and Prometheus."""
 
 from __future__ import annotations
 
@@ -9,14 +9,14 @@ from quorate.contract import samples
 from quorate.swarm.metrics.prometheus import series_line
 
 SERIES: dict[str, tuple[str, Callable[[SampledTask], float | None]]] = {
-    samples.SERIES_CPU: ("Cores in use since the sample before.", lambda one: one.sample.cpu),
-    samples.SERIES_CPU_TOTAL: ("CPU time since its start.", lambda one: one.reading.counters.cpu_seconds),
-    samples.SERIES_THROTTLED: ("Share of periods at its CPU limit.", lambda one: one.sample.throttled),
+    samples.SERIES_CPU: ("CPU cores used since the previous sample.", lambda one: one.sample.cpu),
+    samples.SERIES_CPU_TOTAL: ("Total CPU time used.", lambda one: one.reading.counters.cpu_seconds),
+    samples.SERIES_THROTTLED: ("Ratio of CPU periods throttled.", lambda one: one.sample.throttled),
     samples.SERIES_MEMORY: ("Memory in use, without inactive file cache.", lambda one: one.sample.memory),
-    samples.SERIES_AGE: ("Time since its container started.", lambda one: one.sample.age),
-    samples.SERIES_METRIC: ("The metric that quorate.scale.metric names.", lambda one: one.sample.metric),
+    samples.SERIES_AGE: ("Time since the container started.", lambda one: one.sample.age),
+    samples.SERIES_METRIC: ("Custom metric set by quorate.scale.metric.", lambda one: one.sample.metric),
     samples.SERIES_METRIC_ERROR: (
-        "That metric was not read, for the reason in the label.",
+        "Set if the custom metric could not be scraped. See the reason label.",
         lambda one: 1 if one.reading.trouble else None,
     ),
 }

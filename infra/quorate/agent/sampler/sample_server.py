@@ -1,9 +1,9 @@
-"""Answers on the sampler's port.
+"""The sampler's HTTP server.
 
-The security group decides who reaches the port from elsewhere: managers, and what `metricsFrom` names. Two
-things it cannot decide. This node's own containers reach the port without passing it, and are refused. And a
-Prometheus may read the last samples alone: a new sample, which calls into tasks, the history and the
-inventory are for managers.
+The security group admits managers and the sources in `metricsFrom`. The server adds two restrictions. It
+rejects local containers, whose traffic bypasses the security group. It also limits other clients to the
+latest samples: only managers may trigger a new sample (which scrapes tasks) or read the history and the
+inventory.
 """
 
 from __future__ import annotations
@@ -33,13 +33,13 @@ from quorate.errors import Unknown
 from quorate.swarm.docker.local_socket import ask
 from quorate.swarm.metrics.prometheus import CONTENT_TYPE
 
-MANAGERS_SECONDS = 300.0  # for which the engine's list of managers is believed
-STRANGER_SECONDS = 2.0  # the same when somebody asks who is not in it: a new manager may be
-CLIENT_SECONDS = 10.0  # for which a client may be silent
+MANAGERS_SECONDS = 300.0  # cache lifetime of the manager list
+STRANGER_SECONDS = 2.0  # cache lifetime for an unknown client, which may be a new manager
+CLIENT_SECONDS = 10.0  # idle timeout for clients
 
 
 class ManagerAddresses:
-    """The addresses of the swarm's managers, as the managers have given them to this node's engine."""
+    """The manager addresses known to this node's engine."""
 
     def __init__(self, docker_host: str) -> None:
         self._docker_host = docker_host
@@ -57,7 +57,7 @@ class ManagerAddresses:
         try:
             status, info = ask(self._docker_host, "/info", ENGINE_SECONDS)
         except Unknown:
-            status = HTTPStatus.SERVICE_UNAVAILABLE  # the former list stays
+            status = HTTPStatus.SERVICE_UNAVAILABLE  # keep the previous list
         if status == HTTPStatus.OK:
             managers = info.get("Swarm", {}).get("RemoteManagers") or ()
             self._addresses = {one["Addr"].rpartition(":")[0] for one in managers}
@@ -65,7 +65,7 @@ class ManagerAddresses:
 
 
 class SampleServer(ThreadingTCPServer):
-    """Listens from its birth; `serve_forever` answers."""
+    """Binds the port on construction. Call `serve_forever` to handle requests."""
 
     allow_reuse_address = True
     daemon_threads = True
@@ -85,7 +85,7 @@ class SampleServer(ThreadingTCPServer):
         return not any(IPv4Address(client_address[0]) in pool.base for pool in BRIDGE_POOLS)
 
     def handle_error(self, request: Any, client_address: Any) -> None:
-        """Say nothing of a client that went away."""
+        """Ignore client disconnects."""
         if not isinstance(sys.exception(), OSError):
             super().handle_error(request, client_address)
 
@@ -101,7 +101,9 @@ class _Handler(BaseHTTPRequestHandler):
         elif path == METRICS_PATH and not query:
             self._send(HTTPStatus.OK, CONTENT_TYPE, samples_text(self.server.sampler.latest).encode())
         elif not self.server.manages(self.client_address[0]):
-            self._refuse(HTTPStatus.FORBIDDEN, f"only a manager may ask for more than {METRICS_PATH}")
+            self._refuse(
+                HTTPStatus.FORBIDDEN, f"only managers may request anything other than {METRICS_PATH}"
+            )
         else:
             try:
                 self._answer_manager(path, query)
@@ -136,4 +138,4 @@ class _Handler(BaseHTTPRequestHandler):
         self.wfile.write(body)
 
     def log_message(self, format: str, *args: Any) -> None:
-        """Write no line for a request."""
+        """Disable request logging."""

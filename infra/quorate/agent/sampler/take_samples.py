@@ -1,7 +1,7 @@
-"""Reads the counters of all tasks of this node, and works out each task's load between two readings.
+"""Read the counters of this node's tasks and compute their load between readings.
 
-A reading is made when the leader asks, and else every SAMPLE_SECONDS. So the leader's samples are fresh, and
-a new leader gets rates with its first question.
+A reading is taken when the leader requests one, and otherwise every SAMPLE_SECONDS. The leader therefore gets
+fresh samples, and a new leader gets rates from its first request.
 """
 
 from __future__ import annotations
@@ -23,18 +23,18 @@ from quorate.errors import Unknown
 from quorate.swarm.metrics.prometheus import read_series
 from quorate.swarm.metrics.scrape import FetchedPage, PageAddress, fetch_pages
 
-SHORTEST_SECONDS = 0.5  # between two readings; a rate over less than that is noise
-LATE_SECONDS = 3.0  # by which a leader's next question may be late without a reading of our own
-QUESTION_SECONDS = 300.0  # for which the last question's metrics are fetched: the next leader needs them
-READINGS_SECONDS = 60.0  # for which a reading is remembered
-LOOK_SECONDS = 1.0  # for the engine's list of containers; after that the former list is measured
-METRIC_SECONDS = 2.0  # for a task's answer
+SHORTEST_SECONDS = 0.5  # minimum interval between readings; shorter ones give noisy rates
+LATE_SECONDS = 3.0  # grace period for the leader's next request before sampling without it
+QUESTION_SECONDS = 300.0  # keep scraping the last requested metrics this long, for the next leader
+READINGS_SECONDS = 60.0  # how long readings are kept
+LOOK_SECONDS = 1.0  # how long to wait for the container list before using the previous one
+METRIC_SECONDS = 2.0  # scrape timeout
 MOST_METRIC_BYTES = 2_000_000
 
 
 @dataclass(frozen=True)
 class MetricReading:
-    """A task's own metric at `at`, by the monotonic clock. `value` is the sum of its series.
+    """A task's custom metric at monotonic time `at`. `value` is the sum of its series.
 
     `series` and `values` hold each series' label hash and value, packed because a page may have thousands.
     """
@@ -62,7 +62,7 @@ class MetricReading:
 
 @dataclass(frozen=True)
 class TaskReading:
-    """A task's counters at `at`, by the monotonic clock. `trouble`: why its own metric was not read."""
+    """A task's counters at monotonic time `at`. `trouble` is the custom metric's scrape error."""
 
     at: float
     counters: CgroupCounters
@@ -72,7 +72,7 @@ class TaskReading:
 
 @dataclass(frozen=True)
 class SampledTask:
-    """A task with its last reading and the sample that ends there."""
+    """A task with its latest reading and sample."""
 
     container: TaskContainer
     reading: TaskReading
@@ -80,7 +80,7 @@ class SampledTask:
 
 
 class Sampler:
-    """Takes the samples of one node; any thread may call it. `latest` is the last sample of each task."""
+    """Samples a node's tasks. Thread-safe. `latest` has the most recent sample of each task."""
 
     def __init__(
         self,
@@ -98,7 +98,7 @@ class Sampler:
         self.latest: tuple[SampledTask, ...] = ()
 
     def answer(self, question: SampleQuestion) -> tuple[SampledTask, ...]:
-        """Take a sample for the leader, unless one was taken this very moment."""
+        """Take a sample for the leader, unless one was just taken."""
         with self._lock:
             same = question.metrics == self._question.metrics
             self._question, self._asked_at = question, self._clock()
@@ -149,14 +149,14 @@ class Sampler:
             for container in self._containers.ended_for_memory():
                 self._history.count_kills(time.time(), container, 1)
         except Unknown as error:
-            self._journal.say_once("engine", f"new tasks are not measured: {error}")
+            self._journal.warning(f"cannot discover new tasks: {error}", once="engine")
         else:
             self._journal.forget("engine")
 
     def _with_metrics(
         self, containers: Mapping[str, TaskContainer], readings: Mapping[str, TaskReading]
     ) -> dict[str, TaskReading]:
-        """Return the readings of tasks whose service has a metric of its own, with that or its trouble."""
+        """Return the readings of tasks with a custom metric, adding its value or the scrape error."""
         found, asked, pages = {}, {}, []
         for key, reading in readings.items():
             container = containers[key]
@@ -186,9 +186,9 @@ def _with_metric(reading: TaskReading, metric: OwnMetric, page: FetchedPage) -> 
 
 
 def sample_between(earlier: Sequence[TaskReading], reading: TaskReading, seconds: float) -> TaskSample:
-    """Return a task's load up to `reading`, since the last of the `earlier` ones that is `seconds` old.
+    """Return a task's load between `reading` and the latest reading at least `seconds` older.
 
-    A young task has none that old: then its first counts. Its first reading gives no rates.
+    If the task is too new for that, use its first reading. A single reading gives no rates.
     """
     now, metric = reading.counters, reading.metric
     sample = TaskSample(memory=now.memory)

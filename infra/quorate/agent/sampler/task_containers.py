@@ -1,4 +1,4 @@
-"""Finds the containers of this node's tasks. Each is inspected once: later samples cost two short lists."""
+"""Discover this node's task containers. Each is inspected once; later samples need only two list calls."""
 
 from __future__ import annotations
 
@@ -23,9 +23,9 @@ KILLED = "137"  # the exit code after SIGKILL
 
 @dataclass(frozen=True)
 class TaskContainer:
-    """The container of a task. Limits are in cores and bytes, 0 for none; `started` is since 1970.
+    """A task's container. Limits are in cores and bytes (0 is unlimited), and `started` is Unix time.
 
-    `address`: where the node reaches it, if anywhere. `cgroup`: None once it has ended.
+    `address` is empty if the node cannot reach the container. `cgroup` is None after it exits.
     """
 
     id: str
@@ -40,14 +40,14 @@ class TaskContainer:
 
 
 class TaskContainers:
-    """Asks the engine. Every method raises Unknown where that does not answer."""
+    """Tracks task containers. Methods raise Unknown if the engine does not respond."""
 
     def __init__(self, docker_host: str, root: Path = Path("/")) -> None:
         self._docker_host, self._root = docker_host, root
         self._since = time.time()
         self._killed: set[str] = set()
         self.known: dict[str, TaskContainer] = {}
-        """By id: those that ran at the last answer. It is replaced, never changed: any thread may read."""
+        """Running containers by ID. Replaced rather than mutated, so any thread may read it."""
 
     def refresh(self) -> None:
         """Bring `known` up to date."""
@@ -59,21 +59,21 @@ class TaskContainers:
             if raw and (cgroup := find_cgroup(raw["State"]["Pid"], key, self._root)):
                 new[key] = _read(raw, cgroup)
         if not all(one.address for one in new.values()):
-            # A container's own description does not name this network.
+            # Inspecting a container does not show this network.
             attached = (self._ask("/networks/docker_gwbridge") or {}).get("Containers") or {}
             for key in new.keys() & attached.keys():
                 new[key] = replace(new[key], address=attached[key]["IPv4Address"].partition("/")[0])
         self.known = self.known | new
 
     def ended_for_memory(self) -> list[TaskContainer]:
-        """Return those that the kernel has ended for memory since the last call, however short their life."""
+        """Return the containers that were OOM-killed since the last call, including short-lived ones."""
         killed = self._list({"status": ["exited"], "exited": [KILLED]})
         found = [self._ask(f"/containers/{key}/json") for key in killed - self._killed]
         self._killed = killed
         return [
             _read(raw, None)
             for raw in found
-            # One that ended before this program began was counted by its predecessor.
+            # The previous sampler process counted containers that exited before this one started.
             if raw and raw["State"]["OOMKilled"] and _time(raw["State"]["FinishedAt"]) >= self._since
         ]
 
@@ -82,17 +82,17 @@ class TaskContainers:
         return {raw["Id"] for raw in self._ask(f"/containers/json?filters={wanted}") or ()}
 
     def _ask(self, path: str) -> Any:
-        """Return the engine's answer; None for what is not there any more."""
+        """Return the engine's response, or None if the object no longer exists."""
         status, answer = ask(self._docker_host, path, ENGINE_SECONDS)
         if status not in {HTTPStatus.OK, HTTPStatus.NOT_FOUND}:
-            raise Unknown(f"the engine said {status} to {path.partition('?')[0]}: {answer!s:.200}")
+            raise Unknown(f"the engine returned {status} for {path.partition('?')[0]}: {answer!s:.200}")
         return answer if status == HTTPStatus.OK else None
 
 
 def _read(raw: Mapping[str, Any], cgroup: Cgroup | None) -> TaskContainer:
     labels, host = raw["Config"]["Labels"], raw["HostConfig"]
     networks = raw["NetworkSettings"].get("Networks") or {}
-    # Engines give a task's limit in one of these two ways, by their version.
+    # Depending on its version, Docker reports the limit as NanoCpus or as a quota.
     quota = max(0, host.get("CpuQuota") or 0) / (host.get("CpuPeriod") or 100_000)
     return TaskContainer(
         id=raw["Id"],

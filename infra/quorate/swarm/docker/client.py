@@ -1,9 +1,8 @@
-"""The gateway to a Docker engine, through the Docker SDK's low-level client.
+"""A Docker Engine client built on the Docker SDK's low-level API.
 
-Three calls are posted by hand through that client's own transport. The SDK's init and join lack
-`Availability`: a node joins drained, so that nothing is placed on it before it is labelled. And these and
-leave take longer than any other call, on a slow machine longer than a client waits for those. The Docker
-command line is never used: it takes secrets as arguments, which everybody on the host can read.
+Swarm init, join and leave are posted directly through the SDK's transport. They need longer timeouts than
+other calls, and the SDK's init and join lack `Availability`, which keeps a node drained until it is labelled.
+The Docker CLI is not used because it takes secrets as arguments, which any user on the host can read.
 """
 
 from __future__ import annotations
@@ -34,17 +33,17 @@ CHUNK_BYTES = 256 * 1024
 
 
 class EngineRefused(Failed):
-    """The engine answered with a refusal; `status` is the HTTP status."""
+    """The engine rejected a request. `status` is the HTTP status."""
 
     def __init__(self, asked: str, status: int, said: str) -> None:
-        super().__init__(f"{asked}: the engine said {status}: {said}")
+        super().__init__(f"{asked}: the engine returned {status}: {said}")
         self.status = status
         self.said = said
 
 
 @dataclass(frozen=True)
 class Membership:
-    """An engine's part in a swarm, as it says itself. `state`: inactive, pending, active, error or locked."""
+    """An engine's own view of its membership. `state` is inactive, pending, active, error or locked."""
 
     state: str
     node_id: str = ""
@@ -71,7 +70,7 @@ class _Client(APIClient):
 
 
 class Engine:
-    """A client of one engine. Every method raises Unknown (no answer) or EngineRefused (a refusal)."""
+    """A client for one engine. Methods raise Unknown (no response) or EngineRefused (an error response)."""
 
     def __init__(self, docker_host: str, timeout: float = 5.0) -> None:
         self._timeout = timeout
@@ -90,7 +89,7 @@ class Engine:
             status = error.response.status_code if error.response is not None else 0
             raise EngineRefused(what, status, str(error.explanation or error).strip()) from error
         except (DockerException, requests.RequestException, OSError) as error:
-            raise Unknown(f"{what}: the engine did not answer ({type(error).__name__})") from error
+            raise Unknown(f"{what}: the engine did not respond ({type(error).__name__})") from error
 
     def _post(
         self,
@@ -110,7 +109,7 @@ class Engine:
         return self._ask(what, call)
 
     def membership(self) -> Membership:
-        """Return this engine's part in a swarm."""
+        """Return this engine's swarm membership."""
         swarm = self._ask("engine info", lambda api: api.info()).get("Swarm", {})
         return Membership(
             state=swarm.get("LocalNodeState", "inactive"),
@@ -134,7 +133,7 @@ class Engine:
         return str(self._post("swarm init", "/swarm/init", body, timeout))
 
     def join(self, address: str, managers: tuple[str, ...], token: str, timeout: float = 30.0) -> None:
-        """Join drained through the managers (`ip:2377`); the engine itself gives up waiting after 20 s."""
+        """Join as a drained node through `managers` (`ip:2377`). The engine times out after 20 s."""
         listen = f"{address}:{MANAGER_PORT}"
         body = {
             "ListenAddr": listen,
@@ -147,11 +146,11 @@ class Engine:
         self._post("swarm join", "/swarm/join", body, timeout)
 
     def leave(self, timeout: float = 30.0) -> None:
-        """Leave by force, whatever this node was. The engine answers when its node has stopped."""
+        """Force this node to leave the swarm, and wait until its swarm component has stopped."""
         self._post("swarm leave", "/swarm/leave?force=1", None, timeout)
 
     def pull(self, image: str, meanwhile: Callable[[], None]) -> None:
-        """Pull an image without a login; `meanwhile` is called at every sign of progress."""
+        """Pull an image anonymously, calling `meanwhile` on each progress event."""
         what = f"pull of {image}"
 
         def call(api: APIClient) -> str:
@@ -165,12 +164,12 @@ class Engine:
             raise EngineRefused(what, requests.codes.ok, trouble)
 
     def swarm(self) -> tuple[str, str]:
-        """Return the cluster id and the worker token; only a manager knows them."""
+        """Return the cluster ID and the worker token. Requires a manager."""
         found = self._ask("swarm inspect", lambda api: api.inspect_swarm())
         return str(found["ID"]), str(found["JoinTokens"]["Worker"])
 
     def nodes(self) -> tuple[Node, ...]:
-        """Return every node; only a manager of a swarm with a leader knows them."""
+        """Return all nodes. Requires a manager in a swarm that has a leader."""
         return read_nodes(self._ask("node list", lambda api: api.nodes()))
 
     def update_node(
@@ -183,9 +182,9 @@ class Engine:
         name: str | None = None,
         without_labels: Iterable[str] = (),
     ) -> None:
-        """Write the node's spec at the version that was looked at; a newer version is refused by the engine.
+        """Update a node's spec. Fails if the node has changed since it was read.
 
-        With nothing to change it is a committed write all the same: the proof that this node leads.
+        An update without changes is still committed through Raft, which `prove_leadership` relies on.
         """
         former = {key: value for key, value in node.labels.items() if key not in set(without_labels)}
         spec: Any = {
@@ -207,7 +206,7 @@ class Engine:
         self.update_node(node)
 
     def remove_node(self, node_id: str) -> None:
-        """Remove a node that is no manager; one that is gone already is fine."""
+        """Remove a worker node if it exists."""
         try:
             self._ask(f"node remove {node_id}", lambda api: api.remove_node(node_id, force=True))
         except EngineRefused as refusal:
@@ -225,10 +224,9 @@ class Engine:
     def tasks(
         self, *, nodes: Iterable[str] = (), services: Iterable[str] = (), wanted: str = ""
     ) -> list[ServiceTask]:
-        """Return the tasks on these nodes or of these services, also ended ones that Swarm still lists.
+        """Return the tasks on these nodes or of these services, including finished tasks.
 
-        With `wanted`, only those for which Swarm wants this state. Nodes and services are given by ID; one
-        that has been removed has no tasks.
+        `wanted` filters by desired state. Nodes and services are given by ID; removed ones have no tasks.
         """
         filters = {"node": sorted(nodes), "service": sorted(services), "desired-state": wanted.split()}
         given = {key: values for key, values in filters.items() if values}
@@ -253,24 +251,24 @@ class Engine:
     def update_service(
         self, service: SwarmService, spec: Mapping[str, Any], login: RegistryLogin | None = None
     ) -> None:
-        """Write the service's whole spec at the version that was looked at; a newer version is refused.
+        """Replace a service's spec. Fails if the service has changed since it was read.
 
-        The SDK would leave out what it does not know, and with that restart every task. Without a `login` the
-        service keeps the one that it has.
+        Bypasses the SDK, which would drop unknown fields and so restart every task. Without `login`, the
+        service keeps its registry credentials.
         """
         path = f"/services/{service.id}/update?version={service.version}"
         headers = {"X-Registry-Auth": login.header} if login else None
         self._post(f"service update {service.name}", path, spec, self._timeout, headers)
 
     def occupancy(self) -> Occupancy:
-        """Return every node with its resources, every service, and the tasks that are alive."""
+        """Return every node with its resources, every service, and the active tasks."""
         nodes = self._ask("node list", lambda api: api.nodes())
         services = self._ask("service list", lambda api: cast(Any, api).services())
         return self._summarize_tasks("running").occupancy(nodes, services)
 
     def demand(self) -> Demand:
-        """Return the occupancy with the services' specs and the tasks that wait for a node."""
-        # Tasks before nodes: one that is pending must not miss the node that has joined meanwhile.
+        """Return the occupancy with the services' specs and the pending tasks."""
+        # List tasks first, so that the node list includes any node that has just joined for a pending task.
         services = self._ask("service list", lambda api: cast(Any, api).services())
         tasks = self._summarize_tasks("running", "ready")
         return tasks.demand(self._ask("node list", lambda api: api.nodes()), services)
@@ -279,7 +277,7 @@ class Engine:
         return self._ask("task list", lambda api: TaskSummary(api.iter_tasks({"desired-state": [*desired]})))
 
     def pending_tasks(self) -> tuple[PendingTask, ...]:
-        """Return the tasks that wait for a node, without listing those of services that run all of theirs."""
+        """Return the pending tasks, without listing the tasks of converged services."""
         services = self._ask("service list", lambda api: cast(Any, api).services(status=True))
         unsure = [
             raw["ID"]
@@ -292,15 +290,15 @@ class Engine:
         return read_pending(self._list_tasks(wanted) if unsure else ())
 
     def tasks_alive(self, node_id: str) -> int:
-        """Count the tasks on the node that have not ended."""
+        """Count the node's unfinished tasks."""
         return sum(task.alive for task in self.tasks(nodes=[node_id]))
 
 
 def read_nodes(raws: Sequence[Mapping[str, Any]]) -> tuple[Node, ...]:
-    """Read the engine's node list. Of members at one address only the newest is reachable.
+    """Parse the node list. If managers share an address, treat only the newest as reachable.
 
-    An engine that left by force and joined again is two members. Raft dials both at the same address, so
-    Swarm goes on to call the former one reachable (seen on 20.10), and it never votes again.
+    An engine that was forced to leave and then rejoined appears as two members. Raft dials both at the same
+    address, so Swarm reports the old one as reachable (observed on 20.10) although it never votes again.
     """
     newest: dict[str, str] = {}
     for raw in sorted(raws, key=lambda raw: str(raw.get("CreatedAt", ""))):

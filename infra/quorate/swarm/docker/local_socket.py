@@ -1,7 +1,7 @@
-"""A client of the engine's socket, with the standard library alone.
+"""A lightweight client for the Docker socket that uses only the standard library.
 
-A steward that does not lead looks every few seconds for as long as the node lives, and thirteen agents
-that import the Docker SDK at once cost seconds on a small machine. Whoever leads or joins uses engine.py.
+Followers poll every few seconds for the life of the node, and importing the Docker SDK in many agents at once
+takes seconds on a small machine. The leader and `join` use client.py.
 """
 
 from __future__ import annotations
@@ -21,10 +21,10 @@ from quorate.errors import Unknown, UsageError
 
 
 def socket_path(docker_host: str) -> str:
-    """Return the path in `unix:///run/docker.sock`; UsageError for any other kind of address."""
+    """Return the path of a `unix:///path` address. Raises UsageError for other addresses."""
     if not docker_host.startswith("unix:///"):
         raise UsageError(
-            f"engine {docker_host!r}: only unix:///path is spoken; the agent runs beside its engine"
+            f"invalid engine address {docker_host!r}: expected unix:///path, because the engine must be local"
         )
     return docker_host.removeprefix("unix://")
 
@@ -43,7 +43,7 @@ class UnixHTTPConnection(http.client.HTTPConnection):
 
 
 def ask(docker_host: str, path: str, timeout: float = 5.0) -> tuple[int, Any]:
-    """GET `path`; return the status and the decoded answer. Unknown if the engine does not answer."""
+    """GET `path` and return the status and decoded body. Raises Unknown if there is no response."""
     connection = UnixHTTPConnection(socket_path(docker_host), timeout)
     try:
         connection.request("GET", path)
@@ -54,14 +54,14 @@ def ask(docker_host: str, path: str, timeout: float = 5.0) -> tuple[int, Any]:
         )
     except (OSError, http.client.HTTPException, ValueError) as error:
         raise Unknown(
-            f"the engine at {docker_host} did not answer {path}: {error or type(error).__name__}"
+            f"the engine at {docker_host} did not respond to {path}: {error or type(error).__name__}"
         ) from error
     finally:
         connection.close()
 
 
 def answers(docker_host: str) -> bool:
-    """Return whether the engine answers its ping."""
+    """Return whether the engine responds to a ping."""
     try:
         return ask(docker_host, "/_ping", timeout=2.0)[0] == http.client.OK
     except Unknown:
@@ -69,17 +69,17 @@ def answers(docker_host: str) -> bool:
 
 
 def listening(addresses: Sequence[str], seconds: float) -> tuple[str, ...]:
-    """Return those addresses (`ip:port`) that accept a TCP connection within `seconds`, in their order."""
+    """Return the addresses (`ip:port`) that accept a TCP connection within `seconds`, in order."""
     return tuple(address for address, open_ in _knock(addresses, seconds).items() if open_)
 
 
 def powered(addresses: Sequence[str], seconds: float) -> tuple[str, ...]:
-    """Return those addresses (`ip:port`) whose host answers within `seconds`, be it with a refusal."""
+    """Return the addresses (`ip:port`) that accept or refuse a connection within `seconds`."""
     return tuple(_knock(addresses, seconds))
 
 
 def _knock(addresses: Sequence[str], seconds: float) -> dict[str, bool]:
-    """Return the addresses whose host answers, in their order, and whether it accepts a connection."""
+    """Map each address that responds, in order, to whether it accepted the connection."""
     found: dict[str, bool] = {}
 
     def knock(address: str) -> None:
@@ -100,10 +100,9 @@ def _knock(addresses: Sequence[str], seconds: float) -> dict[str, bool]:
 
 
 class NodeEvents:
-    """The stream of node events, as something to wait on: it says that there was one, not which.
+    """Waits for node events without decoding them.
 
-    The change itself is read from the swarm itself by the look that follows; an event lost with a broken
-    stream is therefore only a look that comes later.
+    The next poll reads the actual change from the swarm, so a lost event only delays that poll.
     """
 
     kind = "node"
@@ -145,7 +144,7 @@ class NodeEvents:
         return stream
 
     def wait(self, seconds: float) -> bool:
-        """Wait up to `seconds`; True as soon as a node event arrived (all that have arrived are taken)."""
+        """Wait up to `seconds` for an event. Consume all pending events and return whether there were any."""
         if self._sock is None:
             self._sock = self._open()
         watched = [] if self._sock is None else [self._sock]
@@ -168,6 +167,6 @@ class NodeEvents:
 
 
 class ServiceEvents(NodeEvents):
-    """The same stream for services that are created, updated or removed."""
+    """Waits for services to be created, updated or removed."""
 
     kind = "service"

@@ -36,9 +36,9 @@ OK, NOT_FOUND = 0, 5
 
 
 def has_node(managers: Sequence[str], root: Path, node_id: str) -> bool:
-    """Return whether the swarm has this node; Unknown if no manager (`ip:port`) says it for a leader.
+    """Return whether the node is a member. Raises Unknown if no manager (`ip:port`) reaches a leader.
 
-    `root` is the certificate of the swarm's CA, as each node has it on its disk.
+    `root` is the path of the swarm's CA certificate.
     """
     trouble = "no manager is known"
     for manager in managers:
@@ -50,7 +50,7 @@ def has_node(managers: Sequence[str], root: Path, node_id: str) -> bool:
         if status in {OK, NOT_FOUND}:
             return status == OK
         trouble = f"{manager} has no leader (gRPC status {status})"
-    raise Unknown(f"whether the swarm has node {node_id} is not known: {trouble}")
+    raise Unknown(f"cannot determine whether node {node_id} is a member: {trouble}")
 
 
 def _ask(manager: str, root: Path, node_id: str) -> int:

@@ -1,4 +1,4 @@
-"""The calls to an engine that only a deploy makes: a stack's state, whole specs, and Swarm's configs."""
+"""Engine API calls used only by deploys: stack state, service specs and Swarm configs."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from quorate.swarm.state.stacks import LABEL_STACK, StackState, read_stack
 
 @dataclass(frozen=True)
 class SwarmConfig:
-    """A config of the swarm: bytes in Raft's log under a name of their own. Only labels change."""
+    """A Swarm config: named data stored in the Raft log. Only its labels can change."""
 
     id: str
     version: int
@@ -26,14 +26,14 @@ class SwarmConfig:
 
 
 class StackEngine(Engine):
-    """A client of a manager's engine. Every method raises Unknown (no answer) or EngineRefused."""
+    """A client for a manager's engine. Methods raise Unknown (no response) or EngineRefused."""
 
     def close(self) -> None:
         if self._api is not None:
             self._api.close()
 
     def stack(self, name: str) -> StackState:
-        """Return the services of a stack with all tasks that Swarm still lists; none if there is no such."""
+        """Return a stack's services and all their tasks. The result is empty for an unknown stack."""
         own = {"label": f"{LABEL_STACK}={name}"}
         services = self._call("service list", lambda api: api.services(own))
         tasks = self._call("task list", lambda api: api.tasks(own))
@@ -43,11 +43,11 @@ class StackEngine(Engine):
         self._post(f"service create {spec['Name']}", "/services/create", spec, self._timeout)
 
     def remove_service(self, service_id: str) -> None:
-        """Remove a service; one that is gone already is fine."""
+        """Remove a service if it exists."""
         self._remove(f"service remove {service_id}", lambda api: api.remove_service(service_id))
 
     def digest(self, image: str) -> str | None:
-        """Return the digest that the image's registry has for it; None if it does not say without a login."""
+        """Return the image's digest, or None if the registry rejects an anonymous lookup."""
         try:
             found = self._call(f"digest of {image}", lambda api: api.inspect_distribution(image, {}))
         except EngineRefused:
@@ -69,21 +69,21 @@ class StackEngine(Engine):
         ]
 
     def create_config(self, name: str, labels: Mapping[str, str], data: bytes) -> None:
-        """Create a config; the engine refuses with 409 where the name is taken."""
+        """Create a config. The engine returns 409 if the name is taken."""
         self._post(f"config create {name}", "/configs/create", _spec(name, labels, data), self._timeout)
 
     def label_config(self, config: SwarmConfig, labels: Mapping[str, str]) -> None:
-        """Add labels to a config at the version that was looked at; a newer version is refused."""
+        """Add labels to a config. Fails if the config has changed since it was read."""
         path = f"/configs/{config.id}/update?version={config.version}"
         spec = _spec(config.name, {**config.labels, **labels}, config.data)
         self._post(f"config update {config.name}", path, spec, self._timeout)
 
     def remove_config(self, config: SwarmConfig) -> None:
-        """Remove this very config, and no later one of its name; one that is gone already is fine."""
+        """Remove a config by ID if it exists, leaving any newer config with the same name."""
         self._remove(f"config remove {config.name}", lambda api: api.remove_config(config.id))
 
     def _call(self, what: str, call: Callable[[Any], Any]) -> Any:
-        """Ask by methods of the SDK that have no types."""
+        """Call an SDK method that has no type annotations."""
         return self._ask(what, call)
 
     def _remove(self, what: str, call: Callable[[Any], Any]) -> None:

@@ -77,7 +77,7 @@ class FailingJoin:
     ("error", "code", "words"),
     [
         (Failed("it is the wrong swarm"), 1, "it is the wrong swarm"),
-        (KeyError("state"), NOT_KNOWN, "a fault of join itself, KeyError in test_giving_up.py"),
+        (KeyError("state"), NOT_KNOWN, "internal error: KeyError in test_abandon_launch.py"),
         (RecursionError("deep"), NOT_KNOWN, "RecursionError"),
     ],
 )
@@ -107,7 +107,7 @@ def test_an_instance_that_may_be_a_member_is_not_given_up(
 ) -> None:
     assert join.run(monkeypatch) == NOT_KNOWN
     assert join.answers == []
-    assert "not abandoned, as this node may be a member" in join.lines[-1]
+    assert "not abandoned because this node may be a member" in join.lines[-1]
 
 
 def test_a_node_that_is_left_in_another_swarm_is_given_up(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -76,7 +76,7 @@ def test_without_a_file_there_was_no_membership(tmp_path: Path) -> None:
 def test_what_is_no_node_certificate_is_said_in_one_line(tmp_path: Path, text: str) -> None:
     path = tmp_path / "swarm-node.crt"
     path.write_text(text)
-    with pytest.raises(Failed, match="no node certificate"):
+    with pytest.raises(Failed, match="invalid node certificate"):
         read_certificate(path)
 
 

@@ -25,7 +25,7 @@ def joining(leave: Any) -> Joining:
 
 def test_a_node_in_another_swarm_leaves_it_and_says_which_two() -> None:
     left: list[bool] = []
-    with pytest.raises(Failed, match=r"joined swarm theirs, but this cluster's is ours: left it again"):
+    with pytest.raises(Failed, match=r"joined swarm theirs, but expected ours: the node has left it"):
         joining(lambda: left.append(True)).verify(OURS)
     assert left == [True]
 
@@ -34,5 +34,5 @@ def test_a_node_in_another_swarm_whose_engine_does_not_let_it_go_says_both() -> 
     def leave() -> None:
         raise Unknown("swarm leave: the engine did not answer")
 
-    with pytest.raises(Failed, match=r"swarm theirs, but this cluster's is ours.*did not answer"):
+    with pytest.raises(Failed, match=r"swarm theirs, but expected ours.*did not answer"):
         joining(leave).verify(OURS)

@@ -160,4 +160,4 @@ def test_the_journal_says_once_an_hour_for_how_long_aws_holds_the_instance(hook_
     for _ in range(2 * 60):
         aws.now += 60
         hook.heartbeat()
-    assert [line.split(" wait for ")[1][:9] for line in said] == ["17 h more", "16 h more", "15 h more"]
+    assert [line.split(" within ")[1] for line in said] == ["17 h", "16 h", "15 h"]

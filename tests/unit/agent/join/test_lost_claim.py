@@ -105,7 +105,7 @@ def test_at_a_cluster_s_first_boot_a_manager_claims_the_init(token: Any) -> None
 @pytest.mark.parametrize(
     ("there", "words"),
     [
-        (Founder(token=lambda *_: "SWMTKN-1-x"), "holds a worker token"),
+        (Founder(token=lambda *_: "SWMTKN-1-x"), "contains a worker token"),
         (Founder(epoch=lambda *_: 7), "epoch 7 has begun"),
         (Founder(other="InService"), "i-2 serve"),
         (Founder(token=unanswered), "AWS did not answer"),
@@ -136,7 +136,7 @@ def test_a_member_that_reboots_without_a_claim_goes_on_so_that_its_steward_can_w
     there = Founder(swarm="ours", served=True)
     boot = there.boot()
     boot.become_member()
-    assert "has no claim" in said(boot) and "back in swarm ours" in said(boot)
+    assert "has no claim" in said(boot) and "resumed membership in swarm ours" in said(boot)
 
 
 def test_a_disk_of_another_cluster_is_no_membership() -> None:

@@ -105,7 +105,7 @@ def test_a_node_that_was_removed_from_the_swarm_says_so_and_joins_anew(
     assert member.boot(monkeypatch)
     assert member.left
     assert member.asked == {"10.0.0.2:2377"}, "its own port knows nothing"
-    assert "node n1 was removed from the swarm: leaving, to join anew" in member.lines[-1]
+    assert "node n1 was removed from the swarm: leaving to rejoin" in member.lines[-1]
 
 
 @pytest.mark.parametrize(
@@ -116,7 +116,7 @@ def test_a_node_that_was_removed_from_the_swarm_says_so_and_joins_anew(
         (Member(), "waiting for a leader"),
         (Member(listed=lambda: False, groups=()), "does not list this instance"),
         (Member(engine=Membership("locked")), "docker swarm unlock"),
-        (Member(engine=Membership("error", error="can't read WAL")), "cannot go on: can't read WAL"),
+        (Member(engine=Membership("error", error="can't read WAL")), "cannot resume: can't read WAL"),
     ],
     ids=["no leader", "worker, no leader", "still listed", "not in its slot", "locked", "unreadable log"],
 )
@@ -136,4 +136,4 @@ def test_a_worker_whose_engine_cannot_go_on_joins_anew(monkeypatch: pytest.Monke
 def test_a_member_waits_for_its_engine_longer_than_a_join_may_take(monkeypatch: pytest.MonkeyPatch) -> None:
     member = Member(engine=Membership("active"), silent_until=HOUR / 2)
     assert not member.boot(monkeypatch)
-    assert member.lines[-1] == "back in swarm ours"
+    assert member.lines[-1] == "resumed membership in swarm ours"

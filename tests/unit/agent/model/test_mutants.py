@@ -236,7 +236,7 @@ GIVEN: dict[str, tuple[Taken, str, dict[str, Any], list[dict[str, Any]]]] = {
     ),
     "that only an init that answered is trusted": (
         lambda: patch.object(Founding, "_init", trust_what_is_there),
-        "not whole|no member after",
+        "not whole|timed out joining",
         {"layout": (1, 1, 1)},
         [{"do": "cut init"}, LAUNCH, wait(10), {"do": "hosts start"}],
     ),

@@ -98,4 +98,4 @@ def test_a_disk_that_takes_nothing_is_said_once_and_ends_nothing(tmp_path: Path,
 
     live(HistoryFile(tmp_path / "history", Journal("sampler")), range(3))
 
-    assert capfd.readouterr().err.count("the history is not stored") == 1
+    assert capfd.readouterr().err.count("cannot write the usage history") == 1
