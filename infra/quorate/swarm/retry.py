@@ -1,4 +1,4 @@
-"""Waiting: deadlines, and back-off with jitter, so that a boot storm does not move in step."""
+"""Deadlines and exponential backoff. Jitter keeps nodes that boot together from retrying in lockstep."""
 
 from __future__ import annotations
 
@@ -7,12 +7,12 @@ import time
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 
-HEARTBEAT_SECONDS = 45.0  # between two heartbeats of a lifecycle hook, whose time is many times longer
+HEARTBEAT_SECONDS = 45.0  # lifecycle hook heartbeat interval, far below the hook timeout
 
 
 @dataclass
 class Deadline:
-    """A moment on the monotonic clock: a wrong wall clock neither shortens nor lengthens it."""
+    """A deadline on the monotonic clock, unaffected by wall-clock changes."""
 
     seconds: float
     clock: Callable[[], float] = time.monotonic
@@ -33,7 +33,7 @@ class Deadline:
 
 @dataclass(frozen=True)
 class Backoff:
-    """Pauses that grow from `first` to `most` seconds, each drawn from [half, whole] of its bound."""
+    """Delays that grow from `first` to `most` seconds, each jittered to 50-100% of its nominal value."""
 
     first: float = 0.25
     most: float = 5.0
@@ -42,14 +42,14 @@ class Backoff:
     draw: Callable[[float, float], float] = random.uniform
 
     def pauses(self) -> Iterator[float]:
-        """Yield pauses in seconds, without end."""
+        """Yield delays in seconds indefinitely."""
         bound = self.first
         while True:
             yield self.draw(bound / 2, bound)
             bound = min(self.most, bound * self.factor)
 
     def rounds(self, deadline: Deadline | None = None) -> Iterator[int]:
-        """Yield 0, 1, 2, … at once and then after each pause; end when the deadline has passed."""
+        """Yield attempt numbers from 0, sleeping between attempts, until the deadline passes."""
         pauses = self.pauses()
         number = 0
         while True:

@@ -26,11 +26,11 @@ PATIENCE = 300.0
 LOOK = 0.05
 STEPS = {
     "join": ("waiting for", "trying again", "joined swarm", "launch hook"),
-    "steward": ("started on", "following"),
+    "steward": ("started on", "is a follower"),
 }
 ONES_STEPS = {
     "join": ("claimed the cluster's only init", "swarm made", "is ready to be joined"),
-    "steward": (" leads", "begins", "label", "promote", "publish addresses"),
+    "steward": (" is the leader", "started: this node", "label", "promote", "publish addresses"),
 }
 """What an agent says as soon as it has begun or done a step: the kill comes then, or a little later. STEPS
 are said on every manager, ONES_STEPS by one at a time."""

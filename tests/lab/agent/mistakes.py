@@ -175,13 +175,13 @@ def edit_claim(scene: Scene) -> None:
 
 def spoil_claim(scene: Scene) -> None:
     scene.write("claim", {"state": {"S": "redy"}})
-    eventually(lambda: "claim: the table's item is not of the expected form" in scene.cluster.said("steward"))
+    eventually(lambda: "claim: invalid table item" in scene.cluster.said("steward"))
     scene.delete("claim")
 
 
 def lose_plan(scene: Scene) -> None:
     scene.delete("plan")
-    eventually(lambda: "AWS did not give the plan" in scene.cluster.said("steward"))
+    eventually(lambda: "AWS did not return the plan" in scene.cluster.said("steward"))
     scene.cluster.layout.write_plan()
 
 
@@ -190,7 +190,7 @@ def empty_group(scene: Scene) -> None:
     cluster, group = scene.cluster, f"{CLUSTER}-{scene.slot}"
     instance = scene.manager().labels["quorate.instance"]
     cluster.layout.scale(group, 0)
-    advice = f"{instance} is to end: it stays a manager until it has a successor: set the desired capacity"
+    advice = f"{instance} is pending termination: it stays a manager until it has a successor: set the desired capacity"
     eventually(lambda: advice in cluster.said("steward"), PATIENCE)
     cluster.layout.scale(group, 1)
     eventually(lambda: instance not in cluster.layout.instances(group), PATIENCE)

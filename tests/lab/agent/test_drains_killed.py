@@ -23,7 +23,7 @@ from .services import (
 
 REPLICAS = 6
 POOL = f"{CLUSTER}-worker-general"
-STEPS = ("steward: pause", "steward: move", "steward: drain", "its own settings back")
+STEPS = ("steward: pause", "steward: move", "steward: drain", "steward: restore the settings")
 """What the steward says as soon as it has done a step: the kill comes then."""
 pytestmark = pytest.mark.part("drains")
 

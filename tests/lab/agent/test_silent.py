@@ -35,9 +35,9 @@ def test_silent_instances_are_replaced_while_another_manager_ends(cluster: Clust
         assert done.returncode == 0, done.stderr
         Engine(str(cluster.leading_host().docker_host)).remove_node(worker.id)
         eventually(
-            lambda: f"{_instance(worker)} runs, and no node of the swarm is" in cluster.said("steward")
+            lambda: f"{_instance(worker)} is running, but it has no node in the swarm" in cluster.said("steward")
         )
-        unreached = f"{_instance(deaf)} runs, and the other managers do not reach its node {deaf.id}"
+        unreached = f"{_instance(deaf)} is running, but the other managers cannot reach its node {deaf.id}"
         eventually(lambda: unreached in cluster.said("steward"))
         assert next(node for node in cluster.nodes() if node.id == deaf.id).ready
         cluster.terminate(_instance(ended))
@@ -59,7 +59,7 @@ def test_a_voter_that_hears_the_leader_and_cannot_answer_is_replaced(cluster: Cl
     voter = next(node for node in cluster.members() if not node.leader)
     with MemberWatch(cluster) as watch:
         cluster.cut_answers(voter, leader)
-        unreached = f"{_instance(voter)} runs, and the other managers do not reach its node {voter.id}"
+        unreached = f"{_instance(voter)} is running, but the other managers cannot reach its node {voter.id}"
         eventually(lambda: unreached in cluster.said("steward"), seconds=REPLACED_SECONDS / 2)
         assert f"voter {voter.id}: Swarm lists it as reachable" in cluster.said("steward")
         listed = Engine(str(cluster.leading_host().docker_host), timeout=20).nodes()
@@ -69,7 +69,7 @@ def test_a_voter_that_hears_the_leader_and_cannot_answer_is_replaced(cluster: Cl
             seconds=REPLACED_SECONDS,
         )
     assert watch.lost_quorum == []
-    assert cluster.said("steward").count("Auto Scaling is told to replace it") == 1
+    assert cluster.said("steward").count("marking it unhealthy so that Auto Scaling replaces it") == 1
 
 
 @pytest.mark.part("replacements")
@@ -103,7 +103,7 @@ def test_a_manager_is_not_given_up_for_a_successor_that_cannot_answer_the_leader
             seconds=REPLACED_SECONDS,
         )
     assert min(len(members - {successor.id}) for _, members in watch.seen) == 5
-    assert f"it stays a manager until {successor.id} has answered" in cluster.said("steward")
+    assert f"it stays a manager until {successor.id} responds" in cluster.said("steward")
 
 
 def _instance(node: Node) -> str:

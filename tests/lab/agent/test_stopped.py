@@ -38,7 +38,7 @@ def test_a_cluster_that_was_stopped_for_longer_than_its_hooks_comes_back_whole(r
     eventually(lambda: all(states == ["InService"] for states in _states(retaining).values()))
     assert retaining.cluster_ids() == swarm
     assert not set(managers) & {node.labels["quorate.instance"] for node in retaining.nodes()}
-    assert "has not arrived" not in retaining.said("steward")
+    assert "did not join Raft" not in retaining.said("steward")
     eventually(lambda: docker(retaining, "service", "ls", "--format", "{{.Replicas}}") == "1/1")
 
 

@@ -80,7 +80,7 @@ def test_while_new_zones_give_no_instance_the_old_managers_stay_and_the_way_back
         layout.write_plan()
         for slot in leaving:
             layout.scale(f"quorate-hand-{slot}", 0)
-        eventually(lambda: "it stays a manager until there is one in" in cluster.said("steward"))
+        eventually(lambda: "it stays a manager until a manager joins in" in cluster.said("steward"))
         time.sleep(BOOT_SECONDS)
         layout.spread = old
         layout.write_plan()

@@ -31,7 +31,7 @@ def test_a_leader_without_aws_hands_over_once_aws_answers_another_manager_and_no
         with five.fault(kind="error", principal="quorate-lab-manager/*"):
             eventually(lambda: labels(five, ASKED), SILENCE)
             logs = [five.lab.names.hosts / one.instance_id / "log/steward.log" for one in others]
-            eventually(lambda: all("asks for this node's: " in log.read_text() for log in logs))
+            eventually(lambda: all("requested a probe: " in log.read_text() for log in logs))
             assert five.led() == leader and five.shape() == before
             asked = labels(five, ASKED)
             assert len(set(asked.values())) == 1 and len(asked) == 4

@@ -51,7 +51,7 @@ def test_a_status_file_that_cannot_be_written_is_named_once_and_written_when_it_
     for node in ("n2", "n3", "n3"):
         status_file.follows(node, "has a leader")
     (line,) = journal.lines
-    assert str(run / STATUS_FILE) in line and "cannot be written" in line
+    assert str(run / STATUS_FILE) in line and "cannot write" in line
     shutil.rmtree(run) if run.is_dir() else run.unlink()
     status_file.follows("n3", "has a leader")
     assert '"n3"' in (run / STATUS_FILE).read_text()

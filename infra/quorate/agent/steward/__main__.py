@@ -1,4 +1,4 @@
-"""`python -m quorate.agent.steward`: runs until SIGTERM, beside the engine of every manager."""
+"""Entry point of `python -m quorate.agent.steward`, which runs on every manager until SIGTERM."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from quorate.swarm.retry import Deadline
 
 
 class _Stop(BaseException):
-    """SIGTERM or SIGINT. It is raised wherever the steward is, as every step of it may be repeated.
+    """Raised on SIGTERM or SIGINT. It can interrupt any step, because every step is safe to repeat.
 
     It is not an Exception, so the handlers that isolate failing features do not catch it.
     """
@@ -40,8 +40,8 @@ def main() -> int:
         if user_data.warning:
             journal.say(f"user-data: {user_data.warning}")
         if not user_data.manages:
-            # A worker that boots from the managers' image. If this ended, systemd would start it for ever.
-            journal.say("user-data says worker, and a steward runs on managers only: it does nothing")
+            # A worker booted from the manager image. Exiting would cause a systemd restart loop.
+            journal.say("the steward is idle: it runs only on managers, and this node is a worker")
             while True:
                 signal.pause()
         identity = metadata.identity(Deadline(METADATA_SECONDS))

@@ -1,11 +1,9 @@
-"""Carries a decision out: in the swarm at once, outside it only after leadership was proved.
+"""Applies the actions chosen by `decide.py`. AWS writes first require a proof of leadership.
 
-The proof is a write committed through raft in this very pass, and then the table's epoch: a leader that was
-cut off believes in itself for some 19 s, but it can commit nothing, and so it neither begins nor holds an
-epoch. A proof is good for PROOF_SECONDS: a call that AWS does not answer takes longer than that, and a
-successor comes after some 10 s.
-
-`decide.py` says what is done, and when.
+The proof is a Raft write committed in the same pass, followed by a conditional write of the epoch item. A
+partitioned leader considers itself the leader for about 19 s, but it cannot commit, so it can neither start
+nor renew an epoch. A proof expires after PROOF_SECONDS, which is shorter than both an AWS call that times out
+and the election of a new leader (about 10 s).
 """
 
 from __future__ import annotations
@@ -78,7 +76,7 @@ PROOF = "all AWS writes"  # the subject under which a failed proof of leadership
 
 @dataclass
 class Leadership:
-    """The epoch that this node holds, if it does."""
+    """Tracks the leadership epoch that this node holds, if any."""
 
     engine: Engine
     table: CoordinationTable
@@ -86,21 +84,24 @@ class Leadership:
     epoch: int | None = None
 
     def prove(self, node_id: str) -> None:
-        """Commit a write and hold the epoch; Unknown, EngineRefused or Failed if this node does not lead."""
+        """Commit a Raft write, then start or renew the epoch.
+
+        Raises Unknown, EngineRefused or Failed if this node is not the leader.
+        """
         self.engine.prove_leadership(node_id)
         if self.epoch is None:
             self.epoch = self.table.take_epoch(node_id)
             if self.epoch is None:
-                raise Failed("epoch: another steward began one at this moment; looking again")
-            self.journal.say(f"epoch {self.epoch} begins: this node leads")
+                raise Failed("epoch: another steward started an epoch concurrently; retrying")
+            self.journal.say(f"epoch {self.epoch} started: this node is the leader")
         elif not self.table.hold_epoch(node_id, self.epoch):
             lost, self.epoch = self.epoch, None
-            raise Failed(f"epoch {lost} has ended: another node led meanwhile; looking again")
+            raise Failed(f"epoch {lost} was superseded by another leader; retrying")
 
 
 @dataclass
 class Applier:
-    """Carries actions out one after the other. `done` describes those of the last decision that succeeded."""
+    """Applies actions sequentially. `done` describes the successful actions of the last decision."""
 
     user_data: UserData
     engine: Engine
@@ -179,7 +180,8 @@ class Applier:
     def _update_node(self, action: NodeAction, node: Node) -> None:
         match action:
             case Label(_, labels, availability):
-                # No docker command changes a node's name: it says which instance it is if labels are lost.
+                # No Docker CLI command renames a node, so the name identifies the instance if labels are
+                # lost.
                 name = labels.get(LABEL_INSTANCE)
                 self.engine.update_node(node, labels=labels, availability=availability, name=name)
             case Promote() | Demote():
@@ -208,7 +210,7 @@ class Applier:
             case _:
                 assert_never(action)
 
-    def _call_aws(self, action: AwsAction, snapshot: Snapshot) -> None:  # noqa: PLR0912 - a branch an action
+    def _call_aws(self, action: AwsAction, snapshot: Snapshot) -> None:  # noqa: PLR0912 - one per action
         hooks = snapshot.plan or self.user_data
         match action:
             case PublishAddresses(addresses):
@@ -238,8 +240,8 @@ class Applier:
             case WriteAnswer(answer):
                 if not self.leadership.table.write_answer(replace(answer, epoch=self.leadership.epoch or 0)):
                     raise Failed(
-                        "answer: a later leader has written one; looking again. If this stays, somebody has "
-                        "deleted the table's epoch: delete its item answer#change too"
+                        "a newer leader has written a response; retrying. If this persists, the epoch item "
+                        "was deleted from the table: delete the item answer#change too"
                     )
             case _:
                 assert_never(action)
@@ -247,18 +249,18 @@ class Applier:
     def _publish_addresses(self, cluster_id: str, addresses: tuple[str, ...]) -> None:
         claim = Claim("READY", cluster_id=cluster_id, addresses=addresses)
         if not self.leadership.table.publish_addresses(claim):
-            raise Failed("the claim is not this swarm's")
+            raise Failed("the claim belongs to another swarm")
 
     def _publish_token(self) -> None:
         if self.user_data.token_key is None:
-            raise Failed("user-data: token_key is missing: the worker token has no place to be kept")
+            raise Failed("user-data: token_key is missing: cannot store the worker token")
         _, token = self.engine.swarm()
         self.aws.put_parameter(self.user_data.token_parameter, token, self.user_data.token_key)
         self.observer.token_was_published(token)
 
 
-def describe(action: Action) -> str:  # noqa: PLR0912, PLR0915 - one branch an action
-    """Return an action in words, for the journal and the status file; no action holds a secret."""
+def describe(action: Action) -> str:  # noqa: PLR0912, PLR0915 - one branch per action
+    """Describe an action for the log and the status file. Actions never contain secrets."""
     match action:
         case Label(node, labels, availability):
             named = " ".join(f"{key}={value}" for key, value in sorted(labels.items()))
@@ -278,18 +280,18 @@ def describe(action: Action) -> str:  # noqa: PLR0912, PLR0915 - one branch an a
         case DeregisterTarget(target_group, instance):
             words = f"deregister {instance} from {target_group}"
         case MoveService(service, leaving, tasks, at_once, mode):
-            how = (" at once" if at_once else "") + (f" ({mode})" if mode else "")
+            how = (" in parallel" if at_once else "") + (f" ({mode})" if mode else "")
             words = f"move {tasks} tasks of service {service} away from {', '.join(leaving)}{how}"
         case WidenService(service):
-            words = f"run one replica of service {service} more, to level it"
+            words = f"add a temporary replica to rebalance service {service}"
         case RestoreService(service):
-            words = f"give service {service} its own settings back"
+            words = f"restore the settings of service {service}"
         case WriteAnswer(answer):
-            words = f"answer request {answer.request}: {answer.state}"
+            words = f"respond to request {answer.request}: {answer.state}"
         case WriteForecast(forecast):
-            words = f"answer check {forecast.request}"
+            words = f"respond to check {forecast.request}"
         case HandOver(node, _):
-            words = f"hand over: demote {node}, which leads"
+            words = f"hand over: demote the leader {node}"
         case PublishAddresses(addresses):
             words = f"publish addresses {', '.join(addresses)}"
         case PublishToken():
@@ -301,15 +303,15 @@ def describe(action: Action) -> str:  # noqa: PLR0912, PLR0915 - one branch an a
         case AbandonLaunch(group, instance):
             words = f"abandon the launch of {instance} in {group}"
         case Heartbeat(group, instance):
-            words = f"keep the termination hook of {instance} in {group} waiting"
+            words = f"extend the termination hook of {instance} in {group}"
         case MarkUnhealthy(instance):
             words = f"mark {instance} unhealthy"
         case EndRetained(instance):
-            words = f"end retained {instance}"
+            words = f"terminate retained instance {instance}"
         case SetDesired(_, group, count):
             words = f"set the desired capacity of {group} to {count}"
         case EndInstance(_, instance, replaced):
-            words = f"end {instance} {'without' if replaced else 'with'} a decrement"
+            words = f"terminate {instance} and {'keep' if replaced else 'decrement'} the desired capacity"
         case MarkUnneeded(_, node, unneeded):
             words = f"mark {node} as {'unneeded' if unneeded else 'needed'}"
         case _:

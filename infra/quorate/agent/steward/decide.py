@@ -1,8 +1,8 @@
-"""The steward's decision, from one look at the cluster to what is to be done: an ordered list of rules.
+"""The ordered rules that turn a cluster snapshot into actions.
 
-`decide` is pure: the same snapshot and memory always give the same decision. At most one change of membership
-comes out of it, and none while another is under way. What is unknown changes nothing. The dead leave before
-the new arrive, and the living leave after their successors have arrived.
+`decide` is pure: the same snapshot and memory always produce the same decision. A decision contains at most
+one membership change, and none while another is in progress. Unknown state never causes a change. Dead
+members are removed before new ones are promoted; live members are removed after their successors join.
 
 The rules run in two stages. The leader applies `decide_membership` before it reads any service, task or load
 balancer, and then runs `decide_workload`, whose rules are isolated from one another.
@@ -49,7 +49,7 @@ UNKNOWN_WORKLOAD_SECONDS = 5.0  # until the next poll after the workload could n
 
 
 def decide(snapshot: Snapshot, memory: Memory, timers: Timers = DEFAULT_TIMERS) -> Decision:
-    """Return the actions of one pass of the leader, in the order in which they are to be carried out."""
+    """Return the decision for one pass, with its actions in execution order."""
     draft = Draft(snapshot.now, memory, timers=timers)
     if decide_membership(snapshot, draft):
         decide_workload(snapshot, draft)
@@ -58,64 +58,64 @@ def decide(snapshot: Snapshot, memory: Memory, timers: Timers = DEFAULT_TIMERS) 
 
 def decide_membership(snapshot: Snapshot, draft: Draft) -> bool:
     """Run the rules that need no workload. Return whether the workload rules can follow."""
-    # Nodes that boot now need a token and an address to join. Both come from the swarm itself, so they are
-    # published also while AWS says nothing about the nodes.
+    # Booting nodes need a token and an address to join. Both come from the swarm, so they are published even
+    # while instance data is unavailable.
     publish_token(snapshot, draft)
     publish_addresses(snapshot, draft)
 
-    # Without the plan or the groups nothing tells a node that belongs here from one that does not.
+    # The plan and the groups are required to determine which nodes belong to the cluster.
     if snapshot.plan is None or snapshot.groups is None:
         missing = "the plan" if snapshot.plan is None else "a complete list of the groups"
-        draft.unknown("aws", f"AWS did not give {missing}: no node is changed until it does")
+        draft.unknown("aws", f"AWS did not return {missing}: node changes are paused")
         bridge_failed_poll(draft)
         note_silence(draft)
         draft.look_within(2.0)
         return False
     view = ClusterView(snapshot, snapshot.plan, snapshot.groups)
 
-    # Once every slot is being deleted there is no quorum left to protect, and every other rule would only
-    # hold up the end.
+    # Once every slot is being deleted, there is no quorum to protect and the other rules would only delay the
+    # teardown.
     if being_deleted(view):
         dissolve(view, draft)
         return False
     note_closing_slots(view, draft)
     note_suspended_launches(view, draft)
 
-    # The rules from here on know nodes by their labels. Labels themselves change no membership.
+    # The remaining rules identify nodes by label. Labelling does not change membership.
     label_nodes(view, draft)
 
-    # Later rules ask for how long something has been so: every look counts, whatever it leads to.
+    # Later rules depend on how long a condition has lasted, so update the timers on every poll.
     record_gone(view, draft)
     record_leaving(view, draft)
 
-    # Raft is safe with one change at a time: nobody is promoted or demoted before the last change is done.
+    # Raft allows one membership change at a time, so the previous change must finish first.
     draft.membership_stable = finish_last_change(view, draft)
 
-    # A dead member counts in the quorum and cannot vote: it leaves before its replacement makes the quorum
-    # larger still.
+    # A dead member counts toward the quorum size but cannot vote. Remove it before its replacement increases
+    # the quorum size further.
     demote_gone_member(view, draft)
 
-    # A living member leaves once the cluster does not need it any more, and before the next one comes: so
-    # there is never more than one member too many.
+    # Demote a live member once it is redundant and before the next promotion, so that the cluster never has
+    # more than one extra member.
     demote_departing_member(view, draft)
 
-    # The new arrive while those whose place they take are still members, so that none is ever missing.
+    # Promote successors while their predecessors are still members, so that no slot is left vacant.
     promote_steady_node(view, draft)
 
-    # A node that is a member and whose launch hook nobody completes would be ended as a failed launch.
+    # If a joined node's launch hook times out, Auto Scaling terminates the instance as a failed launch.
     complete_launches(view, draft)
 
     # Termination hooks hold managers that still vote, and release instances that have left the swarm.
     release_leaving(view, draft)
 
-    # Auto Scaling keeps a manager for whose leaving nobody vouched, until it is told that it may go.
+    # Auto Scaling retains a manager whose termination hook was abandoned until it is explicitly terminated.
     end_retained(view, draft)
 
-    # Nothing forces an engine that hangs to leave, so it waits until no other member changes.
+    # Replacing a hung engine has no deadline, so it waits until no membership change is in progress.
     with draft.isolated("replacement of unresponsive instances"):
         replace_silent_instance(view, draft)
 
-    # Nodes without a vote that are gone harm nobody, so they are cleared away last.
+    # Dead non-voting nodes are harmless, so they are removed last.
     remove_gone_nodes(view, draft)
     bridge_failed_zones(snapshot, draft)
     return True
@@ -151,7 +151,7 @@ def decide_workload(snapshot: Snapshot, draft: Draft) -> None:
     with draft.isolated("moving tasks"):
         moves.carry_on()
 
-    # Only now is it known which nodes no drain wants: these get connections.
+    # The set of draining nodes is now final. All other nodes can receive connections.
     with draft.isolated("load balancer targets"):
         place_targets(TargetsView(view), moves.may_be_left, draft)
 

@@ -1,8 +1,8 @@
-"""A manager that does not lead: it looks at its own engine every few seconds, until it does.
+"""The follower loop: polls the local engine every few seconds until this node becomes the leader.
 
-Nothing but the standard library is imported until this node leads, or has one of two things to do. Where
-every slot's group is being deleted and no quorum is left, only the instance itself can complete its hook. And
-a leader that AWS does not answer asks whether it answers here.
+Third-party libraries are imported lazily, on becoming the leader or in two special cases. If all slot groups
+are being deleted and quorum is lost, the instance must complete its own termination hook. If the leader
+cannot reach AWS, it requests a connectivity probe from its followers.
 """
 
 from __future__ import annotations
@@ -26,14 +26,14 @@ from quorate.swarm.docker.local_socket import NodeEvents, ask
 if TYPE_CHECKING:
     from quorate.agent.steward.leader import Leader
 
-LOOK_SECONDS = (2.0, 3.0)  # between two looks; drawn, so that managers do not look in step
-LEADERLESS_SECONDS = 10.0  # after which this node asks whether it is to end
-ANSWER_SECONDS = 60.0  # between two looks at AWS for a leader that waits for an answer
+LOOK_SECONDS = (2.0, 3.0)  # poll interval, jittered so that managers do not poll in lockstep
+LEADERLESS_SECONDS = 10.0  # time without a leader before checking for a pending termination
+ANSWER_SECONDS = 60.0  # minimum interval between AWS probes requested by the leader
 
 
 @dataclass(frozen=True)
 class LocalNode:
-    """This node as its own engine sees it. `leads` is None if the swarm gave no answer: see `trouble`."""
+    """This node's state according to its engine. If `leads` is None, `trouble` holds the error."""
 
     node_id: str | None
     leads: bool | None
@@ -43,7 +43,7 @@ class LocalNode:
 
 @dataclass
 class Follower:
-    """Looks at this node, and hands over to the leader's part as soon as it leads."""
+    """Monitors the local node and runs the leader loop while the node is the leader."""
 
     user_data: UserData
     identity: InstanceIdentity
@@ -57,7 +57,7 @@ class Follower:
     _leader: Leader | None = None
 
     def run(self, stopped: Callable[[], bool]) -> None:
-        """Follow, and lead when it is this node's turn, until `stopped` says so."""
+        """Alternate between following and leading until `stopped` returns True."""
         with NodeEvents(self.environment.docker) as events:
             while not stopped():
                 local = self.look()
@@ -69,7 +69,7 @@ class Follower:
                 events.wait(random.uniform(*LOOK_SECONDS))  # noqa: S311 - jitter
 
     def look(self) -> LocalNode:
-        """Look once, with at most two small calls to the engine."""
+        """Poll the local node with at most two lightweight Docker API calls."""
         try:
             status, info = ask(self.environment.docker, "/info")
             swarm = info.get("Swarm", {}) if status == HTTPStatus.OK else {}
@@ -80,20 +80,20 @@ class Follower:
         except Unknown as error:
             return LocalNode(None, None, str(error))
         if status != HTTPStatus.OK:
-            return LocalNode(node_id, None, f"the engine said {status}: {node.get('message', '')}")
+            return LocalNode(node_id, None, f"the engine returned {status}: {node.get('message', '')}")
         leads = bool((node.get("ManagerStatus") or {}).get("Leader"))
         return LocalNode(node_id, leads, labels=node.get("Spec", {}).get("Labels") or {})
 
     def _follow(self, local: LocalNode) -> None:
         self.status_file.follows(local.node_id, None if local.leads is None else "has a leader")
         if local.leads is not None:
-            self.journal.say_once("follow", f"node {local.node_id} does not lead: following")
+            self.journal.say_once("follow", f"node {local.node_id} is a follower")
             self._leader = None
             self._leaderless_since = None
             self.journal.forget("leaderless")
             self._answer_leader(local)
             return
-        self.journal.say_once("leaderless", f"no leader seen from here: {local.trouble}")
+        self.journal.say_once("leaderless", f"cannot reach a leader: {local.trouble}")
         now = self.clock()
         if self._leaderless_since is None:
             self._leaderless_since = now
@@ -101,7 +101,7 @@ class Follower:
             self._end_without_leader()
 
     def _answer_leader(self, local: LocalNode) -> None:
-        """Look at AWS if a leader asks whether it answers here; without an answer, again a minute later."""
+        """Probe AWS if the leader has requested it. Retry a failed probe after a minute."""
         nonce = local.labels.get(LABEL_AWS_QUESTION)
         if local.node_id is None or nonce is None or nonce == local.labels.get(LABEL_AWS_ANSWER):
             return
@@ -110,11 +110,11 @@ class Follower:
         self._looked_at_aws = self.clock()
         from quorate.agent.steward.membership import handover_probe as handover_witness  # noqa: PLC0415 - heavy
 
-        about = "the leader has no answer from AWS and asks for this node's"
+        about = "the leader cannot reach AWS and requested a probe"
         try:
             handover_witness.require_aws(self.user_data, self.identity, self.metadata.endpoint)
             handover_witness.write_answer(self.environment.docker, local.node_id, nonce)
-            self.journal.say(f"{about}: AWS answers here")
+            self.journal.say(f"{about}: AWS is reachable from this node")
         except QuorateError as error:
             self.journal.say_once("answer", f"{about}: {error}")
 
@@ -125,7 +125,7 @@ class Follower:
             from quorate.agent.dissolve_without_leader import release_hook  # noqa: PLC0415 - heavy
 
             if release_hook(self.user_data, self.identity, self.metadata.endpoint):
-                self.journal.say("every slot is being deleted and there is no leader: this instance may end")
+                self.journal.say("completed the termination hook: no leader, and all slots are being deleted")
         except QuorateError as error:
             self.journal.say_once("ending", str(error))
 
@@ -134,7 +134,7 @@ class Follower:
 
         self._leaderless_since = None
         self.journal.forget("follow")
-        self.journal.say(f"node {node_id} leads")
+        self.journal.say(f"node {node_id} is the leader")
         if self._leader is None or not self._leader.can_resume:
             self._leader = Leader(
                 self.user_data,

@@ -41,35 +41,35 @@ from quorate.swarm.docker.client import Engine
 from quorate.swarm.docker.local_socket import NodeEvents, ServiceEvents
 from quorate.swarm.state.snapshot import Node, Snapshot
 
-CHANGE_LOOK_SECONDS = 0.1  # between two looks at the nodes while a change of membership is under way
-CHANGE_SECONDS = 10.0  # for which such a change is watched before the next full pass
-REQUEST_SECONDS = 2.0  # between two looks at the table for an operator's request
-NEXT_REQUEST_SECONDS = 0.25  # the same while an operator is at work, whose commands ask again and again
-AT_WORK_SECONDS = 30.0  # for which an operator is taken to be at work after a request
-SCALED_SECONDS = 0.3  # at least, until a step or a pass that autoscaling asks for
-BURST_SECONDS = 0.05  # after an event, for those that come with it
+CHANGE_LOOK_SECONDS = 0.1  # node poll interval during a membership change
+CHANGE_SECONDS = 10.0  # how long to watch a membership change before the next full pass
+REQUEST_SECONDS = 2.0  # interval for polling the table for operator requests
+NEXT_REQUEST_SECONDS = 0.25  # the same while an operator is active: commands send requests in series
+AT_WORK_SECONDS = 30.0  # how long an operator counts as active after a request
+SCALED_SECONDS = 0.3  # minimum delay before a step or pass requested by the autoscaler
+BURST_SECONDS = 0.05  # debounce delay after an event
 SLOW_WORKLOAD_SECONDS = 4.0  # a workload stage that takes longer yields to membership changes
-MAX_YIELD_SECONDS = 15.0  # for which it yields at a time
+MAX_YIELD_SECONDS = 15.0  # maximum duration of each yield
 INVENTORY_TIMEOUT_SECONDS = 30.0  # for the engine calls of the background inventory poll
 FAILED_WRITE_SECONDS = 1.0  # minimum pause after a pass with a failed write
 
 
 @dataclass
 class PendingChanges:
-    """Promotions and demotions that are not done yet.
+    """Promotions and demotions in progress.
 
-    A promotion is pending until the new member was reachable for the first time. A member that fell silent
-    later is not: what is to be done about it must not wait for it.
+    A promotion is pending until the new member first becomes reachable. A member that becomes unreachable
+    later is not pending, because waiting for it would delay its replacement.
     """
 
     arriving: set[str] = field(default_factory=set)
 
     def expect(self, promoted: Iterable[str]) -> None:
-        """Add nodes that are about to be promoted: one may arrive before anybody looks."""
+        """Register nodes before promoting them, because a node can join Raft before the next poll."""
         self.arriving.update(promoted)
 
     def update(self, nodes: Sequence[Node]) -> bool:
-        """Compare with the nodes as they are now; return whether anything is still pending."""
+        """Update from the current node list and return whether any change is still pending."""
         changing = {node.id for node in nodes if node.role_changing}
         self.arriving = {
             node.id
@@ -125,7 +125,7 @@ class Leader:
         return time.monotonic() - self._polled_at <= MAX_GAP_SECONDS
 
     def lead(self, node_id: str, events: NodeEvents, stopped: Callable[[], bool]) -> None:
-        """Make pass after pass, until this node does not lead any more or `stopped` says so."""
+        """Run passes until this node loses leadership or `stopped` returns True."""
         with self._logins.events, self._autoscaler.services.events:
             self._make_passes(node_id, events, stopped)
 
@@ -134,11 +134,11 @@ class Leader:
             try:
                 snapshot = self._observer.poll(node_id)
             except (Unknown, Failed) as error:
-                self._journal.say_once("look", f"the swarm did not answer: {error}")
+                self._journal.say_once("look", f"cannot poll the swarm: {error}")
                 self._memory = without_confirmations(self._memory)
                 return
             if snapshot.own_node is None or not snapshot.own_node.leader:
-                self._journal.say("another node leads now")
+                self._journal.say("lost leadership to another node")
                 self._polled_at = float("-inf")
                 return
             self._polled_at = time.monotonic()
@@ -176,7 +176,7 @@ class Leader:
             self._yield_until = time.monotonic() + MAX_YIELD_SECONDS
         if draft.actions:
             events.wait(0.0)  # discard the events of this pass's own writes and proofs
-        # Whoever waits for a new node reads of it in the report.
+        # Wake up for the next report: commands that wait for a new node depend on it.
         self._wait(min(pause, report_due), events, snapshot)
 
     def _repair_membership(self, snapshot: Snapshot, draft: Draft) -> bool:
@@ -234,9 +234,9 @@ class Leader:
         return bool(self._isolation.run("autoscaling", lambda: self._autoscaler.step(snapshot)))
 
     def _publish(self, snapshot: Snapshot, decision: Decision, done: list[str]) -> float:
-        """Write into journal, status file and report what this pass could not read, waits for, and did.
+        """Write this pass's errors, notes and actions to the log, the status file and the report.
 
-        Return in how many seconds the next report is due.
+        Return the number of seconds until the next report is due.
         """
         for trouble in self._observer.troubles:
             self._journal.say_once(trouble.split(":", 1)[0], trouble)
@@ -251,7 +251,7 @@ class Leader:
         return self._reporter.report(snapshot, decision, self._observer.troubles)
 
     def _wait(self, seconds: float, events: NodeEvents, snapshot: Snapshot) -> None:
-        """Wait until the next look is due; a pending change of membership is watched closely, and alone."""
+        """Wait for the next poll. While a membership change is pending, watch only that change."""
         try:
             if self._pending.update(self._engine.nodes()):
                 self._watch_change(events)
@@ -265,13 +265,13 @@ class Leader:
             if events.wait(min(left, pause, max(self._autoscaler.next_step, SCALED_SECONDS))):
                 time.sleep(BURST_SECONDS)
                 return
-            # A new service cannot pull until then, so it does not wait for the next pass.
+            # A new service cannot pull its image without a login, so do not wait for the next pass.
             self._renew_logins(snapshot)
             if self._autoscale(snapshot):
                 return
 
     def _asked(self) -> bool:
-        """Say whether an operator has asked for something since the last look."""
+        """Return whether an operator has submitted a request since the last poll."""
         try:
             asked = self._observer.asked()
         except Exception:  # noqa: BLE001 - the next poll reads the same items and reports the error

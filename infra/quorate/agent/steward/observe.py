@@ -1,9 +1,9 @@
-"""Reads one snapshot for the leader: the swarm from its engine, the rest from AWS.
+"""Builds the leader's snapshot from the Docker engine and AWS.
 
-What AWS did not answer, or not completely, is unknown in the snapshot, and a line in `troubles`.
+A failed or incomplete AWS response leaves that part of the snapshot unknown and adds a line to `troubles`.
 
-A leader looks for as long as its cluster lives, and an account pays for what CloudTrail records. While all is
-well a look costs two such calls, one for all groups and one for all instances, and one read of the table.
+The leader polls continuously, and calls recorded by CloudTrail cost money. In a healthy cluster, a poll makes
+two such calls (one for all groups, one for all instances) and one table read.
 """
 
 from __future__ import annotations
@@ -40,14 +40,14 @@ T = TypeVar("T")
 
 TOKEN_CACHE_SECONDS = 300.0
 TAGGED_CACHE_SECONDS = 60.0
-FIRST_LOOKS_SECONDS = 5.0  # in which is not read what may wait while a cluster forms, or finds a new leader
+FIRST_LOOKS_SECONDS = 5.0  # defer non-urgent reads this long after cluster creation or an election
 CHECK_EXPIRY_SECONDS = 60.0  # longer than the CLI waits for the response to a check
-KNOCK_SECONDS = 0.5  # for which a host of a silent zone has to answer; a zone away takes some milliseconds
+KNOCK_SECONDS = 0.5  # probe timeout for hosts in an unresponsive zone; typical latency is a few milliseconds
 
 
 @dataclass
 class CachedAnswer(Generic[T]):
-    """An answer, and when it was given by the monotonic clock."""
+    """A cached response and its monotonic timestamp."""
 
     value: T | None = None
     at: float = float("-inf")
@@ -55,10 +55,10 @@ class CachedAnswer(Generic[T]):
 
 @dataclass
 class Observer:
-    """Looks at everything, and caches what seldom changes.
+    """Reads the cluster state and caches values that rarely change.
 
-    `troubles`: what the last look could not read. `unlisted`: whether it found the groups' instances, and not
-    its own among them.
+    `troubles` lists the errors of the last poll. `unlisted` is True if the groups listed instances, but not
+    this one.
     """
 
     user_data: UserData
@@ -110,8 +110,7 @@ class Observer:
         nodes, now = checked.nodes, self.clock()
         self.troubles += checked.troubles
         items = self._or_none("table", self._table.read_items)
-        # Remembered before anything can cut this look short: the leader looks again at once for a request
-        # that no look has seen.
+        # Store the requests before any early return, because an unseen request triggers an immediate poll.
         self._requests = requests = self._or_none("requests", items.requests) if items else None
         claim_known, claim = self._read_claim(items)
         plan = self._read_plan(items)
@@ -135,7 +134,7 @@ class Observer:
             return bare
         serving = {one.id for group in groups.values() for one in group.instances if one.in_service}
         if not serving <= {node.instance for node in nodes}:
-            # An instance in service has joined before, perhaps after the nodes were read.
+            # An in-service instance has already joined, possibly after the node list was read.
             checked = self.voters.check(self.engine.nodes(), node_id)
             nodes = checked.nodes
         zones = self._read_zones(plan, groups, nodes)
@@ -153,11 +152,11 @@ class Observer:
         )
 
     def token_was_published(self, token: str) -> None:
-        """Take this token for the published one, without reading it again."""
+        """Cache a token that was just published, to avoid reading it back."""
         self._token_digest = CachedAnswer(_digest(token), self.clock())
 
     def asked(self) -> bool:
-        """Say whether there is a request that the last look did not see; Unknown without an answer."""
+        """Return whether a request has arrived since the last poll. Raises Unknown if the read fails."""
         if self._requests is None:
             return False
         asked = self._table.read_asked()
@@ -180,7 +179,7 @@ class Observer:
         return replace(requests, check=None) if expired else requests
 
     def _token_published(self, token: str) -> bool | None:
-        """Return whether the published token is the swarm's; None if that is not known."""
+        """Return whether the published token matches the swarm's, or None if unknown."""
         if self.clock() - self._token_digest.at < TOKEN_CACHE_SECONDS:
             return self._token_digest.value == _digest(token)
         if not self._past_first_looks:
@@ -199,7 +198,7 @@ class Observer:
         if items is None:
             return None
         if PLAN_ITEM not in items.by_id:
-            self.troubles.append(f"plan: the table has none: {RECOVERY_HINT}")
+            self.troubles.append(f"plan: not found in the table: {RECOVERY_HINT}")
             return None
         plan = self._or_none("plan", items.plan)
         if plan is not None and plan.warning:
@@ -207,7 +206,7 @@ class Observer:
         return plan
 
     def _read_claim(self, items: TableItems | None) -> tuple[bool, Claim | None]:
-        """Return whether it is known who holds the claim, and the claim, if there is one."""
+        """Return whether the claim item could be read, and the claim if it exists."""
         if items is None:
             return False, None
         try:
@@ -217,10 +216,10 @@ class Observer:
             return False, None
 
     def _read_groups(self, plan: Plan, nodes: tuple[Node, ...]) -> dict[str, Group] | None:
-        """Return groups with zone ids; None if the answer may not be complete.
+        """Return the groups with zone IDs, or None if the response may be incomplete.
 
-        It is complete if a group lists the instance that asks. One that was detached from its group goes by
-        the groups of the plan's slots: all of them have to be there.
+        A response is complete if it lists this instance. If this instance was detached from its group, the
+        response must instead include the group of every planned slot.
         """
         names = {slot.group for slot in plan.slots} | {pool.group for pool in plan.pools}
         self._labelled_groups |= {plan.group_of(slot, pool) for slot, pool in labelled_assignments(nodes)}
@@ -232,7 +231,7 @@ class Observer:
         detached = bool(listed) and all(slot.group in found for slot in plan.slots)
         if self.identity.instance not in listed and not detached:
             self.unlisted = bool(listed)
-            self.troubles.append(f"groups: no group lists {self.identity.instance}, who asked: not complete")
+            self.troubles.append(f"groups: incomplete response: no group lists {self.identity.instance}")
             return None
         self._read_zone_ids({one.zone_name for group in found.values() for one in group.instances})
         return {
@@ -245,7 +244,7 @@ class Observer:
         }
 
     def _read_tagged_groups(self, plan: Plan) -> frozenset[str]:
-        """Return groups by their tag: one that no plan or label names may still have to end an instance."""
+        """Find groups by tag: a group missing from the plan and labels can still have terminating instances."""
         if self._past_first_looks and self.clock() - self._tagged_groups.at >= TAGGED_CACHE_SECONDS:
             found = self._or_none("tagged groups", lambda: self.aws.groups_tagged(plan.cluster))
             if found is not None:
@@ -253,18 +252,18 @@ class Observer:
         return self._tagged_groups.value or frozenset()
 
     def _read_zone_ids(self, names: Iterable[ZoneName]) -> None:
-        """Read the zones' ids; AWS is asked again only for a name that is new."""
+        """Refresh the zone ID cache if any of the names is missing from it."""
         if not set(names) <= self._zone_ids.keys():
             self._zone_ids |= self._or_none("zones", self.aws.zone_ids) or {}
 
     def _zone_id(self, name: ZoneName) -> ZoneId:
-        # Until AWS has said the id, the name stands for it: no zone of the plan is called so.
+        # Fall back to the name until the ID is known. A name never matches a zone in the plan.
         return self._zone_ids.get(name, ZoneId(name))
 
     def _read_zones(
         self, plan: Plan, groups: Mapping[str, Group], nodes: tuple[Node, ...]
     ) -> dict[ZoneId, dict[str, Instance]]:
-        """Return the instances of each zone for which EC2 gave a complete answer."""
+        """Return the instances of each zone for which EC2 returned a complete response."""
         wanted: dict[ZoneId, set[str]] = defaultdict(set)
         for group in groups.values():
             for one in group.instances:
@@ -273,14 +272,14 @@ class Observer:
         for node in nodes:
             zone = node.labels.get(LABEL_ZONE)
             if node.instance and (zone or node.instance not in listed):
-                # One that has lost its labels, and that no group lists, is asked for by itself.
+                # An instance with no zone label and no group is queried separately.
                 wanted[ZoneId(zone) if zone else NO_ZONE_ID].add(node.instance)
         answers: dict[ZoneId, dict[str, Instance]] = {zone: {} for zone in plan.zones if zone not in wanted}
         together = self._ask_once(wanted, groups, nodes)
         for zone, ids in sorted(wanted.items()):
             answer = together
             if answer is None:
-                # A zone that does not answer then leaves the others as good as they were.
+                # Query per zone, so that one failing zone does not affect the others.
                 ask = partial(self.aws.instances, self.identity.instance, ids)
                 answer = self._or_none(f"zone {zone or 'unknown'}", ask)
             if answer is not None:
@@ -295,10 +294,10 @@ class Observer:
     def _ask_once(
         self, wanted: Mapping[ZoneId, set[str]], groups: Mapping[str, Group], nodes: tuple[Node, ...]
     ) -> dict[str, Instance] | None:
-        """Ask EC2 one question for all zones while all is well; None if each has to be asked by itself.
+        """Query all zones in one EC2 call, or return None if each zone must be queried separately.
 
-        All is well if every instance of the groups is in service, runs and has a Ready node, and no node is
-        down. Only then does nothing depend on which zone an answer is about.
+        One call is enough if every group instance is in service, running and has a Ready node, and no node is
+        down. Only then does no decision depend on per-zone results.
         """
         listed = [one for group in groups.values() for one in group.instances]
         at_work = {node.instance for node in nodes if node.ready}
@@ -312,17 +311,17 @@ class Observer:
         try:
             found = self.aws.instances(self.identity.instance, ids)
         except Unknown:
-            # One zone may be the reason: the questions that follow tell which, and name it.
+            # A single zone may be the cause. The per-zone queries identify and report it.
             return None
         return found if all(one in found and found[one].state == "running" for one in ids) else None
 
     def _read_interrupted(
         self, plan: Plan, groups: Mapping[str, Group], zones: Mapping[ZoneId, Mapping[str, Instance]]
     ) -> frozenset[str] | None:
-        """Return the running spot instances whose capacity EC2 takes back; None if it did not answer.
+        """Return the Spot Instances that EC2 is reclaiming, or None if the query fails.
 
-        Without a spot pool nothing is asked. A zone that is silent is left out, so that EC2 answers for the
-        others.
+        No call is made without a Spot pool. Unresponsive zones are excluded so that the query succeeds for
+        the others.
         """
         running = {one.id for zone in zones.values() for one in zone.values() if one.state == "running"}
         spot = [
@@ -332,12 +331,12 @@ class Observer:
         found = self._or_none("spot requests", partial(self.aws.interrupted, asked)) if asked else frozenset()
         if found is None:
             return None
-        # EC2 never changes its mind about one, and an answer to come may be missing.
+        # Accumulate the results: an interruption is final, and a later response may be missing.
         self._interrupted |= found
         return self._interrupted
 
     def _read_addresses(self, nodes: tuple[Node, ...]) -> dict[str, frozenset[str]] | None:
-        """Return the ids of instances at the addresses of Down nodes that were never labelled."""
+        """Return the instance IDs at the addresses of Down nodes that were never labelled."""
         asked = {n.address for n in nodes if n.down and not n.member and n.instance is None and n.address}
         if not asked:
             return {}
@@ -362,10 +361,10 @@ class Observer:
 def _powered_in_silent_zones(
     groups: Mapping[str, Group], zones: Mapping[ZoneId, Mapping[str, Instance]], nodes: Iterable[Node]
 ) -> frozenset[str]:
-    """Return the addresses of hosts that answer in zones where no node does.
+    """Return the addresses of reachable hosts in zones where no node responds.
 
-    In a zone with a single instance, an engine that hangs or has left the swarm looks like an outage of the
-    zone. The host then still answers at a port that is open between all nodes, or refuses the connection.
+    In a zone with one instance, an engine that hangs or leaves the swarm resembles a zone outage. Its host,
+    however, still accepts or refuses connections on a port that is open between all nodes.
     """
     serving = {one.id for group in groups.values() for one in group.instances if one.in_service}
     answering = {node.address for node in nodes if node.ready or node.reachable}

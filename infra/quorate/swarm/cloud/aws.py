@@ -1,6 +1,6 @@
-"""The gateway to AWS through botocore: the few calls that a node makes, each failure as one of our errors.
+"""Wraps the botocore calls that a node makes, and converts failures to Quorate errors.
 
-A client is made when it is first needed: EC2's model alone costs a tenth of a second to read.
+Clients are created lazily, because loading the EC2 service model alone takes about 0.1 s.
 """
 
 from __future__ import annotations
@@ -22,20 +22,24 @@ from quorate.swarm.state.pool_size import failed_launch
 from quorate.swarm.state.registry_login import RegistryLogin, read_login
 from quorate.swarm.state.snapshot import Group, GroupInstance, Instance
 
-FILTER_VALUES = 200  # EC2 takes at most this many values in one filter
-GROUPS_A_CALL = 100  # Auto Scaling's bound on a page
+FILTER_VALUES = 200  # EC2 limit on values per filter
+GROUPS_A_CALL = 100  # Auto Scaling page size limit
 ENDING_REQUESTS = ("marked-for-termination", "instance-terminated-")
-"""How the status codes begin of spot requests whose instance EC2 ends, though it may still run:
-https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/spot-request-status.html"""
-NO_ACTION = "No active Lifecycle Action"  # how Auto Scaling says that a hook is complete, or not waiting
+"""Status code prefixes of Spot requests whose instance is being reclaimed but may still be running.
+
+https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/spot-request-status.html
+"""
+NO_ACTION = "No active Lifecycle Action"  # Auto Scaling error text for a hook that is not pending
 
 ACCOUNTED = {"ReturnConsumedCapacity": "TOTAL"}
-"""Has DynamoDB answer with the capacity used: nothing else in the answer shows that a write was made, or that
-an item is absent."""
+"""Requests ConsumedCapacity, the only response field that confirms a write or the absence of an item."""
 
 
 class Aws:
-    """One region, as one node's role. Every method raises Unknown, Denied, Absent or ConditionFailed."""
+    """AWS client for one region, using the instance role.
+
+    All methods can raise Unknown, Denied, Absent or ConditionFailed.
+    """
 
     def __init__(self, region: str, metadata: str | None = None) -> None:
         self._region = region
@@ -67,17 +71,17 @@ class Aws:
         try:
             return getattr(self._client(service), operation)(**arguments)
         except NoCredentialsError as error:
-            self._session, self._clients = None, {}  # a client made without credentials never finds any
+            self._session, self._clients = None, {}  # a client never retries the credential lookup
             raise Denied(
-                f"{what}: the metadata service gave no credentials of this instance's role"
+                f"{what}: the metadata service returned no credentials for the instance role"
             ) from error
         except (ClientError, BotoCoreError) as error:
             raise failure_of(what, error) from error
 
-    # The table
+    # DynamoDB
 
     def get_item(self, table: str, key: str) -> dict[str, Any] | None:
-        """Return the item, read consistently; None if there is none."""
+        """Return an item using a consistent read, or None if it does not exist."""
         answer = self._call(
             "dynamodb",
             "get_item",
@@ -91,15 +95,15 @@ class Aws:
         return item
 
     def get_items(self, table: str, keys: Sequence[str]) -> dict[str, dict[str, Any]]:
-        """Return the items that there are among `keys`, by id, all read consistently in one call."""
+        """Return the existing items among `keys` by ID, using one consistent batch read."""
         what = "dynamodb batch_get_item"
         asked = {"Keys": [{ITEM_KEY: {"S": key}} for key in keys], "ConsistentRead": True}
         answer = self._call("dynamodb", "batch_get_item", RequestItems={table: asked}, **ACCOUNTED)
         require_field(answer, "ConsumedCapacity", what)
         found = require_field(answer, "Responses", what).get(table, [])
         if answer.get("UnprocessedKeys"):
-            # DynamoDB was short of capacity. Which items it left out cannot be told from which are absent.
-            raise Unknown(f"{what}: AWS read {len(found)} items and left others unread: it is not complete")
+            # DynamoDB throttled the read. Unprocessed items must not be mistaken for absent ones.
+            raise Unknown(f"{what}: incomplete response: unprocessed keys remain after {len(found)} items")
         return {item[ITEM_KEY]["S"]: item for item in found}
 
     def put_item(
@@ -110,7 +114,7 @@ class Aws:
         names: Mapping[str, str] | None = None,
         values: Mapping[str, Any] | None = None,
     ) -> None:
-        """Write the whole item, if the condition holds; ConditionFailed if not, Unknown without an answer."""
+        """Write a whole item. Raises ConditionFailed if the condition fails, or Unknown if unconfirmed."""
         more: dict[str, Any] = {"ConditionExpression": condition} if condition else {}
         if names:
             more["ExpressionAttributeNames"] = dict(names)
@@ -127,7 +131,7 @@ class Aws:
         require_field(answer, "ConsumedCapacity", "dynamodb put_item")
 
     def set_attributes(self, table: str, key: str, attributes: Mapping[str, Any]) -> None:
-        """Write these attributes of an item, which is made if need be; its others stay."""
+        """Set the given attributes and preserve all others, creating the item if necessary."""
         answer = self._call(
             "dynamodb",
             "update_item",
@@ -140,15 +144,15 @@ class Aws:
         )
         require_field(answer, "ConsumedCapacity", "dynamodb update_item")
 
-    # The worker token
+    # SSM Parameter Store
 
     def get_parameter(self, name: str) -> str:
-        """Return the decrypted value; Absent if there is no such parameter."""
+        """Return the decrypted value. Raises Absent if the parameter does not exist."""
         answer = self._call("ssm", "get_parameter", Name=name, WithDecryption=True)
         return str(require_field(answer, "Parameter", "ssm get_parameter")["Value"])
 
     def put_parameter(self, name: str, value: str, key: str) -> None:
-        """Write a SecureString; the key is always named: without it SSM takes the account's default key."""
+        """Write a SecureString. `key` is required because SSM would fall back to the default KMS key."""
         answer = self._call(
             "ssm", "put_parameter", Name=name, Value=value, Type="SecureString", KeyId=key, Overwrite=True
         )
@@ -157,7 +161,7 @@ class Aws:
     # ECR
 
     def registry_login(self, registry: str) -> RegistryLogin:
-        """Return a new login to the account's registry at this host, with the rights of this node's role."""
+        """Return a new ECR login for this registry host, with the permissions of the instance role."""
         return read_login(registry, self._call("ecr", "get_authorization_token"), time.time())
 
     # Auto Scaling
@@ -170,7 +174,7 @@ class Aws:
         return found
 
     def groups_tagged(self, cluster: str) -> dict[str, Group]:
-        """Return the groups that carry the cluster's tag, also those that no plan names any more."""
+        """Return the groups with the cluster's tag, including those removed from the plan."""
         return self._groups(Filters=[{"Name": f"tag:{TAG_CLUSTER}", "Values": [cluster]}])
 
     def _groups(self, **which: Any) -> dict[str, Group]:
@@ -182,11 +186,11 @@ class Aws:
         }
 
     def complete(self, hook: str, group: str, instance: str, result: str) -> bool:
-        """Complete a lifecycle hook (CONTINUE or ABANDON); False if it was not waiting any more."""
+        """Complete a lifecycle hook with CONTINUE or ABANDON. Return False if it is no longer pending."""
         return self._hook("complete_lifecycle_action", hook, group, instance, LifecycleActionResult=result)
 
     def heartbeat(self, hook: str, group: str, instance: str) -> bool:
-        """Start a lifecycle hook's time anew; False if it was not waiting any more."""
+        """Reset a lifecycle hook's timeout. Return False if it is no longer pending."""
         return self._hook("record_lifecycle_action_heartbeat", hook, group, instance)
 
     def _hook(self, operation: str, hook: str, group: str, instance: str, **more: Any) -> bool:
@@ -206,7 +210,7 @@ class Aws:
         return True
 
     def mark_unhealthy(self, instance: str) -> None:
-        """Have Auto Scaling replace the instance, whatever its age."""
+        """Mark the instance unhealthy, ignoring its grace period, so that Auto Scaling replaces it."""
         self._call(
             "autoscaling",
             "set_instance_health",
@@ -216,14 +220,14 @@ class Aws:
         )
 
     def end_retained(self, instance: str) -> None:
-        """Have a retained instance terminated: its termination hook holds it again, and nothing replaces it.
+        """Terminate a retained instance. Its termination hook runs again, and no replacement is launched.
 
-        AWS accepts the call only without a decrement, as the instance is in no desired capacity.
+        AWS rejects a decrement here, because retained instances do not count toward the desired capacity.
         """
         self.end_instance(instance, replaced=True)
 
     def end_instance(self, instance: str, *, replaced: bool) -> None:
-        """End exactly this instance, by its termination hook; its group wants one less unless `replaced`."""
+        """Terminate an instance through its hook, decrementing the desired capacity unless `replaced`."""
         answer = self._call(
             "autoscaling",
             "terminate_instance_in_auto_scaling_group",
@@ -233,7 +237,7 @@ class Aws:
         require_field(answer, "Activity", "autoscaling terminate_instance_in_auto_scaling_group")
 
     def set_desired(self, group: str, count: int) -> None:
-        """Have the group launch instances up to this count; AWS refuses one outside of its bounds."""
+        """Set the desired capacity. AWS rejects values outside the group's minimum and maximum size."""
         self._call(
             "autoscaling",
             "set_desired_capacity",
@@ -243,7 +247,7 @@ class Aws:
         )
 
     def launch_failure(self, group: str, since: float) -> str:
-        """Return why a launch failed that began after `since`, in seconds since 1970; empty if none did."""
+        """Return the error of a failed launch that started after `since` (Unix time), or an empty string."""
         answer = self._call(
             "autoscaling", "describe_scaling_activities", AutoScalingGroupName=group, MaxRecords=5
         )
@@ -254,34 +258,35 @@ class Aws:
     # Load balancers
 
     def target_states(self, target_group: str) -> dict[str, str]:
-        """Return the state of each target by instance id; Absent if there is no group of this ARN."""
+        """Return target states by instance ID. Raises Absent if the target group does not exist."""
         answer = self._call("elbv2", "describe_target_health", TargetGroupArn=target_group)
         found = require_field(answer, "TargetHealthDescriptions", "elbv2 describe_target_health")
         return {one["Target"]["Id"]: one["TargetHealth"]["State"] for one in found}
 
     def register_target(self, target_group: str, instance: str) -> None:
-        """Make a running instance a target at the group's port, also one whose deregistration is not over."""
+        """Register a running instance on the target group's port, even if it is still deregistering."""
         self._call("elbv2", "register_targets", TargetGroupArn=target_group, Targets=[{"Id": instance}])
 
     def deregister_target(self, target_group: str, instance: str) -> None:
-        """Begin the target's deregistration delay, after which the group lists it no more."""
+        """Deregister a target. It remains listed until the deregistration delay expires."""
         self._call("elbv2", "deregister_targets", TargetGroupArn=target_group, Targets=[{"Id": instance}])
 
     # EC2
 
     def instances(self, asker: str, ids: Iterable[str]) -> dict[str, Instance]:
-        """Return the instances that EC2 describes among `ids`; Unknown unless each answer includes the asker.
+        """Return the instances among `ids` that EC2 lists. Raises Unknown if a response omits `asker`.
 
-        By filter, not by id: asking by id fails as a whole if one is absent, and absence is what matters.
+        The query uses a filter, because a query by ID fails entirely if one instance is missing, and callers
+        need to detect missing instances.
         """
         return self._instances(asker, "instance-id", asker, sorted(set(ids) - {asker}))
 
     def instances_at(
         self, asker: str, own_address: str, vpc: str, addresses: Iterable[str]
     ) -> dict[str, Instance]:
-        """Return the instances at these addresses of the VPC; Unknown unless each answer includes the asker.
+        """Return the instances at these private addresses. Raises Unknown if a response omits `asker`.
 
-        Another VPC of the account may use the same addresses.
+        The query is limited to `vpc`, because other VPCs in the account may use the same addresses.
         """
         others = sorted(set(addresses) - {own_address})
         return self._instances(asker, "private-ip-address", own_address, others, vpc=vpc)
@@ -300,15 +305,15 @@ class Aws:
                     part |= {raw["InstanceId"]: read_instance(raw) for raw in reservation["Instances"]}
             if asker not in part:
                 raise Unknown(
-                    f"ec2 describe_instances: the answer lacks {asker}, who asked: it is not complete"
+                    f"ec2 describe_instances: incomplete response: missing this instance ({asker})"
                 )
             found |= part
         return found
 
     def interrupted(self, ids: Iterable[str]) -> frozenset[str]:
-        """Return those among these spot instances whose capacity EC2 takes back.
+        """Return the Spot Instances among `ids` that EC2 is reclaiming.
 
-        Their requests alone say so: EC2 goes on to describe the instance as running for two minutes.
+        Only the Spot request shows an interruption. The instance state remains running for two more minutes.
         """
         what, found = "ec2 describe_spot_instance_requests", set()
         for batch in _batches(sorted(set(ids)), FILTER_VALUES):
@@ -320,7 +325,7 @@ class Aws:
         return frozenset(found)
 
     def zone_ids(self) -> dict[ZoneName, ZoneId]:
-        """Return zone ids by zone name. The names are this account's own, the ids everybody's."""
+        """Return zone IDs by name. Names are specific to an account; IDs are the same in all accounts."""
         answer = self._call("ec2", "describe_availability_zones")
         zones = require_field(answer, "AvailabilityZones", "ec2 describe_availability_zones")
         return {ZoneName(zone["ZoneName"]): ZoneId(zone["ZoneId"]) for zone in zones}
@@ -340,7 +345,7 @@ def _batches(values: Sequence[str], size: int) -> list[Sequence[str]]:
 
 
 def read_group(raw: Mapping[str, Any]) -> Group:
-    """Read one entry of DescribeAutoScalingGroups, which has names of zones and no ids."""
+    """Parse one DescribeAutoScalingGroups entry. It contains zone names but no zone IDs."""
     policy = raw.get("InstanceLifecyclePolicy") or {}
     suspended = {
         one["ProcessName"]: one.get("SuspensionReason") or "no reason given"
@@ -370,7 +375,7 @@ def read_group(raw: Mapping[str, Any]) -> Group:
 
 
 def read_instance(raw: Mapping[str, Any]) -> Instance:
-    """Read one entry of DescribeInstances. Once ended it has no address."""
+    """Parse one DescribeInstances entry. A terminating or terminated instance has no address."""
     state = raw["State"]["Name"]
     return Instance(
         id=raw["InstanceId"],

@@ -1,8 +1,8 @@
-"""The coordination table, through which nodes that do not know each other meet: plan, claim, epoch, dissolve.
+"""The DynamoDB table that coordinates nodes through the plan, claim, epoch and dissolve items.
 
-Reads are consistent, writes conditional. The claim is the cluster's memory that it exists: whoever holds
-it alone may call init, and once it is READY nobody ever does again. An item that somebody has edited into
-something else is unknown, as if AWS had not answered.
+Reads are consistent, and coordinating writes are conditional. The claim records that the cluster exists: only
+its holder may initialize the swarm, and no node does so once the claim is READY. A malformed item is treated
+as unknown, like a failed AWS call.
 """
 
 from __future__ import annotations
@@ -42,17 +42,17 @@ from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.cloud.errors import Absent, ConditionFailed
 from quorate.swarm.state.snapshot import Claim, Requests
 
-RECOVERY_HINT = "run `pulumi up --refresh`, which creates it again"
-"""What brings back the table, or the plan in it."""
+RECOVERY_HINT = "run `pulumi up --refresh` to recreate it"
+"""The remedy for a missing table or plan."""
 
 T = TypeVar("T")
 
-KINDS = {"S": "a text", "N": "a number", "L": "a list"}
-"""DynamoDB's names of types, as they are said to a person."""
+KINDS = {"S": "a string", "N": "a number", "L": "a list"}
+"""Readable names of DynamoDB attribute types, for error messages."""
 
 
 class ClaimStore(Protocol):
-    """The part of the table that a boot needs; each write returns whether it was made."""
+    """The table operations needed at boot. Each write returns whether it succeeded."""
 
     def read_plan(self) -> Plan | None: ...
     def read_claim(self) -> Claim | None: ...
@@ -66,9 +66,9 @@ Item = Mapping[str, Any]
 
 @dataclass(frozen=True)
 class TableItems:
-    """The table's items at one moment, as DynamoDB gives them.
+    """The raw DynamoDB items from one read.
 
-    Each method returns None for an item that is absent, and raises Unknown for one that cannot be read.
+    Methods return None for a missing item and raise Unknown for a malformed one.
     """
 
     by_id: Mapping[str, Item]
@@ -80,7 +80,7 @@ class TableItems:
         return _claim_in(self.by_id.get(CLAIM_ITEM))
 
     def requests(self) -> Requests:
-        """Return the last request of an operator with its answer, and a check that has none yet."""
+        """Return the latest operator request, its response, and any unanswered check."""
         request, check = self._read(REQUEST_ITEM, read_request), self._read(CHECK_ITEM, read_request)
         answer = self._read(ANSWER_ITEM, read_answer)
         forecast = self._read(FORECAST_ITEM, read_forecast)
@@ -88,7 +88,7 @@ class TableItems:
         return Requests(request, answer, None if answered else check, check.id if check else "")
 
     def holds(self, pools: Sequence[str]) -> dict[str, PoolHold]:
-        """Return by pool the holds that there are on these pools."""
+        """Return the autoscaling holds on these pools, by pool name."""
         return {pool: hold for pool in pools if (hold := self._read(hold_item(pool), read_hold))}
 
     def roll(self) -> Request | None:
@@ -102,7 +102,7 @@ class TableItems:
             return read(_value(item, DOCUMENT, "S"))
 
     def dissolve(self) -> str | None:
-        """Return the id of the swarm that an operator has asked to end."""
+        """Return the ID of the swarm that an operator has requested to destroy."""
         item = self.by_id.get(DISSOLVE_ITEM)
         if item is None:
             return None
@@ -118,22 +118,22 @@ class CoordinationTable:
         self._table = table
 
     def read_items(self) -> TableItems:
-        """Return all items but the epoch as they are at one moment, by one call."""
+        """Read the items needed for a poll in one call. The epoch is not included."""
         try:
             return TableItems(self._aws.get_items(self._table, LOOK_ITEMS))
         except Absent as error:
-            raise Absent(f"there is no table {self._table}: {RECOVERY_HINT}") from error
+            raise Absent(f"table {self._table} does not exist: {RECOVERY_HINT}") from error
 
     def read_plan(self) -> Plan | None:
-        """Return the plan; None if Pulumi has not written it yet."""
+        """Return the plan, or None if Pulumi has not written it yet."""
         return _plan_in(self._aws.get_item(self._table, PLAN_ITEM))
 
     def read_claim(self) -> Claim | None:
-        """Return the claim; None if nobody has claimed the init yet."""
+        """Return the claim, or None if no node has claimed swarm initialization yet."""
         return _claim_in(self._aws.get_item(self._table, CLAIM_ITEM))
 
     def read_epoch(self) -> int:
-        """Return the number of the last epoch; 0 if no leader has begun one."""
+        """Return the latest epoch number, or 0 if no leader has started an epoch."""
         return _epoch_in(self._aws.get_item(self._table, EPOCH_ITEM))
 
     def create_claim(self, claim: Claim) -> bool:
@@ -141,7 +141,7 @@ class CoordinationTable:
         return self._put(_claim_item(claim), "attribute_not_exists(id)")
 
     def replace_claim(self, nonce: str, claim: Claim) -> bool:
-        """Write the claim over the CREATING one with this nonce; return whether it was written."""
+        """Replace the CREATING claim that has this nonce. Return whether the write succeeded."""
         return self._put(
             _claim_item(claim),
             "#state = :creating AND nonce = :nonce",
@@ -150,7 +150,7 @@ class CoordinationTable:
         )
 
     def publish_addresses(self, claim: Claim) -> bool:
-        """Write new addresses over this swarm's own READY claim, or where the claim was lost."""
+        """Update the addresses in this swarm's READY claim, or recreate the claim if it is missing."""
         return self._put(
             _claim_item(claim),
             "attribute_not_exists(id) OR (#state = :ready AND cluster_id = :cluster)",
@@ -159,7 +159,7 @@ class CoordinationTable:
         )
 
     def take_epoch(self, holder: str) -> int | None:
-        """Begin the epoch after the one that is there, and return it; None if somebody else just did."""
+        """Start the next epoch and return its number, or None if another node won the race."""
         item = self._aws.get_item(self._table, EPOCH_ITEM)
         number = _epoch_in(item)
         new = {ITEM_KEY: {"S": EPOCH_ITEM}, "number": {"N": str(number + 1)}, "holder": {"S": holder}}
@@ -170,7 +170,7 @@ class CoordinationTable:
         return number + 1 if made else None
 
     def hold_epoch(self, holder: str, number: int) -> bool:
-        """Write the epoch again if it is still this holder's: a leader that was replaced finds out here."""
+        """Renew the epoch. Return False if another leader has superseded it."""
         item = {ITEM_KEY: {"S": EPOCH_ITEM}, "number": {"N": str(number)}, "holder": {"S": holder}}
         return self._put(
             item,
@@ -180,16 +180,16 @@ class CoordinationTable:
         )
 
     def read_asked(self) -> Requests:
-        """Return what operators asked for last, without the answers."""
+        """Return the latest operator request and check, without their responses."""
         return TableItems(self._aws.get_items(self._table, ASKED_ITEMS)).requests()
 
     def read_holds(self, pools: Sequence[str]) -> tuple[dict[str, PoolHold], Request | None]:
-        """Return by pool the operators' holds on these pools, and the roll that is under way."""
+        """Return the autoscaling holds by pool name, and the roll in progress, if any."""
         items = TableItems(self._aws.get_items(self._table, [*map(hold_item, pools), ROLL_ITEM]))
         return items.holds(pools), items.roll()
 
     def write_answer(self, answer: StewardAnswer) -> bool:
-        """Write the answer to a request unless a later leader has; return whether it was written."""
+        """Write the response to a request. Return False if a newer leader has already written one."""
         number = {"N": str(answer.epoch)}
         item = {ITEM_KEY: {"S": ANSWER_ITEM}, "number": number, DOCUMENT: {"S": answer.to_json()}}
         return self._put(item, "attribute_not_exists(id) OR #n <= :n", {"#n": "number"}, {":n": number})
@@ -208,19 +208,19 @@ class CoordinationTable:
         self._put(item, "attribute_not_exists(id) OR #n <= :n", {"#n": "number"}, {":n": number})
 
     def write_node_report(self, item: str, report: NodeReport) -> None:
-        """Write a node's own report, which the table deletes after a while."""
+        """Write a node's report with a TTL."""
         expires = {"N": str(int(report.at) + KEEP_SECONDS)}
         self._put({ITEM_KEY: {"S": item}, EXPIRES: expires, DOCUMENT: {"S": report.to_json()}})
 
     def write_round_trips(self, item: str, measured: RoundTrips) -> None:
-        """Write a manager's round trips into its own report; a complaint there stays."""
+        """Add a manager's round-trip times to its report, preserving any reported failure."""
         expires = {"N": str(int(measured.at) + KEEP_SECONDS)}
         self._aws.set_attributes(
             self._table, item, {EXPIRES: expires, ROUND_TRIPS: {"S": measured.to_json()}}
         )
 
     def write_forecast(self, forecast: DrainForecast) -> None:
-        """Write the answer to a check. It changes nothing, so whoever believes to lead may write it."""
+        """Write the response to a check. It has no side effects, so it needs no proof of leadership."""
         item = {ITEM_KEY: {"S": FORECAST_ITEM}, DOCUMENT: {"S": shortened(forecast).to_json()}}
         self._put(item)
 
@@ -240,21 +240,21 @@ class CoordinationTable:
 
 @contextmanager
 def _reading(name: str) -> Iterator[None]:
-    """Raise Unknown with the item's name, and with what is wrong in it."""
+    """Convert parsing errors in the block to Unknown, naming the item."""
     try:
         yield
     except (LookupError, TypeError, ValueError) as error:
         raise Unknown(
-            f"{name}: the table's item is not of the expected form: {error}. Put right what was edited in it"
+            f"{name}: invalid table item: {error}. Revert any manual edits to the item"
         ) from error
 
 
 def _value(item: Any, name: str, kind: str) -> Any:
-    """Return an attribute of one of DynamoDB's types; ValueError if it is missing or of another."""
+    """Return a typed attribute's value. Raises ValueError if it is missing or has the wrong type."""
     attribute = item.get(name)
     if not isinstance(attribute, Mapping) or kind not in attribute:
-        found = "missing" if attribute is None else "of another type"
-        raise ValueError(f"its attribute {name} is {found}, and {KINDS[kind]} is needed")
+        found = "missing" if attribute is None else "of the wrong type"
+        raise ValueError(f"attribute {name} is {found}, expected {KINDS[kind]}")
     return attribute[kind]
 
 
@@ -266,7 +266,7 @@ def _plan_in(item: Item | None) -> Plan | None:
     try:
         return read_plan(document)
     except Failed as error:
-        # Whoever boots or leads now waits for a plan that it can act on, as it does for AWS.
+        # Booting nodes and the leader wait for a usable plan, as they do during an AWS outage.
         raise Unknown(str(error)) from error
 
 
@@ -289,7 +289,7 @@ def _claim_in(item: Item | None) -> Claim | None:
         if state == "CREATING":
             owner, nonce = str(_value(item, "owner", "S")), str(_value(item, "nonce", "S"))
             return Claim(state, owner=owner, nonce=nonce, expiry=float(_value(item, "expiry", "N")))
-        raise ValueError(f"its state is {state!r:.40}, and CREATING or READY is needed")
+        raise ValueError(f"state is {state!r:.40}, expected CREATING or READY")
 
 
 def _claim_item(claim: Claim) -> dict[str, Any]:

@@ -1,7 +1,7 @@
-"""Turns a call that AWS refuses, answers in part or does not answer into one of our errors.
+"""Converts rejected, incomplete and failed AWS calls to Quorate errors.
 
-An answer that does not come, or not completely, is Unknown: `quorate.agent.steward.observe` leaves it out of
-the snapshot, and `decide` then changes nothing that depends on it.
+A missing or incomplete response raises Unknown. `quorate.agent.steward.observe` omits that data from the
+snapshot, and `decide` makes no change that depends on it.
 """
 
 from __future__ import annotations
@@ -15,15 +15,15 @@ from quorate.errors import Failed, Unknown
 
 
 class ConditionFailed(Failed):
-    """A conditional write found something else than it expected; nothing was written."""
+    """The condition of a conditional write was not met, so nothing was written."""
 
 
 class Denied(Unknown):
-    """AWS refused the call; in a node's first seconds its role may not have reached every endpoint yet."""
+    """AWS denied the call. Just after launch, the instance role may still be propagating."""
 
 
 class Absent(Unknown):
-    """The parameter, table or target group that was asked for does not exist, or does not exist yet."""
+    """The requested parameter, table or target group does not exist, or does not exist yet."""
 
 
 DENIALS = frozenset(
@@ -43,13 +43,13 @@ ABSENCES = frozenset({"ParameterNotFound", "ResourceNotFoundException", "TargetG
 
 
 def failure_of(what: str, error: ClientError | BotoCoreError) -> Failed | Unknown:
-    """Return our error for botocore's; `what` names the service and the operation."""
+    """Convert a botocore error. `what` names the service and the operation."""
     if not isinstance(error, ClientError):
-        return Unknown(f"{what}: AWS did not answer ({error})")
+        return Unknown(f"{what}: AWS did not respond ({error})")
     code = error.response.get("Error", {}).get("Code", "")
-    said = f"{what}: AWS said {code}: {error.response.get('Error', {}).get('Message', '')}".strip()
+    said = f"{what}: AWS returned {code}: {error.response.get('Error', {}).get('Message', '')}".strip()
     if code == "ConditionalCheckFailedException":
-        return ConditionFailed(f"{what}: somebody else wrote first")
+        return ConditionFailed(f"{what}: conditional write failed: another writer changed the item")
     if code in DENIALS:
         return Denied(said)
     if code in ABSENCES:
@@ -58,7 +58,7 @@ def failure_of(what: str, error: ClientError | BotoCoreError) -> Failed | Unknow
 
 
 def require_field(answer: Any, field: str, what: str) -> Any:
-    """Return a field that every complete answer has; Unknown without it: that is neither a yes nor a no."""
+    """Return a required response field. Raises Unknown if it is missing, since the outcome is unclear."""
     if not isinstance(answer, Mapping) or field not in answer:
-        raise Unknown(f"{what}: AWS's answer lacks {field}: it is not complete")
+        raise Unknown(f"{what}: incomplete response: missing {field}")
     return answer[field]

@@ -1,4 +1,4 @@
-"""Prometheus's text format, as far as samples need it.
+"""Reads and writes the subset of the Prometheus text format that samples use.
 
 https://prometheus.io/docs/instrumenting/exposition_formats/#text-based-format
 """
@@ -9,20 +9,20 @@ import re
 from collections.abc import Collection, Iterator, Mapping
 
 CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8"
-# Nothing is tried twice in these patterns: a task or a worker chooses the text.
+# These patterns never backtrack, because the input comes from untrusted tasks and workers.
 _NAME = re.compile(r"[ \t]*+([a-zA-Z_:][a-zA-Z0-9_:]*+)[ \t]*+")
 _LABEL = re.compile(r'[ \t]*+(\w++)[ \t]*+=[ \t]*+"((?:[^"\\]++|\\.)*+)"[ \t]*+,?')
 _ESCAPE = re.compile(r"\\(.)")
 
 
 def series_line(name: str, labels: Mapping[str, str], value: float) -> str:
-    """Return the line of one series."""
+    """Format one series as a line of text."""
     pairs = ",".join(f'{key}="{_escaped(text)}"' for key, text in labels.items())
     return f"{name}{{{pairs}}} {round(value, 6)}\n"
 
 
 def read_series(text: str, names: Collection[str]) -> Iterator[tuple[str, dict[str, str], float]]:
-    """Yield name, labels and value of each series of these names. A line that is none is passed over."""
+    """Yield the name, labels and value of each series in `names`, skipping malformed lines."""
     beginnings = (*names, " ", "\t")
     for line in text.split("\n"):
         named = _NAME.match(line) if line.startswith(beginnings) else None

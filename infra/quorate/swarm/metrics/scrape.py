@@ -1,6 +1,6 @@
-"""Fetches many pages by HTTP at once, from servers that may be dead, slow or hostile.
+"""Fetches HTTP pages concurrently from servers that may be down, slow or malicious.
 
-Each has a time for its whole answer and a size. No proxy is asked and no redirect is followed.
+Each request has an overall timeout and a response size limit. Proxies and redirects are ignored.
 """
 
 from __future__ import annotations
@@ -15,12 +15,12 @@ from dataclasses import dataclass
 from typing import Any, cast
 
 MOST_CONNECTIONS = 500
-"""At a time: a process may have 1,024 open files."""
+"""Maximum concurrent connections, well below the usual limit of 1,024 open files."""
 
 
 @dataclass(frozen=True)
 class PageAddress:
-    """Where a page is: an IP address, a port, and a path with its query."""
+    """The IP address, port and path of a page. The path includes the query string."""
 
     host: str
     port: int
@@ -28,14 +28,14 @@ class PageAddress:
 
     @property
     def request(self) -> bytes:
-        """The request for it, after which the server closes the connection."""
+        """The raw GET request, with keep-alive disabled."""
         head = f"Host: {self.host}:{self.port}\r\nAccept: text/plain\r\nConnection: close"
         return f"GET {self.path} HTTP/1.1\r\n{head}\r\n\r\n".encode()
 
 
 @dataclass(frozen=True)
 class FetchedPage:
-    """A page's body and when it had arrived, by the monotonic clock; or in `trouble` why there is none."""
+    """A response body and its monotonic arrival time, or an error message in `trouble`."""
 
     body: bytes = b""
     at: float = 0.0
@@ -43,7 +43,7 @@ class FetchedPage:
 
 
 def fetch_pages(addresses: Sequence[PageAddress], seconds: float, most_bytes: int) -> list[FetchedPage]:
-    """Return the pages in the order of their addresses. Each has `seconds` from when its turn has come."""
+    """Fetch the pages and return them in input order. The per-page timeout excludes time spent queued."""
 
     async def fetch_all() -> list[FetchedPage]:
         turns = asyncio.Semaphore(MOST_CONNECTIONS)
@@ -53,7 +53,7 @@ def fetch_pages(addresses: Sequence[PageAddress], seconds: float, most_bytes: in
                 async with turns, asyncio.timeout(seconds):
                     return await _fetch(address, most_bytes)
             except TimeoutError:
-                return FetchedPage(trouble=f"no answer in {seconds:g} s")
+                return FetchedPage(trouble=f"timed out after {seconds:g} s")
             except OSError as error:
                 return FetchedPage(trouble=os.strerror(error.errno).lower() if error.errno else str(error))
 
@@ -70,7 +70,7 @@ async def _fetch(address: PageAddress, most_bytes: int) -> FetchedPage:
         while more := await reader.read(1 << 16):
             received += more
             if len(received) > most_bytes:
-                return FetchedPage(trouble=f"the answer is longer than {most_bytes:,} bytes")
+                return FetchedPage(trouble=f"the response exceeds {most_bytes:,} bytes")
         return read_page(bytes(received))
     finally:
         writer.transport.abort()
@@ -78,7 +78,7 @@ async def _fetch(address: PageAddress, most_bytes: int) -> FetchedPage:
 
 @dataclass(frozen=True)
 class _Received:
-    """Stands for the socket from which `http.client` reads."""
+    """A socket substitute that lets `http.client` parse a buffered response."""
 
     answer: bytes
 
@@ -87,7 +87,7 @@ class _Received:
 
 
 def read_page(answer: bytes) -> FetchedPage:
-    """Return the page in a server's whole answer."""
+    """Parse a complete raw HTTP response."""
     response = http.client.HTTPResponse(cast(Any, _Received(answer)))
     try:
         response.begin()
@@ -95,4 +95,4 @@ def read_page(answer: bytes) -> FetchedPage:
             return FetchedPage(trouble=f"HTTP status {response.status}")
         return FetchedPage(response.read(), time.monotonic())
     except (http.client.HTTPException, OverflowError, ValueError):
-        return FetchedPage(trouble="the answer is no HTTP, or was cut short")
+        return FetchedPage(trouble="invalid or truncated HTTP response")

@@ -244,7 +244,7 @@ def test_a_lost_table_and_a_lost_plan_are_named_with_the_command_that_brings_the
     del whole.world.cloud.table["plan"]
     assert whole.look().plan is None
     assert whole.observer.troubles == [
-        "plan: the table has none: run `pulumi up --refresh`, which creates it again"
+        "plan: not found in the table: run `pulumi up --refresh` to recreate it"
     ]
 
     def refuse(*_: object) -> None:
@@ -253,7 +253,7 @@ def test_a_lost_table_and_a_lost_plan_are_named_with_the_command_that_brings_the
     monkeypatch.setattr(whole.aws, "get_items", refuse)
     assert whole.look().plan is None
     assert whole.observer.troubles == [
-        "table: there is no table q: run `pulumi up --refresh`, which creates it again"
+        "table: table q does not exist: run `pulumi up --refresh` to recreate it"
     ]
 
 

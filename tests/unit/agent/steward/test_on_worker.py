@@ -28,7 +28,7 @@ def test_the_steward_of_a_worker_says_so_once_and_stays_until_it_is_stopped() ->
     ) as steward:
         try:
             assert steward.stdout is not None
-            assert "a steward runs on managers only" in steward.stdout.readline()
+            assert "it runs only on managers" in steward.stdout.readline()
             with pytest.raises(subprocess.TimeoutExpired):
                 steward.wait(0.5)
         finally:

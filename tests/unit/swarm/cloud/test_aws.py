@@ -101,7 +101,7 @@ def test_items_that_dynamodb_left_unread_make_the_whole_answer_unknown(aws: Aws)
         return read(**asked) | {"UnprocessedKeys": left}
 
     client.batch_get_item = in_part
-    with pytest.raises(Unknown, match="not complete"):
+    with pytest.raises(Unknown, match="incomplete response"):
         CoordinationTable(aws, TABLE).read_items()
 
 
@@ -136,14 +136,14 @@ def test_instances_are_read_by_filter_and_only_believed_with_the_asker_among_the
     assert set(found) == set(ids)
     assert found[ids[1]].state == "running" and found[ids[1]].address
     assert found[ids[2]].terminated and found[ids[2]].address is None
-    with pytest.raises(Unknown, match="not complete"):
+    with pytest.raises(Unknown, match="incomplete response"):
         aws.instances("i-0123456789abcdef0", ids)
     own = found[ids[0]].address
     other = found[ids[1]].address
     assert own and other
     vpc = ec2.describe_instances(InstanceIds=ids[:1])["Reservations"][0]["Instances"][0]["VpcId"]
     assert set(aws.instances_at(ids[0], own, vpc, [other])) == {ids[0], ids[1]}
-    with pytest.raises(Unknown, match="not complete"):
+    with pytest.raises(Unknown, match="incomplete response"):
         aws.instances_at(ids[0], own, "vpc-of-somebody-else", [other])
     many = [f"i-{number:017x}" for number in range(450)]
     assert set(aws.instances(ids[0], [*many, ids[1]])) == {ids[0], ids[1]}
@@ -202,7 +202,7 @@ def test_no_answer_is_unknown(aws: Aws) -> None:
         raise EndpointConnectionError(endpoint_url="http://127.0.0.1:9")
 
     aws._client("ssm").get_parameter = fail
-    with pytest.raises(Unknown, match="did not answer"):
+    with pytest.raises(Unknown, match="did not respond"):
         aws.get_parameter("/unit/worker-token")
 
 
@@ -224,7 +224,7 @@ EMPTY: dict[str, Callable[[Aws], object]] = {
 def test_a_successful_answer_with_nothing_in_it_is_unknown_for_a_write_too(aws: Aws, call: str) -> None:
     service, operation = call.split(".")
     setattr(aws._client(service), operation, lambda **_: {"ResponseMetadata": {"HTTPStatusCode": 200}})
-    with pytest.raises(Unknown, match="not complete"):
+    with pytest.raises(Unknown, match="incomplete response"):
         EMPTY[call](aws)
 
 

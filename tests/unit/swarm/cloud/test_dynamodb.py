@@ -71,9 +71,9 @@ def test_an_attribute_that_is_missing_or_of_another_type_is_named(name: str, wro
         (
             "claim",
             READY | {"state": {"S": "READDY"}},
-            "its state is 'READDY', and CREATING or READY is needed",
+            "state is 'READDY', expected CREATING or READY",
         ),
-        ("claim", READY | {"addresses": {"L": [{"N": "1"}]}}, "attribute addresses is of another type"),
+        ("claim", READY | {"addresses": {"L": [{"N": "1"}]}}, "attribute addresses is of the wrong type"),
         ("claim", CREATING | {"expiry": {"N": "soon"}}, "soon"),
         ("epoch", {"number": {"N": "seven"}}, "seven"),
         ("plan", {"document": {"S": "{"}}, "Run pulumi up again"),

@@ -36,21 +36,21 @@ def endless(piece: bytes, pause: Callable[[], None] = lambda: None) -> Iterator[
 
 def test_a_server_that_drips_its_answer_is_given_up() -> None:
     with endless(b"x", lambda: time.sleep(0.01)) as address:
-        assert fetch_pages([address], 0.2, 10**6)[0].trouble == "no answer in 0.2 s"
+        assert fetch_pages([address], 0.2, 10**6)[0].trouble == "timed out after 0.2 s"
 
 
 def test_an_answer_without_an_end_is_not_read_to_it() -> None:
     with endless(b"x" * 10_000) as address:
-        assert fetch_pages([address], 60, 10**5)[0].trouble == "the answer is longer than 100,000 bytes"
+        assert fetch_pages([address], 60, 10**5)[0].trouble == "the response exceeds 100,000 bytes"
 
 
 @pytest.mark.parametrize(
     ("answer", "body", "trouble"),
     [
         (OK + b"Transfer-Encoding: chunked\r\n\r\n2\r\nn \r\n1\r\n5\r\n0\r\n\r\n", b"n 5", ""),
-        (OK + b"Content-Length: 9\r\n\r\nn 5", b"", "the answer is no HTTP, or was cut short"),
-        (OK + b"Content-Length: " + b"9" * 30 + b"\r\n\r\n", b"", "the answer is no HTTP, or was cut short"),
-        (b"SSH-2.0\r\n", b"", "the answer is no HTTP, or was cut short"),
+        (OK + b"Content-Length: 9\r\n\r\nn 5", b"", "invalid or truncated HTTP response"),
+        (OK + b"Content-Length: " + b"9" * 30 + b"\r\n\r\n", b"", "invalid or truncated HTTP response"),
+        (b"SSH-2.0\r\n", b"", "invalid or truncated HTTP response"),
         (b"HTTP/1.1 302 Found\r\nLocation: http://169.254.169.254/\r\n\r\n", b"", "HTTP status 302"),
     ],
 )

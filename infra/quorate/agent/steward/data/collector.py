@@ -17,8 +17,8 @@ from quorate.swarm.docker.client import Engine
 from quorate.swarm.state.inventories import Inventories, NodeInventory
 from quorate.swarm.state.snapshot import Snapshot
 
-POLL_SECONDS = 30.0  # between routine polls of all nodes, and between retries of the store
-FRESH_SECONDS = 10.0  # for which an inventory can justify a termination
+POLL_SECONDS = 30.0  # interval for routine polls of all nodes and for retries of the store
+FRESH_SECONDS = 10.0  # maximum age of an inventory that can justify a termination
 NO_TARGET = Target()
 
 
@@ -157,7 +157,7 @@ def _targets(snapshot: Snapshot) -> dict[str, Target]:
 
 
 def _gone(snapshot: Snapshot, instances: set[str]) -> set[str]:
-    """Return those of the instances that neither a group nor the swarm lists any longer."""
+    """Return the given instances that are no longer listed by any group or by the swarm."""
     if snapshot.groups is None:
         return set()
     listed = {one.id for group in snapshot.groups.values() for one in group.instances}

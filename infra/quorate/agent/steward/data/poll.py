@@ -19,7 +19,7 @@ from quorate.swarm.state.volume_marks import invalid_marks
 from quorate.swarm.state.volumes import local_mounts
 
 RESPONSE_SECONDS = 5.0
-MAX_BYTES = 500_000  # of one response: about 5,000 volumes
+MAX_BYTES = 500_000  # response size limit: about 5,000 volumes
 
 Fetch = Callable[[Sequence[str]], Sequence[FetchedPage]]
 

@@ -1,4 +1,4 @@
-"""What service specs say about local mounts: their marks, their replicas and their probable nodes."""
+"""Derives the classes, replica counts and probable nodes of local mounts from service specs."""
 
 from __future__ import annotations
 

@@ -9,12 +9,12 @@ from quorate.agent.steward.data.gate import Gate
 from quorate.agent.steward.state.actions import Draft
 from quorate.agent.steward.state.view import ClusterView
 
-MAX_NODES = 5  # named in one warning
-MAX_MOUNTS = 20  # with a warning of their own
+MAX_NODES = 5  # nodes listed per warning
+MAX_MOUNTS = 20  # mounts that get an individual warning
 
 
 def warn_about_data(view: ClusterView, draft: Draft) -> None:
-    """Name each mount whose data is on one disk only, and everything that the inventories are missing."""
+    """Warn about mounts whose data exists on only one disk, and about incomplete inventories."""
     known, gate = view.snapshot.inventories, Gate(view, draft)
     for subject, message in known.problems.items():
         draft.warn("inventory-unknown", subject, message)

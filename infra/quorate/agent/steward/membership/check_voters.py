@@ -1,11 +1,11 @@
-"""Finds voters that Swarm lists as reachable and whose vote does not get to the leader.
+"""Detects voters that Swarm lists as reachable but whose votes do not reach the leader.
 
-Swarm's "reachable" says that the leader's messages arrive (SwarmKit's raft.go, GetMemberlist). The answers
-travel on the voter's own connection, and one whose first dial to the leader has timed out goes on without it
-(`Node.Run` only logs that): it has no log and no vote, and stays listed as reachable.
+In Swarm, "reachable" only means that the leader's messages are delivered (SwarmKit's raft.go, GetMemberlist).
+Replies use the voter's own connection. If its first dial to the leader times out, the voter runs without that
+connection (`Node.Run` only logs the error). It then has no log and no vote, but is still listed as reachable.
 
-A manager forwards every question about a node's certificate to the leader on that same connection. So the
-leader asks each voter such a question, and the answer shows the way there and back.
+A manager forwards node certificate queries to the leader over the same connection. The leader therefore
+probes each voter with such a query, which verifies both directions.
 """
 
 from __future__ import annotations
@@ -22,18 +22,18 @@ from quorate.layout import quorum
 from quorate.swarm.docker.node_lookup import has_node
 from quorate.swarm.state.snapshot import Node
 
-CHECK_SECONDS = 60.0  # between two questions to a voter that answers
-RETRY_SECONDS = 1.0  # at least, between two questions to one that does not
-UNANSWERED_SECONDS = 30.0  # of questions without an answer, after which a voter counts as unreachable
-WAIT_SECONDS = 0.1  # for which a look waits for each new question; a later answer is for the next look
+CHECK_SECONDS = 60.0  # probe interval for a healthy voter
+RETRY_SECONDS = 1.0  # minimum probe interval for a failing voter
+UNANSWERED_SECONDS = 30.0  # a voter counts as unreachable after probes fail for this long
+WAIT_SECONDS = 0.1  # how long a poll waits for each new probe; later results go to the next poll
 
 
 @dataclass(frozen=True)
 class CheckedNodes:
-    """The node list, in which voters whose answers do not arrive are unreachable.
+    """The node list, with voters that fail their probes marked unreachable.
 
-    `unconfirmed`: the ids of voters that still count as reachable and have never answered this leader.
-    `troubles`: a line for each voter that does not answer.
+    `unconfirmed` holds the IDs of voters that count as reachable but have not yet responded to this leader.
+    `troubles` has one message per failing voter.
     """
 
     nodes: tuple[Node, ...]
@@ -43,10 +43,10 @@ class CheckedNodes:
 
 @dataclass
 class _Voter:
-    """The results of the questions to one voter. Times are of the monotonic clock.
+    """Probe results for one voter. Times use the monotonic clock.
 
-    `failures`: when the first and the last question were asked of those that have failed since its last
-    answer, and the last one's reason. The question's thread writes it, in one assignment.
+    `failures` holds the start times of the first and last consecutive failed probes, and the last error. The
+    probe thread updates it in a single assignment.
     """
 
     confirmed: bool = False
@@ -59,21 +59,21 @@ class _Voter:
         return now - self.asked_at >= pause and not (self.question and self.question.is_alive())
 
     def long_failure(self) -> str | None:
-        """Return the reason if questions have failed for UNANSWERED_SECONDS; a single one never has."""
+        """Return the last error if multiple failed probes span at least UNANSWERED_SECONDS."""
         first, last, reason = self.failures or (0.0, 0.0, "")
         return reason if last - first >= UNANSWERED_SECONDS else None
 
 
 @dataclass
 class VoterCheck:
-    """One leader's questions to the other voters. `root` is the certificate of the swarm's CA."""
+    """Probes the other voters from the leader. `root` is the swarm's CA certificate."""
 
     root: Path
     clock: Callable[[], float] = time.monotonic
     _voters: dict[str, _Voter] = field(default_factory=dict)
 
     def check(self, nodes: Sequence[Node], leader_id: str) -> CheckedNodes:
-        """Ask the voters that are due, and return the nodes as all answers so far show them."""
+        """Probe the voters that are due, and return the nodes with corrected reachability."""
         others = [node for node in nodes if node.reachable and node.address and node.id != leader_id]
         self._voters = {node.id: self._voters.get(node.id) or _Voter() for node in others}
         for question in [self._ask(node, leader_id) for node in others if self._is_due(node)]:
@@ -83,16 +83,16 @@ class VoterCheck:
         unconfirmed -= failed.keys()
         members = [node for node in nodes if node.reachability is not None]
         if failed and sum(node.reachable for node in members) - len(failed) < quorum(len(members)):
-            # Raft's leader steps down without a majority's answers, and this one leads: the fault is in the
-            # questions, and they show nothing.
-            trouble = f"voters: not checked, so Swarm's word stands: {next(iter(failed.values()))}"
+            # A Raft leader steps down without a majority. This node is still the leader, so the probes must
+            # be at fault.
+            trouble = f"voters: probes failed, using Swarm's reachability: {next(iter(failed.values()))}"
             return CheckedNodes(tuple(nodes), unconfirmed, (trouble,))
         return CheckedNodes(
             tuple(replace(node, reachability="unreachable") if node.id in failed else node for node in nodes),
             unconfirmed,
             tuple(
-                f"voter {name}: Swarm lists it as reachable, but it gets no question through to the leader, "
-                f"and so no vote. It counts as unreachable"
+                f"voter {name}: Swarm lists it as reachable, but it cannot forward requests to the leader "
+                f"and therefore cannot vote. It counts as unreachable"
                 for name in failed
             ),
         )
@@ -101,7 +101,7 @@ class VoterCheck:
         return self._voters[node.id].due(self.clock())
 
     def _ask(self, node: Node, leader_id: str) -> Thread:
-        """Start one question, in a thread: a voter that does not answer must not hold up the look."""
+        """Start a probe in a thread, so that an unresponsive voter cannot block the poll."""
         voter, now = self._voters[node.id], self.clock()
 
         def ask() -> None:

@@ -1,13 +1,12 @@
-"""When a leader that cannot act gives up the lead: decided from one look, and from what was asked before.
+"""Decides when a leader that cannot reach AWS steps down.
 
-A leader without a usable look repairs nothing, although AWS may well answer another manager. It may also be
-silent for all of them, and then another leader could do no more. So the leader asks first: it writes a nonce
-on the other managers' nodes, which their stewards read every few seconds anyway, and a manager that AWS
-answers writes it back on its own node. While all is well nothing is written.
+Such a leader cannot repair the cluster, but a handover helps only if another manager can reach AWS. The
+leader therefore writes a nonce to the other managers' node labels, which their stewards already poll. A
+manager that can reach AWS echoes the nonce in a second label. Nothing is written in normal operation.
 
-Swarm has no call that transfers leadership. The leader demotes itself: mostly another one is elected within a
-second, and promotes it again, as it is still fit for its slot. A restart of its engine is the only other way.
-That would end every task on the node, and the others would elect only after some ten seconds of silence.
+Swarm has no API for transferring leadership, so the leader demotes itself. A new leader is usually elected
+within a second and promotes the node again, since it is still eligible for its slot. The only alternative,
+restarting the engine, would stop all tasks on the node and delay the election by about ten seconds.
 """
 
 from __future__ import annotations
@@ -23,19 +22,19 @@ from quorate.layout import may_remove
 from quorate.swarm.state.snapshot import Node, Snapshot
 
 SILENCE_SECONDS = DEFAULT_TIMERS.handover
-FEWEST_MEMBERS = 3  # of two members the one that is left could not be spared for a moment
+FEWEST_MEMBERS = 3  # with two members, a handover would leave a single point of failure
 PAUSE = timedelta(
     minutes=30
-)  # between two hand-overs of a cluster: one that does not help is not repeated soon
+)  # minimum interval between handovers, in case they do not help
 TIME_FORMAT = "%Y-%m-%dT%H:%M:%SZ"
 
 
 @dataclass(frozen=True)
 class Silence:
-    """The memory of a leader from look to look while none is usable.
+    """State kept across consecutive unusable polls.
 
-    `since`: the first of them, in seconds of the monotonic clock. `nonce`: by which it asks the others.
-    `answered`: whether a look has already shown an answer to that.
+    `since` is the monotonic time of the first one. `nonce` identifies the probe request sent to the other
+    managers, and `answered` is True once a poll has seen a response to it.
     """
 
     since: float
@@ -44,7 +43,7 @@ class Silence:
 
 
 def usable(look: Snapshot) -> bool:
-    """Say whether AWS gave plan and groups, and EC2 described this leader's own instance."""
+    """Return whether the snapshot has the plan, the groups and this leader's own EC2 instance."""
     return (
         look.plan is not None
         and look.groups is not None
@@ -62,10 +61,10 @@ def consider_handover(
     nonce: str,
     silence_seconds: float = SILENCE_SECONDS,
 ) -> tuple[Decision, Silence | None]:
-    """Return the decision with the next step towards a hand-over, and what to remember until the next look.
+    """Add the next handover step to the decision, and return it with the state for the next poll.
 
-    `unlisted`: AWS did list the groups' instances, and this one is not among them. `now`: the time of day.
-    `nonce`: a new one, should the other managers have to be asked.
+    `unlisted` means that the groups list instances, but not this one. `now` is the wall-clock time. `nonce`
+    is a fresh value, used if a new probe request is needed.
     """
     if usable(look):
         return decision, None
@@ -73,9 +72,9 @@ def consider_handover(
     if look.now - silence.since < silence_seconds:
         return decision, silence
     trouble = (
-        f"{look.instance_id} leads and is in no group of the plan: attach it or terminate it"
+        f"leader {look.instance_id} is not in any planned group: attach it or terminate it"
         if unlisted
-        else f"AWS has given {look.instance_id}, which leads, no usable answer for {silence_seconds:.0f} s"
+        else f"leader {look.instance_id} has had no usable response from AWS for {silence_seconds:.0f} s"
     )
 
     def noted(tone: Tone, text: str) -> Decision:
@@ -83,19 +82,19 @@ def consider_handover(
 
     obstacle = _obstacle(look, decision, now)
     if obstacle is not None:
-        # Nobody is asked in vain, and an answer would be old by the time at which the lead can be given up.
-        return noted(Tone.REFUSES, f"It keeps the lead: {obstacle}"), Silence(silence.since)
+        # Do not request probes yet: their results would be stale by the time a handover is possible.
+        return noted(Tone.REFUSES, f"It remains the leader: {obstacle}"), Silence(silence.since)
     others = [node for node in look.nodes if node.reachable and node.id != look.node_id]
     asked = silence.nonce or _open_question(others) or nonce
     answering = _answering(others, asked)
     if answering and silence.answered:
         step = HandOver(look.node_id, now.strftime(TIME_FORMAT))
-        # Nothing else is done in this pass: it would need a leader that can prove itself to AWS.
-        handing = noted(Tone.WAITS, f"It gives up the lead, as AWS answers node {answering[0].id}")
+        # Drop the other actions, which need a leader that can prove its leadership to AWS.
+        handing = noted(Tone.WAITS, f"It is stepping down because node {answering[0].id} can reach AWS")
         return replace(handing, actions=(step,)), silence
-    # An outage ends for all at about the same time, so the leader looks once more after the first answer.
+    # An outage usually clears for all managers together, so poll once more after the first response.
     silence = Silence(silence.since, asked, answered=bool(answering))
-    waiting = noted(Tone.UNKNOWN, "It keeps the lead until another manager finds that AWS answers there")
+    waiting = noted(Tone.UNKNOWN, "It remains the leader until another manager can reach AWS")
     questions = [
         Label(node.id, {LABEL_AWS_QUESTION: asked})
         for node in others
@@ -105,15 +104,15 @@ def consider_handover(
 
 
 def _obstacle(look: Snapshot, decision: Decision, now: datetime) -> str | None:
-    """Return why the leader may not leave the members now, not even for a moment; None if it may."""
+    """Return the reason that prevents the leader from stepping down now, or None."""
     if any(node.role_changing for node in look.nodes) or any(
         isinstance(action, Promote | Demote) for action in decision.actions
     ):
-        return "another change of membership is under way"
+        return "another membership change is in progress"
     members = [node for node in look.nodes if node.reachability is not None]
     if len(members) < FEWEST_MEMBERS:
-        return f"there are {len(members)} managers, and a hand-over needs {FEWEST_MEMBERS}"
-    # The goal is left out: it may miss this member for some seconds, and would else miss a steward for good.
+        return f"a handover requires {FEWEST_MEMBERS} managers, but the cluster has {len(members)}"
+    # Ignore the survival goal: missing it for a few seconds is better than having no working steward.
     leads = any(node.reachable and node.id == look.node_id for node in members)
     verdict = may_remove(len(members), sum(node.reachable for node in members), leads)
     return _recent_handover(look.nodes, now) if verdict.allowed else verdict.reason
@@ -127,12 +126,12 @@ def _recent_handover(nodes: Iterable[Node], now: datetime) -> str | None:
         try:
             at = datetime.strptime(written, TIME_FORMAT).replace(tzinfo=UTC)
         except ValueError:
-            return f"label {LABEL_HANDED_OVER} of node {node.id} is {written!r}, which is no time: remove it"
-        # A time that lies ahead comes from a node whose clock is fast.
+            return f"invalid timestamp {written!r} in label {LABEL_HANDED_OVER} of node {node.id}: remove it"
+        # A future timestamp comes from a node whose clock is ahead.
         if abs(now - at) < PAUSE:
             minutes = PAUSE.total_seconds() / 60
             return (
-                f"node {node.id} gave it up at {written}, and the next may do so {minutes:.0f} minutes later"
+                f"node {node.id} stepped down at {written}; handovers must be {minutes:.0f} minutes apart"
             )
     return None
 
@@ -142,7 +141,7 @@ def _answering(others: Iterable[Node], nonce: str) -> list[Node]:
 
 
 def _open_question(others: Iterable[Node]) -> str | None:
-    """Return a nonce that nobody has answered: a steward that was restarted does not ask a second time."""
+    """Return an unanswered nonce, so that a restarted steward reuses its earlier request."""
     asked = {node.labels.get(LABEL_AWS_QUESTION) for node in others}
     answered = {node.labels.get(LABEL_AWS_ANSWER) for node in others}
     return next((nonce for nonce in sorted(asked - answered - {None}, key=str)), None)

@@ -1,6 +1,6 @@
-"""Tells a leader that AWS does not answer whether it answers this manager; `handover.py` says what follows.
+"""Probes AWS from a follower at the leader's request. See `handover.py` for the protocol.
 
-AWS's and Docker's libraries are imported with it, so a steward that follows imports it only when it is asked.
+This module imports the AWS and Docker SDKs, so followers import it only on demand.
 """
 
 from __future__ import annotations
@@ -15,19 +15,19 @@ from quorate.swarm.docker.client import Engine
 
 
 def require_aws(user_data: UserData, identity: InstanceIdentity, metadata: str) -> None:
-    """Look at AWS once; raise Unknown or Failed if an answer is missing without which a leader cannot act."""
+    """Make the AWS reads that a leader depends on. Raises Unknown or Failed if any of them fails."""
     aws = Aws(user_data.region, metadata)
     plan = CoordinationTable(aws, user_data.table).read_items().plan()
     if plan is None:
-        raise Unknown("plan: the table has none")
+        raise Unknown("plan: not found in the table")
     groups = aws.groups(sorted({slot.group for slot in plan.slots} | {user_data.group}))
     if identity.instance not in {one.id for group in groups.values() for one in group.instances}:
-        raise Unknown(f"groups: no group lists {identity.instance}, who asked")
+        raise Unknown(f"groups: incomplete response: no group lists {identity.instance}")
     aws.instances(identity.instance, [])
 
 
 def write_answer(docker: str, node_id: str, nonce: str) -> None:
-    """Write the question's nonce on this manager's own node, where the leader sees it."""
+    """Report a successful probe by writing the leader's nonce to this node's labels."""
     engine = Engine(docker)
     for node in engine.nodes():
         if node.id == node_id:

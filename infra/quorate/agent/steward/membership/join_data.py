@@ -1,4 +1,4 @@
-"""Publishes where nodes may join, and with which token."""
+"""Publishes the manager addresses and the worker token that nodes need to join."""
 
 from __future__ import annotations
 
@@ -9,38 +9,38 @@ from quorate.swarm.state.snapshot import Node, Snapshot
 
 
 def publish_token(snapshot: Snapshot, draft: Draft) -> None:
-    """Publish the worker token if another one is published; not if nobody knows which one is."""
+    """Publish the worker token if the stored one is known to be missing or outdated."""
     if snapshot.token_published is False:
         draft.do(PublishToken())
 
 
 def publish_addresses(snapshot: Snapshot, draft: Draft) -> None:
-    """Publish where nodes may join, if the claim is this swarm's and lists other addresses."""
+    """Publish the join addresses if they have changed and the claim belongs to this swarm."""
     if not snapshot.claim_known:
-        # Whether anything has changed is not known, nor whose swarm the claim names.
-        draft.unknown("claim", "the table did not say who holds the claim: addresses stay as they are")
+        # Both the stored addresses and the owner of the claim are unknown.
+        draft.unknown("claim", "cannot read the claim from the table: join addresses are not updated")
         return
     claim = snapshot.claim
     if claim is not None and (not claim.ready or claim.cluster_id != snapshot.cluster_id):
-        # Some other swarm is, or is becoming, this cluster. Which one is to live is for a person to say.
-        held = f"names swarm {claim.cluster_id}" if claim.ready else f"is being held by {claim.owner}"
+        # Another swarm has claimed this cluster. An operator must decide which one to keep.
+        held = f"names swarm {claim.cluster_id}" if claim.ready else f"is held by {claim.owner}"
         draft.refuses(
             "claim",
             f"addresses of swarm {snapshot.cluster_id} are not published: the claim {held}. Two swarms "
-            f"would share one table. Find out which one is to live, and terminate the instances of the other",
+            f"would share one table. Decide which swarm to keep, and terminate the instances of the other",
         )
         return
-    # An absent claim was lost: it is written again, or the next manager that boots would make a second swarm.
+    # Recreate a missing claim, or the next manager to boot would initialize a second swarm.
     addresses = _addresses(snapshot)
     if addresses and (claim is None or set(claim.addresses) != set(addresses)):
         draft.do(PublishAddresses(addresses))
 
 
 def _addresses(snapshot: Snapshot) -> tuple[str, ...]:
-    """Return the addresses of reachable managers, without those that are to go unless no other is left.
+    """Return the addresses of reachable managers, excluding departing ones unless no others remain.
 
-    An engine joins at the first that answers, and a node that is promoted looks for raft there and nowhere
-    else, until its engine is started anew (SwarmKit's node.go, `runManager`, takes the address of the join).
+    An engine joins through the first address that responds. After promotion, it uses only that address to
+    join Raft until the engine restarts (see `runManager` in SwarmKit's node.go).
     """
     managers = [n for n in snapshot.nodes if n.role == "manager" and n.reachable and n.address]
     staying = managers
@@ -51,9 +51,9 @@ def _addresses(snapshot: Snapshot) -> tuple[str, ...]:
 
 
 def joined_at(view: ClusterView) -> Node | None:
-    """Return the member at which nodes for empty slots have joined, if all that were members are to go.
+    """Return the member that new nodes join through when all previous members are departing.
 
-    They cannot become managers without it: see `_addresses`.
+    Those nodes cannot become managers without it. See `_addresses`.
     """
     if not view.empty_slots:
         return None

@@ -1,4 +1,4 @@
-"""Labels nodes by what AWS says of the instances at their addresses; other rules know them by that."""
+"""Labels each node with its instance, zone, and slot or pool. Other rules depend on these labels."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from quorate.swarm.state.snapshot import Node
 
 
 def label_nodes(view: ClusterView, draft: Draft) -> None:
-    """Label nodes by what AWS says of the instance at their address; the first labels activate a worker."""
+    """Label nodes from the AWS instance at their address. Initial labelling activates a worker."""
     accounted: set[str] = set()
     for assignment in view.assignments:
         accounted |= {node.id for node in view.nodes_of(assignment)}
@@ -30,17 +30,17 @@ def label_nodes(view: ClusterView, draft: Draft) -> None:
             continue
         stays = assignment.stays and assignment.planned is not None
         if not stays and not node.member:
-            # Labels would activate a node that is about to end. A member is labelled all the same: by its
-            # labels it is known when its instance has ended.
+            # Labelling would activate a node that is about to terminate. Members are labelled regardless,
+            # because the labels are needed to detect their termination.
             continue
         accounted.add(node.id)
         if node.instance not in {None, assignment.id}:
-            # EC2 gives an ended instance's address to a new one, but the node of the old one cannot answer
-            # there: one of the two answers is wrong.
+            # EC2 reuses the addresses of terminated instances, but the old node could not be Ready then.
+            # Either Swarm or EC2 is wrong.
             draft.refuses(
                 node.id,
-                f"node {node.id} is labelled {node.instance}, and EC2 has {assignment.id} at its address "
-                f"{node.address}: nothing is changed. Remove the node by hand if {node.instance} is gone",
+                f"node {node.id} is labelled {node.instance}, but EC2 reports {assignment.id} at its address "
+                f"{node.address}: nothing is changed. Remove the node manually if {node.instance} is gone",
             )
             continue
         labels = expected_labels(view, assignment)
@@ -63,7 +63,7 @@ def drain_unschedulable_managers(view: ClusterView, draft: Draft) -> None:
             continue
         if TargetsView(view).may_send(node):
             draft.look_within(TARGET_LOOK_SECONDS)
-            draft.waits(assignment.id, f"{assignment.id} is drained once the load balancer has let go of it")
+            draft.waits(assignment.id, f"{assignment.id} will be drained after it leaves the load balancer")
         else:
             draft.do(Label(node.id, labels, "drain"))
 
@@ -74,7 +74,7 @@ def _needs_load_balancer(view: ClusterView, node: Node, availability: str | None
 
 
 def expected_labels(view: ClusterView, assignment: Assignment) -> dict[str, str]:
-    """Return the labels that the node of this instance shall carry."""
+    """Return the expected labels of this instance's node."""
     assert assignment.ec2 is not None
     labels = {LABEL_INSTANCE: assignment.id, LABEL_ZONE: assignment.ec2.zone}
     if assignment.slot is not None:
@@ -93,12 +93,12 @@ def has_labels(node: Node, labels: dict[str, str]) -> bool:
 def _availability(
     view: ClusterView, assignment: Assignment, node: Node, labels: dict[str, str]
 ) -> str | None:
-    """Return the availability that comes with new labels; None leaves it as it is."""
-    # One that has lost its labels has the name that came with them, or other labels of ours.
+    """Return the availability to set along with the labels, or None to leave it unchanged."""
+    # A node that lost its labels is not new: it still has its name or other Quorate labels.
     first = node.instance is None and not node.labels.keys() & labels.keys()
     rule = labels.get(LABEL_SCHEDULABLE)
     if not first and node.labels.get(LABEL_SCHEDULABLE, rule) == rule:
-        # A person may have drained the node since, and that is theirs to undo.
+        # Do not undo an operator's drain.
         return None
     runs_tasks = assignment.pool is not None or view.plan.managers_schedulable
     return "active" if runs_tasks else "drain"
@@ -107,33 +107,33 @@ def _availability(
 def _note_crowd(view: ClusterView, assignment: Assignment, draft: Draft) -> None:
     ready = [node.id for node in view.nodes_at.get(assignment.address or "", []) if node.ready]
     if len(ready) > 1:
-        # An engine left and joined again, and Swarm has not yet noticed that its former node is down.
+        # The engine rejoined, and Swarm has not yet marked its previous node as down.
         draft.look_within(1.0)
         draft.waits(
             assignment.id,
-            f"{len(ready)} Ready nodes at {assignment.address}, one may be there: waiting until "
-            f"{assignment.id} is one",
+            f"{len(ready)} Ready nodes at {assignment.address}, expected one: waiting until "
+            f"{assignment.id} has a single node",
         )
 
 
 def _note_strangers(view: ClusterView, accounted: set[str], draft: Draft) -> None:
     unknown_zones = [zone for zone in view.plan.zones if zone not in view.snapshot.zones]
     if unknown_zones:
-        # A node that seems to be nobody's may be an instance of a zone that did not answer.
+        # An unmatched node may belong to an instance in a zone that did not respond.
         draft.unknown(
-            "zones", f"EC2 gave no complete answer for {', '.join(unknown_zones)}: nothing is changed there"
+            "zones", f"no complete EC2 response for {', '.join(unknown_zones)}: changes there are paused"
         )
         return
     for node in view.snapshot.nodes:
         if not node.ready or node.id in accounted:
             continue
         if node.instance is not None and not node.member:
-            # A detached instance runs on, is paid for, and is replaced by nobody.
-            draft.refuses(node.id, f"{node.instance} ({node.id}) is in no group of the plan: terminate it")
+            # A detached instance keeps running and incurring charges, and is never replaced.
+            draft.refuses(node.id, f"{node.instance} ({node.id}) is not in any planned group: terminate it")
         elif node.instance is None:
             draft.look_within(1.0)
             draft.waits(
                 node.id,
-                f"node {node.id} at {node.address or 'no address'} is no instance of this cluster's groups: "
+                f"node {node.id} at {node.address or 'no address'} matches no instance in this cluster: "
                 f"it stays drained",
             )

@@ -1,28 +1,28 @@
-"""Launches that AWS holds back, or that nobody has completed."""
+"""Handles suspended launches and launch hooks that were never completed."""
 
 from __future__ import annotations
 
 from quorate.agent.steward.state.actions import CompleteLaunch, Draft
 from quorate.agent.steward.state.view import ClusterView
 
-LAUNCH_SECONDS = 60.0  # for which a labelled node has time to complete its launch hook itself
+LAUNCH_SECONDS = 60.0  # grace period for a labelled node to complete its own launch hook
 
 
 def note_suspended_launches(view: ClusterView, draft: Draft) -> None:
-    """Name each group in which AWS launches nothing: it suspends that itself after a day of failures."""
+    """Report groups with a suspended Launch process. AWS suspends it after a day of failed launches."""
     for group in view.groups.values():
         if group.launches_nothing is not None and not group.emptying:
             draft.refuses(
                 group.name,
-                f"{group.name} launches no instance, as its process Launch is suspended "
-                f"({group.launches_nothing}). Look at its activities for the reason, and then run: "
+                f"{group.name} cannot launch instances because its Launch process is suspended "
+                f"({group.launches_nothing}). Check its activity history for the cause, then run: "
                 f"aws autoscaling resume-processes --auto-scaling-group-name {group.name} "
                 f"--scaling-processes Launch",
             )
 
 
 def complete_launches(view: ClusterView, draft: Draft) -> None:
-    """Complete the launch hook of each labelled node whose own join has not done so for a while."""
+    """Complete the launch hooks that labelled nodes have left pending for LAUNCH_SECONDS."""
     waiting = {
         one.id: one
         for one in view.assignments

@@ -1,4 +1,4 @@
-"""Decides who becomes a member of raft and who stops being one: one at a time, through layout's gate."""
+"""Promotes and demotes managers one at a time, subject to the quorum rules."""
 
 from __future__ import annotations
 
@@ -25,29 +25,29 @@ from quorate.contract.plan import PlannedSlot
 from quorate.contract.port_numbers import MANAGER_PORT
 from quorate.swarm.state.snapshot import Node
 
-STUCK_SECONDS = 30.0  # after which a promoted node that has not arrived is given up
-INVENTORY_LEAD_SECONDS = 5.0  # before that, its inventory is refreshed for the termination gate
-ARRIVAL_SECONDS = 10.0  # after which the tasks of a worker that was promoted by hand are moved
-STEADY_SECONDS = 0.25  # between the first look that finds a node fit and the one that promotes it
-YIELD_SECONDS = 30.0  # for which a fit node lets others go first that need its predecessor
-CATCH_UP_SECONDS = (3.0, 30.0)  # the least and the most for which the leader waits for its newest member
-ENTRY_SECONDS = 0.05  # of them for each entry in raft's log, see _newest_catches_up
-SNAPSHOT_ENTRIES = 10_000  # after which raft makes a snapshot (Docker's `swarm update --snapshot-interval`)
-HOLD_SECONDS = LONGEST_SECONDS - 3600  # for which a manager there waits for its successor if nothing keeps it
+STUCK_SECONDS = 30.0  # timeout for a promotion or demotion
+INVENTORY_LEAD_SECONDS = 5.0  # refresh the inventory this long before the timeout, for the termination gate
+ARRIVAL_SECONDS = 10.0  # delay before draining a manually promoted worker
+STEADY_SECONDS = 0.25  # how long a node must be eligible before promotion
+YIELD_SECONDS = 30.0  # how long an eligible node yields to others that need its predecessor
+CATCH_UP_SECONDS = (3.0, 30.0)  # minimum and maximum wait for the newest member to catch up
+ENTRY_SECONDS = 0.05  # catch-up time per Raft log entry; see _newest_catches_up
+SNAPSHOT_ENTRIES = 10_000  # log entries per Raft snapshot (`docker swarm update --snapshot-interval`)
+HOLD_SECONDS = LONGEST_SECONDS - 3600  # maximum wait for a successor, unless the group retains instances
 
 
-# The last change
+# Changes in progress
 
 
 def finish_last_change(view: ClusterView, draft: Draft) -> bool:
-    """Say whether no promotion or demotion is under way; end one that cannot come to its end by itself.
+    """Resolve a stuck promotion or demotion. Return True if no change is in progress.
 
-    Swarm refuses to demote what is no member of raft (SwarmKit's controlapi/node.go, UpdateNode), and for as
-    long as it is listed no other change is made. So its instance is replaced, and the node taken off the
-    list, which Swarm in turn refuses if it has become a member after all.
+    A stuck promotion blocks all other changes, and Swarm cannot demote a node that has not joined Raft
+    (SwarmKit's controlapi/node.go, UpdateNode). Its instance is therefore replaced and the node removed.
+    Swarm rejects the removal if the node has joined in the meantime.
 
-    A member is taken out of raft as soon as the others are a majority without it. If one of them has died
-    meanwhile that is never, so the demotion is taken back, and the dead one leaves first.
+    A demotion completes only when the remaining members form a majority. If one of them has died, the
+    demotion is rolled back so that the dead member can be removed first.
     """
     changing = [node for node in view.members if node.role_changing]
     since = draft.remember("stuck_since", (node.id for node in changing))
@@ -63,38 +63,38 @@ def finish_last_change(view: ClusterView, draft: Draft) -> bool:
         if not verdict.allowed:
             draft.do(Promote(node.id))
             draft.refuses(
-                node.id, f"node {node.id} cannot leave the managers and stays one: {verdict.reason}"
+                node.id, f"rolling back the demotion of node {node.id}: {verdict.reason}"
             )
             return False
     for node in changing:
-        # Swarm needs a moment for it, and the node has to answer.
+        # Role changes are asynchronous and require the node to respond.
         draft.look_within(0.3)
         if node.reachability is None and _is_workers(view, node):
             _note_promoted_worker(node, draft.now - since[node.id], draft)
             continue
-        turn = "become a manager" if node.role == "manager" else "stop being one"
+        turn = "become a manager" if node.role == "manager" else "become a worker"
         draft.waits(node.id, f"waiting for node {node.id} ({node.address}) to {turn}")
     return not changing
 
 
 def _is_workers(view: ClusterView, node: Node) -> bool:
-    """Say whether the node's instance belongs to a pool."""
+    """Return whether the node's instance belongs to a pool."""
     assignment = view.assignment_of.get(node.instance or "")
     return assignment is not None and assignment.pool is not None
 
 
 def _note_promoted_worker(node: Node, waited: float, draft: Draft) -> None:
-    """Have the tasks of a worker that somebody promoted by hand moved before it is replaced.
+    """Drain a manually promoted worker before it is replaced.
 
-    It does not become a member where workers' security groups have no way in for raft. Where one has, it
-    arrives at once, is demoted as one too many, and keeps its tasks.
+    The worker cannot join Raft if its security group blocks Raft traffic. Otherwise it joins immediately, is
+    demoted as an extra member, and keeps its tasks.
     """
     if waited >= ARRIVAL_SECONDS and node.availability != "drain":
         draft.do(Drain(node.id))
     draft.refuses(
         node.id,
-        f"node {node.id} ({node.instance}) is a pool's worker and was promoted by hand: it does not become a "
-        f"manager, and Swarm cannot demote it. It is replaced {STUCK_SECONDS:.0f} s after its promotion",
+        f"node {node.id} ({node.instance}) is a manually promoted worker: it cannot become a "
+        f"manager, and Swarm cannot demote it. It will be replaced {STUCK_SECONDS:.0f} s after promotion",
     )
 
 
@@ -104,17 +104,17 @@ def _give_up_promotion(view: ClusterView, node: Node, draft: Draft) -> None:
         for one in view.assignments
         if node in view.nodes_of(one) and (one.listed.in_service or one.listed.lifecycle == "Pending:Wait")
     ]
-    text = f"node {node.id} was promoted and has not arrived: taken off the list"
+    text = f"node {node.id} was promoted but did not join Raft: removing the node"
     if any(one.ec2 is None or one.ec2.zone not in view.answering_zones for one in instances):
-        # Its whole zone is silent, or unknown. The other zones' changes do not wait for it, and after the
-        # outage it joins anew, or is replaced as an instance without a node.
+        # The whole zone is unresponsive or unknown, and must not block changes in other zones. After the
+        # outage, the instance either rejoins or is replaced for having no node.
         draft.do(Remove(node.id))
-        draft.waits(node.id, f"{text}, as no node of its zone answers")
+        draft.waits(node.id, f"{text} because its whole zone is unresponsive")
         return
-    outcome = "its instance is replaced"
+    outcome = "Its instance will be replaced"
     for one in instances:
         if not one.listed.in_service:
-            # Auto Scaling looks at no instance's health before its launch is over, and that may take minutes.
+            # Auto Scaling ignores instance health until the launch completes, which can take minutes.
             draft.do(AbandonLaunch(one.group.name, one.id))
         elif one.listed.healthy:
             verdict = Gate(view, draft).check(one.id)
@@ -123,12 +123,12 @@ def _give_up_promotion(view: ClusterView, node: Node, draft: Draft) -> None:
             else:
                 # The node blocks every membership change, so it is removed regardless. Without a node, the
                 # instance is left to replace_silent_instance.
-                outcome = f"its instance is not replaced yet: {verdict}"
+                outcome = f"Its instance is not replaced yet: {verdict}"
     draft.do(Remove(node.id))
-    draft.waits(node.id, f"{text}, and {outcome}")
+    draft.waits(node.id, f"{text}. {outcome}")
 
 
-# Dead members out
+# Demoting dead members
 
 
 def demote_gone_member(view: ClusterView, draft: Draft) -> None:
@@ -138,52 +138,52 @@ def demote_gone_member(view: ClusterView, draft: Draft) -> None:
     for node in gone_members(view):
         if node.role_changing or not gone_twice(view, node, draft):
             continue
-        # The zone goal may not hold it back: a dead member keeps no zone alive.
+        # Skip the zone rule, because a dead member does not contribute to the survival goal.
         verdict = verdict_on_demotion(view, node, zone_rule=False)
         if verdict.allowed:
             draft.do(Demote(node.id))
             return
-        # Without it those that answer would still be no majority. A member that comes back changes that.
+        # The reachable members would still lack a majority. Wait for a member to recover.
         draft.look_within(2.0)
         draft.refuses(node.id, f"dead manager {node.id} ({node.instance}) is not removed: {verdict.reason}")
 
 
-# Living members that are to go
+# Demoting departing members
 
 
 def demote_departing_member(view: ClusterView, draft: Draft) -> None:
-    """Demote one member that is to go and is not needed any more; say of each other one why it stays."""
+    """Demote one departing member that is no longer needed, and explain why the others must wait."""
     draft.remember("arrived_since", (node.id for node in view.members if node.reachable))
     free = []
     for node in view.members:
         if node.reachability is None or not view.departing(node) or (not node.reachable and view.gone(node)):
             continue
         if node.role_changing:
-            # Swarm takes it out of raft as soon as the others are a majority without it.
+            # Swarm removes it from Raft once the remaining members form a majority.
             draft.waits(f"{node.instance}", f"{node.instance} ({node.id}) is being demoted")
         elif (reason := _reason_to_stay(view, node, draft)) is not None:
             draft.waits(f"{node.instance}", f"{_why_departing(view, node)}: it stays a manager {reason}")
         else:
             free.append(node)
-    # One that does not answer counts in the quorum and cannot vote: it goes first. Then the one whose leaving
-    # keeps the declared goal. The leader goes late, as its demotion costs an election, and last of all the
-    # one without which new nodes cannot become managers.
+    # Demote unreachable members first, because they raise the quorum size without voting. Next come members
+    # whose removal preserves the survival goal. The leader goes late, because demoting it forces an election.
+    # The member that new managers join through goes last.
     last = joined_at(view)
     free.sort(key=lambda node: (node.reachable, not _keeps_goal(view, node), node is last, node.leader))
-    # While one of them has to wait a little, none goes in its place whose leaving would cost the goal.
+    # If a preferred member has to wait, do not fall back to one whose removal would break the goal.
     first = [node for node in free if _keeps_goal(view, node)] or free
     for node in free:
         draft.look_within(1.0)
         about, verdict = f"{node.instance}", verdict_on_demotion(view, node, zone_rule=False)
         draft.one_too_many |= verdict.allowed
         if not verdict.allowed:
-            # Its vote is needed now. A member that comes back, or a new one, sets it free.
-            draft.refuses(about, f"{_why_departing(view, node)}, and stays a manager: {verdict.reason}")
+            # Its vote is needed until another member recovers or joins.
+            draft.refuses(about, f"{_why_departing(view, node)}, but stays a manager: {verdict.reason}")
         elif node.reachable and (unconfirmed := sorted(view.snapshot.unconfirmed - {node.id})):
-            # The gate has counted on a vote that may never arrive. check_voters.py ends the doubt either way.
+            # The quorum check counted an unconfirmed voter. Wait for the result from check_voters.py.
             draft.look_within(0.3)
             draft.waits(
-                about, f"{_why_departing(view, node)}: it stays a manager until {unconfirmed[0]} has answered"
+                about, f"{_why_departing(view, node)}: it stays a manager until {unconfirmed[0]} responds"
             )
         elif (
             draft.may_change_membership
@@ -193,63 +193,63 @@ def demote_departing_member(view: ClusterView, draft: Draft) -> None:
         ):
             draft.do(Demote(node.id))
         else:
-            draft.waits(about, f"{_why_departing(view, node)}: its turn to leave the managers comes")
+            draft.waits(about, f"{_why_departing(view, node)}: its demotion is queued")
 
 
 def _why_departing(view: ClusterView, node: Node) -> str:
     one = view.assignment_of.get(node.instance or "")
     if one is None:
-        return f"{node.instance} is in no group of the plan"
+        return f"{node.instance} is not in any planned group"
     if one.listed.retained:
         return f"{one.id} was retained by its group"
     if one.pool is not None:
-        return f"{one.id} is a pool's worker and was promoted by hand"
-    return f"{one.id} is to end" if one.planned else f"{one.id} has no slot in the plan any more"
+        return f"{one.id} is a manually promoted worker"
+    return f"{one.id} is pending termination" if one.planned else f"{one.id} has no slot in the plan"
 
 
 def _reason_to_stay(view: ClusterView, node: Node, draft: Draft) -> str | None:
-    """Return for what a member that is to go is still needed, in words; None if it may leave."""
+    """Return why a departing member is still needed, or None if it can be demoted."""
     one = view.assignment_of.get(node.instance or "")
     if one is not None and one.listed.terminating_wait and not node.reachable:
-        # AWS ends it, and it does not answer: it would only make the quorum harder to reach.
+        # It is terminating and unreachable, so keeping it only makes quorum harder to reach.
         return None
     waited = draft.now - draft.after.terminating_since.get(f"{node.instance}", draft.now)
     retained = one is not None and one.group.retains
     if waited >= HOLD_SECONDS and not retained:
-        # AWS ends it soon whatever the steward does, and then as a dead member.
+        # The hook is about to expire. Demote the member before AWS terminates it.
         return None
     advice = _advice(waited, retained=retained)
     slot = next((one for one in view.plan.slots if one.name == view.slot_of(node)), None)
     empty = ", ".join(other.name for other in view.empty_slots if other != slot)
     if slot is None:
-        # No successor comes for it by name. It is one too many once every planned slot is filled, or while
-        # there are more members than planned and the declared goal holds without it.
+        # It has no direct successor. It is redundant once all planned slots are filled, or if there are more
+        # members than planned and the survival goal holds without it.
         enough = len(view.members) > len(view.plan.slots) and _keeps_goal(view, node)
-        return f"until there is one in {empty}{advice}" if empty and not enough else None
+        return f"until a manager joins in {empty}{advice}" if empty and not enough else None
     if one is not None and one.group.closing:
-        # Its group closes, so nobody can follow before it has left: one slot at a time.
+        # A closing group cannot get a successor until this member has left. Proceed one slot at a time.
         missing = [other.name for other in view.plan.slots if not view.held(other)]
-        return f"until there is one in {', '.join(missing)}, as its group is closing" if missing else None
+        return f"until a manager joins in {', '.join(missing)} (its group is closing)" if missing else None
     if any(other.reachable and other != node for other in view.members_of_slot[slot.name]):
-        # Its successor may be leaving again by now: the next one comes after this one has left.
+        # The successor may itself be departing. The next one is promoted after this member has left.
         return None
-    # A group that was merely scaled to 0 launches a successor as soon as it is scaled back.
+    # A group that was only scaled to 0 launches a successor as soon as its capacity is restored.
     return (
         f"until it has a successor: set the desired capacity of {one.group.name} to 1 again{advice}"
         if one is not None and one.group.emptying
-        else f"until its successor in {slot.name} is one as well{advice}"
+        else f"until its successor in {slot.name} is promoted{advice}"
     )
 
 
 def _advice(waited: float, *, retained: bool) -> str:
-    """Return what to look at where a successor takes long, and what AWS does when the hook's time is over."""
+    """Return troubleshooting advice for an overdue successor, including when the hook expires."""
     if waited < SLOW_SECONDS:
         return ""
-    hours = max(0, math.ceil((LONGEST_SECONDS - waited) / 3600))  # a line an hour is enough for a journal
-    end = "its group then retains it" if retained else "its instance then ends"
+    hours = max(0, math.ceil((LONGEST_SECONDS - waited) / 3600))  # rounded, so that it is logged once an hour
+    end = "its group retains the instance" if retained else "the instance is terminated"
     return (
-        f". AWS lets it wait for {hours} h more, and {end}: look at the activities of the empty slot's "
-        f"group. Where it cannot launch, list the former zones in the stack's configuration again"
+        f". The termination hook expires in {hours} h, and then {end}. Check the activity history of the "
+        f"empty slot's group. If it cannot launch, restore the previous zones in the stack configuration"
     )
 
 
@@ -259,13 +259,13 @@ def _keeps_goal(view: ClusterView, node: Node) -> bool:
 
 
 def _newest_catches_up(view: ClusterView, draft: Draft) -> bool:
-    """Say whether the member that arrived last may still be applying raft's log.
+    """Return whether the newest member may still be replaying the Raft log.
 
-    A leader that is demoted hands the lead to any other member (SwarmKit's transport.go, `longestActive`,
-    compares with a time that it never sets). A new one cannot take it before it has applied the log since the
-    last snapshot, and there it dials every former member for a second or two: then nothing can be changed for
-    half a minute. A member that is replaced writes some thirty entries (docs/reference/benchmarks.md). Swarm tells the
-    log's length by the version of whatever was written last.
+    A demoted leader transfers leadership to an arbitrary member (`longestActive` in SwarmKit's transport.go
+    compares against a time that is never set). A new member cannot take over until it has replayed the log
+    since the last snapshot, which includes dialing each former member for one or two seconds. That can block
+    all writes for half a minute. Each replacement adds about 30 entries. The log length is estimated from the
+    highest node version.
     """
     newest = max(draft.after.arrived_since.values(), default=draft.now)
     entries = max((node.version for node in view.snapshot.nodes), default=0) % SNAPSHOT_ENTRIES
@@ -273,25 +273,24 @@ def _newest_catches_up(view: ClusterView, draft: Draft) -> bool:
     return draft.now - newest < min(most, max(least, entries * ENTRY_SECONDS))
 
 
-# New members in
+# Promoting new members
 
 
 def promote_steady_node(view: ClusterView, draft: Draft) -> None:
-    """Promote one node that has been fit for an empty slot at two looks; remember who is fit."""
+    """Track eligible nodes, and promote one that was eligible for an empty slot in two polls."""
     fit = _fit_nodes(view, draft)
     since = draft.remember("fit_since", (_fit_key(one, node) for one, node in fit))
     if fit:
         draft.look_within(0.3)
     if not draft.may_change_membership or gone_members(view) or draft.one_too_many:
-        # A dead member goes first, also if it is only seen gone for the first time now; and so does one whose
-        # successor has arrived.
+        # First remove dead members, even unconfirmed ones, and members whose successor has joined.
         return
     if len(view.members) > len(view.plan.slots) and not goal_holds(view):
-        # One more would not set free any of those that are to go.
+        # Another promotion would not allow any departing member to leave.
         return
     if len(view.members) >= len(view.plan.slots) and may_count_dead(view, draft):
-        # One more member than planned could be the one that the quorum lacks. A cluster that forms has fewer,
-        # and does not wait.
+        # With an undetected dead member, exceeding the planned count could cost the quorum. A new cluster is
+        # below the planned count and does not wait.
         draft.look_within(1.0)
         return
     steady = [
@@ -302,8 +301,8 @@ def promote_steady_node(view: ClusterView, draft: Draft) -> None:
     ]
     if not steady:
         return
-    # The zone with the fewest members first, so that a growing cluster survives a zone as early as it can.
-    # Last comes the successor of the member without which the others could not arrive.
+    # Prefer the zone with the fewest members, so that a growing cluster tolerates a zone outage as early as
+    # possible. The successor of the member that the others join through comes last.
     last = joined_at(view)
     last_slot = view.slot_of(last) if last is not None else None
     members = Counter(view.zone_of(node) for node in view.members)
@@ -318,20 +317,20 @@ def promote_steady_node(view: ClusterView, draft: Draft) -> None:
     )
     may_yield = one.slot == last_slot and draft.now - since[_fit_key(one, node)] < YIELD_SECONDS
     if last is not None and may_yield and (len(fit) > 1 or _others_will_join_at(view, last)):
-        # Its predecessor would leave next, and each node that has joined there would have to be replaced.
-        draft.waits(one.id, f"{one.id} lets other new managers go first: they join at {last.instance}")
+        # Its predecessor would be demoted next, forcing the replacement of all nodes that joined through it.
+        draft.waits(one.id, f"{one.id} is waiting for other new managers to join through {last.instance}")
         return
     verdict = verdict_on_promotion(view, node)
     if verdict.allowed:
         draft.do(Promote(node.id))
     else:
-        # If the new member failed at once, the quorum would be lost: a member that is down has to come back.
+        # Quorum would be lost if the new member failed immediately. Wait for a member to recover.
         draft.look_within(2.0)
         draft.refuses(one.id, f"{one.slot} ({one.id}) is not promoted: {verdict.reason}")
 
 
 def _others_will_join_at(view: ClusterView, member: Node) -> bool:
-    """Say whether the claim names the member while an instance boots for an empty slot other than its own."""
+    """Return whether the member is a join address while an instance boots for another empty slot."""
     claim = view.snapshot.claim
     if claim is not None and f"{member.address}:{MANAGER_PORT}" not in claim.addresses:
         return False
@@ -340,12 +339,12 @@ def _others_will_join_at(view: ClusterView, member: Node) -> bool:
 
 
 def _fit_key(assignment: Assignment, node: Node) -> str:
-    """Both ids: a node that moved to another instance, or the other way round, has to prove itself anew."""
+    """Combine both IDs, so that the eligibility timer restarts if the node or the instance changes."""
     return f"{node.id}/{assignment.id}"
 
 
 def _fit_nodes(view: ClusterView, draft: Draft) -> list[tuple[Assignment, Node]]:
-    """Return the nodes that may be promoted as far as this look can tell, each with its instance."""
+    """Return the nodes that are eligible for promotion in this snapshot, with their instances."""
     by_group: dict[str, list[Assignment]] = defaultdict(list)
     for assignment in view.assignments:
         if assignment.stays:
@@ -354,36 +353,36 @@ def _fit_nodes(view: ClusterView, draft: Draft) -> list[tuple[Assignment, Node]]
     for slot in view.plan.slots:
         staying = by_group[slot.group]
         if len(staying) > 1:
-            # A slot is one seat. Which of the two will stay is for Auto Scaling, or a person, to say.
+            # A slot holds one manager. Auto Scaling or an operator must decide which instance to keep.
             named = " and ".join(one.id for one in staying)
-            draft.refuses(slot.name, f"{slot.name} holds {named}: one may be there, none is promoted")
+            draft.refuses(slot.name, f"{slot.name} has {named}, expected one instance: none is promoted")
         node = _fit_node(view, slot, staying[0], draft) if len(staying) == 1 else None
         if node is not None:
             fit.append((staying[0], node))
         elif not view.members_of_slot.get(slot.name):
-            # An empty slot: its node is on its way.
+            # The slot is empty, so a new node is expected soon.
             draft.look_within(1.0)
     return fit
 
 
 def _fit_node(view: ClusterView, slot: PlannedSlot, assignment: Assignment, draft: Draft) -> Node | None:
-    """Return the node of the slot's one instance if nothing but a second look is missing."""
+    """Return the node of the slot's only instance if it is eligible, pending a second poll."""
     node = view.only_ready_node(assignment) if assignment.running else None
     if node is None or node.member or assignment.ec2 is None:
-        # It has not joined yet, is not alone at its address, or is a member already.
+        # The node has not joined, shares its address with another node, or is already a member.
         return None
     holders = [held for held in view.members_of_slot.get(slot.name, []) if not view.departing(held)]
     if holders:
-        # Somebody else holds the slot and stays: with both there would be more members than planned.
+        # The slot has a member that is not departing, so a promotion would exceed the planned count.
         held = f"{holders[0].id} ({holders[0].instance}) is a member of {slot.name}"
-        draft.waits(slot.name, f"{assignment.id} waits: {held}")
+        draft.waits(slot.name, f"{assignment.id} is waiting for promotion: {held}")
         return None
     if assignment.ec2.zone != slot.zone:
-        # As a member there it would break the spread that the plan was checked for.
+        # A member in the wrong zone would break the validated zone distribution.
         draft.refuses(
             slot.name,
-            f"{assignment.id} stands in {assignment.ec2.zone}, its slot {slot.name} in {slot.zone}: not "
-            f"promoted. Look at the group's subnet",
+            f"{assignment.id} is in {assignment.ec2.zone}, but its slot {slot.name} is in {slot.zone}: not "
+            f"promoted. Check the group's subnet",
         )
         return None
     return node

@@ -1,4 +1,4 @@
-"""Nodes whose instance has ended, and the remains of broken joins: they are found twice, and then removed."""
+"""Removes nodes left by terminated instances and interrupted joins, once a second poll confirms them."""
 
 from __future__ import annotations
 
@@ -6,16 +6,16 @@ from quorate.agent.steward.state.actions import Draft, Remove
 from quorate.agent.steward.state.view import ClusterView
 from quorate.swarm.state.snapshot import Node
 
-GONE_SECONDS = 2.0  # between the first look that finds an instance gone and the one that acts on it
-ENDED_SECONDS = 0.5  # the same where EC2 itself says that it has ended, which is never taken back
-MISSED_SECONDS = 5.0  # after which a leader has missed a member that died; engines took two to three
-UNFINISHED_SECONDS = 120.0  # after which the entry of a join that was cut short is removed
+GONE_SECONDS = 2.0  # confirmation delay after an instance is first found to be gone
+ENDED_SECONDS = 0.5  # shorter delay when EC2 reports the termination, which is irreversible
+MISSED_SECONDS = 5.0  # time allowed for the leader to detect a dead member; measured at 2 to 3 s
+UNFINISHED_SECONDS = 120.0  # delay before removing the node entry of an interrupted join
 
 
 def record_gone(view: ClusterView, draft: Draft) -> None:
-    """Remember since when the instance of each node has been gone, and since when this node leads.
+    """Record when each node's instance was first found gone, and when this node became the leader.
 
-    A member counts from EC2's word on, not from the moment in which Swarm misses it, two seconds later.
+    A member's timer starts when EC2 reports the termination, about two seconds before Swarm detects it.
     """
     draft.remember("leading_since", [view.snapshot.node_id])
     ended = [node for node in view.members if view.ended(node)]
@@ -28,15 +28,15 @@ def record_gone(view: ClusterView, draft: Draft) -> None:
 
 
 def gone_members(view: ClusterView) -> list[Node]:
-    """Return members that do not answer and whose instance has ended.
+    """Return unreachable members whose instance has terminated.
 
-    If one answers although EC2 calls its instance terminated, the two contradict each other: it stays.
+    A reachable member is kept even if EC2 reports it as terminated, because the two sources disagree.
     """
     return [node for node in view.members if not node.reachable and view.gone(node)]
 
 
 def _gone_nodes(view: ClusterView) -> list[Node]:
-    """Return Down nodes without a vote that never come back; demoted managers are among them."""
+    """Return non-voting Down nodes that are permanently gone, including demoted managers."""
     return [
         node
         for node in view.snapshot.nodes
@@ -45,16 +45,16 @@ def _gone_nodes(view: ClusterView) -> list[Node]:
 
 
 def gone_twice(view: ClusterView, node: Node, draft: Draft) -> bool:
-    """Say whether two looks, far enough apart, have found the node's instance gone."""
+    """Return whether two sufficiently spaced polls have found the node's instance gone."""
     apart = ENDED_SECONDS if view.ended(node) else GONE_SECONDS
     return draft.now - draft.after.gone_since.get(node.id, draft.now) >= apart
 
 
 def may_count_dead(view: ClusterView, draft: Draft) -> bool:
-    """Say whether Swarm may still call a member reachable that has died.
+    """Return whether Swarm may still list a dead member as reachable.
 
-    A new leader begins with calling all of them so. Where EC2 has ended an instance whose node still answers
-    after MISSED_SECONDS, the two contradict each other, and nobody waits for either.
+    A new leader initially lists all members as reachable. If a terminated instance's node is still reachable
+    after MISSED_SECONDS, EC2 and Swarm disagree, and the steward stops waiting.
     """
     begun = [draft.after.leading_since[view.snapshot.node_id]]
     begun += [draft.after.gone_since[one.id] for one in view.members if one.reachable and view.ended(one)]
@@ -62,9 +62,9 @@ def may_count_dead(view: ClusterView, draft: Draft) -> bool:
 
 
 def remove_gone_nodes(view: ClusterView, draft: Draft) -> None:
-    """Remove nodes without a vote that were found gone at two looks, and the remains of broken joins."""
+    """Remove non-voting nodes that are confirmed gone, and entries left by interrupted joins."""
     draft.do(*(Remove(node.id) for node in _gone_nodes(view) if gone_twice(view, node, draft)))
-    # Such an entry has no address and no host name, so no instance can ever be matched to it.
+    # An interrupted join leaves an entry with no address or hostname, which can never match an instance.
     unfinished = [
         node.id
         for node in view.snapshot.nodes

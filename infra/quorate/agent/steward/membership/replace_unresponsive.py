@@ -13,8 +13,8 @@ from quorate.agent.timers import DEFAULT_TIMERS
 from quorate.contract.labels import LABEL_SCHEDULABLE, LABEL_UNNEEDED
 
 HANG_SECONDS = DEFAULT_TIMERS.unresponsive
-MARK_AGAIN_SECONDS = 900.0  # for which the steward remembers its own mark
-RETRY_SECONDS = 45.0  # until a mark is repeated that the group does not show: the call may have failed
+MARK_AGAIN_SECONDS = 900.0  # how long the steward remembers marking an instance unhealthy
+RETRY_SECONDS = 45.0  # retry delay if the group does not show the mark: the call may have failed
 BRAKE_REMEDY = "Check the pool's Auto Scaling activity, and that workers reach the managers on TCP port 2377"
 
 
@@ -49,24 +49,24 @@ def replace_silent_instance(view: ClusterView, draft: Draft) -> None:
             continue
         spared = _reason_to_spare(view, gate, one, marked)
         if draft.now - since[_silence_key(view, one)] < timeout:
-            outlook = f"not replaced: {spared}" if spared else f"replaced if it stays so for {timeout:.0f} s"
-            draft.waits(one.id, f"{one.id} runs, and {trouble}: {outlook}")
+            outlook = f"not replaced: {spared}" if spared else f"it will be replaced after {timeout:.0f} s"
+            draft.waits(one.id, f"{one.id} is running, but {trouble}: {outlook}")
             continue
-        text = f"{one.id} runs, and for {timeout:.0f} s {trouble}"
+        text = f"{one.id} is running, but {trouble} after {timeout:.0f} s"
         zone = one.ec2.zone if one.ec2 else "unknown"
         if zone not in view.answering_zones and view.nodes_of(one):
             # The node may return with its zone. An instance without a node is useless either way.
             draft.waits(
                 one.id,
-                f"{text}, and so it is with every node of zone {zone}: taken for an outage of the "
-                f"zone, nothing is done. If the zone is well, terminate the instance",
+                f"{text}, and no node in zone {zone} responds: assuming a zone outage "
+                f"and taking no action. If the zone is healthy, terminate the instance",
             )
         elif spared:
             draft.refuses(one.id, f"{text}: not replaced: {spared}")
             draft.warn("node-not-replaced", one.id, f"unresponsive node is not replaced: {spared}")
         elif not may_replace or (not repeat and _role(one) in busy_roles):
             # One manager and one worker at a time.
-            draft.waits(one.id, f"{text}: its turn comes when no other instance is being replaced")
+            draft.waits(one.id, f"{text}: waiting until no other instance is being replaced")
         elif not repeat and _is_worker(view, one) and (reason := brake.reason_to_wait(one)):
             draft.waits(one.id, f"{text}: {reason}")
             pauses.add(reason)
@@ -77,7 +77,7 @@ def replace_silent_instance(view: ClusterView, draft: Draft) -> None:
             draft.waits(one.id, f"{text}: {verdict}")
         else:
             draft.do(MarkUnhealthy(one.id))
-            draft.waits(one.id, f"{text}: Auto Scaling is told to replace it")
+            draft.waits(one.id, f"{text}: marking it unhealthy so that Auto Scaling replaces it")
             marked[one.id] = draft.now
             may_replace = False
             if _is_worker(view, one):
@@ -114,30 +114,30 @@ def _reason_to_spare(view: ClusterView, gate: Gate, one: Assignment, marked: Col
 
 
 def _silence_key(view: ClusterView, one: Assignment) -> str:
-    """Return the key of an instance's silence. With its whole zone it is another one than alone.
+    """Return the key of an instance's unresponsiveness timer, which differs during a zone outage.
 
-    So each node of a zone that comes back has its time anew: some engines start later than others.
+    The timer therefore restarts when the zone recovers, giving slower engines time to start.
     """
     return one.id if one.ec2 and one.ec2.zone in view.answering_zones else f"{one.id} with its zone"
 
 
 def _silence(view: ClusterView, one: Assignment) -> str | None:
-    """Return in words what an instance in service lacks; None if it has a node that answers.
+    """Describe why an in-service instance is unresponsive, or return None if its node responds.
 
-    Seen from the instance, so that one whose node somebody removed is found as well.
+    Starting from the instance also detects nodes that were removed manually.
     """
     nodes = [node for node in view.nodes_of(one) if not view.superseded(node)]
     if any(node.role_changing for node in nodes):
-        # A promoted node that does not arrive is finish_last_change's.
+        # finish_last_change handles stuck promotions.
         return None
     if not nodes:
-        return "no node of the swarm is this instance"
+        return "it has no node in the swarm"
     unreached = [node.id for node in nodes if node.reachability is not None and not node.reachable]
     if unreached:
-        return f"the other managers do not reach its node {unreached[0]}"
+        return f"the other managers cannot reach its node {unreached[0]}"
     if all(node.down for node in nodes):
-        # After an election Swarm calls nodes unknown until they have reported, or are down.
-        return f"its node {nodes[0].id} is silent"
+        # After an election, Swarm lists nodes as unknown until they report or time out.
+        return f"its node {nodes[0].id} is down"
     return None
 
 

@@ -1,4 +1,4 @@
-"""The end of a whole cluster, as long as it has a leader."""
+"""Tears down the whole cluster while it still has a leader."""
 
 from __future__ import annotations
 
@@ -7,47 +7,48 @@ from quorate.agent.steward.state.view import Assignment, ClusterView
 
 
 def being_deleted(view: ClusterView) -> bool:
-    """Say whether the whole cluster is to end: `pulumi destroy` closes the group of each slot and pool."""
+    """Return whether the cluster is being destroyed. `pulumi destroy` closes every slot and pool group."""
     if not _all_slots_empty(view):
         return False
     if view.snapshot.dissolve == view.snapshot.cluster_id:
-        # An operator has said so by name, which is the only way where no pool could show it.
+        # An operator requested the teardown by swarm ID. For a cluster without pools, this is the only
+        # signal.
         return True
-    # Managers' groups also close all at once when Pulumi replaces them, and then the swarm is to live. Pools
-    # tell the two apart. A group that is not in the answer has already been deleted.
+    # All manager groups also close when Pulumi replaces them, and then the swarm must survive. The pools
+    # distinguish the two cases. A group missing from the response has already been deleted.
     pools = [view.groups.get(pool.group) for pool in view.plan.pools]
     return bool(pools) and all(group is None or group.closing for group in pools)
 
 
 def note_closing_slots(view: ClusterView, draft: Draft) -> None:
-    """Say what is missing where all managers' groups close and nothing shows that the cluster is to end."""
+    """Explain how to proceed if all manager groups are closing but a teardown is not confirmed."""
     if not _all_slots_empty(view):
         return
     staying = [pool.name for pool in view.plan.pools if pool.group in view.groups]
-    seen = f"the pool {staying[0]} stays" if staying else "there is no pool that closes as well"
+    seen = f"pool {staying[0]} still exists" if staying else "no pool is closing"
     draft.refuses(
         "dissolve",
-        f"the groups of all managers are closing, and {seen}: the managers stay, as somebody may be "
-        f"replacing these groups. If the cluster is to end, run the line in the stack's output `destroy`",
+        f"all manager groups are closing, but {seen}: keeping the managers in case their groups are "
+        f"being replaced. To destroy the cluster, run the command in the stack output `destroy`",
     )
 
 
 def _all_slots_empty(view: ClusterView) -> bool:
-    """Say whether the group of every slot is being deleted or emptied."""
+    """Return whether every slot's group is being deleted or emptied."""
     own = view.assignment_of.get(view.snapshot.instance_id)
     if own is not None and (own.slot is None or not own.group.emptying):
-        # This steward's own instance lives in a slot. An answer in which that slot is missing or stays is
-        # either wrong or no end of the cluster.
+        # This instance must be in a slot that is being emptied. Otherwise, either the response is wrong or
+        # the cluster is not being destroyed.
         return False
     groups = (view.groups.get(slot.group) for slot in view.plan.slots)
     return all(group is None or group.emptying for group in groups)
 
 
 def dissolve(view: ClusterView, draft: Draft) -> None:
-    """Complete every termination hook: workers' first, then managers', the own one last.
+    """Complete all termination hooks: workers first, then the other managers, and finally this node.
 
-    Only a leader can complete a worker's hook or end a retained instance, and there is one only while a
-    majority of managers lives.
+    Only the leader can complete a worker's hook or terminate a retained instance, and a leader exists only
+    while a majority of managers is running.
     """
     own = view.assignment_of.get(view.snapshot.instance_id)
     draft.look_within(1.0)
@@ -62,16 +63,16 @@ def dissolve(view: ClusterView, draft: Draft) -> None:
         draft.do(*(CompleteHook(one.group.name, one.id) for one in in_turn if one.listed.terminating_wait))
     to_come = sorted({one.id for one in (*in_turn, *retained) if not one.listed.terminating_wait})
     if to_come:
-        draft.waits("dissolve", f"the cluster ends: waiting until AWS begins to end {', '.join(to_come)}")
+        draft.waits("dissolve", f"destroying the cluster: waiting for AWS to terminate {', '.join(to_come)}")
     elif workers:
-        draft.waits("dissolve", "the cluster ends: its managers follow when the last worker has gone")
+        draft.waits("dissolve", "destroying the cluster: managers are terminated after the last worker")
     elif own is None:
         draft.refuses(
-            "dissolve", f"the cluster ends, and no group ends {view.snapshot.instance_id}: terminate it"
+            "dissolve", f"destroying the cluster, but {view.snapshot.instance_id} is not in any group: terminate it"
         )
     elif own.listed.terminating_wait:
         draft.do(CompleteHook(own.group.name, own.id))
-        draft.waits("dissolve", "the cluster ends here")
+        draft.waits("dissolve", "destroying the cluster: terminating the last manager")
 
 
 def _has_ended(one: Assignment) -> bool:

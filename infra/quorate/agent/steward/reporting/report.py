@@ -1,6 +1,6 @@
-"""Reports to operators through the table how the leader finds the cluster, also while all is well.
+"""Periodically writes the leader's view of the cluster to the table, where operators read it.
 
-The steward does without it: where the report cannot be written, the journal says so once.
+Reporting is best effort: a failed write is logged once and does not stop the steward.
 """
 
 from __future__ import annotations
@@ -33,15 +33,15 @@ from quorate.contract.reports import (
 from quorate.placement import Occupancy
 from quorate.swarm.state.snapshot import Node, Snapshot
 
-CHANGE_SECONDS = 1.0  # between two reports while everything changes
-SHORTEST_SECONDS = 0.1  # that a look comes earlier for a report
+CHANGE_SECONDS = 1.0  # minimum interval between reports while the cluster is changing
+SHORTEST_SECONDS = 0.1  # minimum delay before a poll that is scheduled for a report
 SERVICES_SECONDS = 10.0  # minimum interval between two checks of all services
-SHARE_OF_TIME = 0.01  # of the leader's that may go into reading every task of a big cluster
+SHARE_OF_TIME = 0.01  # maximum share of the leader's time spent listing all tasks
 
 
 @dataclass
 class Reporter:
-    """Writes the report when it says something new, and otherwise each REPORT_SECONDS."""
+    """Writes the report when its content changes, and at least every REPORT_SECONDS."""
 
     leadership: Leadership
     journal: Journal
@@ -56,9 +56,9 @@ class Reporter:
         self._reads, self._writes = Isolation(self.clock), Isolation(self.clock)
 
     def report(self, snapshot: Snapshot, decision: Decision, troubles: Sequence[str]) -> float:
-        """Write the report if it is due, and return in how many seconds the next one will be.
+        """Write the report if it is due, and return the number of seconds until the next one.
 
-        Leadership is proved first, as for everything outside the swarm.
+        Like other AWS writes, this requires a proof of leadership.
         """
         if snapshot.plan is None:
             return REPORT_SECONDS
@@ -97,7 +97,7 @@ class Reporter:
 def compose(
     snapshot: Snapshot, decision: Decision, troubles: Sequence[str], fragile: FragileServices
 ) -> Report:
-    """Return the report of one look; the epoch is not known yet."""
+    """Build the report for one snapshot. The caller fills in the epoch."""
     plan, nodes = snapshot.plan, snapshot.nodes
     assert plan is not None
     workers: dict[str, list[Node]] = defaultdict(list)
@@ -142,7 +142,7 @@ def compose(
 
 
 def _awaited(snapshot: Snapshot) -> dict[str, str]:
-    """Return the instances that load balancers do not count healthy yet; without an answer all of them."""
+    """Return the instances that are not yet healthy load balancer targets, or all of them if unknown."""
     plan = snapshot.plan
     if plan is None or not plan.listeners:
         return {}

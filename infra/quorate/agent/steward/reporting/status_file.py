@@ -1,6 +1,6 @@
-"""The status file on tmpfs: what the last pass saw and did, for a person with a shell on the node.
+"""Writes the result of the last pass to a file on tmpfs, for troubleshooting on the node.
 
-The steward does without it: where it cannot be written, the journal says so once.
+The file is best effort: a failed write is logged once and does not stop the steward.
 """
 
 from __future__ import annotations
@@ -21,20 +21,20 @@ STATUS_FILE = "steward.json"
 
 @dataclass
 class StatusFile:
-    """Writes the status file in `directory`, only when it says something new."""
+    """Writes the status file in `directory` when its content changes."""
 
     directory: Path
     journal: Journal
     _last: dict[str, Any] = field(default_factory=dict)
 
     def follows(self, node_id: str | None, leader: str | None) -> None:
-        """Say that this node does not lead. `leader`: "has a leader", or None if that is not known."""
+        """Record that this node is a follower. `leader` is "has a leader", or None if unknown."""
         self._write({"schema": 1, "leads": False, "node": node_id, "swarm": leader})
 
     def leads(
         self, snapshot: Snapshot, decision: Decision, done: list[str], troubles: list[str], epoch: int | None
     ) -> None:
-        """Say what the leader's last pass saw, did, and waits for."""
+        """Record the observations, actions and notes of the leader's last pass."""
         members = [node for node in snapshot.nodes if node.member]
         spread = Counter(node.labels.get(LABEL_ZONE, "unknown") for node in members)
         self._write(
@@ -64,11 +64,11 @@ class StatusFile:
             new.write_text(json.dumps(document, indent=1) + "\n", "utf-8")
             new.replace(path)
         except OSError as error:
-            # Written again at the next pass: the disk may have room by then.
+            # The next pass retries, in case space has been freed.
             reason = error.strerror or type(error).__name__
             self.journal.say_once(
                 "status file",
-                f"{path} cannot be written ({reason}): the steward works on, and what stands there is old",
+                f"cannot write {path} ({reason}): the steward keeps running, but the file is stale",
             )
             return
         self._last = document

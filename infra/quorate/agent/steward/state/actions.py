@@ -1,7 +1,4 @@
-"""Everything that a decision is made of, as values: actions, notes, and the memory for the next decision.
-
-`decide.py` chooses the actions, `apply.py` carries them out.
-"""
+"""The actions that `decide.py` chooses and `apply.py` executes, and the decision that holds them."""
 
 from __future__ import annotations
 
@@ -22,7 +19,7 @@ from quorate.contract.requests import StewardAnswer
 
 @dataclass(frozen=True)
 class Label:
-    """Write labels on a node, and its availability if one is given: a node's first labels activate it."""
+    """Set a node's labels and, optionally, its availability. Initial labelling activates a node."""
 
     node: str
     labels: Mapping[str, str]
@@ -31,31 +28,28 @@ class Label:
 
 @dataclass(frozen=True)
 class Promote:
-    """Make a node a manager, and with that a member of raft."""
+    """Promote a node to manager, adding it to Raft."""
 
     node: str
 
 
 @dataclass(frozen=True)
 class Demote:
-    """Make a manager a worker, and take it out of raft."""
+    """Demote a manager to worker, removing it from Raft."""
 
     node: str
 
 
 @dataclass(frozen=True)
 class Drain:
-    """Have a node's tasks moved elsewhere."""
+    """Set a node's availability to drain, so that Swarm reschedules its tasks."""
 
     node: str
 
 
 @dataclass(frozen=True)
 class Pause:
-    """Keep new tasks away from a node whose own are to move.
-
-    `until`, in seconds since 1970, is written on it.
-    """
+    """Stop scheduling tasks on a node before a drain. The deadline `until` (Unix time) becomes a label."""
 
     node: str
     until: float
@@ -63,21 +57,21 @@ class Pause:
 
 @dataclass(frozen=True)
 class Activate:
-    """Let a node take tasks again that was paused or drained by a request."""
+    """Make a node schedulable again after a request paused or drained it."""
 
     node: str
 
 
 @dataclass(frozen=True)
 class EnterIngress:
-    """Give a node the label by which it gets connections from load balancers."""
+    """Add the ingress label, which lets a node receive load balancer connections."""
 
     node: str
 
 
 @dataclass(frozen=True)
 class LeaveIngress:
-    """Remove that label, which ends the health service there. `at`, in seconds since 1970, replaces it."""
+    """Remove the ingress label, stopping the node's health service, and record `at` (Unix time)."""
 
     node: str
     at: float
@@ -85,9 +79,9 @@ class LeaveIngress:
 
 @dataclass(frozen=True)
 class MoveService:
-    """Have a service leave these nodes, on which it has so many tasks, without a gap.
+    """Move a service's tasks off the given nodes without downtime.
 
-    `at_once`: all of them side by side, where there is no time for one after the other.
+    `tasks` is the number of tasks to move. `at_once` moves them in parallel when time is short.
     """
 
     service: str
@@ -100,40 +94,40 @@ class MoveService:
 
 @dataclass(frozen=True)
 class WidenService:
-    """Have a service run one replica more for a while, which Swarm puts where there are fewest."""
+    """Add a temporary replica, which Swarm schedules on the node with the fewest replicas."""
 
     service: str
 
 
 @dataclass(frozen=True)
 class RestoreService:
-    """Give a service its own settings and its own count back after it has moved or was levelled."""
+    """Restore a service's original settings and replica count after a move or rebalance."""
 
     service: str
 
 
 @dataclass(frozen=True)
 class Remove:
-    """Remove a node that is no manager from the swarm's list."""
+    """Remove a non-manager node from the swarm."""
 
     node: str
 
 
 @dataclass(frozen=True)
 class PublishAddresses:
-    """Write into the table where nodes may join; each address is `ip:port`."""
+    """Write the join addresses (`ip:port`) to the table."""
 
     addresses: tuple[str, ...]
 
 
 @dataclass(frozen=True)
 class PublishToken:
-    """Write the swarm's current worker token to SSM. The token itself is never part of a value."""
+    """Write the current worker token to SSM. The action never holds the token itself."""
 
 
 @dataclass(frozen=True)
 class CompleteHook:
-    """Complete the termination hook of an instance in Terminating:Wait, so that AWS ends it."""
+    """Complete the termination hook of an instance in Terminating:Wait, so that AWS terminates it."""
 
     group: str
     instance: str
@@ -141,7 +135,7 @@ class CompleteHook:
 
 @dataclass(frozen=True)
 class CompleteLaunch:
-    """Complete the launch hook of an instance that is a member and still in Pending:Wait."""
+    """Complete the launch hook of an instance that has joined but is still in Pending:Wait."""
 
     group: str
     instance: str
@@ -157,7 +151,7 @@ class AbandonLaunch:
 
 @dataclass(frozen=True)
 class Heartbeat:
-    """Start the time of an instance's termination hook anew."""
+    """Reset the timeout of an instance's termination hook."""
 
     group: str
     instance: str
@@ -165,14 +159,14 @@ class Heartbeat:
 
 @dataclass(frozen=True)
 class MarkUnhealthy:
-    """Have Auto Scaling replace an instance."""
+    """Mark an instance unhealthy, so that Auto Scaling replaces it."""
 
     instance: str
 
 
 @dataclass(frozen=True)
 class RegisterTarget:
-    """Add an instance to the target group of this ARN."""
+    """Register an instance with a target group, given by ARN."""
 
     target_group: str
     instance: str
@@ -180,7 +174,7 @@ class RegisterTarget:
 
 @dataclass(frozen=True)
 class DeregisterTarget:
-    """Take an instance out of the target group of this ARN."""
+    """Deregister an instance from a target group, given by ARN."""
 
     target_group: str
     instance: str
@@ -188,21 +182,21 @@ class DeregisterTarget:
 
 @dataclass(frozen=True)
 class WriteAnswer:
-    """Write into the table where an operator's request stands."""
+    """Write the status of an operator request to the table."""
 
     answer: StewardAnswer
 
 
 @dataclass(frozen=True)
 class WriteForecast:
-    """Write into the table what a drain would do that an operator asks about."""
+    """Write a requested drain forecast to the table."""
 
     forecast: DrainForecast
 
 
 @dataclass(frozen=True)
 class HandOver:
-    """Demote the leader's own node, and write on it when it gave up the lead."""
+    """Demote the leader's own node and label it with the time of the handover."""
 
     node: str
     at: str
@@ -210,14 +204,14 @@ class HandOver:
 
 @dataclass(frozen=True)
 class EndRetained:
-    """Have Auto Scaling end an instance that it retains; its termination hook then waits once more."""
+    """Terminate a retained instance. This triggers its termination hook again."""
 
     instance: str
 
 
 @dataclass(frozen=True)
 class SetDesired:
-    """Give the group of a pool with `autoscale` another desired capacity; `reason` is for operators."""
+    """Set the desired capacity of an autoscaled pool. `reason` is shown to operators."""
 
     pool: str
     group: str
@@ -227,7 +221,7 @@ class SetDesired:
 
 @dataclass(frozen=True)
 class EndInstance:
-    """End exactly this instance of a pool with `autoscale`; its group wants one less unless `replaced`."""
+    """Terminate an autoscaled pool's instance, decrementing the desired capacity unless `replaced`."""
 
     pool: str
     instance: str
@@ -237,7 +231,7 @@ class EndInstance:
 
 @dataclass(frozen=True)
 class MarkUnneeded:
-    """Label a node as one that the leader gives back, or remove that label."""
+    """Add or remove the label that marks a node for scale-in."""
 
     pool: str
     node: str
@@ -250,7 +244,7 @@ LabelAction = Label | EnterIngress | LeaveIngress | MarkUnneeded
 NodeAction = LabelAction | Promote | Demote | Drain | Remove | HandOver | Pause | Activate
 ServiceAction = MoveService | WidenService | RestoreService
 SwarmAction = NodeAction | ServiceAction
-"""Committed through raft, so a leader that was cut off cannot carry it out."""
+"""Committed through Raft, so a partitioned leader cannot apply these actions."""
 AwsAction = (
     PublishAddresses
     | PublishToken
@@ -266,12 +260,12 @@ AwsAction = (
     | EndInstance
     | WriteAnswer
 )
-"""Raft does not protect it: leadership is proved first."""
+"""Not protected by Raft, so these actions require a proof of leadership."""
 Action = SwarmAction | AwsAction | WriteForecast
 
 
 class Tone(StrEnum):
-    """A note that refuses says value, bound, reason, next safe action; one that waits says for what."""
+    """The kind of note. A refusal gives the value, limit, reason and next step; a wait, its condition."""
 
     WAITS = "waits"
     REFUSES = "refuses"
@@ -280,7 +274,7 @@ class Tone(StrEnum):
 
 @dataclass(frozen=True)
 class Note:
-    """A line for the journal and the status file: why something is not done, or not yet."""
+    """A line in the log and status file that explains why an action is delayed or refused."""
 
     about: str
     tone: Tone
@@ -289,14 +283,15 @@ class Note:
 
 @dataclass(frozen=True)
 class Memory:
-    """Moments of the monotonic clock, in seconds, that later decisions need.
+    """State carried between passes. Times are seconds on the monotonic clock.
 
-    `…_since`: when the first look found it so; a look that finds it otherwise forgets it. `poll_gaps.py`
-    handles failed polls.
-    `fit_since` has "node/instance" pairs that may be promoted; `terminating_since`, `interrupted_since`,
-    `launching_since` and `silent_since` have instances, `widened_since` services, the others node ids.
-    `heartbeat_at` and `marked_at`: when an instance's termination hook last got a heartbeat, and when one was
-    last marked unhealthy.
+    Each `*_since` field records when a condition was first observed. An entry is dropped when a poll no
+    longer observes the condition. `poll_gaps.py` handles failed polls.
+
+    `fit_since` is keyed by the "node/instance" pairs eligible for promotion, and `widened_since` by service.
+    `terminating_since`, `interrupted_since`, `launching_since` and `silent_since` are keyed by instance.
+    Unless noted, the others are keyed by node ID. `heartbeat_at` and `marked_at` record when an instance last
+    received a termination hook heartbeat or was marked unhealthy.
     """
 
     arrived_since: Mapping[str, float] = field(default_factory=dict)
@@ -313,7 +308,7 @@ class Memory:
     heartbeat_at: Mapping[str, float] = field(default_factory=dict)
     marked_at: Mapping[str, float] = field(default_factory=dict)
     moves: Mapping[str, int] = field(default_factory=dict)
-    """How often each service, by id, was made to leave the nodes that it leaves now."""
+    """The number of move attempts in the current drain, by service ID."""
     pools: PoolMemory = field(default_factory=PoolMemory)
     unregistered_since: Mapping[str, float] = field(default_factory=dict)
     """Load balancer targets that are missing from their target group, as "target group/instance"."""
@@ -341,14 +336,14 @@ Since = Literal[
     "unregistered_since",
 ]
 
-IDLE_SECONDS = 15.0  # until the next look when nothing is under way
+IDLE_SECONDS = 15.0  # poll interval when nothing is in progress
 
 
 @dataclass(frozen=True)
 class Decision:
-    """The result of one `decide`. At most one of `actions` is a Promote, a Demote or a HandOver.
+    """The result of `decide`. It contains at most one Promote, Demote or HandOver.
 
-    `look_again`: seconds until the next look is due.
+    `look_again` is the number of seconds until the next poll.
     """
 
     actions: tuple[Action, ...] = ()
@@ -368,7 +363,7 @@ class Attempt:
 
 @dataclass
 class Draft:
-    """A decision in the making; it lives for one call of `decide`."""
+    """A mutable decision that the rules build up during one pass."""
 
     now: float
     before: Memory
@@ -377,9 +372,9 @@ class Draft:
     notes: list[Note] = field(default_factory=list)
     look_again: float = IDLE_SECONDS
     membership_stable: bool = False
-    """No promotion or demotion of an earlier pass is under way."""
+    """No promotion or demotion from an earlier pass is in progress."""
     one_too_many: bool = False
-    """A member is still there whose successor counts already: it leaves before anybody else arrives."""
+    """A member's successor has joined, so that member must be demoted before the next promotion."""
     warnings: list[ReportedWarning] = field(default_factory=list)
     timers: Timers = DEFAULT_TIMERS
     refresh_inventories: set[str] = field(default_factory=set)
@@ -390,11 +385,11 @@ class Draft:
 
     @property
     def may_change_membership(self) -> bool:
-        """Whether a Promote or Demote may be added: one change at a time, over all passes."""
+        """Whether a Promote or Demote may be added. Only one change is in progress at a time."""
         return self.membership_stable and not any(isinstance(one, Promote | Demote) for one in self.actions)
 
     def do(self, *actions: Action) -> None:
-        """Add actions, each once; the next look then comes soon, to see what they have changed."""
+        """Add actions, skipping duplicates, and schedule an early poll to observe their effect."""
         self.actions.extend(one for one in actions if one not in self.actions)
         if actions:
             self.look_within(0.3)
@@ -424,11 +419,11 @@ class Draft:
             self.warnings.append(skipped(subject, error))
 
     def look_within(self, seconds: float) -> None:
-        """Have the next look no later than in so many seconds."""
+        """Schedule the next poll at most `seconds` from now."""
         self.look_again = min(self.look_again, seconds)
 
     def remember(self, what: Since, keys: Iterable[str]) -> Mapping[str, float]:
-        """Return since when each of `keys` has been so. Memory forgets every key that is not among them."""
+        """Start or continue a timer for each key, drop all other keys, and return the start times."""
         former: Mapping[str, float] = getattr(self.before, what)
         since = {key: former.get(key, self.now) for key in keys}
         self._remember(what, since)
@@ -437,7 +432,7 @@ class Draft:
     def record(
         self, what: Literal["heartbeat_at", "marked_at", "zone_polled_at"], moments: Mapping[str, float]
     ) -> None:
-        """Remember these moments, and no others."""
+        """Replace the timestamps stored in a memory field."""
         self._remember(what, dict(moments))
 
     def _remember(self, what: str, value: Mapping[str, float]) -> None:
@@ -451,7 +446,7 @@ class Draft:
         self.after = replace(self.after, **kept)
 
     def count_moves(self, moves: Mapping[str, int]) -> None:
-        """Remember how often each of these services was made to move, and no others."""
+        """Replace the stored number of move attempts per service."""
         self.after = replace(self.after, moves=dict(moves))
 
     def remember_pools(self, pools: PoolMemory) -> None:

@@ -1,4 +1,4 @@
-"""What the brake on automatic replacement remembers about a pool."""
+"""Per-pool state for limiting automatic replacement."""
 
 from __future__ import annotations
 

@@ -11,7 +11,7 @@ from dataclasses import replace
 from quorate.agent.steward.state.actions import Draft, Memory
 from quorate.swarm.state.snapshot import Snapshot
 
-MAX_GAP_SECONDS = 60.0  # since the last successful poll, for which timers keep running
+MAX_GAP_SECONDS = 60.0  # timers keep running this long after the last successful poll
 
 
 def without_confirmations(memory: Memory) -> Memory:

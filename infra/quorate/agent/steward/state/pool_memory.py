@@ -1,4 +1,4 @@
-"""The memory of the rules in `autoscale/` that size pools. A new leader begins without any."""
+"""State of the pool autoscaling rules between passes. A new leader starts with empty state."""
 
 from __future__ import annotations
 
@@ -53,27 +53,27 @@ class Rebalancing:
 
 @dataclass(frozen=True)
 class PoolMemory:
-    """Moments are those of the monotonic clock, in seconds; `reported` and `notes` are for operators."""
+    """Pool autoscaler state. Times are monotonic seconds; `reported` and `notes` are shown to operators."""
 
     asked: Mapping[str, tuple[int, float]] = field(default_factory=dict)
-    """By pool a desired capacity that its group does not show yet, and when it was asked for."""
+    """By pool: a requested capacity that the group does not show yet, and the time of the request."""
     ended_at: Mapping[str, float] = field(default_factory=dict)
-    """Instances whose end was asked for, and that their group still lists as staying."""
+    """Instances whose termination was requested but is not yet visible in their group."""
     expected_since: Mapping[str, float] = field(default_factory=dict)
     """Instances that have no labelled node yet."""
     waiting_since: Mapping[str, float] = field(default_factory=dict)
-    """Pools that expect nodes: since they do, or since the last one joined."""
+    """Pools waiting for nodes. The timer restarts whenever a node joins."""
     refused_since: Mapping[str, float] = field(default_factory=dict)
     """Pools for which AWS reports a failed launch."""
     failed_at: Mapping[str, float] = field(default_factory=dict)
-    """Pools, and when they last failed to deliver."""
+    """When each pool last failed to provide a node."""
     search: UnneededNodes = field(default_factory=UnneededNodes)
     unneeded_since: Mapping[str, float] = field(default_factory=dict)
-    """The nodes of `search`, by id."""
+    """When each node in `search` became unneeded, by node ID."""
     leaving: Mapping[str, float] = field(default_factory=dict)
-    """Nodes that are being given back, each with the end of its time in seconds since 1970."""
+    """Nodes being scaled in, with their drain deadlines in Unix time."""
     called_off: Mapping[str, str] = field(default_factory=dict)
-    """Nodes that are to take tasks again, each with the reason."""
+    """Nodes whose scale-in was cancelled, with the reason."""
     reported: tuple[ScaledPool, ...] = ()
     notes: tuple[str, ...] = ()
     scale_in_retry: Mapping[str, Retry] = field(default_factory=dict)

@@ -1,7 +1,4 @@
-"""The members of raft as layout counts them, and its verdict before each change among them.
-
-The rules that the verdict follows are in `quorate.layout.membership_rules`.
-"""
+"""Checks promotions and demotions against the quorum rules in `quorate.layout.membership_rules`."""
 
 from __future__ import annotations
 
@@ -14,10 +11,10 @@ from quorate.swarm.state.snapshot import Node
 
 
 def verdict_on_demotion(view: ClusterView, node: Node, *, zone_rule: bool) -> Verdict:
-    """Say whether the quorum stands without this member.
+    """Check whether the cluster keeps quorum without this member.
 
-    `zone_rule`: refuse it also if the declared goal holds now and would not hold afterwards. That is for what
-    can wait; the death of an instance, and AWS's own decision to end one, cannot.
+    With `zone_rule`, also refuse a demotion that would break a currently satisfied survival goal. Use it only
+    for changes that can wait, not for dead instances or terminations that AWS has started.
     """
     members, reachable = _counts(view)
     by_zone = _by_zone(view, view.zone_of(node)) if zone_rule else None
@@ -25,31 +22,31 @@ def verdict_on_demotion(view: ClusterView, node: Node, *, zone_rule: bool) -> Ve
 
 
 def verdict_on_promotion(view: ClusterView, node: Node) -> Verdict:
-    """Say whether the quorum stands with this node as a member, even if it fails at once."""
+    """Check whether the cluster keeps quorum if this node fails immediately after promotion."""
     members, reachable = _counts(view)
     return may_promote(members, reachable, _by_zone(view, view.zone_of(node)))
 
 
 def goal_holds(view: ClusterView) -> bool:
-    """Say whether the quorum survives the loss that the declared goal names; False if that is not known."""
+    """Return whether the cluster meets its survival goal, or False if unknown."""
     raft = _raft(view)
     found = _by_zone(view, view.zone_of(raft[0])) if raft else None
     return found is not None and holds(len(raft), found.reachable, found.goal)
 
 
 def _raft(view: ClusterView) -> list[Node]:
-    """Return the members that raft counts now: a promoted node that has not arrived is not yet one."""
+    """Return the current Raft members, excluding promoted nodes that have not joined yet."""
     return [node for node in view.members if node.reachability is not None]
 
 
 def _counts(view: ClusterView) -> tuple[int, int]:
-    """Return how many members there are, and how many of them answer."""
+    """Return the total and reachable member counts."""
     raft = _raft(view)
     return len(raft), sum(node.reachable for node in raft)
 
 
 def _by_zone(view: ClusterView, zone: ZoneId | None) -> ZoneView | None:
-    """Return the members by zone, for layout's zone rule; None while the zone of a member is not known."""
+    """Return the member counts per zone, or None if any member's zone is unknown."""
     raft = _raft(view)
     zones = list(view.plan.zones)
     held = [view.zone_of(node) for node in raft]

@@ -1,4 +1,4 @@
-"""Relations within one snapshot: which node is which instance, in which slot or pool, and who is gone."""
+"""Maps the nodes in a snapshot to their instances, slots and pools, and identifies dead nodes."""
 
 from __future__ import annotations
 
@@ -15,11 +15,10 @@ from quorate.swarm.state.snapshot import Group, GroupInstance, Instance, Node, S
 
 @dataclass(frozen=True)
 class Assignment:
-    """An instance with the slot or pool whose Auto Scaling group lists it.
+    """An instance and the slot or pool whose Auto Scaling group lists it.
 
-    `ec2`: EC2's answer about it; None if there was none, or if EC2 no longer describes it. `slot` and `pool`
-    also name one that has left the plan, and `planned` is None then. Both are None where the group is not
-    this cluster's.
+    `ec2` is None if EC2 did not respond or no longer lists the instance. `planned` is None if the slot or
+    pool was removed from the plan. `slot` and `pool` are both None if the group is not part of this cluster.
     """
 
     group: Group
@@ -43,13 +42,13 @@ class Assignment:
 
     @property
     def stays(self) -> bool:
-        """Whether Auto Scaling means to keep the instance, and its group."""
+        """Whether Auto Scaling is keeping both the instance and its group."""
         return self.listed.stays and not self.group.emptying
 
 
 @dataclass(frozen=True)
 class ClusterView:
-    """A snapshot whose plan and groups are known. Each relation is computed once, at its first use."""
+    """A snapshot whose plan and groups are known, with lazily computed indexes."""
 
     snapshot: Snapshot
     plan: Plan
@@ -57,7 +56,7 @@ class ClusterView:
 
     @cached_property
     def instances(self) -> dict[str, Instance]:
-        """Instances by id, from every zone for which EC2 gave a complete answer."""
+        """Instances by ID, from every zone for which EC2 returned a complete response."""
         return {one.id: one for zone in self.snapshot.zones.values() for one in zone.values()}
 
     @cached_property
@@ -75,7 +74,7 @@ class ClusterView:
 
     @cached_property
     def assignment_of(self) -> dict[str, Assignment]:
-        """Assignments by instance id."""
+        """Assignments by instance ID."""
         return {assignment.id: assignment for assignment in self.assignments}
 
     @cached_property
@@ -83,14 +82,14 @@ class ClusterView:
         """Nodes by the address that the managers see."""
         found: dict[str, list[Node]] = defaultdict(list)
         for node in self.snapshot.nodes:
-            # An entry without an address is nobody's neighbour: no address matches nothing.
+            # Nodes without an address must not match each other.
             if node.address:
                 found[node.address].append(node)
         return found
 
     @cached_property
     def nodes_labelled(self) -> dict[str, list[Node]]:
-        """Nodes by the instance id in their label."""
+        """Nodes by the instance ID in their label."""
         found: dict[str, list[Node]] = defaultdict(list)
         for node in self.snapshot.nodes:
             if node.instance is not None:
@@ -98,7 +97,7 @@ class ClusterView:
         return found
 
     def nodes_of(self, assignment: Assignment) -> list[Node]:
-        """Return every node that is this instance: by its label, or by its address if it has no label."""
+        """Return the instance's nodes, matched by label or, if unlabelled, by address."""
         labelled = self.nodes_labelled.get(assignment.id, [])
         there = self.nodes_at.get(assignment.address or "", [])
         return [*labelled, *(node for node in there if node.instance is None)]
@@ -112,11 +111,11 @@ class ClusterView:
 
     @cached_property
     def answering_zones(self) -> frozenset[ZoneId]:
-        """Zones in which some node answers, or at least some host: then an engine is silent, and no zone.
+        """Zones where at least one node or host responds, which rules out a zone outage.
 
-        A member that raft reaches counts, also when Swarm lists its node as down: a node that registers in
-        the moment in which its grace ends stays listed so (SwarmKit's dispatcher.go: `register` adds it after
-        `markNodeNotReady` has taken it out).
+        A member that Raft can reach counts even if Swarm lists it as down. A node that registers just as its
+        grace period expires remains listed as down (in SwarmKit's dispatcher.go, `register` adds it after
+        `markNodeNotReady` has removed it).
         """
         return frozenset(
             one.ec2.zone
@@ -131,7 +130,7 @@ class ClusterView:
 
     @cached_property
     def members(self) -> tuple[Node, ...]:
-        """Nodes that count in raft, or will as soon as a promotion is done."""
+        """Raft members, including nodes whose promotion is in progress."""
         return tuple(node for node in self.snapshot.nodes if node.member)
 
     @cached_property
@@ -145,13 +144,13 @@ class ClusterView:
         return found
 
     def departing(self, node: Node) -> bool:
-        """Say whether a member's instance is to go, so that another one takes its place.
+        """Return whether a member is due to be replaced or removed.
 
-        AWS ends it, or its slot has left the plan, or somebody detached it from its slot's group, or promoted
-        a pool's worker.
+        This is the case if AWS is terminating its instance, its slot was removed from the plan, it was
+        detached from its group, or it is a manually promoted worker.
         """
         if node.instance is None:
-            # It has no labels yet: nothing says which instance it is.
+            # The node is not labelled yet, so its instance is unknown.
             return False
         one = self.assignment_of.get(node.instance)
         if one is None or not isinstance(one.planned, PlannedSlot) or one.group.emptying:
@@ -159,11 +158,11 @@ class ClusterView:
         return one.listed.terminating or one.listed.retained or not one.listed.healthy
 
     def held(self, slot: PlannedSlot) -> bool:
-        """Say whether a manager that answers holds the slot, be it for a moment."""
+        """Return whether the slot has a reachable manager, even a departing one."""
         return any(node.reachable for node in self.members_of_slot.get(slot.name, []))
 
     def filled(self, slot: PlannedSlot) -> bool:
-        """Say whether a manager that answers holds the slot, and stays."""
+        """Return whether the slot has a reachable manager that is not departing."""
         held = self.members_of_slot.get(slot.name, [])
         return any(node.reachable and not self.departing(node) for node in held)
 
@@ -173,12 +172,12 @@ class ClusterView:
         return tuple(slot for slot in self.plan.slots if not self.filled(slot))
 
     def slot_of(self, node: Node) -> str | None:
-        """Return the slot whose group lists the node's instance; if none does, the one in its label."""
+        """Return the slot whose group lists the node's instance, falling back to the node's label."""
         one = self.assignment_of.get(node.instance or "")
         return one.slot if one is not None else node.labels.get(LABEL_SLOT)
 
     def zone_of(self, node: Node) -> ZoneId | None:
-        """Return the zone in the node's label; if that was lost, where EC2 has its instance."""
+        """Return the zone in the node's label, falling back to the zone of its instance."""
         zone = node.labels.get(LABEL_ZONE)
         if zone is not None:
             return ZoneId(zone)
@@ -186,78 +185,78 @@ class ClusterView:
         return instance.zone if instance is not None else None
 
     def gone(self, node: Node) -> bool:
-        """Say whether this look shows that nobody answers as this node ever again: its instance has ended.
+        """Return whether this snapshot shows that the node is permanently gone.
 
-        A wrong yes takes the vote of a living manager, so what is not known means no. `decide` asks it of
-        members that do not answer and of nodes that are down, and acts only if two looks agree.
+        A false positive would demote a live manager, so unknown state returns False. `decide` checks only
+        unreachable members and Down nodes, and acts only when two polls agree.
         """
         if node.instance is None:
-            # It was never labelled, so nothing ties it to an instance. That is too little to take a vote; a
-            # node without one is gone if no instance is at its address.
+            # An unlabelled node can be matched only by address, which is too weak to justify a demotion. A
+            # non-member is gone if no instance has its address.
             return not node.member and self._nothing_at_address(node)
         if any(one.reachable and one.address == node.address for one in self.nodes_labelled[node.instance]):
-            # Its engine left by force and joined again, and an engine is one node at a time.
+            # The engine force-left the swarm and rejoined under a new node ID.
             return True
         instance = self.instances.get(node.instance)
         if instance is not None:
-            # While EC2 describes the instance, its state decides. A stopped one can be started again, with
-            # its copy of the raft log.
+            # The EC2 state is authoritative. A stopped instance is not gone, because it can restart with its
+            # Raft log.
             return instance.ended
         if self.zone_of(node) not in self.snapshot.zones:
-            # EC2 gave no complete answer for its zone: a silent node there may well be alive.
+            # Without a complete EC2 response for its zone, the node may still be alive.
             return False
-        # EC2 stops describing an instance some time after its end. An absence may have other reasons, so
-        # Auto Scaling has to confirm it.
+        # EC2 eventually stops listing terminated instances. An instance can be missing for other reasons too,
+        # so require confirmation from Auto Scaling.
         return self._given_up_by_group(node)
 
     def ended(self, node: Node) -> bool:
-        """Say whether EC2 calls the node's instance ended; Swarm may not have missed it yet."""
+        """Return whether EC2 reports the node's instance as terminated, even if Swarm has not noticed."""
         instance = self.instances.get(node.instance or "")
         return instance is not None and instance.ended
 
     def _given_up_by_group(self, node: Node) -> bool:
-        """Say whether Auto Scaling confirms that an instance has ended which EC2 does not describe."""
+        """Return whether Auto Scaling confirms the termination of an instance that EC2 does not list."""
         slot, pool = node.labels.get(LABEL_SLOT), node.labels.get(LABEL_POOL)
         if slot is None and pool is None:
-            # Without either there is no group that could confirm it.
+            # The group is unknown, so it cannot confirm the termination.
             return False
         group = self.groups.get(self.plan.group_of(slot, pool))
         if group is None:
-            # A group is deleted after its last instance has ended. That is believed only of a group that has
-            # left the plan: one that is planned must exist, so its absence is a fault of the answer.
+            # A group is deleted after its last instance terminates. Trust this only for groups removed from
+            # the plan: if a planned group is missing, the response is faulty.
             return all(one.name != slot for one in self.plan.slots) and all(
                 one.name != pool for one in self.plan.pools
             )
         if any(one.id == node.instance for one in group.instances):
-            # Auto Scaling still counts on the instance: the two answers contradict each other.
+            # Auto Scaling still lists the instance, which contradicts EC2.
             return False
         if group.emptying or slot is None:
-            # The group let go of the instance, and owes no successor: it is being emptied, or it is a pool,
-            # which may shrink and whose workers have no vote.
+            # No successor is expected: the group is being emptied, or it is a pool, which can shrink and has
+            # no voters.
             return True
-        # A slot's group launches a successor once it knows that the instance has ended. Until one is listed,
-        # the group may just not have been asked at the right moment.
+        # A slot's group launches a successor once it detects the termination. Until a successor is listed,
+        # the instance's absence may be transient.
         return any(one.stays for one in group.instances)
 
     def _nothing_at_address(self, node: Node) -> bool:
-        """Say whether EC2 is sure that no instance is at the address of a node that was never labelled."""
+        """Return whether EC2 confirms that no instance has the address of an unlabelled node."""
         if any(zone not in self.snapshot.zones for zone in self.plan.zones):
-            # The node's zone is not known, so every zone must have answered.
+            # The node's zone is unknown, so every zone must have responded.
             return False
         ids = (self.snapshot.instances_at or {}).get(node.address)
-        # None: EC2 did not answer, or was not asked about this address.
+        # None means that the query failed or did not include this address.
         return ids is not None and not ids
 
     def superseded(self, node: Node) -> bool:
-        """Say whether the engine of a Down worker has left the swarm and joined again, as another node."""
+        """Return whether a Down worker's engine has rejoined the swarm under a new node ID."""
         if node.member or not node.down or not node.address:
-            # A member's vote is never taken on the word of an address, and a node that is not down is in use.
+            # An address match never justifies a demotion, and a node that is not down is still in use.
             return False
         return sum(other.ready for other in self.nodes_at[node.address] if other.id != node.id) == 1
 
 
 def labelled_assignments(nodes: tuple[Node, ...]) -> set[tuple[str | None, str | None]]:
-    """Return the (slot, pool) pairs in nodes' labels, also of slots and pools that have left the plan."""
+    """Return the (slot, pool) pairs in node labels, including those removed from the plan."""
     found: set[tuple[str | None, str | None]] = set()
     for node in nodes:
         slot, pool = node.labels.get(LABEL_SLOT), node.labels.get(LABEL_POOL)

@@ -90,7 +90,7 @@ def test_without_a_usable_look_for_three_minutes_the_other_managers_are_asked_on
     first = story.look(blind)
     assert {a.node for a in first.actions if isinstance(a, Label)} == {"n-a2", "n-b1", "n-b2", "n-c1"}
     assert len({value for labels in story.labels.values() for value in labels.values()}) == 1
-    assert "no usable answer for 180 s" in said(first)
+    assert "no usable response from AWS for 180 s" in said(first)
     for _ in range(900):
         later = story.look(blind)
         assert later.actions == () and later.notes == first.notes, "nothing is written, nothing said anew"
@@ -118,7 +118,7 @@ def test_the_leader_gives_up_the_lead_once_another_manager_has_an_answer() -> No
     assert story.look().actions == (), "AWS may answer here as well by now: one more look shows it"
     decision = story.look(decided=(PublishToken(),))
     assert decision.actions == (HandOver("n-a1", "2026-05-01T12:03:08Z"),)
-    assert "AWS answers node n-b2" in said(decision)
+    assert "node n-b2 can reach AWS" in said(decision)
 
 
 def test_an_outage_that_ends_for_the_leader_right_after_the_others_moves_nobody() -> None:
@@ -168,8 +168,8 @@ def test_a_manager_that_comes_back_is_asked_the_same_question() -> None:
 
 
 KEPT: dict[str, tuple[dict[str, Any], str]] = {
-    "two managers": ({"layout": (1, 1)}, "there are 2 managers, and a hand-over needs 3"),
-    "a lone manager": ({"layout": (1,)}, "there are 1 managers, and a hand-over needs 3"),
+    "two managers": ({"layout": (1, 1)}, "a handover requires 3 managers, but the cluster has 2"),
+    "a lone manager": ({"layout": (1,)}, "a handover requires 3 managers, but the cluster has 1"),
 }
 
 
@@ -201,7 +201,7 @@ def test_another_change_of_membership_comes_first(
     story.look(after=180)
     story.answer("n-b1")
     decision = story.look(change, decided=decided)
-    assert decision.actions == decided and "another change of membership" in said(decision)
+    assert decision.actions == decided and "another membership change" in said(decision)
     # its answer is old when the change is done: the managers are asked anew
     assert {type(action) for action in story.look().actions} == {Label}
 
@@ -211,7 +211,7 @@ def test_the_swarm_itself_remembers_a_hand_over_for_half_an_hour() -> None:
     story.label("n-c1", **{HANDED: "2026-05-01T12:01:00Z"})
     decision = story.look(after=180)
     assert decision.actions == ()
-    assert "node n-c1 gave it up at 2026-05-01T12:01:00Z, and the next may do so 30 minutes" in said(decision)
+    assert "node n-c1 stepped down at 2026-05-01T12:01:00Z; handovers must be 30 minutes" in said(decision)
     story.look(after=1600)
     assert story.look(after=100).actions
 
@@ -221,7 +221,7 @@ def test_a_time_that_somebody_has_edited_is_named() -> None:
     story.label("n-c1", **{HANDED: "yesterday"})
     decision = story.look(after=180)
     assert decision.actions == ()
-    assert "label quorate.handed-over of node n-c1 is 'yesterday', which is no time: remove it" in said(
+    assert "invalid timestamp 'yesterday' in label quorate.handed-over of node n-c1: remove it" in said(
         decision
     )
 
@@ -230,7 +230,7 @@ def test_a_leader_that_is_in_no_group_says_what_it_is_and_hands_over_all_the_sam
     story = after_three_minutes()
     groups = {"groups_known": False}
     decision = story.look(groups, after=180, unlisted=True)
-    assert "i-a1 leads and is in no group of the plan: attach it or terminate it" in said(decision)
+    assert "leader i-a1 is not in any planned group: attach it or terminate it" in said(decision)
     story.answer("n-a2")
     story.look(groups, unlisted=True)
     assert isinstance(story.look(groups, unlisted=True).actions[0], HandOver)

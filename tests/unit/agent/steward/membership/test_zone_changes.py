@@ -165,8 +165,8 @@ def test_the_old_managers_stay_while_no_new_zone_gives_an_instance(old: tuple[in
     assert len(move.members) == sum(old)
     said = " ".join(note.text for note in decision.notes)
     assert "manager-f-1" in said
-    assert "AWS lets it wait for 25 h more, and its instance then ends" in said
-    assert "list the former zones in the stack's configuration again" in said
+    assert "The termination hook expires in 25 h, and then the instance is terminated" in said
+    assert "restore the previous zones in the stack configuration" in said
 
 
 @st.composite
