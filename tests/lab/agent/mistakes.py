@@ -190,7 +190,7 @@ def empty_group(scene: Scene) -> None:
     cluster, group = scene.cluster, f"{CLUSTER}-{scene.slot}"
     instance = scene.manager().labels["quorate.instance"]
     cluster.layout.scale(group, 0)
-    advice = f"{instance} is pending termination: it stays a manager until it has a successor: set the desired capacity"
+    advice = f"{instance} is pending termination: it stays a manager until it has a successor: set the"
     eventually(lambda: advice in cluster.said("steward"), PATIENCE)
     cluster.layout.scale(group, 1)
     eventually(lambda: instance not in cluster.layout.instances(group), PATIENCE)

@@ -35,7 +35,9 @@ def test_silent_instances_are_replaced_while_another_manager_ends(cluster: Clust
         assert done.returncode == 0, done.stderr
         Engine(str(cluster.leading_host().docker_host)).remove_node(worker.id)
         eventually(
-            lambda: f"{_instance(worker)} is running, but it has no node in the swarm" in cluster.said("steward")
+            lambda: (
+                f"{_instance(worker)} is running, but it has no node in the swarm" in cluster.said("steward")
+            )
         )
         unreached = f"{_instance(deaf)} is running, but the other managers cannot reach its node {deaf.id}"
         eventually(lambda: unreached in cluster.said("steward"))

@@ -38,22 +38,22 @@ def main() -> int:
         metadata = Metadata(environment.metadata)
         user_data = read_user_data(metadata.wait_for("user-data", Deadline(METADATA_SECONDS)))
         if user_data.warning:
-            journal.say(f"user-data: {user_data.warning}")
+            journal.warning(f"user-data: {user_data.warning}")
         if not user_data.manages:
             # A worker booted from the manager image. Exiting would cause a systemd restart loop.
-            journal.say("the steward is idle: it runs only on managers, and this node is a worker")
+            journal.info("the steward is idle: it runs only on managers, and this node is a worker")
             while True:
                 signal.pause()
         identity = metadata.identity(Deadline(METADATA_SECONDS))
-        journal.say(f"started on {identity.instance}")
+        journal.info(f"started on {identity.instance}")
         status_file = StatusFile(environment.run, journal)
         follower = Follower(user_data, identity, metadata, environment, status_file, journal)
         Thread(target=time_peers_for_ever, daemon=True).start()
         follower.run(lambda: False)
     except _Stop:
-        journal.say("stopped")
+        journal.info("stopped")
     except QuorateError as error:
-        journal.say(f"failed: {error}")
+        journal.error(f"failed: {error}")
         return error.exit_code
     return 0
 

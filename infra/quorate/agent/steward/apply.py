@@ -93,7 +93,7 @@ class Leadership:
             self.epoch = self.table.take_epoch(node_id)
             if self.epoch is None:
                 raise Failed("epoch: another steward started an epoch concurrently; retrying")
-            self.journal.say(f"epoch {self.epoch} started: this node is the leader")
+            self.journal.info(f"epoch {self.epoch} started: this node is the leader", node=node_id)
         elif not self.table.hold_epoch(node_id, self.epoch):
             lost, self.epoch = self.epoch, None
             raise Failed(f"epoch {lost} was superseded by another leader; retrying")
@@ -140,7 +140,7 @@ class Applier:
                 subject = name
                 self._carry_out(action, snapshot)
             except Exception as error:  # noqa: BLE001 - one service's spec must not stop the steward
-                self.journal.say_once(f"failed {name}", f"{name} failed: {describe_error(error)}")
+                self.journal.warning(f"{name} failed: {describe_error(error)}", once=f"failed {name}")
                 retries.failed(subject, error)
                 if (subject == PROOF or not needs_proof) and not retries.backing_off(subject):
                     break
@@ -149,7 +149,7 @@ class Applier:
             self.journal.forget(f"failed {name}")
             self.done.append(name)
             self.applied.append(action)
-            self.journal.say(name)
+            self.journal.info(name, action=type(action).__name__)
         wanted = {PROOF, *map(describe, decision.actions)}
         self.warnings = [
             w for w in retries.warnings if w.subject in wanted and retries.backing_off(w.subject)

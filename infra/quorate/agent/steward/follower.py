@@ -87,13 +87,13 @@ class Follower:
     def _follow(self, local: LocalNode) -> None:
         self.status_file.follows(local.node_id, None if local.leads is None else "has a leader")
         if local.leads is not None:
-            self.journal.say_once("follow", f"node {local.node_id} is a follower")
+            self.journal.info(f"node {local.node_id} is a follower", once="follow")
             self._leader = None
             self._leaderless_since = None
             self.journal.forget("leaderless")
             self._answer_leader(local)
             return
-        self.journal.say_once("leaderless", f"cannot reach a leader: {local.trouble}")
+        self.journal.warning(f"cannot reach a leader: {local.trouble}", once="leaderless")
         now = self.clock()
         if self._leaderless_since is None:
             self._leaderless_since = now
@@ -108,15 +108,15 @@ class Follower:
         if self.clock() - self._looked_at_aws < ANSWER_SECONDS:
             return
         self._looked_at_aws = self.clock()
-        from quorate.agent.steward.membership import handover_probe as handover_witness  # noqa: PLC0415 - heavy
+        from quorate.agent.steward.membership import handover_probe  # noqa: PLC0415 - heavy
 
         about = "the leader cannot reach AWS and requested a probe"
         try:
-            handover_witness.require_aws(self.user_data, self.identity, self.metadata.endpoint)
-            handover_witness.write_answer(self.environment.docker, local.node_id, nonce)
-            self.journal.say(f"{about}: AWS is reachable from this node")
+            handover_probe.require_aws(self.user_data, self.identity, self.metadata.endpoint)
+            handover_probe.write_answer(self.environment.docker, local.node_id, nonce)
+            self.journal.info(f"{about}: AWS is reachable from this node")
         except QuorateError as error:
-            self.journal.say_once("answer", f"{about}: {error}")
+            self.journal.warning(f"{about}: {error}", once="answer")
 
     def _end_without_leader(self) -> None:
         try:
@@ -125,16 +125,18 @@ class Follower:
             from quorate.agent.dissolve_without_leader import release_hook  # noqa: PLC0415 - heavy
 
             if release_hook(self.user_data, self.identity, self.metadata.endpoint):
-                self.journal.say("completed the termination hook: no leader, and all slots are being deleted")
+                self.journal.info(
+                    "completed the termination hook: no leader, and all slots are being deleted"
+                )
         except QuorateError as error:
-            self.journal.say_once("ending", str(error))
+            self.journal.warning(str(error), once="ending")
 
     def _lead(self, node_id: str, events: NodeEvents, stopped: Callable[[], bool]) -> None:
         from quorate.agent.steward.leader import Leader  # noqa: PLC0415 - heavy
 
         self._leaderless_since = None
         self.journal.forget("follow")
-        self.journal.say(f"node {node_id} is the leader")
+        self.journal.info(f"node {node_id} is the leader")
         if self._leader is None or not self._leader.can_resume:
             self._leader = Leader(
                 self.user_data,

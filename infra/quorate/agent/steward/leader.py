@@ -31,7 +31,7 @@ from quorate.agent.steward.observe import Observer
 from quorate.agent.steward.registry.renew_logins import LoginRenewal
 from quorate.agent.steward.reporting.report import Reporter
 from quorate.agent.steward.reporting.status_file import StatusFile
-from quorate.agent.steward.state.actions import Decision, Draft, HandOver, Memory, MoveService, Promote
+from quorate.agent.steward.state.actions import Decision, Draft, HandOver, Memory, MoveService, Promote, Tone
 from quorate.agent.steward.state.poll_gaps import MAX_GAP_SECONDS, without_confirmations
 from quorate.contract.user_data import UserData
 from quorate.errors import Failed, Unknown
@@ -134,11 +134,11 @@ class Leader:
             try:
                 snapshot = self._observer.poll(node_id)
             except (Unknown, Failed) as error:
-                self._journal.say_once("look", f"cannot poll the swarm: {error}")
+                self._journal.warning(f"cannot poll the swarm: {error}", once="look")
                 self._memory = without_confirmations(self._memory)
                 return
             if snapshot.own_node is None or not snapshot.own_node.leader:
-                self._journal.say("lost leadership to another node")
+                self._journal.info("lost leadership to another node", node=node_id)
                 self._polled_at = float("-inf")
                 return
             self._polled_at = time.monotonic()
@@ -239,12 +239,13 @@ class Leader:
         Return the number of seconds until the next report is due.
         """
         for trouble in self._observer.troubles:
-            self._journal.say_once(trouble.split(":", 1)[0], trouble)
+            self._journal.warning(trouble, once=trouble.split(":", 1)[0])
         for note in decision.notes:
-            self._journal.say_once(f"note {note.about}", note.text)
+            log = self._journal.info if note.tone is Tone.WAITS else self._journal.warning
+            log(note.text, once=f"note {note.about}")
         for warning in decision.warnings:
             if warning.code == SKIPPED:
-                self._journal.say_once(f"skipped {warning.subject}", warning.message)
+                self._journal.warning(warning.message, once=f"skipped {warning.subject}", code=warning.code)
         self._status_file.leads(
             snapshot, decision, done, self._observer.troubles, self._applier.leadership.epoch
         )

@@ -244,7 +244,7 @@ class Observer:
         }
 
     def _read_tagged_groups(self, plan: Plan) -> frozenset[str]:
-        """Find groups by tag: a group missing from the plan and labels can still have terminating instances."""
+        """Find groups by tag: one missing from the plan and labels may still have terminating instances."""
         if self._past_first_looks and self.clock() - self._tagged_groups.at >= TAGGED_CACHE_SECONDS:
             found = self._or_none("tagged groups", lambda: self.aws.groups_tagged(plan.cluster))
             if found is not None:

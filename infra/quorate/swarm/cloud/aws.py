@@ -304,9 +304,7 @@ class Aws:
                 for reservation in require_field(answer, "Reservations", "ec2 describe_instances"):
                     part |= {raw["InstanceId"]: read_instance(raw) for raw in reservation["Instances"]}
             if asker not in part:
-                raise Unknown(
-                    f"ec2 describe_instances: incomplete response: missing this instance ({asker})"
-                )
+                raise Unknown(f"ec2 describe_instances: incomplete response: missing this instance ({asker})")
             found |= part
         return found
 

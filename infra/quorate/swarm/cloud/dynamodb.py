@@ -244,9 +244,7 @@ def _reading(name: str) -> Iterator[None]:
     try:
         yield
     except (LookupError, TypeError, ValueError) as error:
-        raise Unknown(
-            f"{name}: invalid table item: {error}. Revert any manual edits to the item"
-        ) from error
+        raise Unknown(f"{name}: invalid table item: {error}. Revert any manual edits to the item") from error
 
 
 def _value(item: Any, name: str, kind: str) -> Any:

@@ -42,7 +42,7 @@ WORDS = (
     ("join", "swarm made"),
     ("join", "is ready to be joined"),
     ("join", "joined swarm"),
-    ("steward", "leads"),
+    ("steward", "is the leader"),
     ("steward", "promote"),
     ("steward", "demote"),
 )

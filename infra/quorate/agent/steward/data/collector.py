@@ -89,7 +89,7 @@ class InventoryCollector:
             self.spawn(lambda: self._run(snapshot, due, epoch))
         except RuntimeError as error:
             self._busy = False
-            self.journal.say_once("inventory", f"cannot start the inventory poll: {error}")
+            self.journal.warning(f"cannot start the inventory poll: {error}", once="inventory")
 
     def _run(self, snapshot: Snapshot, due: Mapping[str, Target], epoch: int | None) -> None:
         known, polled = self._result
@@ -141,7 +141,7 @@ class InventoryCollector:
         self._store_problem = (
             f"cannot {verb} the stored volume inventories: {error}. If access is denied, run `pulumi up`"
         )
-        self.journal.say_once("inventory", self._store_problem)
+        self.journal.warning(self._store_problem, once="inventory")
 
 
 def _targets(snapshot: Snapshot) -> dict[str, Target]:

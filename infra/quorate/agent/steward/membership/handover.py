@@ -13,8 +13,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
-from datetime import UTC, datetime, timedelta
+from datetime import datetime, timedelta
 
+from quorate import timestamps
 from quorate.agent.steward.state.actions import Decision, Demote, HandOver, Label, Note, Promote, Tone
 from quorate.agent.timers import DEFAULT_TIMERS
 from quorate.contract.labels import LABEL_AWS_ANSWER, LABEL_AWS_QUESTION, LABEL_HANDED_OVER
@@ -23,10 +24,8 @@ from quorate.swarm.state.snapshot import Node, Snapshot
 
 SILENCE_SECONDS = DEFAULT_TIMERS.handover
 FEWEST_MEMBERS = 3  # with two members, a handover would leave a single point of failure
-PAUSE = timedelta(
-    minutes=30
-)  # minimum interval between handovers, in case they do not help
-TIME_FORMAT = "%Y-%m-%dT%H:%M:%SZ"
+PAUSE = timedelta(minutes=30)  # minimum interval between handovers, in case they do not help
+TIME_FORMAT = timestamps.TIME_FORMAT
 
 
 @dataclass(frozen=True)
@@ -88,7 +87,7 @@ def consider_handover(
     asked = silence.nonce or _open_question(others) or nonce
     answering = _answering(others, asked)
     if answering and silence.answered:
-        step = HandOver(look.node_id, now.strftime(TIME_FORMAT))
+        step = HandOver(look.node_id, timestamps.format_timestamp(now))
         # Drop the other actions, which need a leader that can prove its leadership to AWS.
         handing = noted(Tone.WAITS, f"It is stepping down because node {answering[0].id} can reach AWS")
         return replace(handing, actions=(step,)), silence
@@ -124,15 +123,13 @@ def _recent_handover(nodes: Iterable[Node], now: datetime) -> str | None:
         if written is None:
             continue
         try:
-            at = datetime.strptime(written, TIME_FORMAT).replace(tzinfo=UTC)
+            at = timestamps.parse_timestamp(written)
         except ValueError:
             return f"invalid timestamp {written!r} in label {LABEL_HANDED_OVER} of node {node.id}: remove it"
         # A future timestamp comes from a node whose clock is ahead.
         if abs(now - at) < PAUSE:
             minutes = PAUSE.total_seconds() / 60
-            return (
-                f"node {node.id} stepped down at {written}; handovers must be {minutes:.0f} minutes apart"
-            )
+            return f"node {node.id} stepped down at {written}; handovers must be {minutes:.0f} minutes apart"
     return None
 
 

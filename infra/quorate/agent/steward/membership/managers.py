@@ -62,9 +62,7 @@ def finish_last_change(view: ClusterView, draft: Draft) -> bool:
         verdict = verdict_on_demotion(view, node, zone_rule=False)
         if not verdict.allowed:
             draft.do(Promote(node.id))
-            draft.refuses(
-                node.id, f"rolling back the demotion of node {node.id}: {verdict.reason}"
-            )
+            draft.refuses(node.id, f"rolling back the demotion of node {node.id}: {verdict.reason}")
             return False
     for node in changing:
         # Role changes are asynchronous and require the node to respond.

@@ -68,7 +68,8 @@ def dissolve(view: ClusterView, draft: Draft) -> None:
         draft.waits("dissolve", "destroying the cluster: managers are terminated after the last worker")
     elif own is None:
         draft.refuses(
-            "dissolve", f"destroying the cluster, but {view.snapshot.instance_id} is not in any group: terminate it"
+            "dissolve",
+            f"destroying the cluster, but {view.snapshot.instance_id} is not in any group: terminate it",
         )
     elif own.listed.terminating_wait:
         draft.do(CompleteHook(own.group.name, own.id))

@@ -68,7 +68,7 @@ class Reporter:
         decision = replace(decision, warnings=warnings)
         due = self._writes.run("the report", lambda: self._write(snapshot, decision, troubles))
         for warning in self._writes.warnings:
-            self.journal.say_once("report", warning.message)
+            self.journal.warning(warning.message, once="report")
         return REPORT_SECONDS if due is None else due
 
     def _write(self, snapshot: Snapshot, decision: Decision, troubles: Sequence[str]) -> float:

@@ -66,9 +66,9 @@ class StatusFile:
         except OSError as error:
             # The next pass retries, in case space has been freed.
             reason = error.strerror or type(error).__name__
-            self.journal.say_once(
-                "status file",
+            self.journal.warning(
                 f"cannot write {path} ({reason}): the steward keeps running, but the file is stale",
+                once="status file",
             )
             return
         self._last = document
