@@ -97,7 +97,7 @@ def test_where_no_quorum_answers_a_leader_that_still_leads_its_questions_show_no
     found = voters.look(0, 30)
     assert len(unreachable(found)) == counted
     assert not found.unconfirmed
-    assert ("not checked" in found.troubles[0]) == (counted == 0)
+    assert ("probes failed" in found.troubles[0]) == (counted == 0)
 
 
 def test_a_question_that_hangs_neither_holds_up_the_look_nor_is_asked_again(
