@@ -104,7 +104,7 @@ def _platform(load: NodeLoad, service: Service) -> str | None:
 
 def _host_ports(load: NodeLoad, service: Service) -> str | None:
     for protocol, number in sorted(service.host_ports & load.ports):
-        return f"host port {number}/{protocol} is taken"
+        return f"host port {number}/{protocol} is in use"
     return None
 
 

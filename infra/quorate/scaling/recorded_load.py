@@ -88,20 +88,20 @@ def read_range_query(answer: Any, signal: str, allowance: float = 1.0) -> Record
     totals: dict[str, dict[float, float]] = defaultdict(lambda: defaultdict(float))
     try:
         if answer["status"] != "success":
-            raise ValueError(f"Prometheus said {answer.get('error')!r:.200}")
+            raise ValueError(f"Prometheus reported {answer.get('error')!r:.200}")
         if answer["data"]["resultType"] != "matrix":
-            raise ValueError(f"its resultType is {answer['data']['resultType']!r:.40}, and matrix is needed")
+            raise ValueError(f"expected resultType matrix, got {answer['data']['resultType']!r:.40}")
         for series in answer["data"]["result"]:
             name = next((series["metric"][key] for key in SERVICE_LABELS if key in series["metric"]), UNNAMED)
             name = "".join(filter(str.isprintable, str(name)))
             for at, value in series["values"]:
                 if not 0 <= float(at) < LAST_SECOND:
-                    raise ValueError(f"{at!r:.40} is no time in seconds since 1970")
+                    raise ValueError(f"invalid Unix timestamp {at!r:.40}")
                 if 0 <= float(value) < math.inf:
                     totals[name][float(at)] += min(float(value) / allowance, 1e30)
     except (AttributeError, LookupError, TypeError, ValueError, OverflowError) as error:
-        said = f"it lacks {error}" if isinstance(error, KeyError) else error
-        raise UsageError(f"it is no answer to Prometheus's /api/v1/query_range: {said}") from None
+        said = f"missing key {error}" if isinstance(error, KeyError) else error
+        raise UsageError(f"invalid Prometheus /api/v1/query_range response: {said}") from None
     return Recording(
         tuple(
             RecordedService(name, tuple(LoadPoint(at, {signal: load}) for at, load in sorted(loads.items())))

@@ -74,7 +74,9 @@ def replay_service(service: RecordedService, rule: ScaleRule) -> ServiceReplay:
     steps: list[ReplayStep] = []
     for at, point in _samples(service.points):
         if len(steps) * SCALING_SECONDS > MOST_DAYS * 86_400:
-            raise UsageError(f"service {service.name}: its load spans over {MOST_DAYS} days. Replay less")
+            raise UsageError(
+                f"service {service.name}: its load spans over {MOST_DAYS} days. Replay a shorter period"
+            )
         if steps and at - steps[-1].at > 2 * SCALING_SECONDS:
             history = ScaleHistory()  # as for a new leader: nobody knows what was needed meanwhile
         each = TaskLoad({signal: load / max(1, replicas) for signal, load in point.load.items()})

@@ -83,7 +83,7 @@ def decide_replicas(
         wanted = bounds.minimum if rule.schedule else replicas
         count, held = _within(wanted, bounds)
         plain = f"min is {count}{_since(bounds)}" if rule.schedule else "it is within min and max"
-        return ReplicaDecision(count, f"it has no signal: {held or plain}", ScaleHistory())
+        return ReplicaDecision(count, f"no load target is set: {held or plain}", ScaleHistory())
     recommendation = recommend(rule, replicas, tasks)
     history = _remember(history, rule, replicas, recommendation.replicas, now)
     wanted, held, again_at = recommendation.replicas, "", math.inf
@@ -91,13 +91,13 @@ def decide_replicas(
         at, before = min(history.raised_from, default=(now, replicas))
         most = max(replicas, 2 * min(before, replicas))
         if most < min(wanted, bounds.maximum):
-            wanted, held = most, f"the count is at most doubled in {DOUBLING_SECONDS:.0f} s"
+            wanted, held = most, f"the count can at most double every {DOUBLING_SECONDS:.0f} s"
             again_at = at + DOUBLING_SECONDS
     elif wanted < replicas:
         at, highest = history.recommended[0]
         if highest > wanted:
             wanted, left = min(replicas, highest), at + rule.down_window - now
-            held = f"the down-window of {rule.down_window} s holds {wanted} for {left:.0f} s"
+            held = f"the {rule.down_window} s down-window keeps the count at {wanted} for {left:.0f} s"
     count, bounded = _within(wanted, bounds)
     if count > replicas:
         history = replace(history, raised_from=(*history.raised_from, (now, replicas)))
@@ -120,18 +120,18 @@ def _by_signal(rule: ScaleRule, signal: str, replicas: int, tasks: Sequence[Task
     young = sum(task.young for task in tasks)
     samples = [task.samples[signal] for task in tasks if not task.young and signal in task.samples]
     if not samples:
-        why = "no task runs" if not tasks else "its tasks are starting" if young == len(tasks) else ""
-        return Recommendation(replicas, f"no sample of {name}{why and f', as {why}'}: that changes nothing")
+        why = "no task is running" if not tasks else "its tasks are starting" if young == len(tasks) else ""
+        return Recommendation(replicas, f"no sample of {name}{why and f' because {why}'}: no change")
     missing = len(tasks) - young - len(samples)
     # However absurd a sample is, the sum stays a number.
     needed = sum(min(sample / target, MOST_REPLICAS) for sample in samples)
     ratio = needed / len(samples)
-    found = f"{name} is {_shown(rule, signal, ratio * target)} of a target of {_shown(rule, signal, target)}"
+    found = f"{name} is {_shown(rule, signal, ratio * target)} (target {_shown(rule, signal, target)})"
     found += f" on {len(samples)} task{'s' * (len(samples) != 1)}"
     if young:
         found += f", {young} starting"
     if missing:
-        found += f", {missing} without a sample taken as {'idle' if ratio > 1 else 'on target'}"
+        found += f", {missing} without a sample assumed {'idle' if ratio > 1 else 'on target'}"
     if ratio > 1:
         # Tasks that start, or wait for a node, will take their part: none is asked for a second time.
         wanted = math.ceil(needed - ROUNDING) if needed > replicas * (1 + TOLERANCE) + ROUNDING else replicas
@@ -141,9 +141,9 @@ def _by_signal(rule: ScaleRule, signal: str, replicas: int, tasks: Sequence[Task
         fewer = needed < len(tasks) * (1 - TOLERANCE) - ROUNDING
         wanted = min(replicas, math.ceil(needed - ROUNDING) if needed >= IDLE else 0) if fewer else replicas
     if wanted != replicas:
-        return Recommendation(wanted, f"{found}: that needs {wanted}")
+        return Recommendation(wanted, f"{found}: needs {wanted}")
     within = abs(ratio - 1) <= TOLERANCE + ROUNDING
-    return Recommendation(wanted, f"{found}: {f'within {TOLERANCE:.0%}' if within else f'{wanted} will do'}")
+    return Recommendation(wanted, f"{found}: {f'within {TOLERANCE:.0%}' if within else f'keeping {wanted}'}")
 
 
 def _remember(history: ScaleHistory, rule: ScaleRule, replicas: int, wanted: int, now: float) -> ScaleHistory:
@@ -165,7 +165,7 @@ def _within(wanted: int, bounds: ReplicaBounds) -> tuple[int, str]:
 
 
 def _since(bounds: ReplicaBounds) -> str:
-    return f" by the schedule's '{bounds.entry}'" if bounds.entry else ""
+    return f" (schedule entry '{bounds.entry}')" if bounds.entry else ""
 
 
 def _shown(rule: ScaleRule, signal: str, value: float) -> str:

@@ -107,9 +107,9 @@ def read_rule(labels: Mapping[str, str]) -> ScaleRule:
 
     for key in sorted(labels.keys() - set(KEYS)):
         near = "".join(f" (did you mean {one}?)" for one in get_close_matches(key, KEYS, n=1))
-        raise WrongLabel(key, labels[key], f"there is no such label{near}, only {', '.join(KEYS)}")
+        raise WrongLabel(key, labels[key], f"unknown label{near}; expected one of {', '.join(KEYS)}")
     if "max" not in labels:
-        raise WrongLabel("max", None, "a service that follows its load needs an upper bound")
+        raise WrongLabel("max", None, "autoscaling requires a maximum replica count")
     rule = ScaleRule(
         minimum=read("min", read_count, 1),
         maximum=read("max", read_count, 0),
@@ -130,17 +130,19 @@ def read_metric(text: str) -> MetricSignal:
     found = METRIC.fullmatch(text.strip())
     if found is None:
         raise ValueError(
-            f"an address without a host, a metric's name, rate or value, and a target are needed, as in "
-            f"'{METRIC_EXAMPLE}'"
+            (
+                "expected a URL without a host, a metric name, rate or value, and a target, such as "
+                f"'{METRIC_EXAMPLE}'"
+            )
         )
     if not 1 <= int(found["port"]) <= 65_535:
-        raise ValueError("a port from 1 to 65535 is needed")
+        raise ValueError("expected a port from 1 to 65535")
     try:
         target = float(found["target"])
     except ValueError:
         target = math.nan
     if not 1e-9 <= target <= 1e18:
-        raise ValueError("a target from 1e-9 to 1e18 is needed")
+        raise ValueError("expected a target from 1e-9 to 1e18")
     kind: Literal["rate", "value"] = "rate" if found["kind"] == "rate" else "value"
     return MetricSignal(int(found["port"]), found["path"] or "/", found["name"], kind, target)
 
@@ -148,22 +150,22 @@ def read_metric(text: str) -> MetricSignal:
 def _read_share(text: str) -> float:
     found = re.fullmatch(r"([0-9]{1,4}(?:\.[0-9]{1,6})?) ?%", text)
     if found is None or not 1 <= float(found[1]) <= MOST_PERCENT:
-        raise ValueError(f"a share from 1% to {MOST_PERCENT}% is needed, with its percent sign")
+        raise ValueError(f"expected a percentage from 1% to {MOST_PERCENT}%, including the percent sign")
     return float(found[1]) / 100
 
 
 def _check_bounds(rule: ScaleRule, labels: Mapping[str, str]) -> None:
     if rule.maximum < max(1, rule.minimum):
-        bound = f"at least {LABEL_SCALE}min, which is {rule.minimum}," if rule.minimum > 1 else "at least 1"
-        raise WrongLabel("max", labels["max"], f"{bound} is needed")
+        bound = f"at least {LABEL_SCALE}min ({rule.minimum})" if rule.minimum > 1 else "at least 1"
+        raise WrongLabel("max", labels["max"], f"expected {bound}")
     scheduled = [rule.bounds_under(entry) for entry in rule.schedule]
     for bounds in scheduled:
         if bounds.minimum > bounds.maximum:
-            said = f"min={bounds.minimum} is above the max that holds then, {bounds.maximum}"
+            said = f"min={bounds.minimum} exceeds the max of {bounds.maximum} at that time"
             raise WrongLabel("schedule", bounds.entry, said)
     # Without a task nothing is measured, so only a time can bring a service back.
     ends = len(rule.schedule) <= 1 or any(entry.seconds for entry in rule.schedule)
     if not any(bounds.minimum for bounds in scheduled) and not (ends and rule.minimum):
         key = "schedule" if rule.minimum else "min"
-        said = "zero replicas need a schedule with a time at which min is 1 or more: no load would end them"
+        said = "scaling to zero requires a schedule that raises min to 1 or more: load cannot scale up from 0"
         raise WrongLabel(key, labels[key], said)

@@ -109,8 +109,8 @@ def _throttled(periods: Sequence[UsagePeriod], present: ResourceSize) -> tuple[s
         return "", 0.0
     worst = max(found, key=lambda one: one.throttled)
     return (
-        f"its tasks were throttled in {len(found)} period{'s' * (len(found) != 1)} of five minutes, at worst "
-        f"{min(1.0, worst.throttled):.0%} of the time from {_clock_time(worst.start)}"
+        f"its tasks were throttled in {len(found)} five-minute period{'s' * (len(found) != 1)}, peaking at "
+        f"{min(1.0, worst.throttled):.0%} of the time at {_clock_time(worst.start)}"
     ), max(one.cpu_limit for one in found)
 
 
@@ -120,9 +120,9 @@ def _killed(periods: Sequence[UsagePeriod], present: ResourceSize) -> tuple[str,
     if not found:
         return "", 0.0
     kills, last = sum(one.oom_kills for one in found), max(one.start for one in found)
-    cause = "" if present.limit else ", as its node had no more"
+    cause = "" if present.limit else " because the node ran out of memory"
     return (
-        f"the kernel ended {kills:.0f} process{'es' * (kills != 1)} of it for memory{cause}, the last in the "
+        f"the kernel OOM-killed {kills:.0f} process{'es' * (kills != 1)}{cause}, most recently in the "
         f"five minutes from {_clock_time(last)}"
     ), max(one.memory_limit for one in found)
 

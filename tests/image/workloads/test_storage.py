@@ -47,7 +47,7 @@ def test_a_drain_is_refused_for_a_local_volume_and_names_its_zone(cluster: VmClu
         refused = cluster.operator("drain", worker.name)
 
         assert refused.returncode != 0
-        assert f"volume data lives in zone {worker.vm.view.zone_id}" in refused.stdout + refused.stderr
+        assert f"volume data is in zone {worker.vm.view.zone_id}" in refused.stdout + refused.stderr
         assert cluster.wait_running("db", 1)[0]["ID"] == before[0]["ID"]
     finally:
         docker(cluster.engine, "service", "rm", "db")

@@ -155,7 +155,7 @@ def test_an_operator_is_advised_more_memory_for_a_task_that_was_ended_for_it(
     found = advised(shared, operator, "measured", "memory")
 
     assert (found["present"]["limit"], found["suggested"]["limit"]) == (32 * MIB, 48 * MIB)
-    assert "of it for memory" in found["reasons"][0]
+    assert "OOM-killed" in found["reasons"][0]
 
 
 def spec(shared: Witness, name: str) -> dict[str, Any]:

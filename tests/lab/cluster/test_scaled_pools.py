@@ -99,7 +99,7 @@ def test_under_ab_a_pool_goes_from_two_nodes_to_four_and_back_and_no_request_fai
         eventually(lambda: size(cluster, "general") == (2, 2), pause=1)
         # Its min is 1: the second node stays for the loss of a zone.
         eventually(
-            lambda: "with a node less, the loss of" in scaling(operator)["pools"][0]["reason"],
+            lambda: "with one node fewer, losing" in scaling(operator)["pools"][0]["reason"],
             retry_on=[IndexError],
             pause=3,
         )
@@ -111,7 +111,9 @@ def test_under_ab_a_pool_goes_from_two_nodes_to_four_and_back_and_no_request_fai
     top = counts.index(max(counts))
     assert (counts[0], counts[top], counts[-1]) == (2, 4, 2), counts
     assert counts[:top] == sorted(counts[:top]) and counts[top:] == sorted(counts[top:], reverse=True), counts
-    assert "of web_web without room" in decisions[0] and "3 -> 2 nodes" in decisions[-1], decisions
+    assert "of web_web that cannot be scheduled" in decisions[0] and "3 -> 2 nodes" in decisions[-1], (
+        decisions
+    )
     workers = [node["Spec"] for node in cluster.nodes() if node["Spec"]["Role"] == "worker"]
     assert [spec["Availability"] for spec in workers] == ["active", "active"]
     assert len({spec["Labels"]["quorate.zone"] for spec in workers}) == 2

@@ -74,8 +74,11 @@ def test_a_count_is_restored_a_wrong_label_is_named_and_an_operator_reads_both_w
             lambda: out if "3 -> 2" in (out := operator.cluster("status", "--scaling").stdout) else ""
         )
         assert "service scaled: 1 -> 2 replicas: no sample of cpu" in said
-        assert "service scaled: 3 -> 2 replicas: somebody set 3, and the last decision was 2" in said
-        assert "service mistyped is not scaled: its label quorate.scale.cpu is '70': a share from 1%" in said
+        assert "service scaled: 3 -> 2 replicas: another client changed the count from 2 to 3" in said
+        assert (
+            "service mistyped is not scaled: its label quorate.scale.cpu is '70': expected a percentage"
+            in said
+        )
         assert replicas(engine, "mistyped") == 1
     finally:
         shared.docker(engine, "service", "rm", "scaled", "mistyped", check=False)
@@ -137,7 +140,7 @@ def test_a_service_under_ab_goes_from_one_replica_to_four_and_back_and_no_reques
             eventually(lambda: replicas(engine, "web_web") == MOST, pause=1)
             wait_running(engine, "web_web", MOST)
             deploy()  # its file says one replica
-            eventually(lambda: "somebody set 1" in json.dumps(scaling(operator)["decisions"]), pause=3)
+            eventually(lambda: " to 1; " in json.dumps(scaling(operator)["decisions"]), pause=3)
             wait_running(engine, "web_web", MOST)
         eventually(lambda: replicas(engine, "web_web") == 1, pause=1)
         wait_running(engine, "web_web", 1)

@@ -53,7 +53,7 @@ def worker_with_task(site: IngressSite) -> str:
 
 def drain_and_undrain(site: IngressSite, operator: Operator, instance: str) -> None:
     progress = run(operator, "drain", instance)
-    assert progress.index("its health service has stopped") < progress.index("it is deregistered")
+    assert progress.index("its health service has stopped") < progress.index("deregistered, still serving")
     assert instance not in site.targets()
     run(operator, "undrain", instance)
     assert site.targets()[instance] == "healthy"

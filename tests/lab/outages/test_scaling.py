@@ -102,8 +102,8 @@ def test_nothing_is_bought_twice_after_a_killed_leader_and_a_zone_cut_off_with_t
         # then its successor, once it may buy, counts on that node
         eventually(lambda: swarm.at_work("queue") == 4)
         lab.switches.host_start(killed)
-        eventually(lambda: "the leader is younger than 60 s" in report(), pause=2)
-        eventually(lambda: "pool general" in (said := report()) and "younger" not in said, pause=3)
+        eventually(lambda: "the leader was elected less than 60 s ago" in report(), pause=2)
+        eventually(lambda: "pool general" in (said := report()) and "was elected" not in said, pause=3)
         assert (replicas(swarm), group(swarm)["DesiredCapacity"]) == (4, 4)
         swarm.becomes_whole()
 
@@ -115,14 +115,14 @@ def test_nothing_is_bought_twice_after_a_killed_leader_and_a_zone_cut_off_with_t
         # then the third leader adds a replica, buys in the other zones, and gives nothing back
         eventually(lambda: replicas(swarm) == 5)
         eventually(lambda: swarm.at_work("queue", lost) == 5, seconds=480, pause=1)
-        eventually(lambda: f"giving back halts: zone {lost} is out" in report(), pause=3)
+        eventually(lambda: f"scale-in is paused: zone {lost} is unavailable" in report(), pause=3)
         outside = [host for host in lab.hosts() if host.role == "worker" and host.zone != lost]
         assert len(outside) == 5, report()
 
         # and the leader that was cut off undoes nothing of it when it is back
         lab.switches.zone_up(lost)
         eventually(lambda: [reachable for _, reachable in swarm.heads()] == [3] * 3, pause=1)
-        eventually(lambda: "pool general" in (said := report()) and "is out" not in said, pause=3)
+        eventually(lambda: "pool general" in (said := report()) and "is unavailable" not in said, pause=3)
         eventually(lambda: swarm.at_work("queue") == 5)
         print(report())
     assert counts == sorted(counts) and counts[-1] == 5

@@ -74,10 +74,7 @@ def test_a_record_is_replayed_with_its_own_labels_or_with_others(replay: Replay)
 
 def test_people_get_each_change_with_its_numbers(replay: Replay) -> None:
     said = replay(f"{RECORD}\n{report(BEGIN)[:30]}", "--service", "web")
-    assert (
-        "2027-01-15T08:05:15Z  4 -> 6 replicas: cpu is 75% of a target of 50% on 4 tasks: that needs 6"
-        in said
-    )
+    assert "2027-01-15T08:05:15Z  4 -> 6 replicas: cpu is 75% (target 50%) on 4 tasks: needs 6" in said
     assert "1 to 6 replicas, 3 changes, 1.80 replica hours (recorded: 1.00), 30 s above the target" in said
     assert "invalid lines skipped" in said
 
@@ -119,11 +116,11 @@ def test_the_picture_has_load_replicas_and_nodes_at_their_heights(replay: Replay
     [
         ("", [], "expected a file from --record"),
         ("[" * 100_000, [], "expected a file from --record"),
-        ("[]", [], "no answer to Prometheus's"),
+        ("[]", [], "invalid Prometheus"),
         ('{"schema": 1}', [], "no service load"),
-        ('{"status": "error", "error": "too many points"}', [], "Prometheus said 'too many points'"),
-        (QUERY.replace("matrix", "vector"), ["--label", "cpu=50%"], "matrix is needed"),
-        (QUERY.replace(str(BEGIN), f"{BEGIN}000"), ["--label", "cpu=50%"], "no time in seconds"),
+        ('{"status": "error", "error": "too many points"}', [], "Prometheus reported 'too many points'"),
+        (QUERY.replace("matrix", "vector"), ["--label", "cpu=50%"], "expected resultType matrix"),
+        (QUERY.replace(str(BEGIN), f"{BEGIN}000"), ["--label", "cpu=50%"], "invalid Unix timestamp"),
         (QUERY, ["--label", "max=9"], "Name it with --label"),
         (QUERY, ["--label", "cpu=50%"], "max is missing"),
         (RECORD, ["--label", "cpu"], "expected KEY=VALUE"),

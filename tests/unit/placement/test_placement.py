@@ -53,7 +53,7 @@ def test_a_host_port_is_taken_once_per_node():
     edge = Service("s", "edge", 3, host_ports=frozenset({("tcp", 443)}))
     (fate,) = without_zone(NODES, [edge], spread_out("s", 3), "a")
     assert fate.placed == 2
-    assert fate.reasons == (("host port 443/tcp is taken", 2),)
+    assert fate.reasons == (("host port 443/tcp is in use", 2),)
 
 
 def test_replicas_per_node_are_bounded():

@@ -64,16 +64,16 @@ def test_the_largest_of_all_signals_counts_and_one_without_samples_forbids_fewer
     rule = read_rule({**CPU, "memory": "80%", "metric": METRIC})
     found = recommend(rule, 4, [TaskLoad({"cpu": 0.1, "memory": 0.4, "metric": 75})] * 4)
     assert found.replicas == 6
-    assert found.reason == "requests_total is 75/s of a target of 50/s on 4 tasks: that needs 6"
+    assert found.reason == "requests_total is 75/s (target 50/s) on 4 tasks: needs 6"
     found = recommend(rule, 4, [TaskLoad({"cpu": 0.1, "memory": 0.1})] * 4)
-    assert (found.replicas, found.reason) == (4, "no sample of requests_total: that changes nothing")
+    assert (found.replicas, found.reason) == (4, "no sample of requests_total: no change")
     assert recommend(rule, 4, at(100, 4)).replicas == 8
 
 
 def test_up_goes_at_once_and_at_most_to_the_double_in_fifteen_seconds() -> None:
     web = Counter(CPU, 2)
     assert [web.decide(now, at(1000, 2)) for now in (0, 1, 14, 15, 29, 30)] == [4, 4, 4, 8, 8, 16]
-    assert web.reason.endswith("that needs 40; the count is at most doubled in 15 s")
+    assert web.reason.endswith("needs 40; the count can at most double every 15 s")
 
 
 def test_down_goes_by_the_highest_recommendation_of_the_window() -> None:
@@ -106,7 +106,7 @@ def test_a_schedule_takes_an_idle_service_to_zero_and_brings_it_back_but_leaves_
         serving.decide(now, at(3, serving.replicas))
     assert (idle.replicas, serving.replicas) == (0, 1)
     assert [idle.decide(now, []) for now in (7 * HOUR - 1, 7 * HOUR)] == [0, 5]
-    assert idle.reason.endswith("min is 5 by the schedule's '0 7 * * * UTC min=5'")
+    assert idle.reason.endswith("min is 5 (schedule entry '0 7 * * * UTC min=5')")
 
 
 def test_without_a_signal_a_schedule_sets_the_count_and_bounds_alone_only_hold_it() -> None:

@@ -48,11 +48,11 @@ def test_a_service_has_one_replica_at_least_and_a_window_of_five_minutes_unless_
     ("key", "value", "bound"),
     [
         ("min", "-1", "from 0 to 10000"),
-        ("min", "0", "need a schedule"),
+        ("min", "0", "requires a schedule"),
         ("max", "1e3", "from 0 to 10000"),
         ("max", "10001", "from 0 to 10000"),
-        ("max", "1", "at least quorate.scale.min, which is 2"),
-        ("cpu", "0.7", "with its percent sign"),
+        ("max", "1", "at least quorate.scale.min (2)"),
+        ("cpu", "0.7", "including the percent sign"),
         ("cpu", "0%", "from 1% to 1000%"),
         ("memory", "nan%", "from 1% to 1000%"),
         ("cpus", "70%", "did you mean cpu?"),
@@ -72,8 +72,8 @@ def test_a_service_has_one_replica_at_least_and_a_window_of_five_minutes_unless_
         ("schedule", "0 7 * * * ../../etc/passwd min=5", "no time zone"),
         ("schedule", "0 7 * * * UTC replicas=5", "none of min=N"),
         ("schedule", "0 7 * * * UTC for=1h", "needs min=N or max=N"),
-        ("schedule", "0 7 * * * UTC min=21", "above the max that holds then, 20"),
-        ("schedule", "0 7 * * * UTC min=0; 0 9 * * * UTC max=0", "min is 1 or more"),
+        ("schedule", "0 7 * * * UTC min=21", "exceeds the max of 20"),
+        ("schedule", "0 7 * * * UTC min=0; 0 9 * * * UTC max=0", "min to 1 or more"),
     ],
 )
 def test_a_wrong_label_is_named_with_its_value_and_its_bound(key: str, value: str, bound: str) -> None:

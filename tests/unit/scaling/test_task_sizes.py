@@ -36,7 +36,7 @@ def test_throttled_tasks_get_half_as_much_again_and_reserve_what_they_used() -> 
 
     assert advice and advice.suggested == ResourceSize(0.6, 0.75)
     assert advice.reasons == (
-        "its tasks were throttled in 2 periods of five minutes, at worst 80% of the time from 08:00",
+        "its tasks were throttled in 2 five-minute periods, peaking at 80% of the time at 08:00",
     )
 
 
@@ -69,7 +69,7 @@ def test_a_task_without_a_limit_that_its_node_ended_gets_a_reservation_and_no_li
     advice = advise_size("memory", periods, ResourceSize(), None, 2048 * MIB)
 
     assert advice and advice.suggested == ResourceSize(928 * MIB, 0)
-    assert "as its node had no more" in advice.reasons[0]
+    assert "the node ran out of memory" in advice.reasons[0]
 
 
 def test_no_task_is_to_be_larger_than_a_node_and_that_is_said() -> None:

@@ -51,8 +51,10 @@ class PoolSize:
         """Raises Failed where the group would end no instance that is drained for it."""
         if "Terminate" in self.suspended:
             raise Failed(
-                f"somebody has suspended the process Terminate of {group}: no node would end. "
-                f"Resume it with `aws autoscaling resume-processes`"
+                (
+                    f"cannot terminate nodes: the Terminate process of {group} is suspended. "
+                    "Resume it with `aws autoscaling resume-processes`"
+                )
             )
 
 

@@ -38,5 +38,5 @@ def read_login(registry: str, answer: Mapping[str, Any], now: float) -> Registry
         seconds = data["expiresAt"].timestamp() - now
     except (LookupError, TypeError, ValueError):
         # The cause is left out: it may quote the token.
-        raise Unknown("ecr get_authorization_token: AWS's answer has no token: it is not complete") from None
+        raise Unknown("ecr get_authorization_token: incomplete response from AWS: no token") from None
     return RegistryLogin(registry, user, password, max(seconds, SHORTEST_SECONDS))

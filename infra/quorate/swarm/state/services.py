@@ -220,9 +220,9 @@ def fate_on_drain(service: SwarmService) -> tuple[Leaving, str]:
             return Leaving.ENDS, "it is global"
         return Leaving.WAITS, "it is a job"
     if rule == "ignore":
-        return Leaving.ENDS, f"its label {LABEL_DRAIN_RULE} says ignore"
+        return Leaving.ENDS, f"it has the label {LABEL_DRAIN_RULE}=ignore"
     if rule == "hold":
-        return Leaving.WAITS, f"its label {LABEL_DRAIN_RULE} says hold"
+        return Leaving.WAITS, f"it has the label {LABEL_DRAIN_RULE}=hold"
     if error := label_error(service.labels, LABEL_DRAIN_RULE):
         # Either value may have been meant, and waiting is the safe one.
         return Leaving.WAITS, f"it has an {error}"
@@ -236,7 +236,7 @@ def _reason_to_stop_first(service: SwarmService) -> str | None:
     if error := label_error(service.labels, LABEL_DRAIN_ORDER):
         return f"it has an {error}"
     if LABEL_DRAIN_ORDER in service.labels:
-        return f"its label {LABEL_DRAIN_ORDER} says {STOP_FIRST}"
+        return f"it has the label {LABEL_DRAIN_ORDER}={STOP_FIRST}"
     return "it has one replica, which stops before the next one starts"
 
 
@@ -259,15 +259,15 @@ def _bound_to_place(service: SwarmService) -> str | None:
     template = service.spec.get("TaskTemplate") or {}
     container = template.get("ContainerSpec") or {}
     for mount in container.get("Mounts") or ():
-        source, place = mount.get("Source") or "without a name", volume_place(mount)
+        source, place = mount.get("Source") or "(anonymous)", volume_place(mount)
         stores_data = classify_mount(mount, service.spec) in {MountClass.DATA, MountClass.REPLICATED}
         if (stores_data and not service.disposable) or place is VolumePlace.ATTACHED:
-            return f"its volume {source} is {place}" if place else f"it mounts {source} of its node"
+            return f"its volume {source} is {place}" if place else f"it mounts host path {source}"
     named = [container.get("Hostname", ""), *(container.get("Env") or ())]
     named += [mount.get("Source") or "" for mount in container.get("Mounts") or ()]
     # A task's id is new with each one, so no successor takes over what is named by it.
     if any(".Task." in one.replace(".Task.ID", "") for one in named):
-        return "each of its tasks has a name of its own"
+        return "each of its tasks has its own identity"
     return None
 
 

@@ -104,7 +104,7 @@ def test_an_absurd_value_is_left_out_and_said(busy: PlayedNode, stack: ExitStack
     found = beside_one_that_says(text, busy, stack)
 
     assert found.samples["b"] == TaskSample(memory=1000)
-    assert found.troubles == (f"service web on two: cpu {float(value):g} cannot be, and is left out",)
+    assert found.troubles == (f"service web on two: ignoring out-of-range cpu sample {float(value):g}",)
 
 
 def test_a_node_s_reason_reaches_nobody_s_terminal_as_it_is(busy: PlayedNode, stack: ExitStack) -> None:
@@ -119,7 +119,7 @@ def test_a_node_without_a_sampler_is_named_and_the_others_count(busy: PlayedNode
     found = collect_round([ONE, TWO], [WEB], TASKS, port=busy.port)
 
     assert list(found.samples) == ["a"]
-    assert found.troubles == (f"node two gave no samples at port {busy.port}: connection refused",)
+    assert found.troubles == (f"cannot read samples from two on port {busy.port}: connection refused",)
 
 
 def test_a_late_node_holds_up_no_step(busy: PlayedNode, stack: ExitStack) -> None:

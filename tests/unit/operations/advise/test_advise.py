@@ -100,7 +100,7 @@ def test_the_advice_names_its_hours_its_numbers_and_the_command() -> None:
 
     assert shown(found, arguments) == [
         "web, based on the 2.1 h from 2027-01-15 06:00 to 08:05 UTC:",
-        "  memory: the kernel ended 2 processes of it for memory, the last in the five minutes from 08:00",
+        "  memory: the kernel OOM-killed 2 processes, most recently in the five minutes from 08:00",
         "  memory per task: 95th percentile 200 MiB, peak 250 MiB",
         "  memory reservation: none -> 240 MiB",
         "  memory limit: 256 MiB -> 384 MiB",

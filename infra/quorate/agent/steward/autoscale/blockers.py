@@ -12,7 +12,7 @@ from quorate.swarm.state.services import ServiceTask, SwarmService, in_flight
 from quorate.swarm.state.stacks import container_settings
 
 UPDATE_STATES = {
-    "updating": "an update of it is under way",
+    "updating": "an update is in progress",
     "paused": "its update is paused: roll it back, or deploy it again",
     "rollback_started": "its update is being rolled back",
     "rollback_paused": "the rollback of its update is paused: deploy it again",
@@ -23,13 +23,13 @@ UPDATE_STATES = {
 def reason_to_leave(service: SwarmService, tasks: Sequence[ServiceTask]) -> str:
     """Return why the service, with these tasks of its own, is left alone now; empty if it is not."""
     if service.renews_login:
-        return "its tasks are being replaced for a new registry login"
+        return "its tasks are being replaced to renew registry credentials"
     if service.touched:
-        return "its tasks are being moved" if service.own_count is None else "it is being levelled"
+        return "its tasks are being moved" if service.own_count is None else "it is being rebalanced"
     if service.update in UPDATE_STATES:
         return UPDATE_STATES[service.update].format(service.name)
     if in_flight(tasks):
-        return "a slot of it has two tasks"
+        return "a task is being replaced"
     present = container_settings(service.template)
     # Swarm names an update a moment after its spec has changed.
     if not service.update and any(container_settings(one.template) != present for one in tasks if one.stays):

@@ -125,14 +125,12 @@ def collect_round(
     troubles: list[str] = []
     for node, page in zip(asked, fetch_pages(addresses, ANSWER_SECONDS, MOST_BYTES), strict=True):
         if page.trouble:
-            troubles.append(f"node {node.hostname_or_id} gave no samples at port {port}: {page.trouble}")
+            troubles.append(f"cannot read samples from {node.hostname_or_id} on port {port}: {page.trouble}")
             continue
         found, faults = read_samples(page.body.decode(errors="replace"), running[node.id])
         samples |= found
         troubles += [f"service {names[key]} on {node.hostname_or_id}: {text}" for key, text in faults.items()]
-    more = [f"and {len(troubles) - MOST_TROUBLES} more troubles with samples"] * (
-        len(troubles) > MOST_TROUBLES
-    )
+    more = [f"and {len(troubles) - MOST_TROUBLES} more sampling errors"] * (len(troubles) > MOST_TROUBLES)
     return SampleRound(samples, (*troubles[:MOST_TROUBLES], *more))
 
 
@@ -145,11 +143,11 @@ def read_samples(text: str, tasks: Mapping[str, ServiceTask]) -> tuple[dict[str,
             continue
         if name == series.SERIES_METRIC_ERROR:
             reason = "".join(filter(str.isprintable, labels.get("reason", "")[:120]))
-            faults[task.service] = f"its metric was not read: {reason}"
+            faults[task.service] = f"cannot read its metric: {reason}"
         elif 0 <= value <= _most(FIELDS[name], task):
             values[task.id][FIELDS[name]] = value
         else:
-            faults[task.service] = f"{FIELDS[name]} {value:g} cannot be, and is left out"
+            faults[task.service] = f"ignoring out-of-range {FIELDS[name]} sample {value:g}"
     return {task: TaskSample(**found) for task, found in values.items()}, faults
 
 

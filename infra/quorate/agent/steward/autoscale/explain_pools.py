@@ -44,14 +44,14 @@ def explain_purchase(pool: PoolView, pools: Sequence[PoolView], purchase: NodePu
     if count := purchase.for_pending[name]:
         cured = _tasks(purchase.waiting - purchase.uncured, services)
         expected = sum(other.offer.expected for other in pools)
-        beside = f", beside {expected} on their way" if expected else ""
-        parts.append(f"{count} for {cured} without room{beside}")
+        beside = f", in addition to {expected} already launching" if expected else ""
+        parts.append(f"{count} for {cured} that cannot be scheduled{beside}")
     if count := purchase.for_zones[name]:
         zone, tasks = max(purchase.exposed.items(), key=lambda exposed: exposed[1].total())
-        parts.append(f"{count} as the loss of {zone} would leave {_tasks(tasks, services)} without room")
+        parts.append(f"{count} because losing {zone} would leave {_tasks(tasks, services)} unschedulable")
     if purchase.for_headroom[name] and (largest := pool.offer.largest_task(services.values())):
         parts.append(
-            f"1 as a further task of {largest.name} ({_size(largest.cpus, largest.memory)}) has no room"
+            f"1 as headroom for another task of {largest.name} ({_size(largest.cpus, largest.memory)})"
         )
     node, before = next(iter(pool.offer.templates.values())), pool.size.desired
     return (
@@ -63,11 +63,11 @@ def explain_purchase(pool: PoolView, pools: Sequence[PoolView], purchase: NodePu
 
 def explain_shortage(shortage: Shortage) -> str:
     if not shortage.services:
-        return "the largest task would not fit once more"
+        return "there would be no headroom for the largest task"
     names = _some(shortage.services)
     if shortage.zone:
-        return f"the loss of {shortage.zone} would leave tasks of {names} without room"
-    return f"tasks of {names} would have no room"
+        return f"losing {shortage.zone} would leave tasks of {names} unschedulable"
+    return f"tasks of {names} would be unschedulable"
 
 
 def explain_lacks(
@@ -83,14 +83,14 @@ def explain_lacks(
     # Without Swarm's word it has not looked at them yet: their node has just come.
     for one, count in (pending - purchase.waiting).items():
         if one in said and one not in purchase.waiting:
-            room = f"nodes have room, so no more are bought; Swarm says: {said[one]}"
+            room = f"not scaling out because existing nodes have capacity; Swarm reports: {said[one]}"
             yield f"service {services[one].name}: {counted(count, 'task')} pending: {room}"
     bound = Counter(task.service for task in demand.pending if task.bound and task.service in said)
     for one, count in bound.items():
-        own = f"it is global, so no other node would take them; Swarm says: {said[one]}"
+        own = f"adding nodes does not help a global service; Swarm reports: {said[one]}"
         yield f"service {services[one].name}: {counted(count, 'task')} pending: {own}"
     for zone, tasks in purchase.still_exposed.items():
-        yield f"the loss of {zone} would leave {_tasks(tasks, services)} without room: no pool can grow"
+        yield f"losing {zone} would leave {_tasks(tasks, services)} unschedulable: no pool can grow"
     for pool in pools:
         if pool.failure or pool.name in purchase.short:
             yield f"pool {pool.name} {pool.reason_not_to_grow}"
@@ -101,19 +101,19 @@ def _cause(service: Service, empty: Sequence[tuple[PoolView, NodeLoad]]) -> str:
     if able := {pool.name: pool for pool, load in empty if takes(load, service)}:
         return "; ".join(f"pool {name} {pool.reason_not_to_grow}" for name, pool in able.items())
     if not empty:
-        return "no pool with autoscale has a zone that answers"
+        return "no autoscaled pool has a reachable zone"
     suited = [load for _, load in empty if suits(load.node, service)]
     if not suited:
         # The filter of resources comes first, and would hide the one that matters.
         plain = Service("", "", 1, constraints=service.constraints, platforms=service.platforms)
-        return f"no pool with autoscale meets its {refusal(empty[0][1], plain)}"
+        return f"no autoscaled pool satisfies its {refusal(empty[0][1], plain)}"
     memory = max(load.node.memory - load.memory for load in suited)
     cpus = max(load.node.cpus - load.cpus for load in suited)
     if service.memory > memory:
         return f"needs {service.memory / GIB:.3g} GiB, the largest pool's nodes have {memory / GIB:.3g}"
     if service.cpus > cpus:
         return f"needs {service.cpus / 1e9:g} CPUs, the largest pool's nodes have {cpus / 1e9:g}"
-    return f"a new node would refuse it too: {refusal(suited[0], service)}"
+    return f"it would not fit on a new node either: {refusal(suited[0], service)}"
 
 
 def _tasks(tasks: Counter[str], services: Mapping[str, Service]) -> str:

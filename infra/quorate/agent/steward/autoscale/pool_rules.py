@@ -51,7 +51,7 @@ def scale_pools(view: ClusterView, moves: Moves, draft: Draft) -> None:
     pools, memory = view_pools(view, demand, before, zones_out)
     if demand.leading_seconds < warmup:
         draft.look_within(warmup - demand.leading_seconds)
-        words = f"buying and giving back halt: the leader is younger than {warmup:.0f} s"
+        words = f"pool autoscaling is paused: the leader was elected less than {warmup:.0f} s ago"
         reported = tuple(explain_pool(view, pool, memory, words) for pool in pools)
         draft.remember_pools(continue_drains(replace(memory, reported=reported, notes=(words,))))
         return
@@ -72,7 +72,7 @@ def scale_pools(view: ClusterView, moves: Moves, draft: Draft) -> None:
         memory = memory if young else giving.end_drained(pools, purchase, giving.begin(pools, memory))
     memory = continue_drains(memory)
 
-    halted = [f"giving back halts: {halt}"] if halt else []
+    halted = [f"scale-in is paused: {halt}"] if halt else []
     notes = (*halted, *explain_lacks(demand, pending, pools, purchase))
     reasons = {pool.name: _reason(pool, giving, memory, halt) for pool in pools} | reasons
     reported = tuple(explain_pool(view, pool, memory, reasons[pool.name]) for pool in pools)
@@ -82,7 +82,7 @@ def scale_pools(view: ClusterView, moves: Moves, draft: Draft) -> None:
 def note_silence(draft: Draft) -> None:
     """Carry the pools' memory over a look that AWS did not answer, and say that nothing is scaled."""
     before = draft.before.pools
-    words = "buying and giving back halt: AWS does not answer"
+    words = "pool autoscaling is paused: AWS is not responding"
     draft.remember_pools(replace(before, notes=(words,)) if before.reported else before)
 
 
@@ -101,14 +101,14 @@ def _zones_out(view: ClusterView) -> frozenset[str]:
 def _reason_not_to_give_back(view: ClusterView, zones_out: frozenset[str], warmup: float) -> str:
     requests, demand = view.snapshot.requests, view.snapshot.demand
     if zones_out:
-        return f"zone {', '.join(sorted(zones_out))} is out"
+        return f"zone {', '.join(sorted(zones_out))} is unavailable"
     if demand and demand.leading_seconds < warmup:
-        return f"the leader is younger than {warmup:.0f} s"
+        return f"the leader was elected less than {warmup:.0f} s ago"
     if requests is None:
-        return "the table does not say whether an operator's request is open"
+        return "cannot read operator requests from the coordination table"
     workers = [one for one in view.assignments if one.pool and one.listed.in_service]
     silent = sum(not any(node.ready for node in view.nodes_of(one)) for one in workers)
-    return f"{silent} of {len(workers)} workers are silent" if 3 * silent > len(workers) else ""
+    return f"{silent} of {len(workers)} workers are not ready" if 3 * silent > len(workers) else ""
 
 
 def _pending(view: ClusterView, demand: Demand, draft: Draft) -> tuple[Counter[str], bool]:
@@ -150,5 +150,5 @@ def _reason(pool: PoolView, giving: GivingBack, memory: PoolMemory, halt: str) -
     if pool.hold or pool.failure:
         return f"it {pool.reason_not_to_grow}"
     if pool.offer.expected:
-        return f"it expects {counted(pool.offer.expected, 'more node')}"
-    return f"giving back halts: {halt}" if halt else giving.explain(pool, memory)
+        return f"waiting for {counted(pool.offer.expected, 'more node')}"
+    return f"scale-in is paused: {halt}" if halt else giving.explain(pool, memory)

@@ -63,7 +63,7 @@ class PoolScaler:
         try:
             demand, self._trouble = self._read(snapshot, plan), ""
         except (Unknown, Failed) as error:
-            self._trouble = f"buying and giving back halt: {error}"
+            self._trouble = f"pool autoscaling is paused: {error}"
             return snapshot
         finally:
             self._next_read = began + max(READ_SECONDS, (self.clock() - began) / READ_SHARE)
@@ -82,14 +82,14 @@ class PoolScaler:
                 self.log.decided(f"pool {action.pool}", action.reason)
                 self._not_done.pop(action.pool, None)
             elif isinstance(action, PoolAction):
-                words = f"pool {action.pool}: the leader failed to {describe(action)}; its journal says why"
+                words = f"pool {action.pool}: the leader failed to {describe(action)}; see its journal"
                 self._not_done[action.pool] = words, self.clock()
         failed = [words for words, at in self._not_done.values() if self.clock() - at < FORMER_SECONDS]
         memory, former = decision.memory.pools, self.notes
         self.reported, self.notes = memory.reported, (*filter(None, [self._trouble]), *failed, *memory.notes)
         for note in self.notes:
             if note not in former:
-                self.log.journal.say(note)
+                self.log.journal.info(note)
 
     def step(self, snapshot: Snapshot) -> bool:
         """Say whether a pass is wanted: a task is pending that the last did not see, or it read no task."""
@@ -129,5 +129,9 @@ class PoolScaler:
                     failures[pool.name] = reason
             except Unknown as error:
                 # Its launches are then expected until their hook's time ends, and the other pools go on.
-                self.log.journal.say_once(f"launches {pool.name}", f"launches of pool {pool.name}: {error}")
+                self.log.journal.warning(
+                    f"cannot read the scaling activities of pool {pool.name}: {error}",
+                    once=f"launches {pool.name}",
+                    pool=pool.name,
+                )
         return failures

@@ -55,7 +55,7 @@ class PoolView:
         if self.hold:
             return f"is held by {self.hold.by} until {self.hold.end}"
         if self.failure:
-            return f"does not deliver: {self.failure}"
+            return f"cannot add nodes: {self.failure}"
         return f"would need more than its max of {self.size.largest}"
 
 
@@ -167,10 +167,10 @@ def _view_pool(
 
 def _failure(group: Group, demand: Demand, pool: str, refused_for: float, *, stalled: bool) -> str:
     if group.launches_nothing is not None:
-        return f"its process Launch is suspended ({group.launches_nothing})"
+        return f"its Launch process is suspended ({group.launches_nothing})"
     if refused_for >= RETRY_SECONDS:
         return f"a launch failed: {demand.launch_failures[pool]}"
-    return f"none of the nodes that it expects has joined for {LAUNCH_SECONDS} s" if stalled else ""
+    return f"no new node has joined for {LAUNCH_SECONDS} s" if stalled else ""
 
 
 def _template(planned: AutoscaledPool, plain: PlannedPool, zone: str, members: list[NodeInfo]) -> NodeInfo:

@@ -55,7 +55,7 @@ class Removal:
         for listener in targets.listeners:
             healthy = [one for one, state in (targets.states(listener) or {}).items() if state == HEALTHY]
             for node in self._view.nodes_labelled.get(healthy[0], ()) if len(healthy) == 1 else ():
-                pinned[node.id] = f"listener {listener.name}, as it has no other healthy target"
+                pinned[node.id] = f"listener {listener.name}, because it has no other healthy target"
         return pinned
 
     @cached_property
@@ -83,7 +83,7 @@ class Removal:
             pools = {node.labels.get(LABEL_POOL) for node in snapshot.nodes if node.names & names}
             request = request if pool in pools else None
         found = request or (roll if roll and pool in roll.nodes else None)
-        return f"the {found.subject} by {found.by} is open since {found.at}" if found else ""
+        return f"the {found.subject} by {found.by} has been in progress since {found.at}" if found else ""
 
     def is_empty(self, node: Node) -> bool:
         known = self._view.snapshot.workload_known
@@ -100,9 +100,9 @@ class Removal:
             return reason
         for service in services:
             if self._moves.moved_too_often(service):
-                return f"somebody else's writes to {service.name} undo each of its moves"
+                return f"another client's updates to {service.name} keep reverting its move"
         timed_out = self._view.snapshot.utc >= until
-        return f"it is not empty after {self.drain_seconds:.0f} s" if timed_out else ""
+        return f"timed out after {self.drain_seconds:.0f} s" if timed_out else ""
 
 
 def may_lower_capacity(gate: Gate, instances: Iterable[str]) -> bool:
@@ -119,8 +119,8 @@ def _reason_not_to_move(service: SwarmService) -> str:
     try:
         fate, reason = fate_on_drain(service)
     except Exception as error:  # noqa: BLE001 - an unreadable service pins only its own nodes
-        return f"{service.name}, as its spec cannot be read: {describe_error(error)}"
+        return f"{service.name}, because its spec cannot be read: {describe_error(error)}"
     if fate in {Leaving.INTERRUPTED, Leaving.WAITS}:
-        return f"{service.name}, as {reason}"
+        return f"{service.name}, because {reason}"
     halted = fate is Leaving.MOVES and service.update in HALTED and not service.touched
-    return f"{service.name}, as its last update failed" if halted else ""
+    return f"{service.name}, because its last update failed" if halted else ""

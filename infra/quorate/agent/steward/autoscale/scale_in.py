@@ -94,8 +94,8 @@ class GivingBack:
             instance, seconds = f"{node.instance}", self._draft.now - memory.unneeded_since[node.id]
             reason = (
                 f"{desired[pool]} -> {desired[pool] - 1} nodes: "
-                f"{node.hostname_or_id} ({instance}, {self._view.zone_of(node)}) is drained and ends, "
-                f"after {seconds:.0f} s in which it was not needed, also with a zone lost"
+                f"terminating drained node {node.hostname_or_id} ({instance}, {self._view.zone_of(node)}), "
+                f"unneeded for {seconds:.0f} s even allowing for a zone outage"
             )
             if note := self._removal.preview(node).note:
                 reason += f". It holds no data {note}"
@@ -126,7 +126,7 @@ class GivingBack:
                 self._moves.empty(node, until + FORCE_SECONDS)
             else:
                 seconds = self._draft.now - memory.unneeded_since[node_id]
-                reason = f"{node.hostname_or_id} has been unneeded for {seconds:.0f} s: its tasks move"
+                reason = f"{node.hostname_or_id} has been unneeded for {seconds:.0f} s: draining it"
                 self._draft.do(MarkUnneeded(pool, node_id, True, reason))
         in_progress = {*leaving, *(one.node for one in memory.rebalancing.values())}
         called_off = {
@@ -152,7 +152,7 @@ class GivingBack:
         """Return why the pool does not get smaller now, or how far it is."""
         members = pool.offer.members
         if leaving := [self._nodes[one].hostname_or_id for one in memory.leaving if one in members]:
-            return f"it gives back {', '.join(leaving)}"
+            return f"scaling in: draining {', '.join(leaving)}"
         if (retry := memory.scale_in_retry.get(pool.name)) and retry.at > self._draft.now:
             return f"retrying in {retry.at - self._draft.now:.0f} s after a failed drain: {retry.reason}"
         if since := [at for node, at in memory.unneeded_since.items() if node in members]:
@@ -165,10 +165,10 @@ class GivingBack:
         if refused := sorted(reason for node, reason in self._refused.items() if node in members):
             return f"{counted(len(refused), 'node')} cannot be terminated: {refused[0]}"
         if shortage := memory.search.shortages.get(pool.name):
-            return f"with a node less, {explain_shortage(shortage)}"
+            return f"with one node fewer, {explain_shortage(shortage)}"
         if pinned := sorted(words for node, words in self._removal.pinned.items() if node in members):
-            return f"{counted(len(pinned), 'node')} cannot be emptied without a gap: {pinned[0]}"
-        return "no node of its fullest zone may go"
+            return f"{counted(len(pinned), 'node')} cannot be drained without downtime: {pinned[0]}"
+        return "no node in its largest zone can be removed"
 
     def busy(self, pool: str, memory: PoolMemory) -> str:
         """Describe the rebalancing or the operation that is changing the pool; empty if there is none."""
@@ -251,7 +251,7 @@ class GivingBack:
             self._moves.give_back(node)
         # A write to an active node would end the tasks that a constraint of ours is still against.
         elif operators or not any(node.id in service.moving_from for service in snapshot.workload.services):
-            words = f"{node.hostname_or_id} is not given back: {reason}"
+            words = f"cancelled the removal of {node.hostname_or_id}: {reason}"
             self._draft.do(MarkUnneeded(node.labels.get(LABEL_POOL, ""), node.id, False, words))
 
 
@@ -260,7 +260,7 @@ def _reason_to_stay(pool: PoolView, purchase: NodePurchase) -> str:
     if pool.hold or pool.name in purchase.short:
         return f"it {pool.reason_not_to_grow}"
     if purchase.nodes[pool.name] or pool.newcomers or len(pool.size.staying) < pool.size.desired:
-        return "it expects more nodes"
+        return "waiting for more nodes"
     if not pool.size.above_minimum:
         return f"it is at its min of {pool.size.smallest}"
     try:

@@ -52,7 +52,7 @@ def take_back_launches(
             continue
         size, needed = pool.size, pool.name in {*purchase.short, *(draft.before.awaited_successors or ())}
         if pool.failure and not needed and size.launched < size.desired:
-            reason = f"{size.desired} -> {size.launched} nodes: no task waits for them, and {pool.failure}"
+            reason = f"{size.desired} -> {size.launched} nodes: no task needs them, and {pool.failure}"
             if gate is None or may_lower_capacity(gate, size.unprotected):
                 draft.do(SetDesired(pool.name, pool.group.name, size.launched, reason))
             continue
@@ -62,7 +62,7 @@ def take_back_launches(
             # What is still needed is launched anew, and so is what the group's min asks for.
             replaced = needed or number >= size.above_minimum
             if "Terminate" not in size.suspended and (instance in pool.overdue or not replaced):
-                reason = f"{instance} ends: it is no labelled node, and joins have {LAUNCH_SECONDS} s"
+                reason = f"terminating {instance}: it has not joined the swarm (timeout: {LAUNCH_SECONDS} s)"
                 draft.do(EndInstance(pool.name, instance, replaced, reason))
                 ended_at[instance] = draft.now
     return replace(memory, ended_at=ended_at)

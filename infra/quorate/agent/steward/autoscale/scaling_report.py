@@ -38,7 +38,7 @@ class DecisionLog:
 
     def decided(self, about: str, text: str) -> None:
         """Record a change that was made; `about` is `service web` or `pool big`, `text` has the numbers."""
-        self.journal.say(f"scale {about}: {text}")
+        self.journal.info(f"scale {about}: {text}")
         self.decisions.append(ScalingDecision(round(self.wall_clock(), 1), about, text))
         self.count += 1
 
@@ -85,7 +85,7 @@ class ScalingReporter:
             report = within_size(replace(report, epoch=self.leadership.epoch or 0))
             self.leadership.table.write_scaling_report(report)
         except (Unknown, Failed) as error:
-            self.log.journal.say_once("scaling report", f"the scaling report was not written: {error}")
+            self.log.journal.warning(f"cannot write the scaling report: {error}", once="scaling report")
         else:
             self.log.journal.forget("scaling report")
             self._was_empty = report.empty

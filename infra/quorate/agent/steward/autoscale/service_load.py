@@ -23,15 +23,15 @@ def rule_of(service: SwarmService) -> ScaleRule | None:
     if not labels:
         container = service.template.get("ContainerSpec") or {}
         for key, value in sorted(scale_labels(container.get("Labels") or {}).items()):
-            raise WrongLabel(key, value, "it is on the containers, and belongs under `deploy: labels:`")
+            raise WrongLabel(key, value, "it is set on the containers; move it under `deploy: labels:`")
         return None
     if service.replicas is None:
         key = min(labels)
-        raise WrongLabel(key, labels[key], "a global service or a job has no count of replicas to change")
+        raise WrongLabel(key, labels[key], "global services and jobs have no replica count to scale")
     rule = read_rule(labels)
     for signal in RESOURCES:
         if signal in rule.targets and not _allowance(service.template, signal):
-            bound = f"that is a share of a task's {signal} limit or reservation, and the service has neither"
+            bound = f"a percentage requires a {signal} limit or reservation, and the service has neither"
             raise WrongLabel(signal, labels[signal], bound)
     return rule
 

@@ -86,7 +86,7 @@ class ServiceScaler:
             try:
                 self._follow_load(nodes)
             except (Unknown, Failed) as error:
-                self._note("engine", f"no service is scaled: {error}")
+                self._note("engine", f"service autoscaling is paused: {error}")
                 self._look_at = self._retry_at = self.clock() + RETRY_SECONDS
         if not self._followed:
             return math.inf
@@ -167,16 +167,16 @@ class ServiceScaler:
         one.history = replace(one.history, recommended=decision.history.recommended)
         reason, note = decision.reason, ""
         if self._has_samples and (missing := unsampled_signals(one.rule, loads)):
-            note = f"service {service.name}: no task has a sample of {missing}, so it is not scaled by that"
+            note = f"service {service.name}: cannot scale on {missing} because no task has a sample"
         if alone := reason_to_leave(service, one.tasks):
-            reason = f"left alone, as {alone}; {reason}"
+            reason = f"autoscaling is paused because {alone}; {reason}"
         elif decision.replicas == found:
             one.count = found
         elif refusal := self._write(one, decision.replicas):
-            note = f"service {service.name} does not have its {decision.replicas} replicas yet: {refusal}"
+            note = f"service {service.name} is not yet scaled to {decision.replicas} replicas: {refusal}"
         else:
             if found != last:
-                reason = f"somebody set {found}, and the last decision was {last}; {reason}"
+                reason = f"another client changed the count from {last} to {found}; {reason}"
             self.log.decided(f"service {service.name}", f"{found} -> {decision.replicas} replicas: {reason}")
             one.count = found = decision.replicas
             one.history = decision.history
@@ -190,7 +190,7 @@ class ServiceScaler:
         self._writes += 1
         if self._writes > MOST_WRITES:
             self._look_soon()
-            return f"{MOST_WRITES} other services come first"
+            return f"queued behind {MOST_WRITES} other services"
         spec = {**one.service.spec, "Mode": {"Replicated": {"Replicas": replicas}}}
         try:
             self.engine.update_service(one.service, spec)
@@ -207,6 +207,6 @@ class ServiceScaler:
         """Have this line in the report, and once in the journal; an empty one takes it back."""
         if text:
             self._notes[about] = text
-            self.log.journal.say_once(f"scale {about}", text)
+            self.log.journal.warning(text, once=f"scale {about}")
         elif self._notes.pop(about, None):
             self.log.journal.forget(f"scale {about}")

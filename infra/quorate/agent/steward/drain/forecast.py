@@ -99,9 +99,9 @@ def _fate(service: SwarmService, outcome: PlacementOutcome | None, zones: list[s
     if fate is not Leaving.MOVES:
         return fate, reason + _whereabouts(zonal_volumes(service.template), zones)
     if service.update in HALTED and not service.touched:
-        return Leaving.BLOCKED, "its last update failed, and any write would resume it"
+        return Leaving.BLOCKED, "its last update failed, and any change would resume it"
     if service.update in UPDATING and not service.touched:
-        return Leaving.BLOCKED, "somebody else's update of it is under way"
+        return Leaving.BLOCKED, "another update is in progress"
     return fate, reason
 
 
@@ -110,17 +110,17 @@ def _whereabouts(volumes: list[str], zones: list[str]) -> str:
     if not zones or not volumes:
         return ""
     where = f"zone {zones[0]}" if len(zones) == 1 else f"zones {' and '.join(zones)}"
-    return f" ({', '.join(f'volume {volume} lives in {where}' for volume in volumes)})"
+    return f" ({', '.join(f'volume {volume} is in {where}' for volume in volumes)})"
 
 
 def _refusals(outcome: PlacementOutcome) -> str:
     """Say how many tasks find no place, and why the nodes refuse them."""
     most = sorted(outcome.reasons, key=lambda refusal: -refusal[1])[:MOST_NODES]
     reasons = ", ".join(f"{reason} ({nodes} nodes)" for reason, nodes in most) or "no node is left"
-    return f"no other node takes {outcome.wanted - outcome.placed} of its {outcome.wanted} tasks: {reasons}"
+    return f"{outcome.wanted - outcome.placed} of its {outcome.wanted} tasks cannot be rescheduled: {reasons}"
 
 
 def named(forecasts: Iterable[ServiceForecast], fate: Leaving) -> str:
     """Return the services of one fate in words, each with its reason; empty if there are none."""
-    say = partial("{0.service}, as {0.reason}".format)
+    say = partial("{0.service}, because {0.reason}".format)
     return "; ".join(say(one) for one in forecasts if one.fate == fate)

@@ -122,7 +122,7 @@ class Moves:
             if stays is None:
                 self._write(LeaveIngress(node.id, self._utc))
             self._draft.look_within(TARGET_LOOK_SECONDS)
-            return stays or "it leaves the load balancer first"
+            return stays or "removing it from the load balancer"
         serves_on = self._targets.reason_to_serve_on(node)
         if serves_on and not (ends and self._utc >= until - LAST_MOVE_SECONDS):
             self._serving.add(node.id)
@@ -278,10 +278,10 @@ class Moves:
     def _reason_to_wait(self, service: SwarmService, node: Node, count: int) -> str:
         fate, reason = fate_on_drain(service)
         if fate is Leaving.WAITS and service.id not in self._stops and not self._has_to_serve(service, node):
-            return f"{service.name} is waited for, as {reason}"
+            return f"waiting for {service.name}, because {reason}"
         if not self._is_due(service, node) or self.moved_too_often(service):
             return ""
-        reason = self._reason_to_leave_alone(service) or f"{count} of its tasks still run there"
+        reason = self._reason_to_leave_alone(service) or f"waiting for {count} of its tasks to move"
         return f"{service.name}: {reason}"
 
     def _is_due(self, service: SwarmService, node: Node) -> bool:
@@ -307,12 +307,10 @@ class Moves:
             # Any write would resume the update.
             errors = sorted({task.error for task in self._tasks[service.id] if task.error})
             said = f": {errors[0]}" if errors else ""
-            whose = (
-                "a task that was to replace another failed" if service.touched else "its last update failed"
-            )
+            whose = "a replacement task failed" if service.touched else "its last update failed"
             return f"{whose}, and Swarm has paused the update{said}"
         if service.update in UPDATING and not service.touched:
-            return "somebody else's update of it is under way"
+            return "another update is in progress"
         if is_being_resized(service, self._tasks[service.id]):
             return "its tasks are being resized"
         return "a task is being replaced" if in_flight(self._tasks[service.id]) else None

@@ -45,16 +45,14 @@ def services_to_level(workload: Workload, names: Iterable[str]) -> list[SwarmSer
     by_name = {service.name: service for service in workload.services}
     for name in names:
         if name not in by_name:
-            raise Refused(
-                "service", f"{name!r:.80}", "no service of this swarm is called so", "Nothing changed"
-            )
+            raise Refused("service", f"{name!r:.80}", "no such service", "Nothing changed")
         fate, reason = fate_on_drain(by_name[name])
         if fate is not Leaving.MOVES:
             raise Refused(
                 "service",
                 name,
-                f"two of its tasks may not stand in for one another: {reason}",
-                "Leave it out",
+                f"its tasks cannot be moved without interruption: {reason}",
+                "Omit this service",
             )
     wanted = set(names) or {name for name, one in by_name.items() if fate_on_drain(one)[0] is Leaving.MOVES}
     return [by_name[name] for name in sorted(wanted)]
@@ -85,20 +83,20 @@ def next_step(snapshot: Snapshot, moved: Mapping[str, int], moves: Moves, draft:
                 continue
             waits = _reason_to_wait(snapshot.workload, service)
             if waits:
-                step.texts[service.name], step.done = f"waits: {waits}", False
+                step.texts[service.name], step.done = f"waiting: {waits}", False
                 continue
             left = leveller.moves(service.id) if moved[service.id] < 2 * (service.replicas or 0) else 0
             if left == 0:
                 count = moved[service.id]
                 step.texts[service.name] = (
-                    f"it is level: {count} of its tasks moved" if count else "it is level"
+                    f"balanced: {count} of its tasks moved" if count else "already balanced"
                 )
                 continue
             step.done = False
             if room > 0:
                 room -= 1
                 step.moved[service.id] += 1
-                step.texts[service.name] = f"{left} of its tasks are to move"
+                step.texts[service.name] = f"{left} of its tasks left to move"
                 draft.do(WidenService(service.id))
         if attempt.failed:
             step.moved[service.id] = LEFT_ALONE
@@ -114,16 +112,14 @@ def _end_round(
     running = sum(task.stays and task.state == "running" for task in tasks)
     if service.replicas != (service.own_count or 0) + 1:
         step.moved[service.id] = LEFT_ALONE
-        step.texts[service.name] = f"somebody else set its count to {service.replicas}: it is left as it is"
+        step.texts[service.name] = f"skipped: another client scaled it to {service.replicas}"
     elif running >= service.replicas:
         step.done = False
     elif waited > STEP_SECONDS:
         errors = sorted({task.error for task in tasks if task.error})
         said = f": {errors[0]}" if errors else ""
         step.moved[service.id] = LEFT_ALONE
-        step.texts[service.name] = (
-            f"left as it is, as a new task did not run within {STEP_SECONDS:.0f} s{said}"
-        )
+        step.texts[service.name] = f"skipped: a new task did not start within {STEP_SECONDS:.0f} s{said}"
     else:
         moves.keep_widened(service)
         step.done = False
@@ -134,9 +130,9 @@ def _reason_to_wait(workload: Workload, service: SwarmService) -> str:
     tasks = [task for task in workload.tasks if task.service == service.id and task.stays]
     running = sum(task.state == "running" for task in tasks)
     if service.update in HALTED:
-        return "its last update failed, and any write would resume it"
+        return "its last update failed, and any change would resume it"
     if service.touched or service.update in UPDATING or in_flight(tasks):
-        return "an update of it is under way"
+        return "an update is in progress"
     if len(tasks) != service.replicas or running != service.replicas:
-        return f"{running} of {service.replicas} tasks run"
+        return f"{running} of {service.replicas} tasks are running"
     return ""

@@ -54,7 +54,7 @@ def release_leaving(view: ClusterView, draft: Draft) -> None:
             draft.do(CompleteHook(one.group.name, one.id))
         else:
             # Its address is not known, so one of the nodes without a label may be this instance.
-            _wait(one, f"{one.id} waits for its end, and EC2 does not say where it stands", draft, 0.0)
+            _wait(one, f"{one.id} is waiting to terminate, but its EC2 state is unknown", draft, 0.0)
 
 
 def drain_leaving(view: ClusterView, moves: Moves, draft: Draft) -> None:
@@ -94,7 +94,7 @@ def _empty_early(
         until = 0.0 if node.down else _drain_deadline(view, assignment, node, draft)
         waits = moves.empty(node, until, at_once=_is_spot(view, assignment), ends=True)
         if waits is not None:
-            draft.waits(assignment.id, f"{assignment.id} is to end: {waits}")
+            draft.waits(assignment.id, f"{assignment.id} is terminating: {waits}")
 
 
 def _empty_nodes(
@@ -108,15 +108,17 @@ def _empty_nodes(
             until = _drain_deadline(view, assignment, node, draft)
             waits = moves.empty(node, until, at_once=_is_spot(view, assignment), ends=True)
             if waits is not None:
-                _wait(assignment, f"{assignment.id} is to end: {waits}", draft, longest)
+                _wait(assignment, f"{assignment.id} is terminating: {waits}", draft, longest)
         elif tasks is None:
             _wait(assignment, f"{assignment.id} is drained; its tasks are not known", draft, longest)
         elif tasks:
             # They get the time that they need to stop, up to a bound: one that never stops holds up nobody.
             _wait(
                 assignment,
-                f"{assignment.id} is drained, {tasks} of its tasks still stop: it ends "
-                f"{(longest + TERMINATION_SECONDS) / 60:.0f} min after its drain at the latest",
+                (
+                    f"{assignment.id} is drained, waiting for {tasks} of its tasks to stop: it terminates "
+                    f"at most {(longest + TERMINATION_SECONDS) / 60:.0f} min after the drain began"
+                ),
                 draft,
                 longest,
             )

@@ -37,6 +37,8 @@ def forecast_leaving(targets: TargetsView, nodes: Sequence[Node]) -> tuple[str, 
     listeners = list(dict.fromkeys(one for node in inside for one in targets.concerned(node)))
     names, delay = ", ".join(node.hostname_or_id for node in inside), targets.view.plan.deregistration_seconds
     return (
-        f"{names} would leave the load balancer first, and serve on for the delay of {delay} s"
-        f"{own_health_note(listeners)}",
+        (
+            f"{names} would leave the load balancer first, and keep serving for the {delay} s "
+            f"deregistration delay{own_health_note(listeners)}"
+        ),
     )

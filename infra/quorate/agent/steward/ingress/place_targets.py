@@ -80,7 +80,7 @@ def _change_of_label(
     if node.id in snapshot.ingress.starting:
         # The health service is small and would say yes first.
         draft.look_within(1.0)
-        draft.waits(one.id, f"{one.id} becomes a target once the tasks run that serve its listeners")
+        draft.waits(one.id, f"{one.id} becomes a target once the tasks for its listeners are running")
         return None
     return EnterIngress(node.id)
 

@@ -111,12 +111,12 @@ class TargetsView:
         if since is None or not concerned:
             return None
         if unknown := [one for one in concerned if self.states(one) is None]:
-            return f"AWS does not say whether {_named(unknown)} still sends to it"
+            return f"cannot determine whether {_named(unknown)} still routes to it"
         if checking := [one for one in concerned if self.awaits_failed_check(one, node)]:
-            return f"its health service has stopped: waiting until {_named(checking)} notices"
+            return f"its health service has stopped: waiting for {_named(checking)} to mark it unhealthy"
         # The time counts as well: for a moment AWS may not list a target that was just registered.
         if any(self.state(one, node) for one in concerned) or self.view.snapshot.utc < since + delay:
-            return f"it is deregistered, and serves on for the delay of {delay} s{own_health_note(concerned)}"
+            return f"deregistered, still serving for the {delay} s delay{own_health_note(concerned)}"
         return None
 
     def reason_to_stay_in(self, node: Node, leaving: Collection[str], *, interrupt: bool) -> str | None:
@@ -126,14 +126,14 @@ class TargetsView:
         """
         for listener in self.concerned(node):
             if self.states(listener) is None:
-                return f"AWS does not say which targets of {_named([listener])} are healthy"
+                return f"cannot read the target health of {_named([listener])}"
             if self.state(listener, node) != HEALTHY:
                 continue
             others = self._staying_targets(listener, leaving)
             if new := sorted(one for one, state in others.items() if state in ARRIVING):
-                return f"it stays a target until {_named([listener])} has checked the new {', '.join(new)}"
+                return f"waiting for {_named([listener])} to check new targets: {', '.join(new)}"
             if HEALTHY not in others.values() and not interrupt:
-                return f"it stays a target, as {_named([listener])} has no other healthy one"
+                return f"it stays registered because {_named([listener])} has no other healthy target"
         return None
 
     def last_targets(self, nodes: Collection[Node]) -> list[str]:
@@ -166,13 +166,13 @@ class TargetsView:
             for instance, node in self._active_nodes(listener).items():
                 state = self.state(listener, node)
                 if states is None:
-                    found[instance] = f"AWS does not say whether {named} counts it healthy"
+                    found[instance] = f"cannot read the target health of {named}"
                 elif healthy and not has_label(node):
                     found[instance] = f"it has no label {LABEL_INGRESS} yet"
                 elif healthy and state in ARRIVING:
                     found[instance] = f"{named} has not checked it yet"
                 elif state != HEALTHY and everywhere and assigned[instance].group.name in serving_groups:
-                    found[instance] = f"{named} counts it {state}"
+                    found[instance] = f"{named} reports it as {state}"
         return found
 
     def _active_nodes(self, listener: PlannedListener) -> dict[str, Node]:
@@ -197,7 +197,7 @@ class TargetsView:
 def own_health_note(listeners: Iterable[PlannedListener]) -> str:
     """Return the end of a sentence about the listeners that no label reaches; empty if there are none."""
     own = [one for one in listeners if one.own_health]
-    return f"; {_named(own)} has a health check of its own, so it is deregistration alone" if own else ""
+    return f"; {_named(own)} has a custom health check, so only deregistration stops traffic" if own else ""
 
 
 def _named(listeners: Iterable[PlannedListener]) -> str:

@@ -79,7 +79,7 @@ def next_step(
     if service.renews_login:
         return _while_replacing(service, tasks, misplaced=misplaced, outdated=outdated, expiring=expiring)
     if service.is_job:
-        return LoginWait("it is a job, which every update runs again: deploy it --with-registry-auth")
+        return LoginWait("it is a job, and an update would rerun it: deploy it with --with-registry-auth")
     if service.touched:
         return LoginWait("its tasks are being moved")
     if _failed_to_enter(service, tasks, registry):
@@ -102,7 +102,7 @@ def _update_in_the_way(
     # Swarm names an update a moment after its spec has changed.
     begins = outdated and not service.update
     if begins or _two_in_one_place(tasks) or (service.update in UPDATING and not stalled):
-        return LoginWait("an update of it is under way")
+        return LoginWait("an update is in progress")
     return None
 
 
@@ -127,8 +127,10 @@ def _for_misplaced(service: SwarmService, tasks: Sequence[ServiceTask]) -> Login
     if any(task.state == "rejected" for task in tasks):
         return LoginStep.WRITE
     return LoginWait(
-        "its constraints have changed since its tasks started, and Swarm would restart them for a login: "
-        "it gets one when a task is rejected, or after `docker service update --force`"
+        (
+            "its constraints have changed since its tasks started, so new credentials would restart them. "
+            "Credentials are renewed when a task is rejected, or after `docker service update --force`"
+        )
     )
 
 
@@ -141,9 +143,7 @@ def _while_replacing(
         return LoginStep.RESTORE
     if service.update in HALTED:
         # Its own settings would resume the update, and may stop each good task before the next one fails.
-        return LoginWait(
-            "a task that was to replace another failed, and the update is paused: deploy it again"
-        )
+        return LoginWait("a replacement task failed, and the update is paused: deploy it again")
     # An update that is over replaces nothing more; while one finds no room, the login still ends.
     stalled = service.update == "completed" or (expiring and _has_pending(tasks))
     return LoginStep.WRITE if stalled and not outdated else None

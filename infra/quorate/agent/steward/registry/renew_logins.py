@@ -35,6 +35,11 @@ WAIT_SECONDS = 5.0  # the same while a service waits: Swarm reports no event abo
 RETRY_SECONDS = 10.0  # after AWS or the engine has failed; no event shortens it
 ROLLBACK_SECONDS = 30.0  # for which a service shows that it was rolled back, before a write erases that
 MOST_WRITES = 20  # in one look, so that the leader's passes are not held up
+_MESSAGES = {
+    LoginStep.WRITE: "renewed ECR credentials",
+    LoginStep.REPLACE: "renewed ECR credentials, replacing tasks with outdated constraints start-first",
+    LoginStep.RESTORE: "restored its update settings",
+}
 
 
 @dataclass
@@ -64,7 +69,7 @@ class LoginRenewal:
             self._look()
         except (Unknown, Failed) as error:
             self.notes = (
-                Note("logins", Tone.UNKNOWN, f"no service gets a login to {self.registry}: {error}"),
+                Note("logins", Tone.UNKNOWN, f"cannot renew credentials for {self.registry}: {error}"),
             )
             self._look_at = self._retry_at = self.clock() + RETRY_SECONDS
 
@@ -126,11 +131,13 @@ class LoginRenewal:
                 continue
             if carried is not None:
                 self._given[service.id] = GivenLogin(service.image, self.clock() + carried.seconds / 2)
-            self.journal.say(f"give service {service.name} {step}")
+            self.journal.info(f"service {service.name}: {_MESSAGES[step]}", service=service.id)
         return notes
 
     def _note(self, service: SwarmService, tone: Tone, reason: str) -> Note:
-        return Note(f"login {service.id}", tone, f"service {service.name} gets no new login to ECR: {reason}")
+        return Note(
+            f"login {service.id}", tone, f"cannot renew ECR credentials for service {service.name}: {reason}"
+        )
 
 
 def _spec_for(service: SwarmService, step: LoginStep) -> Raw:

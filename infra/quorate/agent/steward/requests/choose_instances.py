@@ -37,7 +37,12 @@ def choose_instances(
     pools = {node.labels.get(LABEL_POOL, "") for node in nodes.values()}
     pool, *others = pools or {""}
     if others or not pool:
-        raise Refused("nodes", ", ".join(request.nodes), "they are not of one pool", "Name a pool's workers")
+        raise Refused(
+            "nodes",
+            ", ".join(request.nodes),
+            "they are not in the same pool",
+            "Specify workers from one pool",
+        )
     now, workload = snapshot.occupancy, snapshot.workload
     assert now is not None
     price = {
@@ -53,12 +58,14 @@ def choose_instances(
     choice = choose_nodes(now, ids, costs, count, keep_zones=not request.accept_exposure, ranks=by_node)
     if choice.shortage is not None:
         services, zone = ", ".join(choice.shortage.services), choice.shortage.zone
-        bound = f"{request.count} of its nodes are to end, and {len(chosen) + len(choice.nodes)} can"
+        bound = (
+            f"only {len(chosen) + len(choice.nodes)} of the requested {request.count} nodes can be removed"
+        )
         if zone:
-            reason = f"with one more, the loss of {zone} would leave tasks of {services} without a place"
-            raise Refused(f"pool {pool}", bound, reason, "Keep more nodes, or ask with --accept-exposure")
-        reason = f"with one more, tasks of {services} would have no place"
-        raise Refused(f"pool {pool}", bound, reason, "Keep more nodes, or lower what these services reserve")
+            reason = f"with one more removed, losing {zone} would leave tasks of {services} unschedulable"
+            raise Refused(f"pool {pool}", bound, reason, "Keep more nodes, or use --accept-exposure")
+        reason = f"with one more removed, tasks of {services} would be unschedulable"
+        raise Refused(f"pool {pool}", bound, reason, "Keep more nodes, or lower these services' reservations")
     return chosen | {f"{node.instance}": node for node in nodes.values() if node.id in choice.nodes}
 
 

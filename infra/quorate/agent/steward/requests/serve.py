@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
-from datetime import UTC, datetime
+from datetime import datetime
 
 from quorate.agent.steward.drain.forecast import forecast_nodes, forecast_services, service_notes
 from quorate.agent.steward.drain.move_tasks import Moves
@@ -46,6 +46,7 @@ from quorate.errors import Refused
 from quorate.swarm.state.services import Leaving
 from quorate.swarm.state.snapshot import Node
 from quorate.swarm.state.task_progress import describe_task, served_slots, stuck_tasks
+from quorate.timestamps import format_timestamp
 
 EMPTY = "it is drained and empty"
 ROLLBACK_SECONDS = 45.0  # after which a failed or cancelled request ends, even if it is not rolled back yet
@@ -192,16 +193,14 @@ def _drain(
         elif reason is None and node.availability != "drain":
             reason = "it is being drained"
         elif reason is None and (stopping := moves.tasks_on(node)):
-            reason = f"it is drained, {stopping} of its tasks still stop"
+            reason = f"it is drained, waiting for {stopping} of its tasks to stop"
         waits.append((node, reason))
     answer = _with(view, answer, {node.hostname_or_id: reason or EMPTY for node, reason in waits})
     if any(reason for _, reason in waits) or not view.snapshot.workload_known:
         return answer
     mentioned = {event.about for event in answer.events}
     counted = (one.name for one in view.snapshot.workload.services if one.id in answer.counts)
-    answer = _with(
-        view, answer, {name: "is back at its count" for name in counted if name in mentioned} | short
-    )
+    answer = _with(view, answer, {name: "has converged" for name in counted if name in mentioned} | short)
     return answer if short else replace(answer, state=DONE)
 
 
@@ -279,7 +278,7 @@ def _undrain(view: ClusterView, request: Request, answer: StewardAnswer, moves: 
         moves.give_back(node)
     awaited = TargetsView(view).awaited
     texts = {node.hostname_or_id: "it is being activated" for node in drained} or {
-        node.hostname_or_id: f"it takes tasks, and {awaited[node.instance]}"
+        node.hostname_or_id: f"it is active; {awaited[node.instance]}"
         for node in view.snapshot.nodes
         if node.id in answer.nodes and node.instance in awaited
     }
@@ -300,13 +299,13 @@ def _level(
     if answer.code:
         widened = [one for one in view.snapshot.workload.services if one.own_count is not None]
         if widened and view.snapshot.utc < answer.rollback_until:
-            return _with(view, answer, {one.name: "its own count is given back to it" for one in widened})
-        return _ended(answer, "what has moved stays where it is")
+            return _with(view, answer, {one.name: "restoring its replica count" for one in widened})
+        return _ended(answer, "tasks that have already moved stay on their new nodes")
     step = next_step(view.snapshot, answer.levelled, moves, draft)
     answer = replace(_with(view, answer, step.texts), levelled=step.moved)
     return replace(answer, state=DONE) if step.done else answer
 
 
 def _with(view: ClusterView, answer: StewardAnswer, texts: dict[str, str]) -> StewardAnswer:
-    at = datetime.fromtimestamp(view.snapshot.utc, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
+    at = format_timestamp(view.snapshot.utc)
     return replace(answer, state=OPEN, events=answer.with_events(at, texts))

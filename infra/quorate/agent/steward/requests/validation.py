@@ -18,11 +18,11 @@ def require_known(request: Request, kinds: Sequence[str] = KINDS) -> None:
     """Raise Refused for a request that this steward does not understand, or that asks for nothing."""
     update = "Update the node images first"
     if request.schema != SCHEMA:
-        raise Refused("schema", f"{request.schema}", f"this steward reads schema {SCHEMA}", update)
+        raise Refused("schema", f"{request.schema}", f"this steward supports schema {SCHEMA}", update)
     if request.kind not in kinds:
-        raise Refused("kind", f"{request.kind!r:.40}", f"this steward knows {', '.join(kinds)}", update)
+        raise Refused("kind", f"{request.kind!r:.40}", f"this steward supports {', '.join(kinds)}", update)
     if request.cancel or not (request.nodes or request.kind in {"level", PORTS}):
-        what = "it was cancelled before it began" if request.cancel else "it names no node"
+        what = "it was cancelled before it began" if request.cancel else "no node was specified"
         raise Refused("request", request.id, what, "Nothing was changed")
 
 
@@ -35,17 +35,17 @@ def _resolve_node(view: ClusterView, name: str) -> Node:
     found = view.snapshot.named(name)
     if not found:
         known = ", ".join(sorted(node.hostname_or_id for node in view.snapshot.nodes))
-        raise Refused("node", f"{name!r:.80}", "no node of this swarm is called so", f"Its nodes are {known}")
+        raise Refused("node", f"{name!r:.80}", "no such node", f"Available nodes: {known}")
     if len(found) > 1:
         ids = ", ".join(node.id for node in found)
-        raise Refused("node", f"{name!r:.80}", f"{len(found)} nodes are called so", f"Use one of {ids}")
+        raise Refused("node", f"{name!r:.80}", f"the name matches {len(found)} nodes", f"Use one of {ids}")
     return found[0]
 
 
 def require_schedulable(view: ClusterView, nodes: Sequence[Node]) -> None:
     for node in nodes:
         if node.member and not view.plan.managers_schedulable:
-            reason = "managers take tasks only where the stack sets managersSchedulable"
+            reason = "managers run tasks only if managersSchedulable is set"
             raise Refused("node", node.hostname_or_id, reason, "Set it and run pulumi up")
 
 
@@ -54,27 +54,29 @@ def node_refusals(view: ClusterView, request: Request, nodes: Sequence[Node]) ->
     for node in nodes:
         if node.down:
             yield Refused(
-                "node", node.hostname_or_id, "it is down", "Swarm has started its tasks elsewhere already"
+                "node", node.hostname_or_id, "it is down", "Swarm has already rescheduled its tasks"
             )
     ids = {node.id for node in nodes}
     others = any(n.ready and n.availability == "active" and n.id not in ids for n in view.snapshot.nodes)
     if not others and any(node.availability != "drain" for node in nodes):
         names = ", ".join(node.hostname_or_id for node in nodes)
-        next_step = "Add a node, or activate one, first"
-        yield RequestRefused(ReasonCode.NO_CAPACITY, "nodes", names, "no other node takes tasks", next_step)
+        next_step = "Add or activate another node first"
+        yield RequestRefused(ReasonCode.NO_CAPACITY, "nodes", names, "no other node is active", next_step)
     if not request.interrupt and (unserved := ", ".join(TargetsView(view).last_targets(nodes))):
         reason = "no healthy target would be left"
-        next_step = "Let another node serve them first, or ask again with --interrupt"
+        next_step = "Add another healthy target first, or retry with --interrupt"
         yield RequestRefused(ReasonCode.NEEDS_INTERRUPT, "listeners", unserved, reason, next_step)
 
 
 def service_refusals(request: Request, services: Sequence[ServiceForecast]) -> Iterator[Refused]:
     """Yield a refusal for services that would stop without the operator's consent."""
     if not request.force and (nowhere := named(services, Leaving.NOWHERE)):
-        next_step = "Make room, or let them stop with --force"
-        yield RequestRefused(ReasonCode.NO_CAPACITY, "services", "they fit nowhere else", nowhere, next_step)
+        next_step = "Add capacity, or use --force to stop them"
+        yield RequestRefused(
+            ReasonCode.NO_CAPACITY, "services", "they cannot be rescheduled", nowhere, next_step
+        )
     if not request.interrupt and (interrupted := named(services, Leaving.INTERRUPTED)):
-        effect, next_step = "they would stop for a moment", "Ask again with --interrupt"
+        effect, next_step = "they would be interrupted", "Retry with --interrupt"
         yield RequestRefused(ReasonCode.NEEDS_INTERRUPT, "services", effect, interrupted, next_step)
 
 

@@ -53,7 +53,7 @@ def test_after_ten_minutes_nodes_go_until_one_more_would_leave_a_zones_loss_unco
     cluster.run(700, level)
     assert cluster.sizes() == {"web": 3} and cluster.swarm.stopped == 0
     assert (
-        "with a node less, the loss of " in cluster.said() and "tasks of shop without room" in cluster.said()
+        "with one node fewer, losing " in cluster.said() and "tasks of shop unschedulable" in cluster.said()
     )
     assert "6 -> 5 nodes: i-" in cluster.said()
     cluster.lose_zone("a")
@@ -165,7 +165,7 @@ def test_a_node_that_is_needed_again_in_mid_drain_comes_back_and_none_is_bought(
     cluster.swarm.scale("shop", 12)
     cluster.run(30)
     assert as_before(cluster) and not cluster.swarm.pending()
-    assert "is not given back: it is needed again" in cluster.said()
+    assert "cancelled the removal" in cluster.said() and "it is needed again" in cluster.said()
 
 
 @pytest.mark.parametrize("availability", ["pause", "drain"])
@@ -207,14 +207,17 @@ def test_a_roll_halts_scale_in_only_in_its_own_pool() -> None:
     assert cluster.requests.open and cluster.sizes() == {"rolled": 3, "web": 3}
     cluster.requests = Requests()
     cluster.run(100)
-    assert cluster.sizes()["rolled"] == 3 and "the roll of rolled by ana is open since noon" in cluster.said()
+    assert (
+        cluster.sizes()["rolled"] == 3
+        and "the roll of rolled by ana has been in progress since noon" in cluster.said()
+    )
 
 
 def test_failed_drains_back_off_and_scale_in_resumes_once_they_can_succeed() -> None:
     cluster = half_empty(Fleet(desired=6, unneeded=30), tasks=6)
     cluster.swarm.apps["shop"].refused = True
     cluster.run(1900)
-    assert cluster.said().count("its tasks move") == 2 and "after a failed drain" in cluster.said()
+    assert cluster.said().count("draining it") == 2 and "after a failed drain" in cluster.said()
     cluster.swarm.apps["shop"].refused = False
     cluster.until(lambda: cluster.calls, 600)
     assert not cluster.memory.pools.scale_in_retry
@@ -228,8 +231,8 @@ def silence_three(cluster: PlayedPools) -> None:
 @pytest.mark.parametrize(
     ("trouble", "words"),
     [
-        (lambda cluster: cluster.lose_zone("c"), "zone c is out"),
-        (silence_three, "3 of 8 workers are silent"),
+        (lambda cluster: cluster.lose_zone("c"), "zone c is unavailable"),
+        (silence_three, "3 of 8 workers are not ready"),
     ],
     ids=["zone", "silent"],
 )
@@ -238,7 +241,7 @@ def test_giving_back_halts_and_says_why(trouble: Callable[[PlayedPools], None], 
     cluster.run(30)
     trouble(cluster)
     cluster.run(200)
-    assert as_before(cluster, 8) and f"giving back halts: {words}" in cluster.scaler.notes
+    assert as_before(cluster, 8) and f"scale-in is paused: {words}" in cluster.scaler.notes
 
 
 def test_a_node_that_an_operator_drains_in_the_same_moment_stays_drained_and_is_not_ended() -> None:
@@ -254,7 +257,7 @@ def test_a_node_stays_whose_task_would_stop_for_a_moment_and_the_report_names_th
     cluster.swarm.deploy("mail", 1, order="stop-first")
     cluster.run(750)
     assert [len(node.tasks) for node in cluster.workers()] == [1] and cluster.swarm.stopped == 0
-    assert "1 node cannot be emptied without a gap: mail, as it has one replica" in cluster.said()
+    assert "1 node cannot be drained without downtime: mail, because it has one replica" in cluster.said()
 
 
 def test_a_deploy_is_waited_for_and_costs_no_further_ten_minutes() -> None:
@@ -271,7 +274,7 @@ def test_a_drain_whose_tasks_do_not_arrive_is_called_off_and_stops_none() -> Non
     cluster.swarm.apps["shop"].refused = True
     cluster.until(lambda: marked(cluster))
     cluster.until(lambda: as_before(cluster), 140)
-    assert cluster.swarm.stopped == 0 and "is not given back: it is not empty after 120 s" in cluster.said()
+    assert cluster.swarm.stopped == 0 and ": timed out after 120 s" in cluster.said()
 
 
 def test_the_dearest_pool_gives_back_first_and_a_pool_without_autoscale_never() -> None:
@@ -301,18 +304,18 @@ def test_behind_a_load_balancer_a_node_serves_out_the_delay_and_the_only_healthy
     assert cluster.until(lambda: second.availability == "drain") >= 179, "longer than drainSeconds"
     cluster.run(100)
     assert cluster.workers() == [first] and not marked(cluster) and cluster.sizes() == {"web": 1}
-    assert "listener http, as it has no other healthy target" in cluster.said()
+    assert "listener http, because it has no other healthy target" in cluster.said()
 
 
 def test_a_service_leaves_many_nodes_one_after_the_other_and_none_of_its_tasks_is_stopped() -> None:
     cluster = PlayedPools(Fleet(desired=9, zones=("a",), unneeded=30))
     cluster.swarm.deploy("shop", 9)
     assert cluster.until(lambda: cluster.sizes() == {"web": 1}) < 150
-    assert cluster.swarm.stopped == 0 and "is not given back" not in cluster.said()
+    assert cluster.swarm.stopped == 0 and "cancelled the removal" not in cluster.said()
 
 
 def test_a_node_is_not_drained_by_force_where_deploys_undo_every_move() -> None:
     cluster = half_empty(Fleet(desired=6, unneeded=30), tasks=6)
     cluster.run(60, lambda: cluster.swarm.deploy("shop", 6, cpus=1))
     assert cluster.swarm.stopped == 0 and not cluster.calls
-    assert "somebody else's writes to shop undo each of its moves" in cluster.said()
+    assert "another client's updates to shop keep reverting its move" in cluster.said()

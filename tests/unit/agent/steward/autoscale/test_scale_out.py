@@ -56,12 +56,12 @@ def test_a_purchase_is_explained_in_one_line_with_its_numbers() -> None:
     assert [(one.about, one.text) for one in cluster.log.decisions] == [
         (
             "pool web",
-            "2 -> 5 nodes: 3 for 5 tasks of shop without room. "
+            "2 -> 5 nodes: 3 for 5 tasks of shop that cannot be scheduled. "
             "A web.large has 2 CPUs, 7.6 GiB and costs 0.1 an hour",
         )
     ]
     (pool,) = cluster.scaler.reported
-    assert (pool.nodes, pool.wanted, pool.reason) == (2, 5, "it expects 3 more nodes")
+    assert (pool.nodes, pool.wanted, pool.reason) == (2, 5, "waiting for 3 more nodes")
 
 
 def test_a_task_that_is_pending_for_a_moment_buys_nothing() -> None:
@@ -121,9 +121,9 @@ def test_a_task_that_is_bound_to_a_zone_gets_a_node_there() -> None:
         ({"cpus": 3}, "needs 3 CPUs, the largest pool's nodes have 2"),
         (
             {"constraint": "node.labels.gpu==yes"},
-            "no pool with autoscale meets its constraint node.labels.gpu==yes",
+            "no autoscaled pool satisfies its constraint node.labels.gpu==yes",
         ),
-        ({"constraint": "node.id==gone"}, "no pool with autoscale meets its constraint node.id==gone"),
+        ({"constraint": "node.id==gone"}, "no autoscaled pool satisfies its constraint node.id==gone"),
     ],
 )
 def test_what_no_pool_can_cure_buys_nothing_and_is_named(service: dict[str, Any], line: str) -> None:
@@ -137,9 +137,7 @@ def test_a_task_that_waits_although_nodes_have_room_buys_nothing() -> None:
     cluster = led_for_a_while()
     cluster.swarm.deploy("odd", 1, cpus=1).refused = True
     cluster.run(60)
-    assert (
-        not cluster.calls and "nodes have room, so no more are bought; Swarm says: no suit" in cluster.said()
-    )
+    assert not cluster.calls and "existing nodes have capacity; Swarm reports: no suit" in cluster.said()
 
 
 def test_a_pool_at_its_max_says_so_and_the_next_pool_takes_the_rest() -> None:
@@ -175,7 +173,7 @@ def test_a_new_leader_waits_a_minute_and_counts_on_what_the_killed_one_has_bough
     cluster.elect()
     cluster.swarm.scale("shop", 10)
     cluster.run(58)
-    assert asked(cluster) == [("web", 4)] and "the leader is younger than 60 s" in cluster.said()
+    assert asked(cluster) == [("web", 4)] and "the leader was elected less than 60 s ago" in cluster.said()
     cluster.run(5)
     assert asked(cluster) == [("web", 4), ("web", 5)]
 
@@ -188,7 +186,7 @@ def test_a_leader_that_is_cut_off_or_that_aws_does_not_answer_buys_nothing_and_s
     assert "the leader failed to set the desired capacity of q-worker-web to 4" in cluster.said()
     cluster.cut_off, cluster.aws_answers = False, False
     cluster.run(30)
-    assert not cluster.calls and not cluster.log.decisions and "AWS does not answer" in cluster.said()
+    assert not cluster.calls and not cluster.log.decisions and "AWS is not responding" in cluster.said()
     cluster.aws_answers = True
     assert cluster.until(lambda: cluster.calls) <= 5
 
@@ -197,7 +195,7 @@ def test_a_leader_that_is_cut_off_or_that_aws_does_not_answer_buys_nothing_and_s
     ("fault", "within", "words"),
     [
         ({"fault": "no capacity"}, 45, "a launch failed: We currently do not have sufficient capacity"),
-        ({"fault": "no join"}, 630, "none of the nodes that it expects has joined for 600 s"),
+        ({"fault": "no join"}, 630, "no new node has joined for 600 s"),
     ],
     ids=["capacity", "broken image"],
 )
@@ -220,7 +218,7 @@ def test_the_only_pool_is_asked_on_until_aws_has_capacity_again() -> None:
     cluster = led_for_a_while(Fleet(fault="no capacity"))
     cluster.swarm.deploy("shop", 8, cpus=1)
     cluster.run(900)
-    assert "4 tasks pending: pool web does not deliver: a launch failed" in cluster.said()
+    assert "4 tasks pending: pool web cannot add nodes: a launch failed" in cluster.said()
     cluster.fleets["web"].fault = ""
     cluster.run(BOOT_SECONDS + 30)
     assert asked(cluster) == [("web", 4)] and not cluster.swarm.pending()
@@ -251,14 +249,14 @@ def test_when_a_zone_is_lost_under_load_nodes_are_bought_in_the_others() -> None
     cluster.lose_zone("b")
     cluster.run(BOOT_SECONDS + 20)
     assert asked(cluster) == [("web", 8)] and not cluster.swarm.pending()
-    assert "giving back halts: zone b is out" in cluster.scaler.notes
+    assert "scale-in is paused: zone b is unavailable" in cluster.scaler.notes
 
 
 def test_with_zone_headroom_a_lost_zone_leaves_no_task_waiting_and_buys_nothing() -> None:
     cluster = led_for_a_while(Fleet(desired=3, zone_headroom=True))
     cluster.swarm.deploy("shop", 8, cpus=1)
     cluster.run(1200)
-    assert cluster.sizes() == {"web": 6} and "the loss of " in cluster.log.decisions[0].text
+    assert cluster.sizes() == {"web": 6} and "because losing " in cluster.log.decisions[0].text
     cluster.lose_zone("c")
     cluster.run(1)
     assert not cluster.swarm.pending()
@@ -271,8 +269,8 @@ def test_with_headroom_the_largest_task_fits_once_more_and_that_room_is_not_give
     cluster.swarm.deploy("shop", 3, cpus=0.25)
     cluster.swarm.deploy("search", 2, cpus=1.5)
     cluster.run(1500)
-    assert asked(cluster) == [("web", 3)] and "a further task of search (1.5 CPUs" in cluster.said()
-    assert "with a node less, the largest task would not fit once more" in cluster.said()
+    assert asked(cluster) == [("web", 3)] and "another task of search (1.5 CPUs" in cluster.said()
+    assert "with one node fewer, there would be no headroom for the largest task" in cluster.said()
     cluster.swarm.scale("search", 3)
     cluster.run(1)
     assert not cluster.swarm.pending()

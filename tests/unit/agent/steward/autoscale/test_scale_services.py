@@ -33,13 +33,11 @@ def with_spec(one: SwarmService, **keys: Any) -> SwarmService:
 def test_a_decision_is_one_line_with_its_numbers(swarm: PlayedSwarm) -> None:
     swarm.run(6)  # to the end of a sample
     assert swarm.run(20, demand=5.4) == 9
-    assert swarm.said == [
-        "scale service web: 6 -> 9 replicas: cpu is 90% of a target of 60% on 6 tasks: that needs 9"
-    ]
+    assert swarm.said == ["scale service web: 6 -> 9 replicas: cpu is 90% (target 60%) on 6 tasks: needs 9"]
     swarm.run(60)
     (web,) = swarm.scaler.reported
     assert (web.replicas, web.running, web.load, web.labels["cpu"]) == (9, 9, {"cpu": 5.4}, "60%")
-    assert web.reason == "cpu is 60% of a target of 60% on 9 tasks: within 10%"
+    assert web.reason == "cpu is 60% (target 60%) on 9 tasks: within 10%"
 
 
 def test_without_scale_labels_the_services_are_listed_once_a_minute_and_no_node_is_asked(
@@ -62,11 +60,14 @@ ON_CONTAINERS = {**TEMPLATE, "ContainerSpec": {"Labels": {"quorate.scale.max": "
 @pytest.mark.parametrize(
     ("wrong", "said"),
     [
-        (service(cpu="70"), "cpu is '70': a share from 1% to 1000%"),
-        (service(min="40"), "max is '30': at least quorate.scale.min, which is 40"),
-        (service(memory="80%"), "memory is '80%': that is a share of a task's memory limit or reservation"),
-        (with_spec(service(), Mode={"Global": {}}), "cpu is '60%': a global service or a job"),
-        (with_spec(service(), Labels={}, TaskTemplate=ON_CONTAINERS), "max is '9': it is on the containers"),
+        (service(cpu="70"), "cpu is '70': expected a percentage from 1% to 1000%"),
+        (service(min="40"), "max is '30': expected at least quorate.scale.min (40)"),
+        (service(memory="80%"), "memory is '80%': a percentage requires a memory limit or reservation"),
+        (with_spec(service(), Mode={"Global": {}}), "cpu is '60%': global services and jobs"),
+        (
+            with_spec(service(), Labels={}, TaskTemplate=ON_CONTAINERS),
+            "max is '9': it is set on the containers",
+        ),
     ],
 )
 def test_a_wrong_label_is_said_once_changes_nothing_and_holds_up_no_other_service(
@@ -88,7 +89,7 @@ def test_a_wrong_label_is_said_once_changes_nothing_and_holds_up_no_other_servic
 def test_a_service_is_left_alone_for_as_long_as_its_update_is(swarm: PlayedSwarm, state: str) -> None:
     swarm.change(update=state)
     assert swarm.run(120, demand=5.4) == 6
-    assert swarm.reason.startswith("left alone, as ") and swarm.reason.endswith("that needs 9")
+    assert swarm.reason.startswith("autoscaling is paused because ") and swarm.reason.endswith("needs 9")
     swarm.change(update="completed")
     assert swarm.run(2) == 9
 
@@ -98,15 +99,15 @@ def test_an_update_that_swarm_has_not_named_yet_keeps_the_spec_that_it_would_rol
 ) -> None:
     newer = {**TEMPLATE, "ContainerSpec": {"Image": "web:2"}}
     swarm.change(with_spec(swarm.services["web"], TaskTemplate=newer).spec, replicas=2)
-    assert swarm.run(3) == 2 and "an update of it is under way" in swarm.reason
+    assert swarm.run(3) == 2 and "an update is in progress" in swarm.reason
 
 
 @pytest.mark.parametrize(
     ("take", "said"),
     [
         (lambda web: moved_spec(web, ["n1"], 1), "being moved"),
-        (widened_spec, "being levelled"),
-        (replacing_spec, "new registry login"),
+        (widened_spec, "being rebalanced"),
+        (replacing_spec, "renew registry credentials"),
     ],
 )
 def test_a_service_is_left_alone_while_another_part_of_the_steward_has_it_in_hand(
@@ -129,7 +130,7 @@ def test_the_replica_that_a_level_adds_is_no_decision_to_restore(swarm: PlayedSw
 
 def test_a_service_is_left_alone_while_a_slot_has_two_tasks(swarm: PlayedSwarm) -> None:
     swarm.start_beside(1)
-    assert swarm.run(60, demand=5.4) == 6 and "a slot of it has two tasks" in swarm.reason
+    assert swarm.run(60, demand=5.4) == 6 and "a task is being replaced" in swarm.reason
     swarm.end([-1])
     assert swarm.run(16) == 9
 
@@ -140,7 +141,9 @@ def test_the_count_that_a_deploy_resets_is_restored_at_the_next_look(
 ) -> None:
     swarm.change(replicas=deployed)
     assert swarm.run(1) == 6
-    assert f"{deployed} -> 6 replicas: somebody set {deployed}, and the last decision was 6" in swarm.said[-1]
+    assert (
+        f"{deployed} -> 6 replicas: another client changed the count from 6 to {deployed}" in swarm.said[-1]
+    )
     assert swarm.run(400) == 6 and len(swarm.writes) == 1
 
 
@@ -193,7 +196,7 @@ def test_a_leader_that_is_cut_off_records_no_decision_and_undoes_none_of_its_suc
 ) -> None:
     swarm.cut = True
     assert swarm.run(60, demand=5.4) == 6
-    assert not swarm.scaler.log.decisions and "no service is scaled" in swarm.scaler.notes[0]
+    assert not swarm.scaler.log.decisions and "service autoscaling is paused" in swarm.scaler.notes[0]
     swarm.cut = False
     swarm.change(replicas=10)
     assert swarm.run(60) == 10 and swarm.scaler.notes == ()
@@ -202,7 +205,7 @@ def test_a_leader_that_is_cut_off_records_no_decision_and_undoes_none_of_its_suc
 def test_no_sample_at_all_changes_nothing_and_is_said(swarm: PlayedSwarm) -> None:
     swarm.says = dict.fromkeys(range(1, 7))
     assert swarm.run(900, demand=0) == 6
-    note = "service web: no task has a sample of cpu, so it is not scaled by that"
+    note = "service web: cannot scale on cpu because no task has a sample"
     assert note in swarm.scaler.notes and swarm.said == [note]
     assert any("timed out" in one for one in swarm.scaler.notes)
 
@@ -214,7 +217,7 @@ def test_a_node_whose_sample_is_late_or_absurd_neither_raises_the_count_nor_lets
     swarm.says = {1: answer, 2: answer}
     assert swarm.run(400) == 6
     assert swarm.run(400, demand=0.1) == 3
-    assert "2 without a sample taken as on target" in swarm.reason
+    assert "2 without a sample assumed on target" in swarm.reason
 
 
 def test_a_node_that_lies_moves_the_count_within_min_and_max_alone(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -191,7 +191,7 @@ def test_a_drain_that_takes_too_long_fails_and_gives_the_nodes_back() -> None:
     answer = cluster.finish()
     assert (answer.state, answer.code) == ("failed", "timed-out")
     assert answer.reason.startswith("timed out after 30 s: nothing is drained. Unfinished: task web0.")
-    assert any("web0 is waited for" in event.text for event in answer.events)
+    assert any("waiting for web0" in event.text for event in answer.events)
     assert set(cluster.swarm.available.values()) == {"active"}
 
 
@@ -206,7 +206,7 @@ def test_a_drain_whose_new_task_fails_stops_there_and_gives_the_node_back() -> N
         assert service.running() >= count - 2
         assert cluster.now < 60
     assert cluster.answer.state == "failed"
-    assert "web3: a task that was to replace another failed" in cluster.answer.reason
+    assert "web3: a replacement task failed" in cluster.answer.reason
     assert set(cluster.swarm.available.values()) == {"active"}
     assert service.spec == cluster.wanted["s-web3"]
 
@@ -222,11 +222,11 @@ def test_while_the_table_does_not_answer_a_paused_node_stays_paused() -> None:
 @pytest.mark.parametrize(
     ("kind", "nodes", "reason"),
     [
-        ("drain", ("w9",), "node: 'w9'; no node of this swarm is called so. Its nodes are a1, b1, c1, w1"),
-        ("drain", ("w1", "w2", "w3", "w4"), "no other node takes tasks"),
-        ("drain", (), "it names no node"),
-        ("polish", ("w1",), "this steward knows drain, undrain, level"),
-        ("undrain", ("a1",), "managers take tasks only where the stack sets managersSchedulable"),
+        ("drain", ("w9",), "node: 'w9'; no such node. Available nodes: a1, b1, c1, w1"),
+        ("drain", ("w1", "w2", "w3", "w4"), "no other node is active"),
+        ("drain", (), "no node was specified"),
+        ("polish", ("w1",), "this steward supports drain, undrain, level"),
+        ("undrain", ("a1",), "managers run tasks only if managersSchedulable is set"),
     ],
 )
 def test_what_cannot_be_done_is_refused_with_its_reason_and_nothing_changes(
@@ -266,7 +266,7 @@ def test_a_check_names_the_fate_of_every_service_on_the_nodes() -> None:
         "web3": (1, "moves"),
     }
     assert "constraint node.id==n-w1 (3 nodes)" in found.refused
-    assert "Ask again with --interrupt" in forecast(cluster, "w1", force=True).refused
+    assert "Retry with --interrupt" in forecast(cluster, "w1", force=True).refused
     assert not forecast(cluster, "w1", force=True, interrupt=True).refused
 
 
@@ -311,7 +311,7 @@ def test_a_service_that_fits_nowhere_else_stops_with_its_node_only_by_force() ->
     pinned.tasks = [replace(task, node="n-w1") for task in pinned.tasks]
     cluster.ask("drain", "w1")
     cluster.look()
-    assert cluster.answer and cluster.answer.state == "refused" and "with --force" in cluster.answer.reason
+    assert cluster.answer and cluster.answer.state == "refused" and "use --force" in cluster.answer.reason
     cluster.now += 1
     cluster.ask("drain", "w1", force=True)
     while not cluster.answer.finished or cluster.answer.request != cluster.request.id:
@@ -374,7 +374,7 @@ def test_a_count_that_somebody_else_sets_during_a_level_is_kept() -> None:
     cluster.swarm.tick()
     while not cluster.answer or not cluster.answer.finished:
         cluster.look()
-    assert any("somebody else set its count to 12" in event.text for event in cluster.answer.events)
+    assert any("another client scaled it to 12" in event.text for event in cluster.answer.events)
     assert web.spec == cluster.wanted[web.id]
 
 

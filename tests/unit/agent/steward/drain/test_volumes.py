@@ -55,7 +55,7 @@ def test_a_volume_that_cannot_follow_its_task_is_named_with_its_zone(
     mount: dict[str, Any], place: str
 ) -> None:
     assert named([forecast(mount)], Leaving.INTERRUPTED) == (
-        f"db, as its volume data is {place} (volume data lives in zone use1-az1)"
+        f"db, because its volume data is {place} (volume data is in zone use1-az1)"
     )
 
 
@@ -76,12 +76,12 @@ def test_a_task_whose_volume_is_shared_moves_without_a_word(mount: dict[str, Any
 def test_every_volume_that_stays_is_named_with_the_zones_of_the_nodes_that_are_left() -> None:
     mounts = volume("files", "local", type="nfs"), volume("data"), volume(""), volume("log")
     assert forecast(*mounts, drained="ab").reason.endswith(
-        "(volume data lives in zones use1-az1 and use1-az2, volume log lives in zones use1-az1 and use1-az2)"
+        "(volume data is in zones use1-az1 and use1-az2, volume log is in zones use1-az1 and use1-az2)"
     )
-    assert forecast(*mounts, drained="bc").reason.endswith("volume log lives in zone use1-az2)")
+    assert forecast(*mounts, drained="bc").reason.endswith("volume log is in zone use1-az2)")
 
 
 def test_the_zone_is_named_for_a_service_that_fits_nowhere_else_too() -> None:
     found = forecast(volume("data"), only_on="a")
     assert found.fate == Leaving.NOWHERE
-    assert found.reason.endswith("(volume data lives in zone use1-az1)")
+    assert found.reason.endswith("(volume data is in zone use1-az1)")

@@ -78,7 +78,7 @@ def test_with_a_health_check_of_the_operators_own_it_is_deregistration_alone_and
     (foreseen,) = cluster.check("drain", "w1").notes
     cluster.ask("drain", "w1")
     said = [event.text for event in cluster.finish().events]
-    words = "listener http has a health check of its own, so it is deregistration alone"
+    words = "listener http has a custom health check, so only deregistration stops traffic"
     assert words in foreseen and any(words in text for text in said)
     assert cluster.when("deregister i-w1") - cluster.when("remove the label") <= 3
 
@@ -180,7 +180,7 @@ def test_an_undrain_whose_node_does_not_become_healthy_fails_and_says_why() -> N
     answer = cluster.finish()
     assert (
         answer.state == "failed"
-        and "w1: it takes tasks, and listener http counts it unhealthy" in answer.reason
+        and "w1: it is active; listener http reports it as unhealthy" in answer.reason
     )
 
 

@@ -135,7 +135,9 @@ def test_a_new_image_gets_a_login_once_its_update_is_over() -> None:
     site.at(0)
     for second, state in enumerate(("", "updating", "paused"), start=1):
         site.listed = [service(update=state, former_image=f"{ECR}/app:0")]
-        assert site.at(second, event=True) == [] and "service web gets no new login" in site.says
+        assert (
+            site.at(second, event=True) == [] and "cannot renew ECR credentials for service web" in site.says
+        )
 
     site.listed, site.running = [service(update="completed")], [task(1)]
     assert site.at(5, event=True) == [("web", "of 5")] and not site.says
@@ -165,13 +167,13 @@ SINGLE = {"Replicated": {"Replicas": 1}}
     [
         (service(mode={"ReplicatedJob": {}}), [], "it is a job"),
         (replace(service(), spec=moved_spec(service(), ["n9"], 1)), [task(1)], "being moved"),
-        (service(update="updating"), [task(1), task(2)], "under way"),
-        (service(update="rollback_started"), [task(1, OLD)], "under way"),
-        (service(update="updating"), [task(1, OLD), PENDING], "under way"),
-        (service(), [task(1), task(1, node="n2", state="starting")], "under way"),
+        (service(update="updating"), [task(1), task(2)], "in progress"),
+        (service(update="rollback_started"), [task(1, OLD)], "in progress"),
+        (service(update="updating"), [task(1, OLD), PENDING], "in progress"),
+        (service(), [task(1), task(1, node="n2", state="starting")], "in progress"),
         (service(update="paused", former_image=f"{ECR}/app:0"), [task(1, OLD), REJECTED], "is paused"),
         (service(update="paused", former_image="nginx"), [task(1, template("nginx"))], "is paused"),
-        (service(mode=SINGLE), [task(1, MOVED)], "Swarm would restart them"),
+        (service(mode=SINGLE), [task(1, MOVED)], "would restart them"),
     ],
 )
 def test_a_service_is_left_alone_where_a_write_could_stop_a_task(
@@ -232,7 +234,7 @@ def test_without_an_answer_of_ecr_nothing_is_written_and_it_is_asked_again_later
 def test_many_services_share_a_token_and_one_that_is_refused_holds_up_no_other() -> None:
     site = Site([service(f"s{number}") for number in range(MOST_WRITES + 5)], refused="s0")
     assert len(site.at(0)) == MOST_WRITES - 1 and site.calls.count("ecr") == 1
-    assert len(site.at(0)) == 5 and "s0 gets no new login" in site.says
+    assert len(site.at(0)) == 5 and "cannot renew ECR credentials for service s0" in site.says
 
 
 def test_a_token_goes_into_the_engines_header_and_into_no_text_about_it() -> None:
@@ -248,5 +250,5 @@ def test_a_token_goes_into_the_engines_header_and_into_no_text_about_it() -> Non
 
 @pytest.mark.parametrize("data", [[], [{}], [{"authorizationToken": "bm8gY29sb24="}]])
 def test_an_answer_without_a_whole_token_is_unknown(data: Any) -> None:
-    with pytest.raises(Unknown, match="not complete"):
+    with pytest.raises(Unknown, match="incomplete response"):
         read_login(ECR, {"authorizationData": data}, now=0)

@@ -32,7 +32,7 @@ def test_a_node_whose_tasks_fit_nowhere_else_stays_and_the_service_is_named_wher
     pinned.spec["TaskTemplate"] = {"Placement": {"Constraints": ["node.id==n-w1"]}}
     assert "i-w1" not in chosen(cluster, 3, accept_exposure=True).chosen
     refused = chosen(cluster, 4, accept_exposure=True).refused
-    assert "4 of its nodes are to end, and" in refused
+    assert "of the requested 4 nodes can be removed" in refused
     assert "web0" in refused
 
 

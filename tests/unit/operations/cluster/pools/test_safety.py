@@ -69,7 +69,7 @@ def test_a_lack_of_capacity_does_not_hide_the_volumes(world):
     add_service(world, 4, Placement={"MaxReplicas": 2})
     world.store("i-w1", "pgdata")
     world.store("i-w2", "pgdata")
-    with pytest.raises(Failed, match=r"holds volume pgdata.*would have no place"):
+    with pytest.raises(Failed, match=r"holds volume pgdata.*would be unschedulable"):
         world.scale(1)
 
 
@@ -119,7 +119,7 @@ def test_the_check_names_every_obstacle_and_the_advised_retry_works(world, large
     world.store("i-w3", "pgdata")
     refused = world.check_roll().refused
     assert "--interrupt" in refused and "--delete-volumes" in refused
-    with pytest.raises(Failed, match="db, as it has one replica"):
+    with pytest.raises(Failed, match="db, because it has one replica"):
         world.roll()
     assert_untouched(world)
     world.roll(interrupt=True, delete_volumes=())
