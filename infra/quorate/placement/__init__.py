@@ -1,19 +1,20 @@
-"""Predicts where Swarm would put which task: its filters and its order of nodes, without asking a swarm.
+"""An offline simulation of the Swarm scheduler.
 
-inputs.py     nodes, services and tasks as plain values
-filters.py    why a node cannot take a task
-scheduler.py  which node takes it, and what is left waiting
-arrival.py    where new and changed services come to stand
-level.py      how many tasks would have to move until a service stands evenly
-choose_nodes.py  which nodes of a pool may end, when it is to have fewer
-sizing.py     how many nodes are enough, wherever the tasks stand
-simulation.py  tasks that come and nodes that go, step by step, and what finds no room
-offers.py     the nodes that a pool would get next
-purchase.py   how many nodes are missing, and of which pool
-unneeded.py   which nodes a swarm can do without
+inputs.py        node, service and task types
+compose.py       placement requirements from a Compose file
+filters.py       checks whether a node can run a task
+scheduler.py     selects a node for each task
+simulation.py    adds and removes tasks and nodes step by step
+arrival.py       predicts placement after a deploy
+level.py         counts the moves needed to rebalance a service
+sizing.py        computes a node count that is sufficient for any placement
+offers.py        models the nodes that a pool would launch
+purchase.py      plans scale-out
+choose_nodes.py  selects nodes for manual scale-in
+unneeded.py      selects nodes for automatic scale-in
 
-After swarmkit's manager/scheduler (filter.go, nodeinfo.go, decision_tree.go). Plugin filters are left out: an
-engine does not say in its node list which drivers a task would need.
+Modelled on SwarmKit's manager/scheduler (filter.go, nodeinfo.go, decision_tree.go). Plugin filters are
+omitted, because the node list does not show which drivers a task needs.
 """
 
 from quorate.placement.arrival import with_services

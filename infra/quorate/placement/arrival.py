@@ -1,4 +1,4 @@
-"""Predicts where the tasks of new and changed services come to stand, and which find no place."""
+"""Predict the placement of new and updated services, including unschedulable tasks."""
 
 from __future__ import annotations
 
@@ -14,14 +14,14 @@ from quorate.placement.scheduler import PlacementOutcome, Room, loads_of
 def with_services(
     now: Occupancy, arriving: Sequence[Service], removed: Set[str] = frozenset()
 ) -> tuple[Occupancy, tuple[PlacementOutcome, ...]]:
-    """Returns the swarm once the `arriving` services stand, and what becomes of each of them.
+    """Return the swarm after deploying the `arriving` services, and the outcome for each.
 
-    They replace services of the same name; `removed` names others that go. A service that asks of its nodes
-    what it asked before keeps its tasks where they are. This is the end of an update: the room for a second
-    task, which the order start-first needs on the way, is not counted.
+    They replace services of the same name, and services named in `removed` are deleted. A service with
+    unchanged requirements keeps its placement. Only the final state is modelled, not the temporary capacity
+    that a start-first update needs.
 
-    Swarm's order among services is not defined. Global ones go first here, as they have no choice of nodes.
-    A global service wants a task on each node that suits it, and one at least.
+    Swarm schedules services in no defined order. Global services are placed first here, because they have no
+    choice of node. Each needs one task per eligible node, and at least one in total.
     """
     former = {service.name: service for service in now.services}
     new = [replace(one, id=former[one.name].id) if one.name in former else one for one in arriving]
@@ -42,12 +42,12 @@ def with_services(
 
 
 def _demands(service: Service) -> Service:
-    """Leaves out the count, and the platforms, which only the image's registry knows before a deploy."""
+    """Clear the replica count and the platforms, which only the registry knows before a deploy."""
     return replace(service, replicas=0, platforms=())
 
 
 def _fewest_a_node(tasks: list[Task], count: int | None) -> list[Task]:
-    """Returns the tasks that stay of so many: Swarm takes the others from the nodes that have most."""
+    """Return the tasks left after scaling to `count`. Swarm removes tasks from the fullest nodes first."""
     seen: Counter[str] = Counter()
     ranked = []
     for task in tasks:

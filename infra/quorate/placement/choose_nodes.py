@@ -1,4 +1,4 @@
-"""Chooses which nodes of a pool may end, when it is to have fewer."""
+"""Choose which nodes to remove when a pool is scaled in."""
 
 from __future__ import annotations
 
@@ -10,12 +10,12 @@ from quorate.placement.inputs import NodeInfo, Occupancy
 from quorate.placement.scheduler import without_nodes
 
 MOST_REFUSED = 30
-"""After so many nodes that may not go the search ends: each one costs a simulation of the whole swarm."""
+"""Stop after this many rejected candidates, because each requires simulating the entire swarm."""
 
 
 @dataclass(frozen=True)
 class Shortage:
-    """Services whose tasks would not all fit any more; `zone`: only once that one is lost as well."""
+    """Services that would have unschedulable tasks. If `zone` is set, only after losing that zone."""
 
     services: tuple[str, ...]
     zone: str = ""
@@ -23,7 +23,7 @@ class Shortage:
 
 @dataclass(frozen=True)
 class NodeChoice:
-    """The nodes that may go, by id; `shortage`: what the next one would cause, if they are too few."""
+    """The IDs of removable nodes. If there are too few, `shortage` is the effect of removing another."""
 
     nodes: tuple[str, ...]
     shortage: Shortage | None = None
@@ -38,11 +38,14 @@ def choose_nodes(
     keep_zones: bool,
     ranks: Mapping[str, int] | None = None,
 ) -> NodeChoice:
-    """Chooses `count` nodes among those that `costs` names, or as many as may go without a shortage.
+    """Choose up to `count` nodes that can be removed without causing a shortage.
 
-    `pool`: the ids of all its nodes; `costs`: what it costs to empty a node. First go nodes that take no
-    tasks, then those of the fullest zone, there the cheapest. `keep_zones`: a zone whose loss leaves room
-    for every task now has to stay one. `ranks` overrides the order: a lower rank goes first.
+    Prefer inactive nodes, then the largest zone, then the lowest cost.
+
+    `pool`: the IDs of all nodes in the pool.
+    `costs`: the cost of draining each candidate.
+    `keep_zones`: preserve the capacity for every zone outage that the swarm can currently absorb.
+    `ranks`: overrides the preference order, lowest first.
     """
     nodes = [node for node in now.nodes if node.id in pool]
     rules = _Rules(now, keep_zones)
@@ -82,7 +85,7 @@ def _in_order(
 
 
 class _Rules:
-    """Checks that all that fits now still does without the chosen nodes, also if a zone is lost as well."""
+    """Checks that schedulable services still fit without the chosen nodes, even after a zone outage."""
 
     def __init__(self, now: Occupancy, keep_zones: bool) -> None:
         self._now = now
@@ -102,6 +105,6 @@ class _Rules:
         return None
 
     def _without_place(self, gone: Set[str]) -> set[str]:
-        """Returns the services whose tasks would not all fit, but for those that wait for room already."""
+        """Return the services that would not fit, excluding those that already do not."""
         lacking = {outcome.service for outcome in without_nodes(self._now, gone) if not outcome.fits}
         return lacking - self._waiting

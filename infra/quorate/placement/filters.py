@@ -1,6 +1,6 @@
-"""Says why a node cannot take one more task of a service.
+"""Determine why a node cannot run another task of a service.
 
-After SwarmKit's manager/scheduler/filter.go: a filter that a service asks nothing of lets every node pass.
+As in SwarmKit's manager/scheduler/filter.go, a filter passes every node if the service does not use it.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ ARCHITECTURES = {"amd64": "x86_64", "arm64": "aarch64"}
 
 @dataclass
 class NodeLoad:
-    """Counts what tasks have taken of a node: reservations, host ports, and places by service id."""
+    """A node's allocated resources: reservations, host ports, and task counts by service ID."""
 
     node: NodeInfo
     cpus: int = 0
@@ -28,15 +28,15 @@ class NodeLoad:
     of_service: Counter[str] = field(default_factory=Counter)
 
     def copy(self) -> NodeLoad:
-        """Returns a count that goes on apart from this one."""
+        """Return an independent copy."""
         return NodeLoad(
             self.node, self.cpus, self.memory, self.tasks, set(self.ports), self.of_service.copy()
         )
 
     def has_room(self, service: Service) -> bool:
-        """Tells whether those filters let one more task pass that depend on the tasks which the node has.
+        """Return whether another task passes the filters that depend on the node's current tasks.
 
-        It is `refusal` without its words, for simulations that ask it of every node for every service.
+        Unlike `refusal`, this builds no message, because simulations call it for every node and service.
         """
         return not (
             (service.cpus and self.node.cpus - self.cpus < service.cpus)
@@ -46,7 +46,7 @@ class NodeLoad:
         )
 
     def take(self, service: Service) -> None:
-        """Counts one more task of a service."""
+        """Add one task of the service."""
         self.cpus += service.cpus
         self.memory += service.memory
         self.tasks += 1
@@ -55,7 +55,7 @@ class NodeLoad:
         self.of_service[service.id] = self.of_service.get(service.id, 0) + 1
 
     def give_back(self, service: Service) -> None:
-        """Counts one task of a service less."""
+        """Remove one task of the service."""
         self.cpus -= service.cpus
         self.memory -= service.memory
         self.tasks -= 1
@@ -64,12 +64,12 @@ class NodeLoad:
 
 
 def refusal(load: NodeLoad, service: Service) -> str | None:
-    """Returns the reason of the first filter that refuses, in Swarm's order; None if all let it pass."""
+    """Return the reason from the first failing filter, in Swarm's order, or None."""
     return next((reason for check in _FILTERS if (reason := check(load, service))), None)
 
 
 def suits(node: NodeInfo, service: Service) -> bool:
-    """Tells whether a node may take the service's tasks as long as it has room."""
+    """Return whether the node is eligible for the service, ignoring capacity."""
     empty = NodeLoad(node)
     return not any(check(empty, service) for check in (_ready, _constraints, _platform))
 
@@ -119,7 +119,7 @@ _FILTERS = (_ready, _resources, _constraints, _platform, _host_ports, _max_repli
 
 
 def satisfies(node: NodeInfo, constraint: str) -> bool:
-    """Tells whether a node meets a constraint, as `node.labels.disk==ssd`; unreadable ones are not met."""
+    """Evaluate a constraint such as `node.labels.disk==ssd`. An invalid constraint never matches."""
     match = CONSTRAINT.fullmatch(constraint)
     if match is None:
         return False
@@ -135,7 +135,7 @@ def satisfies(node: NodeInfo, constraint: str) -> bool:
 
 
 def attribute(node: NodeInfo, key: str) -> str | None:
-    """Returns the value of a descriptor such as node.role or node.labels.x ("" for an unset label)."""
+    """Return the value of a descriptor such as node.role or node.labels.x ("" for an unset label)."""
     plain = {
         "node.id": node.id,
         "node.hostname": node.hostname,

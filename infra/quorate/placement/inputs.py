@@ -1,4 +1,4 @@
-"""Describes nodes, services and tasks, as far as Swarm's scheduler looks at them."""
+"""The properties of nodes, services and tasks that affect scheduling."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ Port = tuple[str, int]
 
 @dataclass(frozen=True)
 class NodeInfo:
-    """Describes one node, as SwarmKit's nodeinfo.go does; `cpus` in billionths, `memory` in bytes."""
+    """A node, as in SwarmKit's nodeinfo.go. `cpus` is in nano-CPUs and `memory` in bytes."""
 
     id: str
     hostname: str = ""
@@ -30,10 +30,11 @@ class NodeInfo:
 
 @dataclass(frozen=True)
 class Service:
-    """Says what a service asks of its nodes; `replicas` is None for a global one.
+    """A service's placement requirements. `replicas` is None for a global service.
 
-    `spread`: the label descriptors of its placement preferences, as node.labels.quorate.zone.
-    `platforms`: pairs (os, architecture), an empty text matches any. `max_per_node`: 0 is no bound.
+    `spread`: placement preference descriptors, such as node.labels.quorate.zone.
+    `platforms`: (OS, architecture) pairs, in which an empty string matches anything.
+    `max_per_node`: the replica limit per node, or 0 for no limit.
     """
 
     id: str
@@ -50,7 +51,7 @@ class Service:
 
 @dataclass(frozen=True)
 class Task:
-    """Names a task that is alive: of which service, on which node."""
+    """The service and node of a live task."""
 
     service: str
     node: str
@@ -58,7 +59,7 @@ class Task:
 
 @dataclass(frozen=True)
 class Occupancy:
-    """Holds every node and service of a swarm at one moment, and the tasks that are alive."""
+    """A snapshot of a swarm's nodes, services and live tasks."""
 
     nodes: tuple[NodeInfo, ...]
     services: tuple[Service, ...]

@@ -1,8 +1,7 @@
-"""Counts how many tasks of a service would have to move until it stands as evenly as Swarm places it.
+"""Count the task moves needed to rebalance a service.
 
-One task moves when the service runs one replica more and then one less: Swarm puts the new task where its
-scheduler wants it, and takes one from the node that has most of them (SwarmKit's
-orchestrator/replicated/services.go).
+Scaling up by one and back down moves one task: Swarm schedules the new task normally, and then removes one
+from the node with the most (SwarmKit's orchestrator/replicated/services.go).
 """
 
 from __future__ import annotations
@@ -13,18 +12,18 @@ from quorate.placement.inputs import Occupancy, Service
 from quorate.placement.scheduler import Room, loads_of
 
 Evenness = tuple[int, int]
-"""The sums of the squares of a service's tasks by zone, and by node: the smaller, the more even."""
+"""The sums of squared task counts per zone and per node. Lower is more balanced."""
 
 
 class Leveller:
-    """The nodes with what they run; services are levelled on them one after the other."""
+    """Simulates rebalancing services one at a time on a shared set of nodes."""
 
     def __init__(self, now: Occupancy) -> None:
         self._room = Room(tuple(loads_of(now, frozenset()).values()))
         self._services = {service.id: service for service in now.services}
 
     def moves(self, service_id: str) -> int:
-        """Returns after how many moves another one would make the service no more even."""
+        """Return the number of moves that improve the service's balance."""
         service, moved = self._services[service_id], 0
         for _ in range(service.replicas or 0):
             if not self._move(service):
@@ -33,14 +32,14 @@ class Leveller:
         return moved
 
     def _move(self, service: Service) -> bool:
-        """Moves one task if that makes the service more even; otherwise it leaves all as it is."""
+        """Move one task if that improves the balance, and return whether it did."""
         before = self._evenness(service)
         had = {load.node.id: load.of_service[service.id] for load in self._room.loads}
         if not self._room.place(service, 1):
             return False
         new = next(load for load in self._room.loads if load.of_service[service.id] > had[load.node.id])
         zones = self._by_zone(service)
-        # Which of several such nodes Swarm takes the task from is chance: the best of them is hoped for.
+        # Swarm breaks ties arbitrarily. Assume the best case.
         old = max(
             self._room.loads,
             key=lambda load: (load.of_service[service.id], zones[load.node.zone], load is not new),

@@ -1,4 +1,4 @@
-"""Pools as offers of nodes: which node would come next, what it can take, and whether room is held free."""
+"""Model the nodes that a pool would launch next, their capacity, and the pool's headroom."""
 
 from __future__ import annotations
 
@@ -13,11 +13,14 @@ from quorate.placement.inputs import NodeInfo, Service
 
 @dataclass(frozen=True)
 class Offer:
-    """A pool that may grow by `room` nodes, each at `price`.
+    """A pool that can grow by `room` nodes, each at `price`.
 
-    `templates`: by each zone that can launch, a node as it would be there. `sizes`: the pool's instances by
-    zone. `members`: the ids of its nodes. `launched`: the zones of instances that are to join yet;
-    `unlaunched`: how many more were asked for. `avoided`: it is chosen only where no other pool will do.
+    `templates`: a new node for each available zone.
+    `sizes`: instance counts by zone.
+    `members`: the IDs of the pool's nodes.
+    `launched`: the zones of instances that have not joined yet.
+    `unlaunched`: the number of instances requested but not launched.
+    `avoided`: use this pool only as a last resort.
     """
 
     pool: str
@@ -34,14 +37,13 @@ class Offer:
 
     @property
     def expected(self) -> int:
-        """The number of nodes that are on their way."""
+        """The number of requested nodes that have not joined yet."""
         return len(self.launched) + self.unlaunched
 
     def coming(self, services: Iterable[Service]) -> Iterator[NodeLoad]:
-        """Yields the nodes that are on their way, and then those that the pool would get next, without end.
+        """Yield the expected nodes, followed by an infinite sequence of future ones.
 
-        Auto Scaling launches into the zone where its group has fewest instances. Each node has the tasks of
-        the global services.
+        Auto Scaling launches into the zone with the fewest instances. Each node starts with its global tasks.
         """
         empty = self.empty_nodes(services)
         launched, sizes = [zone for zone in sorted(self.launched) if zone in empty], Counter(self.sizes)
@@ -56,7 +58,7 @@ class Offer:
             yield load
 
     def empty_nodes(self, services: Iterable[Service]) -> dict[str, NodeLoad]:
-        """Returns by zone a new node with nothing but the tasks of global services."""
+        """Return a new node for each zone, running only global services."""
         everywhere = [service for service in services if service.replicas is None]
         loads = {zone: NodeLoad(node) for zone, node in self.templates.items()}
         for load in loads.values():
@@ -66,9 +68,9 @@ class Offer:
         return loads
 
     def largest_task(self, services: Iterable[Service]) -> Service | None:
-        """Returns the reservations of the task that takes the greatest share of one of the pool's nodes.
+        """Return the reservations of the task that uses the largest fraction of a node in this pool.
 
-        None if no task can run on them.
+        Return None if no task can run in the pool.
         """
         services = list(services)
         empty = self.empty_nodes(services).values()
@@ -86,5 +88,5 @@ class Offer:
 
 
 def takes(load: NodeLoad, service: Service) -> bool:
-    """Tells whether a node would take one more task of a service."""
+    """Return whether the node can run another task of the service."""
     return load.has_room(service) and suits(load.node, service)

@@ -1,8 +1,8 @@
-"""Counts the nodes that are missing, and chooses the pools that get them.
+"""Plan scale-out: how many nodes to launch, and in which pools.
 
-Three needs are served in turn: pending tasks, the loss of a zone, and the largest task once more. Nodes that
-are on their way count for each. New nodes join one after the other and each takes what it can, so they are
-filled like that; should Swarm fill them less well, the tasks that are left are pending at the next look.
+Capacity is planned in order for pending tasks, a zone outage, and headroom for the largest task. Nodes
+already launching count toward all three. New nodes join one at a time, so the simulation fills them in
+sequence. If Swarm packs them less tightly, the next pass handles the remaining pending tasks.
 """
 
 from __future__ import annotations
@@ -18,17 +18,19 @@ from quorate.placement.simulation import Simulation, TaskCounts
 
 NO_ZONE = ""
 Needs = Mapping[str, TaskCounts]
-"""Tasks without room, by the zone that is lost for it; under NO_ZONE those that are pending now."""
+"""Unschedulable tasks by failed zone. NO_ZONE holds the tasks that are pending now."""
 
 
 @dataclass(frozen=True)
 class NodePurchase:
-    """The nodes to ask for, by pool and by the need that they serve, and what they leave without room.
+    """The nodes to launch, by purpose and pool, and the demand that remains unmet.
 
-    `present`: the swarm once those pending tasks stand that its present nodes have room for. `waiting`: the
-    others; `uncured`: those among them that no node will take. `exposed`: by zone, the tasks that its loss
-    finds without room before the purchase; `still_exposed`: after it. `short`: the pools that would get more
-    if they could.
+    `present`: the swarm after placing the pending tasks that fit on existing nodes.
+    `waiting`: the remaining pending tasks.
+    `uncured`: waiting tasks that no new node will run either.
+    `exposed`: by zone, the tasks that an outage would leave unschedulable before scale-out.
+    `still_exposed`: the same after scale-out.
+    `short`: pools that need more nodes but cannot grow.
     """
 
     present: Simulation
@@ -43,16 +45,16 @@ class NodePurchase:
 
     @property
     def nodes(self) -> Counter[str]:
-        """The numbers of further nodes by pool."""
+        """The number of additional nodes by pool."""
         return self.for_pending + self.for_zones + self.for_headroom
 
 
 def plan_purchase(
     now: Simulation, pending: TaskCounts, offers: Sequence[Offer], *, cover_zones: bool = True
 ) -> NodePurchase:
-    """Returns the fewest nodes of the cheapest pools that give room to all that more nodes can give room to.
+    """Return the fewest nodes from the cheapest pools that meet all satisfiable demand.
 
-    `pending`: tasks without a node. Without `cover_zones` no room is bought for the loss of a zone.
+    `pending` counts unassigned tasks. `cover_zones` adds capacity for a zone outage.
     """
     present, waiting = now.with_tasks(pending)
     market = _Market(now, offers)
@@ -85,14 +87,14 @@ def plan_purchase(
 
 
 def lacks_headroom(now: Simulation, offer: Offer, new: Iterable[NodeLoad] = ()) -> bool:
-    """Tells whether the pool asks for room for its largest task, and no node of its or of `new` has it."""
+    """Return whether the pool requires headroom that neither its current nodes nor `new` provide."""
     largest = offer.largest_task(now.services.values()) if offer.headroom else None
     own = (now.loads[node] for node in offer.members & now.loads.keys())
     return largest is not None and not any(takes(load, largest) for load in (*own, *new))
 
 
 class _Market:
-    """Fills the new nodes of pools. Numbers of nodes are by pool, and count as `Offer.coming` yields them."""
+    """Packs tasks onto new nodes. Node counts are per pool, in the order of `Offer.coming`."""
 
     def __init__(self, now: Simulation, offers: Sequence[Offer]) -> None:
         self._services, self._offers = now.services, offers
@@ -102,17 +104,17 @@ class _Market:
     def cure(
         self, needs: Needs, offers: Sequence[Offer], used: Counter[str], free: Counter[str]
     ) -> tuple[Counter[str], Needs]:
-        """Returns the nodes to buy from `offers`, and the needs that are left then.
+        """Return the nodes to launch from `offers`, and the remaining demand.
 
-        The first nodes of each pool are `used` for something else; the next ones are `free` of charge.
+        In each pool, the first `used` nodes are already allocated, and the next `free` nodes cost nothing.
         """
         bought: Counter[str] = Counter()
         left, rounds = self.fill(self.nodes(used, free), needs), 0
         while choice := self._cheapest(left, offers, used + free + bought):
             bought.update([choice[0]] * choice[1])
-            # All are filled anew, as the next look will fill them: it must find nothing left to buy.
+            # Repack all nodes as the next pass will, so that it does not launch more.
             left, rounds = self.fill(self.nodes(used, free + bought), needs), rounds + 1
-        # Nodes of a later round may have room for what an earlier one was for.
+        # Nodes from a later round may make earlier ones unnecessary.
         for offer in sorted(offers, key=lambda offer: -offer.price) if rounds > 1 else ():
             while bought[offer.pool]:
                 fewer = bought - Counter([offer.pool])
@@ -122,7 +124,7 @@ class _Market:
         return bought, left
 
     def nodes(self, skipped: Counter[str], counts: Counter[str]) -> list[tuple[str, NodeLoad]]:
-        """Returns so many new nodes of each pool, each with the pool's name."""
+        """Return `counts` new nodes per pool as (pool name, node) pairs."""
         return [
             (offer.pool, load)
             for offer in self._offers
@@ -131,14 +133,14 @@ class _Market:
         ]
 
     def fill(self, nodes: Iterable[tuple[str, NodeLoad]], needs: Needs) -> Needs:
-        """Returns the needs that these nodes leave. Pending tasks stay on them; a lost zone's do not."""
+        """Return the demand that does not fit on these nodes. Only pending tasks remain allocated."""
         left = self._in_order(needs)
         for pool, load in nodes:
             self._fill_one(pool, load, left)
         return {lost: Counter(tasks) for lost, tasks in left.items() if tasks}
 
     def curable(self, needs: Needs, offers: Sequence[Offer]) -> Needs:
-        """Returns the needs that enough nodes of these pools would serve."""
+        """Return the demand that these pools could meet with unlimited nodes."""
         found = {
             lost: Counter({one: count for one, count in tasks.items() if self._able(one, lost, offers)})
             for lost, tasks in needs.items()
@@ -146,13 +148,13 @@ class _Market:
         return {lost: tasks for lost, tasks in found.items() if tasks}
 
     def able_pools(self, needs: Needs, offers: Sequence[Offer]) -> frozenset[str]:
-        """Returns the names of those pools that could serve some of the needs."""
+        """Return the names of the pools that could meet some of the demand."""
         return frozenset(
             pool for lost, tasks in needs.items() for one in tasks for pool in self._able(one, lost, offers)
         )
 
     def _cheapest(self, needs: Needs, offers: Sequence[Offer], had: Counter[str]) -> tuple[str, int] | None:
-        """Returns a pool and a number of its nodes, for the tasks that have the least choice of pools."""
+        """Choose a pool and node count for the tasks with the fewest eligible pools."""
         room = {offer.pool: offer.room + offer.expected - had[offer.pool] for offer in offers}
         growing = [offer for offer in offers if room[offer.pool] > 0]
         by_choice: dict[tuple[str, ...], dict[str, TaskCounts]] = {}
@@ -173,7 +175,7 @@ class _Market:
         return None
 
     def _bid(self, offer: Offer, needs: Needs, skipped: int, most: int) -> tuple[int, int]:
-        """Returns the fewest of at most so many nodes that take as much as all would, and how many tasks."""
+        """Return the smallest node count, up to `most`, that places the most tasks, and their number."""
         left, nodes, cured = self._in_order(needs), 0, 0
         coming = islice(offer.coming(self._services.values()), skipped, skipped + most)
         for number, load in enumerate(coming, 1):
@@ -184,7 +186,7 @@ class _Market:
         return nodes, cured
 
     def _fill_one(self, pool: str, node: NodeLoad, left: Mapping[str, dict[str, int]]) -> int:
-        """Takes out of `left` what the node has room for, and returns the number of those tasks."""
+        """Remove the tasks that fit on the node from `left`, and return their number."""
         taken, place = 0, (pool, node.node.zone)
         for lost, tasks in left.items():
             if lost == node.node.zone:
@@ -200,7 +202,7 @@ class _Market:
         return taken
 
     def _in_order(self, needs: Needs) -> dict[str, dict[str, int]]:
-        """Returns the needs with the tasks first that fit in fewest places, and of those the largest."""
+        """Sort the demand with the most constrained tasks first, then the largest."""
 
         def rank(one: str) -> tuple[int, int, int, str]:
             service = self._services[one]
@@ -213,7 +215,7 @@ class _Market:
         return tuple(offer.pool for offer in offers if offer.pool in pools)
 
     def _places_of(self, service_id: str) -> frozenset[tuple[str, str]]:
-        """Returns each pool and zone where a new node would take a task of the service."""
+        """Return each (pool, zone) in which a new node could run the service."""
         if service_id not in self._places:
             service = self._services[service_id]
             self._places[service_id] = frozenset(

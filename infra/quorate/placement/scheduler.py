@@ -1,4 +1,4 @@
-"""Chooses the node of a task: evenly over the preferred labels, then the one with the fewest tasks."""
+"""Select a node for each task: spread by placement preference, then prefer the fewest tasks."""
 
 from __future__ import annotations
 
@@ -15,9 +15,9 @@ from quorate.placement.inputs import NodeInfo, Occupancy, Service, Task
 
 @dataclass(frozen=True)
 class PlacementOutcome:
-    """Says what becomes of one service: of `wanted` tasks `placed` run, the others wait.
+    """The result for one service: `placed` of `wanted` tasks run, and the rest are pending.
 
-    `reasons`: why the nodes that are left refuse, with the number of nodes that do.
+    `reasons` pairs each rejection reason with the number of nodes it applies to.
     """
 
     service: str
@@ -47,15 +47,15 @@ def _without_zone_from_lists(
 
 @also_accepts(_without_zone_from_lists)
 def without_zone(now: Occupancy, zone: str) -> tuple[PlacementOutcome, ...]:
-    """Predicts what Swarm does with the tasks of `zone` once its nodes are down."""
+    """Predict how Swarm reschedules tasks after `zone` fails."""
     return without_nodes(now, {node.id for node in now.nodes if node.zone == zone})
 
 
 def without_nodes(now: Occupancy, gone: Set[str]) -> tuple[PlacementOutcome, ...]:
-    """Predicts what Swarm does with the tasks on nodes, given by id, that are down or drained.
+    """Predict how Swarm reschedules tasks from down or drained nodes, given by ID.
 
-    Tasks on other nodes stay where they are, as Swarm never moves a running one. Services are served by name;
-    Swarm's own order among them is not defined, so where not all fit another one may be left waiting.
+    Swarm never moves running tasks on other nodes. Services are placed in name order here. Swarm's order is
+    undefined, so a different service may stay pending when capacity is short.
     """
     loads = loads_of(now, gone)
     running: Counter[str] = Counter()
@@ -65,7 +65,7 @@ def without_nodes(now: Occupancy, gone: Set[str]) -> tuple[PlacementOutcome, ...
     outcomes = []
     for service in sorted(now.services, key=lambda service: service.name):
         here = running[service.id]
-        # a global service asks for one task on each node that can take one, and loses none of those
+        # A global service needs one task per eligible node, so it has nothing to reschedule.
         wanted = here if service.replicas is None else service.replicas
         reasons: Mapping[str, int] = {}
         if here < wanted:
@@ -77,7 +77,7 @@ def without_nodes(now: Occupancy, gone: Set[str]) -> tuple[PlacementOutcome, ...
 
 
 def loads_of(now: Occupancy, gone: Set[str]) -> dict[str, NodeLoad]:
-    """Returns by id each node that is not gone, with the tasks that it has."""
+    """Return the load of each node that is not in `gone`, by ID."""
     loads = {node.id: NodeLoad(node) for node in now.nodes if node.id not in gone}
     known = {service.id: service for service in now.services}
     for task in now.tasks:
@@ -87,11 +87,11 @@ def loads_of(now: Occupancy, gone: Set[str]) -> dict[str, NodeLoad]:
 
 
 Path = tuple[str, ...]
-"""A node's values of the labels over which a service is spread."""
+"""A node's values for a service's spread labels."""
 
 
 class NodeFacts:
-    """Finds out once for all services what only depends on the labels of nodes."""
+    """Caches results that depend only on node attributes, for reuse across services."""
 
     def __init__(self, nodes: Iterable[NodeInfo]) -> None:
         self._nodes = tuple(nodes)
@@ -99,14 +99,14 @@ class NodeFacts:
         self._paths: dict[tuple[str, ...], dict[str, Path]] = {}
 
     def suitable_for(self, service: Service) -> frozenset[str]:
-        """Returns the ids of the nodes that take the service's tasks as long as they have room."""
+        """Return the IDs of the nodes eligible for the service, ignoring capacity."""
         asked = (service.constraints, service.platforms)
         if asked not in self._suitable:
             self._suitable[asked] = frozenset(node.id for node in self._nodes if suits(node, service))
         return self._suitable[asked]
 
     def paths_for(self, service: Service) -> dict[str, Path]:
-        """Returns the path of each node by its id."""
+        """Return the path of each node by its id."""
         if service.spread not in self._paths:
             self._paths[service.spread] = {
                 node.id: tuple(attribute(node, label) or "" for label in service.spread)
@@ -116,7 +116,7 @@ class NodeFacts:
 
 
 class Room:
-    """The nodes that may take tasks. `facts` may be those of more nodes, where several rooms share them."""
+    """The nodes available for placement. `facts` may be shared, and may cover additional nodes."""
 
     def __init__(self, loads: tuple[NodeLoad, ...], facts: NodeFacts | None = None) -> None:
         self.loads = loads
@@ -124,7 +124,7 @@ class Room:
         self._by_path: dict[object, dict[Path, tuple[list[NodeLoad], list[NodeLoad]]]] = {}
 
     def place(self, service: Service, count: int) -> int:
-        """Places so many tasks of a service, or as many as there is room for; returns their number."""
+        """Place up to `count` tasks of the service, and return the number placed."""
         tree, key = Branch(), service.id
         for path, (everyone, suitable) in self._nodes_by_path(service).items():
             tree.leaf(path).nodes = _candidates(suitable, service, count)
@@ -180,9 +180,9 @@ def _rank(load: NodeLoad, service: Service) -> tuple[int, int, str, NodeLoad]:
 
 @dataclass
 class Branch:
-    """Nodes that have the same values of the first labels over which a service is spread.
+    """A group of nodes that share a prefix of spread label values.
 
-    `tasks`: how many of the service's own they have; `nodes`: of a leaf, those with room, the best one first.
+    `tasks` counts the service's tasks in the group. In a leaf, `nodes` is a heap of nodes with capacity.
     """
 
     tasks: int = 0
@@ -190,21 +190,21 @@ class Branch:
     nodes: list[tuple[int, int, str, NodeLoad]] = field(default_factory=list)
 
     def leaf(self, path: Path) -> Branch:
-        """Returns the branch at the end of a path."""
+        """Return the branch at the end of a path."""
         branch = self
         for value in path:
             branch = branch.branches.setdefault(value, Branch())
         return branch
 
     def add(self, path: Path, tasks: int) -> None:
-        """Counts tasks on every branch of a path."""
+        """Add to the task count of every branch along a path."""
         branch = self
         for value in path:
             branch = branch.branches[value]
             branch.tasks += tasks
 
     def choose(self) -> Branch | None:
-        """Returns the leaf whose turn it is to take a task; None if no node has room."""
+        """Return the leaf for the next task, or None if no node has capacity."""
         if not self.branches:
             return self if self.nodes else None
         best, best_rank = None, None

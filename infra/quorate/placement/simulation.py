@@ -1,4 +1,4 @@
-"""Simulates tasks that come and nodes that go, one step after the other, and counts what finds no room."""
+"""Simulate adding tasks and removing nodes, and count the unschedulable tasks."""
 
 from __future__ import annotations
 
@@ -11,12 +11,12 @@ from quorate.placement.inputs import Occupancy, Service
 from quorate.placement.scheduler import NodeFacts, Room, loads_of
 
 TaskCounts = Counter[str]
-"""Numbers of tasks by their service's id."""
+"""Task counts by service ID."""
 
 
 @dataclass(frozen=True)
 class Simulation:
-    """A swarm after some steps. Each step returns a new one, so that several can follow the same."""
+    """A simulated swarm. Each step returns a new instance, so scenarios can share a starting point."""
 
     services: Mapping[str, Service]
     loads: Mapping[str, NodeLoad]
@@ -25,22 +25,22 @@ class Simulation:
 
     @classmethod
     def of(cls, now: Occupancy) -> Simulation:
-        """Begins with the tasks where they stand. Those on nodes that are down are pending ones by then."""
+        """Start from the current placement, omitting down nodes, whose tasks Swarm has made pending."""
         down = {node.id for node in now.nodes if not node.ready}
         services = {service.id: service for service in now.services}
         return cls(services, loads_of(now, down), NodeFacts(now.nodes))
 
     @property
     def zones(self) -> list[str]:
-        """The zones in which a node has tasks or takes some."""
+        """The zones with a node that is active or has tasks."""
         return sorted({one.node.zone for one in self.loads.values() if one.tasks or one.node.active} - {""})
 
     def with_tasks(self, tasks: TaskCounts) -> tuple[Simulation, TaskCounts]:
-        """Places further tasks as Swarm does; returns the swarm then, and those that find no room."""
+        """Schedule additional tasks, and return the new state and the unschedulable tasks."""
         return self._placing(tasks, frozenset()) if tasks else (self, Counter())
 
     def with_nodes(self, loads: Iterable[NodeLoad]) -> Simulation:
-        """Returns the swarm with further nodes."""
+        """Return the swarm with additional nodes."""
         new = {load.node.id: load for load in loads}
         if not new:
             return self
@@ -48,7 +48,7 @@ class Simulation:
         return Simulation(self.services, together, NodeFacts(load.node for load in together.values()))
 
     def without(self, nodes: Set[str]) -> tuple[Simulation, TaskCounts]:
-        """Takes nodes away, given by id; returns the swarm then, and their tasks that find no room."""
+        """Remove nodes by ID, and return the new state and the unschedulable tasks."""
         there: TaskCounts = Counter()
         for node in nodes & self.loads.keys():
             there.update(self.loads[node].of_service)
@@ -56,14 +56,14 @@ class Simulation:
         displaced: TaskCounts = Counter()
         for service_id, count in there.items():
             replicas = self.services[service_id].replicas
-            if replicas is not None:  # a global service's tasks end with their node
-                # A task whose successor runs already needs no other. A job has tasks and no replicas.
+            if replicas is not None:  # global tasks are not rescheduled
+                # Skip tasks whose replacement is already running. A job has tasks but no replica count.
                 surplus = max(0, everywhere[service_id] - replicas) if replicas else 0
                 displaced[service_id] = count - surplus
         return self._placing(+displaced, nodes)
 
     def shortfall(self, zone: str) -> TaskCounts:
-        """Returns the tasks that would find no room if the zone were lost."""
+        """Return the tasks that would be unschedulable if the zone failed."""
         if zone not in self._shortfalls:
             lost = {node for node, load in self.loads.items() if load.node.zone == zone}
             self._shortfalls[zone] = self.without(lost)[1]
@@ -79,7 +79,7 @@ class Simulation:
     def _placing(self, tasks: TaskCounts, gone: Set[str]) -> tuple[Simulation, TaskCounts]:
         loads = {node: load.copy() for node, load in self.loads.items() if node not in gone}
         room, left = Room(tuple(loads.values()), self._facts), Counter[str]()
-        # Swarm's order among services is not defined; this is the one of `without_nodes`.
+        # Swarm schedules services in no defined order. Use the same order as `without_nodes`.
         for service in sorted((self.services[one] for one in tasks), key=lambda service: service.name):
             left[service.id] = tasks[service.id] - room.place(service, tasks[service.id])
         return Simulation(self.services, loads, self._facts), +left

@@ -1,9 +1,9 @@
-"""Counts the alike nodes on which a task always finds room, wherever the other tasks stand.
+"""Compute how many identical nodes guarantee that a task fits, for any placement of other tasks.
 
-Swarm spreads tasks, in no defined order among services, and never moves one to make room. So a packing that
-exists proves nothing. Instead each other task gets the share that it can have in closing one node to this
-task, by CPU, memory, a host port or the bound of replicas. The shares on a closed node add up to 1 or more;
-with one node more than their sum, one is open. For a single service that is the least number that will do.
+Swarm spreads tasks in no defined service order and never moves one to free capacity, so finding one valid
+packing is not enough. Instead, weight each other task by its largest possible contribution to blocking a node
+through CPU, memory, a host port or the replica limit. The weights on a blocked node sum to at least 1, so any
+node count above the total weight leaves a node available. The result is minimal for a single service.
 """
 
 from __future__ import annotations
@@ -16,9 +16,9 @@ from quorate.placement.inputs import NodeInfo, Service
 
 
 def nodes_needed(service: Service, services: Sequence[Service], node: NodeInfo) -> int | None:
-    """Returns a number of nodes like `node` that is enough for `service`, which is one of `services`.
+    """Return how many nodes like `node` are sufficient for `service`, which is one of `services`.
 
-    None where no number is. The tasks of global services are taken to be on each node before the others.
+    Return None if it can never fit. Global tasks are assumed to be placed first.
     """
     everywhere = [other for other in services if other.replicas is None and other is not service]
     cpus = node.cpus - service.cpus - sum(other.cpus for other in everywhere)
@@ -45,6 +45,6 @@ def nodes_needed(service: Service, services: Sequence[Service], node: NodeInfo) 
 
 
 def _least_sum_above(room: int, reservations: Sequence[int]) -> int:
-    """Returns a number that every sum of such reservations reaches which is more than `room`."""
+    """Return a lower bound for any sum of these reservations that exceeds `room`."""
     step = gcd(*reservations) or 1
     return (room // step + 1) * step

@@ -1,8 +1,7 @@
-"""Finds the nodes that a swarm can do without, all of them together.
+"""Find a set of nodes that can be removed together.
 
-Each trial simulates their drain and then the loss of every zone. A large swarm gets few trials at one look,
-so the search goes on from look to look: it begins with what it found before and tries twice as many more
-after each success.
+Each trial simulates draining the nodes and then losing each zone. A large swarm allows few trials per pass,
+so the search resumes from its previous result and doubles its step after each success.
 """
 
 from __future__ import annotations
@@ -17,19 +16,21 @@ from quorate.placement.purchase import lacks_headroom
 from quorate.placement.simulation import Simulation, TaskCounts
 
 MOST_TRIALS = 30
-MOST_REFUSALS = 3  # at one look: most nodes of most swarms are needed, and nobody waits to hear it
+MOST_REFUSALS = 3  # per pass; most nodes are usually needed, and confirming that is not urgent
 EFFORT = 400_000
-"""For the trials of one look, in nodes times services: one trial at 1,000 nodes and 20,000 tasks."""
+"""The budget per pass, in nodes times services. It allows one trial at 1,000 nodes and 20,000 tasks."""
 EFFORT_OF_A_TASK = 10
 
 
 @dataclass(frozen=True)
 class UnneededNodes:
-    """Where the search stands: `nodes` by id, in the order in which they may go.
+    """The state of the search.
 
-    `verified`: the last look has shown that all of them may. `step`: how many more the next trial takes.
-    `refused`: nodes that are not tried again until all others were. `shortages`: by pool, what one more node
-    would have caused when that was last tried; without services it is the pool's headroom.
+    `nodes`: node IDs in removal order.
+    `verified`: whether the last pass confirmed that all can be removed.
+    `step`: how many nodes the next trial adds.
+    `refused`: nodes to skip until all others have been tried.
+    `shortages`: by pool, why the last trial failed. A shortage without services refers to headroom.
     """
 
     nodes: tuple[str, ...] = ()
@@ -46,11 +47,11 @@ def find_unneeded(
     most: Mapping[str, int],
     before: UnneededNodes,
 ) -> UnneededNodes:
-    """Goes on with the search among the `movable` nodes; of each pool `most` may go.
+    """Continue the search among `movable` nodes, selecting up to `most` per pool.
 
-    A node is unneeded if its tasks fit elsewhere, no pool's headroom goes with it, and the loss of no zone
-    leaves more tasks without room than it would now. Zones stay level: each node is of a zone in which its
-    pool has most. Of these the dearest pool's go first, and there the node with the fewest tasks.
+    A node is unneeded if its tasks fit elsewhere, every pool keeps its headroom, and no zone outage would
+    leave more tasks unschedulable than it would now. To keep zones balanced, candidates come from their
+    pool's largest zone. The most expensive pool is tried first, then the node with the fewest tasks.
     """
     order = _Order(now, offers, set(movable), most, before.nodes)
     chosen = order.following([], len(before.nodes), order.nodes - set(before.nodes))
@@ -66,7 +67,7 @@ def find_unneeded(
         if shortage is None:
             chosen, verified, step = [*chosen, *more], True, max(1, 2 * len(more))
         elif not more:
-            # The load has grown. The younger half is found again, as far as it is still unneeded.
+            # Load has increased. Drop the newer half; later trials find any that are still unneeded.
             chosen, step = chosen[: len(chosen) // 2], 1
             verified = not chosen
             refused.clear()
@@ -75,7 +76,7 @@ def find_unneeded(
         else:
             refused.add(more[0])
             shortages[order.pool_of[more[0]]] = shortage
-            # Those that were chosen before may be the reason: they are tried alone.
+            # The previously chosen nodes may be the cause, so test them separately.
             step, refusals = int(verified), refusals + 1
         if verified and refusals >= MOST_REFUSALS:
             break
@@ -89,7 +90,7 @@ def _trials(now: Simulation) -> int:
 
 
 def shortage_without(now: Simulation, offers: Sequence[Offer], gone: set[str]) -> Shortage | None:
-    """Returns what would lack room without these nodes; None if nothing would that has room now."""
+    """Return the shortage that removing these nodes would cause, or None."""
 
     def named(tasks: TaskCounts) -> tuple[str, ...]:
         return tuple(sorted(now.services[one].name for one in tasks))
@@ -128,7 +129,7 @@ class _Order:
         }
 
     def following(self, chosen: Sequence[str], count: int, barred: set[str]) -> list[str]:
-        """Returns up to `count` nodes that may go after the chosen ones, as far as zones and bounds go."""
+        """Return up to `count` more candidates, respecting zone balance and pool limits."""
         sizes = {offer.pool: Counter(offer.sizes) for offer in self._offers}
         allowed = Counter(self._most)
         queues: dict[tuple[str, str], list[str]] = defaultdict(list)

@@ -1,11 +1,11 @@
-"""The arithmetic of services that follow their load: pure functions, for the leader and for a replay.
+"""Service autoscaling calculations, as pure functions shared by the leader and by replays.
 
-scale_labels.py   a service's labels `quorate.scale.*` as a rule, or the line that says what is wrong
-schedule.py       other bounds at other times, by the fields of cron
-replica_count.py  how many replicas a load needs now, and why
-recorded_load.py  load of the past, from a record or from Prometheus
-replay.py         the same decisions over such load, on a virtual clock
-task_sizes.py     which reservation and limit a service's history suggests
+scale_labels.py   parses and validates `quorate.scale.*` labels
+schedule.py       cron schedules for replica limits
+replica_count.py  computes the replica count for a load
+recorded_load.py  reads historical load from a recording or from Prometheus
+replay.py         replays scaling decisions on a virtual clock
+task_sizes.py     recommends reservations and limits
 
-`quorate.agent.steward.autoscale` measures and acts; docs/guides/autoscaling.md says it all for operators.
+`quorate.agent.steward.autoscale` collects samples and applies decisions. See docs/guides/autoscaling.md.
 """

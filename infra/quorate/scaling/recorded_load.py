@@ -1,4 +1,4 @@
-"""Reads load of the past: a file of `quorate cluster scaling --record`, or a range query's JSON."""
+"""Read historical load from `quorate cluster scaling --record` or a Prometheus range query."""
 
 from __future__ import annotations
 
@@ -12,15 +12,15 @@ from quorate.contract.scaling_reports import LAST_SECOND, ScaledPool, read_scali
 from quorate.errors import Unknown, UsageError
 
 SERVICE_LABELS = ("service", "container_label_com_docker_swarm_service_name", "service_name", "job")
-"""By which a series names its service: the samplers' own label first, then cAdvisor's."""
+"""Labels that identify the service of a series, in order of preference."""
 UNNAMED = "service"
 
 
 @dataclass(frozen=True)
 class LoadPoint:
-    """A service's whole load by signal, as in `ScaledService`, at `at` in seconds since 1970.
+    """A service's total load by signal, as in `ScaledService`, at Unix time `at`.
 
-    `replicas`: the count that it had then, if that is known.
+    `replicas` is the replica count at that time, if known.
     """
 
     at: float
@@ -30,7 +30,7 @@ class LoadPoint:
 
 @dataclass(frozen=True)
 class RecordedService:
-    """One service's points in the order of time, with its last labels and what one task reserves."""
+    """A service's load in chronological order, with its latest labels and per-task reservations."""
 
     name: str
     points: tuple[LoadPoint, ...]
@@ -41,9 +41,9 @@ class RecordedService:
 
 @dataclass(frozen=True)
 class Recording:
-    """Services, pairs of a time and the nodes that took tasks then, and the pools as they were last.
+    """Recorded services, (time, active node count) pairs, and the latest state of each pool.
 
-    `skipped`: lines that could not be read, such as the last one of a recorder that was killed.
+    `skipped` counts unreadable lines, such as one truncated when the recorder was killed.
     """
 
     services: tuple[RecordedService, ...]
@@ -53,7 +53,7 @@ class Recording:
 
 
 def read_recording(lines: Iterable[str]) -> Recording:
-    """Return what these lines hold, one report each; they may come in any order, and twice."""
+    """Parse one report per line. Reports may be unordered or duplicated."""
     points: dict[str, dict[float, LoadPoint]] = defaultdict(dict)
     last: dict[str, tuple[float, RecordedService]] = {}
     nodes: dict[float, int] = {}
@@ -80,10 +80,10 @@ def read_recording(lines: Iterable[str]) -> Recording:
 
 
 def read_range_query(answer: Any, signal: str, allowance: float = 1.0) -> Recording:
-    """Return the load in Prometheus's answer to `/api/v1/query_range`; UsageError if it is none.
+    """Parse a Prometheus `/api/v1/query_range` response. Raise UsageError if it is invalid.
 
-    All series of one service are added, and divided by `allowance`: what is 100 % for one task, in the
-    query's unit. A value that is no finite number is a missing sample.
+    The series of each service are summed and divided by `allowance`, the value that represents 100% for one
+    task. Non-finite values are treated as missing samples.
     """
     totals: dict[str, dict[float, float]] = defaultdict(lambda: defaultdict(float))
     try:

@@ -1,7 +1,7 @@
-"""Runs the leader's decision over recorded load on a virtual clock, so that other labels can be tried.
+"""Replay scaling decisions over recorded load on a virtual clock, to evaluate different labels.
 
-The tasks share the load evenly, and a new one takes its part from the next sample on. The load itself is
-taken as it was recorded: one that was held down by a CPU limit was higher than it looks.
+Tasks share the load evenly, and a new task serves from the next sample. Load is used as recorded, so it
+understates demand wherever a CPU limit capped it.
 """
 
 from __future__ import annotations
@@ -19,14 +19,15 @@ from quorate.scaling.recorded_load import LoadPoint, RecordedService
 from quorate.scaling.replica_count import TOLERANCE, ScaleHistory, TaskLoad, decide_replicas
 from quorate.scaling.scale_labels import ScaleRule
 
-MOST_DAYS = 92  # of load, in one replay: each has 5,760 decisions
+MOST_DAYS = 92  # per replay, at 5,760 decisions per day
 
 
 @dataclass(frozen=True)
 class ReplayStep:
-    """One decision at `at`, in seconds since 1970: from `before` to `replicas`, and `recorded` at that time.
+    """A decision to scale from `before` to `replicas` at Unix time `at`.
 
-    `needed`: the load in replicas at their target, by its highest signal; None without a sample.
+    `recorded`: the actual replica count at that time.
+    `needed`: the replicas required to keep the highest signal on target, or None without a sample.
     """
 
     at: float
@@ -55,7 +56,7 @@ class ServiceReplay:
 
     @property
     def recorded_hours(self) -> float | None:
-        """The replica hours that the service really had; None if the record does not say."""
+        """The actual replica hours, or None if the recording has no replica counts."""
         counts = [step.recorded for step in self.steps if step.recorded is not None]
         return sum(counts) * SCALING_SECONDS / 3600 if counts else None
 
@@ -67,7 +68,7 @@ class ServiceReplay:
 
 
 def replay_service(service: RecordedService, rule: ScaleRule) -> ServiceReplay:
-    """Return the decisions of a leader that begins with the first point; UsageError for too long a time."""
+    """Replay decisions from the first data point. Raise UsageError if the recording is too long."""
     first = service.points[0]
     replicas = rule.bounds_at(first.at).minimum if first.replicas is None else first.replicas
     history = ScaleHistory()
@@ -78,7 +79,7 @@ def replay_service(service: RecordedService, rule: ScaleRule) -> ServiceReplay:
                 f"service {service.name}: its load spans over {MOST_DAYS} days. Replay a shorter period"
             )
         if steps and at - steps[-1].at > 2 * SCALING_SECONDS:
-            history = ScaleHistory()  # as for a new leader: nobody knows what was needed meanwhile
+            history = ScaleHistory()  # demand during the gap is unknown, as for a new leader
         each = TaskLoad({signal: load / max(1, replicas) for signal, load in point.load.items()})
         decision = decide_replicas(rule, replicas, [each] * replicas, history, now=at, utc=at)
         reason = decision.reason if decision.replicas != replicas else ""
@@ -90,10 +91,10 @@ def replay_service(service: RecordedService, rule: ScaleRule) -> ServiceReplay:
 
 
 def replay_nodes(replays: Sequence[ServiceReplay], pool: ScaledPool) -> tuple[tuple[float, int], ...]:
-    """Return pairs of a time and the nodes of this pool that the replicas' reservations need from then on.
+    """Return (time, node count) pairs for the nodes that the replicas' reservations need in this pool.
 
-    Other services, headroom and the time for which a node stays unneeded are not in a record, and not in
-    this. It is empty if no service reserves anything, or if one fits on no such node.
+    Other services, headroom and the scale-in delay are not recorded, so they are ignored. The result is empty
+    if no service has reservations, or if a task is too large for the pool's nodes.
     """
     node = NodeInfo("any", cpus=round(pool.node_cpus * 1e9), memory=pool.node_memory)
     changes: dict[float, list[Service]] = {}
@@ -114,7 +115,7 @@ def replay_nodes(replays: Sequence[ServiceReplay], pool: ScaledPool) -> tuple[tu
 
 
 def _samples(points: Sequence[LoadPoint]) -> Iterator[tuple[float, LoadPoint]]:
-    """Yield the moments of the virtual clock, each with the last point before it, and none within a gap."""
+    """Yield each virtual clock tick with the latest data point, skipping gaps."""
     distances = [later.at - point.at for point, later in pairwise(points)]
     usual = statistics.median_low(distances) if distances else SCALING_SECONDS
     at = points[0].at

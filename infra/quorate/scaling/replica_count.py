@@ -1,10 +1,10 @@
-"""Decides how many replicas a service has now, from its rule, its tasks' load and the last minutes. Pure.
+"""Compute a service's replica count from its rule, task load and recent history.
 
-The formula and its windows are those of Kubernetes' Horizontal Pod Autoscaler: `ceil(n * metric / target)`,
-the largest over all signals, with a tolerance. Up goes at once, down by the highest recommendation of a
-window. docs/guides/autoscaling.md has the source.
+The formula and windows follow the Kubernetes Horizontal Pod Autoscaler: the maximum of `ceil(n * metric /
+target)` over all signals, with a tolerance. Scale-up is immediate. Scale-down uses the highest recommendation
+in a window. See docs/guides/autoscaling.md.
 
-A decision may be asked for at any moment, also twice with the same samples: it never adds to itself.
+Evaluating the same samples twice does not compound the result.
 """
 
 from __future__ import annotations
@@ -19,15 +19,15 @@ from quorate.scaling.schedule import MOST_REPLICAS
 TOLERANCE = 0.1
 DOUBLING_SECONDS = 15.0
 IDLE = 0.01
-"""Of one replica's target: a service with less load than this may go to zero, where its schedule allows."""
-ROUNDING = 1e-9  # 3 * 0.1 / 0.1 is a little more than 3, and is not to ask for a fourth replica
+"""Below this fraction of one replica's target, a service can scale to zero if its schedule allows."""
+ROUNDING = 1e-9  # 3 * 0.1 / 0.1 is slightly above 3, and must not round up to 4
 
 
 @dataclass(frozen=True)
 class TaskLoad:
-    """One running task's samples by signal, in the unit of the signal's target; some or all may be missing.
+    """A running task's samples by signal, in the unit of each target. Any sample may be missing.
 
-    `young`: it is within its start period, in which its load says nothing.
+    `young` means that the task is in its start period, so its load is not representative.
     """
 
     samples: Mapping[str, float] = field(default_factory=dict)
@@ -36,10 +36,10 @@ class TaskLoad:
 
 @dataclass(frozen=True)
 class ScaleHistory:
-    """The past that a decision needs, as pairs of a moment in seconds and a number of replicas.
+    """Recent history as (time in seconds, replica count) pairs.
 
-    `recommended`: the recommendations of the window that no later one reaches, so the highest is the first.
-    It is empty before the first decision. `raised_from`: the counts that were raised lately.
+    `recommended`: recommendations in the window that exceed all later ones, highest first. Initially empty.
+    `raised_from`: the counts before recent scale-ups.
     """
 
     recommended: tuple[tuple[float, int], ...] = ()
@@ -48,7 +48,7 @@ class ScaleHistory:
 
 @dataclass(frozen=True)
 class Recommendation:
-    """The replicas that the load alone asks for, and the numbers behind that in words."""
+    """The replica count based only on load, with an explanation."""
 
     replicas: int
     reason: str
@@ -56,7 +56,7 @@ class Recommendation:
 
 @dataclass(frozen=True)
 class ReplicaDecision:
-    """The count that a service is to have, and why. `again_at`: when the same samples would raise it more."""
+    """The desired replica count and its reason. `again_at` is when a rate-limited scale-up can continue."""
 
     replicas: int
     reason: str
@@ -73,13 +73,13 @@ def decide_replicas(
     now: float,
     utc: float,
 ) -> ReplicaDecision:
-    """Return the count for a service that has `replicas` now, of which `tasks` run.
+    """Choose a replica count, given the current `replicas` and the running `tasks`.
 
-    `now` is of the history's clock; `utc`, in seconds since 1970, is for the schedule.
+    `now` uses the same clock as the history. `utc` is the Unix time for the schedule.
     """
     bounds = rule.bounds_at(utc)
     if not rule.targets:
-        # Nothing is measured, so there is nothing to wait for: a schedule alone sets the count.
+        # Without a load target no stabilization is needed, and the schedule sets the count directly.
         wanted = bounds.minimum if rule.schedule else replicas
         count, held = _within(wanted, bounds)
         plain = f"min is {count}{_since(bounds)}" if rule.schedule else "it is within min and max"
@@ -106,9 +106,9 @@ def decide_replicas(
 
 
 def recommend(rule: ScaleRule, replicas: int, tasks: Sequence[TaskLoad]) -> Recommendation:
-    """Return the largest recommendation over the rule's signals, of which there is one at least.
+    """Return the highest recommendation across the rule's signals. At least one signal is required.
 
-    A signal without any sample recommends the present count: the others can raise that, and not lower it.
+    A signal without samples recommends the current count, which prevents scale-down but not scale-up.
     """
     found = [_by_signal(rule, signal, replicas, tasks) for signal in rule.targets]
     return max(found, key=lambda one: one.replicas)
@@ -123,7 +123,7 @@ def _by_signal(rule: ScaleRule, signal: str, replicas: int, tasks: Sequence[Task
         why = "no task is running" if not tasks else "its tasks are starting" if young == len(tasks) else ""
         return Recommendation(replicas, f"no sample of {name}{why and f' because {why}'}: no change")
     missing = len(tasks) - young - len(samples)
-    # However absurd a sample is, the sum stays a number.
+    # Cap each sample so that the sum stays finite.
     needed = sum(min(sample / target, MOST_REPLICAS) for sample in samples)
     ratio = needed / len(samples)
     found = f"{name} is {_shown(rule, signal, ratio * target)} (target {_shown(rule, signal, target)})"
@@ -133,10 +133,10 @@ def _by_signal(rule: ScaleRule, signal: str, replicas: int, tasks: Sequence[Task
     if missing:
         found += f", {missing} without a sample assumed {'idle' if ratio > 1 else 'on target'}"
     if ratio > 1:
-        # Tasks that start, or wait for a node, will take their part: none is asked for a second time.
+        # Starting and pending tasks will share the load, so do not request them again.
         wanted = math.ceil(needed - ROUNDING) if needed > replicas * (1 + TOLERANCE) + ROUNDING else replicas
     else:
-        # A young task is left out of the mean, and still serves its part of the load.
+        # Starting tasks are excluded from the mean, but still serve part of the load.
         needed += missing + young * ratio
         fewer = needed < len(tasks) * (1 - TOLERANCE) - ROUNDING
         wanted = min(replicas, math.ceil(needed - ROUNDING) if needed >= IDLE else 0) if fewer else replicas
@@ -147,8 +147,8 @@ def _by_signal(rule: ScaleRule, signal: str, replicas: int, tasks: Sequence[Task
 
 
 def _remember(history: ScaleHistory, rule: ScaleRule, replicas: int, wanted: int, now: float) -> ScaleHistory:
-    # Nobody knows what was needed before the first look: the count that is found stands for it, and so a new
-    # leader goes down only after one full window.
+    # Earlier demand is unknown, so seed the history with the current count. A new leader then scales down
+    # only after a full window.
     former = history.recommended or ((now, replicas),)
     higher = [(at, count) for at, count in former if count > wanted and now - at < rule.down_window]
     lately = [(at, count) for at, count in history.raised_from if now - at < DOUBLING_SECONDS]
@@ -156,7 +156,7 @@ def _remember(history: ScaleHistory, rule: ScaleRule, replicas: int, wanted: int
 
 
 def _within(wanted: int, bounds: ReplicaBounds) -> tuple[int, str]:
-    """Return the nearest count within the bounds, and which of them held it, if one did."""
+    """Clamp the count to the limits, and describe the limit that applied, if any."""
     if wanted < bounds.minimum:
         return bounds.minimum, f"min is {bounds.minimum}{_since(bounds)}"
     if wanted > bounds.maximum:

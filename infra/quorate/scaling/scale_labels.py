@@ -1,4 +1,4 @@
-"""Reads a service's labels `quorate.scale.*` into the rule by which it follows its load."""
+"""Parse a service's `quorate.scale.*` labels into an autoscaling rule."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ T = TypeVar("T")
 KEYS = ("min", "max", "cpu", "memory", "metric", "schedule", "down-window")
 DOWN_WINDOW_SECONDS = 300
 WINDOW_BOUNDS = (30, 86_400)
-"""The sample after a change still holds the time before it, so a window has two samples at least."""
+"""A window spans at least two samples, because the first one after a change includes earlier load."""
 MOST_PERCENT = 1000  # a task may use more than it reserves
 METRIC_EXAMPLE = "http://:9100/metrics requests_total rate 50"
 METRIC = re.compile(
@@ -28,7 +28,7 @@ METRIC = re.compile(
 
 
 class WrongLabel(UsageError):
-    """A scale label cannot be used; the message has its name, its value and the bound."""
+    """A scale label is invalid. The message includes its name, its value and the requirement."""
 
     def __init__(self, key: str, value: str | None, bound: str) -> None:
         found = "is missing" if value is None else f"is {value!r:.80}"
@@ -37,9 +37,9 @@ class WrongLabel(UsageError):
 
 @dataclass(frozen=True)
 class MetricSignal:
-    """A metric that each task exposes at `port` and `path`, and its `target` for one replica.
+    """A metric that each task exposes at `port` and `path`, and its `target` per replica.
 
-    `rate` is the growth of a counter per second, `value` a gauge as it is.
+    `rate` is a counter's increase per second, and `value` is a gauge's current value.
     """
 
     port: int
@@ -51,7 +51,7 @@ class MetricSignal:
 
 @dataclass(frozen=True)
 class ReplicaBounds:
-    """The bounds that are in force; `entry`: the schedule's entry that sets them, if one does."""
+    """The effective replica limits, and the schedule entry that sets them, if any."""
 
     minimum: int
     maximum: int
@@ -60,7 +60,7 @@ class ReplicaBounds:
 
 @dataclass(frozen=True)
 class ScaleRule:
-    """The labels of one service. `cpu` and `memory` are shares, 0.7 for 70 %; `down_window` is in seconds."""
+    """A service's scaling rule. `cpu` and `memory` are fractions, and `down_window` is in seconds."""
 
     minimum: int
     maximum: int
@@ -77,11 +77,11 @@ class ScaleRule:
         return {signal: target for signal, target in given.items() if target}
 
     def bounds_at(self, utc: float) -> ReplicaBounds:
-        """Return the bounds at a time, in seconds since 1970."""
+        """Return the replica limits at a Unix time."""
         return self.bounds_under(entry_in_force(self.schedule, utc))
 
     def bounds_under(self, entry: ScheduleEntry | None) -> ReplicaBounds:
-        """Return the bounds while this entry is in force. Its `max` alone takes the label's `min` along."""
+        """Return the limits under a schedule entry. An entry with only `max` also caps the minimum."""
         if entry is None:
             return ReplicaBounds(self.minimum, self.maximum)
         maximum = self.maximum if entry.maximum is None else entry.maximum
@@ -90,14 +90,14 @@ class ScaleRule:
 
 
 def scale_labels(labels: Mapping[str, str]) -> dict[str, str]:
-    """Return those of a service's labels that are about scaling, without their prefix."""
+    """Return a service's scale labels without their prefix."""
     return {
         key.removeprefix(LABEL_SCALE): value for key, value in labels.items() if key.startswith(LABEL_SCALE)
     }
 
 
 def read_rule(labels: Mapping[str, str]) -> ScaleRule:
-    """Return the rule of labels without their prefix; WrongLabel names the first one that cannot be used."""
+    """Parse unprefixed labels into a rule. Raise WrongLabel for the first invalid one."""
 
     def read(key: str, reader: Callable[[str], T], default: T) -> T:
         try:
@@ -126,14 +126,12 @@ def read_rule(labels: Mapping[str, str]) -> ScaleRule:
 
 
 def read_metric(text: str) -> MetricSignal:
-    """Return the signal that the label `metric` names; ValueError says which bound the text breaks."""
+    """Parse the `metric` label. Raise ValueError if it is invalid."""
     found = METRIC.fullmatch(text.strip())
     if found is None:
         raise ValueError(
-            (
-                "expected a URL without a host, a metric name, rate or value, and a target, such as "
-                f"'{METRIC_EXAMPLE}'"
-            )
+            "expected a URL without a host, a metric name, rate or value, and a target, such as "
+            f"'{METRIC_EXAMPLE}'"
         )
     if not 1 <= int(found["port"]) <= 65_535:
         raise ValueError("expected a port from 1 to 65535")
@@ -163,7 +161,7 @@ def _check_bounds(rule: ScaleRule, labels: Mapping[str, str]) -> None:
         if bounds.minimum > bounds.maximum:
             said = f"min={bounds.minimum} exceeds the max of {bounds.maximum} at that time"
             raise WrongLabel("schedule", bounds.entry, said)
-    # Without a task nothing is measured, so only a time can bring a service back.
+    # A service without tasks produces no samples, so only a schedule can scale it up from zero.
     ends = len(rule.schedule) <= 1 or any(entry.seconds for entry in rule.schedule)
     if not any(bounds.minimum for bounds in scheduled) and not (ends and rule.minimum):
         key = "schedule" if rule.minimum else "min"

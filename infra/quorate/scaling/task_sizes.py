@@ -1,6 +1,7 @@
-"""Says which reservation and limit a service's history suggests, where more replicas are no cure.
+"""Recommend reservations and limits from usage history when more replicas would not help.
 
-Sizes only grow. Each finding is judged against the present size, so advice that was taken is not given again.
+Only increases are recommended. Findings are compared with the current size, so applied advice is not
+repeated.
 """
 
 from __future__ import annotations
@@ -13,18 +14,18 @@ from datetime import UTC, datetime
 from quorate.contract.usage_periods import PERIOD_SECONDS, UsagePeriod
 
 MIB = 2**20
-STEPS = {"cpu": 0.05, "memory": 16 * MIB}  # to which a size is rounded up
-MARGIN = 1.15  # above what was measured
-BEYOND_LIMIT = 1.5  # a task at its limit does not show how much it wants
-THROTTLED_SHARE = 0.25  # of five minutes; a task that starts, or a short burst, stays below it
-THROTTLED_SECONDS = 30.0  # of all tasks together in such periods
-MORE_REPLICAS = 1.25  # from which on the load of each should have fallen
-TOLERANCE = 0.1  # within which two loads are the same, as for the count of replicas
+STEPS = {"cpu": 0.05, "memory": 16 * MIB}  # sizes are rounded up to a multiple of these
+MARGIN = 1.15  # safety factor over measured usage
+BEYOND_LIMIT = 1.5  # growth factor for a task at its limit, whose real demand is unknown
+THROTTLED_SHARE = 0.25  # of a five-minute period; startup and short bursts stay below this
+THROTTLED_SECONDS = 30.0  # minimum total across all tasks in such periods
+MORE_REPLICAS = 1.25  # replica growth that should reduce the load per task
+TOLERANCE = 0.1  # loads within this fraction are considered equal, as in replica scaling
 
 
 @dataclass(frozen=True)
 class ResourceSize:
-    """A task's reservation and limit of one resource, in cores or bytes; 0 is none."""
+    """A task's reservation and limit for one resource, in cores or bytes. Zero means unset."""
 
     reservation: float = 0.0
     limit: float = 0.0
@@ -32,7 +33,7 @@ class ResourceSize:
 
 @dataclass(frozen=True)
 class SizeAdvice:
-    """The advice about `resource`, `cpu` or `memory`. `p95` and `peak` are of one task over all periods."""
+    """A recommendation for `cpu` or `memory`. `p95` and `peak` are per task, over all periods."""
 
     resource: str
     present: ResourceSize
@@ -43,7 +44,7 @@ class SizeAdvice:
 
 
 def add_periods(one: UsagePeriod, other: UsagePeriod) -> UsagePeriod:
-    """Return the same five minutes of two nodes as one. Of two percentiles the higher is taken."""
+    """Merge the same five-minute period from two nodes, keeping the higher percentiles."""
     seconds = one.task_seconds + other.task_seconds
     share = other.task_seconds / seconds if seconds else 0.0
     means = {
@@ -60,12 +61,15 @@ def add_periods(one: UsagePeriod, other: UsagePeriod) -> UsagePeriod:
 def advise_size(
     resource: str, periods: Sequence[UsagePeriod], present: ResourceSize, target: float | None, most: float
 ) -> SizeAdvice | None:
-    """Return the advice about one resource of a service; None where its history shows no trouble.
+    """Recommend a size for one resource, or return None if the history shows no problem.
 
-    `periods`: the service's, of all nodes added. `target`: the share that its scale label names, if it has
-    one. `most`: as much as the largest node has. A limit is suggested only where there is one.
+    A limit is recommended only if the service already has one.
+
+    `periods`: the service's usage, merged across nodes.
+    `target`: the utilization target from its scale label, if any.
+    `most`: the capacity of the largest node.
     """
-    # Under a lower limit than today's the trouble may be cured already.
+    # Ignore periods with a lower limit than the current one, because the problem may already be fixed.
     telling = [one for one in periods if not 0 < getattr(one, f"{resource}_limit") < present.limit * 0.999]
     at_limit, met = _throttled(telling, present) if resource == "cpu" else _killed(telling, present)
     flat = _flat_load(resource, telling, _high_load(present, target))
@@ -77,7 +81,7 @@ def advise_size(
     reservation = p95 * MARGIN
     limit = max(peak * MARGIN, met * BEYOND_LIMIT) if present.limit else 0.0
     if flat and target:
-        # The count of replicas follows the share of the limit, or else of the reservation.
+        # Autoscaling measures utilization against the limit, or the reservation if there is no limit.
         limit, reservation = (max(limit, p95 / target), reservation) if limit else (0.0, p95 / min(target, 1))
     grown = [
         max(now, min(most, _rounded(wanted, STEPS[resource])))
@@ -90,7 +94,7 @@ def advise_size(
 
 
 def amount(resource: str, value: float) -> str:
-    """Write cores or bytes for people."""
+    """Format cores or bytes for display."""
     return f"{value:.3g} cores" if resource == "cpu" else f"{value / MIB:.0f} MiB"
 
 
@@ -103,7 +107,7 @@ def _rounded(value: float, step: float) -> float:
 
 
 def _throttled(periods: Sequence[UsagePeriod], present: ResourceSize) -> tuple[str, float]:
-    """Return in words when its tasks were throttled, and the highest limit at which they were."""
+    """Describe CPU throttling, and return the highest limit at which it occurred."""
     found = [one for one in periods if one.throttled >= THROTTLED_SHARE]
     if not present.limit or sum(one.throttled * one.task_seconds for one in found) < THROTTLED_SECONDS:
         return "", 0.0
@@ -115,7 +119,7 @@ def _throttled(periods: Sequence[UsagePeriod], present: ResourceSize) -> tuple[s
 
 
 def _killed(periods: Sequence[UsagePeriod], present: ResourceSize) -> tuple[str, float]:
-    """Return the same for kills. A higher limit than today's is one that was tried, and did not do."""
+    """Describe OOM kills, and return the highest limit at which they occurred, even if since lowered."""
     found = [one for one in periods if one.oom_kills and bool(one.memory_limit) == bool(present.limit)]
     if not found:
         return "", 0.0
@@ -128,16 +132,16 @@ def _killed(periods: Sequence[UsagePeriod], present: ResourceSize) -> tuple[str,
 
 
 def _high_load(present: ResourceSize, target: float | None) -> float:
-    """Return the load of one task above which more replicas are meant to help."""
+    """Return the per-task load above which more replicas are expected to help."""
     if target and (allowance := present.limit or present.reservation):
         return allowance * target * (1 + TOLERANCE)
     return present.reservation or present.limit * (1 - TOLERANCE) or math.inf
 
 
 def _flat_load(resource: str, periods: Sequence[UsagePeriod], high: float) -> str:
-    """Return in words when replicas were added last and the load of each stayed high and as it was.
+    """Describe the latest scale-up that did not reduce a high per-task load.
 
-    The load has to stay high: a service that follows its load has the same load of each at any count.
+    Constant load is not enough evidence, because working autoscaling also keeps per-task load constant.
     """
     whole: dict[int, UsagePeriod] = {}
     for one in periods:
@@ -145,7 +149,7 @@ def _flat_load(resource: str, periods: Sequence[UsagePeriod], high: float) -> st
     load = {start: getattr(one, f"{resource}_mean") for start, one in whole.items()}
     replicas = {start: one.task_seconds / PERIOD_SECONDS for start, one in whole.items()}
     for after in sorted(whole, reverse=True):
-        # The next period shows that it lasts, and the one before that the service did not begin just then.
+        # The next period confirms that the load persists, and the previous one rules out service startup.
         before, lasts = after, load.get(after + PERIOD_SECONDS, 0) > high
         while lasts and load[before] > high and before - PERIOD_SECONDS in whole:
             grew = replicas[after] >= max(replicas[before] * MORE_REPLICAS, replicas[before] + 1 - TOLERANCE)

@@ -1,4 +1,4 @@
-"""Everything that asks for room in a swarm at one moment: its tasks, and those that wait for a node."""
+"""A snapshot of the demand for capacity: assigned and pending tasks."""
 
 from __future__ import annotations
 
@@ -18,10 +18,10 @@ from quorate.swarm.state.services import ALIVE, SwarmService, read_service
 
 @dataclass(frozen=True)
 class PendingTask:
-    """A task for which Swarm's scheduler has found no node, since `since` in seconds since 1970.
+    """A task that has been waiting for the scheduler since Unix time `since`.
 
-    `error`: Swarm's words, which name only the first filter that refuses. `bound`: it is a global service's,
-    and can run on one node alone.
+    `error`: Swarm's message, which names only the first failing filter.
+    `bound`: the task belongs to a global service, so it can run on only one node.
     """
 
     id: str
@@ -33,11 +33,12 @@ class PendingTask:
 
 @dataclass(frozen=True)
 class Demand:
-    """The swarm as the scaling of pools needs it, and what else decides whether the leader may act.
+    """The inputs for pool autoscaling.
 
-    `leading_seconds`: for which this node has led. `holds`: by pool, also those whose time is over. `roll`:
-    one that is under way or was interrupted. `launch_failures`: by pool, AWS's reason why an instance that is
-    still missing was not launched.
+    `leading_seconds`: how long this node has been leader.
+    `holds`: holds by pool, including expired ones.
+    `roll`: a running or interrupted roll.
+    `launch_failures`: by pool, the AWS error for an instance that is still missing.
     """
 
     occupancy: Occupancy
@@ -54,7 +55,7 @@ class Demand:
 
 
 def read_demand(nodes: Iterable[Raw], services: Sequence[Raw], tasks: Sequence[Raw]) -> Demand:
-    """Read the engine's lists; `tasks` are those that Swarm wants running, or ready to run."""
+    """Parse the engine's lists. `tasks` are those with a desired state of running or ready."""
     return TaskSummary(tasks).demand(nodes, services)
 
 
@@ -115,12 +116,12 @@ class TaskSummary:
 
 
 def read_pending(tasks: Iterable[Raw]) -> tuple[PendingTask, ...]:
-    """Read the tasks that wait for the scheduler. One that is `new` waits for an address, not for room."""
+    """Parse the pending tasks. Tasks in state `new` are waiting for an address, so they are excluded."""
     return tuple(
         PendingTask(
             id=task["ID"],
             service=task["ServiceID"],
-            # Python reads six digits of a second, and Docker writes nine.
+            # Truncate Docker's nanoseconds to Python's microseconds.
             since=datetime.fromisoformat(re.sub(r"(\.\d{6})\d+", r"\1", task["CreatedAt"])).timestamp(),
             error=task["Status"].get("Err", ""),
             bound=bool(task.get("NodeID")),

@@ -1,4 +1,4 @@
-"""Validates the `quorate.drain*` labels that users set on services."""
+"""Validate the `quorate.drain*` labels that users set on services."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The targets of a cluster's load balancers at one moment, and the ports that services publish for them."""
+"""A snapshot of load balancer targets and published service ports."""
 
 from __future__ import annotations
 
@@ -13,16 +13,17 @@ from quorate.swarm.state.services import SwarmService, constraints_of
 # States of a target: https://docs.aws.amazon.com/elasticloadbalancing/latest/APIReference/API_TargetHealth.html
 HEALTHY, INITIAL = "healthy", "initial"
 DEREGISTERED = "draining"
-"""It was deregistered, and its delay is not over. `unhealthy.draining` is that of a registered target."""
+"""The target is in its deregistration delay. `unhealthy.draining` applies to registered targets instead."""
 
 
 @dataclass(frozen=True)
 class IngressState:
-    """One look at ingress; it is empty where the plan has no listeners.
+    """The ingress state, which is empty if the plan has no listeners.
 
-    `targets`: by a target group's ARN the state of each instance in it; a group is missing if AWS did not
-    answer. `deleted`: the ARNs of planned groups that do not exist. `starting`: the ids of nodes on which a
-    task that is to serve a listener does not run yet; asked only while an active node lacks the label.
+    `targets`: instance states by target group ARN. A group is absent if AWS did not respond.
+    `deleted`: the ARNs of planned groups that do not exist.
+    `starting`: the IDs of nodes where a task for a listener is not running yet. It is read only while an
+    active node lacks the ingress label.
     """
 
     targets: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
@@ -32,7 +33,7 @@ class IngressState:
 
 
 def published_ports(service: SwarmService) -> tuple[PublishedPort, ...]:
-    """Return the ports that the service's spec names; one that Swarm chooses is nobody's target."""
+    """Return the explicitly published ports. A port that Swarm assigns cannot be a listener target."""
     bound = f"node.labels.{LABEL_INGRESS}=={INGRESS_IN}"
     return tuple(
         PublishedPort(
@@ -49,6 +50,6 @@ def published_ports(service: SwarmService) -> tuple[PublishedPort, ...]:
 
 
 def serves_on_its_node(service: SwarmService, listeners: Iterable[PlannedListener]) -> bool:
-    """Say whether a node stops to answer one of the listeners when the service's task there stops."""
+    """Return whether the service serves one of the listeners through a host-mode port."""
     own = [port for port in published_ports(service) if not port.mesh]
     return any(port.serves(listener) for listener in listeners for port in own)

@@ -1,4 +1,4 @@
-"""Turns an engine's answers about nodes, services and tasks into the values that placement works with."""
+"""Convert engine responses for nodes, services and tasks into placement inputs."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def read_node(raw: Raw) -> NodeInfo:
 
 
 def read_service(raw: Raw) -> Service:
-    """Read one entry of the service list; a job wants no replicas, as its tasks end by themselves."""
+    """Parse a service list entry. A job has zero replicas, because its tasks run to completion."""
     spec = raw.get("Spec", {})
     template = spec.get("TaskTemplate", {})
     placement = template.get("Placement") or {}

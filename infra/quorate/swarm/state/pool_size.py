@@ -1,6 +1,6 @@
-"""The size of a pool's group, and which changes of it the group allows.
+"""The size of a pool's Auto Scaling group, and the changes that the group allows.
 
-`quorate cluster scale` and the leader both ask here before they drain a node for its end.
+Both `quorate cluster scale` and the leader check this before draining a node for termination.
 """
 
 from __future__ import annotations
@@ -14,10 +14,11 @@ from quorate.errors import Failed
 
 @dataclass(frozen=True)
 class PoolSize:
-    """A pool's group now: `instances` by id, each with its lifecycle state.
+    """The current state of a pool's group.
 
-    `protected`: the instances that somebody protects from scale-in. `suspended`: processes of the group that
-    somebody has suspended.
+    `instances`: lifecycle states by instance ID.
+    `protected`: instances with scale-in protection.
+    `suspended`: the group's suspended processes.
     """
 
     desired: int
@@ -29,39 +30,37 @@ class PoolSize:
 
     @property
     def staying(self) -> frozenset[str]:
-        """The instances that AWS does not end already."""
+        """The instances that are not terminating."""
         return frozenset(one for one, state in self.instances.items() if not state.startswith("Terminat"))
 
     @property
     def unprotected(self) -> frozenset[str]:
-        """The staying instances that nobody protects. AWS would end a protected one, too, if asked by id."""
+        """The remaining instances without scale-in protection, which AWS ignores when terminating by ID."""
         return self.staying - self.protected
 
     @property
     def above_minimum(self) -> int:
-        """For how many instances that end the group may want one less. It replaces every further one."""
+        """The number of instances that can be terminated without replacement."""
         return max(0, self.desired - self.smallest)
 
     @property
     def launched(self) -> int:
-        """The desired capacity that asks for no further launch, and for no end."""
+        """The desired capacity that triggers neither a launch nor a termination."""
         return max(min(len(self.staying), self.desired), self.smallest)
 
     def require_endable(self, group: str) -> None:
-        """Raises Failed where the group would end no instance that is drained for it."""
+        """Raise Failed if the group cannot terminate instances."""
         if "Terminate" in self.suspended:
             raise Failed(
-                (
-                    f"cannot terminate nodes: the Terminate process of {group} is suspended. "
-                    "Resume it with `aws autoscaling resume-processes`"
-                )
+                f"cannot terminate nodes: the Terminate process of {group} is suspended. "
+                "Resume it with `aws autoscaling resume-processes`"
             )
 
 
 def failed_launch(activities: Iterable[Mapping[str, Any]], since: float) -> str:
-    """Returns why the first of a group's activities failed that began after `since`; empty if none did.
+    """Return the error of the latest failed activity since Unix time `since`, or an empty string.
 
-    `activities`: as DescribeScalingActivities lists them, the newest first. `since`: in seconds since 1970.
+    `activities` must be newest first, as DescribeScalingActivities returns them.
     """
     for activity in activities:
         if activity["StartTime"].timestamp() >= since and activity["StatusCode"] in {"Failed", "Cancelled"}:

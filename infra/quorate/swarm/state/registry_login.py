@@ -1,4 +1,4 @@
-"""A login to a registry, as ECR gives it and as an engine takes it."""
+"""Convert ECR authorization tokens into Docker registry credentials."""
 
 from __future__ import annotations
 
@@ -11,12 +11,12 @@ from typing import Any
 from quorate.errors import Unknown
 
 SHORTEST_SECONDS = 10.0
-"""The least life that a token is taken to have, so that a wrong clock does not ask for one without pause."""
+"""The minimum assumed token lifetime, so that clock skew cannot cause a tight renewal loop."""
 
 
 @dataclass(frozen=True)
 class RegistryLogin:
-    """User and password for one registry's host; `seconds`: for how long they were good when they came."""
+    """Credentials for a registry host. `seconds` is their remaining lifetime when received."""
 
     registry: str
     user: str
@@ -31,12 +31,12 @@ class RegistryLogin:
 
 
 def read_login(registry: str, answer: Mapping[str, Any], now: float) -> RegistryLogin:
-    """Read the answer of GetAuthorizationToken at `now`, in seconds since 1970; Unknown without a token."""
+    """Parse a GetAuthorizationToken response at Unix time `now`. Raise Unknown if it has no token."""
     try:
         data = answer["authorizationData"][0]
         user, password = base64.b64decode(data["authorizationToken"]).decode().split(":", 1)
         seconds = data["expiresAt"].timestamp() - now
     except (LookupError, TypeError, ValueError):
-        # The cause is left out: it may quote the token.
+        # Suppress the cause, because it may contain the token.
         raise Unknown("ecr get_authorization_token: incomplete response from AWS: no token") from None
     return RegistryLogin(registry, user, password, max(seconds, SHORTEST_SECONDS))

@@ -1,4 +1,4 @@
-"""Services and their tasks as an engine stores them, and what becomes of them when a node is drained."""
+"""Swarm services and tasks, and how a drain affects them."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from quorate.swarm.state.volumes import VolumePlace, volume_place
 Raw = Mapping[str, Any]
 
 ALIVE = frozenset({"assigned", "accepted", "preparing", "ready", "starting", "running"})
-"""States of a task that has a node and has not ended."""
+"""The states of a task that is assigned to a node and has not exited."""
 UPDATING = frozenset({"updating", "rollback_started"})
 HALTED = frozenset({"paused", "rollback_paused"})
 START_FIRST, STOP_FIRST = "start-first", "stop-first"
@@ -38,9 +38,9 @@ _RECORD_TYPES = {
 
 @dataclass(frozen=True)
 class ServiceTask:
-    """One task. `wanted` is the state that Swarm wants for it, `state` the one that it is in.
+    """A task, with its desired state (`wanted`) and current state (`state`).
 
-    `template`: its service's `TaskTemplate` when it was made.
+    `template` is the service's `TaskTemplate` at the time the task was created.
     """
 
     id: str
@@ -58,33 +58,34 @@ class ServiceTask:
 
     @property
     def stays(self) -> bool:
-        """Whether Swarm means it to run on, or to run soon."""
+        """Whether the task is live or pending, and its desired state is running."""
         return self.wanted == "running" and (self.alive or self.state in {"new", "pending"})
 
 
 class Leaving(StrEnum):
-    """The fate of a service's tasks on a node that is drained."""
+    """The outcome for a service's tasks on a drained node."""
 
     MOVES = "moves"
     """Each new task runs before the old one stops."""
     INTERRUPTED = "interrupted"
-    """They end with the node, and begin anew elsewhere."""
+    """The tasks stop, and then restart on other nodes."""
     WAITS = "waits"
-    """The drain waits until they have ended, or until its time is over."""
+    """The drain waits until the tasks exit or it times out."""
     ENDS = "ends"
-    """They belong to the node and end with it."""
+    """The tasks stop with the node."""
     BLOCKED = "blocked"
-    """An update of somebody else's is in the way, for as long as it lasts."""
+    """Another update blocks the move until it finishes."""
     NOWHERE = "nowhere"
-    """No other node takes all of them."""
+    """Some tasks cannot be scheduled on any other node."""
 
 
 @dataclass(frozen=True)
 class SwarmService:
-    """One service at one version. `spec` is the engine's own document, to the last key.
+    """One version of a service. `spec` is the engine's complete, unmodified spec.
 
-    `update`: the state of its last update, empty if there was none; `update_says`: Swarm's words about it.
-    `former_image`: that of the spec which a rollback returns to.
+    `update`: the state of the last update, or an empty string.
+    `update_says`: Swarm's status message for that update.
+    `former_image`: the image that a rollback would restore.
     """
 
     id: str
@@ -123,7 +124,7 @@ class SwarmService:
 
     @property
     def replicas(self) -> int | None:
-        """The number of tasks that it wants; None unless it is a replicated service."""
+        """The desired task count, or None if the service is not replicated."""
         replicated = (self.spec.get("Mode") or {}).get("Replicated")
         return None if replicated is None else int(replicated.get("Replicas", 1))
 
@@ -139,7 +140,7 @@ class SwarmService:
 
     @property
     def moving_from(self) -> frozenset[str]:
-        """The nodes that it is leaving, or has left, by a constraint of ours that is still there."""
+        """The nodes that a drain constraint currently excludes."""
         record = move_record(self)
         return frozenset(
             node for node in record.get("nodes", ()) if constraint_against(node) in constraints_of(self.spec)
@@ -147,30 +148,30 @@ class SwarmService:
 
     @property
     def own_count(self) -> int | None:
-        """The number of replicas that it had before one was added to level it; None if none was."""
+        """The original replica count during a rebalance, otherwise None."""
         count = move_record(self).get("count")
         return count if isinstance(count, int) else None
 
     @property
     def renews_login(self) -> bool:
-        """Whether our settings for updates are in place because a new login replaces tasks of it."""
+        """Whether temporary update settings are in place for a credential renewal."""
         return move_record(self).get("login") is True
 
     @property
     def former_resources(self) -> Raw | None:
-        """The resources that it had before `advise` began to resize it; None if that has not."""
+        """The original resources while `advise` resizes the service, otherwise None."""
         former = move_record(self).get("resources")
         return former if isinstance(former, dict) else None
 
     @property
     def touched(self) -> bool:
-        """Whether anything of ours is still in its spec."""
+        """Whether the spec contains temporary changes made by Quorate."""
         return LABEL_MOVING in self.labels
 
 
 @dataclass(frozen=True)
 class Workload:
-    """The services that run on nodes which are to be left, or are leaving some, with all of their tasks."""
+    """The services affected by drains, with all of their tasks."""
 
     services: tuple[SwarmService, ...] = ()
     tasks: tuple[ServiceTask, ...] = ()
@@ -208,12 +209,12 @@ def read_task(raw: Raw) -> ServiceTask:
 
 
 def image_of(template: Raw) -> str:
-    """Return the image that a `TaskTemplate` names; empty for one that runs no container."""
+    """Return the image of a `TaskTemplate`, or an empty string if it has no container."""
     return str((template.get("ContainerSpec") or {}).get("Image", ""))
 
 
 def fate_on_drain(service: SwarmService) -> tuple[Leaving, str]:
-    """Return what becomes of the service's tasks on a drained node, and the reason in words."""
+    """Return how a drain affects the service's tasks, and why."""
     rule = service.labels.get(LABEL_DRAIN_RULE)
     if service.replicas is None:
         if "Global" in (service.spec.get("Mode") or {}):
@@ -241,21 +242,21 @@ def _reason_to_stop_first(service: SwarmService) -> str | None:
 
 
 def replacement_order(service: SwarmService) -> str:
-    """Return the order in which one of its tasks replaces another during a move.
+    """Return the update order to use when moving the service's tasks.
 
-    Swarm's default is to stop first, and a service does not show whether anybody chose it. Several replicas
-    run beside one another in any case; one alone may rely on being alone.
+    Swarm defaults to stop-first, and the spec does not show whether a user chose it. Multiple replicas
+    already run concurrently, but a single replica may depend on being the only one.
     """
     asked = service.labels.get(LABEL_DRAIN_ORDER)
     if asked is not None:
-        # An invalid value must not run two copies of a task that has to be alone.
+        # An invalid value must not cause two copies of a singleton task to run.
         return START_FIRST if asked == START_FIRST else STOP_FIRST
     own = (service.spec.get("UpdateConfig") or {}).get("Order", "")
     return str(own) if service.replicas == 1 else START_FIRST
 
 
 def _bound_to_place(service: SwarmService) -> str | None:
-    """Return why two tasks of one slot may not run side by side, or a new one elsewhere lacks its data."""
+    """Return why a task cannot overlap with its replacement or would leave data behind, or None."""
     template = service.spec.get("TaskTemplate") or {}
     container = template.get("ContainerSpec") or {}
     for mount in container.get("Mounts") or ():
@@ -265,22 +266,22 @@ def _bound_to_place(service: SwarmService) -> str | None:
             return f"its volume {source} is {place}" if place else f"it mounts host path {source}"
     named = [container.get("Hostname", ""), *(container.get("Env") or ())]
     named += [mount.get("Source") or "" for mount in container.get("Mounts") or ()]
-    # A task's id is new with each one, so no successor takes over what is named by it.
+    # Task IDs are unique, so a replacement never reuses a name derived from one.
     if any(".Task." in one.replace(".Task.ID", "") for one in named):
         return "each of its tasks has its own identity"
     return None
 
 
 def in_flight(tasks: Iterable[ServiceTask]) -> bool:
-    """Say whether a slot has two tasks: any write to the service would then end the old one at once."""
+    """Return whether a slot has two tasks. Any service update would then stop the old one immediately."""
     slots = Counter(task.slot for task in tasks if task.stays and task.node)
     return any(count > 1 for count in slots.values())
 
 
 def is_being_resized(service: SwarmService, tasks: Iterable[ServiceTask]) -> bool:
-    """Say whether `advise` has given it other resources, and the update is not through.
+    """Return whether a resize by `advise` is still in progress.
 
-    Its tasks are compared as well, because Swarm names an update a moment after the spec has changed.
+    Tasks are compared too, because Swarm sets the update status shortly after the spec changes.
     """
     return service.former_resources is not None and (
         service.update in UPDATING | HALTED
@@ -292,7 +293,7 @@ def is_being_resized(service: SwarmService, tasks: Iterable[ServiceTask]) -> boo
 
 
 def same_resources(one: Raw, other: Raw) -> bool:
-    """Say whether two `Resources` mean the same: the engine adds and leaves out what is empty."""
+    """Compare two `Resources`, ignoring empty values, which the engine may add or omit."""
 
     def given(resources: Raw) -> dict[tuple[str, str], Any]:
         parts = {part: resources.get(part) or {} for part in ("Limits", "Reservations")}

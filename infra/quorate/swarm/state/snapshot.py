@@ -1,4 +1,4 @@
-"""Nodes, groups and instances at one moment, as plain values: nothing here asks anybody anything."""
+"""Immutable snapshots of nodes, groups and instances. This module performs no I/O."""
 
 from __future__ import annotations
 
@@ -20,10 +20,10 @@ from quorate.swarm.state.services import Workload
 
 @dataclass(frozen=True)
 class Node:
-    """One node of the swarm as a manager lists it.
+    """A swarm node, as listed by a manager.
 
-    `role` is what it shall be; `reachability` is None unless it is a member of raft, so a node whose role is
-    manager and whose reachability is None has been promoted and has not arrived yet, and the other way round.
+    `role` is the desired role, and `reachability` is None unless the node is a Raft member. A manager without
+    reachability is being promoted, and a worker with reachability is being demoted.
     """
 
     id: str
@@ -48,7 +48,7 @@ class Node:
 
     @property
     def member(self) -> bool:
-        """Whether it counts in raft, now or as soon as what was asked for is done."""
+        """Whether the node is a Raft member or is being promoted."""
         return self.role == "manager" or self.reachability is not None
 
     @property
@@ -57,31 +57,31 @@ class Node:
 
     @property
     def role_changing(self) -> bool:
-        """Whether a promotion or a demotion was asked for and is not done."""
+        """Whether a promotion or demotion is in progress."""
         return (self.role == "manager") != (self.reachability is not None)
 
     @property
     def instance(self) -> str | None:
-        """The id of its instance, by its label; if somebody removed that, by the name that came with it."""
+        """The instance ID from the node's label, or from its name if the label was removed."""
         return self.labels.get(LABEL_INSTANCE) or (self.name if self.name.startswith("i-") else None)
 
     @property
     def hostname_or_id(self) -> str:
-        """The name that messages use: an engine may not have given its host name yet."""
+        """The display name. An engine may not have reported its hostname yet."""
         return self.hostname or self.id
 
     @property
     def names(self) -> frozenset[str]:
-        """The names by which a person may call it: host name, instance id, slot, node id."""
+        """The names that identify the node: hostname, instance ID, slot and node ID."""
         found = (self.id, self.hostname, self.instance, self.labels.get(LABEL_SLOT))
         return frozenset(name for name in found if name)
 
 
 @dataclass(frozen=True)
 class Instance:
-    """An EC2 instance; the address is None once EC2 has dropped it.
+    """An EC2 instance. `address` is None once EC2 has released it.
 
-    EC2 answers with `zone_name`; `zone` is empty until the steward has looked up the id.
+    EC2 returns `zone_name`. `zone` is empty until the steward resolves the zone ID.
     """
 
     id: str
@@ -96,15 +96,15 @@ class Instance:
 
     @property
     def ended(self) -> bool:
-        """Whether EC2 ends it or has ended it: it never runs again (EC2 User Guide, instance life cycle)."""
+        """Whether the instance is shutting down or terminated, and so can never run again."""
         return self.state in {"shutting-down", "terminated"}
 
 
 @dataclass(frozen=True)
 class GroupInstance:
-    """An instance as its Auto Scaling group lists it; its zone is as in `Instance`.
+    """An instance as listed by its Auto Scaling group. See `Instance` for the zone fields.
 
-    `protected`: somebody protects it from scale-in.
+    `protected` means that scale-in protection is enabled.
     """
 
     id: str
@@ -116,41 +116,42 @@ class GroupInstance:
 
     @property
     def stays(self) -> bool:
-        """Whether it has been launched and is to stay: only then may a manager be promoted."""
+        """Whether the instance is launched, healthy and not leaving, as promotion requires."""
         return self.healthy and self.lifecycle in {"Pending:Wait", "InService"}
 
     @property
     def in_service(self) -> bool:
-        """Whether its launch is complete: it had joined the swarm by then."""
+        """Whether the launch is complete, which implies that the node joined the swarm."""
         return self.lifecycle == "InService"
 
     @property
     def terminating_wait(self) -> bool:
-        """Whether its termination hook holds it."""
+        """Whether the instance is waiting on its termination hook."""
         return self.lifecycle == "Terminating:Wait"
 
     @property
     def ending(self) -> bool:
-        """Whether AWS ends it and it still runs: first its load balancers let go of it, then its hook."""
+        """Whether the instance is terminating but still running, during deregistration or its hook."""
         return self.lifecycle in {"Terminating", "Terminating:Wait"}
 
     @property
     def terminating(self) -> bool:
-        """Whether AWS has begun to end it, before, at or after its hook."""
+        """Whether the instance is in any stage of termination."""
         return self.lifecycle.startswith("Terminat") and not self.retained
 
     @property
     def retained(self) -> bool:
-        """Whether its termination was abandoned: it runs on beside its successor until a call ends it."""
+        """Whether termination was abandoned. The instance keeps running until explicitly terminated."""
         return self.lifecycle == "Terminating:Retained"
 
 
 @dataclass(frozen=True)
 class Group:
-    """An Auto Scaling group with its desired, its largest and its smallest capacity.
+    """An Auto Scaling group with its desired, maximum and minimum capacity.
 
-    `deleting`: DeleteAutoScalingGroup was called. `retains`: whether it keeps an instance whose termination
-    hook ran out. `launches_nothing`: AWS's reason why its process Launch is suspended; None while it is not.
+    `deleting`: DeleteAutoScalingGroup was called.
+    `retains`: the group keeps instances whose termination hook timed out.
+    `launches_nothing`: why the Launch process is suspended, or None.
     `suspended`: the names of all suspended processes.
     """
 
@@ -169,28 +170,28 @@ class Group:
 
     @cached_property
     def size(self) -> PoolSize:
-        """The group as whoever scales a pool sees it."""
+        """The group's capacity and instance states, for pool scaling."""
         states = {one.id: one.lifecycle for one in self.instances}
         protected = frozenset(one.id for one in self.instances if one.protected)
         return PoolSize(self.desired, self.smallest, self.largest, states, protected, self.suspended)
 
     @property
     def emptying(self) -> bool:
-        """Whether it is to end all its instances and launch no more."""
+        """Whether the group is being deleted or scaled to zero."""
         return self.deleting or self.desired == 0
 
     @property
     def closing(self) -> bool:
-        """Whether it can never hold an instance again. A pool that was scaled to none can.
+        """Whether the group is being removed, rather than just scaled to zero.
 
-        Pulumi's provider sets all sizes of a group to 0 before it deletes it.
+        The Pulumi provider sets all of a group's sizes to 0 before deleting it.
         """
         return self.deleting or self.largest == 0
 
 
 @dataclass(frozen=True)
 class Claim:
-    """The claim on the cluster's only init: CREATING by an owner until an expiry, then READY for ever."""
+    """The claim to initialize the swarm: CREATING with an owner and expiry, then permanently READY."""
 
     state: str
     owner: str = ""
@@ -206,9 +207,9 @@ class Claim:
 
 @dataclass(frozen=True)
 class Requests:
-    """The last change that an operator asked for, and the steward's last answer, if there are any.
+    """The latest operator request and steward response, if any.
 
-    `check`: a drain whose outcome is asked for, without an answer. `last_check`: the id of the last one.
+    `check` is a dry run that awaits a response. `last_check` is the ID of the latest dry run.
     """
 
     request: Request | None = None
@@ -218,7 +219,7 @@ class Requests:
 
     @property
     def open(self) -> Request | None:
-        """The request that is not answered for good."""
+        """The request, unless it has a final response."""
         answered = (
             self.answer is not None and self.request is not None and self.answer.request == self.request.id
         )
@@ -227,13 +228,13 @@ class Requests:
 
     @property
     def progress(self) -> StewardAnswer | None:
-        """The answer to the open request so far."""
+        """The latest response to the open request."""
         asked = self.open
         return self.answer if asked and self.answer and self.answer.request == asked.id else None
 
     @property
     def new(self) -> tuple[Request, ...]:
-        """The requests that no steward has answered yet: each begins with a look at every service."""
+        """The requests with no response yet. Starting one requires reading every service."""
         return tuple(one for one in (None if self.progress else self.open, self.check) if one)
 
     @property
@@ -244,19 +245,23 @@ class Requests:
 
 @dataclass(frozen=True)
 class Snapshot:
-    """One look of the leader. None, and a zone that is missing, mean: no complete answer; unknown.
+    """The state that the leader observed in one pass. None or a missing zone means unknown.
 
-    `now` is a monotonic clock in seconds. `zones` maps a zone id to its instances by id, only where the
-    answer was complete and included the asker. `instances_at` maps the addresses that were asked for to the
-    ids of instances there that have not ended. `tasks` counts live tasks on drained nodes whose instance is
-    in Terminating:Wait. `claim` means something only if `claim_known`. `dissolve`: the id of the swarm that
-    an operator has asked to end. `token_published`: whether the published worker token is the swarm's.
-    `powered`: addresses of instances whose host answers, asked for only where no node of a zone does.
-    `requests`: what an operator asked last, and its answer. `utc`: the wall clock, in seconds since 1970.
-    `occupancy`: every node, service and task, read only where a request needs them. `interrupted`: the ids of
-    spot instances that run and whose capacity EC2 takes back. `ingress`: targets and published ports.
-    `demand`: what asks for room, read only where the leader scales pools, and not at every look.
-    `unconfirmed`: the ids of voters that are listed as reachable and have not yet answered this leader.
+    `now`: monotonic time in seconds.
+    `utc`: Unix time.
+    `zones`: instances by zone ID and instance ID, if the response was complete and included the caller.
+    `instances_at`: the IDs of live instances at each queried address.
+    `tasks`: live task counts on drained nodes in Terminating:Wait.
+    `claim`: valid only if `claim_known` is true.
+    `dissolve`: the ID of the swarm that an operator asked to dissolve.
+    `token_published`: whether the published worker token matches the swarm's.
+    `powered`: the addresses of responding hosts, probed only in zones with no responsive node.
+    `requests`: the latest operator request and its response.
+    `occupancy`: all nodes, services and tasks, read only when a request needs them.
+    `interrupted`: the IDs of running Spot instances with an interruption notice.
+    `ingress`: targets and published ports.
+    `demand`: the inputs for pool scaling, read only when needed and not on every pass.
+    `unconfirmed`: the IDs of voters listed as reachable that have not yet responded to this leader.
     """
 
     now: float
@@ -291,5 +296,5 @@ class Snapshot:
         return next((node for node in self.nodes if node.id == self.node_id), None)
 
     def named(self, word: str) -> list[Node]:
-        """Return the nodes that a person may mean: by host name, instance id, slot or node id."""
+        """Return the nodes that match a hostname, instance ID, slot or node ID."""
         return [node for node in self.nodes if word in node.names]

@@ -1,4 +1,4 @@
-"""The services of one Docker stack and their tasks at one moment, as plain values."""
+"""A snapshot of the services and tasks in a Docker stack."""
 
 from __future__ import annotations
 
@@ -10,17 +10,17 @@ from quorate.swarm.state.services import Raw, ServiceTask, SwarmService, read_se
 from quorate.swarm.state.start_first import restored_spec
 
 LABEL_STACK = "com.docker.stack.namespace"
-"""By this label the docker CLI knows what belongs to a stack; `docker stack rm` removes all that has it."""
+"""The Docker CLI's stack membership label. `docker stack rm` removes everything that has it."""
 LABEL_IMAGE = "com.docker.stack.image"
-"""On a service: its image as the file names it, before the CLI adds the digest."""
+"""The service label that holds the image as written in the Compose file, before digest resolution."""
 
 
 @dataclass(frozen=True)
 class StackState:
-    """One look at a stack.
+    """The observed state of a stack.
 
-    `outdated`: the ids of tasks that were made from a former spec, or for a former run of a job.
-    `hostnames`: of all nodes, by their ids.
+    `outdated`: the IDs of tasks from a previous spec or job run.
+    `hostnames`: all hostnames by node ID.
     """
 
     services: tuple[SwarmService, ...] = ()
@@ -30,7 +30,7 @@ class StackState:
 
     @property
     def specs(self) -> dict[str, Raw]:
-        """The spec of each service by its name, without what the steward adds for the time of a move."""
+        """Service specs by name, without the steward's temporary changes."""
         return {one.name: restored_spec(one) if one.touched else one.spec for one in self.services}
 
     def tasks_of(self, service: SwarmService) -> list[ServiceTask]:
@@ -56,17 +56,17 @@ def read_stack(services: Sequence[Raw], tasks: Sequence[Raw], nodes: Sequence[Ra
 
 
 def container_settings(template: Raw | None) -> dict[str, Any]:
-    """Return what a task must share with its service's template, or Swarm replaces it.
+    """Return the template settings that make Swarm replace a task when they change.
 
-    A task stays where only constraints change and its node meets them (SwarmKit's orchestrator/task.go,
-    `IsTaskDirty`). The engine names the runtime in a service and not in its tasks.
+    A task survives a constraint change if its node still matches (`IsTaskDirty` in SwarmKit's
+    orchestrator/task.go). The runtime is excluded, because the engine reports it only for services.
     """
     own = {key: value for key, value in (template or {}).items() if key not in {"Placement", "Runtime"}}
     return by_path(own)
 
 
 def by_path(document: Raw, prefix: str = "") -> dict[str, Any]:
-    """Return the values of a nested document by dotted paths. A list is one value; null and [] are none."""
+    """Flatten a document into dotted paths. Lists are single values; null and [] are omitted."""
     found: dict[str, Any] = {}
     for key, value in document.items():
         if isinstance(value, Mapping):

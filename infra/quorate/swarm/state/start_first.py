@@ -1,10 +1,9 @@
-"""The specs by which a service leaves nodes without a gap: each new task starts before the old one stops.
+"""Build service specs that move tasks without downtime.
 
-A service moves by an update that adds a constraint against the nodes that are left, and changes nothing else
-in its tasks: Swarm then starts each new task before it stops the old one, and touches no task elsewhere
-(SwarmKit's orchestrator/task.go, `IsTaskDirty`). A service is levelled by one replica more for a while. Its
-own settings for updates, and its own count, stand in a label until that is over. Everything here is plain
-values.
+A move is a start-first update that only adds constraints to exclude the source nodes. Swarm starts each
+replacement before stopping the old task, and does not restart tasks on other nodes (`IsTaskDirty` in
+SwarmKit's orchestrator/task.go). A rebalance temporarily adds one replica. A label stores the original update
+settings and replica count until they are restored.
 """
 
 from __future__ import annotations
@@ -54,14 +53,14 @@ def moved_spec(
     at_once: bool = False,
     mode: str = MoveMode.START_FIRST,
 ) -> dict[str, Any]:
-    """Return the spec by which the service leaves `nodes`, on which it has so many tasks.
+    """Return the spec that moves the service's `tasks_there` tasks off `nodes`.
 
-    A quarter of them moves at a time, or a quarter of all that the service has if that is more, or all
-    `at_once`, unless a label of the service says how many. If the leader dies, Swarm drops the old tasks of
-    those that move at that moment.
+    Unless a service label sets the parallelism, each batch is a quarter of those tasks or a quarter of all
+    replicas, whichever is larger. `at_once` moves them in one batch. If the leader fails, Swarm stops the old
+    tasks of the current batch.
 
-    An update that fails is paused at the first task that does not come up, with the old ones running: with
-    `continue` Swarm replaces every good task, and its rollback may drop healthy ones (moby#43081).
+    The update pauses at the first failed task, leaving the old tasks running. With `continue`, Swarm would
+    replace every healthy task, and its rollback can stop healthy ones (moby#43081).
     """
     spec = deepcopy(dict(service.spec))
     own = _own_update(service)
@@ -97,7 +96,7 @@ def is_aborted(service: SwarmService) -> bool:
 
 
 def replacing_spec(service: SwarmService) -> dict[str, Any]:
-    """Return the spec by which the tasks that Swarm replaces for a new login start first, as in a move."""
+    """Return the spec that replaces tasks start-first during a credential renewal."""
     spec = moved_spec(service, (), 0)
     record = json.loads(spec["Labels"][LABEL_MOVING]) | {"login": True}
     spec["Labels"][LABEL_MOVING] = json.dumps(record, separators=(",", ":"))
@@ -105,7 +104,7 @@ def replacing_spec(service: SwarmService) -> dict[str, Any]:
 
 
 def resized_spec(service: SwarmService, resources: Raw) -> dict[str, Any]:
-    """Return the spec by which every task is replaced by one with these resources, as in a move."""
+    """Return the spec that applies new resources, with the same update settings as a move."""
     spec = moved_spec(service, (), 0)
     spec["TaskTemplate"]["Resources"] = deepcopy(dict(resources))
     former = service.resources if service.former_resources is None else service.former_resources
@@ -115,7 +114,7 @@ def resized_spec(service: SwarmService, resources: Raw) -> dict[str, Any]:
 
 
 def widened_spec(service: SwarmService) -> dict[str, Any]:
-    """Return the spec by which the service runs one replica more; `restored_spec` takes one away again."""
+    """Return the spec with one extra replica, which `restored_spec` removes."""
     spec = deepcopy(dict(service.spec))
     assert service.replicas is not None
     spec["Mode"] = {"Replicated": {"Replicas": service.replicas + 1}}
@@ -125,9 +124,9 @@ def widened_spec(service: SwarmService) -> dict[str, Any]:
 
 
 def restored_spec(service: SwarmService) -> dict[str, Any]:
-    """Return the spec without anything of ours; no task is restarted by it.
+    """Return the spec without Quorate's temporary changes. Applying it restarts no tasks.
 
-    A replica that was added goes, unless somebody else has changed the count meanwhile: theirs is kept.
+    An extra replica is removed, unless another client has changed the count in the meantime.
     """
     spec = deepcopy(dict(service.spec))
     own = _own_update(service)

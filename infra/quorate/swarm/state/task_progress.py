@@ -1,4 +1,4 @@
-"""Tells from a service's tasks how far a move has come, and which task is stuck."""
+"""Determine the progress of a move, and identify stuck tasks."""
 
 from __future__ import annotations
 
@@ -22,9 +22,9 @@ def abortable_replacements(service: SwarmService, tasks: Sequence[ServiceTask]) 
 
 
 def served_slots(service: SwarmService, tasks: Sequence[ServiceTask]) -> int:
-    """Count the slots that need no waiting for.
+    """Count the slots that have converged.
 
-    A one-shot task may complete instead of running. A service that drains ignore only needs a new task.
+    A one-shot task may be complete instead of running. If drains ignore the service, any new task counts.
     """
     ignored = fate_on_drain(service)[0] is Leaving.ENDS
     slots = {task.slot for task in tasks if task.stays and (ignored or task.state == "running")}

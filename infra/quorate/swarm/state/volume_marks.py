@@ -1,4 +1,4 @@
-"""Reads the service labels that mark local mounts as disposable or replicated."""
+"""Read the service labels that mark local mounts as disposable or replicated."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Classifies mounts by where their contents are stored: on a node's disk, in one zone, or shared."""
+"""Classify mounts by where their contents are stored: on a node's disk, in one zone, or shared."""
 
 from __future__ import annotations
 
@@ -12,26 +12,26 @@ from quorate.contract.inventory import LocalMount, MountKind
 
 SHARED_FILESYSTEMS = frozenset({"nfs", "nfs4", "cifs", "efs", "glusterfs", "ceph"})
 EBS_DRIVER = re.compile(r"(?<![a-z])ebs(?![a-z])")
-"""In the name of a plugin such as rexray/ebs:latest."""
+"""Matches plugin names such as rexray/ebs:latest."""
 MEMORY_FILESYSTEMS = frozenset({"tmpfs", "ramfs"})
 RUNTIME_DIRECTORIES = ("/dev/", "/proc/", "/run/", "/sys/", "/var/run/")
-"""Nothing below these is on a disk."""
+"""Directories that are not backed by a disk."""
 
 
 class VolumePlace(StrEnum):
-    """The place of a volume's data, as it ends the sentence "The volume is …"."""
+    """Where a volume's data is stored. Each value completes the sentence "The volume is ..."."""
 
     NODE = "on its node"
     ATTACHED = "attached to its node"
-    """A block device, which one node at a time can have, and only a node of its zone."""
+    """A block device that attaches to one node at a time, within its zone."""
     SHARED = "shared"
 
 
 def volume_place(mount: Mapping[str, Any]) -> VolumePlace | None:
     """Return where the data of one of a container's `Mounts` is; None unless it is a persistent volume."""
     if mount.get("Type") == "cluster":
-        # A service does not name the driver of a CSI volume. To take a block device for shared would start
-        # a second task that can never attach it.
+        # A service spec does not name the CSI driver. Assume a block device, because treating one as shared
+        # would start a second task that can never attach it.
         return VolumePlace.ATTACHED
     if mount.get("Type") != "volume":
         return None
@@ -45,15 +45,15 @@ def driver_place(name: str, options: Mapping[str, str]) -> VolumePlace | None:
         if options.get("type") in MEMORY_FILESYSTEMS:
             return None
         return VolumePlace.SHARED if options.get("type") in SHARED_FILESYSTEMS else VolumePlace.NODE
-    # Docker for AWS's plugin Cloudstor calls EBS relocatable.
+    # Cloudstor, the Docker for AWS plugin, calls EBS volumes "relocatable".
     on_ebs = EBS_DRIVER.search(name) or options.get("backing") == "relocatable"
     return VolumePlace.ATTACHED if on_ebs else VolumePlace.SHARED
 
 
 def zonal_volumes(template: Mapping[str, Any]) -> list[str]:
-    """Return the names of a `TaskTemplate`'s volumes whose data no other zone has.
+    """Return the names of the volumes in a `TaskTemplate` whose data is confined to one zone.
 
-    A volume without a name is left out: each task gets a new one in any case.
+    Anonymous volumes are excluded, because each task gets a new one.
     """
     mounts = (template.get("ContainerSpec") or {}).get("Mounts") or ()
     zonal = {VolumePlace.NODE, VolumePlace.ATTACHED}

@@ -1,7 +1,7 @@
-"""Has services and pools follow the load, beside the leader's passes: first replicas, then nodes.
+"""Run service and pool autoscaling between reconciliation passes.
 
-The leader calls `step` after each pass and whenever it wakes between two. So no part may wait for long, and
-none asks anything of AWS in a cluster that does not use it.
+The leader calls `step` after each pass and on every wake-up, so no step may block for long. A cluster that
+does not use autoscaling makes no additional AWS calls.
 """
 
 from __future__ import annotations
@@ -16,9 +16,9 @@ from quorate.swarm.state.snapshot import Snapshot
 
 @dataclass
 class Autoscaler:
-    """One leader's autoscaling; a new leader begins with a new one, which remembers nothing.
+    """Autoscaling state for one leadership term. A new leader starts with no history.
 
-    `next_step`: in how many seconds after the last step something is due.
+    `next_step` is the delay in seconds until the next step is due.
     """
 
     services: ServiceScaler
@@ -27,9 +27,9 @@ class Autoscaler:
     next_step: float = float("inf")
 
     def step(self, snapshot: Snapshot) -> bool:
-        """Do what is due, by the snapshot of the last pass; return whether a new pass is wanted at once."""
+        """Run any due work on the latest snapshot, and return whether a new pass is needed immediately."""
         self.next_step = self.services.step(snapshot.nodes)
-        # A call that AWS does not answer would outlast the samples that are about to arrive.
+        # If an AWS call hung here, the samples being collected would expire.
         if not self.services.sampling:
             notes = (*self.pools.notes, *self.services.notes)
             report_in = self.reporter.write(snapshot, self.services.reported, self.pools.reported, notes)

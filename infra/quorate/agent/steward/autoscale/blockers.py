@@ -1,7 +1,7 @@
-"""Says when the count of a service may not be written, whatever its load needs. Pure.
+"""Conditions that block a change to a service's replica count.
 
-Any write resumes an update that is paused, ends the old task of a slot that has two, and replaces the spec
-that a rollback returns to.
+Any service update resumes a paused rollout, stops the old task in a slot that has two, and overwrites the
+spec used for rollback.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ UPDATE_STATES = {
 
 
 def reason_to_leave(service: SwarmService, tasks: Sequence[ServiceTask]) -> str:
-    """Return why the service, with these tasks of its own, is left alone now; empty if it is not."""
+    """Return why the service cannot be scaled now, or an empty string."""
     if service.renews_login:
         return "its tasks are being replaced to renew registry credentials"
     if service.touched:
@@ -31,7 +31,7 @@ def reason_to_leave(service: SwarmService, tasks: Sequence[ServiceTask]) -> str:
     if in_flight(tasks):
         return "a task is being replaced"
     present = container_settings(service.template)
-    # Swarm names an update a moment after its spec has changed.
+    # Swarm sets the update status shortly after the spec changes.
     if not service.update and any(container_settings(one.template) != present for one in tasks if one.stays):
         return UPDATE_STATES["updating"]
     return ""

@@ -1,6 +1,6 @@
-"""Asks the nodes for the samples of their tasks, in a thread: a node that is dead holds up no pass.
+"""Collect task samples in a background thread, so that a dead node cannot block reconciliation.
 
-A node is believed about the tasks that Swarm has given it, and about nothing else.
+Samples from a node are accepted only for tasks that Swarm assigned to that node.
 """
 
 from __future__ import annotations
@@ -23,9 +23,9 @@ from quorate.swarm.metrics.scrape import PageAddress, fetch_pages
 from quorate.swarm.state.services import ServiceTask, SwarmService
 from quorate.swarm.state.snapshot import Node
 
-ANSWER_SECONDS = 4.0  # for a node's whole answer; it waits for its engine and its tasks itself
-MOST_BYTES = 1_000_000  # of one answer: some 1,500 tasks
-MOST_CORES, MOST_MEMORY, MOST_METRIC = 2048.0, 2.0**45, 1e18  # no machine has more
+ANSWER_SECONDS = 4.0  # total response timeout; the node has its own engine and task timeouts
+MOST_BYTES = 1_000_000  # response size limit, about 1,500 tasks
+MOST_CORES, MOST_MEMORY, MOST_METRIC = 2048.0, 2.0**45, 1e18  # larger than any real machine
 MOST_TROUBLES = 20
 FIELDS = {
     series.SERIES_CPU: "cpu",
@@ -38,14 +38,14 @@ FIELDS = {
 
 @dataclass(frozen=True)
 class SampleRound:
-    """The answers to one round of questions: samples by task id, and a line for all that is missing."""
+    """The result of one collection round: samples by task ID, and error messages."""
 
     samples: Mapping[str, TaskSample] = field(default_factory=dict)
     troubles: tuple[str, ...] = ()
 
 
 class SampleCollector:
-    """One leader's rounds, `interval` seconds apart. It has no thread and no socket until its first step."""
+    """Collects samples every `interval` seconds. It opens no thread or socket before the first step."""
 
     def __init__(
         self,
@@ -61,7 +61,7 @@ class SampleCollector:
 
     @property
     def busy(self) -> bool:
-        """Whether a round has begun that no step has completed yet."""
+        """Whether a round is in progress or its result has not been picked up yet."""
         return self._thread is not None
 
     @property
@@ -71,7 +71,7 @@ class SampleCollector:
 
     @property
     def due(self) -> bool:
-        """Whether a step would begin a round; only then does it read its arguments."""
+        """Whether `step` would start a round. Otherwise it ignores its arguments."""
         return not self.busy and self.due_in == 0
 
     @property
@@ -79,13 +79,13 @@ class SampleCollector:
         return self._round.troubles
 
     def latest(self) -> Mapping[str, TaskSample]:
-        """Return the samples of the last complete round by task id; none once it is two intervals old."""
+        """Return the last round's samples by task ID. They expire after two intervals."""
         return self._round.samples if self._clock() - self._round_at <= 2 * self._interval else {}
 
     def step(
         self, nodes: Sequence[Node], services: Sequence[SwarmService], tasks: Sequence[ServiceTask]
     ) -> bool:
-        """Begin a round if one is due, and never wait; return True once for each round that is complete."""
+        """Start a round if one is due, without blocking. Return True once per completed round."""
 
         def collect() -> None:
             self._arrived = collect_round(nodes, services, tasks, self._interval, self._port)
@@ -107,7 +107,7 @@ def collect_round(
     interval: float = SAMPLE_SECONDS,
     port: int = SAMPLES_PORT,
 ) -> SampleRound:
-    """Ask each node that runs a task of these services, all at once, and wait for their answers."""
+    """Query all nodes that run tasks of these services concurrently, and wait for the responses."""
     names = {service.id: service.name for service in services}
     metrics = {service.id: metric for service in services if (metric := _own_metric(service))}
     running: dict[str, dict[str, ServiceTask]] = defaultdict(dict)
@@ -135,7 +135,7 @@ def collect_round(
 
 
 def read_samples(text: str, tasks: Mapping[str, ServiceTask]) -> tuple[dict[str, TaskSample], dict[str, str]]:
-    """Return the samples that a node's text has of these tasks, and by service id what is wrong with them."""
+    """Parse a node's response into samples by task ID and errors by service ID."""
     values: dict[str, dict[str, float]] = defaultdict(dict)
     faults = {}
     for name, labels, value in read_series(text, {*FIELDS, series.SERIES_METRIC_ERROR}):
@@ -152,7 +152,7 @@ def read_samples(text: str, tasks: Mapping[str, ServiceTask]) -> tuple[dict[str,
 
 
 def _most(signal: str, task: ServiceTask) -> float:
-    """Return the bound of a value. Twice a limit leaves room for a sample that is short, or late."""
+    """Return the largest plausible value. Twice the limit allows for short or late samples."""
     limits = (task.template.get("Resources") or {}).get("Limits") or {}
     if signal == "cpu":
         return float(2 * limits.get("NanoCPUs", 0) / 1e9 or MOST_CORES)
@@ -162,7 +162,7 @@ def _most(signal: str, task: ServiceTask) -> float:
 
 
 def _own_metric(service: SwarmService) -> OwnMetric | None:
-    # A wrong label is named where all labels are read.
+    # The service scaler reports invalid labels.
     with suppress(KeyError, ValueError):
         signal = read_metric(service.labels[f"{LABEL_SCALE}metric"])
         return OwnMetric(signal.port, signal.path, signal.name, signal.kind)

@@ -1,4 +1,4 @@
-"""One line with the numbers for each purchase, and for each lack of room that no purchase cures."""
+"""Format the reasons for each scale-out, and for shortages that scaling out cannot fix."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from quorate.placement.offers import takes
 from quorate.placement.purchase import NodePurchase
 from quorate.swarm.state.demand import Demand
 
-MOST_NAMED = 3  # services in one line
+MOST_NAMED = 3  # services listed per message
 GIB = 2**30
 
 
@@ -25,7 +25,7 @@ def counted(count: int, thing: str) -> str:
 
 
 def explain_pool(view: ClusterView, pool: PoolView, memory: PoolMemory, reason: str) -> ScaledPool:
-    """Return the pool's entry in the scaling report, with what this very pass asks of its group."""
+    """Return the pool's scaling report entry, including changes requested in this pass."""
     nodes = sum(
         node.ready and node.availability == "active" and node.labels.get(LABEL_POOL) == pool.name
         for node in view.snapshot.nodes
@@ -38,7 +38,7 @@ def explain_pool(view: ClusterView, pool: PoolView, memory: PoolMemory, reason: 
 
 
 def explain_purchase(pool: PoolView, pools: Sequence[PoolView], purchase: NodePurchase) -> str:
-    """Return why the pool gets its further nodes."""
+    """Return why the pool is scaling out."""
     services, name = purchase.present.services, pool.name
     parts = []
     if count := purchase.for_pending[name]:
@@ -73,14 +73,14 @@ def explain_shortage(shortage: Shortage) -> str:
 def explain_lacks(
     demand: Demand, pending: Counter[str], pools: Sequence[PoolView], purchase: NodePurchase
 ) -> Iterator[str]:
-    """Yield a line for each service whose tasks stay pending, and for each headroom that cannot be had."""
+    """Yield a message for each service that stays pending and each unmet headroom requirement."""
     services = purchase.present.services
     empty = [(pool, load) for pool in pools for load in pool.offer.empty_nodes(services.values()).values()]
     said = {task.service: task.error for task in demand.pending if task.error and task.service in services}
     for one, count in purchase.uncured.items():
         cause = _cause(services[one], empty)
         yield f"service {services[one].name}: {counted(count, 'task')} pending: {cause}"
-    # Without Swarm's word it has not looked at them yet: their node has just come.
+    # A task with no error has not been evaluated by Swarm yet, because its node has just joined.
     for one, count in (pending - purchase.waiting).items():
         if one in said and one not in purchase.waiting:
             room = f"not scaling out because existing nodes have capacity; Swarm reports: {said[one]}"
@@ -97,14 +97,14 @@ def explain_lacks(
 
 
 def _cause(service: Service, empty: Sequence[tuple[PoolView, NodeLoad]]) -> str:
-    """Return why no further node takes the service's tasks; `empty`: a new node of each pool and zone."""
+    """Return why scaling out cannot help the service. `empty` has one new node per pool and zone."""
     if able := {pool.name: pool for pool, load in empty if takes(load, service)}:
         return "; ".join(f"pool {name} {pool.reason_not_to_grow}" for name, pool in able.items())
     if not empty:
         return "no autoscaled pool has a reachable zone"
     suited = [load for _, load in empty if suits(load.node, service)]
     if not suited:
-        # The filter of resources comes first, and would hide the one that matters.
+        # Omit reservations: the resource filter runs first and would mask the real cause.
         plain = Service("", "", 1, constraints=service.constraints, platforms=service.platforms)
         return f"no autoscaled pool satisfies its {refusal(empty[0][1], plain)}"
     memory = max(load.node.memory - load.memory for load in suited)

@@ -1,6 +1,6 @@
-"""The rule of `decide` that sizes the pools with `autoscale`: it buys what is missing, then gives back.
+"""The pool autoscaling rule of `decide`, and the conditions that pause it.
 
-Buying and giving back share no timer, and neither waits for a drain. What halts each of them is here.
+Scale-out runs before scale-in. They use separate timers, and neither blocks on a drain.
 """
 
 from __future__ import annotations
@@ -26,9 +26,9 @@ from quorate.placement.simulation import Simulation
 from quorate.swarm.state.demand import Demand
 from quorate.swarm.state.services import constraint_against
 
-PENDING_SECONDS = 5.0  # for which a task has been pending before nodes are bought for it
+PENDING_SECONDS = 5.0  # how long a task must be pending to trigger scale-out
 FIRST_SECONDS = DEFAULT_TIMERS.autoscale_warmup
-LAUNCH_LOOK_SECONDS = 5.0  # between two looks at a group that has not launched all that it was asked for
+LAUNCH_LOOK_SECONDS = 5.0  # poll interval while a group is below its desired capacity
 
 
 def scale_pools(view: ClusterView, moves: Moves, draft: Draft) -> None:
@@ -45,7 +45,7 @@ def scale_pools(view: ClusterView, moves: Moves, draft: Draft) -> None:
         draft.remember_pools(continue_drains(PoolMemory(rebalancing=before.rebalancing)))
         return
     if demand is None:
-        # Every task of a large swarm is not read at each look. A drain goes on meanwhile, and ends nothing.
+        # Tasks are not read on every pass in a large swarm. Continue drains, but terminate nothing.
         draft.remember_pools(continue_drains(before))
         return
     pools, memory = view_pools(view, demand, before, zones_out)
@@ -58,7 +58,7 @@ def scale_pools(view: ClusterView, moves: Moves, draft: Draft) -> None:
 
     pending, young = _pending(view, demand, draft)
     now = Simulation.of(_as_capacity(view, demand.occupancy, memory))
-    # The room for a lost zone is there to be used: while one is out, none is bought for a second.
+    # During a zone outage, use the zone headroom rather than provisioning for a second outage.
     purchase = plan_purchase(now, pending, [pool.offer for pool in pools], cover_zones=not zones_out)
     memory, reasons = buy_nodes(pools, purchase, memory, draft)
     if any(pool.offer.unlaunched or pool.failure for pool in pools):
@@ -68,7 +68,7 @@ def scale_pools(view: ClusterView, moves: Moves, draft: Draft) -> None:
         idle = [pool for pool in pools if not giving.busy(pool.name, memory)]
         memory = take_back_launches(idle, purchase, memory, draft, Gate(view, draft))
         memory = giving.find(pools, purchase, memory)
-        # A task that has just become pending may be one that needs the node.
+        # A newly pending task may need the node.
         memory = memory if young else giving.end_drained(pools, purchase, giving.begin(pools, memory))
     memory = continue_drains(memory)
 
@@ -80,14 +80,14 @@ def scale_pools(view: ClusterView, moves: Moves, draft: Draft) -> None:
 
 
 def note_silence(draft: Draft) -> None:
-    """Carry the pools' memory over a look that AWS did not answer, and say that nothing is scaled."""
+    """Preserve pool state while AWS is unreachable, and report that autoscaling is paused."""
     before = draft.before.pools
     words = "pool autoscaling is paused: AWS is not responding"
     draft.remember_pools(replace(before, notes=(words,)) if before.reported else before)
 
 
 def _zones_out(view: ClusterView) -> frozenset[str]:
-    """Return the zones that should have nodes and where none answers, or for which EC2 does not."""
+    """Return the zones whose nodes are all unresponsive or whose EC2 state is unknown."""
     used = {slot.zone for slot in view.plan.slots} | {
         one.listed.zone for one in view.assignments if one.listed.in_service
     }
@@ -112,20 +112,20 @@ def _reason_not_to_give_back(view: ClusterView, zones_out: frozenset[str], warmu
 
 
 def _pending(view: ClusterView, demand: Demand, draft: Draft) -> tuple[Counter[str], bool]:
-    """Return by service id the tasks that have been pending long enough, and whether there are others."""
+    """Count sufficiently old pending tasks by service ID, and return whether newer ones exist."""
     known = {service.id for service in demand.occupancy.services}
     free = [task for task in demand.pending if not task.bound and task.service in known]
     left = {task.id: task.since + PENDING_SECONDS - view.snapshot.utc for task in free}
     if young := [seconds for seconds in left.values() if seconds > 0]:
-        # Tasks of one update are made within moments: one look serves them all.
+        # An update creates its tasks in quick succession, so handle them in one pass.
         draft.look_within(min(max(young), min(young) + 1.0, PENDING_SECONDS))
     return Counter(task.service for task in free if left[task.id] <= 0), bool(young)
 
 
 def _as_capacity(view: ClusterView, now: Occupancy, memory: PoolMemory) -> Occupancy:
-    """Return the occupancy with the nodes active that may be counted on.
+    """Return the occupancy with only usable nodes marked active.
 
-    One that is being given back is: it takes tasks again before anything is bought. One that AWS ends is not.
+    A node being scaled in is usable, because it is reactivated before any launch. A terminating node is not.
     """
     ending = {
         node.id for one in view.assignments if is_ending(view, one, memory) for node in view.nodes_of(one)
@@ -146,7 +146,7 @@ def _as_capacity(view: ClusterView, now: Occupancy, memory: PoolMemory) -> Occup
 
 
 def _reason(pool: PoolView, giving: GivingBack, memory: PoolMemory, halt: str) -> str:
-    """Return why a pool has its size, where nothing is bought for it now."""
+    """Explain the size of a pool that is not scaling out."""
     if pool.hold or pool.failure:
         return f"it {pool.reason_not_to_grow}"
     if pool.offer.expected:

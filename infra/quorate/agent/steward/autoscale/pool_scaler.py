@@ -1,6 +1,6 @@
-"""Reads what `scale_pools.py` decides on, wakes the leader for a pending task, and reports the outcome.
+"""Read the inputs for `pool_rules.py`, wake the leader for pending tasks, and report the outcome.
 
-It makes no calls unless a pool has `autoscale` or is being rebalanced.
+No calls are made unless a pool has `autoscale` or is being rebalanced.
 """
 
 from __future__ import annotations
@@ -22,15 +22,15 @@ from quorate.swarm.docker.client import Engine
 from quorate.swarm.state.demand import Demand
 from quorate.swarm.state.snapshot import Snapshot
 
-READ_SECONDS = 1.0  # at least, between two reads of every task
-READ_SHARE = 1 / 3  # of the leader's time that these may take while a large swarm changes
-WATCH_SHARE = 0.05  # the same for the look at pending tasks, which goes on for ever
-FORMER_SECONDS = 120.0  # for which a failed launch counts that happened before this node led
+READ_SECONDS = 1.0  # minimum interval between full task reads
+READ_SHARE = 1 / 3  # maximum fraction of the leader's time spent on those reads
+WATCH_SHARE = 0.05  # maximum fraction spent on the continuous poll for pending tasks
+FORMER_SECONDS = 120.0  # how far back a new leader looks for failed launches
 
 
 @dataclass
 class PoolScaler:
-    """One leader's gateway for the pools; it is made when the node begins to lead."""
+    """The I/O side of pool autoscaling, created when the node becomes leader."""
 
     engine: Engine
     aws: Aws
@@ -92,7 +92,7 @@ class PoolScaler:
                 self.log.journal.info(note)
 
     def step(self, snapshot: Snapshot) -> bool:
-        """Say whether a pass is wanted: a task is pending that the last did not see, or it read no task."""
+        """Return whether a pass is needed: a task is newly pending, or the last pass skipped tasks."""
         began = self.clock()
         if snapshot.plan is None or not snapshot.plan.autoscaled or snapshot.groups is None:
             return False
@@ -103,20 +103,20 @@ class PoolScaler:
         try:
             return any(task.id not in self._pending for task in self.engine.pending_tasks())
         except (Unknown, Failed):
-            # The next look finds it out, and says why.
+            # The next pass reports the error.
             return False
         finally:
             self._next_watch = began + max(READ_SECONDS, (self.clock() - began) / WATCH_SHARE)
 
     def _read(self, snapshot: Snapshot, plan: Plan) -> Demand:
         demand, failures = self.engine.demand(), self._read_launch_failures(snapshot, plan)
-        # Read last, as an operator holds a pool and changes its size in the next moment.
+        # Read holds last, because an operator resizes a pool immediately after placing a hold.
         holds, roll = self.table.read_holds([pool.name for pool in plan.autoscaled])
         leading = self.clock() - self._began
         return replace(demand, leading_seconds=leading, holds=holds, roll=roll, launch_failures=failures)
 
     def _read_launch_failures(self, snapshot: Snapshot, plan: Plan) -> dict[str, str]:
-        """Return by pool why a launch has failed since its group last had all its instances."""
+        """Return, by pool, any launch failure since the group was last at its desired capacity."""
         failures = {}
         for pool in plan.autoscaled:
             group = (snapshot.groups or {}).get(plan.group_of(None, pool.name))
@@ -128,7 +128,7 @@ class PoolScaler:
                 if reason := self.aws.launch_failure(group.name, since):
                     failures[pool.name] = reason
             except Unknown as error:
-                # Its launches are then expected until their hook's time ends, and the other pools go on.
+                # Keep waiting for these launches until the hook times out, and continue with other pools.
                 self.log.journal.warning(
                     f"cannot read the scaling activities of pool {pool.name}: {error}",
                     once=f"launches {pool.name}",

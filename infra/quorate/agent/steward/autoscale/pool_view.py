@@ -1,4 +1,4 @@
-"""Each pool with `autoscale` within one snapshot: what it has, what it expects, and what it can deliver."""
+"""The current, expected and available capacity of each autoscaled pool in one snapshot."""
 
 from __future__ import annotations
 
@@ -18,20 +18,23 @@ from quorate.swarm.state.demand import Demand
 from quorate.swarm.state.pool_size import PoolSize
 from quorate.swarm.state.snapshot import Group
 
-SHOWN_SECONDS = 10.0  # in which a group shows a change of ours; after that the call is taken to have failed
-RETRY_SECONDS = 20.0  # that Auto Scaling gets after a failed launch, for another zone or type
-AVOID_SECONDS = 300.0  # for which a pool that has failed to deliver is the last choice
-USABLE_MEMORY = 0.9  # of a type's memory, until a node has said what its kernel leaves
-LEAST_MEMORY = 0.8  # of it, below which a node is not believed
+SHOWN_SECONDS = 10.0  # a change that the group does not reflect within this time is treated as failed
+RETRY_SECONDS = 20.0  # time for Auto Scaling to retry a failed launch with another zone or instance type
+AVOID_SECONDS = 300.0  # how long a pool has the lowest priority after failing to add nodes
+USABLE_MEMORY = 0.9  # assumed fraction of instance memory, until a node reports the actual amount
+LEAST_MEMORY = 0.8  # reports below this fraction are ignored
 
 
 @dataclass(frozen=True)
 class PoolView:
-    """One pool. `size`: its group as it is once it shows the last changes of ours, within the plan's bounds.
+    """The state of one autoscaled pool.
 
-    `in_doubt`: it does not show an end of ours yet, so its desired capacity may be one off. `newcomers`: its
-    instances without a labelled node; `overdue`: those whose launch hook's time is over. `failure`: why it
-    does not deliver what it was asked for; `stalled`: because its newcomers do not join.
+    `size`: the group's size, including changes it does not reflect yet, within the plan's limits.
+    `in_doubt`: a termination is not visible yet, so the desired capacity may be off by one.
+    `newcomers`: instances without a labelled node.
+    `overdue`: newcomers whose launch hook has timed out.
+    `failure`: why the pool cannot provide the requested nodes.
+    `stalled`: whether the cause is that newcomers do not join.
     """
 
     planned: AutoscaledPool
@@ -51,7 +54,7 @@ class PoolView:
 
     @property
     def reason_not_to_grow(self) -> str:
-        """Why the pool gets no further node, as the end of a sentence about it."""
+        """Why the pool cannot scale out, phrased to follow the pool's name."""
         if self.hold:
             return f"is held by {self.hold.by} until {self.hold.end}"
         if self.failure:
@@ -62,7 +65,7 @@ class PoolView:
 def view_pools(
     view: ClusterView, demand: Demand, before: PoolMemory, zones_out: Set[str]
 ) -> tuple[list[PoolView], PoolMemory]:
-    """Return the pools whose groups are there and stay, and the memory with what this look adds to it."""
+    """Return the pools whose groups exist and are not being deleted, and the updated memory."""
     plain = {pool.name: pool for pool in view.plan.pools}
     pools = [
         (planned, plain[planned.name], group)
@@ -78,7 +81,7 @@ def view_pools(
 
 
 def is_ending(view: ClusterView, one: Assignment, memory: PoolMemory) -> bool:
-    """Say whether AWS ends the instance or is about to, also where its group does not show it yet."""
+    """Return whether the instance is terminating or about to, even if its group does not show it yet."""
     interrupted = one.id in (view.snapshot.interrupted or ())
     return one.listed.terminating or not one.listed.healthy or interrupted or one.id in memory.ended_at
 
@@ -87,7 +90,7 @@ def _remember(
     view: ClusterView, demand: Demand, before: PoolMemory, groups: Mapping[str, Group]
 ) -> PoolMemory:
     now = view.snapshot.now
-    # By the demand's own nodes too: they were read later, and one must not count as there and as expected.
+    # Include the demand's more recent node list, so that no node counts as both joined and expected.
     joined = {node.labels.get(LABEL_INSTANCE) for node in demand.occupancy.nodes} | view.nodes_labelled.keys()
     staying = {pool: group.size.staying for pool, group in groups.items()}
     listed = frozenset[str]().union(*staying.values())
@@ -132,7 +135,7 @@ def _view_pool(
         desired=memory.asked.get(name, (group.desired,))[0] - len(ended),
         smallest=max(group.smallest, planned.minimum),
         largest=min(group.largest, planned.maximum),
-        # One that stands by or is being detached is in no desired capacity.
+        # Standby and detaching instances do not count toward the desired capacity.
         instances={
             one: state
             for one, state in group.size.instances.items()

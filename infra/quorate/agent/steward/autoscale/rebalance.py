@@ -1,4 +1,4 @@
-"""Evens out each pool across its zones, in place of Auto Scaling's AZRebalance, which ignores volumes.
+"""Even out each pool across its zones, in place of Auto Scaling's AZRebalance, which ignores volumes.
 
 One node per pool moves at a time: label it, raise the desired capacity by one, wait for the successor, drain
 the node, and terminate it. Auto Scaling launches into the emptiest zone. A pool at its maximum has no room
@@ -86,7 +86,7 @@ class _Pool:
             return self._start(state, halt)
         if state.terminated_at:
             return self._confirm(state)
-        # Somebody else has resized the pool or taken it over, so its size is no longer ours to restore.
+        # An operator has resized or taken over the pool, so do not restore its size.
         if self._group.desired not in {state.size, state.size + 1} or self._taken_over():
             return Rebalancing(retry=state.retry)
         if halt or self._removal.operation_on(self._name):

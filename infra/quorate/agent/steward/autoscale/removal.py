@@ -18,7 +18,7 @@ from quorate.swarm.state.ingress import HEALTHY
 from quorate.swarm.state.services import HALTED, UPDATING, Leaving, SwarmService, fate_on_drain
 from quorate.swarm.state.snapshot import Node
 
-KEEP_COPIES = 2  # of a replicated volume: no automatic removal leaves the data on one disk
+KEEP_COPIES = 2  # minimum copies of a replicated volume left after an automatic removal
 FORCE_SECONDS = 60.0  # after its timeout, `Moves` would force a drain; it is cancelled before then
 
 

@@ -1,10 +1,10 @@
-"""Gives back nodes that have been unneeded for long enough, in the order of `quorate cluster scale`.
+"""Remove unneeded nodes, using the same sequence as `quorate cluster scale`.
 
-The group and the termination gate are asked first. Then the node is drained as any other, and once it is
-empty, and still unneeded, exactly its instance ends. Whatever comes between gives the node its tasks back.
+Check the group and the termination gate, drain the node, and terminate its instance if the node is empty and
+still unneeded. If any step fails, reactivate the node.
 
-A label marks the node meanwhile. By it a new leader tells such a node from one that a person has drained,
-and makes it active again: it has not seen the node unneeded itself.
+A label distinguishes these nodes from manually drained ones. A new leader reactivates labelled nodes, because
+it has not observed that they are unneeded.
 """
 
 from __future__ import annotations
@@ -27,12 +27,12 @@ from quorate.placement.simulation import Simulation
 from quorate.placement.unneeded import UnneededNodes, find_unneeded, shortage_without
 from quorate.swarm.state.snapshot import Node
 
-SHARE_AT_ONCE = 10  # one of so many workers leaves at a time
+SHARE_AT_ONCE = 10  # remove one in this many workers at a time
 MOST_AT_ONCE = 10
 
 
 class GivingBack:
-    """The steps of one pass. Each takes the memory and returns it; `carry_on` is the last of every pass."""
+    """The scale-in steps of one pass. Each returns the updated memory; `carry_on` must run last."""
 
     def __init__(self, view: ClusterView, moves: Moves, draft: Draft) -> None:
         self._view, self._moves, self._draft = view, moves, draft
@@ -42,7 +42,7 @@ class GivingBack:
         self._barred: dict[str, str] = {}
 
     def find(self, pools: Sequence[PoolView], purchase: NodePurchase, memory: PoolMemory) -> PoolMemory:
-        """Go on with the search for unneeded nodes, and remember since when each has been one."""
+        """Continue the search for unneeded nodes, and record when each became unneeded."""
         for pool in pools:
             if reason := self.busy(pool.name, memory) or _reason_to_stay(pool, purchase):
                 self._barred[pool.name] = reason
@@ -56,7 +56,7 @@ class GivingBack:
         return replace(memory, search=search, unneeded_since=since)
 
     def begin(self, pools: Sequence[PoolView], memory: PoolMemory) -> PoolMemory:
-        """Let the nodes leave whose time has come, a few at once."""
+        """Start removing nodes that have been unneeded for long enough, a few at a time."""
         by_name, leaving = {pool.name: pool for pool in pools}, dict(memory.leaving)
         workers = sum(not node.member for node in self._nodes.values())
         most = max(1, min(MOST_AT_ONCE, workers // SHARE_AT_ONCE))
@@ -67,7 +67,7 @@ class GivingBack:
             if left > 0 or not memory.search.verified:
                 self._draft.look_within(max(left, 1.0))
             if left > 0 or node.id in self._removal.updating:
-                # Those after it wait as well: zones stay level only in this order.
+                # Later nodes wait too, because only this order keeps the zones balanced.
                 waiting.add(pool.name)
             if memory.search.verified and pool.name not in waiting and len(leaving) < most:
                 if self._removal.check(node, memory, leaving).allowed:
@@ -79,11 +79,11 @@ class GivingBack:
     def end_drained(
         self, pools: Sequence[PoolView], purchase: NodePurchase, memory: PoolMemory
     ) -> PoolMemory:
-        """End the instances of leaving nodes that are empty, and that this look has shown to be unneeded."""
+        """Terminate drained nodes that this pass has confirmed to be unneeded."""
         drained = list(self._drained(pools, memory)) if memory.search.verified else []
         ids = {node.id for _, node in drained}
-        # The search has shown that all its nodes may go together. Until the others are drained too, their
-        # tasks stand elsewhere than it assumed, and a zone's loss may need the room of these.
+        # The search verified the removal of all its nodes together. Until the rest are drained, task
+        # placement differs from that simulation, and a zone outage may need this capacity.
         if ids and ids != set(memory.search.nodes):
             offers = [pool.offer for pool in pools]
             if shortage_without(self._simulation(purchase, memory), offers, ids):
@@ -106,7 +106,7 @@ class GivingBack:
         return replace(memory, leaving=leaving, ended_at=ended_at, scale_in_retry=retry)
 
     def carry_on(self, memory: PoolMemory, halt: str) -> PoolMemory:
-        """Take the next step of each drain, and give back the nodes whose drain is called off."""
+        """Advance each drain, and reactivate nodes whose drain was cancelled."""
         if halt:
             memory = replace(memory, search=UnneededNodes(), unneeded_since={})
         leaving, called_off, retry = {}, {}, dict(memory.scale_in_retry)
@@ -136,7 +136,7 @@ class GivingBack:
         }
         for node_id, reason in called_off.items():
             self._reinstate(self._nodes[node_id], reason)
-        # Such a node has its whole time anew.
+        # Restart the unneeded timer of these nodes.
         since = {one: at for one, at in memory.unneeded_since.items() if one not in called_off}
         search = replace(memory.search, nodes=tuple(one for one in memory.search.nodes if one in since))
         return replace(
@@ -149,7 +149,7 @@ class GivingBack:
         )
 
     def explain(self, pool: PoolView, memory: PoolMemory) -> str:
-        """Return why the pool does not get smaller now, or how far it is."""
+        """Describe the progress of scale-in, or why the pool is not scaling in."""
         members = pool.offer.members
         if leaving := [self._nodes[one].hostname_or_id for one in memory.leaving if one in members]:
             return f"scaling in: draining {', '.join(leaving)}"
@@ -177,7 +177,7 @@ class GivingBack:
         return self._removal.operation_on(pool)
 
     def _movable(self, pool: PoolView, memory: PoolMemory) -> Iterable[str]:
-        """Yield the pool's nodes that could be given back. One that a person has drained is theirs."""
+        """Yield the pool's scale-in candidates, excluding manually drained nodes."""
         free = pool.size.unprotected
         for node in (self._nodes[one] for one in pool.offer.members & self._nodes.keys()):
             one = self._view.assignment_of.get(node.instance or "")
@@ -200,7 +200,7 @@ class GivingBack:
                     yield node.id
 
     def _drained(self, pools: Sequence[PoolView], memory: PoolMemory) -> Iterable[tuple[str, Node]]:
-        """Yield the leaving nodes that are empty and whose turn it is, each with its pool's name."""
+        """Yield the pool name and node for each empty node that is next to be terminated."""
         for pool in pools:
             sizes = Counter(pool.offer.sizes)
             for node in (self._nodes[one] for one in memory.search.nodes if one in pool.offer.members):
@@ -215,12 +215,12 @@ class GivingBack:
                     yield pool.name, node
 
     def _simulation(self, purchase: NodePurchase, memory: PoolMemory) -> Simulation:
-        """Return the swarm once the tasks have their room that are on their way from other nodes."""
+        """Simulate the swarm after all other drains in progress have finished."""
         going = self._emptied_by_others(purchase, memory)
         return purchase.present.without(going)[0] if going else purchase.present
 
     def _emptied_by_others(self, purchase: NodePurchase, memory: PoolMemory) -> set[str]:
-        """Return the nodes that still have tasks and that AWS or an operator empties."""
+        """Return non-empty nodes that are being drained for AWS or an operator."""
         return {
             node_id
             for node_id, load in purchase.present.loads.items()
@@ -240,7 +240,7 @@ class GivingBack:
         return one is not None and not is_ending(self._view, one, memory)
 
     def _reinstate(self, node: Node, reason: str) -> None:
-        """Let a marked node take tasks again, and then remove its mark."""
+        """Reactivate a node, and then remove its scale-in label."""
         snapshot = self._view.snapshot
         if snapshot.requests is None or not snapshot.workload_known:
             return
@@ -249,14 +249,14 @@ class GivingBack:
         operators = request is not None and request.kind == "drain" and bool(node.names & set(request.nodes))
         if node.availability != "active" and not operators:
             self._moves.give_back(node)
-        # A write to an active node would end the tasks that a constraint of ours is still against.
+        # Updating an active node would stop any tasks on it that violate a remaining drain constraint.
         elif operators or not any(node.id in service.moving_from for service in snapshot.workload.services):
             words = f"cancelled the removal of {node.hostname_or_id}: {reason}"
             self._draft.do(MarkUnneeded(node.labels.get(LABEL_POOL, ""), node.id, False, words))
 
 
 def _reason_to_stay(pool: PoolView, purchase: NodePurchase) -> str:
-    """Return why none of the pool's nodes may go; the group is asked here, before any drain."""
+    """Return why the pool cannot scale in. This checks the group before any drain starts."""
     if pool.hold or pool.name in purchase.short:
         return f"it {pool.reason_not_to_grow}"
     if purchase.nodes[pool.name] or pool.newcomers or len(pool.size.staying) < pool.size.desired:

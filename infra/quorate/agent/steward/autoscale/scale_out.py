@@ -1,4 +1,4 @@
-"""Asks groups for the nodes that are missing, and takes back what a pool has failed to deliver."""
+"""Launch missing nodes, and cancel launches that have failed."""
 
 from __future__ import annotations
 
@@ -18,9 +18,9 @@ from quorate.placement.purchase import NodePurchase
 def buy_nodes(
     pools: Sequence[PoolView], purchase: NodePurchase, memory: PoolMemory, draft: Draft
 ) -> tuple[PoolMemory, dict[str, str]]:
-    """Raise desired capacities; return the memory, and the reason for each pool that grows.
+    """Raise desired capacities, and return the updated memory and the reason for each increase.
 
-    A capacity is asked for as a whole number, never as a difference: a call that is repeated buys nothing.
+    Capacities are absolute values, so repeating a call launches no extra instances.
     """
     asked, reasons = dict(memory.asked), {}
     for pool in pools:
@@ -42,9 +42,9 @@ def take_back_launches(
     draft: Draft,
     gate: Gate | None = None,
 ) -> PoolMemory:
-    """End instances that never became nodes, and stop asking a failing pool for what others have delivered.
+    """Terminate instances that never joined, and cancel failed launches that are no longer needed.
 
-    While no other pool can do in its place, a failing pool is asked on: Auto Scaling tries again by itself.
+    If no other pool can provide the capacity, keep the request so that Auto Scaling retries it.
     """
     ended_at = dict(memory.ended_at)
     for pool in pools:
@@ -59,7 +59,7 @@ def take_back_launches(
         late = sorted(pool.newcomers if pool.stalled and not needed else pool.overdue)
         late = [one for one in late if gate is None or gate.check(one).allowed]
         for number, instance in enumerate(one for one in late if one in size.unprotected):
-            # What is still needed is launched anew, and so is what the group's min asks for.
+            # Replace the instance if it is still needed or the group's minimum size requires it.
             replaced = needed or number >= size.above_minimum
             if "Terminate" not in size.suspended and (instance in pool.overdue or not replaced):
                 reason = f"terminating {instance}: it has not joined the swarm (timeout: {LAUNCH_SECONDS} s)"

@@ -1,6 +1,6 @@
-"""Explains autoscaling: each decision in the journal, and all of it in the table's item `report#scaling`.
+"""Record autoscaling decisions in the journal and in the `report#scaling` table item.
 
-The steward does without the item: where it cannot be written, the journal says so once.
+The steward does not depend on the item. A write failure is logged once.
 """
 
 from __future__ import annotations
@@ -24,12 +24,12 @@ from quorate.contract.scaling_reports import (
 from quorate.errors import Failed, Unknown
 from quorate.swarm.state.snapshot import Snapshot
 
-DECISION_SECONDS = 1.0  # between two reports while one decision follows the other
+DECISION_SECONDS = 1.0  # minimum interval between reports triggered by decisions
 
 
 @dataclass
 class DecisionLog:
-    """One leader's last decisions about services and pools. `count`: how many it has made in all."""
+    """The leader's recent scaling decisions. `count` is the total for this term."""
 
     journal: Journal
     wall_clock: Callable[[], float] = time.time
@@ -37,7 +37,7 @@ class DecisionLog:
     count: int = 0
 
     def decided(self, about: str, text: str) -> None:
-        """Record a change that was made; `about` is `service web` or `pool big`, `text` has the numbers."""
+        """Record a completed change. `about` is the subject, such as `service web` or `pool big`."""
         self.journal.info(f"scale {about}: {text}")
         self.decisions.append(ScalingDecision(round(self.wall_clock(), 1), about, text))
         self.count += 1
@@ -45,7 +45,7 @@ class DecisionLog:
 
 @dataclass
 class ScalingReporter:
-    """Writes the item each SCALING_SECONDS and after a decision; never while nothing follows its load."""
+    """Writes the report every SCALING_SECONDS and after a decision, if autoscaling is in use."""
 
     leadership: Leadership
     log: DecisionLog
@@ -61,9 +61,9 @@ class ScalingReporter:
         pools: Sequence[ScaledPool],
         notes: Sequence[str],
     ) -> float:
-        """Write the report if it is due, and return in how many seconds the next one will be.
+        """Write the report if it is due, and return the seconds until the next one.
 
-        Leadership is proved first, as for everything outside the swarm.
+        Leadership is verified first, as for every write outside the swarm.
         """
         report = ScalingReport(
             at=round(self.log.wall_clock(), 1),

@@ -1,6 +1,6 @@
-"""Turns a service and the samples of its tasks into what `quorate.scaling` decides on. Pure.
+"""Convert a service and its task samples into inputs for `quorate.scaling`.
 
-Limits and reservations are taken from the specs that the leader has, never from what a node says.
+Limits and reservations come from the leader's specs, never from a node's response.
 """
 
 from __future__ import annotations
@@ -14,11 +14,11 @@ from quorate.scaling.scale_labels import ScaleRule, WrongLabel, read_rule, scale
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
 
 RESOURCES = {"cpu": ("NanoCPUs", 1e9), "memory": ("MemoryBytes", 1)}
-"""By signal: the engine's key for the resource, and how many of its units make a core or a byte."""
+"""For each signal, the engine's resource key and its units per core or byte."""
 
 
 def rule_of(service: SwarmService) -> ScaleRule | None:
-    """Return the service's rule; None if it has no scale label, WrongLabel if one cannot be used."""
+    """Return the service's rule, or None without scale labels. Raise WrongLabel if one is invalid."""
     labels = scale_labels(service.labels)
     if not labels:
         container = service.template.get("ContainerSpec") or {}
@@ -37,13 +37,13 @@ def rule_of(service: SwarmService) -> ScaleRule | None:
 
 
 def task_loads(tasks: Iterable[ServiceTask], samples: Mapping[str, TaskSample]) -> list[TaskLoad]:
-    """Return the load of each task that runs; `samples` are by task id."""
+    """Return the load of each running task. `samples` is keyed by task ID."""
     running = (task for task in tasks if task.stays and task.state == "running")
     return [_load(task.template, samples.get(task.id, TaskSample())) for task in running]
 
 
 def unsampled_signals(rule: ScaleRule, loads: Sequence[TaskLoad]) -> str:
-    """Name the rule's signals of which no task has a sample, though some are past their start period."""
+    """List the signals that have no samples even though some tasks are past their start period."""
     grown = [load for load in loads if not load.young]
     missing = [signal for signal in rule.targets if not any(signal in load.samples for load in grown)]
     return " or ".join(missing) if grown else ""
@@ -73,7 +73,7 @@ def _load(template: Raw, sample: TaskSample) -> TaskLoad:
         if used is not None and (allowance := _allowance(template, signal)):
             found[signal] = used / allowance
     health = (template.get("ContainerSpec") or {}).get("Healthcheck") or {}
-    # The first sample of any task holds the work of its start.
+    # A task's first sample includes its startup load.
     start_period = max(SAMPLE_SECONDS, health.get("StartPeriod", 0) / 1e9)
     return TaskLoad(found, young=sample.age is not None and sample.age < start_period)
 

@@ -1,8 +1,8 @@
-"""Gives each service with scale labels the replicas that its load needs.
+"""Adjust the replica count of each service with scale labels to match its load.
 
-Raft protects these writes: each names the version that was looked at, so a leader that was cut off makes
-none, and none overwrites a deploy. Without a labelled service it reads the engine's list of services when
-one has changed, and asks no node for samples.
+Each update goes through Raft with the version that was read, so a partitioned leader cannot write and a
+concurrent deploy is never overwritten. If no service has scale labels, the scaler only watches the service
+list and collects no samples.
 """
 
 from __future__ import annotations
@@ -28,19 +28,19 @@ from quorate.swarm.docker.local_socket import ServiceEvents
 from quorate.swarm.state.services import ServiceTask, SwarmService
 from quorate.swarm.state.snapshot import Node
 
-QUIET_SECONDS = 60.0  # between two looks without an event, for one that was lost
-CHANGE_SECONDS = 1.0  # between two looks while services change all the time
-RETRY_SECONDS = 5.0  # after the engine has failed
-ROUND_SECONDS = 0.3  # between two questions whether a round of samples is complete
-MOST_WRITES = 20  # in one look, so that the leader's passes are not held up
+QUIET_SECONDS = 60.0  # fallback poll interval, in case an event is lost
+CHANGE_SECONDS = 1.0  # minimum poll interval while services keep changing
+RETRY_SECONDS = 5.0  # delay after an engine error
+ROUND_SECONDS = 0.3  # poll interval while samples are being collected
+MOST_WRITES = 20  # per step, to avoid delaying reconciliation
 
 
 @dataclass
 class FollowedService:
-    """A service with a rule, as the last look found it, and this leader's memory of it.
+    """An autoscaled service and its scaling history.
 
-    `count`: the replicas that were decided last; None before the first decision, and after a write of which
-    nobody knows whether it was made.
+    `count` is the last chosen replica count. It is None before the first decision, and after an update whose
+    outcome is unknown.
     """
 
     service: SwarmService
@@ -52,7 +52,7 @@ class FollowedService:
 
 @dataclass
 class ServiceScaler:
-    """One leader's scaling of services. `reported`: each of them as its last decision left it."""
+    """Scales services for one leadership term. `reported` has the latest result for each service."""
 
     engine: Engine
     events: ServiceEvents
@@ -70,16 +70,16 @@ class ServiceScaler:
 
     @property
     def notes(self) -> tuple[str, ...]:
-        """Lines about wrong labels, missing samples and writes that failed."""
+        """Warnings about invalid labels, missing samples and failed updates."""
         return (*self._notes.values(), *(self.collector.troubles if self._followed else ()))
 
     @property
     def sampling(self) -> bool:
-        """Whether the nodes have been asked for samples, and the decision on them is still to come."""
+        """Whether samples have been requested and not yet evaluated."""
         return bool(self._followed) and self.collector.busy and self.clock() >= self._retry_at
 
     def step(self, nodes: Sequence[Node]) -> float:
-        """Look, sample and decide as far as that is due; return in how many seconds more of it will be."""
+        """Poll, sample and scale as needed. Return the seconds until the next step is due."""
         if self.events.wait(0.0):
             self._look_soon()
         if self.clock() >= self._retry_at:
@@ -101,10 +101,10 @@ class ServiceScaler:
         tasks = [task for one in self._followed.values() for task in one.tasks]
         sampled = bool(services) and self.collector.step(nodes, services, tasks)
         self._has_samples = bool(services) and (self._has_samples or sampled)
-        # A decision is made on what has changed, or on new samples; a look before a round is for its tasks.
+        # Decide only on a change or on new samples. The poll before a round just refreshes the tasks.
         if changed or sampled:
             if not changed and self._look_at <= self._looked_at + CHANGE_SECONDS:
-                self._look()  # a service was written within the last second
+                self._look()  # a service was updated within the last second
             self._writes, samples = 0, dict(self.collector.latest()) if services else {}
             self.reported = tuple(self._scale_each(samples))
 
@@ -138,7 +138,7 @@ class ServiceScaler:
                 continue
             if rule is not None:
                 before = self._followed.get(service.id) or FollowedService(service, rule)
-                # Recommendations by other labels say nothing about these: the window begins anew.
+                # Changing the labels invalidates earlier recommendations, so restart the window.
                 history = before.history if before.rule == rule else replace(before.history, recommended=())
                 found[service.id] = replace(before, service=service, rule=rule, history=history)
         tasks = defaultdict(list)
@@ -154,16 +154,16 @@ class ServiceScaler:
         self._looked_at = self.clock()
 
     def _scale(self, one: FollowedService, samples: dict[str, TaskSample]) -> ScaledService:
-        """Decide for one service, and write its count where that differs and may be written."""
+        """Choose the service's replica count, and apply it unless the update is blocked."""
         service, loads = one.service, task_loads(one.tasks, samples)
         found = service.replicas or 0
         own = found if service.own_count is None else service.own_count
-        # A deploy writes the count of its file, so the decision goes on from the last one. Without a signal
-        # people choose the count, within the bounds.
+        # A deploy resets the count to the value in its file, so continue from the last decision. Without a
+        # load target, users choose the count within the limits.
         one.count = last = one.count if one.count is not None and one.rule.targets else own
         now, utc = self.clock(), self.log.wall_clock()
         decision = decide_replicas(one.rule, last, loads, one.history, now=now, utc=utc)
-        # The window runs on while the service is left alone; only a write counts as a raise.
+        # The window advances while scaling is paused, but only an applied update counts as a scale-up.
         one.history = replace(one.history, recommended=decision.history.recommended)
         reason, note = decision.reason, ""
         if self._has_samples and (missing := unsampled_signals(one.rule, loads)):
@@ -186,7 +186,7 @@ class ServiceScaler:
         return for_report(service, found, loads, reason)
 
     def _write(self, one: FollowedService, replicas: int) -> str:
-        """Write the count; return why it was not written, or raise Unknown if that is not known."""
+        """Set the replica count and return any error message. Raise Unknown if the outcome is unknown."""
         self._writes += 1
         if self._writes > MOST_WRITES:
             self._look_soon()
@@ -195,7 +195,7 @@ class ServiceScaler:
         try:
             self.engine.update_service(one.service, spec)
         except Failed as refusal:
-            # Mostly somebody else has written since the look. One service must not hold up the others.
+            # Usually a version conflict. One service must not block the others.
             return str(refusal)
         except Unknown:
             one.count = None
@@ -204,7 +204,7 @@ class ServiceScaler:
         return ""
 
     def _note(self, about: str, text: str) -> None:
-        """Have this line in the report, and once in the journal; an empty one takes it back."""
+        """Add a warning to the report and log it once. An empty string clears it."""
         if text:
             self._notes[about] = text
             self.log.journal.warning(text, once=f"scale {about}")

@@ -1,4 +1,4 @@
-"""Says what a drain would do to every service, before anything is done."""
+"""Predict the effect of a drain on each service, without changing anything."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from quorate.swarm.state.snapshot import Node
 from quorate.swarm.state.volume_marks import MountClass, marked_class
 from quorate.swarm.state.volumes import local_mounts, zonal_volumes
 
-MOST_NODES = 5  # that are counted out in one reason
+MOST_NODES = 5  # rejection reasons listed per message
 
 
 def forecast_nodes(view: ClusterView, request: str, nodes: Sequence[Node], draft: Draft) -> DrainForecast:
@@ -38,9 +38,9 @@ def forecast_nodes(view: ClusterView, request: str, nodes: Sequence[Node], draft
 def forecast_services(
     workload: Workload, now: Occupancy, nodes: frozenset[str], draft: Draft | None = None
 ) -> tuple[ServiceForecast, ...]:
-    """Return the fate of each service that has tasks on the nodes, which are given by ID.
+    """Predict the outcome for each service with tasks on the given node IDs.
 
-    With a `draft`, an exception about one service is reported there and blocks only that service.
+    With a `draft`, an exception for one service is reported there and blocks only that service.
     """
     there: dict[str, list[str]] = defaultdict(list)
     for task in workload.tasks:
@@ -106,7 +106,7 @@ def _fate(service: SwarmService, outcome: PlacementOutcome | None, zones: list[s
 
 
 def _whereabouts(volumes: list[str], zones: list[str]) -> str:
-    """Return the end of a reason: where the data stays that a task in another zone would lack."""
+    """Return a message suffix that names the zones holding the volumes."""
     if not zones or not volumes:
         return ""
     where = f"zone {zones[0]}" if len(zones) == 1 else f"zones {' and '.join(zones)}"
@@ -114,13 +114,13 @@ def _whereabouts(volumes: list[str], zones: list[str]) -> str:
 
 
 def _refusals(outcome: PlacementOutcome) -> str:
-    """Say how many tasks find no place, and why the nodes refuse them."""
+    """Describe how many tasks cannot be scheduled, and why."""
     most = sorted(outcome.reasons, key=lambda refusal: -refusal[1])[:MOST_NODES]
     reasons = ", ".join(f"{reason} ({nodes} nodes)" for reason, nodes in most) or "no node is left"
     return f"{outcome.wanted - outcome.placed} of its {outcome.wanted} tasks cannot be rescheduled: {reasons}"
 
 
 def named(forecasts: Iterable[ServiceForecast], fate: Leaving) -> str:
-    """Return the services of one fate in words, each with its reason; empty if there are none."""
+    """List the services with the given outcome and their reasons, or return an empty string."""
     say = partial("{0.service}, because {0.reason}".format)
     return "; ".join(say(one) for one in forecasts if one.fate == fate)

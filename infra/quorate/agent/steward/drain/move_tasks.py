@@ -1,17 +1,17 @@
-"""Moves the tasks of nodes that are to be drained, before they are drained: no service runs fewer for it.
+"""Move tasks off nodes before draining them, so that services keep their running replica counts.
 
-A node is paused first, so that nothing new comes to it; then each service leaves it by one update of its own
-(`quorate.swarm.state.start_first` has the specs); then the node is drained, and the services get their own settings
-back. Where a move stands is read from the swarm alone, so that a new leader goes on with it: the node's label
-says until when, the service's label from which nodes. A paused node that nobody wants to be left any more
-gets its tasks back.
+1. Pause the node, so that it receives no new tasks.
+2. Update each service to move its tasks (see `quorate.swarm.state.start_first`).
+3. Drain the node, and restore the services' original settings.
 
-A target of a load balancer loses its label before it is paused, as Swarm ends tasks that no longer fit only
-on an active node: the health service stops, and what serves the listeners stays until no connection can
-arrive any more (`ingress/`).
+Progress is stored in the swarm, so a new leader can resume: a node label holds the deadline, and a service
+label lists the source nodes. A paused node is reactivated once no rule requests its drain.
 
-Which nodes are drained is decided in `drain_leaving_nodes.py` (AWS ends their instances) and
-`serve_request.py` (an operator asks).
+A load balancer target loses its ingress label before it is paused, because Swarm enforces constraints only on
+active nodes. This stops the health service. Tasks that serve listeners keep running until no more connections
+can arrive (see `ingress/`).
+
+`terminating_nodes.py`, `requests/serve.py` and `autoscale/` decide which nodes to drain.
 """
 
 from __future__ import annotations
@@ -50,15 +50,15 @@ from quorate.swarm.state.snapshot import Node
 from quorate.swarm.state.start_first import MoveMode, is_aborted
 from quorate.swarm.state.task_progress import abortable_replacements
 
-MOST_MOVES = 5  # of one service from the same nodes, after which somebody else's writes to it win for good
-MOVE_LOOK_SECONDS = 0.25  # between two looks at tasks that move: Swarm reports no event about them
-CLOCK_SECONDS = 5.0  # by which two clocks may differ without a new time being written on a node
-STUCK_SECONDS = 10.0  # that a replacement task may still take to start after its move is called off
-LAST_MOVE_SECONDS = 40.0  # before the time of an ending instance is over, what serves a listener moves anyway
+MOST_MOVES = 5  # attempts to move a service whose moves another client keeps reverting
+MOVE_LOOK_SECONDS = 0.25  # poll interval during a move; Swarm emits no task events
+CLOCK_SECONDS = 5.0  # clock skew tolerated before a node's deadline is rewritten
+STUCK_SECONDS = 10.0  # grace period for a replacement task to start after its move is cancelled
+LAST_MOVE_SECONDS = 40.0  # tasks that serve listeners move this long before a termination deadline
 
 
 class Moves:
-    """The nodes that are to be left in one pass, and the services that run there."""
+    """The nodes being drained in one pass, and the services that run on them."""
 
     def __init__(self, view: ClusterView, draft: Draft) -> None:
         snapshot = view.snapshot
@@ -81,32 +81,33 @@ class Moves:
 
     @cached_property
     def _tasks(self) -> Mapping[str, list[ServiceTask]]:
-        """Tasks by their service's id."""
+        """Tasks by service ID."""
         found: dict[str, list[ServiceTask]] = defaultdict(list)
         for task in self._workload.tasks:
             found[task.service].append(task)
         return found
 
     def hold(self) -> None:
-        """Undo no drain in this pass: a rule that may still want one has failed."""
+        """Prevent drain rollbacks in this pass, because a rule that may need a drain has failed."""
         self._requests_known = self._reasons_known = False
 
     def let_stop(self, services: Iterable[str]) -> None:
-        """Neither move these services, given by id, nor wait for them: they stop with their node."""
+        """Let these services, given by ID, stop with their node instead of moving or waiting for them."""
         self._stops = frozenset(services)
 
     def keep_widened(self, service: SwarmService) -> None:
-        """Leave a service its added replica for now."""
+        """Keep the service's extra replica for this pass."""
         self._widened.add(service.id)
 
     def empty(
         self, node: Node, until: float, *, at_once: bool = False, ends: bool = False, interrupt: bool = False
     ) -> str | None:
-        """Take the next step to drain a node without a gap; return what it waits for, None if for nothing.
+        """Advance a graceful drain, and return what it is waiting for, or None.
 
-        `until`: when what has not moved is stopped all the same, in seconds since 1970. `at_once`: there is
-        no time to move the tasks of a service one after the other. `ends`: AWS ends the instance in any case,
-        so it waits for no other target. `interrupt`: a listener may lose its last healthy target.
+        `until`: the Unix time at which any remaining tasks are stopped.
+        `at_once`: move all tasks of a service concurrently.
+        `ends`: AWS terminates the instance regardless, so do not wait for other targets.
+        `interrupt`: allow a listener to lose its last healthy target.
         """
         self._wanted.add(node.id)
         if at_once:
@@ -141,9 +142,9 @@ class Moves:
         return "; ".join(waits)
 
     def may_be_left(self, node: Node) -> bool:
-        """Say whether a drain wants the node, or has begun and nobody knows whether it is still wanted.
+        """Return whether the node is being drained, or may be.
 
-        That goes for a node that a constraint is against as well: a write to it would end tasks there.
+        This includes nodes excluded by a drain constraint, because updating them would stop their tasks.
         """
         return (
             node.id in self._wanted
@@ -152,17 +153,17 @@ class Moves:
         )
 
     def _write(self, action: Drain | Pause | LeaveIngress) -> None:
-        """Change a node once in a pass, though an operator and AWS may both want it to be left."""
+        """Update a node at most once per pass, even if several rules drain it."""
         if action.node not in self._written:
             self._written.add(action.node)
             self._draft.do(action)
-            # Swarm has it by then, and the next step waits for nothing else.
+            # The update is synchronous, so the next step can run immediately.
             self._draft.look_within(0.0)
 
     def give_back(self, node: Node) -> None:
-        """Let the node take tasks again, once no service has a constraint against it.
+        """Reactivate the node once no drain constraint excludes it.
 
-        A task that came to it before would be ended as soon as anybody writes to the node.
+        Until then, any update to the active node would stop tasks that violate the constraint.
         """
         if self._workload_known and not any(node.id in one.moving_from for one in self._workload.services):
             self._draft.do(Activate(node.id))
@@ -171,27 +172,27 @@ class Moves:
         return self._tasks[service.id]
 
     def tasks_on(self, node: Node) -> int:
-        """Return how many tasks on the node have not ended. An unknown workload counts as one task."""
+        """Count the live tasks on the node. An unknown workload counts as one task."""
         if not self._workload_known:
             return 1
         return sum(task.alive and task.node == node.id for task in self._workload.tasks)
 
     def failure(self, nodes: Iterable[str]) -> str | None:
-        """Return why a service cannot leave these nodes, given by id: a replacement of a task has failed."""
+        """Describe a failed replacement task that blocks the drain of these node IDs, if any."""
         for service in self._workload.services:
             if service.touched and service.update in HALTED and service.moving_from & set(nodes):
                 return f"{service.name}: {self._reason_to_leave_alone(service)}"
         return None
 
     def carry_on(self) -> None:
-        """Take the next step of each service that leaves nodes, and of each node that is given back."""
+        """Advance each service move, and reactivate nodes that no longer need to be drained."""
         if not self._workload_known:
             self._draft.count_moves(self._draft.before.moves)
             self._draft.remember("replacing_since", self._draft.before.replacing_since)
             return
         paused = [node for node in self._nodes.values() if _is_being_left(node)]
         left = [node for node in paused if node.id in self._wanted]
-        # Whether a node is still to be left is not known while the table, or EC2 about spot, does not answer.
+        # A drain may still be needed if operator requests or Spot interruptions could not be read.
         held = left if self._reasons_known else paused
         moves: dict[str, int] = {}
         replacing: list[str] = []
@@ -210,12 +211,12 @@ class Moves:
                     self.give_back(node)
 
     def _move(self, service: SwarmService, nodes: Iterable[Node]) -> int:
-        """Move the service off the nodes if it is due; return how often it has been moved off them."""
+        """Move the service off the nodes if it is due, and return the number of attempts so far."""
         tasks, moves = self._tasks[service.id], self._draft.before.moves.get(service.id, 0)
         leaving = {node.id for node in nodes if self._is_due(service, node)}
         there = {task.node for task in tasks if task.alive} & leaving
         if not there:
-            # It has left them all: the next node's drain does not inherit this one's count.
+            # The move is complete. Reset the count for the next drain.
             return 0
         if (
             there <= service.moving_from
@@ -237,18 +238,18 @@ class Moves:
             return self._abort_if_stuck(service)
         if (
             service.id not in self._widened
-            # Its own settings may stop each of the remaining tasks first.
+            # The original settings could replace the remaining tasks stop-first.
             and not is_being_resized(service, tasks)
-            # `renew_logins.py` gives that one its settings back, as long as it looks at it.
+            # `renew_logins.py` restores the services that it manages.
             and not (service.renews_login and lies_in(service.image, self._ecr))
-            # Whether an operator still wants it levelled is not known while the table does not answer.
+            # A rebalance may still be in progress if the table could not be read.
             and (self._requests_known or service.own_count is None)
         ):
             self._draft.do(RestoreService(service.id))
         return []
 
     def _abort_if_stuck(self, service: SwarmService) -> list[str]:
-        """Discard the replacements of a called-off move if none starts in time; return the IDs to time."""
+        """Discard a cancelled move's replacements if none starts in time. Return the IDs to track."""
         tasks, now = self._tasks[service.id], self._draft.now
         stuck = abortable_replacements(service, tasks)
         timed = [service.id] if is_aborted(service) else [task.id for task in stuck]
@@ -294,15 +295,15 @@ class Moves:
         return service.id in self._stops or fate_on_drain(service)[0] in {Leaving.ENDS, Leaving.INTERRUPTED}
 
     def _has_to_serve(self, service: SwarmService, node: Node) -> bool:
-        """Say whether connections may still arrive at the service's own port on the node."""
+        """Return whether connections may still arrive at the service's host port on the node."""
         return node.id in self._serving and serves_on_its_node(service, self._targets.concerned(node))
 
     def moved_too_often(self, service: SwarmService) -> bool:
-        """Say whether somebody else's writes undo each move, so that a drain would stop its tasks."""
+        """Return whether another client keeps reverting the move, so a drain would stop the tasks."""
         return not service.touched and self._draft.before.moves.get(service.id, 0) >= MOST_MOVES
 
     def _reason_to_leave_alone(self, service: SwarmService) -> str | None:
-        """Return why the service may not be written to now; None if it may."""
+        """Return why the service cannot be updated now, or None."""
         if service.update in HALTED:
             # Any write would resume the update.
             errors = sorted({task.error for task in self._tasks[service.id] if task.error})
@@ -317,9 +318,9 @@ class Moves:
 
 
 def drain_until(node: Node) -> float | None:
-    """Return when the tasks of a node that is being left have to have moved, in seconds since 1970.
+    """Return the node's drain deadline as Unix time, or None if it is not being drained.
 
-    None for any other node: a person may have made it active again, and the label of then is still there.
+    A manually reactivated node may have a stale deadline label, which is ignored.
     """
     try:
         return finite(node.labels[LABEL_DRAIN_UNTIL]) if _is_being_left(node) else None
@@ -332,5 +333,5 @@ def _is_being_left(node: Node) -> bool:
 
 
 def _leaves(service: SwarmService, nodes: Iterable[Node]) -> bool:
-    """Say whether one of these nodes could get its tasks back without the constraint."""
+    """Return whether removing the constraints could let tasks return to one of these nodes."""
     return any(node.id in service.moving_from for node in nodes)

@@ -1,7 +1,7 @@
-"""Levels services: brings tasks back onto nodes that are new or were drained.
+"""Rebalance services by moving tasks onto new or reactivated nodes.
 
-A service runs one replica more until that one is healthy, and then one less: exactly one task moves, and the
-service never runs fewer. Its own count stands in a label meanwhile, so that a new leader ends what was begun.
+Each step adds a replica, waits until it is healthy, and scales back down. This moves exactly one task without
+reducing capacity. A label stores the original count, so a new leader can finish the step.
 """
 
 from __future__ import annotations
@@ -25,15 +25,15 @@ from quorate.swarm.state.services import (
 )
 from quorate.swarm.state.snapshot import Snapshot
 
-MOST_AT_ONCE = 5  # services that run a replica more at the same moment: each needs room for it
-STEP_SECONDS = 120.0  # within which the added replica has to run
+MOST_AT_ONCE = 5  # services rebalanced concurrently; each needs capacity for an extra replica
+STEP_SECONDS = 120.0  # timeout for the extra replica to start
 LEFT_ALONE = -1
-"""In place of a count of moves: the service is not levelled any further."""
+"""A sentinel move count that marks a service as skipped."""
 
 
 @dataclass
 class LevelStep:
-    """The result of one look: new texts and counts of moves by service, and whether all services are done."""
+    """The result of one pass: messages and move counts by service, and whether all are done."""
 
     moved: dict[str, int]
     texts: dict[str, str] = field(default_factory=dict)
@@ -41,7 +41,7 @@ class LevelStep:
 
 
 def services_to_level(workload: Workload, names: Iterable[str]) -> list[SwarmService]:
-    """Return the services of these names, or all that can be levelled; Refused for a name that is none."""
+    """Return the named services, or all eligible ones. Raise Refused for an unknown or ineligible one."""
     by_name = {service.name: service for service in workload.services}
     for name in names:
         if name not in by_name:
@@ -59,14 +59,14 @@ def services_to_level(workload: Workload, names: Iterable[str]) -> list[SwarmSer
 
 
 def forecast_level(workload: Workload, now: Occupancy, names: Iterable[str]) -> tuple[ServiceForecast, ...]:
-    """Return how many tasks of each service a level would move, without those that stand evenly."""
+    """Return how many tasks a rebalance would move for each unbalanced service."""
     leveller = Leveller(now)
     found = [(one.name, leveller.moves(one.id)) for one in services_to_level(workload, names)]
     return tuple(ServiceForecast(name, moves, Leaving.MOVES) for name, moves in found if moves)
 
 
 def next_step(snapshot: Snapshot, moved: Mapping[str, int], moves: Moves, draft: Draft) -> LevelStep:
-    """Take the next step of each service whose id is in `moved`."""
+    """Advance the rebalance of each service whose ID is in `moved`."""
     step = LevelStep(dict(moved))
     if snapshot.occupancy is None or not snapshot.workload_known:
         return replace(step, done=False)
@@ -107,7 +107,7 @@ def next_step(snapshot: Snapshot, moved: Mapping[str, int], moves: Moves, draft:
 def _end_round(
     snapshot: Snapshot, service: SwarmService, waited: float, moves: Moves, step: LevelStep
 ) -> None:
-    """Look after a service that runs a replica more: what is not kept goes back to its own count."""
+    """Check a service's extra replica. Unless it is kept here, `Moves` restores the original count."""
     tasks = [task for task in snapshot.workload.tasks if task.service == service.id]
     running = sum(task.stays and task.state == "running" for task in tasks)
     if service.replicas != (service.own_count or 0) + 1:
@@ -126,7 +126,7 @@ def _end_round(
 
 
 def _reason_to_wait(workload: Workload, service: SwarmService) -> str:
-    """Return why the service may not be written to now, or is not whole; empty if it may."""
+    """Return why the service cannot be updated or has not converged, or an empty string."""
     tasks = [task for task in workload.tasks if task.service == service.id and task.stays]
     running = sum(task.state == "running" for task in tasks)
     if service.update in HALTED:

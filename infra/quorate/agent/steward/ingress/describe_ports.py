@@ -1,4 +1,4 @@
-"""Describes the swarm's side of ingress for operators: for `quorate cluster ingress`, and before a drain."""
+"""Describe the swarm's ingress state for `quorate cluster ingress` and drain forecasts."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from quorate.swarm.state.snapshot import Node
 
 
 def describe_ports(targets: TargetsView, now: Occupancy) -> SwarmIngress:
-    """Return the plan's listeners beside what services publish."""
+    """Return the planned listeners and the ports that services publish."""
     snapshot = targets.view.snapshot
     alive = {task.service for task in now.tasks}
     publishing = {port.service for port in snapshot.ingress.published}
@@ -30,7 +30,7 @@ def describe_ports(targets: TargetsView, now: Occupancy) -> SwarmIngress:
 
 
 def forecast_leaving(targets: TargetsView, nodes: Sequence[Node]) -> tuple[str, ...]:
-    """Return a line on how the nodes would leave the load balancers; none if they are no targets."""
+    """Describe how the nodes would leave the load balancers, if any of them is a target."""
     inside = [node for node in nodes if targets.is_in(node)]
     if not inside:
         return ()

@@ -1,7 +1,7 @@
-"""Gives the label `quorate.ingress` to nodes that are to get connections, and has their targets follow it.
+"""Set the `quorate.ingress` label on nodes that should receive traffic, and register targets to match.
 
-Nothing is remembered and no command takes part: whoever is killed at whatever step, the next pass of any
-leader finds the label and goes on from there. A target that is no node of this cluster is left alone.
+Progress is stored in labels, so any leader can resume after a crash at any step. Targets that are not nodes
+of this cluster are ignored.
 """
 
 from __future__ import annotations
@@ -28,17 +28,17 @@ from quorate.agent.steward.state.view import Assignment
 from quorate.swarm.state.ingress import DEREGISTERED
 from quorate.swarm.state.snapshot import Node
 
-UNHEALTHY_LOOK_SECONDS = 5.0  # between two looks while a target that should be healthy is not
+UNHEALTHY_LOOK_SECONDS = 5.0  # poll interval while waiting for a target to become healthy
 
 
 def place_targets(targets: TargetsView, may_be_left: Callable[[Node], bool], draft: Draft) -> None:
-    """Take the next step of each node into the load balancers, or out of them.
+    """Advance each node's registration or deregistration.
 
-    `may_be_left` says whether a drain wants a node, or may for all that is known.
+    `may_be_left` returns whether a node is being drained, or may be.
     """
     if not targets.listeners:
         return
-    # A second write to a node in one pass would be refused, as its version has changed by then.
+    # A second update to a node in the same pass would fail with a version conflict.
     written = {action.node for action in draft.actions if isinstance(action, NodeAction)}
     unchanged = []
     for one in targets.view.assignments:
@@ -50,7 +50,7 @@ def place_targets(targets: TargetsView, may_be_left: Callable[[Node], bool], dra
             draft.do(change)
         else:
             unchanged.append((one, node))
-    # Calls to AWS come last: their proof of leadership writes to the leader's node, which may be a target.
+    # AWS calls come last: their leadership check updates the leader's node, which may be a target.
     missing = {
         f"{action.target_group}/{action.instance}": action
         for one, node in unchanged
@@ -70,15 +70,15 @@ def _change_of_label(
     targets: TargetsView, one: Assignment, node: Node, may_be_left: Callable[[Node], bool], draft: Draft
 ) -> EnterIngress | LeaveIngress | None:
     snapshot = targets.view.snapshot
-    # No drain of ours announces these: a person has drained the node or promoted a worker, or AWS ends a
-    # manager that keeps its vote for now.
+    # These cases bypass the steward's drain: a manual drain, a manual promotion, and a terminating manager
+    # that is still a Raft member.
     unfit = node.availability == "drain" or not is_to_serve(one) or (node.member and one.pool is not None)
     if unfit or not targets.planned(node):
         return LeaveIngress(node.id, snapshot.utc) if targets.is_in(node) else None
     if has_label(node) or not node.ready or node.availability != "active" or may_be_left(node):
         return None
     if node.id in snapshot.ingress.starting:
-        # The health service is small and would say yes first.
+        # The health service starts quickly, and would pass its check before the application is ready.
         draft.look_within(1.0)
         draft.waits(one.id, f"{one.id} becomes a target once the tasks for its listeners are running")
         return None

@@ -1,4 +1,4 @@
-"""Reads the ingress of one snapshot: a call to AWS for each listener, and none in a cluster without one."""
+"""Read the ingress state for a snapshot, with one AWS call per listener."""
 
 from __future__ import annotations
 
@@ -24,9 +24,9 @@ def read_ingress(
     requests: Requests | None,
     complain: Callable[[str], None],
 ) -> IngressState:
-    """Return targets and published ports; `complain` gets a line for each answer that AWS does not give.
+    """Return targets and published ports, passing each AWS error message to `complain`.
 
-    Raises Unknown if the engine does not answer.
+    Raises Unknown if the engine does not respond.
     """
     asked = requests is not None and requests.check is not None and requests.check.kind == PORTS
     if plan is None or not (plan.listeners or asked):

@@ -1,8 +1,8 @@
-"""Relations between nodes and target groups within one snapshot, and what a drain has to wait for.
+"""Relate nodes to target groups in one snapshot, and determine what a drain must wait for.
 
-A Network Load Balancer sends new connections for about 120 s after a deregistration, whatever its delay says,
-and for 30 to 40 s after a failed health check; it counts a new target healthy after about three minutes.
-docs/reference/aws-assumptions.md has the sources.
+A Network Load Balancer keeps sending new connections for about 120 s after deregistration, regardless of the
+configured delay, and for 30 to 40 s after a failed health check. A new target takes about three minutes to
+become healthy. See docs/reference/aws-assumptions.md for sources.
 """
 
 from __future__ import annotations
@@ -19,19 +19,19 @@ from quorate.contract.plan import Plan
 from quorate.swarm.state.ingress import DEREGISTERED, HEALTHY, INITIAL
 from quorate.swarm.state.snapshot import Node
 
-HEALTH_SECONDS = 45.0  # for the health service to stop and its checks to fail; then deregistration alone
-TARGET_LOOK_SECONDS = 2.0  # between two looks at a target that comes or goes: AWS reports no event about it
+HEALTH_SECONDS = 45.0  # maximum wait for health checks to fail before deregistering anyway
+TARGET_LOOK_SECONDS = 2.0  # poll interval for targets in transition; AWS emits no events for them
 ARRIVING = frozenset({None, INITIAL, DEREGISTERED})
-"""States of a labelled node's target that end by themselves; None: it is not registered."""
+"""Transient target states of a labelled node. None means not registered."""
 
 
 def leaving_seconds(plan: Plan) -> float:
-    """Return the seconds by which the load balancers make a drain longer at most; 0 without listeners."""
+    """Return the maximum time that load balancers add to a drain, or 0 without listeners."""
     return HEALTH_SECONDS + plan.deregistration_seconds if plan.listeners else 0.0
 
 
 def is_to_serve(one: Assignment) -> bool:
-    """Say whether Auto Scaling means the instance to be in service, also between its launch hook and that."""
+    """Return whether the instance is healthy and in service, or about to enter service."""
     arriving = one.listed.lifecycle.startswith("Pending")
     return (arriving or one.listed.in_service) and one.listed.healthy and not one.group.emptying
 
@@ -41,7 +41,7 @@ def has_label(node: Node) -> bool:
 
 
 def left_at(node: Node) -> float | None:
-    """Return when the steward removed the node's label, in seconds since 1970; None unless it is out."""
+    """Return the Unix time at which the steward removed the node's ingress label, or None."""
     if has_label(node) or LABEL_INGRESS_LEFT not in node.labels:
         return None
     try:
@@ -52,7 +52,7 @@ def left_at(node: Node) -> float | None:
 
 @dataclass(frozen=True)
 class TargetsView:
-    """The load balancers' side of a view. Without listeners no node is a target, and nothing waits."""
+    """The load balancer state of a cluster view. Without listeners, no node is a target."""
 
     view: ClusterView
 
@@ -63,7 +63,7 @@ class TargetsView:
         return tuple(one for one in self.view.plan.listeners if one.target_group not in deleted)
 
     def states(self, listener: PlannedListener) -> Mapping[str, str] | None:
-        """Return the states of the listener's targets by instance id; None if AWS did not answer."""
+        """Return the listener's target states by instance ID, or None if AWS did not respond."""
         return self.view.snapshot.ingress.targets.get(listener.target_group)
 
     def state(self, listener: PlannedListener, node: Node) -> str | None:
@@ -71,30 +71,30 @@ class TargetsView:
         return (self.states(listener) or {}).get(node.instance or "")
 
     def planned(self, node: Node) -> list[PlannedListener]:
-        """Return the listeners that the plan has send to the node's slot or pool."""
+        """Return the listeners that the plan routes to the node's slot or pool."""
         one = self.view.assignment_of.get(node.instance or "")
         return [listener for listener in self.listeners if one and one.group.name in listener.groups]
 
     def concerned(self, node: Node) -> list[PlannedListener]:
-        """Return the listeners that may send to the node, also after the plan has taken it from them."""
+        """Return the listeners that may route to the node, even if the plan no longer includes it."""
         planned = self.planned(node)
         return [one for one in self.listeners if one in planned or self.state(one, node) is not None]
 
     def is_in(self, node: Node) -> bool:
-        """Say whether load balancers may send to the node, and its way out has not begun.
+        """Return whether the node may receive traffic and its removal has not started.
 
-        Auto Scaling registers an instance by itself, so a node may be a target before it has the label.
+        Auto Scaling registers instances automatically, so a node can be a target before it has the label.
         """
         if not self.listeners or left_at(node) is not None:
             return False
         return has_label(node) or bool(self.concerned(node))
 
     def may_send(self, node: Node) -> bool:
-        """Say whether a connection may still arrive at the node."""
+        """Return whether a connection may still arrive at the node."""
         return self.is_in(node) or self.reason_to_serve_on(node) is not None
 
     def awaits_failed_check(self, listener: PlannedListener, node: Node) -> bool:
-        """Say whether a node that is out stays registered: a failed check stops connections sooner."""
+        """Return whether to delay deregistration, because a failed health check stops traffic sooner."""
         since = left_at(node)
         return (
             since is not None
@@ -105,7 +105,7 @@ class TargetsView:
         )
 
     def reason_to_serve_on(self, node: Node) -> str | None:
-        """Return why connections may still arrive at a node that is out; None once none can."""
+        """Return why a departing node may still receive connections, or None."""
         since, delay = left_at(node), self.view.plan.deregistration_seconds
         concerned = self.concerned(node)
         if since is None or not concerned:
@@ -114,15 +114,15 @@ class TargetsView:
             return f"cannot determine whether {_named(unknown)} still routes to it"
         if checking := [one for one in concerned if self.awaits_failed_check(one, node)]:
             return f"its health service has stopped: waiting for {_named(checking)} to mark it unhealthy"
-        # The time counts as well: for a moment AWS may not list a target that was just registered.
+        # Check the elapsed time too, because AWS may briefly omit a newly registered target.
         if any(self.state(one, node) for one in concerned) or self.view.snapshot.utc < since + delay:
             return f"deregistered, still serving for the {delay} s delay{own_health_note(concerned)}"
         return None
 
     def reason_to_stay_in(self, node: Node, leaving: Collection[str], *, interrupt: bool) -> str | None:
-        """Return why a node that nothing forces to go keeps its label for now; None if it may leave.
+        """Return why a voluntary drain cannot remove the node's ingress label yet, or None.
 
-        `leaving`: the ids of all nodes that are to go. `interrupt`: a listener may be left without a target.
+        `leaving` has the IDs of all nodes being drained. `interrupt` allows removing the last healthy target.
         """
         for listener in self.concerned(node):
             if self.states(listener) is None:
@@ -137,7 +137,7 @@ class TargetsView:
         return None
 
     def last_targets(self, nodes: Collection[Node]) -> list[str]:
-        """Return the names of the listeners that these nodes serve and no other does, or is about to."""
+        """Return the listeners that have no healthy or registering target other than these nodes."""
         ids = {node.id for node in nodes}
         return [
             one.name
@@ -148,10 +148,10 @@ class TargetsView:
 
     @cached_property
     def awaited(self) -> dict[str, str]:
-        """The instances that take tasks and that a listener does not count healthy yet, each with the reason.
+        """The active instances that are not yet healthy targets, each with the reason.
 
-        Nobody waits where that may never come: for a listener without any healthy target, as nothing may be
-        deployed for it, or for a failed check that only some nodes of a pool are meant to pass.
+        Targets that may never become healthy are excluded: a listener with no healthy target may have no
+        service deployed, and some checks are meant to pass on only part of a pool.
         """
         found: dict[str, str] = {}
         for listener in self.listeners:
@@ -176,7 +176,7 @@ class TargetsView:
         return found
 
     def _active_nodes(self, listener: PlannedListener) -> dict[str, Node]:
-        """Return by instance id the nodes of the listener's groups that take tasks and are to stay."""
+        """Return the active, non-terminating nodes in the listener's groups, by instance ID."""
         return {
             one.id: node
             for one in self.view.assignments
@@ -186,7 +186,7 @@ class TargetsView:
         }
 
     def _staying_targets(self, listener: PlannedListener, leaving: Collection[str]) -> dict[str, str | None]:
-        """Return by instance id the states of the labelled nodes that stay, apart from those `leaving`."""
+        """Return the target states of labelled nodes that are not in `leaving`, by instance ID."""
         return {
             instance: self.state(listener, node)
             for instance, node in self._active_nodes(listener).items()
@@ -195,7 +195,7 @@ class TargetsView:
 
 
 def own_health_note(listeners: Iterable[PlannedListener]) -> str:
-    """Return the end of a sentence about the listeners that no label reaches; empty if there are none."""
+    """Return a message suffix about listeners with custom health checks, or an empty string."""
     own = [one for one in listeners if one.own_health]
     return f"; {_named(own)} has a custom health check, so only deregistration stops traffic" if own else ""
 

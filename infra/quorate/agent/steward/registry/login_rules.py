@@ -1,14 +1,12 @@
-"""When a service whose image lies in ECR is given a login, and when it is left alone. Pure.
+"""Decide when to renew a service's ECR credentials. `renew_logins.py` applies the decisions.
 
-Engines ask no credential helper (moby#31063, moby#36126): a task pulls with the login in its service's spec,
-which the engine takes with an update and shows to nobody. So the leader goes by what it has written itself,
-and a new leader writes once more.
+Engines do not use credential helpers (moby#31063, moby#36126). A task pulls with the credentials in its
+service spec, which can be written but not read back. The leader therefore tracks its own writes, and a new
+leader renews all credentials.
 
-An update that changes the login alone leaves a running task as it is, and so does one that changes
-constraints alone. A task that differs from its service in both is replaced (SwarmKit's orchestrator/task.go,
-`IsTaskDirty`), and those that a drain has moved still carry the drain's constraint.
-
-`renew_logins.py` looks and writes.
+Swarm keeps a running task if only its credentials or only its constraints change, but replaces it if both
+differ (`IsTaskDirty` in SwarmKit's orchestrator/task.go). Tasks moved by a drain are affected, because they
+still have the drain constraint.
 """
 
 from __future__ import annotations
@@ -30,19 +28,19 @@ from quorate.swarm.state.services import (
 )
 
 PULLED = frozenset({"ready", "starting", "running"})
-"""States of a task that has its image; Swarm replaces a task before these for a new login."""
+"""Task states after the image pull. New credentials make Swarm replace tasks in earlier states."""
 
 
 @dataclass(frozen=True)
 class GivenLogin:
-    """The login that this leader has written: for which image, and when it is due again (monotonic clock)."""
+    """The image for which this leader wrote credentials, and their renewal time (monotonic)."""
 
     image: str
     renew_at: float
 
 
 class LoginStep(StrEnum):
-    """A write to a service, in the words of the journal."""
+    """The kind of service update to apply."""
 
     WRITE = "a new login"
     REPLACE = "a new login, and new tasks before those of former constraints stop"
@@ -51,27 +49,28 @@ class LoginStep(StrEnum):
 
 @dataclass(frozen=True)
 class LoginWait:
-    """Why a service that is due gets no login now."""
+    """The reason that a due renewal is postponed."""
 
     reason: str
 
 
 def lies_in(image: str, registry: str) -> bool:
-    """Say whether the image is pulled from this host."""
+    """Return whether the image is pulled from this host."""
     return image.startswith(f"{registry}/")
 
 
 def is_due(service: SwarmService, given: GivenLogin | None, now: float) -> bool:
-    """Say whether the service's tasks have to be looked at."""
+    """Return whether the service needs to be checked for renewal."""
     return given is None or given.image != service.image or now >= given.renew_at or service.renews_login
 
 
 def next_step(
     service: SwarmService, tasks: Sequence[ServiceTask], registry: str, *, expiring: bool
 ) -> LoginStep | LoginWait | None:
-    """Return what is to be done about a service that is due; None while its tasks are being replaced.
+    """Return the next renewal step, or None while the service's tasks are being replaced.
 
-    `expiring`: its login is half over or unknown; else it has only changed its image.
+    `expiring` means the credentials are unknown or past half their lifetime. Otherwise only the image
+    changed.
     """
     pulled = [task for task in tasks if task.stays and task.state in PULLED]
     outdated = any(_container(task.template) != _container(service.template) for task in pulled)
@@ -93,13 +92,13 @@ def _update_in_the_way(
     service: SwarmService, tasks: Sequence[ServiceTask], *, outdated: bool, expiring: bool
 ) -> LoginWait | None:
     if service.update in HALTED:
-        # Any write resumes the update, and takes away the spec that a rollback returns to.
+        # Any write resumes the update and overwrites the spec used for rollback.
         if outdated or _two_in_one_place(tasks) or not expiring:
             return LoginWait("its last update failed and is paused: roll it back, or deploy it again")
         return None
-    # A task that fits nowhere keeps an update open for ever, though nothing is left for it to replace.
+    # An unschedulable task keeps an update in progress indefinitely, even with nothing left to replace.
     stalled = expiring and not outdated and _has_pending(tasks)
-    # Swarm names an update a moment after its spec has changed.
+    # Swarm sets the update status shortly after the spec changes.
     begins = outdated and not service.update
     if begins or _two_in_one_place(tasks) or (service.update in UPDATING and not stalled):
         return LoginWait("an update is in progress")
@@ -107,9 +106,9 @@ def _update_in_the_way(
 
 
 def _failed_to_enter(service: SwarmService, tasks: Sequence[ServiceTask], registry: str) -> bool:
-    """Say whether an update to an image of the registry, from one elsewhere, is paused for want of a login.
+    """Return whether an update from another registry to this one paused for lack of credentials.
 
-    The write resumes it, and does so once: afterwards the former spec names the registry as well.
+    Writing credentials resumes it. This happens only once, because the previous spec then uses this registry.
     """
     return (
         service.update == "paused"
@@ -120,17 +119,15 @@ def _failed_to_enter(service: SwarmService, tasks: Sequence[ServiceTask], regist
 
 
 def _for_misplaced(service: SwarmService, tasks: Sequence[ServiceTask]) -> LoginStep | LoginWait:
-    """Return the step for a service that has tasks which Swarm will replace for any new login."""
+    """Return the step for a service whose tasks Swarm would replace if its credentials changed."""
     if fate_on_drain(service)[0] is Leaving.MOVES:
         return LoginStep.REPLACE
-    # Two of its tasks may not run side by side, so a gap is worth it only where a task cannot start.
+    # Its tasks cannot overlap, so accept the downtime only if a task is already failing to start.
     if any(task.state == "rejected" for task in tasks):
         return LoginStep.WRITE
     return LoginWait(
-        (
-            "its constraints have changed since its tasks started, so new credentials would restart them. "
-            "Credentials are renewed when a task is rejected, or after `docker service update --force`"
-        )
+        "its constraints have changed since its tasks started, so new credentials would restart them. "
+        "Credentials are renewed when a task is rejected, or after `docker service update --force`"
     )
 
 
@@ -142,17 +139,17 @@ def _while_replacing(
     if not (misplaced or outdated):
         return LoginStep.RESTORE
     if service.update in HALTED:
-        # Its own settings would resume the update, and may stop each good task before the next one fails.
+        # Restoring its settings would resume the update, which could stop healthy tasks one by one.
         return LoginWait("a replacement task failed, and the update is paused: deploy it again")
-    # An update that is over replaces nothing more; while one finds no room, the login still ends.
+    # A completed update replaces no more tasks, and credentials still expire during a stalled one.
     stalled = service.update == "completed" or (expiring and _has_pending(tasks))
     return LoginStep.WRITE if stalled and not outdated else None
 
 
 def _two_in_one_place(tasks: Sequence[ServiceTask]) -> bool:
-    """Say whether a task starts beside the one that it replaces: any write would end the old one at once.
+    """Return whether a task overlaps with its replacement. Any update would stop the old one immediately.
 
-    A global service has no slots, and one task on each node.
+    Global services have no slots, so their tasks are grouped by node.
     """
     places = Counter(task.slot or task.node for task in tasks if task.stays and task.node)
     return any(count > 1 for count in places.values())
@@ -163,5 +160,5 @@ def _has_pending(tasks: Sequence[ServiceTask]) -> bool:
 
 
 def _container(template: Raw) -> Raw:
-    """Return a template without its placement. The engine names the runtime in a service and in no task."""
+    """Return a template without placement or runtime. The engine reports the runtime only for services."""
     return {key: value for key, value in template.items() if key not in {"Placement", "Runtime"}}

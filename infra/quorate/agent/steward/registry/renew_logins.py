@@ -1,7 +1,7 @@
-"""Keeps a login to the account's ECR in the spec of every service whose image lies there.
+"""Keep valid credentials in the spec of every service that pulls from the account's ECR registry.
 
-It works beside the leader's passes, and asks nothing of engine or AWS unless the plan names a registry.
-Raft protects its writes: each names the version that was looked at. `login_rules.py` says which are made.
+Renewal runs between reconciliation passes, and makes no calls unless the plan specifies a registry. Each
+update goes through Raft with the version that was read. `login_rules.py` decides which updates to make.
 """
 
 from __future__ import annotations
@@ -30,11 +30,11 @@ from quorate.swarm.state.registry_login import RegistryLogin
 from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.start_first import replacing_spec, restored_spec
 
-QUIET_SECONDS = 60.0  # between two looks without an event, for one that was lost
-WAIT_SECONDS = 5.0  # the same while a service waits: Swarm reports no event about tasks
-RETRY_SECONDS = 10.0  # after AWS or the engine has failed; no event shortens it
-ROLLBACK_SECONDS = 30.0  # for which a service shows that it was rolled back, before a write erases that
-MOST_WRITES = 20  # in one look, so that the leader's passes are not held up
+QUIET_SECONDS = 60.0  # fallback poll interval, in case an event is lost
+WAIT_SECONDS = 5.0  # poll interval while a renewal is postponed; Swarm emits no task events
+RETRY_SECONDS = 10.0  # delay after an AWS or engine error, regardless of events
+ROLLBACK_SECONDS = 30.0  # how long a rollback status stays visible before a renewal clears it
+MOST_WRITES = 20  # per poll, to avoid delaying reconciliation
 _MESSAGES = {
     LoginStep.WRITE: "renewed ECR credentials",
     LoginStep.REPLACE: "renewed ECR credentials, replacing tasks with outdated constraints start-first",
@@ -44,14 +44,14 @@ _MESSAGES = {
 
 @dataclass
 class LoginRenewal:
-    """One leader's memory of the logins that it wrote. `notes`: which services wait for one, and why."""
+    """Tracks the credentials that this leader wrote. `notes` explains postponed renewals."""
 
     engine: Engine
     aws: Aws
     events: ServiceEvents
     journal: Journal
     registry: str = ""
-    """The host of the account's ECR, as the last plan named it; empty for none."""
+    """The ECR host from the latest plan, or an empty string."""
     clock: Callable[[], float] = time.monotonic
     notes: tuple[Note, ...] = ()
     _given: dict[str, GivenLogin] = field(default_factory=dict)
@@ -59,7 +59,7 @@ class LoginRenewal:
     _retry_at: float = float("-inf")
 
     def renew(self) -> None:
-        """Write the logins that are due. It costs nothing unless a service has changed or a time has come."""
+        """Renew due credentials. No calls are made unless a service changed or a timer expired."""
         if not self.registry:
             self.notes = ()
             return
@@ -87,7 +87,7 @@ class LoginRenewal:
         )
 
     def _after_rollback(self, service: SwarmService, now: float) -> GivenLogin:
-        """Return what the service was given. A rollback has brought back an older login, or none."""
+        """Bring the renewal forward after a rollback, which restores older credentials or none."""
         given = self._given[service.id]
         if service.update != "rollback_completed":
             return given
@@ -113,12 +113,12 @@ class LoginRenewal:
         return steps, notes
 
     def _carry_out(self, steps: Sequence[tuple[SwarmService, LoginStep]]) -> list[Note]:
-        """Make the writes, with one new token for all; return a note for each that the engine refused."""
+        """Apply the updates with one new token, and return a note for each rejected update."""
         login: RegistryLogin | None = None
         carried: RegistryLogin | None
         notes = []
         for service, step in steps:
-            # Without a login of its own an update keeps the one that is there.
+            # An update without credentials keeps the existing ones.
             carried = None
             if step is not LoginStep.RESTORE:
                 login = carried = login or self.aws.registry_login(self.registry)

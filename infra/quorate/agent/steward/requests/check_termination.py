@@ -1,4 +1,4 @@
-"""Answers the checks by which `scale` and `roll` ask the termination gate about instances."""
+"""Evaluate the termination checks that `scale` and `roll` request."""
 
 from __future__ import annotations
 

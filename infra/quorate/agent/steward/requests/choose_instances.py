@@ -1,4 +1,4 @@
-"""Chooses the workers that end when an operator makes a pool smaller."""
+"""Choose the workers to terminate when an operator scales in a pool."""
 
 from __future__ import annotations
 
@@ -13,17 +13,17 @@ from quorate.placement import choose_nodes
 from quorate.swarm.state.services import Leaving, fate_on_drain
 from quorate.swarm.state.snapshot import Node, Snapshot
 
-INTERRUPTION = 1000  # tasks that move without a gap cost as much together as one that has to stop
+INTERRUPTION = 1000  # cost of interrupting a task, relative to moving one gracefully
 
 
 def choose_instances(
     snapshot: Snapshot, request: Request, verdicts: Mapping[str, Verdict] | None = None
 ) -> dict[str, Node | None]:
-    """Return `request.count` of the instances that it names, each with its node; Refused if fewer may end.
+    """Choose `request.count` instances and their nodes. Raise Refused if too few can be removed.
 
-    All are of one pool. Instances without data come first, according to the gate's `verdicts`; the caller
-    must still refuse if a chosen one is not allowed. Among equals, those without a responsive node come
-    first, and None stands for their node.
+    All candidates must be in one pool. Instances without data come first, according to the gate's `verdicts`;
+    the caller must still reject a chosen instance that is not allowed. Ties favor instances without a
+    responsive node, which map to None.
     """
     ranks = dict.fromkeys(request.nodes, 0) | {key: _rank(one) for key, one in (verdicts or {}).items()}
     nodes = {

@@ -1,4 +1,4 @@
-"""Forecasts all drains of a roll, with a new, empty node in place of each one that is replaced."""
+"""Forecast all drains of a roll, with a new, empty node in place of each one that is replaced."""
 
 from __future__ import annotations
 
@@ -28,8 +28,8 @@ def forecast_roll(
     }
     refusals: list[Refused] = []
     if not check.count:
-        # Each node is drained before its successor exists. Only the first one of a zone can lack room:
-        # the later ones have the empty successor of an earlier one.
+        # Each node is drained before its replacement exists. Only the first in a zone can lack capacity,
+        # because later drains can use an earlier node's empty replacement.
         for index in sorted({view.zone_of(n): i for i, n in reversed(list(enumerate(nodes)))}.values()):
             gone = frozenset(node.id for node in nodes[: index + 1])
             step = forecast_services(workload, _with_successors(view, nodes[:index]), gone, draft)
@@ -37,7 +37,7 @@ def forecast_roll(
             refusals += node_refusals(view, check, [nodes[index]])
     forecasts = tuple(services.values())
     refusals += service_refusals(check, forecasts)
-    # A service that fits nowhere in the end may first be interrupted by a move to another old node.
+    # A service that ends up unschedulable may first be interrupted by a move to another old node.
     nowhere = (
         one
         for one in workload.services
@@ -47,7 +47,7 @@ def forecast_roll(
         check, [ServiceForecast(one.name, 0, *fate_on_drain(one)) for one in nowhere]
     )
     blocked = {one.service for one in forecasts if one.fate == Leaving.BLOCKED}
-    # These stop by an update too, although their fate says only that they stop.
+    # Services with restart limits are stopped by an update, so a paused update blocks them too.
     blocked |= {one.name for one in workload.services if one.name in services and one.limits_restarts}
     if paused := ", ".join(
         one.name for one in workload.services if one.name in blocked and one.update in HALTED

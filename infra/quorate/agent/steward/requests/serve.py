@@ -1,7 +1,7 @@
-"""Carries out what an operator asked for in the table, and says there how far it is.
+"""Execute operator requests from the coordination table, and write their progress back.
 
-The request stays open until the answer is finished. Nothing is remembered here: the table and the swarm say
-where it stands, so that a new leader goes on.
+A request stays open until its response is final. All state is in the table and the swarm, so a new leader can
+resume it.
 """
 
 from __future__ import annotations
@@ -49,12 +49,12 @@ from quorate.swarm.state.task_progress import describe_task, served_slots, stuck
 from quorate.timestamps import format_timestamp
 
 EMPTY = "it is drained and empty"
-ROLLBACK_SECONDS = 45.0  # after which a failed or cancelled request ends, even if it is not rolled back yet
-MOST_TASKS = 5  # that one reason names
+ROLLBACK_SECONDS = 45.0  # maximum wait for the rollback of a failed or cancelled request
+MOST_TASKS = 5  # tasks listed per message
 
 
 def serve_request(view: ClusterView, moves: Moves, draft: Draft) -> None:
-    """Take the next step of the open request, if there is one, and answer where there is something new."""
+    """Advance the open request, if any, and write the response if it changed."""
     requests = view.snapshot.requests
     request = requests.open if requests else None
     if requests is None or request is None:
@@ -79,7 +79,7 @@ def serve_request(view: ClusterView, moves: Moves, draft: Draft) -> None:
 
 
 def answer_check(view: ClusterView, draft: Draft) -> None:
-    """Say what the request would do that an operator asks about, and whether it would be refused."""
+    """Respond to a dry run with its predicted effect and any reason to reject it."""
     check = view.snapshot.requests.check if view.snapshot.requests else None
     if check is None or view.snapshot.occupancy is None or not view.snapshot.workload_known:
         return
@@ -116,7 +116,7 @@ def _forecast(view: ClusterView, check: Request, draft: Draft) -> DrainForecast 
 
 
 def _begin(view: ClusterView, request: Request, moves: Moves, draft: Draft) -> StewardAnswer | None:
-    """Return the first answer, open or refused; None while too little is known to give one."""
+    """Return the initial response, or None until enough state is known to accept or reject the request."""
     answer = StewardAnswer(request.id, until=view.snapshot.utc + request.seconds)
     try:
         require_known(request)
@@ -153,7 +153,7 @@ def _begin_drain(
         return None
     ids = tuple(dict.fromkeys(node.id for node in nodes))
     services = forecast_services(workload, now, frozenset(ids), draft)
-    # The operator's time is for the tasks; the load balancers' delay may well be longer.
+    # The operator's timeout covers moving tasks. The load balancer delay is extra, and may be longer.
     answer = StewardAnswer(request.id, until=view.snapshot.utc + request.seconds + leaving_seconds(view.plan))
     answer = _with(view, answer, service_notes(workload, frozenset(ids), draft))
     code, reason = summarize(
@@ -175,11 +175,11 @@ def _begin_drain(
 def _drain(
     view: ClusterView, request: Request, answer: StewardAnswer, moves: Moves, draft: Draft
 ) -> StewardAnswer:
-    """Empty the nodes, and then wait until their services are back at their counts."""
+    """Drain the nodes, and then wait for their services to converge."""
     nodes = [node for node in view.snapshot.nodes if node.id in answer.nodes]
     short = _below_count(view, answer, moves, draft)
     if not answer.code:
-        # Record the cause now: Swarm forgets it once the service has its own settings back.
+        # Record the cause now, because Swarm clears it when the service's settings are restored.
         answer = _note_end(view, request, answer, answer.reason or moves.failure(answer.nodes))
         if answer.code and (stuck := _describe_stuck(view, answer, moves, short)):
             answer = replace(answer, stuck=stuck)
@@ -240,7 +240,7 @@ def _describe_stuck(
 def _note_end(
     view: ClusterView, request: Request, answer: StewardAnswer, failure: str | None = None
 ) -> StewardAnswer:
-    """Record why the request has to end without success, if it has to."""
+    """Record the reason if the request was cancelled, failed or timed out."""
     if request.cancel:
         code, reason = ReasonCode.CANCELLED, "cancelled"
     elif failure:
@@ -272,7 +272,7 @@ def _roll_back_drain(view: ClusterView, answer: StewardAnswer, nodes: Sequence[N
 
 
 def _undrain(view: ClusterView, request: Request, answer: StewardAnswer, moves: Moves) -> StewardAnswer:
-    """Let the nodes take tasks again, and wait until load balancers count them healthy."""
+    """Reactivate the nodes, and wait until load balancers report them healthy."""
     drained = [n for n in view.snapshot.nodes if n.id in answer.nodes and n.availability != "active"]
     for node in drained:
         moves.give_back(node)
@@ -294,7 +294,7 @@ def _undrain(view: ClusterView, request: Request, answer: StewardAnswer, moves: 
 def _level(
     view: ClusterView, request: Request, answer: StewardAnswer, moves: Moves, draft: Draft
 ) -> StewardAnswer:
-    """Level the services; of a cancelled or late request each one gets its own count back first."""
+    """Rebalance the services. On cancellation or timeout, restore their replica counts first."""
     answer = answer if answer.code else _note_end(view, request, answer)
     if answer.code:
         widened = [one for one in view.snapshot.workload.services if one.own_count is not None]

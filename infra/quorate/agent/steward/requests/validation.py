@@ -15,7 +15,7 @@ from quorate.swarm.state.snapshot import Node
 
 
 def require_known(request: Request, kinds: Sequence[str] = KINDS) -> None:
-    """Raise Refused for a request that this steward does not understand, or that asks for nothing."""
+    """Raise Refused if the request is unsupported, empty or already cancelled."""
     update = "Update the node images first"
     if request.schema != SCHEMA:
         raise Refused("schema", f"{request.schema}", f"this steward supports schema {SCHEMA}", update)
