@@ -55,7 +55,7 @@ def test_after_ten_minutes_nodes_go_until_one_more_would_leave_a_zones_loss_unco
     assert (
         "with one node fewer, losing " in cluster.said() and "tasks of shop unschedulable" in cluster.said()
     )
-    assert "6 -> 5 nodes: i-" in cluster.said()
+    assert "6 -> 5 nodes: terminating drained node i-" in cluster.said()
     cluster.lose_zone("a")
     cluster.run(1)
     assert not cluster.swarm.pending()
@@ -106,7 +106,7 @@ def protect_all(cluster: PlayedPools) -> None:
         (lambda cluster: setattr(cluster.fleets["web"], "least", 6), "it is at its min of 6"),
         (
             lambda cluster: setattr(cluster.fleets["web"], "suspended", frozenset({"Terminate"})),
-            "Terminate of",
+            "Terminate process of",
         ),
         (protect_all, "all its instances are protected from scale-in"),
         (lambda cluster: cluster.holds.update(web=PoolHold("ana", EPOCH + 9000)), "it is held by ana"),
