@@ -1,4 +1,4 @@
-"""Generate docs/reference/configuration.md and the `config` section of Pulumi.yaml. Run it with `make reference`."""
+"""Generate docs/reference/configuration.md and the `config` section of Pulumi.yaml (`make reference`)."""
 
 from __future__ import annotations
 
@@ -82,8 +82,9 @@ def _entries(model: type[BaseModel], prefix: str = "") -> Iterator[str]:
             key = f"[{key}](#{(prefix + name).replace('.', '').lower()})"
             sections += [f"### {prefix}{name}", *_entries(inner, f"{prefix}{name}.")]
         default = f"`{json.dumps(schema['default'])}`" if "default" in schema else "no default"
-        accepts = bound.accepts.removeprefix("must be ")
-        text = f"{_escaped(schema['description'])}<br>*{_escaped(f'{accepts}; {bound.reason}')}*"
+        accepts = re.sub("^must be (?=an? |one of |true )", "", bound.accepts)
+        values = f"{accepts[0].upper()}{accepts[1:]}; {bound.reason}."
+        text = f"{_escaped(schema['description'])}<br>*{_escaped(values)}*"
         rows.append(f"{key} | {schema['type']}, {default} | {text}")
     yield "\n".join(rows)
     yield from sections

@@ -187,3 +187,14 @@ def test_a_lab_project_needs_root_but_no_aws_tools(problems, monkeypatch):
     Path("../packer").unlink()
     found = problems()
     assert "failed host" in found and "packer" not in found and "credentials" not in found
+
+
+@pytest.mark.parametrize("lab", [False, True])
+def test_debian_12s_docker_cli_is_too_old_for_deploy_checks(problems, monkeypatch, lab):
+    install("docker", "echo 'Docker version 20.10.24+dfsg1'")
+    if lab:
+        init.run(["../local", "--lab"])
+        monkeypatch.chdir("../local")
+        monkeypatch.setattr(os, "geteuid", lambda: 1000)
+        monkeypatch.setattr("quorate_lab.hosts.requirements.describe_missing", lambda packages: "")
+    assert "warning docker: 20.10.24 is too old; 23 or later" in problems()
