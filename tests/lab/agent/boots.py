@@ -29,7 +29,7 @@ STEPS = {
     "steward": ("started on", "is a follower"),
 }
 ONES_STEPS = {
-    "join": ("claimed the cluster's only init", "swarm made", "is ready to be joined"),
+    "join": ("claimed swarm initialization", "swarm created", "is ready to be joined"),
     "steward": (" is the leader", "started: this node", "label", "promote", "publish addresses"),
 }
 """What an agent says as soon as it has begun or done a step: the kill comes then, or a little later. STEPS
@@ -38,8 +38,8 @@ are said on every manager, ONES_STEPS by one at a time."""
 READS = ("dynamodb:GetItem", "ssm:GetParameter", "ec2:Describe*", "autoscaling:Describe*")
 WRITES = ("dynamodb:PutItem", "ssm:PutParameter")
 SERVICES = ("*", "dynamodb:*", "ssm:*", "ec2:*", "autoscaling:*")
-SWARM_IS_MADE = "swarm made"
-SWARM_NAMED = re.compile(r"swarm (\w+) is ready to be joined|(?:joined|back in) swarm (\w+)")
+SWARM_IS_MADE = "swarm created"
+SWARM_NAMED = re.compile(r"swarm (\w+) is ready to be joined|(?:joined|membership in) swarm (\w+)")
 
 
 @dataclass(frozen=True)

@@ -31,7 +31,7 @@ def test_removing_a_service_with_a_task_on_a_dead_worker_does_not_stop_repair(cl
 
     eventually(lambda: cluster.is_whole() and worker.id not in {node.id for node in cluster.nodes_now()})
     journal = cluster.said("steward")
-    assert "after 20 s" in journal and "task list: the engine said 404" not in journal
+    assert "after 20 s" in journal and "task list: the engine returned 404" not in journal
     assert "unexpected" not in journal
 
     def warnings():

@@ -173,4 +173,4 @@ def test_a_living_swarm_is_judged_followed_and_asked_what_may_still_fail(ground,
 
     # the majority away
     swarm[2].power_off()
-    eventually(lambda: "did not answer" in (said := ask(first, "live").stderr) or "leader" in said)
+    eventually(lambda: "did not respond" in (said := ask(first, "live").stderr) or "leader" in said)

@@ -33,7 +33,7 @@ def evidence_of_swarm(context: JoinContext, plan: Plan, groups: Mapping[str, Gro
     managers = [groups[slot.group] for slot in plan.slots if slot.group in groups and slot.group != own]
     serving = [one.id for group in managers for one in group.instances if one.in_service]
     if serving:
-        found.append(f"{', '.join(serving)} are in service as managers")
+        found.append(f"managers are in service ({', '.join(serving)})")
     return " and ".join(found)
 
 

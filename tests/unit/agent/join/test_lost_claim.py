@@ -107,7 +107,7 @@ def test_at_a_cluster_s_first_boot_a_manager_claims_the_init(token: Any) -> None
     [
         (Founder(token=lambda *_: "SWMTKN-1-x"), "contains a worker token"),
         (Founder(epoch=lambda *_: 7), "epoch 7 has begun"),
-        (Founder(other="InService"), "i-2 serve"),
+        (Founder(other="InService"), "in service (i-2)"),
         (Founder(token=unanswered), "AWS did not answer"),
         (Founder(epoch=unanswered), "AWS did not answer"),
     ],

@@ -38,8 +38,8 @@ MISTAKES = st.sampled_from(
 )
 CODES = st.sampled_from(["marked-for-termination", "instance-terminated-no-capacity"])
 WORDS = (
-    ("join", "claimed the cluster's only init"),
-    ("join", "swarm made"),
+    ("join", "claimed swarm initialization"),
+    ("join", "swarm created"),
     ("join", "is ready to be joined"),
     ("join", "joined swarm"),
     ("steward", "is the leader"),

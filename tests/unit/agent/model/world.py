@@ -253,7 +253,7 @@ class World:
     def reasons(self) -> list[str]:
         """Return the lines of joins and stewards about a swarm without a leader."""
         said = [line for h in self.hosts.values() for j in h.journals.values() for line in j.lines]
-        reasons = RECOVERY_HINT, "cannot reach a leader", "Nobody makes a second swarm"
+        reasons = RECOVERY_HINT, "cannot reach a leader", "Refusing to create a second swarm"
         return [line for line in said if any(reason in line for reason in reasons)]
 
     def managers_healthy(self) -> bool:

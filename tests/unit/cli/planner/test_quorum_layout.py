@@ -455,7 +455,7 @@ def test_verifying_without_a_swarm_says_what_to_give(tmp_path):
     call("move", "1,1,1", "2,2,1", "--spare-zone", "--out", str(out))
     ran = call("move", "--verify", str(out), "--docker-host", f"unix://{tmp_path}/none.sock")
     assert ran.returncode == 3
-    assert "the engine did not answer" in ran.stderr
+    assert "the engine did not respond" in ran.stderr
     assert len(ran.stderr.splitlines()) == 1
 
 
