@@ -248,7 +248,7 @@ def test_a_leader_that_aws_does_not_answer_is_seen_and_another_one_takes_the_lea
     clusters, leader = five.cluster_ids(), five.lab.host(eventually(five.led))
     with five.fault(kind="error", principal=f"*/{leader.instance_id}"):
         seen = eventually(
-            lambda: (said := operator.run(look, leader.name)).count("AWS did not give the plan") and said
+            lambda: (said := operator.run(look, leader.name)).count("AWS did not return the plan") and said
         )
         assert json.loads(seen)["troubles"]
         operator.run(hand_over, leader.name)
