@@ -51,18 +51,24 @@ def test_a_manager_and_a_worker_are_understood() -> None:
         (body(MANAGER | {"schema": 2}), "schema 2: this image reads schema 1"),
         (body(MANAGER | {"schema": True}), "schema True"),
         (body({"hello": "world"}), "schema None"),
-        (body(MANAGER | {"role": "leader"}), "role = 'leader': manager or worker"),
+        (body(MANAGER | {"role": "leader"}), "role = 'leader': expected manager or worker"),
         (body(MANAGER | {"table": ""}), "table = ''"),
         (body(MANAGER | {"table": 7}), "table = 7"),
         (body({k: v for k, v in MANAGER.items() if k != "group"}), "group = None"),
-        (body(MANAGER | {"slot": None}), "role manager: it needs slot and no pool"),
-        (body(MANAGER | {"pool": "general"}), "role manager: it needs slot and no pool"),
-        (body(WORKER | {"slot": "manager-use1-az1-1"}), "role worker: it needs pool and no slot"),
+        (body(MANAGER | {"slot": None}), "role manager: slot must be set and pool must not"),
+        (body(MANAGER | {"pool": "general"}), "role manager: slot must be set and pool must not"),
+        (body(WORKER | {"slot": "manager-use1-az1-1"}), "role worker: pool must be set and slot must not"),
         (body(MANAGER | {"token_key": None}), "requires token_key"),
         (body(MANAGER | {"overlay_cidr": "10.128.0.0/33"}), "overlay_cidr = '10.128.0.0/33'"),
         (body(MANAGER | {"overlay_cidr": "10.128.0.1/12"}), "overlay_cidr = '10.128.0.1/12'"),
-        (body(WORKER | {"engine_proxy": "http://me:secret@proxy"}), "engine_proxy: http://host:port"),
-        (body(WORKER | {"registry_mirror": "https://../../etc"}), "registry_mirror: http://host:port"),
+        (
+            body(WORKER | {"engine_proxy": "http://me:secret@proxy"}),
+            "engine_proxy: expected http://host:port",
+        ),
+        (
+            body(WORKER | {"registry_mirror": "https://../../etc"}),
+            "registry_mirror: expected http://host:port",
+        ),
         (body(WORKER | {"registry_ca": "PEM"}), "requires registry_mirror"),
         (body(WORKER | {"engine_no_proxy": "a\nB=c"}), "hostnames or address ranges"),
         (body(WORKER | {"engine_log_options": "[]"}), "an object with string values"),
@@ -77,7 +83,7 @@ def test_what_cannot_be_used_is_refused_in_one_line_with_reason_and_next_step(
         read_user_data(document)
     said = str(refusal.value)
     assert words in said and "\n" not in said and len(said) < 400
-    assert said.startswith("user-data: ") and said.endswith("pulumi up")
+    assert said.startswith("user-data: ") and "Run `pulumi up`" in said
 
 
 JSON = st.recursive(

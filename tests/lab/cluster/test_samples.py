@@ -221,10 +221,10 @@ def test_a_resize_that_finds_no_room_is_refused_and_if_forced_taken_back(
         before = spec(shared, "full")
         advised(shared, operator, "full", "memory")
         refused = operator.cluster("advise", "full", "--apply")
-        assert refused.returncode == 1 and "starting first needs 4" in refused.stderr, refused.stderr
+        assert refused.returncode == 1 and "start-first update needs 4" in refused.stderr, refused.stderr
 
         with never_fewer(shared, "full", 3):
             forced = operator.cluster("advise", "full", "--apply", "--force", "--timeout", "3")
 
-        assert forced.returncode == 1 and "It has its former size" in forced.stderr, forced.stderr
+        assert forced.returncode == 1 and "It was rolled back" in forced.stderr, forced.stderr
         assert spec(shared, "full") == before

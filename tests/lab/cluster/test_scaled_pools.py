@@ -146,7 +146,7 @@ def test_a_launch_that_fails_falls_over_to_the_next_pool_and_an_operator_holds_t
         assert "service huge: 1 task pending: needs 4000 CPUs, the largest pool's nodes have 2" in said
 
         refused = operator.cluster("scale", "general=3")
-        assert refused.returncode == 1 and "Ask with --hold" in refused.stderr
+        assert refused.returncode == 1 and "Pass --hold" in refused.stderr
         held = operator.cluster("scale", "general=3", "--hold", "1h")
         assert held.returncode == 0, held.stderr
         eventually(

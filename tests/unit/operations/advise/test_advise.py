@@ -66,8 +66,8 @@ def test_the_periods_of_all_nodes_are_added_and_a_node_that_gives_none_is_named(
     assert found.periods == {"web": [UsagePeriod(EIGHT, "web", oom_kills=3)]}
     assert found.missing == {
         "n3": "connection refused",
-        "n4": "its answer is no history",
-        "dead": "it is down",
+        "n4": "invalid history response",
+        "dead": "the node is down",
     }
 
 
@@ -80,7 +80,7 @@ def test_periods_that_cannot_be_are_left_out(stack: ExitStack) -> None:
 
 
 def test_without_any_history_nothing_is_known(stack: ExitStack) -> None:
-    with pytest.raises(Unknown, match=r"n1: connection refused.*image that has quorate-sampler"):
+    with pytest.raises(Unknown, match=r"n1: connection refused.*image includes quorate-sampler"):
         histories(stack, None)
 
 

@@ -251,7 +251,7 @@ def test_nodes_that_their_group_would_launch_otherwise_now_are_named(
 
     launch_by(template, "3", "resolve:ssm:/quorate/gone")
     assert cluster("status") == 0
-    assert "outdated nodes: /quorate/gone" in capsys.readouterr().out
+    assert "outdated nodes: the image parameter /quorate/gone" in capsys.readouterr().out
 
 
 def test_round_trips_that_a_worker_reports_are_not_believed() -> None:

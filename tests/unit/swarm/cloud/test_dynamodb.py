@@ -86,5 +86,5 @@ def test_a_value_that_nobody_can_act_on_is_said(name: str, item: dict[str, Any],
 
 def test_a_plan_for_a_newer_agent_is_unknown_and_says_what_to_do() -> None:
     document = json.dumps(json.loads(PLAN) | {"requires": 99})
-    with pytest.raises(Unknown, match=r"plan: it requires reader 99.*newer"):
+    with pytest.raises(Unknown, match=r"plan: requires reader version 99.*newer"):
         read("plan", {"document": {"S": document}})

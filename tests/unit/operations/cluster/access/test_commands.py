@@ -108,7 +108,7 @@ def test_a_node_is_found_by_each_of_its_names_and_a_wrong_one_gets_the_nearest()
         named_node("leeder", NODES)
     with pytest.raises(UsageError, match="no running instance"):
         named_node("", [RunningNode("i-4", "ip-10-0-0-4", "10.0.0.4", "")])
-    with pytest.raises(UsageError, match="stands for i-1, i-9"):
+    with pytest.raises(UsageError, match="matches i-1, i-9"):
         named_node(NODES[0].slot, [*NODES, RunningNode("i-9", "ip-10-0-0-9", "10.0.0.9", NODES[0].slot)])
 
 
@@ -142,7 +142,7 @@ def test_no_context_is_written_over_another_or_for_a_cluster_that_is_not_there(m
     assert "docker context rm old" in refusal(Refused, "context", "--name", "old")
     for name in ("default", "a b", "../up", ""):
         assert "Choose another with --name" in refusal(UsageError, "context", "--name", name)
-    assert "none of its instances runs" in refusal(Unknown, "context", "--cluster", "other")
+    assert "has no running instances" in refusal(Unknown, "context", "--cluster", "other")
     assert not (machine / ".ssh").exists()
 
 

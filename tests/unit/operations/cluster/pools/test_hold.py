@@ -70,7 +70,7 @@ def test_without_a_hold_it_is_refused_with_the_key_that_moves_the_bounds(meanwhi
     for more in ((), ("--check",)):
         with pytest.raises(Failed, match=r"between 0 and 6 nodes\. Pass --hold 1h .* pool's `min` to 4"):
             cluster("scale", "web=4", *more)
-    with pytest.raises(Failed, match=r"its max is 6\. Change `max`"):
+    with pytest.raises(Failed, match=r"its max is 6\. Change the pool's `max`"):
         cluster("scale", "web=7", "--hold", "1h")
     assert cluster("scale", "web=4", "--hold", "1h", "--check") == 0
     assert not meanwhile and held_for() is None

@@ -165,7 +165,7 @@ def test_a_canary_that_takes_tasks_and_fails_its_health_checks_ends_and_the_old_
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     table, pool = balanced(monkeypatch, looks=10**9)
-    with pytest.raises(Failed, match=r"i-4: listener http counts it unhealthy.*The old nodes .* stay"):
+    with pytest.raises(Failed, match=r"i-4: listener http counts it unhealthy.*The old nodes .* were kept"):
         roll_pool.roll_pool(table, pool, Pace(), Request("r", "roll", seconds=0.05), lambda *_: None)
     assert sorted(pool.there) == ["i-1", "i-2", "i-3"]
 

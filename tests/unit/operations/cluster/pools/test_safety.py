@@ -167,7 +167,7 @@ def test_a_bad_image_costs_a_pool_at_its_max_one_node_however_often_it_is_tried(
     with pytest.raises(Failed, match="Already terminated: i-w1,"):
         world.roll()
     assert (world.pool.desired, world.table.record) == (4, None)
-    with pytest.raises(Failed, match="took no tasks"):
+    with pytest.raises(Failed, match="did not become schedulable"):
         world.roll()
     assert (world.pool.desired, list(world.pool.members)) == (4, ORIGINAL[1:])
 
@@ -279,6 +279,6 @@ def test_what_an_older_leader_cannot_do_safely_is_refused(older, service):
 @COMMANDS
 def test_nothing_changes_if_an_older_leaders_engine_is_unreachable(older, run, monkeypatch):
     monkeypatch.setattr(older_leader, "read_swarm", Mock(side_effect=Unknown("no session")))
-    with pytest.raises(Failed, match="Give the managers the new image first"):
+    with pytest.raises(Failed, match="Upgrade the managers to the new image first"):
         run(older)
     assert_untouched(older)
