@@ -46,8 +46,8 @@ TOOLS = (
     Tool(
         "docker",
         "--version",
-        (20, 10),
-        "deploy services",
+        (23,),
+        "check stacks before `quorate cluster deploy`",
         "Install the Docker CLI: https://docs.docker.com/get-docker/",
         Status.WARNING,
     ),
