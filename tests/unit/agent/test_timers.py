@@ -4,7 +4,8 @@ import pytest
 
 from quorate.agent.environment import read_environment
 from quorate.agent.steward.decide import decide
-from quorate.agent.steward.state.actions import MarkUnhealthy, Memory
+from quorate.agent.steward.state.actions import MarkUnhealthy
+from quorate.agent.steward.state.memory import Memory
 from quorate.errors import UsageError
 
 from .scenes import changed, snapshot_of, whole

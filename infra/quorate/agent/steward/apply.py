@@ -24,7 +24,6 @@ from quorate.agent.steward.state.actions import (
     AwsAction,
     CompleteHook,
     CompleteLaunch,
-    Decision,
     Demote,
     DeregisterTarget,
     Drain,
@@ -52,6 +51,7 @@ from quorate.agent.steward.state.actions import (
     WriteAnswer,
     WriteForecast,
 )
+from quorate.agent.steward.state.decision import Decision
 from quorate.contract.labels import (
     INGRESS_IN,
     LABEL_DRAIN_UNTIL,

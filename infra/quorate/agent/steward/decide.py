@@ -39,7 +39,8 @@ from quorate.agent.steward.membership.remove_dead_nodes import record_gone, remo
 from quorate.agent.steward.membership.replace_unresponsive import replace_silent_instance
 from quorate.agent.steward.membership.teardown import being_deleted, dissolve, note_closing_slots
 from quorate.agent.steward.requests.serve import answer_check, serve_request
-from quorate.agent.steward.state.actions import Decision, Draft, Memory
+from quorate.agent.steward.state.decision import Decision, Draft
+from quorate.agent.steward.state.memory import Memory
 from quorate.agent.steward.state.poll_gaps import bridge_failed_poll, bridge_failed_zones
 from quorate.agent.steward.state.view import ClusterView
 from quorate.agent.timers import DEFAULT_TIMERS, Timers

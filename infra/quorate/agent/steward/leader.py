@@ -31,7 +31,9 @@ from quorate.agent.steward.observe import Observer
 from quorate.agent.steward.registry.renew_logins import LoginRenewal
 from quorate.agent.steward.reporting.report import Reporter
 from quorate.agent.steward.reporting.status_file import StatusFile
-from quorate.agent.steward.state.actions import Decision, Draft, HandOver, Memory, MoveService, Promote, Tone
+from quorate.agent.steward.state.actions import HandOver, MoveService, Promote
+from quorate.agent.steward.state.decision import Decision, Draft, Tone
+from quorate.agent.steward.state.memory import Memory
 from quorate.agent.steward.state.poll_gaps import MAX_GAP_SECONDS, without_confirmations
 from quorate.contract.user_data import UserData
 from quorate.errors import Failed, Unknown

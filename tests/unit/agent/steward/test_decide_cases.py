@@ -15,7 +15,8 @@ from typing import Any
 import pytest
 
 from quorate.agent.steward.decide import decide
-from quorate.agent.steward.state.actions import Decision, Memory
+from quorate.agent.steward.state.decision import Decision
+from quorate.agent.steward.state.memory import Memory
 
 from ..scenes import changed, snapshot_of, whole, words
 

@@ -17,16 +17,16 @@ from quorate.agent.steward.state.actions import (
     AbandonLaunch,
     Action,
     CompleteHook,
-    Decision,
     Demote,
     Drain,
     Label,
     MarkUnhealthy,
-    Memory,
     Promote,
     PublishAddresses,
     Remove,
 )
+from quorate.agent.steward.state.decision import Decision
+from quorate.agent.steward.state.memory import Memory
 
 from ..scenes import HostLine, Scene, host, right_labels, snapshot_of, whole
 

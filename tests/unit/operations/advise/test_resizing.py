@@ -12,7 +12,9 @@ import pytest
 
 from quorate.agent.steward.decide import decide
 from quorate.agent.steward.drain.move_tasks import Moves
-from quorate.agent.steward.state.actions import Draft, Memory, RestoreService
+from quorate.agent.steward.state.actions import RestoreService
+from quorate.agent.steward.state.decision import Draft
+from quorate.agent.steward.state.memory import Memory
 from quorate.agent.steward.state.view import ClusterView
 from quorate.errors import Failed
 from quorate.operations.advise import resize_service

@@ -15,7 +15,7 @@ from quorate.agent.steward.autoscale.scale_in import GivingBack
 from quorate.agent.steward.autoscale.scale_out import buy_nodes, take_back_launches
 from quorate.agent.steward.data.gate import Gate
 from quorate.agent.steward.drain.move_tasks import Moves
-from quorate.agent.steward.state.actions import Draft
+from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.pool_memory import PoolMemory
 from quorate.agent.steward.state.view import ClusterView
 from quorate.agent.timers import DEFAULT_TIMERS

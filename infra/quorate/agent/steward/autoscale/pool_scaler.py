@@ -12,7 +12,8 @@ from dataclasses import dataclass, field, replace
 
 from quorate.agent.steward.apply import describe
 from quorate.agent.steward.autoscale.scaling_report import DecisionLog
-from quorate.agent.steward.state.actions import Action, Decision, PoolAction
+from quorate.agent.steward.state.actions import Action, PoolAction
+from quorate.agent.steward.state.decision import Decision
 from quorate.contract.plan import Plan
 from quorate.contract.scaling_reports import ScaledPool
 from quorate.errors import Failed, Unknown

@@ -17,7 +17,8 @@ from dataclasses import replace
 from quorate.agent.steward.autoscale.pool_view import SHOWN_SECONDS, is_ending
 from quorate.agent.steward.autoscale.removal import FORCE_SECONDS, Removal, may_lower_capacity
 from quorate.agent.steward.drain.move_tasks import Moves
-from quorate.agent.steward.state.actions import Draft, EndInstance, Label, SetDesired
+from quorate.agent.steward.state.actions import EndInstance, Label, SetDesired
+from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.pool_memory import PoolMemory, Rebalancing
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.hook_times import LAUNCH_SECONDS

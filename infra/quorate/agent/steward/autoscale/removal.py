@@ -10,7 +10,7 @@ from quorate.agent.steward.data.gate import Gate, Verdict
 from quorate.agent.steward.drain.move_tasks import Moves
 from quorate.agent.steward.failures import describe_error
 from quorate.agent.steward.ingress.targets_view import TargetsView, leaving_seconds
-from quorate.agent.steward.state.actions import Draft
+from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.pool_memory import PoolMemory
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.labels import LABEL_POOL

@@ -17,7 +17,8 @@ from quorate.agent.steward.autoscale.explain_pools import counted, explain_short
 from quorate.agent.steward.autoscale.pool_view import PoolView, is_ending
 from quorate.agent.steward.autoscale.removal import FORCE_SECONDS, Removal
 from quorate.agent.steward.drain.move_tasks import Moves, drain_until
-from quorate.agent.steward.state.actions import Draft, EndInstance, MarkUnneeded
+from quorate.agent.steward.state.actions import EndInstance, MarkUnneeded
+from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.pool_memory import PoolMemory, Retry
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.labels import LABEL_POOL, LABEL_UNNEEDED

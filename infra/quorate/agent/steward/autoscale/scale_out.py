@@ -9,7 +9,8 @@ from quorate.agent.steward.autoscale.explain_pools import explain_purchase
 from quorate.agent.steward.autoscale.pool_view import PoolView
 from quorate.agent.steward.autoscale.removal import may_lower_capacity
 from quorate.agent.steward.data.gate import Gate
-from quorate.agent.steward.state.actions import Draft, EndInstance, SetDesired
+from quorate.agent.steward.state.actions import EndInstance, SetDesired
+from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.pool_memory import PoolMemory
 from quorate.contract.hook_times import LAUNCH_SECONDS
 from quorate.placement.purchase import NodePurchase

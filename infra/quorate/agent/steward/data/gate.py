@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from functools import cached_property
 
-from quorate.agent.steward.state.actions import Draft
+from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.inventory import LocalMount
 from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_REPLICATED

@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Sequence
 
 from quorate.agent.steward.data.gate import Gate
-from quorate.agent.steward.state.actions import Draft
+from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import ClusterView
 
 MAX_NODES = 5  # nodes listed per warning

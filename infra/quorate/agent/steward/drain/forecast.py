@@ -9,7 +9,7 @@ from functools import partial
 
 from quorate.agent.steward.ingress.describe_ports import forecast_leaving
 from quorate.agent.steward.ingress.targets_view import TargetsView
-from quorate.agent.steward.state.actions import Draft
+from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.forecasts import DrainForecast, ServiceForecast
 from quorate.placement import Occupancy, PlacementOutcome, without_nodes

@@ -25,13 +25,13 @@ from quorate.agent.steward.ingress.targets_view import TARGET_LOOK_SECONDS, Targ
 from quorate.agent.steward.registry.login_rules import lies_in
 from quorate.agent.steward.state.actions import (
     Activate,
-    Draft,
     Drain,
     LeaveIngress,
     MoveService,
     Pause,
     RestoreService,
 )
+from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.labels import LABEL_DRAIN_UNTIL
 from quorate.contract.numbers import finite

@@ -10,7 +10,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 
 from quorate.agent.steward.drain.move_tasks import Moves
-from quorate.agent.steward.state.actions import Draft, WidenService
+from quorate.agent.steward.state.actions import WidenService
+from quorate.agent.steward.state.decision import Draft
 from quorate.contract.forecasts import ServiceForecast
 from quorate.errors import Refused
 from quorate.placement import Leveller, Occupancy

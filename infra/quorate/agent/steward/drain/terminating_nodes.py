@@ -11,7 +11,8 @@ from __future__ import annotations
 
 from quorate.agent.steward.drain.move_tasks import Moves, drain_until
 from quorate.agent.steward.ingress.targets_view import leaving_seconds
-from quorate.agent.steward.state.actions import CompleteHook, Draft, EndRetained, Heartbeat, Remove
+from quorate.agent.steward.state.actions import CompleteHook, EndRetained, Heartbeat, Remove
+from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import Assignment, ClusterView
 from quorate.contract.hook_times import TERMINATION_SECONDS, longest_wait
 from quorate.swarm.retry import HEARTBEAT_SECONDS

@@ -18,12 +18,12 @@ from quorate.agent.steward.ingress.targets_view import (
 )
 from quorate.agent.steward.state.actions import (
     DeregisterTarget,
-    Draft,
     EnterIngress,
     LeaveIngress,
     NodeAction,
     RegisterTarget,
 )
+from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import Assignment
 from quorate.swarm.state.ingress import DEREGISTERED
 from quorate.swarm.state.snapshot import Node

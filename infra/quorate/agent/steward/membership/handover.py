@@ -16,7 +16,8 @@ from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 
 from quorate import timestamps
-from quorate.agent.steward.state.actions import Decision, Demote, HandOver, Label, Note, Promote, Tone
+from quorate.agent.steward.state.actions import Demote, HandOver, Label, Promote
+from quorate.agent.steward.state.decision import Decision, Note, Tone
 from quorate.agent.timers import DEFAULT_TIMERS
 from quorate.contract.labels import LABEL_AWS_ANSWER, LABEL_AWS_QUESTION, LABEL_HANDED_OVER
 from quorate.layout import may_remove

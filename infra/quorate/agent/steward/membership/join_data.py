@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from quorate.agent.steward.state.actions import Draft, PublishAddresses, PublishToken
+from quorate.agent.steward.state.actions import PublishAddresses, PublishToken
+from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.port_numbers import MANAGER_PORT
 from quorate.swarm.state.snapshot import Node, Snapshot

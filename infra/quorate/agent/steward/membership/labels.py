@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from quorate.agent.steward.ingress.targets_view import TARGET_LOOK_SECONDS, TargetsView
-from quorate.agent.steward.state.actions import Draft, Label
+from quorate.agent.steward.state.actions import Label
+from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import Assignment, ClusterView
 from quorate.contract.labels import (
     LABEL_INSTANCE,

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from quorate.agent.steward.state.actions import CompleteLaunch, Draft
+from quorate.agent.steward.state.actions import CompleteLaunch
+from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import ClusterView
 
 LAUNCH_SECONDS = 60.0  # grace period for a labelled node to complete its own launch hook

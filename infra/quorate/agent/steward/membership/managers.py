@@ -10,15 +10,8 @@ from quorate.agent.steward.drain.terminating_nodes import LONGEST_SECONDS, SLOW_
 from quorate.agent.steward.membership.join_data import joined_at
 from quorate.agent.steward.membership.labels import expected_labels, has_labels
 from quorate.agent.steward.membership.remove_dead_nodes import gone_members, gone_twice, may_count_dead
-from quorate.agent.steward.state.actions import (
-    AbandonLaunch,
-    Demote,
-    Draft,
-    Drain,
-    MarkUnhealthy,
-    Promote,
-    Remove,
-)
+from quorate.agent.steward.state.actions import AbandonLaunch, Demote, Drain, MarkUnhealthy, Promote, Remove
+from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.quorum import goal_holds, verdict_on_demotion, verdict_on_promotion
 from quorate.agent.steward.state.view import Assignment, ClusterView
 from quorate.contract.plan import PlannedSlot

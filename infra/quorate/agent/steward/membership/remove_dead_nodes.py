@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from quorate.agent.steward.state.actions import Draft, Remove
+from quorate.agent.steward.state.actions import Remove
+from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import ClusterView
 from quorate.swarm.state.snapshot import Node
 

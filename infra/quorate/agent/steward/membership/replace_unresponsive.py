@@ -6,7 +6,8 @@ from collections.abc import Collection
 
 from quorate.agent.steward.data.gate import Gate, Outcome
 from quorate.agent.steward.membership.replacement_brake import ReplacementBrake
-from quorate.agent.steward.state.actions import Draft, MarkUnhealthy
+from quorate.agent.steward.state.actions import MarkUnhealthy
+from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.quorum import verdict_on_demotion
 from quorate.agent.steward.state.view import Assignment, ClusterView
 from quorate.agent.timers import DEFAULT_TIMERS

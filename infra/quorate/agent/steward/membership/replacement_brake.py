@@ -14,8 +14,8 @@ from collections import defaultdict
 from collections.abc import Collection
 from dataclasses import replace
 
-from quorate.agent.steward.state.actions import Draft
 from quorate.agent.steward.state.awaited_successor import AwaitedSuccessor
+from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import Assignment, ClusterView
 from quorate.contract.plan import PlannedPool
 

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from quorate.agent.steward.state.actions import CompleteHook, Draft, EndRetained
+from quorate.agent.steward.state.actions import CompleteHook, EndRetained
+from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import Assignment, ClusterView
 
 

@@ -21,7 +21,7 @@ from quorate.agent.steward.registry.login_rules import (
     lies_in,
     next_step,
 )
-from quorate.agent.steward.state.actions import Note, Tone
+from quorate.agent.steward.state.decision import Note, Tone
 from quorate.errors import Failed, Unknown
 from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.docker.client import Engine

@@ -15,7 +15,7 @@ from quorate.agent.steward.apply import Leadership
 from quorate.agent.steward.ingress.targets_view import TargetsView
 from quorate.agent.steward.isolation import Isolation
 from quorate.agent.steward.reporting.service_warnings import service_warnings
-from quorate.agent.steward.state.actions import Decision
+from quorate.agent.steward.state.decision import Decision
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.compatibility import READER
 from quorate.contract.labels import LABEL_POOL, LABEL_SLOT, LABEL_ZONE

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from quorate.agent.journal import Journal
-from quorate.agent.steward.state.actions import Decision
+from quorate.agent.steward.state.decision import Decision
 from quorate.contract.labels import LABEL_ZONE
 from quorate.swarm.state.snapshot import Snapshot
 

@@ -10,7 +10,7 @@ from quorate.agent.steward.drain.forecast import forecast_nodes
 from quorate.agent.steward.requests.choose_instances import choose_instances
 from quorate.agent.steward.requests.forecast_roll import forecast_roll
 from quorate.agent.steward.requests.validation import node_refusals, service_refusals, summarize
-from quorate.agent.steward.state.actions import Draft
+from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.forecasts import DrainForecast
 from quorate.contract.requests import PROTOCOL, ROLL, SCALE_IN, ReasonCode, Request, RequestRefused

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from quorate.agent.steward.drain.forecast import forecast_services, service_notes
 from quorate.agent.steward.requests.validation import node_refusals, service_refusals
-from quorate.agent.steward.state.actions import Draft
+from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.forecasts import DrainForecast, ServiceForecast
 from quorate.contract.labels import LABEL_INSTANCE, LABEL_POOL, LABEL_PREFIX

@@ -24,7 +24,8 @@ from quorate.agent.steward.requests.validation import (
     service_refusals,
     summarize,
 )
-from quorate.agent.steward.state.actions import Draft, WriteAnswer, WriteForecast
+from quorate.agent.steward.state.actions import WriteAnswer, WriteForecast
+from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.forecasts import DrainForecast
 from quorate.contract.requests import (

@@ -8,7 +8,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from quorate.agent.steward.state.actions import Draft, Memory
+from quorate.agent.steward.state.decision import Draft
+from quorate.agent.steward.state.memory import Memory
 from quorate.swarm.state.snapshot import Snapshot
 
 MAX_GAP_SECONDS = 60.0  # timers keep running this long after the last successful poll

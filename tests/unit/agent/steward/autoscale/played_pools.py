@@ -18,7 +18,7 @@ from quorate.agent.steward.autoscale.pool_scaler import PoolScaler
 from quorate.agent.steward.autoscale.scaling_report import DecisionLog
 from quorate.agent.steward.data.collector import InventoryCollector
 from quorate.agent.steward.decide import decide
-from quorate.agent.steward.state.actions import Memory
+from quorate.agent.steward.state.memory import Memory
 from quorate.contract.inventory import LocalMount, MountKind, write_inventory
 from quorate.contract.listeners import PlannedListener
 from quorate.contract.plan import Plan, PlannedPool, PlannedSlot, PoolVolumes

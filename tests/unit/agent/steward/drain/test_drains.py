@@ -16,7 +16,6 @@ from quorate.agent.steward.state.actions import (
     CompleteHook,
     Drain,
     Heartbeat,
-    Memory,
     MoveService,
     Pause,
     Remove,
@@ -25,6 +24,7 @@ from quorate.agent.steward.state.actions import (
     WriteAnswer,
     WriteForecast,
 )
+from quorate.agent.steward.state.memory import Memory
 from quorate.contract.forecasts import DrainForecast
 from quorate.contract.requests import Request, StewardAnswer
 from quorate.swarm.state import start_first

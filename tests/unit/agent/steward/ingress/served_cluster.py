@@ -14,7 +14,8 @@ from typing import Any
 from quorate.agent.steward.apply import Applier
 from quorate.agent.steward.decide import decide
 from quorate.agent.steward.ingress.read_targets import read_ingress
-from quorate.agent.steward.state.actions import Decision, Memory
+from quorate.agent.steward.state.decision import Decision
+from quorate.agent.steward.state.memory import Memory
 from quorate.contract.forecasts import DrainForecast
 from quorate.contract.listeners import PlannedListener
 from quorate.contract.requests import Request, StewardAnswer

@@ -12,7 +12,7 @@ from quorate.agent.steward.drain import move_tasks
 from quorate.agent.steward.ingress.read_targets import read_ingress
 from quorate.agent.steward.ingress.targets_view import TargetsView
 from quorate.agent.steward.reporting.report import compose
-from quorate.agent.steward.state.actions import Memory
+from quorate.agent.steward.state.memory import Memory
 from quorate.contract.reports import FragileServices, read_report
 from quorate.swarm.state.ingress import IngressState
 from quorate.swarm.state.snapshot import Requests

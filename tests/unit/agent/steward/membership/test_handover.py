@@ -10,7 +10,8 @@ from typing import Any
 import pytest
 
 from quorate.agent.steward.membership.handover import Silence, consider_handover
-from quorate.agent.steward.state.actions import Action, Decision, HandOver, Label, Promote, PublishToken
+from quorate.agent.steward.state.actions import Action, HandOver, Label, Promote, PublishToken
+from quorate.agent.steward.state.decision import Decision
 from quorate.swarm.state.snapshot import Node, Snapshot
 
 from ...scenes import changed, snapshot_of, whole

@@ -5,7 +5,8 @@ from dataclasses import replace
 import pytest
 
 from quorate.agent.steward.decide import decide
-from quorate.agent.steward.state.actions import MarkUnhealthy, Memory
+from quorate.agent.steward.state.actions import MarkUnhealthy
+from quorate.agent.steward.state.memory import Memory
 from quorate.contract.inventory import LocalMount, MountKind
 from quorate.contract.plan import PlannedPool
 from quorate.swarm.state.inventories import NodeInventory

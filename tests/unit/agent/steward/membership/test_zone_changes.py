@@ -18,14 +18,14 @@ from quorate.agent.steward.decide import decide
 from quorate.agent.steward.state.actions import (
     Action,
     CompleteHook,
-    Decision,
     Demote,
     Label,
-    Memory,
     Promote,
     PublishAddresses,
     Remove,
 )
+from quorate.agent.steward.state.decision import Decision
+from quorate.agent.steward.state.memory import Memory
 from quorate.layout.transitions import exposed_layout
 
 from ...scenes import ZONES, HostLine, host, snapshot_of, whole

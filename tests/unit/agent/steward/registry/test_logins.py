@@ -14,7 +14,8 @@ import pytest
 from quorate.agent.journal import Journal
 from quorate.agent.steward.decide import decide
 from quorate.agent.steward.registry.renew_logins import MOST_WRITES, LoginRenewal
-from quorate.agent.steward.state.actions import Memory, RestoreService
+from quorate.agent.steward.state.actions import RestoreService
+from quorate.agent.steward.state.memory import Memory
 from quorate.errors import Unknown
 from quorate.swarm.docker.client import EngineRefused
 from quorate.swarm.state.registry_login import RegistryLogin, read_login

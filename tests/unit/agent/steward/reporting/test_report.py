@@ -6,7 +6,7 @@ from typing import Any
 
 from quorate.agent.journal import Journal
 from quorate.agent.steward.reporting.report import CHANGE_SECONDS, REPORT_SECONDS, Reporter
-from quorate.agent.steward.state.actions import Decision
+from quorate.agent.steward.state.decision import Decision
 from quorate.contract.reports import Report
 from quorate.placement import Occupancy
 from quorate.swarm.state.demand import Demand

@@ -6,7 +6,9 @@ from dataclasses import replace
 import pytest
 
 from quorate.agent.steward.reporting.service_warnings import service_warnings
-from quorate.agent.steward.state.actions import Draft, Drain, Memory, Promote
+from quorate.agent.steward.state.actions import Drain, Promote
+from quorate.agent.steward.state.decision import Draft
+from quorate.agent.steward.state.memory import Memory
 from quorate.contract.reports import (
     MAX_WARNINGS_BYTES,
     Report,
