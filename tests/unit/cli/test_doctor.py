@@ -18,7 +18,7 @@ VERSIONS = {
     "pulumi": "v3.274.1",
     "packer": "Packer v1.6.6",
     "ssh": "OpenSSH_9.2p1",
-    "docker": "Docker version 20.10.24+dfsg1",
+    "docker": "Docker version 28.2.2",
     "session-manager-plugin": "1.2.650.0",
     "python3": "Python 3.11.2",
 }
