@@ -111,7 +111,7 @@ def figures() -> list[Figure]:
     """One figure: each decide beside the 50 ms that it may take, so that the ratio may be 1 at most."""
     snapshot = swarm()
     times = tuple(one_decision(snapshot) for _ in range(RUNS))
-    return [Figure(f"one decide over {NODES} nodes / {1000 * BOUND:.0f} ms", times, (BOUND,) * RUNS, 1)]
+    return [Figure(f"Membership decision, {NODES} nodes / {1000 * BOUND:.0f} ms", times, (BOUND,) * RUNS, 1)]
 
 
 def main() -> int:

@@ -73,7 +73,7 @@ def _forecast() -> Figure:
     forecast_services(workload, now, leaving)
     unplaced_services(now, leaving)
     taken = time.perf_counter() - start
-    return Figure(f"the check of a drain, {nodes} nodes and {tasks} tasks / a second", (taken,), (1.0,), 1)
+    return Figure(f"Drain check, {nodes} nodes and {tasks} tasks / 1 s", (taken,), (1.0,), 1)
 
 
 def _of_a_lab() -> Iterator[Figure]:
@@ -86,9 +86,9 @@ def _of_a_lab() -> Iterator[Figure]:
             taken: list[float] = []
             for services in (1, 5):
                 pairs = [(swarm.drain(services, taken), swarm.plain_drain(services)) for _ in range(ROUNDS)]
-                name = f"{TASKS} tasks of {services} service{'s' * (services > 1)} drained / by a plain drain"
+                name = f"Drain {TASKS} tasks of {services} service{'s' * (services > 1)} / plain Docker drain"
                 yield Figure(name, *zip(*pairs, strict=True), 1.3)
-            yield Figure("a request written -> taken / two seconds", tuple(taken), (2.0,) * len(taken), 1)
+            yield Figure("Time until a request is accepted / 2 s", tuple(taken), (2.0,) * len(taken), 1)
             yield _status()
         finally:
             lab.down()
@@ -105,7 +105,7 @@ def _status() -> Figure:
 
     ours = run(ROOT / "scripts/cluster", "status", "--cluster", CLUSTER)
     return paired(
-        "`scripts/cluster status` / boto3 with the same calls", 1.3, ours, run(PYTHON, "-c", BARE_STATUS), 10
+        "`quorate cluster status` / the same calls with boto3", 1.3, ours, run(PYTHON, "-c", BARE_STATUS), 10
     )
 
 

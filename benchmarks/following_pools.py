@@ -45,7 +45,7 @@ def decisions() -> list[Figure]:
             decide(snapshot, memory)
             times.append(time.process_time() - began)
         return Figure(
-            f"one decision over 1,000 nodes and 20,000 tasks, {name} / 1 s", tuple(times), (1,) * RUNS, 1
+            f"Autoscaling decision, 1,000 nodes and 20,000 tasks, {name} / 1 s", tuple(times), (1,) * RUNS, 1
         )
 
     at_rest = timed("with both headrooms")
@@ -95,7 +95,7 @@ def day() -> list[Figure]:
         cluster.run(60)
     assert cluster.swarm.stopped == 0
     name = (
-        f"machine hours of the seeded day / the fewest with the same headroom, {min(fewest)} to {max(fewest)}"
+        f"Instance hours in a simulated day / minimum with the same headroom, {min(fewest)} to {max(fewest)}"
     )
     return [Figure(name, (cluster.machine_seconds / 3600,), (paid / 3600,), 1.15, unit="h")]
 
@@ -131,6 +131,4 @@ def purchases() -> list[Figure]:
                 time.sleep(4 + count)  # the leader is idle again, and somewhere between two looks
         finally:
             lab.down()
-    return [
-        Figure("a task is pending -> its node is asked for / 10 s", tuple(taken), (10.0,) * len(taken), 1)
-    ]
+    return [Figure("Pending task to scale-out request / 10 s", tuple(taken), (10.0,) * len(taken), 1)]

@@ -49,9 +49,9 @@ def figures() -> list[Figure]:
         finally:
             lab.down()
     return [
-        Figure("the leader's zone down -> a new leader / the same by hand", *zip(*leaders, strict=True), 1.1),
+        Figure("Leader election after a zone outage / plain Swarm", *zip(*leaders, strict=True), 1.1),
         Figure(
-            "a manager terminated -> its replacement promoted / by hand",
+            "Replace a terminated manager / scripted Docker commands",
             *zip(*replacements, strict=True),
             1.4,
         ),
@@ -102,7 +102,7 @@ def _idle(lab: Lab) -> Figure:
     time.sleep(IDLE_SECONDS)
     used, passed = _cpu_seconds(leader) - before, time.perf_counter() - start
     minute = 60 * (_calls(lab, leader) - calls) / passed
-    name = f"CPU of the steward on an idle leader / one core; it makes {minute:.0f} AWS calls a minute"
+    name = f"Steward CPU on an idle leader ({minute:.0f} AWS calls per minute) / one core"
     return Figure(name, (used,), (passed,), 0.005)
 
 
@@ -149,4 +149,4 @@ def _until(done: Callable[[], bool]) -> None:
         except QuorateError as error:
             print(error, file=sys.stderr)
         time.sleep(0.05)
-    raise AssertionError(f"not done after {PATIENCE:.0f} s")
+    raise AssertionError(f"timed out after {PATIENCE:.0f} s")

@@ -76,7 +76,7 @@ def bytes_of(flows: Mapping[Flow, int], founder: Vm) -> tuple[int, int, int]:
     """Counts bytes by partner: AWS and metadata service, the swarm and the network's own, anybody else."""
     others = strangers(flows, {founder.plug.address})
     for flow, count in others.items():
-        print(f"not AWS, not the swarm: {flow}, {count} bytes")
+        print(f"unexpected traffic: {flow}, {count} bytes")
     aws = sum(count for flow, count in flows.items() if flow.peer in AWS)
     foreign = sum(others.values())
     return aws, sum(flows.values()) - aws - foreign, foreign
@@ -116,12 +116,12 @@ def main() -> None:
                     counted.append(bytes_of(second.traffic.flows() - before, first))
             rows.append((pair["own"], pair["bare"]))
         if second.traffic.missed:
-            raise RuntimeError(f"{second.traffic.missed} frames went by uncounted")
+            raise RuntimeError(f"{second.traffic.missed} frames were not counted")
     ours, theirs = zip(*rows, strict=True)
     figures = [Figure(stage, seconds_of(ours, stage), seconds_of(theirs, stage), BOUND) for stage in STAGES]
     print(HEAD, *(figure.row() for figure in figures), sep="\n")
     aws, own, others = (max(kind) for kind in zip(*counted, strict=True))
-    print(f"bytes     AWS and metadata {aws}, the swarm and the network's own {own}, anybody else {others}")
+    print(f"bytes     AWS and metadata {aws}, Swarm and network services {own}, other {others}")
 
 
 if __name__ == "__main__":

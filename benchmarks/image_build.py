@@ -80,8 +80,8 @@ def main() -> None:
         hand_bytes, hand_seconds = by_hand(paths, Path(folder))
     own_bytes, own_seconds = by_the_build(paths)
     size, seconds = own_bytes / hand_bytes, own_seconds / hand_seconds
-    print(f"size   {own_bytes / 2**20:.0f} MiB, by hand {hand_bytes / 2**20:.0f} MiB: {size:.2f}")
-    print(f"time   {own_seconds:.0f} s, by hand {hand_seconds:.0f} s: {seconds:.2f}")
+    print(f"size   {own_bytes / 2**20:.0f} MiB, baseline {hand_bytes / 2**20:.0f} MiB: {size:.2f}")
+    print(f"time   {own_seconds:.0f} s, baseline {hand_seconds:.0f} s: {seconds:.2f}")
 
 
 if __name__ == "__main__":

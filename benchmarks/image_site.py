@@ -85,6 +85,6 @@ def wait_for(done: Callable[[], Any], what: str, seconds: float = PATIENCE) -> A
     deadline = time.monotonic() + seconds
     while not (answer := done()):
         if time.monotonic() > deadline:
-            raise TimeoutError(f"{what}: not within {seconds:.0f} s")
+            raise TimeoutError(f"{what}: timed out after {seconds:.0f} s")
         time.sleep(1)
     return answer

@@ -45,5 +45,5 @@ def until(done: Callable[[], bool]) -> None:
     """Waits until something is so; fails after four minutes."""
     end = time.monotonic() + 240
     while not done():
-        assert time.monotonic() < end, "not done after 240 s"
+        assert time.monotonic() < end, "timed out after 240 s"
         time.sleep(0.05)

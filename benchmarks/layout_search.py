@@ -85,7 +85,7 @@ def large_plans(managers: int, zones: int, limit: float) -> Figure:
         assert plan(managers, named, top=10).floor is None
         return time.process_time() - start
 
-    what = f"the best ten of {managers} managers over {zones} zones that all differ / one CPU second"
+    what = f"Top ten layouts, {managers} managers in {zones} distinct zones / 1 CPU second"
     return paired(what, limit, best, one_second, 5)
 
 
@@ -132,21 +132,21 @@ def figures() -> list[Figure]:
     warnings.simplefilter("ignore", DeprecationWarning)
     return [
         paired(
-            "plans of every N <= 9 over Z <= 6 zones / quoracle's resilience of each layout",
+            "All plans up to 9 managers and 6 zones / quoracle's resilience of each layout",
             0.01,
             all_plans,
             by_quoracle,
             3,
         ),
         paired(
-            "tolerance of each of these 8001 layouts / quoracle's resilience of each",
+            "Fault tolerance of 8,001 layouts / quoracle's resilience of each layout",
             0.01,
             all_tolerances,
             by_quoracle,
             3,
         ),
         paired(
-            "the best ten of 51 managers over 12 alike zones / one CPU second",
+            "Top ten layouts, 51 managers in 12 identical zones / 1 CPU second",
             1,
             layouts_of_51,
             one_second,
@@ -155,15 +155,21 @@ def figures() -> list[Figure]:
         large_plans(21, 16, 10),
         large_plans(99, 6, 2),
         paired(
-            "slowest of 50 moves of 15 managers over 6 zones / one CPU second",
+            "Slowest of 50 moves, 15 managers in 6 zones / 1 CPU second",
             1,
             move_of_fifteen,
             one_second,
             5,
         ),
-        paired("slowest of 20 moves within 9 managers, 5 zones / one CPU second", 1, moves(), one_second, 5),
-        paired("the same with a spare zone / one CPU second", 1, moves(spare_zone=True), one_second, 5),
-        paired("the same replacing everybody / one CPU second", 1, moves(replaced=range(5)), one_second, 5),
+        paired("Slowest of 20 moves, up to 9 managers and 5 zones / 1 CPU second", 1, moves(), one_second, 5),
+        paired("The same moves with a spare zone / 1 CPU second", 1, moves(spare_zone=True), one_second, 5),
+        paired(
+            "The same moves, replacing every manager / 1 CPU second",
+            1,
+            moves(replaced=range(5)),
+            one_second,
+            5,
+        ),
     ]
 
 

@@ -32,7 +32,7 @@ def figures() -> list[Figure]:
             taken = _steps(lab)
         finally:
             lab.down()
-    name = "the slowest of five steps in load -> replicas asked for / 35 s"
+    name = "Load increase to service scale-out, slowest of five / 35 s"
     return [Figure(name, (max(taken),), (BOUND_SECONDS,), 1)]
 
 

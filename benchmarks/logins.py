@@ -29,7 +29,7 @@ def figures() -> list[Figure]:
             until(
                 lambda: not subprocess.run(BARE, env=environment, capture_output=True, check=False).returncode
             )
-            name = "`scripts/cluster docker -- node ls` / the same calls by boto3, ssh and docker"
+            name = "`quorate cluster docker -- node ls` / the same calls with boto3, ssh and docker"
             ours, bare = (partial(_seconds, argv, environment) for argv in (OURS, BARE))
             return [paired(name, 1.3, ours, bare, 10)]
         finally:

@@ -49,8 +49,8 @@ def _leader(docker_host: str) -> str:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--lost", nargs="+", required=True, help="addresses of those without power")
-    parser.add_argument("--ask", nargs="+", required=True, help="sockets of engines that live")
+    parser.add_argument("--lost", nargs="+", required=True, help="addresses of the powered-off managers")
+    parser.add_argument("--ask", nargs="+", required=True, help="sockets of the running engines")
     arguments = parser.parse_args()
     wait_for_leader([f"unix://{path}" for path in arguments.ask], set(arguments.lost))
 

@@ -31,9 +31,9 @@ class Figure:
         """A line of the table in docs/reference/benchmarks.md."""
         verdict = " | "
         if self.bound is not None and self.at_least:
-            verdict = f"at least {self.bound:g} | {'yes' if self.ratio >= self.bound else 'NO'}"
+            verdict = f"at least {self.bound:g} | {'met' if self.ratio >= self.bound else 'MISSED'}"
         elif self.bound is not None:
-            verdict = f"{self.bound:g} | {'yes' if self.ratio <= self.bound else 'NO'}"
+            verdict = f"{self.bound:g} | {'met' if self.ratio <= self.bound else 'MISSED'}"
         spread = f"{shown(min(self.ratios))}-{shown(max(self.ratios))}"
         digits = 3 if self.unit == "s" else 0
         ours, other = (f"{statistics.median(one):.{digits}f} {self.unit}" for one in (self.ours, self.other))
@@ -50,8 +50,8 @@ def shown(ratio: float) -> str:
 
 
 HEAD = (
-    "| figure | ours, median | beside, median | ratio, median (min-max) | bound | held |\n"
-    "|---|---|---|---|---|---|"
+    "| Measurement / baseline | Quorate, median | Baseline, median | Ratio, median (min-max) | Target | "
+    "Result |\n|---|---|---|---|---|---|"
 )
 
 

@@ -49,19 +49,17 @@ def figures() -> list[Figure]:
             rolled = (pool.roll(), 6 * made["one"] + drained)
         finally:
             lab.down()
-    bare = "three engines started and joined by hand"
+    bare = "scripted start and join of three engines"
     return [
-        Figure(f"a pool of 3 becomes 6, until all take tasks / {bare}", *zip(*grown, strict=True), 2.5),
+        Figure(f"Scale out from 3 to 6 active nodes / {bare}", *zip(*grown, strict=True), 2.5),
         Figure(
-            f"6 become 3, with {TASKS} tasks on those that go / a plain drain of three",
+            f"Scale in from 6 to 3 nodes, moving {TASKS} tasks / plain Docker drain",
             *zip(*shrunk, strict=True),
             1.3,
         ),
+        Figure("Spot interruption to first rescheduled task / 15 s", tuple(noticed), (15.0,) * ROUNDS, 1),
         Figure(
-            "a spot interruption -> the first task runs elsewhere / 15 s", tuple(noticed), (15.0,) * ROUNDS, 1
-        ),
-        Figure(
-            "a roll of six / their engines started, joined and drained by hand",
+            "Roll six nodes / scripted start, join and drain",
             (rolled[0],),
             (rolled[1],),
             1.3,

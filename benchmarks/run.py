@@ -63,7 +63,7 @@ def planner() -> list[Figure]:
     plan = ours("plan", "--managers", "5", "--zones", "3")
     return [
         paired("`quorum-layout check 2,2,1` / `python -c pass`", 3, check, pass_alone, 25),
-        paired("`quorum-layout plan` of 5 over 3 / `python -c pass`", 4, plan, pass_alone, 25),
+        paired("`quorum-layout plan`, 5 managers in 3 zones / `python -c pass`", 4, plan, pass_alone, 25),
     ]
 
 
@@ -96,7 +96,7 @@ def program() -> list[Figure]:
         with cloud() as aws:
             return replay(calls, aws["endpoint"], "us-east-1")
 
-    name = f"the Pulumi program / its {len(calls)} AWS calls in a bare loop"
+    name = f"Pulumi program / replay of its {len(calls)} AWS calls"
     return [paired(name, 1.5, laid_out, bare, 5), _preflight_calls(), _preview_without_changes()]
 
 
@@ -108,7 +108,7 @@ def _preflight_calls() -> Figure:
     count = sum(call["operation"] not in others for call in calls)
     config = yaml.safe_load((ROOT / "Pulumi.lab.yaml").read_text())["config"]
     allowed = len(config["quorate:zones"]) + len(config["quorate:workers"]) + 8
-    return Figure("the AWS calls of preflight / zones + pools + 8", (count,), (allowed,), 1, "calls")
+    return Figure("Preflight AWS calls / zones + pools + 8", (count,), (allowed,), 1, "calls")
 
 
 def _preview_without_changes() -> Figure:
@@ -128,7 +128,7 @@ def _preview_without_changes() -> Figure:
     with cloud() as one, cloud() as other, tempfile.TemporaryDirectory() as folder:
         before = previewing(program_of(BEFORE_GUARD, Path(folder) / "before"), Path(folder) / "before", one)
         now = previewing(ROOT, Path(folder), other)
-        name = "`preview` without changes / the same before it looked at the stack"
+        name = "`preview` without changes / the program before it had change guards"
         return paired(name, 1.2, now, before, 15)
 
 
@@ -174,8 +174,18 @@ def swarm() -> list[Figure]:
         by_hand_formed.append(made["formed"])
         by_hand_whole.append(made["engines"] + made["formed"])
     return [
-        Figure("engines up -> whole cluster / by hand", tuple(formed), tuple(by_hand_formed), 2.5),
-        Figure("`make up` / by hand, engines' start included", tuple(whole), tuple(by_hand_whole), 4),
+        Figure(
+            "Running engines to healthy cluster / scripted Docker commands",
+            tuple(formed),
+            tuple(by_hand_formed),
+            2.5,
+        ),
+        Figure(
+            "`make up` / scripted Docker commands, including engine startup",
+            tuple(whole),
+            tuple(by_hand_whole),
+            4,
+        ),
     ]
 
 
@@ -205,7 +215,12 @@ def main() -> None:
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
-    parser.add_argument("only", nargs="?", default="", help=f"a word of one of: {', '.join(PARTS)}")
+    parser.add_argument(
+        "only",
+        nargs="?",
+        default="",
+        help=f"Run the benchmarks whose name contains this string: {', '.join(PARTS)}",
+    )
     only = parser.parse_args().only
     print(HEAD, flush=True)
     for name, part in PARTS.items():

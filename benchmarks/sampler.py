@@ -35,10 +35,14 @@ def figures() -> list[Figure]:
             options = ["-d", "--name=web", f"--replicas={TASKS}", "--limit-cpu=0.5"]
             swarm.docker("service", "create", *options, lab.image(), "sh", "-c", SERVES)
             until(lambda: swarm.running(()) == TASKS)
-            name = f"A sampler's processor time at {TASKS} tasks / the time that passes"
+            name = f"Sampler CPU time, {TASKS} tasks / elapsed time"
             return [
                 Figure(name, *_rounds(lab, swarm, {}), 0.002),
-                Figure("The same, each task with a metric of its own", *_rounds(lab, swarm, METRIC), 0.002),
+                Figure(
+                    "Sampler CPU time with a custom metric per task / elapsed time",
+                    *_rounds(lab, swarm, METRIC),
+                    0.002,
+                ),
             ]
         finally:
             lab.down()

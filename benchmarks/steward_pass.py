@@ -87,7 +87,7 @@ def whole_pass(baseline: Path, nodes: int) -> list[Figure]:
         costs = [(new("whole"), old("whole")) for _ in range(RUNS)]
 
     def figure(what: str, key: str, bound: float | None, unit: str) -> Figure:
-        name = f"whole pass, {nodes:,} nodes, {tasks:,} tasks: {what} / {BASELINE}"
+        name = f"Full steward pass, {nodes:,} nodes, {tasks:,} tasks: {what} / {BASELINE}"
         return Figure(name, tuple(a[key] for a, _ in costs), tuple(b[key] for _, b in costs), bound, unit)
 
     return [
@@ -106,7 +106,7 @@ def membership_pass(nodes: int) -> Figure:
         leader(HERE.parent, full, nodes) as busy,
         leader(HERE.parent, empty, nodes) as idle,
     ):
-        name = f"membership pass, {nodes:,} nodes: CPU with {tasks:,} tasks / with none"
+        name = f"Membership pass, {nodes:,} nodes: CPU with {tasks:,} tasks / with none"
         return paired(name, 1.2, lambda: busy("membership")["cpu"], lambda: idle("membership")["cpu"], 21)
 
 

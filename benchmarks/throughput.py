@@ -48,7 +48,7 @@ def figures() -> list[Figure]:
     def by_one(name: str, ours: tuple[float, ...], bound: float | None = None) -> Figure:
         return Figure(f"{name} / one replica", ours, len(ours) * (curve[1],), bound, UNIT, at_least=True)
 
-    name = "five replicas through load balancer and ingress / straight at the tasks"
+    name = "Five replicas through load balancer and ingress / direct requests to the tasks"
     return [
         *(by_one(f"{replicas} replicas", (curve[replicas],)) for replicas in (2, 3, 4)),
         by_one("5 replicas", through, 1.57),

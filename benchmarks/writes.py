@@ -36,7 +36,10 @@ def figures() -> list[Figure]:
     for count, (_, round_trip) in list(clusters.items())[1:]:
         said = worst(commit_latency(SPREADS[count], [[round_trip] * 3] * 3))
         more = 1000 * (statistics.median(seconds[count]) - statistics.median(seconds[1]))
-        name = f"a write through {count} managers / one: {more:+.2f} ms, of which round trips say {said:.2f}"
+        name = (
+            f"Write latency with {count} managers / one manager: {more:+.2f} ms, {said:.2f} ms predicted "
+            "from round trips"
+        )
         found.append(Figure(name, tuple(seconds[count]), tuple(seconds[1]), None))
     return found
 

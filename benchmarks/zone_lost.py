@@ -26,12 +26,21 @@ def figures() -> list[Figure]:
         (group,) = site.lab.aws.client("elbv2").describe_target_groups()["TargetGroups"]
         allowed = group["HealthCheckIntervalSeconds"] * group["UnhealthyThresholdCount"] + 2
         last, failed, sent = zip(*(_lose(site, zone) for zone in site.lab.switches.zones()), strict=True)
-    name = "a zone's power cut -> the last failed request is sent"
+    name = "Zone outage to last failed request"
     return [
         Figure(f"{name} / interval x threshold + 2 s", last, (allowed,) * len(last), 1),
-        Figure("the longest of these / the same", (max(last),), (allowed,), 1),
         Figure(
-            f"failed requests / all of {OUTAGE_SECONDS:g} s without the zone", failed, sent, None, "requests"
+            "Zone outage to last failed request, worst case / interval x threshold + 2 s",
+            (max(last),),
+            (allowed,),
+            1,
+        ),
+        Figure(
+            f"Failed requests / all requests during a {OUTAGE_SECONDS:g} s zone outage",
+            failed,
+            sent,
+            None,
+            "requests",
         ),
     ]
 

@@ -22,14 +22,17 @@ def claim(directory: Path) -> None:
     """Makes the folder a lab's. Raises Refused when there is something in it that no lab has put there."""
     if directory.exists() and not directory.is_dir():
         raise Refused(
-            str(directory), "not a folder", "a lab lives in a folder", "Give another with --directory"
+            str(directory),
+            "not a directory",
+            "the lab needs a directory for its state",
+            "Choose another with --directory",
         )
     if not is_lab(directory) and directory.is_dir() and any(directory.iterdir()):
         raise Refused(
             str(directory),
-            "not empty, and not a lab's",
-            "a lab deletes what is in its folder when it goes down",
-            "Give an empty or a new folder with --directory",
+            "not empty, and not a lab directory",
+            "`quorate lab down` would delete its contents",
+            "Choose an empty or new directory with --directory",
         )
     directory.mkdir(mode=0o700, parents=True, exist_ok=True)
     (directory / MARK).write_text("A folder of Quorate's lab: `lab down` empties it.\n")
@@ -69,9 +72,9 @@ def exclusive(directory: Path, verb: str) -> Iterator[None]:
             holder = os.pread(handle, 200, 0).decode(errors="replace").strip() or "another command"
             raise Refused(
                 f"lab {verb}",
-                f"one at a time in {directory}",
-                f"{holder} is at work there",
-                "Wait until it is done, or end it and run this again",
+                f"only one command can run at a time in {directory}",
+                f"{holder} holds the lock",
+                "Wait for it to finish, or stop it and try again",
             )
         os.truncate(handle, 0)
         os.pwrite(handle, f"`lab {verb}` (process {os.getpid()})\n".encode(), 0)

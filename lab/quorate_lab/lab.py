@@ -154,8 +154,8 @@ class Lab(DaemonClient):
                 return status
             if time.monotonic() > deadline:
                 raise Failed(
-                    f"the cluster is not whole after {seconds:.0f} s: {'; '.join(status.trouble)}. "
-                    f"The hosts' logs are {self.names.hosts}/*/log; `{self.command('status')}` looks again"
+                    f"the cluster is not healthy after {seconds:.0f} s: {'; '.join(status.trouble)}. See the "
+                    f"logs in {self.names.hosts}/*/log, or check again with `{self.command('status')}`"
                 )
             time.sleep(0.2)
 
@@ -174,8 +174,8 @@ class Lab(DaemonClient):
             progress.tell(f"AWS on 127.0.0.1:{process.port}")
         if owning_project(self.directory) and process.port != DEFAULT_PORT:
             progress.note(
-                f"port {DEFAULT_PORT} is taken by something else: the Pulumi CLI, which looks there "
-                f"(Pulumi.{STACK}.yaml), does not find this lab; everything else works"
+                f"port {DEFAULT_PORT} is already in use: the Pulumi CLI cannot reach this lab, because "
+                f"Pulumi.{STACK}.yaml expects that port. Other commands are not affected"
             )
 
     def _deploy(self, config: Mapping[str, str] | None, progress: ProgressListener) -> dict[str, Any]:
@@ -215,7 +215,7 @@ class Lab(DaemonClient):
         if process is not None:
             return StartingDaemon(process)
         if self.is_dead() or sweep.find(self.names):
-            progress.note("the lab here is dead: its cloud ended and what it knew is lost; starting clean")
+            progress.note("the previous lab has crashed and its cloud's state is lost; starting from scratch")
         self._clean()
         return spawn(self.names, DEFAULT_PORT if owning_project(self.directory) else 0)
 
@@ -273,7 +273,7 @@ class Lab(DaemonClient):
             if host.docker_host is not None and host.engine:
                 push = push_example_image if name in EXAMPLE_IMAGES else push_test_image
                 return push(host.docker_host, name)
-        raise Failed("no engine answers yet that could push an image; wait until the lab is healthy")
+        raise Failed("no engine is available to push the image; wait until the lab is healthy")
 
     def environment(self) -> dict[str, str]:
         """Returns the variables by which the Pulumi CLI and AWS tools talk to this lab and nothing else."""
@@ -300,9 +300,9 @@ def refuse_stack_of_cli(backend: Path) -> None:
         if any(one["custom"] for one in latest.get("resources") or ()):
             raise Refused(
                 f"stack {STACK}",
-                "the Pulumi CLI has laid it out",
-                f"its state is in {backend}, and this command has one of its own",
-                "Change it by `pulumi up`, or take the lab down and start anew",
+                "it was provisioned with the Pulumi CLI",
+                f"its state is in {backend}, and this command uses a separate state",
+                "Use `pulumi up`, or take the lab down and start it again",
             )
 
 

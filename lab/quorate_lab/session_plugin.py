@@ -31,7 +31,7 @@ def main(words: Sequence[str]) -> str | None:
         return "usage: session-manager-plugin RESPONSE REGION StartSession PROFILE REQUEST ENDPOINT"
     response = json.loads(os.environ[VARIABLE] if words[0] == VARIABLE else words[0])
     if not response["StreamUrl"].startswith(STREAM):
-        return "this is the lab's session-manager-plugin, and the session is not the lab's: take it off PATH"
+        return "the lab's session-manager-plugin supports only lab sessions: remove it from PATH"
     os.write(1, f"\nStarting session with SessionId: {response['SessionId']}\n".encode())
     try:
         with socket.create_connection(("127.0.0.1", int(response["StreamUrl"].removeprefix(STREAM)))) as lab:

@@ -25,8 +25,8 @@ if TYPE_CHECKING:
     from quorate_lab.desired import DesiredCluster
 
 AUTOLOCK = (
-    "autolock is on: a manager that boots waits for `docker swarm unlock` with the key, and is replaced if "
-    "nobody unlocks it in time"
+    "autolock is on: a restarted manager waits for `docker swarm unlock`, and is replaced unless it is "
+    "unlocked in time"
 )
 """Nodes boot and are replaced by themselves, and nobody is there with a key."""
 
@@ -206,7 +206,7 @@ class StatusReader:
                     if nodes:
                         return nodes, []
                     reasons.append(reason)
-        return (), reasons[:1] or ["no manager's engine answers yet"]
+        return (), reasons[:1] or ["no manager's engine is responding yet"]
 
     def _lost_managers(self, hosts: Sequence[HostState], nodes: Sequence[Node]) -> list[str]:
         """Says of each manager that the others do not reach why its engine is out of the swarm, if it is."""
@@ -243,11 +243,11 @@ def missing(desired: DesiredCluster | None, nodes: Sequence[Node], clusters: Seq
     """Lists in words how the swarm that is there differs from the cluster that was asked for."""
     if desired is None and nodes:
         return [
-            f"the table has no plan for the {len(nodes)} nodes that are here, and without it nothing is "
-            f"repaired; next: `quorate lab deploy --refresh`"
+            f"the table has no plan for the {len(nodes)} existing nodes, so repairs are suspended; next: "
+            "`quorate lab deploy --refresh`"
         ]
     if desired is None:
-        return ["nothing is laid out; next: `quorate lab deploy`"]
+        return ["nothing is provisioned; next: `quorate lab deploy`"]
     trouble = several(clusters)
     members = [node for node in nodes if node.reachability is not None]
     reachable = Counter(zone_of(node) for node in members if node.reachable)
@@ -259,9 +259,7 @@ def missing(desired: DesiredCluster | None, nodes: Sequence[Node], clusters: Seq
         if not node.reachable:
             trouble.append(f"{node.hostname}: manager {node.reachability}")
         elif zone_of(node) not in planned:
-            trouble.append(
-                f"{node.hostname}: a manager in zone {zone_of(node)}, which the plan does not have"
-            )
+            trouble.append(f"{node.hostname}: a manager in zone {zone_of(node)}, which is not in the plan")
     answering, needed = sum(node.reachable for node in members), quorum(len(members)) if members else 0
     if answering < needed:
         trouble.append(f"no quorum: {answering} of {len(members)} managers reachable, {needed} needed")
@@ -286,7 +284,7 @@ def powerless(desired: DesiredCluster, hosts: Sequence[HostState]) -> list[str]:
     managers = [host for host in hosts if host.role == MANAGER]
     running = sum(host.state not in {"off", CUT_OFF} for host in managers)
     planned = len(desired.plan.slots)
-    return [f"{running} of {planned} managers have power and a network; a leader needs {quorum(planned)}"]
+    return [f"{running} of {planned} managers are running and connected; quorum requires {quorum(planned)}"]
 
 
 def outage_lines(
@@ -294,12 +292,15 @@ def outage_lines(
 ) -> Iterator[str]:
     """Names what was taken down by hand, each with the command that brings it back."""
     for zone in sorted(outages.unpowered):
-        yield f"zone {zone} has no power; back with `{command(f'zone up {zone}')}`"
+        yield f"zone {zone} has no power; restore it with `{command(f'zone up {zone}')}`"
     for zone in sorted(outages.cut_off):
-        yield f"zone {zone} is cut off from the others and from AWS; back with `{command(f'zone up {zone}')}`"
+        yield (
+            f"zone {zone} is cut off from the others and from AWS; restore it with "
+            f"`{command(f'zone up {zone}')}`"
+        )
     for host in hosts:
         if host.instance_id in outages.switched_off:
-            yield f"{host.name} is switched off; back with `{command(f'host start {host.name}')}`"
+            yield f"{host.name} is switched off; start it with `{command(f'host start {host.name}')}`"
 
 
 def denial_lines(denials: Iterable[PacketDenial]) -> Iterator[str]:
@@ -319,8 +320,8 @@ def out_of_swarm(membership: Membership) -> str:
         return "its engine is locked and waits for the key; next: `docker swarm unlock` on it"
     if membership.state == "error":
         return (
-            f"its engine cannot go on in the swarm: {membership.error}; next: where the others have a "
-            f"quorum, terminate its instance"
+            f"its engine cannot rejoin the swarm: {membership.error}; next: if the other managers have "
+            "quorum, terminate its instance"
         )
     return ""
 

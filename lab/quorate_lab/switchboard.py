@@ -24,15 +24,15 @@ class Switchboard:
         """Cuts the power of all its hosts; launches there fail, and EC2 has no answer for what is in it."""
         hosts = self._hosts_in(zone)
         if not self._ask("/zone", zone=zone, action="down"):
-            return f"zone {zone} has no power already"
-        return f"zone {zone} has lost its power: {_names(hosts)}"
+            return f"zone {zone} is already down"
+        return f"zone {zone} has lost power: {_names(hosts)}"
 
     def zone_cut(self, zone: str) -> str:
         """Cuts the zone's network: its hosts go on, but reach neither the other zones nor AWS."""
         hosts = self._hosts_in(zone)
         if not self._ask("/zone", zone=zone, action="cut"):
-            return f"zone {zone} is cut off already"
-        return f"zone {zone} is cut off, and its hosts go on: {_names(hosts)}"
+            return f"zone {zone} is already cut off"
+        return f"zone {zone} is cut off, and its hosts keep running: {_names(hosts)}"
 
     def zone_up(self, zone: str) -> str:
         """Restores power and network; its hosts boot from their disks.
@@ -45,15 +45,15 @@ class Switchboard:
         off = [host for host in hosts if host.state == "off"]
         more = f"; still switched off: {_names(off)}" if off else ""
         if not changed:
-            return f"zone {zone} is up already{more}"
+            return f"zone {zone} is already up{more}"
         return f"zone {zone} is up again: {_names([h for h in hosts if h.state != 'off'])}{more}"
 
     def host_kill(self, word: str) -> str:
         """Cuts the power of one host; EC2 goes on to say that its instance is running."""
         host = self._lab.host(word)
         if not self._ask("/host", instance_id=host.instance_id, action="kill"):
-            return f"host {host.name} is off already"
-        return f"host {host.name} ({host.role}, {host.zone}) has lost its power"
+            return f"host {host.name} is already off"
+        return f"host {host.name} ({host.role}, {host.zone}) has lost power"
 
     def host_stop(self, word: str) -> str:
         """Shuts one host down in order: its engine ends first.
@@ -63,7 +63,7 @@ class Switchboard:
         """
         host = self._lab.host(word)
         if not self._ask("/host", instance_id=host.instance_id, action="stop"):
-            return f"host {host.name} is off already"
+            return f"host {host.name} is already off"
         return f"host {host.name} ({host.role}, {host.zone}) is powered off"
 
     def host_start(self, word: str) -> str:
@@ -77,7 +77,7 @@ class Switchboard:
                 "it cannot run",
                 f"Bring the zone up: `{self._lab.command(f'zone up {host.zone}')}`",
             )
-        return f"host {host.name} boots" if changed else f"host {host.name} is on already"
+        return f"host {host.name} boots" if changed else f"host {host.name} is already on"
 
     def host_clock(self, word: str, seconds: float) -> str:
         """Sets the wall clock of one host's agents wrong; 0 sets it right. The engine's clock stays right.
@@ -87,7 +87,7 @@ class Switchboard:
         host = self._lab.host(word)
         self._ask("/clock", instance_id=host.instance_id, seconds=str(seconds))
         if not seconds:
-            return f"the clock of host {host.name} is right"
+            return f"the clock of host {host.name} is reset"
         return f"the clock of host {host.name} is {abs(seconds):g} s {'ahead' if seconds > 0 else 'behind'}"
 
     def host_interrupt(self, word: str, *, marked: bool = False, seconds: float | None = None) -> str:
@@ -100,8 +100,10 @@ class Switchboard:
         seconds = INTERRUPTION_SECONDS if seconds is None else seconds
         form = "marked" if marked else "closed"
         if not self._ask("/interruption", instance_id=host.instance_id, form=form, seconds=str(seconds)):
-            return f"host {host.name} is interrupted already"
-        return f"host {host.name} ({host.role}, {host.zone}) is interrupted: EC2 ends it in {seconds:g} s"
+            return f"host {host.name} is already interrupted"
+        return (
+            f"host {host.name} ({host.role}, {host.zone}) is interrupted: EC2 terminates it in {seconds:g} s"
+        )
 
     def zones(self) -> tuple[str, ...]:
         """Returns every zone id that the plan or a host names, in order."""
@@ -113,8 +115,8 @@ class Switchboard:
         """Returns the hosts of a zone. UsageError names the zones that there are."""
         known = self.zones()
         if zone not in known:
-            there = ", ".join(known) or "none yet: nothing is laid out"
-            raise UsageError(f"zone {zone!r}: no zone of this lab; there are {there}")
+            there = ", ".join(known) or "none yet: nothing is provisioned"
+            raise UsageError(f"unknown zone {zone!r}; available zones: {there}")
         return [host for host in self._lab.hosts() if host.zone == zone]
 
     def _ask(self, path: str, **document: str) -> bool:
@@ -124,4 +126,4 @@ class Switchboard:
 
 
 def _names(hosts: list[HostState]) -> str:
-    return ", ".join(f"{host.name} ({host.role})" for host in hosts) or "no host is in it"
+    return ", ".join(f"{host.name} ({host.role})" for host in hosts) or "no hosts"

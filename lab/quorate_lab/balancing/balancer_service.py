@@ -84,7 +84,7 @@ class BalancerService:
             try:
                 await self._follow(relays, checker)
             except Exception:
-                log.exception("the load balancers cannot follow the cloud")
+                log.exception("failed to sync the load balancers with the cloud")
                 await asyncio.sleep(IDLE_SECONDS)
             with suppress(TimeoutError):
                 await asyncio.wait_for(due.wait(), LOOK_SECONDS if self._addresses else IDLE_SECONDS)

@@ -65,7 +65,7 @@ def balancer(lab: Lab, arguments: argparse.Namespace) -> int:
     if not found["balancers"]:
         print(f"no load balancer: the stack has no `ingress`. See `{lab.command('balancer')} --help`")
     print(
-        "a target is initial for {initial:g} s, and gets new connections for {after_deregistration:g} s "
-        "after its deregistration and {after_unhealthy:g} s after it is unhealthy".format(**found["timing"])
+        "targets stay initial for {initial:g} s, and get new connections for {after_deregistration:g} s "
+        "after deregistration and {after_unhealthy:g} s after becoming unhealthy".format(**found["timing"])
     )
     return 0

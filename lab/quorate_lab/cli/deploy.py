@@ -51,7 +51,7 @@ def deploy(lab: Lab, arguments: argparse.Namespace) -> int:
             return 0
         if arguments.refresh:
             for change in lab.refresh():
-                steps.note(f"had drifted: {change.type} {change.name}: {change.action}")
+                steps.note(f"drift detected: {change.type} {change.name}: {change.action}")
         outputs = lab.deploy(config, steps)
     for name, value in outputs.items():
         print(f"{name}: {value if isinstance(value, str) else json.dumps(value)}")
@@ -66,5 +66,5 @@ def preview(lab: Lab, config: dict[str, str]) -> int:
     for change in changes:
         why = f" ({', '.join(change.properties)})" if change.properties else ""
         print(f"{change.action:<9}{change.type}  {change.name}{why}")
-    print(f"{len(changes)} changes; nothing was touched" if changes else "no changes")
+    print(f"{len(changes)} changes; none were applied" if changes else "no changes")
     return 0

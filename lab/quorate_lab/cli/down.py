@@ -28,6 +28,8 @@ def run(argv: Sequence[str]) -> int:
 def down(lab: Lab, _: argparse.Namespace) -> int:
     found = lab.down()
     print(
-        f"the lab in {lab.directory} is down: {found} ended" if found else f"no lab runs in {lab.directory}"
+        f"the lab in {lab.directory} is down: removed {found}"
+        if found
+        else f"no lab is running in {lab.directory}"
     )
     return 0

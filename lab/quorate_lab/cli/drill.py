@@ -95,7 +95,7 @@ def table_of(results: Sequence[DrillResult]) -> list[tuple[str, ...]]:
 
 def _fell_short(result: DrillResult) -> str:
     if result.predicted == result.seen:
-        return "seen, but the service did not come back to its count"
+        return "seen, but the service did not converge"
     return f"seen {result.seen}"
 
 

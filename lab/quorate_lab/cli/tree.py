@@ -38,32 +38,30 @@ def show(status: Status, stream: TextIO | None = None) -> None:
     for note in status.notes:
         console.print(Text(f"note: {note}"))
     for trouble in status.trouble:
-        console.print(Text(f"not well: {trouble}", "red"))
+        console.print(Text(f"problem: {trouble}", "red"))
 
 
 def may_fail(status: Status) -> str:
     """Says how much may fail, counted from the managers that are reachable now: `any one zone / 2 nodes`."""
     spare = status.tolerates
     if status.leader is None:
-        return "there is no quorum to lose"
+        return "quorum is not available"
     words = []
     if spare["zones"]:
         plural = "s" if spare["zones"] > 1 else ""
         words.append(f"any {NUMBERS.get(spare['zones'], spare['zones'])} zone{plural}")
     if spare["nodes"]:
         words.append(_count(spare["nodes"], "node"))
-    return " / ".join(words) or "no manager: one more lost takes the quorum"
+    return " / ".join(words) or "no manager: another failure loses quorum"
 
 
 def _heading(status: Status) -> str:
-    name = (
-        status.desired.plan.cluster if status.desired else "no plan" if status.nodes else "nothing laid out"
-    )
-    health = "[green]healthy[/green]" if status.healthy else "[red]not whole[/red]"
+    name = status.desired.plan.cluster if status.desired else "no plan" if status.nodes else "not provisioned"
+    health = "[green]healthy[/green]" if status.healthy else "[red]unhealthy[/red]"
     spread = "-".join(str(count) for count in status.spread.values())
     managers = f"{_count(len(status.managers), 'manager')} {spread}".strip()
     if not status.nodes and status.hosts:
-        return f"[bold]{name}[/bold]  {health}  no manager lists the nodes: these are the hosts"
+        return f"[bold]{name}[/bold]  {health}  node list unavailable: showing hosts instead"
     return f"[bold]{name}[/bold]  {health}  {managers}, {_count(len(status.workers), 'worker')}"
 
 

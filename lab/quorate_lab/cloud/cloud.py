@@ -107,7 +107,7 @@ class Cloud:
         loopback = _bind(self._wanted_port)
         if not _one_at_a_time.acquire(blocking=False):
             loopback.close()
-            raise Failed("a cloud of the lab already runs in this process; stop that one first")
+            raise Failed("a lab cloud is already running in this process; stop it first")
         try:
             self._begin(loopback, listeners)
         except BaseException:
@@ -285,9 +285,9 @@ class Cloud:
             if request is None or request.instance.state != "running":
                 raise Refused(
                     f"instance {instance_id}",
-                    "no spot instance that runs",
-                    "EC2 takes back spot capacity alone",
-                    "Deploy a pool with spot: true, or end this instance through EC2",
+                    "not a running Spot Instance",
+                    "EC2 interrupts only Spot Instances",
+                    "Deploy a pool with spot: true, or terminate this instance through EC2",
                 )
             if request.interruption is not None:
                 return False
@@ -348,7 +348,7 @@ def _bind(port: int) -> socket.socket:
     except OSError as failure:
         listener.close()
         raise Failed(
-            f"port {port} on {LOOPBACK}: {failure.strerror}; the lab's AWS needs it. "
-            f"Stop what listens there (`ss -ltnp sport = :{port}` names it) and start again"
+            f"port {port} on {LOOPBACK}: {failure.strerror}; the local cloud needs this port. Stop the "
+            f"process that uses it (see `ss -ltnp sport = :{port}`) and try again"
         ) from None
     return listener

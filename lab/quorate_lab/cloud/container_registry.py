@@ -84,7 +84,7 @@ class ContainerRegistry:
         pull = PULL.fullmatch(path)
         if pull is None or method not in {"GET", "HEAD"}:
             return _refusal(
-                405, "UNSUPPORTED", "the lab's ECR serves pulls alone: push to the lab's registry"
+                405, "UNSUPPORTED", "the lab's ECR supports only pulls: push to the lab's registry"
             )
         named = {"repositoryName": pull["repository"]}
         call = Call(

@@ -110,14 +110,14 @@ class Control:
             wanted = _document(body)
             self._cloud.delay_launch_hooks(float(wanted["pending"]), int(wanted["early_answers"]))
         except (QuorateError, KeyError, TypeError, ValueError) as refusal:
-            return _json({"error": f"launches: pending and early_answers are needed ({refusal!r})"}, 400)
+            return _json({"error": f"launches: pending and early_answers are required ({refusal!r})"}, 400)
         return _json({})
 
     def _token_life(self, body: bytes) -> Answer:
         try:
             self._cloud.ecr.seconds = float(_document(body)["seconds"])
         except (QuorateError, KeyError, TypeError, ValueError) as refusal:
-            return _json({"error": f"ecr: seconds is needed ({refusal!r})"}, 400)
+            return _json({"error": f"ecr: seconds is required ({refusal!r})"}, 400)
         return _json({})
 
 

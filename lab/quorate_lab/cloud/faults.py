@@ -46,11 +46,13 @@ class Fault:
 
     def __post_init__(self) -> None:
         if self.kind not in KINDS:
-            raise UsageError(f"kind {self.kind!r}: one of {', '.join(KINDS)}; pick one of them")
+            raise UsageError(f"invalid kind {self.kind!r}: expected one of {', '.join(KINDS)}")
         if not 0 <= self.probability <= 1:
-            raise UsageError(f"probability {self.probability}: from 0 to 1; leave it out for every call")
+            raise UsageError(
+                f"invalid probability {self.probability}: expected 0 to 1; omit it to affect every call"
+            )
         if self.seconds < 0:
-            raise UsageError(f"seconds {self.seconds}: 0 or more; a wait cannot be negative")
+            raise UsageError(f"invalid seconds {self.seconds}: the delay cannot be negative")
 
     def matches(self, principal: Principal, call: Call) -> bool:
         """Tells whether the fault is meant for this call."""
@@ -76,11 +78,11 @@ class Fault:
 def parse(document: object) -> Fault:
     """Reads a fault from its JSON form. Raises UsageError for a key or value that a fault does not have."""
     if not isinstance(document, Mapping):
-        raise UsageError("a fault is a JSON object, for instance {'kind': 'throttle', 'action': 'ssm:*'}")
+        raise UsageError("a fault must be a JSON object, such as {'kind': 'throttle', 'action': 'ssm:*'}")
     known = Fault.__dataclass_fields__
     for key in document:
         if key not in known:
-            raise UsageError(f"{key}: not a key of a fault; it has {', '.join(known)}")
+            raise UsageError(f"{key}: unknown fault key; expected one of {', '.join(known)}")
     try:
         return Fault(**document)
     except TypeError as failure:

@@ -71,7 +71,7 @@ class Reconciler:
                 try:
                     following = group.reconcile(now)
                 except Exception:
-                    log.exception("a pass over the group %s failed", group.name)
+                    log.exception("failed to reconcile group %s", group.name)
                     following = now + _RETRY_SECONDS
                 if following is not None:
                     due.append(following)

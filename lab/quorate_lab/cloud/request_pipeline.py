@@ -110,7 +110,7 @@ class RequestPipeline:
             return _send(stopped, start_response)
         refusal = self._untimely(principal, call, environ) or self._unusable(principal, call, any_key)
         if refusal is None and principal.is_instance and calls.ambiguous(call, environ):
-            refusal = calls.error(call, "MalformedRequest", f"{call.name}: more than one reading", 400)
+            refusal = calls.error(call, "MalformedRequest", f"{call.name}: ambiguous request", 400)
         if refusal is not None:
             return _send(refusal, start_response)
         with self._lock:
@@ -146,7 +146,7 @@ class RequestPipeline:
         if code is None:
             return None
         who = principal.name if principal.is_instance else "unknown"
-        reason = f"the credentials of {who} are refused: {code}"
+        reason = f"the credentials of {who} were rejected: {code}"
         self._denials.record(who, call.name, CallDenial(call.name, None, "credentials", reason, reason))
         return calls.unusable_credentials(call, code)
 
@@ -164,11 +164,11 @@ class RequestPipeline:
             try:
                 body = b"".join(self._moto(environ, capture))
             except NotImplementedError as missing:
-                text = f"{call.name}: the lab's cloud does not have this call ({missing})"
+                text = f"{call.name}: the lab's cloud does not implement this call ({missing})"
                 return _send(calls.error(call, "NotImplemented", text, 501), start_response)
             except Exception:
                 log.exception("%s failed inside the lab's cloud", call.name)
-                text = f"{call.name}: the lab's cloud failed; its log says why"
+                text = f"{call.name}: internal error in the lab's cloud; see its log"
                 return _send(calls.error(call, "InternalFailure", text, 500), start_response)
             finally:
                 if call.service in _CHANGING_INSTANCES and not call.reads:

@@ -110,7 +110,7 @@ class Sessions:
     def _start(self, call: Call) -> Answer:
         target = str(call.parameters.get("Target", ""))
         if call.parameters.get("DocumentName") != SSH_DOCUMENT:
-            return calls.error(call, "InvalidDocument", f"The lab has the document {SSH_DOCUMENT} alone.")
+            return calls.error(call, "InvalidDocument", f"The lab supports only the document {SSH_DOCUMENT}.")
         port = "".join(call.parameters.get("Parameters", {}).get("portNumber", ["22"]))
         if not port.isdecimal() or not 0 < int(port) < 65536:
             return calls.error(call, "InvalidParameters", "portNumber is no port.")

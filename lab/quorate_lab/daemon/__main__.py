@@ -47,7 +47,7 @@ def main() -> None:
     parser.add_argument("--directory", type=Path, required=True)
     parser.add_argument("--port", type=int, default=0)
     parser.add_argument("--ready", type=int, required=True, help="descriptor to write the outcome to")
-    parser.add_argument("--fork-server", type=int, help="descriptor of one that runs")
+    parser.add_argument("--fork-server", type=int, help="descriptor of a running fork server")
     arguments = parser.parse_args()
     detach()
     logging.basicConfig(

@@ -65,8 +65,8 @@ class DaemonClient:
             return process
         if self.is_dead():
             raise Failed(
-                f"the lab in {self.directory} is dead: its cloud ended and what it knew is lost. "
-                f"Start it clean: `{self.command('up')}`; or remove what is left: `{self.command('down')}`"
+                f"the lab in {self.directory} has crashed: its daemon exited and the cloud's state is lost. "
+                f"Start from scratch with `{self.command('up')}`, or clean up with `{self.command('down')}`"
             )
         raise Failed(f"no lab is running in {self.directory}. Start one with `{self.command('up')}`")
 
@@ -91,7 +91,7 @@ class DaemonClient:
             if word in {host.name, host.address, host.instance_id}:
                 return host
         known = ", ".join(host.name for host in hosts) or "none yet"
-        raise UsageError(f"host {word!r}: no host of this lab; there are {known}")
+        raise UsageError(f"unknown host {word!r}; available hosts: {known}")
 
     def balancers(self) -> dict[str, Any]:
         """Returns `balancers`, each with its nodes and its listeners' targets, and their `timing`."""

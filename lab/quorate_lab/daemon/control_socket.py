@@ -58,14 +58,14 @@ class _Handler(BaseHTTPRequestHandler):
         route = self.server.routes.get((self.command, self.path))
         body = self.rfile.read(int(self.headers.get("Content-Length") or 0))
         if route is None:
-            self._send(404, {"error": f"the lab's daemon does not know {self.command} {self.path}"})
+            self._send(404, {"error": f"the lab's daemon does not support {self.command} {self.path}"})
             return
         try:
             self._send(200, route(json.loads(body or b"{}")))
         except QuorateError as error:
             self._send(409, {"error": str(error)})
         except Exception as error:
-            self._send(500, {"error": f"{self.path}: the lab's daemon failed: {error!r}; its log says more"})
+            self._send(500, {"error": f"{self.path}: the lab's daemon failed: {error!r}; see its log"})
             raise
 
     do_GET = do_POST = _answer
@@ -119,7 +119,7 @@ class _Connection(http.client.HTTPConnection):
                     return self.sock.connect(path)
                 except BlockingIOError:  # the queue is full, and connect(2) with a timeout does not wait
                     if time.monotonic() > deadline:
-                        raise TimeoutError(f"it took no connection for {self.timeout:g} s") from None
+                        raise TimeoutError(f"connection timed out after {self.timeout:g} s") from None
                     time.sleep(FULL_PAUSE)
 
 
@@ -137,7 +137,9 @@ def ask(
         response = connection.getresponse()
         answer: dict[str, Any] = json.loads(response.read())
     except (OSError, http.client.HTTPException, ValueError) as error:
-        raise Unknown(f"the lab's daemon did not answer {path}: {error or type(error).__name__}") from error
+        raise Unknown(
+            f"the lab's daemon did not respond to {path}: {error or type(error).__name__}"
+        ) from error
     finally:
         connection.close()
     if response.status != http.HTTPStatus.OK:

@@ -79,8 +79,8 @@ class OutageController:
         if zone in before.unpowered:
             raise Refused(
                 f"zone {zone}",
-                "a zone that is cut off goes on running",
-                "this one has no power",
+                "only a running zone can be partitioned",
+                "this zone has no power",
                 f"Bring it up first: zone up {zone}",
             )
         self._inventory.change(replace(before, cut_off=before.cut_off | {zone}))

@@ -110,7 +110,7 @@ class RunningLab:
         except Failed as taken:
             if not self._wanted_port:
                 raise
-            log.warning("%s; another port is taken instead", taken)
+            log.warning("%s; using another port", taken)
             cloud = Cloud(timing=timing)
             cloud.start()
         return cloud
@@ -133,7 +133,7 @@ class RunningLab:
                 if seen != before:
                     self.inventory.follow(self.cloud.instances())
             except Exception:
-                log.exception("the hosts cannot follow the cloud's instances")
+                log.exception("failed to sync the hosts with the cloud's instances")
 
     def _update_filters(self) -> None:
         """Applies the security groups and the partitions that are in force at this moment."""

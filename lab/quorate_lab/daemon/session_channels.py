@@ -67,7 +67,7 @@ class SessionChannels:
                     sshd.ensure_sshd(host)
                 node = sshd.connect(host, session[1])
             except (Failed, OSError) as error:
-                self._say(f"{host.spec.name}: no session: {error}")
+                self._say(f"{host.spec.name}: cannot open a session: {error}")
                 return
             with node, suppress(OSError):
                 self._carry(plugin, node, session[0])

@@ -95,4 +95,4 @@ class StartingDaemon:
             if "error" in document:
                 raise Failed(document["error"])
             return DaemonProcess(**{key: document[key] for key in DaemonProcess.__dataclass_fields__})
-        raise Failed(f"the lab's daemon did not start; its log says why: {self.log}")
+        raise Failed(f"the lab's daemon did not start; see {self.log}")

@@ -67,9 +67,9 @@ def drill(lab: Lab, only: str, progress: ProgressListener) -> Iterator[DrillResu
         if not status.healthy:
             raise Refused(
                 "drill",
-                "begins with a whole cluster",
+                "requires a healthy cluster",
                 "; ".join(status.trouble),
-                f"See `{lab.command('status')}`, and drill again",
+                f"Check `{lab.command('status')}`, then run the drill again",
             )
         hosts = lab.hosts()
         losses: list[Loss] = []
@@ -113,10 +113,10 @@ class Rehearsal:
         self._lab.wait_healthy()
         hosts = self._lab.hosts()
         if self._wait_for(lambda: self._at_full_count(hosts, frozenset())) is None:
-            raise Failed(f"the drill's service does not reach {self._replicas} tasks on the whole cluster")
+            raise Failed(f"the drill's service did not reach {self._replicas} tasks on the healthy cluster")
         since, runners = time.time(), self._runners(hosts)
         if self._wait_for(lambda: service.answered(runners, since, self._replicas)) is None:
-            raise Failed("the drill's clients get no answers on the whole cluster")
+            raise Failed("the drill's clients received no responses on the healthy cluster")
 
     def rehearse(self, loss: Loss) -> DrillResult:
         """Takes the loss down, watches, brings it back and waits until all is whole."""

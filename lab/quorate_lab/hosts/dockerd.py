@@ -131,13 +131,13 @@ class Dockerd:
             code = process.wait()
         elif process.poll() is None and self.host.is_on and not off.is_set():
             waited = self._patience_now()
-            self.say(f"{self.host.spec.name}: the engine did not answer in {waited:.0f} s; started again")
+            self.say(f"{self.host.spec.name}: the engine did not respond within {waited:.0f} s; restarting")
             self.host.stop(process)
             return
         else:
             code = process.wait()
         if not off.is_set() and self.host.is_on:
-            self.say(f"{self.host.spec.name}: the engine ended with {code}; started again")
+            self.say(f"{self.host.spec.name}: the engine exited with code {code}; restarting")
 
     def _patience_now(self) -> float:
         member = (self.host.disk / "var/lib/docker/swarm/docker-state.json").exists()

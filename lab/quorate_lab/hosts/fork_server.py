@@ -120,7 +120,7 @@ class ForkServer:
             socket.send_fds(self._channel, [json.dumps(request).encode()], [writer, log, *named.values()])
         except OSError as error:
             os.close(reader)
-            raise Failed(f"{module} cannot be started: the fork server has ended ({error})") from error
+            raise Failed(f"cannot start {module}: the fork server has exited ({error})") from error
         finally:
             os.close(writer)
         return ForkedProgram(reader)

@@ -104,7 +104,7 @@ class Host:
         """
         with self._switch:
             if self.is_on:
-                raise Failed(f"host {self.spec.name} is on already")
+                raise Failed(f"host {self.spec.name} is already on")
             self._make_folders()
             try:
                 self.fabric.plug_in(self.spec.plug)
@@ -218,7 +218,7 @@ class Host:
             if process.stdout.readline() != "on\n":
                 process.kill()
                 process.wait()
-                words = process.stderr.read().strip() or "it ended without a word"
+                words = process.stderr.read().strip() or "it exited without output"
                 raise Failed(f"host {self.spec.name} cannot be switched on: {words}")
         return process
 

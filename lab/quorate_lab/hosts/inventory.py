@@ -155,7 +155,7 @@ class Inventory:
             power.apply()
             self._say(f"{name}: {wanted}")
         except Exception as error:  # noqa: BLE001 - nobody else hears of it: this is a pool's thread
-            self._say(f"{name}: cannot be turned {wanted}: {error!r}")
+            self._say(f"{name}: cannot change the power state to {wanted}: {error!r}")
         if power.wanted is PowerState.GONE:
             with self._lock:
                 self._hosts.pop(power.host.spec.instance_id, None)

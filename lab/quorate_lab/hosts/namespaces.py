@@ -57,7 +57,7 @@ def open_netns(netns: str) -> Iterator[int]:
     try:
         descriptor = os.open(RUN_NETNS / netns, os.O_RDONLY | os.O_CLOEXEC)
     except FileNotFoundError as error:
-        raise Failed(f"network namespace {netns} is not there") from error
+        raise Failed(f"network namespace {netns} does not exist") from error
     try:
         yield descriptor
     finally:

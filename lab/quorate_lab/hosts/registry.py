@@ -84,7 +84,7 @@ class Registry:
                 )
             code = self._process.wait()
             if not self._stopped.wait(1.0):
-                self._say(f"the registry ended with {code}; started again")
+                self._say(f"the registry exited with code {code}; restarting")
 
 
 def push_test_image(docker_host: str, name: str) -> str:
@@ -113,7 +113,7 @@ def push_rootfs(docker_host: str, rootfs: IO[bytes], name: str, tag: str, change
         raise Failed(f"image {name}: the engine at {docker_host} could not push it: {error}") from error
     refused = [line["error"] for line in lines if "error" in line]
     if refused:
-        raise Failed(f"image {name}: the registry did not take it: {refused[0]}")
+        raise Failed(f"image {name}: the registry rejected it: {refused[0]}")
     return str(next(line["aux"]["Digest"] for line in lines if "aux" in line))
 
 

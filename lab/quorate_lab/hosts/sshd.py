@@ -50,7 +50,9 @@ def ensure_sshd(host: Host) -> None:
     if folder.exists():
         return
     if not SSHD.exists():
-        raise Failed(f"a login to a host needs {SSHD}, which is missing. Run: apt-get install openssh-server")
+        raise Failed(
+            f"logging in to a host requires {SSHD}, which is missing. Run: apt-get install openssh-server"
+        )
     try:
         _write_files(host, folder)
         _start(host)
@@ -83,4 +85,4 @@ def _start(host: Host) -> None:
         with suppress(ConnectionRefusedError), connect(host, SSH_PORT):
             return
         time.sleep(0.02)
-    raise Failed(f"the sshd of host {host.spec.name} does not listen: {log} says why")
+    raise Failed(f"sshd on host {host.spec.name} is not listening; see {log}")

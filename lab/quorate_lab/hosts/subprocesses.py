@@ -20,10 +20,10 @@ def run(argv: Sequence[str], *, stdin: str | None = None, timeout: float = 30) -
     except FileNotFoundError as error:
         raise Failed(f"`{words}` cannot run: {argv[0]} is not installed") from error
     except subprocess.TimeoutExpired as error:
-        raise Failed(f"`{words}` did not end within {timeout:.0f} s") from error
+        raise Failed(f"`{words}` timed out after {timeout:.0f} s") from error
     if done.returncode != 0:
         lines = (done.stderr or done.stdout).strip().splitlines()
-        raise Failed(f"`{words}` failed with {done.returncode}: {lines[-1] if lines else 'without a word'}")
+        raise Failed(f"`{words}` exited with code {done.returncode}: {lines[-1] if lines else 'no output'}")
     return done.stdout
 
 

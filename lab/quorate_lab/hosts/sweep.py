@@ -71,7 +71,9 @@ def sweep(names: Names, patience: float = 15.0) -> None:
             for group in remains.cgroups:
                 _remove_cgroup(group)
         if time.monotonic() > deadline:
-            raise Failed(f"still on the machine after {patience:.0f} s: {remains}; run `lab down` again")
+            raise Failed(
+                f"cleanup timed out after {patience:.0f} s, leaving {remains}; run `quorate lab down` again"
+            )
         time.sleep(0.02)
     remove_folder()
 

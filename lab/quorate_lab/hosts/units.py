@@ -163,13 +163,13 @@ class HostBoot:
     def _run_agent(self) -> None:
         code = self._run("join")
         while code is not None and code < 0 and not self._off.wait(RESTART_SECONDS):
-            self._say(f"{self.host.spec.name}: join was killed by signal {-code}; started again")
+            self._say(f"{self.host.spec.name}: join was killed by signal {-code}; restarting")
             code = self._run("join")
         if code is None or self._off.is_set():
             return
         self.joined = code == 0
         if code != 0:
-            self.reason = failure_in(self.host.log / "join.log") or f"it ended with {code}"
+            self.reason = failure_in(self.host.log / "join.log") or f"it exited with code {code}"
             self._say(f"{self.host.spec.name}: join failed: {self.reason}")
             return
         self._start_thread("sampler", self._run_sampler)
@@ -177,7 +177,7 @@ class HostBoot:
             code = self._run("steward")
             if code is None or self._off.wait(RESTART_SECONDS):
                 return
-            self._say(f"{self.host.spec.name}: the steward ended with {code}; started again")
+            self._say(f"{self.host.spec.name}: the steward exited with code {code}; restarting")
 
     def _run_sampler(self) -> None:
         if self._has(IMAGE_PRODUCT) and not self._has(f"{IMAGE_PRODUCT}/quorate/agent/sampler"):
@@ -188,7 +188,7 @@ class HostBoot:
             code = None if process is None else process.wait()
             if code is None or self._off.wait(RESTART_SECONDS):
                 return
-            self._say(f"{self.host.spec.name}: the sampler ended with {code}; started again")
+            self._say(f"{self.host.spec.name}: the sampler exited with code {code}; restarting")
 
     def _run(self, module: str) -> int | None:
         """Runs one of the agent's programs and returns its exit code; None when the host has no power."""

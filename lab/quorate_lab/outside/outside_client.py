@@ -41,10 +41,12 @@ class OutsideClient:
             parsed = IPv4Address(address)
         except AddressValueError:
             raise UsageError(
-                f"address {address!r}: no IPv4 address. For instance: {DEFAULT_ADDRESS}"
+                f"invalid address {address!r}: expected an IPv4 address, such as {DEFAULT_ADDRESS}"
             ) from None
         if any((parsed.is_loopback, parsed.is_link_local, parsed.is_multicast, parsed.packed[0] in (0, 255))):
-            raise UsageError(f"address {address}: no router passes it on. For instance: {DEFAULT_ADDRESS}")
+            raise UsageError(
+                f"invalid address {address}: expected a routable address, such as {DEFAULT_ADDRESS}"
+            )
         self.address = address
         self._names = names
         self._link = OUTSIDE_LINK + parsed.packed.hex()
@@ -73,8 +75,8 @@ class OutsideClient:
         attempt(["ip", "netns", "del", netns])
         if attempt([*fabric, "route", "get", self.address]):
             raise UsageError(
-                f"address {self.address}: a subnet or a load balancer of the lab has it. "
-                f"Take one outside, for instance {DEFAULT_ADDRESS}"
+                f"address {self.address} belongs to a subnet or load balancer of the lab. Choose an "
+                f"external address, such as {DEFAULT_ADDRESS}"
             )
         namespaces.add(netns)
         run(

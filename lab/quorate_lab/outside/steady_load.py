@@ -87,7 +87,7 @@ class SteadyLoad:
         self._sender.stdin.close()
         self._reader.join()
         if code := self._sender.wait():
-            raise Failed(f"the sender of requests ended with {code} after {len(self._outcomes)} of them")
+            raise Failed(f"the load generator exited with code {code} after {len(self._outcomes)} requests")
 
     def _read(self, output: IO[str]) -> None:
         with output:

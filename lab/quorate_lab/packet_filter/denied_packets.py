@@ -56,16 +56,16 @@ def explain(
     pair = f"{what} from {sender.name} to {receiver.name}"
     sent_by, received_by = _names(sender, groups), _names(receiver, groups)
     if packet.where == IN:
-        return f"{pair}: no ingress rule of {received_by} lets {what} in from {sent_by}"
-    return f"{pair}: no egress rule of {sent_by} lets {what} out to {received_by}"
+        return f"{pair}: no ingress rule of {received_by} allows {what} from {sent_by}"
+    return f"{pair}: no egress rule of {sent_by} allows {what} to {received_by}"
 
 
 def _to_service(what: str, service: str, sender: FilteredHost | FilteredNode, groups: SecurityGroups) -> str:
     if groups.reaches_aws(sender.groups):
-        return f"{what} to {service} from {sender.name}: nothing but HTTPS is there"
+        return f"{what} to {service} from {sender.name}: only HTTPS is served"
     return (
-        f"HTTPS to {service} from {sender.name}: no egress rule of {_names(sender, groups)} lets tcp 443 "
-        f"out to it (anywhere, a gateway endpoint, or an interface endpoint that lets it in)"
+        f"HTTPS to {service} from {sender.name}: no egress rule of {_names(sender, groups)} allows tcp 443 "
+        "to it (to any address, a gateway endpoint, or an interface endpoint that accepts it)"
     )
 
 

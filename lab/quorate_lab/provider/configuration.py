@@ -55,12 +55,10 @@ class Configuration:
         values = {name: _decoded(value) for name, value in given.items() if value is not None}
         strange = sorted(set(values) - IGNORED - {"region", "endpoints"})
         if strange:
-            raise UsageError(f"aws:{strange[0]}: the lab's provider does not know this setting; take it out")
+            raise UsageError(f"aws:{strange[0]}: the lab's provider does not support this setting; remove it")
         region = values.get("region")
         if not isinstance(region, str) or not region:
-            raise UsageError(
-                "aws:region is not set; set it to the region that the stack names, such as us-east-1"
-            )
+            raise UsageError("aws:region is not set; set it to the stack's region, such as us-east-1")
         endpoints: dict[str, str] = {}
         for block in values.get("endpoints") or []:
             endpoints |= {service: url for service, url in block.items() if url}
@@ -83,14 +81,14 @@ def verify(configuration: Configuration, nonce: str) -> None:
         raise Refused(
             f"aws:endpoints without {', '.join(missing)}",
             "every service needs an endpoint on this machine",
-            "without one it would be the real AWS",
-            'Use the stack "lab", or for a real stack the official provider: leave out quorate lab env',
+            "otherwise its calls would reach the real AWS",
+            'Use the stack "lab", or run real stacks in a shell without `quorate lab env`',
         )
     if not nonce:
         raise Refused(
             f"{NONCE_VARIABLE} is not set",
-            "it must hold the running lab's nonce",
-            "without it this could be another's cloud",
+            "it must contain the running lab's nonce",
+            "the provider uses it to verify the cloud's identity",
             'Run eval "$(quorate lab env)" first',
         )
     for endpoint in sorted(set(configuration.endpoints.values())):
@@ -108,7 +106,7 @@ def _require_loopback(endpoint: str) -> None:
         raise Refused(
             f"aws:endpoints {endpoint}",
             "only http:// on 127.0.0.0/8 or ::1 is allowed",
-            "the lab's provider never speaks to another machine",
+            "the lab's provider never connects to another machine",
             "Set it to the address that quorate lab env shows",
         )
 
@@ -119,7 +117,7 @@ def _require_nonce(endpoint: str, nonce: str) -> None:
         raise Refused(
             f"the cloud at {endpoint}",
             "its nonce is not this lab's",
-            "it is another lab's cloud, or this lab's was started anew",
+            "it belongs to another lab, or this lab was restarted",
             'Run eval "$(quorate lab env)" again',
         )
 
@@ -138,7 +136,7 @@ def ask_nonce(endpoint: str) -> str | None:
     except (OSError, http.client.HTTPException) as error:
         raise Refused(
             f"the lab's cloud at {endpoint}",
-            f"it does not answer ({error})",
+            f"it does not respond ({error})",
             "it is not running",
             "Start it with quorate lab start; the state is kept",
         ) from None

@@ -99,11 +99,11 @@ def invoke(aws: AwsClients, token: str, arguments: Values) -> Values:
     """
     if token not in FUNCTIONS:
         known = ", ".join(name.rpartition(":")[2] for name in FUNCTIONS)
-        raise UsageError(f"the lab does not know the function {token}; it knows {known}")
+        raise UsageError(f"the lab does not support the function {token}; supported: {known}")
     function, takes = FUNCTIONS[token]
     unknown = sorted(name for name, value in arguments.items() if value is not None and name not in takes)
     if unknown:
         raise UsageError(
-            f"{token.rpartition(':')[2]}: the lab does not know the argument {', '.join(unknown)}"
+            f"{token.rpartition(':')[2]}: the lab does not support the argument {', '.join(unknown)}"
         )
     return function(aws, arguments)

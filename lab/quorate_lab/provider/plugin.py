@@ -45,7 +45,7 @@ class Plugin(provider_pb2_grpc.ResourceProviderServicer):
     @property
     def _configured(self) -> Provider:
         if self._provider is None:
-            raise Failed("the lab's provider was not configured; this is the CLI's first call")
+            raise Failed("the lab's provider was not configured; the CLI must call Configure first")
         return self._provider
 
     def Handshake(self, request: Any, context: grpc.ServicerContext) -> Any:
@@ -175,7 +175,10 @@ class Plugin(provider_pb2_grpc.ResourceProviderServicer):
     def _finished(self, type_: str, live: LiveResource, seconds: float) -> LiveResource:
         found = self._configured.finish(type_, live.id, live.inputs, seconds)
         if found is None:
-            raise Failed(f"{type_} {live.id}, made in part, is gone; `pulumi refresh` forgets it")
+            raise Failed(
+                f"the partially created {type_} {live.id} is gone; run `pulumi refresh` to remove it from "
+                "the state"
+            )
         return LiveResource(live.id, live.inputs, found.outputs)
 
     def Delete(self, request: Any, context: grpc.ServicerContext) -> Any:

@@ -83,7 +83,8 @@ class Provider:
         """Returns the row of a resource type. Raises UsageError for a type that the lab does not have."""
         if token not in ROWS:
             raise UsageError(
-                f"the lab does not know the resource type {token}; add a row for it or take it out"
+                f"the lab does not support the resource type {token}; remove it, or implement it in "
+                "provider/rows"
             )
         return ROWS[token]
 

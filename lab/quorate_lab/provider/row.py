@@ -57,9 +57,9 @@ class Wait:
         pause = 0.05
         while not done():
             if time.monotonic() >= self._end:
-                raise Failed(f"{what}: not so after {self.seconds:g} s; run again to go on waiting")
+                raise Failed(f"{what}: timed out after {self.seconds:g} s; run again to keep waiting")
             if self._cancelled.wait(min(pause, max(0.0, self._end - time.monotonic()))):
-                raise Failed(f"{what}: the wait was called off; run again to go on waiting")
+                raise Failed(f"{what}: the wait was cancelled; run again to keep waiting")
             pause = min(pause * 1.5, 1.0)
 
 
@@ -132,4 +132,4 @@ def pick(properties: Mapping[str, Any], **names: str) -> dict[str, Any]:
 
 def in_use(what: str, holder: str, next_step: str) -> Refused:
     """Builds the refusal that AWS words as DependencyViolation and the like; moto allows such deletes."""
-    return Refused(f"deleting {what}", f"it is still used by {holder}", "AWS refuses this", next_step)
+    return Refused(f"deleting {what}", f"it is still used by {holder}", "AWS rejected the request", next_step)

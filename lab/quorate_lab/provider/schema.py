@@ -120,7 +120,7 @@ class _Cleaner:
         if isinstance(value, int | float):
             return str(int(value)) if float(value).is_integer() else str(value)
         if not isinstance(value, str):
-            self.failures.append(CheckFailure(where, "is not text"))
+            self.failures.append(CheckFailure(where, "is not a string"))
         elif wanted.kind is Shape.JSON:
             try:
                 json.loads(value)
@@ -159,7 +159,7 @@ class _Cleaner:
 def _no_such(name: str, properties: Mapping[str, Property]) -> str:
     near = difflib.get_close_matches(name, properties, n=1)
     hint = f" (did you mean {near[0]}?)" if near else ""
-    return f"is a property that the lab does not know{hint}; it knows {', '.join(sorted(properties))}"
+    return f"is not supported by the lab{hint}; supported: {', '.join(sorted(properties))}"
 
 
 def clean(properties: Mapping[str, Property], given: Mapping[str, Any]) -> tuple[Values, list[CheckFailure]]:

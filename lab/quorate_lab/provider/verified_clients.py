@@ -90,7 +90,7 @@ class AwsClients:
         except ParamValidationError as error:
             raise AwsRefused(name, "ParamValidation", str(error)) from None
         except BotoCoreError as error:
-            raise AwsSilent(f"{name}: AWS did not answer at {self._endpoints[service]} ({error})") from None
+            raise AwsSilent(f"{name}: AWS did not respond at {self._endpoints[service]} ({error})") from None
         return answer
 
     def lookup(

@@ -101,7 +101,8 @@ class Deployment:
         exposed = sorted(registration.secrets - provider.write_only(registration.type))
         if exposed:
             raise UsageError(
-                f"{exposed[0]} is a secret, and the lab's state keeps none; pass it as a write-only property"
+                f"{exposed[0]} is a secret, which the lab's state cannot store; pass it as a write-only "
+                "property"
             )
 
     def _recovered(self, urn: str) -> tuple[Resource | None, bool]:
@@ -154,7 +155,7 @@ class Deployment:
         victims = self._replaced_with(old)
         for victim in victims:
             if victim.protect:
-                raise _protected(victim, f"it goes with {old.name}, which is replaced")
+                raise _protected(victim, f"deleting it to replace {old.name}")
         with self._lock:
             self._replaced |= {each.urn for each in victims}
         failures: list[QuorateError] = []
@@ -224,5 +225,5 @@ def _protected(resource: Resource, what: str) -> Refused:
         f"{resource.type} {resource.name}",
         "it is protected",
         what + " is not allowed",
-        "Take protect out of the program and run it once before",
+        "Remove `protect` from the program and apply that change first",
     )

@@ -27,9 +27,9 @@ def locked(state: Path) -> Iterator[None]:
             owner = file.read().strip() or "another process"
             raise Refused(
                 f"{state}",
-                f"process {owner} is working on it",
-                "two runs at once would lose each other's resources",
-                "Wait until it has ended",
+                f"process {owner} holds the lock",
+                "concurrent runs would overwrite each other's state",
+                "Wait for it to finish",
             ) from None
         file.truncate(0)
         file.write(str(os.getpid()))

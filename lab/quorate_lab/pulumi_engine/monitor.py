@@ -87,7 +87,7 @@ class Monitor(MockMonitor):
         urn = self.make_urn(request.parent, request.type, request.name)
         live = self._providers.of(request.provider).read(request.type, request.id, None)
         if live is None:
-            raise self._failed(Failed(f"{request.type} {request.name}: there is no {request.id}"))
+            raise self._failed(Failed(f"{request.type} {request.name}: {request.id} does not exist"))
         return resource_pb2.ReadResourceResponse(urn=urn, id=live.id, properties=encode(live.outputs))
 
     def Invoke(self, request: Any) -> Any:

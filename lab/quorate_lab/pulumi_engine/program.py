@@ -122,7 +122,7 @@ def _one_line(error: BaseException, directory: Path) -> QuorateError:
     if isinstance(error, RunError):
         return Failed("\n".join(" ".join(line.split()) for line in str(error).splitlines()))
     if isinstance(error, SystemExit):
-        return Failed(f"the program ended itself with code {error.code}")
+        return Failed(f"the program exited with code {error.code}")
     message = " ".join(str(error).split())
     return Failed(f"the program failed{_position(error, directory)}: {type(error).__name__}: {message}")
 

@@ -39,11 +39,11 @@ class Project:
         path = directory / "Pulumi.yaml"
         found = _mapping(path)
         if not isinstance(found.get("name"), str):
-            raise UsageError(f"{path}: name is missing; a project has a name")
+            raise UsageError(f"{path}: name is missing; add the project's name")
         main = directory / str(found.get("main", "."))
         program = main / "__main__.py" if main.is_dir() else main
         if not program.is_file():
-            raise UsageError(f"{path}: main is {found.get('main', '.')!r}, and there is no program {program}")
+            raise UsageError(f"{path}: main is {found.get('main', '.')!r}, but {program} does not exist")
         return cls(directory, found["name"], program, found.get("config") or {})
 
     def configuration(self, stack: str, overrides: Mapping[str, str] | None = None) -> dict[str, str]:
@@ -75,7 +75,7 @@ class Project:
         wanted = about.get("type")
         if wanted in TYPES and key in flat and not isinstance(_parsed(flat[key]), TYPES[wanted]):
             raise UsageError(
-                f"{key}: is {flat[key]}, not of type {wanted}; correct the stack's configuration"
+                f"{key}: invalid value {flat[key]}, expected type {wanted}; correct the stack's configuration"
             )
 
 
@@ -91,14 +91,14 @@ def _mapping(path: Path) -> dict[str, Any]:
         found = yaml.load(path.read_bytes(), _Loader)  # noqa: S506 - a SafeLoader
     except OSError as error:
         raise UsageError(
-            f"{path}: cannot be read ({error.strerror}); name the directory of Pulumi.yaml"
+            f"{path}: cannot be read ({error.strerror}); use the directory that contains Pulumi.yaml"
         ) from None
     except yaml.YAMLError as error:
-        raise UsageError(f"{path}: is not YAML: {' '.join(str(error).split())}") from None
+        raise UsageError(f"{path}: invalid YAML: {' '.join(str(error).split())}") from None
     if found is None:
         return {}
     if not isinstance(found, dict):
-        raise UsageError(f"{path}: is not a map of settings")
+        raise UsageError(f"{path}: expected a map of settings")
     if not isinstance(found.get("config") or {}, dict):
         raise UsageError(f"{path}: invalid `config`: expected indented `key: value` lines")
     return found
@@ -107,7 +107,7 @@ def _mapping(path: Path) -> dict[str, Any]:
 def _text(path: Path, key: str, value: Any) -> str:
     if isinstance(value, dict) and set(value) == {"secure"}:
         raise UsageError(
-            f"{path}: {key} is encrypted; the lab has no passphrase and needs no secret, take it out"
+            f"{path}: {key} is encrypted; remove it, because the lab has no passphrase and needs no secrets"
         )
     return _flat(value)
 

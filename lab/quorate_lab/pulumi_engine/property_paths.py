@@ -20,7 +20,7 @@ def parse(path: str) -> tuple[str | int, ...]:
     while at < len(path):
         found = _STEP.match(path, at)
         if found is None:
-            raise UsageError(f"{path}: is not a property path such as tags.Name or rules[0].cidr")
+            raise UsageError(f"{path}: expected a property path such as tags.Name or rules[0].cidr")
         name, index, quoted = found.groups()
         steps.append(int(index) if index and index.isdigit() else index or (quoted if name is None else name))
         at = found.end()

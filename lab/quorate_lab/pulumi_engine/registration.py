@@ -94,7 +94,7 @@ def _refuse_unknown_options(request: Any) -> None:
     for name, given in options.items():
         if given:
             raise UsageError(
-                f"{request.type} {request.name}: the lab does not have the option {name}; take it out"
+                f"{request.type} {request.name}: the lab does not support the option {name}; remove it"
             )
 
 

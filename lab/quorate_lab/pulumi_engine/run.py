@@ -139,9 +139,9 @@ class Run:
         if (state.resources or state.pending_creates) and state.nonce != self._nonce:
             raise Refused(
                 f"{self._state_path}",
-                "it is the state of a cloud that is gone",
-                f"the cloud at {self._endpoint} was started after it, and has none of it",
-                "Take the lab down and start anew",
+                "it belongs to a cloud that no longer exists",
+                f"the cloud at {self._endpoint} was started later and has none of its resources",
+                "Take the lab down and start it again",
             )
         return replace(state, nonce=self._nonce)
 

@@ -14,7 +14,7 @@ from quorate_lab.pulumi_engine.events import Action, Event, Listener, ResourceCh
 from quorate_lab.pulumi_engine.registration import Registration
 from quorate_lab.pulumi_engine.state import Resource
 
-RECOVERY_HINT = "the state is kept; run again to go on from here"
+RECOVERY_HINT = "the state is kept; run again to resume"
 
 SIGNAL_SECONDS = 0.05
 """The longest that a run's main thread waits at once. Python runs handlers of signals in that thread alone,
@@ -85,7 +85,7 @@ class RunRecord:
                 raise UsageError(f"{name}{error}{others}") from error
             raise (Unknown if isinstance(error, Unknown) else Failed)(line) from error
         if self._interrupted:
-            raise Failed(f"interrupted: what was under way has ended; {RECOVERY_HINT}")
+            raise Failed(f"interrupted: operations in progress have finished; {RECOVERY_HINT}")
 
     def _count(self, action: Action, what: Resource | Registration, properties: tuple[str, ...]) -> None:
         with self._lock:

@@ -128,16 +128,16 @@ def load(path: Path, project: str, stack: str) -> State:
         if found["schema"] != SCHEMA:
             raise Refused(
                 f"{path}",
-                f"schema {found['schema']} where {SCHEMA} is known",
+                f"unsupported schema {found['schema']}, expected {SCHEMA}",
                 "another version of Quorate wrote it",
-                "Use that version, or take the lab down and start anew",
+                "Use that version, or take the lab down and start it again",
             )
         return _state(found, path, project, stack)
     except FileNotFoundError:
         return State(project, stack)
     except (ValueError, KeyError, TypeError) as error:
         raise Refused(
-            f"{path}", "it is not a readable state", str(error), "Take the lab down and start anew"
+            f"{path}", "it is not a valid state file", str(error), "Take the lab down and start it again"
         ) from None
 
 
@@ -146,8 +146,8 @@ def _state(found: dict[str, Any], path: Path, project: str, stack: str) -> State
         raise Refused(
             f"{path}",
             f"it is the state of {found['project']}/{found['stack']}",
-            f"this run is of {project}/{stack}",
-            "Name another state file",
+            f"this run is for {project}/{stack}",
+            "Use another state file",
         )
     return State(
         project,

@@ -150,4 +150,6 @@ def _write(path: Path, text: str) -> None:
             os.fsync(file.fileno())
         beside.replace(path)
     except OSError as error:
-        raise Failed(f"the state {path} cannot be written: {error}; free the path and run again") from None
+        raise Failed(
+            f"the state {path} cannot be written: {error}; make the path writable and run again"
+        ) from None

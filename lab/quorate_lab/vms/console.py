@@ -56,7 +56,7 @@ class Console:
         """
         code, text = self.attempt(command, timeout)
         if code != 0:
-            raise Failed(f"in the VM, `{command}` ended with {code}: {text.strip()[-800:]}")
+            raise Failed(f"in the VM, `{command}` exited with code {code}: {text.strip()[-800:]}")
         return text
 
     def attempt(self, command: str, timeout: float = COMMAND_SECONDS) -> tuple[int, str]:
@@ -73,7 +73,7 @@ class Console:
             self._send(f"{{ {command}\n}} 2>&1 </dev/null; {ending}\n")
             text = self._until(re.compile(rf"\n{mark} (\d+)\r?\n"), deadline, command)
         except OSError as error:
-            raise Failed(f"in the VM, `{command}` was cut off: {error}") from error
+            raise Failed(f"in the VM, `{command}` lost its connection: {error}") from error
         found = re.search(rf"\n{mark} (\d+)\r?\n", text)
         assert found is not None
         return int(found[1]), text[: found.start()].replace("\r\n", "\n")
@@ -94,7 +94,7 @@ class Console:
             except (Failed, OSError) as error:
                 self.close()
                 if time.monotonic() > deadline:
-                    raise Failed(f"the VM's shell at {self._path} does not answer: {error}") from error
+                    raise Failed(f"the VM's shell at {self._path} does not respond: {error}") from error
                 time.sleep(RETRY_SECONDS)
 
     def _connect(self) -> socket.socket:
@@ -116,7 +116,7 @@ class Console:
         text = ""
         while not pattern.search(text):
             if time.monotonic() > deadline:
-                raise Failed(f"in the VM, `{what}` did not end in time; it printed {text[-300:]!r}")
+                raise Failed(f"in the VM, `{what}` timed out; last output: {text[-300:]!r}")
             try:
                 more = self._connected().recv(65536)
             except TimeoutError:

@@ -67,7 +67,7 @@ class Qemu:
     def power_on(self) -> None:
         """Boots the VM from its disk. Raises Failed when it is on already, or its disk cannot be made."""
         if self.is_on:
-            raise Failed(f"the VM in {self.folder} is on already")
+            raise Failed(f"the VM in {self.folder} is already on")
         self.folder.mkdir(parents=True, exist_ok=True)
         disk = self.folder / "disk.qcow2"
         if not disk.exists():

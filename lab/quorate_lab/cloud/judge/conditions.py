@@ -101,13 +101,13 @@ class Condition:
     ) -> str:
         """Says why the lab cannot evaluate the condition, empty where it can."""
         if not request.tells(self.key):
-            return f"the lab does not know the condition key {self.key} for {request.action}"
+            return f"the lab does not support the condition key {self.key} for {request.action}"
         if (quantifier, name) not in _KNOWN:
-            return f"the lab does not know the condition operator {self.operator}"
+            return f"the lab does not support the condition operator {self.operator}"
         if any(patterns.VARIABLE in value for value in self.values):
-            return f"the lab does not know the policy variables in {self}"
+            return f"the lab does not support the policy variables in {self}"
         if not quantifier and name != "null" and len(given) > 1:
-            return f"{self} meets {len(given)} values, which needs ForAllValues or ForAnyValue"
+            return f"{self} is compared with {len(given)} values, which needs ForAllValues or ForAnyValue"
         return ""
 
     def _compare(self, quantifier: str, match: Match, positive: bool, given: tuple[str, ...]) -> bool:
@@ -122,7 +122,7 @@ class Condition:
         if holds:
             return YES
         actual = " | ".join(given) if given else "(no such key)"
-        return ConditionResult(Tristate.NO, f"{self}, and this is {actual}")
+        return ConditionResult(Tristate.NO, f"{self}, but the request has {actual}")
 
 
 @lru_cache(maxsize=256)

@@ -98,7 +98,7 @@ def decide_key(
     delegated = decide(for_account, request)
     if delegated.allowed:
         return by_role
-    near = delegated.near or "no statement of the key's policy lets the account's policies decide"
+    near = delegated.near or "the key's policy does not delegate to the account's policies"
     return EvaluationResult(delegated.kind, f"the key's policy: {near}")
 
 

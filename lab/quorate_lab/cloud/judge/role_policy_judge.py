@@ -95,7 +95,7 @@ class RolePolicyJudge:
             key = self._account.key(call.region, request.resource or "") if _is_key(request) else None
             if key is None and request.resource is None and not named_as_called(call):
                 return EvaluationResult(
-                    EvalDecision.UNJUDGED, f"{call.name} is not a call that the lab can judge"
+                    EvalDecision.UNJUDGED, f"the lab cannot evaluate permissions for {call.name}"
                 )
             if key is None:
                 return decide(own, request)

@@ -49,10 +49,12 @@ class Statement:
         """Tells whether the statement applies to a request, whose action it must name."""
         if self.unknown_part:
             return ConditionResult(
-                Tristate.UNKNOWN, f"the lab cannot judge {self.unknown_part} in statement {self.name}"
+                Tristate.UNKNOWN, f"the lab cannot evaluate {self.unknown_part} in statement {self.name}"
             )
         if request.resource is None:
-            return ConditionResult(Tristate.UNKNOWN, f"{request.action} is not a call that the lab can judge")
+            return ConditionResult(
+                Tristate.UNKNOWN, f"the lab cannot evaluate permissions for {request.action}"
+            )
         if not self._names_resource(request.resource):
             listed = ", ".join(self.resources) or f"all but {', '.join(self.not_resources)}"
             return ConditionResult(Tristate.NO, f"statement {self.name} is for {listed}")
@@ -72,7 +74,7 @@ def read(text: str) -> tuple[Statement, ...]:
     """Reads the statements of a policy document. Raises ValueError for a text that is none."""
     document = json.loads(text)
     if not isinstance(document, dict) or "Statement" not in document:
-        raise ValueError("a policy is a JSON object with a Statement")
+        raise ValueError("a policy must be a JSON object with a Statement")
     return tuple(_statement(number, raw) for number, raw in enumerate(_many(document["Statement"]), start=1))
 
 
