@@ -42,7 +42,7 @@ config:
       spot: true
       labels:
         interruptible: "true"
-  # a load balancer in front of the workers: docs/guides/ingress.md
+  # Optional load balancer for the workers. See docs/guides/ingress.md.
   # quorate:ingress:
   #   - {name: web, port: 80, pools: [general]}
   quorate:tags:

@@ -1,6 +1,6 @@
-# One machine as a cloud: `scripts/lab up`, or `eval "$(scripts/lab env)"; pulumi up --stack lab`.
-# Nothing here is secret: the lab answers on this machine's loopback and takes any key.
-# The lab's passphrase is empty. Without this line `pulumi up` would write one of its own.
+# The local lab's stack. Run `quorate lab up`, or `eval "$(quorate lab env)"; pulumi up --stack lab`. Nothing
+# here is secret: the lab listens on loopback and accepts any key. The salt is for an empty passphrase. Without
+# it, `pulumi up` would add one to this file.
 encryptionsalt: v1:l0SWQQ4/xrk=:v1:UvQC/XbLt+eA45MN:wnLO7H6HvraoCNznsZ1KCXSqOE2liQ==
 config:
   aws:region: us-east-1

@@ -1,5 +1,5 @@
 ---
-- name: A node image
+- name: Build a node image
   hosts: all
   become: true
   vars:
@@ -12,14 +12,14 @@
     agent_digest: "{{ lookup('ansible.builtin.file', image_bundle + '.sha256') | trim }}"
 
   pre_tasks:
-    - name: Package lists
+    - name: Update the package lists
       ansible.builtin.apt:
         update_cache: true
         lock_timeout: 120
       check_mode: false
       changed_when: false
 
-    - name: Folder for the bundle
+    - name: Create the bundle directory
       ansible.builtin.file:
         path: "{{ image_folder }}"
         state: directory
@@ -29,7 +29,7 @@
       check_mode: false
       changed_when: false
 
-    - name: Bundle on the node
+    - name: Unpack the bundle
       ansible.builtin.unarchive:
         src: "{{ image_bundle }}"
         dest: "{{ image_folder }}"
@@ -45,7 +45,7 @@
     - role: hardening
 
   post_tasks:
-    - name: Bundle is off the node
+    - name: Remove the bundle
       ansible.builtin.file:
         path: "{{ image_folder }}"
         state: absent

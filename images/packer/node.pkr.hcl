@@ -1,4 +1,4 @@
-# One template, two targets: `amazon-ebs.node` makes an AMI, `qemu.node` the same node as a disk.
+# `amazon-ebs.node` builds an AMI. `qemu.node` builds the same node as a local disk.
 
 locals {
   name = "quorate-${var.role}-${var.build_time}"
@@ -56,8 +56,8 @@ source "amazon-ebs" "node" {
   skip_metadata_api_check = var.endpoint_ec2 != ""
 }
 
-# Without KVM, qemu is slow at newer instructions, and translates a program again for each address at which it is
-# loaded. This is the builder's boot alone: the disk keeps none of it.
+# Without KVM, QEMU emulates newer instructions slowly and retranslates a program for each load address. These
+# settings apply only to the build VM and are not stored on the disk.
 locals {
   builder_cpu    = var.accelerator == "tcg" ? "Nehalem" : "max"
   builder_kernel = var.accelerator == "tcg" ? " mitigations=off norandmaps" : ""
@@ -80,7 +80,7 @@ source "qemu" "node" {
     ["-smp", "2"],
     ["-cpu", local.builder_cpu],
     ["-vga", "none"],
-    # left to itself, qemu would halt the VM when this machine's disk is full, and the build would hang
+    # By default, QEMU pauses the VM when the host's disk is full, which would hang the build.
     ["-drive", "file=${var.output_directory}/disk.qcow2,if=virtio,format=qcow2,cache=unsafe,discard=unmap,werror=report"],
   ]
 
@@ -95,7 +95,7 @@ source "qemu" "node" {
 build {
   sources = ["source.amazon-ebs.node", "source.qemu.node"]
 
-  # Packer 1.6.6 cannot launch an instance with IMDSv2 only: it gets that before anything is put on it.
+  # Packer 1.6.6 cannot require IMDSv2 at launch, so require it before provisioning starts.
   provisioner "shell-local" {
     only   = ["amazon-ebs.node"]
     inline = [var.imds_v2_command]
@@ -118,7 +118,7 @@ build {
     })]
   }
 
-  # What its bill of materials is made of; a disk has both itself, an AMI could not be looked into later.
+  # Collect the package lists for the bill of materials now, because an AMI cannot be inspected later.
   provisioner "shell" {
     inline = ["cd / && tar -cf /tmp/installed.tar var/lib/dpkg/status $(find opt -path '*.dist-info/METADATA')"]
   }
@@ -129,7 +129,7 @@ build {
     destination = var.installed
   }
 
-  # The last step: what belongs to this build machine alone is taken off the disk.
+  # Remove the build instance's identity and temporary files. This must be the last step.
   provisioner "shell" {
     script          = "${path.root}/seal.sh"
     execute_command = "sudo sh {{ .Path }} ${var.ssh_username}"

@@ -1,12 +1,12 @@
 #!/bin/sh
-# Takes off the disk what belongs to the build alone; nothing may run on it after this but the shutdown.
+# Remove the build's identity, keys and logs from the disk. Only the shutdown may run after this script.
 # Argument: the account that the build logged in with.
 set -eu
 build_user=$1
 
-# the random seed is written when its unit stops, so that comes before it is taken away
+# Stop the random seed unit before deleting the seed, because stopping it writes the file.
 systemctl stop docker.socket docker containerd systemd-random-seed 2>/dev/null || true
-# from here on the journal is kept in memory, through the shutdown too: stopped, it would only be started again
+# Keep the journal in memory from now on, including during shutdown. A stopped journald would be restarted.
 journalctl --relinquish-var 2>/dev/null || true
 apt-get clean
 rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin /var/cache/debconf/*-old /var/lib/dpkg/*-old

@@ -1,8 +1,8 @@
-# What a build is told. Values stand in vars/, one file per concern; the command adds what it worked out.
+# Build variables. Set them in vars/, which has one file per topic. `quorate image` supplies computed values.
 
 variable "role" {
   type        = string
-  description = "What the image is for: manager or worker."
+  description = "Node role: manager or worker."
 }
 
 variable "revision" {
@@ -12,38 +12,38 @@ variable "revision" {
 
 variable "build_time" {
   type        = string
-  description = "UTC, as 20260131T235959Z."
+  description = "Build time in UTC, such as 20260131T235959Z."
 }
 
 variable "build" {
   type        = string
-  description = "Drawn anew for each build: what it starts on AWS is known by it."
+  description = "Random ID that identifies the AWS resources of this build."
 }
 
 variable "bundle" {
   type        = string
-  description = "The agent with its locked dependencies: a .tar that needs no network to install."
+  description = "Archive of the agent and its locked dependencies, for offline installation."
 }
 
 variable "ansible_playbook" {
   type        = string
-  description = "The ansible-playbook to run."
+  description = "Path to ansible-playbook."
 }
 
 variable "manifest" {
   type        = string
-  description = "Where the manifest of the build goes."
+  description = "Output path of the build manifest."
 }
 
 variable "installed" {
   type        = string
-  description = "Where the lists of what is installed go, a .tar."
+  description = "Output path of the archive that lists the installed packages."
 }
 
 variable "imds_v2_command" {
   type        = string
   default     = "echo 'Error: AMIs are built by quorate image ami' >&2; exit 1"
-  description = "Has the builder answer IMDSv2 only, and fails if it does not."
+  description = "Command that requires IMDSv2 on the build instance, and fails if it cannot."
 }
 
 # vars/engine.pkrvars.hcl
@@ -59,7 +59,7 @@ variable "engine_version" {
   type = string
 }
 
-# vars/access.pkrvars.hcl, and the package that was fetched by it
+# vars/access.pkrvars.hcl, and the downloaded package
 variable "ssm_agent_version" {
   type    = string
   default = ""
@@ -78,7 +78,7 @@ variable "ssm_agent_url" {
 variable "ssm_agent_package" {
   type        = string
   default     = ""
-  description = "The package as a file; empty: an image without the SSM agent."
+  description = "Path to the SSM agent package. Empty to build without the SSM agent."
 }
 
 # vars/base.pkrvars.hcl
@@ -122,7 +122,7 @@ variable "ssh_interface" {
 variable "caller_cidr" {
   type        = string
   default     = "127.0.0.1/32"
-  description = "From where ssh reaches the builder. The default lets nobody in."
+  description = "CIDR block that can reach the build instance over SSH. The default allows no access."
 }
 
 # vars/encryption.pkrvars.hcl
@@ -140,7 +140,7 @@ variable "share_with_accounts" {
   default = []
 }
 
-# A stand-in for AWS: all of these are empty on AWS.
+# Overrides for simulated AWS. Leave them empty for a real account.
 variable "endpoint_ec2" {
   type    = string
   default = ""

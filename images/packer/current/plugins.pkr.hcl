@@ -1,5 +1,5 @@
-# What Packer 1.7 and later want and Debian's 1.6.6 rejects. The build adds this file to the template
-# when the Packer it finds is new enough, and builder.hcl to its source of AMIs, and runs `packer init`.
+# Packer 1.7 and later require this block, but Debian's 1.6.6 rejects it. With a recent Packer, the build adds
+# this file to the template, inserts builder.hcl into the AMI source and runs `packer init`.
 packer {
   required_plugins {
     amazon = {

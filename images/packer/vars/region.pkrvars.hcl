@@ -1,8 +1,8 @@
-# Where AMIs are built, and which other regions get copies.
+# The region in which AMIs are built, and the regions to copy them to.
 region          = "us-east-1"
 copy_to_regions = []
 instance_type   = "t3.small"
 
-# ssh reaches the builder from this machine's public address alone. Where that changes from one connection to the
-# next, behind a web proxy, or with ssh_interface = "private_ip", name the network:
+# By default, only this machine's public address can reach the build instance over SSH. Set a CIDR block if that
+# address varies, if you use a web proxy, or with ssh_interface = "private_ip":
 # caller_cidr = "203.0.113.0/24"

@@ -1,16 +1,16 @@
 ---
 argument_specs:
   main:
-    short_description: The SSM agent, and an sshd on loopback behind it. Nothing else lets anybody in.
+    short_description: Install the SSM agent and a loopback-only sshd, the only way to log in.
     options:
       access_bundle:
-        description: The folder on the node where the build's bundle was unpacked.
+        description: Directory on the node that contains the unpacked bundle.
         type: path
         required: true
       access_ssm_agent_package:
-        description: The agent's .deb, its checksum already held against the pin. Empty, none is installed.
+        description: The SSM agent's .deb, already verified against the pinned checksum. Empty to skip it.
         type: str
         required: true
       access_user:
-        description: The account that people and playbooks use; no password, keys from the metadata service.
+        description: Login account for operators and playbooks. It has no password and uses keys from instance metadata.
         type: str

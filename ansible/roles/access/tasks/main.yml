@@ -1,31 +1,32 @@
 ---
-- name: Sshd and sudo
+- name: Install sshd and sudo
   ansible.builtin.apt:
     name: [openssh-server, sudo]
     install_recommends: false
     lock_timeout: 120
 
-- name: Account
+- name: Create the login account
   ansible.builtin.user:
     name: "{{ access_user }}"
     shell: /bin/bash
     password: "!"
     update_password: always
 
-- name: Group that may use the engine
+- name: Look up the docker group
   ansible.builtin.group:
     name: docker
     system: true
 
-# Whoever may use the engine is root, as this account is by sudo anyway. In check mode there may be no group yet.
-- name: That account may use the engine
+# Docker access is equivalent to root, which this account already has through sudo. In check mode, the group may
+# not exist yet.
+- name: Add the login account to the docker group
   ansible.builtin.user:
     name: "{{ access_user }}"
     groups: [docker]
     append: true
   when: not ansible_check_mode
 
-- name: That account may become root
+- name: Allow the login account to use sudo
   ansible.builtin.copy:
     dest: /etc/sudoers.d/90-quorate
     content: |
@@ -36,7 +37,7 @@
     mode: "0440"
     validate: /usr/sbin/visudo -cf %s
 
-- name: Access files, used from the next boot on
+- name: Install the SSH configuration for the next boot
   ansible.builtin.unarchive:
     src: "{{ access_bundle }}/rootfs/access.tar"
     dest: /
@@ -44,13 +45,13 @@
     group: root
     remote_src: true
 
-- name: SSM agent
+- name: Set up the SSM agent
   ansible.builtin.include_tasks: ssm_agent.yml
   when: access_ssm_agent_package | length > 0
 
-- name: No SSM agent
+- name: Warn that the SSM agent is missing
   ansible.builtin.debug:
     msg: >-
-      This node gets no SSM agent, as the build was given no package of it: nobody can log in, and sshd on
-      loopback is out of reach.
+      No SSM agent package was provided. You cannot log in to nodes that use this image, because sshd
+      listens only on loopback.
   when: access_ssm_agent_package | length == 0

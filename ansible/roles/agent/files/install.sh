@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs the bundle in the current folder as /opt/quorate, for a manager or a worker.
+# Install the bundle in the current directory to /opt/quorate. Usage: install.sh manager|worker
 set -eu
 role=$1
 target=/opt/quorate
@@ -14,7 +14,7 @@ packages=$("$target/bin/python" -c 'import sysconfig; print(sysconfig.get_path("
 cp -R quorate "$packages/quorate"
 [ "$role" = manager ] || rm -rf "$packages/quorate/agent/steward"
 
-# Service descriptions that no node asks for are most of botocore.
+# Remove unused service models, which make up most of botocore's size.
 for folder in "$packages"/botocore/data/*/; do
     case "${folder%/}" in
         */autoscaling | */dynamodb | */ec2 | */ecr | */elbv2 | */kms | */ssm | */sts) ;;
@@ -22,7 +22,7 @@ for folder in "$packages"/botocore/data/*/; do
     esac
 done
 
-# What a boot imports is there, and what `quorum-layout live` does.
+# Verify that the boot services and `quorum-layout live` can be imported.
 "$target/bin/python" -c 'import quorate.agent.configure_engine, quorate.agent.join.__main__, quorate.agent.sampler.__main__'
 [ "$role" != manager ] || "$target/bin/python" -c 'import quorate.agent.steward.__main__, quorate.agent.steward.leader'
 "$target/bin/python" -c 'import quorate.cli.quorum_layout, quorate.cli.planner.live'

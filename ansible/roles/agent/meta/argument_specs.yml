@@ -1,17 +1,17 @@
 ---
 argument_specs:
   main:
-    short_description: The agent under /opt/quorate, read-only, and the units that run it.
+    short_description: Install the agent read-only in /opt/quorate, with its systemd units.
     options:
       agent_bundle:
-        description: The folder on the node where the build's bundle was unpacked.
+        description: Directory on the node that contains the unpacked bundle.
         type: path
         required: true
       agent_digest:
-        description: The bundle's SHA-256; an agent installed from the same one is left alone.
+        description: The bundle's SHA-256. Installation is skipped if this bundle is already installed.
         type: str
         required: true
       agent_role:
-        description: What the node is for. Only a manager has a steward.
+        description: The node's role. Only managers run the steward.
         choices: [manager, worker]
         required: true

@@ -1,5 +1,5 @@
 ---
-- name: Installed, hashes checked, without a network
+- name: Install the agent offline and verify its hashes
   ansible.builtin.script:
     cmd: install.sh {{ agent_role }}
     chdir: "{{ agent_bundle }}"
@@ -7,7 +7,7 @@
   changed_when: agent_install.rc == 0
   when: not ansible_check_mode
 
-- name: What is installed
+- name: Record the installed bundle
   ansible.builtin.copy:
     dest: /opt/quorate/bundle.sha256
     content: "{{ agent_digest }}\n"

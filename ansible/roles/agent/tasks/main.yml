@@ -1,5 +1,5 @@
 ---
-- name: Agent's units
+- name: Install the agent's units
   ansible.builtin.unarchive:
     src: "{{ agent_bundle }}/rootfs/{{ item }}.tar"
     dest: /
@@ -8,7 +8,7 @@
     remote_src: true
   loop: "{{ ['agent', 'steward'] if agent_role == 'manager' else ['agent'] }}"
 
-- name: Units that start at boot
+- name: Enable the agent's units
   ansible.builtin.file:
     src: "/usr/lib/systemd/system/{{ item }}"
     dest: "/etc/systemd/system/multi-user.target.wants/{{ item }}"
@@ -20,18 +20,18 @@
     - quorate-join.service
     - quorate-sampler.service
 
-- name: Python
+- name: Install Python
   ansible.builtin.apt:
     name: [python3, python3-venv, iproute2]
     install_recommends: false
     lock_timeout: 120
 
-- name: Agent that is installed
+- name: Check which bundle is installed
   ansible.builtin.slurp:
     src: /opt/quorate/bundle.sha256
   register: agent_installed
   failed_when: false
 
-- name: Agent
+- name: Install the agent
   ansible.builtin.include_tasks: install.yml
   when: agent_installed.content | default("") | b64decode | trim != agent_digest

@@ -1,30 +1,30 @@
 ---
 argument_specs:
   main:
-    short_description: Docker Engine, pinned, set up for swarm; it starts at boot.
+    short_description: Install a pinned Docker Engine, configure it for Swarm and enable it at boot.
     options:
       engine_bundle:
-        description: The folder on the node where the build's bundle was unpacked.
+        description: Directory on the node that contains the unpacked bundle.
         type: path
         required: true
       engine_source:
-        description: Debian's archive, or Docker's own repository.
+        description: Install from Debian's archive or from Docker's repository.
         choices: [debian, docker]
         required: true
       engine_package:
-        description: The engine's package.
+        description: Docker Engine package name.
         type: str
         required: true
       engine_version:
-        description: Its version; of that the newest rebuild is taken, which Debian marks by a suffix such as +b1.
+        description: Package version. The latest Debian rebuild of this version, such as +b1, is installed.
         type: str
         required: true
       engine_repository:
-        description: Docker's repository; used with engine_source docker.
+        description: URL of Docker's repository. Used when engine_source is docker.
         type: str
       engine_repository_key:
-        description: The address of the key that signs it.
+        description: URL of the repository's signing key.
         type: str
       engine_repository_fingerprint:
-        description: The fingerprint that this key must have.
+        description: Expected fingerprint of the signing key.
         type: str

@@ -1,9 +1,9 @@
 ---
-- name: Docker's own repository
+- name: Set up Docker's repository
   ansible.builtin.include_tasks: repository.yml
   when: engine_source == "docker"
 
-- name: Engine's files
+- name: Configure Docker Engine
   ansible.builtin.unarchive:
     src: "{{ engine_bundle }}/rootfs/engine.tar"
     dest: /
@@ -11,15 +11,16 @@
     group: root
     remote_src: true
 
-- name: Builds of the engine that the archive has, the newest first
+- name: List the available Docker Engine builds, newest first
   ansible.builtin.command:
     argv: [apt-cache, madison, "{{ engine_package }}"]
   register: engine_offered
   check_mode: false
   changed_when: false
 
-# Debian rebuilds a version under a suffix, +b1, and drops the build before it. Where no build matches, apt says so.
-- name: Engine, and what it needs to confine containers
+# Debian replaces a build with a rebuild that has a suffix such as +b1. If no build matches, apt reports the
+# error.
+- name: Install Docker Engine and its confinement tools
   vars:
     engine_pattern: "[|] +({{ engine_version | regex_escape }}(?:[+]b[0-9]+)?) [|]"
     engine_builds: "{{ engine_offered.stdout | regex_findall(engine_pattern) + [engine_version] }}"
@@ -34,7 +35,7 @@
     dpkg_options: force-confdef,force-confold,force-unsafe-io
     lock_timeout: 120
 
-- name: Engine held at its version
+- name: Hold the Docker Engine version
   ansible.builtin.dpkg_selections:
     name: "{{ engine_package }}"
     selection: hold

@@ -8,7 +8,7 @@
     mode: "0644"
 
 # With a fingerprint in signed-by, apt trusts only that key and its subkeys, whatever else the file holds.
-- name: Docker's repository
+- name: Add Docker's repository
   ansible.builtin.copy:
     dest: /etc/apt/sources.list.d/docker.list
     content: >

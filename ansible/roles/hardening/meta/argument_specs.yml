@@ -1,9 +1,9 @@
 ---
 argument_specs:
   main:
-    short_description: Kernel settings, time, network and disk of a node; no package work, no reboot by itself.
+    short_description: Configure the kernel, time, network and disk, and disable automatic updates and reboots.
     options:
       hardening_bundle:
-        description: The folder on the node where the build's bundle was unpacked.
+        description: Directory on the node that contains the unpacked bundle.
         type: path
         required: true

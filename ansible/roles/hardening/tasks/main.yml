@@ -1,17 +1,17 @@
 ---
-- name: What a node needs to run by itself
+- name: Install the base system packages
   ansible.builtin.apt:
     name: [systemd-resolved, systemd-timesyncd, nftables, cloud-guest-utils, fdisk, libnss-myhostname]
     install_recommends: false
     policy_rc_d: 101
     lock_timeout: 120
 
-- name: Security fixes up to this build
+- name: Apply security updates
   ansible.builtin.apt:
     upgrade: dist
     lock_timeout: 120
 
-- name: What would work at boot, or beside Quorate, is off the node
+- name: Remove packages that run at boot or interfere with Quorate
   ansible.builtin.apt:
     name: "{{ hardening_unwanted }}"
     state: absent
@@ -19,7 +19,7 @@
     autoremove: true
     lock_timeout: 120
 
-- name: Hardening files
+- name: Install the hardening configuration
   ansible.builtin.unarchive:
     src: "{{ hardening_bundle }}/rootfs/hardening.tar"
     dest: /
@@ -27,7 +27,7 @@
     group: root
     remote_src: true
 
-- name: Units that never start
+- name: Mask unwanted units
   ansible.builtin.file:
     src: /dev/null
     dest: "/etc/systemd/system/{{ item }}"
@@ -35,7 +35,7 @@
     force: true
   loop: "{{ hardening_masked }}"
 
-- name: Units that start at boot
+- name: Enable the system units
   ansible.builtin.file:
     src: "/{{ item.folder | default('lib/systemd/system') }}/{{ item.unit }}"
     dest: "/etc/systemd/system/{{ item.wanted_by }}.wants/{{ item.unit }}"
@@ -52,7 +52,7 @@
   loop_control:
     label: "{{ item.unit }}"
 
-- name: Names are resolved by the VPC's resolver
+- name: Use the VPC's DNS resolver
   ansible.builtin.file:
     src: /run/systemd/resolve/resolv.conf
     dest: /etc/resolv.conf
