@@ -43,7 +43,7 @@ def figures() -> list[Figure]:
                 by_hand = subprocess.run([BY_HAND, "--hurt"], check=True, stdout=subprocess.PIPE)
                 made = json.loads(by_hand.stdout)
                 replacements.append((_replacement(lab), made["replaced"]))
-                # A manager that loses power before it has raft's log never votes again (docs/reference/lab-fidelity.md).
+                # A manager that loses power before it has the Raft log never votes again.
                 time.sleep(LOG_SECONDS)
                 leaders.append((_new_leader(lab), made["leader"]))
         finally:

@@ -1,7 +1,7 @@
-"""The figures of docs/reference/benchmarks.md, each a ratio of two things timed in turn in this one run.
+"""Measure the figures in docs/reference/benchmarks.md, each as a ratio to a baseline from the same run.
 
-make bench                          all of them, about half an hour
-make bench ONLY=planner             those whose name holds the word
+make bench                          Run all benchmarks (about half an hour)
+make bench ONLY="planner drains"    Run those whose name contains one of these strings
 """
 
 from __future__ import annotations
@@ -13,6 +13,7 @@ import subprocess
 import sys
 import tempfile
 import time
+import traceback
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -211,23 +212,36 @@ PARTS: dict[str, Callable[[], list[Figure]]] = {
 }
 
 
-def main() -> None:
+def run_part(name: str) -> bool:
+    """Print one benchmark's rows and its duration. Return False if it raised an exception."""
+    start = time.monotonic()
+    try:
+        for figure in PARTS[name]():
+            print(figure.row(), flush=True)
+    except Exception:
+        traceback.print_exc()
+        return False
+    finally:
+        print(f"{name}: {time.monotonic() - start:.0f} s", file=sys.stderr)
+    return True
+
+
+def main() -> int:
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
-    parser.add_argument(
-        "only",
-        nargs="?",
-        default="",
-        help=f"Run the benchmarks whose name contains this string: {', '.join(PARTS)}",
-    )
-    only = parser.parse_args().only
+    parser.add_argument("only", nargs="*", help=f"Full or partial benchmark names: {', '.join(PARTS)}")
+    only = parser.parse_args().only or [""]
+    for wanted in only:
+        if not any(wanted in name for name in PARTS):
+            parser.error(f"unknown benchmark {wanted!r}: expected one of {', '.join(PARTS)}")
     print(HEAD, flush=True)
-    for name, part in PARTS.items():
-        if only in name:
-            for figure in part():
-                print(figure.row(), flush=True)
+    selected = [name for name in PARTS if any(wanted in name for wanted in only)]
+    failed = [name for name in selected if not run_part(name)]
+    if failed:
+        print(f"failed: {', '.join(failed)}", file=sys.stderr)
+    return 1 if failed else 0
 
 
 if __name__ == "__main__":
-    main()
+    sys.exit(main())

@@ -52,7 +52,7 @@ def figures() -> list[Figure]:
     return [
         *(by_one(f"{replicas} replicas", (curve[replicas],)) for replicas in (2, 3, 4)),
         by_one("5 replicas", through, 1.57),
-        by_one("back at one replica", (back,)),
+        by_one("After scaling back to one replica", (back,)),
         Figure(name, through, straight, 0.8, UNIT, at_least=True),
     ]
 
