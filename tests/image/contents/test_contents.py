@@ -56,8 +56,11 @@ def test_only_a_manager_has_a_steward(node: Host, root: Path, role: str) -> None
 
 def test_what_runs_on_a_laptop_is_not_on_a_node(root: Path) -> None:
     packages = next(root.glob("opt/quorate/lib/python3*/site-packages"))
-    for room in ("lab", "cli/cluster_command.py", "cli/image.py", "components", "operations", "settings"):
-        assert not (packages / "quorate" / room).exists(), room
+    for name in ("components", "operations", "settings"):
+        assert (resource_path("infra/quorate") / name).is_dir(), f"{name} has moved"
+        assert not (packages / "quorate" / name).exists(), name
+    assert not (packages / "quorate/_data").exists()
+    assert not (packages / "quorate_lab").exists()
 
 
 def test_the_planner_s_live_runs_on_a_node(node: Host) -> None:
