@@ -95,8 +95,8 @@ def table_of(results: Sequence[DrillResult]) -> list[tuple[str, ...]]:
 
 def _fell_short(result: DrillResult) -> str:
     if result.predicted == result.seen:
-        return "seen, but the service did not converge"
-    return f"seen {result.seen}"
+        return "which was correct, but the service did not converge"
+    return f"observed {result.seen}"
 
 
 def _seconds(value: float | None) -> str:

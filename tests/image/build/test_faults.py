@@ -115,7 +115,7 @@ def filled_at(step: str, paths: BuildPaths) -> Callable[[str], None]:
     return say
 
 
-@pytest.mark.parametrize("step", ["Launching a source AWS instance", "Engine's files"])
+@pytest.mark.parametrize("step", ["Launching a source AWS instance", "Configure Docker Engine"])
 def test_a_disk_that_runs_full_in_the_middle_of_an_ami_ends_the_build(
     shop: Workshop, small: BuildPaths, ec2: Any, step: str
 ) -> None:
@@ -130,7 +130,9 @@ def test_a_disk_that_runs_full_in_the_middle_of_a_disk_ends_the_build(
 ) -> None:
     small.top.mkdir()
     small.base.symlink_to(base.folder)
-    shop = Workshop(small, Packer(PACKER, log=small.top / "packer.log"), filled_at("Engine's files", small))
+    shop = Workshop(
+        small, Packer(PACKER, log=small.top / "packer.log"), filled_at("Configure Docker Engine", small)
+    )
     with pytest.raises(Failed, match="ran out of space") as caught:
         build_disk(shop, "worker")
     assert "\n" not in str(caught.value)

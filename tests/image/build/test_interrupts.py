@@ -49,7 +49,7 @@ image.main()
 
 PLAYBOOK = """#!/bin/sh
 [ "$1" != --version ] || { echo "ansible-playbook 2.18"; exit 0; }
-echo "TASK [Engine's files] ******"
+echo "TASK [Configure Docker Engine] ******"
 sleep 2
 key=$(echo "$*" | sed 's/.*ansible_ssh_private_key_file=\\([^ ]*\\).*/\\1/')
 port=$(sed -n 's/.*ansible_port=\\([0-9]*\\).*/\\1/p' "$(echo "$*" | sed 's/.* -i \\([^ ]*\\).*/\\1/')")
@@ -68,14 +68,14 @@ ON_AWS = (
     "Waiting for SSH",
     "Connected to SSH",
     "Provisioning with Ansible",
-    "Engine's files",
+    "Configure Docker Engine",
     "Provisioning with shell script",
     "Stopping the source instance",
     "Creating AMI",
     "Waiting for AMI to become ready",
     "Terminating the source AWS instance",
 )
-HERE = ("Starting VM", "Waiting for SSH", "Engine's files", "disk: compressing")
+HERE = ("Starting VM", "Waiting for SSH", "Configure Docker Engine", "disk: compressing")
 
 
 @pytest.fixture
@@ -113,7 +113,7 @@ def test_an_ami_build_interrupted_at_a_step_leaves_nothing(
     assert_nothing_is_left(shop.paths, ec2)
 
 
-@pytest.mark.parametrize("step", ["Waiting for instance", "Engine's files", "Waiting for AMI"])
+@pytest.mark.parametrize("step", ["Waiting for instance", "Configure Docker Engine", "Waiting for AMI"])
 def test_an_ami_build_whose_packer_is_killed_says_so_and_leaves_nothing(
     shop: Workshop, ec2: Any, playbook: Path, step: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -125,7 +125,7 @@ def test_an_ami_build_whose_packer_is_killed_says_so_and_leaves_nothing(
     assert_nothing_is_left(shop.paths, ec2)
 
 
-@pytest.mark.parametrize("step", ["Waiting for instance", "Engine's files"])
+@pytest.mark.parametrize("step", ["Waiting for instance", "Configure Docker Engine"])
 def test_a_second_interrupt_waits_for_packer_no_longer_and_leaves_nothing_either(
     shop: Workshop, ec2: Any, playbook: Path, step: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -159,8 +159,8 @@ def test_an_ami_build_interrupted_in_the_middle_of_the_real_provisioning_leaves_
 ) -> None:
     playbook = find_ansible_playbook()
     words = ("ami", "worker", "--without-ssm-agent", "--directory", shop.paths.top)
-    done = build("Engine, and what it needs", playbook, *words)
-    ends_as_interrupted(done, ["Engine's files"])
+    done = build("Install Docker Engine", playbook, *words)
+    ends_as_interrupted(done, ["Configure Docker Engine"])
     assert_nothing_is_left(shop.paths, ec2)
 
 

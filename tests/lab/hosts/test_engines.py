@@ -28,7 +28,7 @@ exec dockerd "$@"
 
 @pytest.mark.parametrize(
     ("script", "said"),
-    [(HANGS_ONCE, "did not answer in 8 s"), (FAILS_ONCE, "the engine ended with 1")],
+    [(HANGS_ONCE, "did not respond within 8 s"), (FAILS_ONCE, "the engine exited with code 1")],
     ids=["hangs", "ends"],
 )
 def test_an_engine_that_hangs_or_ends_at_its_first_start_is_started_again(ground, script, said):

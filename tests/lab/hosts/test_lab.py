@@ -144,14 +144,14 @@ def test_after_a_crash_of_its_cloud_a_lab_says_that_it_is_dead_and_starts_clean(
     before = lab.daemon
     os.kill(before.pid, signal.SIGKILL)
     eventually(lab.is_dead)
-    with pytest.raises(Failed, match=r"is dead.*Start it clean: `scripts/lab up"):
+    with pytest.raises(Failed, match=r"has crashed.*Start from scratch with `scripts/lab up"):
         lab.status()
 
     heard = RecordedNotes()
     lab.start(heard)
 
     assert heard.notes == [
-        "the lab here is dead: its cloud ended and what it knew is lost; starting clean",
+        "the previous lab has crashed and its cloud's state is lost; starting from scratch",
     ]
     assert lab.daemon.nonce != before.nonce
     assert lab.hosts() == ()
@@ -203,7 +203,8 @@ def test_two_commands_at_once_are_refused_with_the_name_of_the_first(lab):
         other.flush()
 
         with pytest.raises(
-            Refused, match=r"lab down: one at a time in .*; `lab up` \(process 4711\) is at work"
+            Refused,
+            match=r"lab down: only one command can run at a time in .*; `lab up` \(process 4711\) holds the lock",
         ):
             lab.down()
 
@@ -213,7 +214,7 @@ def test_a_folder_with_something_else_in_it_is_refused_and_left_alone(tmp_path):
     folder.mkdir()
     (folder / "thesis.txt").write_text("two years of work")
 
-    with pytest.raises(QuorateError, match="not empty, and not a lab's"):
+    with pytest.raises(QuorateError, match="not empty, and not a lab directory"):
         Lab(folder).start()
     Lab(folder).down()
 

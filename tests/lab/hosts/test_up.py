@@ -116,7 +116,7 @@ def _a_second_run_changes_nothing(folder: Path) -> None:
     accepted = ("--config", "acceptExposure=true")
     preview = call(folder, "deploy", "--preview", "--config", "managers=3", *accepted)
     assert preview.returncode == 0, preview.stderr
-    assert "manager" in preview.stdout and "nothing was touched" in preview.stdout
+    assert "manager" in preview.stdout and "none were applied" in preview.stdout
 
 
 def test_a_lab_without_cluster_says_what_to_do_next(folder):
@@ -125,11 +125,11 @@ def test_a_lab_without_cluster_says_what_to_do_next(folder):
     status = call(folder, "status")
 
     assert status.returncode == 1
-    assert "nothing is laid out; next: `quorate lab deploy`" in status.stdout
+    assert "nothing is provisioned; next: `quorate lab deploy`" in status.stdout
     assert json.loads(call(folder, "status", "--json").stdout)["healthy"] is False
     unknown = call(folder, "exec", "nobody", "--", "true")
     assert (unknown.returncode, unknown.stderr.count("\n")) == (2, 1)
-    assert "host 'nobody': no host of this lab" in unknown.stderr
+    assert "unknown host 'nobody'" in unknown.stderr
 
 
 @pytest.mark.parametrize(

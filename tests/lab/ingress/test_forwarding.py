@@ -228,7 +228,7 @@ def test_a_health_check_that_no_rule_lets_in_is_named_with_the_rule_that_it_lack
     way = plain.way()
     plain.elb.modify_target_group(TargetGroupArn=way.target_group, HealthCheckPort="9")
 
-    lacking = f"no egress rule of way-{way.target_port} lets tcp 9 out to targets"
+    lacking = f"no egress rule of way-{way.target_port} allows tcp 9 to targets"
     eventually(lambda: any(denial.text.endswith(lacking) for denial in plain.filters.denials()))
 
 

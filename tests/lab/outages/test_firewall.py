@@ -87,7 +87,7 @@ def test_a_rule_that_is_removed_keeps_a_worker_out_and_is_named_until_it_is_back
         denials = eventually(
             lambda: [line for line in five.lab.status().trouble if all(word in line for word in wanted)],
         )
-        assert "lets tcp 2377" in denials[0]
+        assert "allows tcp 2377" in denials[0]
         assert not five.lab.status().healthy
     finally:
         getattr(ec2, f"authorize_security_group_{side}")(**change)

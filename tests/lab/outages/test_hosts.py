@@ -36,12 +36,12 @@ def test_a_leader_switched_off_is_followed_by_another_and_boots_from_its_own_dis
     first = lab(five, "host", how, host.name)
     again = lab(five, "host", how, host.name)
     assert (first.returncode, again.returncode) == (0, 0)
-    assert again.stdout == f"host {host.name} is off already\n"
+    assert again.stdout == f"host {host.name} is already off\n"
     assert five.lab.host(old).state == "off"
     assert eventually(lambda: next((h for h, _ in five.heads() if h not in {"", old}), None))
 
     assert lab(five, "host", "start", host.name).stdout == f"host {host.name} boots\n"
-    assert lab(five, "host", "start", host.name).stdout == f"host {host.name} is on already\n"
+    assert lab(five, "host", "start", host.name).stdout == f"host {host.name} is already on\n"
     five.becomes_whole()
     five.regains(before)
     assert five.lab.host(old).instance_id == host.instance_id
@@ -79,7 +79,7 @@ def test_a_zone_down_and_up_by_command_says_who_is_in_it_and_may_be_repeated(fiv
     worker = next(h for h in five.lab.hosts() if h.role == "worker" and h.zone == "use1-az2")
     down = lab(five, "zone", "down", "use1-az2")
     assert (down.returncode, worker.name in down.stdout) == (0, True)
-    assert "has no power already" in lab(five, "zone", "down", "use1-az2").stdout
+    assert "is already down" in lab(five, "zone", "down", "use1-az2").stdout
     refused = lab(five, "host", "start", worker.name)
     assert refused.returncode == 1
     assert "use1-az2 has no power" in refused.stderr
@@ -88,4 +88,4 @@ def test_a_zone_down_and_up_by_command_says_who_is_in_it_and_may_be_repeated(fiv
     assert json.loads(status.stdout)["healthy"] is False
     assert "zone use1-az2 has no power" in status.stderr
     assert lab(five, "zone", "up", "use1-az2").returncode == 0
-    assert "is up already" in lab(five, "zone", "up", "use1-az2").stdout
+    assert "is already up" in lab(five, "zone", "up", "use1-az2").stdout

@@ -23,7 +23,7 @@ def test_a_folder_is_emptied_only_when_it_is_a_lab_s(tmp_path):
     (foreign / "file").write_text("")
     folder.erase(foreign)
     assert (foreign / "file").exists()
-    with pytest.raises(Refused, match="not empty, and not a lab's"):
+    with pytest.raises(Refused, match="not empty, and not a lab directory"):
         folder.claim(foreign)
-    with pytest.raises(Refused, match="not a folder"):
+    with pytest.raises(Refused, match="not a directory"):
         folder.claim(foreign / "file")

@@ -21,7 +21,7 @@ def checkpoint(folder: Path, *resources: dict[str, Any]) -> None:
 
 def test_a_stack_with_resources_of_the_cli_is_refused_with_its_owner(tmp_path: Path) -> None:
     checkpoint(tmp_path, {"type": "pulumi:pulumi:Stack", "custom": False}, {"type": "vpc", "custom": True})
-    with pytest.raises(Refused, match="the Pulumi CLI has laid it out"):
+    with pytest.raises(Refused, match="provisioned with the Pulumi CLI"):
         refuse_stack_of_cli(tmp_path)
 
 

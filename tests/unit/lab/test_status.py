@@ -68,7 +68,7 @@ def test_a_cluster_as_it_was_asked_for_lacks_nothing():
 
 
 def test_each_thing_that_is_not_as_asked_for_is_named():
-    assert missing(None, (), []) == ["nothing is laid out; next: `quorate lab deploy`"]
+    assert missing(None, (), []) == ["nothing is provisioned; next: `quorate lab deploy`"]
     (lost,) = missing(None, WHOLE, ["a"])
     assert "no plan for the 4 nodes" in lost and lost.endswith("next: `quorate lab deploy --refresh`")
     assert missing(ASKED, WHOLE, ["a", "b"]) == ["more than one cluster: a, b"]
@@ -80,7 +80,7 @@ def test_each_thing_that_is_not_as_asked_for_is_named():
     ]
     astray = (*WHOLE, manager("use1-az6"))
     assert missing(ASKED, astray, ["a"]) == [
-        "ip-use1-az6: a manager in zone use1-az6, which the plan does not have"
+        "ip-use1-az6: a manager in zone use1-az6, which is not in the plan"
     ]
     twice = (*WHOLE, manager(ZONES[1], name="second"))
     assert missing(ASKED, twice, ["a"]) == ["use1-az2: 2 of 1 managers reachable"]
@@ -98,7 +98,7 @@ def test_each_thing_that_is_not_as_asked_for_is_named():
     ("membership", "words"),
     [
         (Membership("locked"), "docker swarm unlock"),
-        (Membership("error", error="can't read WAL"), "can't read WAL; next: where the others"),
+        (Membership("error", error="can't read WAL"), "can't read WAL; next: if the other managers"),
         (Membership("active"), ""),
         (Membership("pending"), ""),
     ],
@@ -151,7 +151,7 @@ def test_without_an_engine_that_answers_the_look_says_so_and_why_a_boot_failed(t
     assert status.leader is None and status.cluster_id is None
     assert status.trouble[:2] == (
         "ip-a: join failed: user-data: malformed",
-        "no manager's engine answers yet",
+        "no manager's engine is responding yet",
     )
 
 

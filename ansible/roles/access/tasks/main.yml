@@ -12,7 +12,7 @@
     password: "!"
     update_password: always
 
-- name: Look up the docker group
+- name: Create the docker group
   ansible.builtin.group:
     name: docker
     system: true

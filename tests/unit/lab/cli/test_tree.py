@@ -68,12 +68,12 @@ def test_the_tree_shows_zones_nodes_and_what_may_fail_in_80_columns():
 @pytest.mark.parametrize(
     ("nodes", "words"),
     [
-        ([node(1, "a", leader=True)], "no manager: one more lost takes the quorum"),
+        ([node(1, "a", leader=True)], "no manager: another failure loses quorum"),
         (
             [node(1, "a", leader=True), node(2, "a"), node(3, "b", reachability="unreachable")],
-            "no manager: one more lost takes the quorum",
+            "no manager: another failure loses quorum",
         ),
-        ([node(1, "a"), node(2, "b", reachability="unreachable")], "there is no quorum to lose"),
+        ([node(1, "a"), node(2, "b", reachability="unreachable")], "quorum is not available"),
         ([node(n, f"z{n}", leader=n == 1) for n in range(1, 6)], "any two zones / 2 nodes"),
     ],
 )
@@ -82,4 +82,4 @@ def test_what_may_fail_is_counted_from_what_is_reachable_now(nodes, words):
 
 
 def test_trouble_stands_below_the_tree():
-    assert "not well: no leader" in shown(trouble=("no leader",))
+    assert "problem: no leader" in shown(trouble=("no leader",))

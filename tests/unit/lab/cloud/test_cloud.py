@@ -130,7 +130,7 @@ def test_a_taken_port_is_reported_in_one_line_with_the_next_action() -> None:
     with pytest.raises(Failed) as failure:
         Cloud(port=port).start()
     assert str(port) in str(failure.value)
-    assert "start again" in str(failure.value)
+    assert "try again" in str(failure.value)
     assert "\n" not in str(failure.value)
     taken.close()
     with Cloud(port=port) as cloud:
@@ -138,7 +138,7 @@ def test_a_taken_port_is_reported_in_one_line_with_the_next_action() -> None:
 
 
 def test_a_second_cloud_in_one_process_is_refused_and_the_first_goes_on(aws: Aws) -> None:
-    with pytest.raises(Failed, match="already runs"):
+    with pytest.raises(Failed, match="already running"):
         Cloud().start()
     assert aws.ec2.describe_vpcs()["Vpcs"]
 

@@ -150,8 +150,8 @@ def test_faults_are_added_listed_and_cleared_over_http(aws: Aws) -> None:
     [
         ({"kind": "earthquake"}, "earthquake"),
         ({"kind": "error", "acton": "ec2:*"}, "acton"),
-        ({"kind": "error", "probability": 2}, "from 0 to 1"),
-        ({"kind": "error", "seconds": -1}, "0 or more"),
+        ({"kind": "error", "probability": 2}, "expected 0 to 1"),
+        ({"kind": "error", "seconds": -1}, "cannot be negative"),
         ({"action": "ec2:*"}, "kind"),
         ([], "object"),
     ],

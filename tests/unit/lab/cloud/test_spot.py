@@ -83,7 +83,7 @@ def test_an_instance_that_its_group_ends_was_terminated_by_its_user(aws: Aws) ->
 def test_ec2_takes_no_instance_back_that_is_on_demand(aws: Aws) -> None:
     aws.group()
     (instance,) = aws.wait_for_states(["InService"])
-    with pytest.raises(Refused, match="no spot instance that runs"):
+    with pytest.raises(Refused, match="not a running Spot Instance"):
         aws.cloud.interrupt(instance, marked=False, seconds=120)
     assert aws.ec2.describe_spot_instance_requests()["SpotInstanceRequests"] == []
 

@@ -53,7 +53,7 @@ def test_a_queue_that_stays_full_ends_in_one_line_when_the_time_is_up(tmp_path: 
         listener.bind(str(tmp_path / control_socket.SOCKET))
         listener.listen(0)
         first.connect(str(tmp_path / control_socket.SOCKET))
-        with pytest.raises(Unknown, match="did not answer /hosts: it took no connection for"):
+        with pytest.raises(Unknown, match="did not respond to /hosts: connection timed out after"):
             control_socket.ask(tmp_path, "GET", "/hosts", timeout=BUSY_SECONDS)
 
 
@@ -83,9 +83,9 @@ def test_the_daemon_answers_however_deep_its_folder_is(tmp_path):
         assert control_socket.ask(deep, "GET", "/hosts") == {"hosts": []}
         with pytest.raises(QuorateError, match="zone use1-az9: no zone of this lab"):
             control_socket.ask(deep, "POST", "/zone", {"zone": "use1-az9"})
-        with pytest.raises(QuorateError, match="does not know GET /nothing"):
+        with pytest.raises(QuorateError, match="does not support GET /nothing"):
             control_socket.ask(deep, "GET", "/nothing")
     finally:
         server.stop()
-    with pytest.raises(QuorateError, match="did not answer /hosts"):
+    with pytest.raises(QuorateError, match="did not respond to /hosts"):
         control_socket.ask(deep, "GET", "/hosts")

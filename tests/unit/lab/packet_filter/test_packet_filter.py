@@ -89,16 +89,16 @@ def test_a_denial_names_the_side_the_groups_and_the_port():
     hosts = {host.address: host for host in (MANAGER, WORKER)}
     packet = DeniedPacket("in", "10.0.1.4", "10.0.0.4", "tcp", 2377)
     expected = (
-        "tcp 2377 from ip-10-0-1-4 to ip-10-0-0-4: no ingress rule of c-managers or c-nodes lets tcp 2377 in "
+        "tcp 2377 from ip-10-0-1-4 to ip-10-0-0-4: no ingress rule of c-managers or c-nodes allows tcp 2377 "
         "from c-nodes"
     )
     for listed in (("nodes", "managers"), ("managers", "nodes")):  # EC2 lists them in any order
         hosts[MANAGER.address] = replace(MANAGER, groups=listed)
         assert explain(packet, hosts, AWS, groups_with()) == expected
     out = DeniedPacket("out", "10.0.1.4", "10.0.0.4", "esp", None)
-    assert "no egress rule of c-nodes lets esp out" in str(explain(out, hosts, AWS, groups_with()))
+    assert "no egress rule of c-nodes allows esp to" in str(explain(out, hosts, AWS, groups_with()))
     to_aws = DeniedPacket("out", "10.0.1.4", "169.254.171.1", "tcp", 4615)
-    assert "lets tcp 443 out" in str(explain(to_aws, hosts, AWS, groups_with()))
+    assert "allows tcp 443 to" in str(explain(to_aws, hosts, AWS, groups_with()))
     gone = DeniedPacket("out", "10.0.1.4", "10.0.0.99", "tcp", 2377)
     assert explain(gone, hosts, AWS, groups_with()) is None, "nobody is there any more: no rule is missing"
     spoofed = DeniedPacket("spoofed", "10.0.0.4", "10.0.0.5", "tcp", 2377)

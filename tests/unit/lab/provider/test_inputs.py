@@ -38,7 +38,7 @@ def reasons(provider: Provider, token: str, **inputs: Any) -> dict[str, str]:
 def test_an_unknown_property_is_refused_by_name(unplugged: Provider) -> None:
     found = reasons(unplugged, VPC, cidrBlock="10.0.0.0/16", instanceTenancy="dedicated")
     assert list(found) == ["instanceTenancy"]
-    assert "does not know" in found["instanceTenancy"]
+    assert "is not supported" in found["instanceTenancy"]
 
 
 def test_a_misspelt_property_is_refused_with_the_nearest_name(unplugged: Provider) -> None:

@@ -40,7 +40,7 @@ def test_a_failure_of_aws_is_one_line_and_the_next_run_continues(
     with pytest.raises(QuorateError) as caught:
         stack.up()
     assert "aws:ec2/subnet:Subnet a: ec2 create-subnet" in one_line(caught.value)
-    assert "the state is kept; run again to go on from here" in str(caught.value)
+    assert "the state is kept; run again to resume" in str(caught.value)
 
     made = stack.up()
     assert "a" in made.get("create", []) or made == {"adopt": ["a"]}
@@ -91,7 +91,7 @@ def test_a_missing_cloud_is_reported_in_one_line_and_changes_nothing(written: Ca
     for action in (run.up, run.preview, run.refresh, run.destroy):
         with pytest.raises(Refused) as caught:
             action()
-        assert "does not answer" in one_line(caught.value)
+        assert "does not respond" in one_line(caught.value)
     assert stack.state.read_bytes() == before
 
 
@@ -100,7 +100,7 @@ def test_the_state_of_a_former_cloud_is_refused(written: Callable[[str], Any]) -
     stack.up()
     text = stack.state.read_text()
     stack.state.write_text(text.replace(stack.cloud.nonce, "an-earlier-one"))
-    with pytest.raises(Refused, match="cloud that is gone"):
+    with pytest.raises(Refused, match="cloud that no longer exists"):
         stack.up()
     stack.state.write_text(text)
 
@@ -120,14 +120,14 @@ def test_a_state_that_cannot_be_read_is_refused(written: Callable[[str], Any], t
     [
         ("1 / 0", r"the program failed at __main__.py:3: ZeroDivisionError"),
         ("raise pulumi.RunError('not today')", "^not today$"),
-        ("import sys; sys.exit(3)", "ended itself with code 3"),
+        ("import sys; sys.exit(3)", "exited with code 3"),
         (
             "from quorate.errors import UsageError\nraise UsageError('managers: 4 is even')",
             "^managers: 4 is even$",
         ),
         ('aws.ec2.Vpc("x", cidr_block="10.0.0.0/16", instance_tenancy="dedicated")', "instanceTenancy"),
-        ('aws.s3.Bucket("x")', "does not know the resource type aws:s3/bucket:Bucket"),
-        ('aws.ec2.get_key_pair(key_name="a")', "does not know the function aws:ec2/getKeyPair:getKeyPair"),
+        ('aws.s3.Bucket("x")', "does not support the resource type aws:s3/bucket:Bucket"),
+        ('aws.ec2.get_key_pair(key_name="a")', "does not support the function aws:ec2/getKeyPair:getKeyPair"),
         ('[aws.ec2.Eip("same") for _ in range(2)]', "same: is registered twice"),
         ('aws.ec2.Eip("x", tags=pulumi.Output.secret({"a": "hush"}))', "tags is a secret"),
         ('aws.ec2.Eip("x", opts=pulumi.ResourceOptions(import_="eip-1"))', "option import_"),
@@ -177,7 +177,7 @@ class TestTwoRuns:
         first.start()
         while not any(each.stage == "begun" for each in stack.events):
             time.sleep(0.01)
-        with pytest.raises(Refused, match=f"process {os.getpid()} is working on it"):
+        with pytest.raises(Refused, match=f"process {os.getpid()} holds the lock"):
             stack.run().up()
         first.join()
 
@@ -209,7 +209,7 @@ def test_an_interrupt_lets_running_actions_end_and_the_next_run_continues(
 
     thread = threading.Thread(target=interrupt)
     thread.start()
-    with pytest.raises(Failed, match="interrupted: what was under way has ended"):
+    with pytest.raises(Failed, match="interrupted: operations in progress have finished"):
         stack.up()
     thread.join()
 

@@ -71,11 +71,11 @@ def test_the_program_is_in_the_main_directory(project: Path) -> None:
 @pytest.mark.parametrize(
     ("given", "said"),
     [
-        ("config: {test:managers: many}", "test:managers: is many, not of type integer"),
-        ("config: {test:zones: one}", "test:zones: is one, not of type array"),
+        ("config: {test:managers: many}", "test:managers: invalid value many, expected type integer"),
+        ("config: {test:zones: one}", "test:zones: invalid value one, expected type array"),
         ("config: {test:token: {secure: abc}}", "test:token is encrypted"),
-        ("config: [", "is not YAML"),
-        ("just text", "is not a map"),
+        ("config: [", "invalid YAML"),
+        ("just text", "expected a map"),
     ],
 )
 def test_an_unusable_file_is_reported_in_one_line(project: Path, given: str, said: str) -> None:
@@ -91,7 +91,7 @@ def test_a_directory_without_a_project_is_refused(tmp_path: Path) -> None:
 
 def test_a_project_without_a_program_is_refused(tmp_path: Path) -> None:
     (tmp_path / "Pulumi.yaml").write_text("name: x\nmain: nowhere\n")
-    with pytest.raises(UsageError, match="there is no program"):
+    with pytest.raises(UsageError, match="main is .* does not exist"):
         Project.read(tmp_path)
 
 

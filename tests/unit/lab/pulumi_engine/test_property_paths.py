@@ -24,7 +24,7 @@ def test_a_path_has_steps(path: str, steps: tuple[str | int, ...]) -> None:
 
 
 def test_an_invalid_path_is_refused() -> None:
-    with pytest.raises(UsageError, match="is not a property path"):
+    with pytest.raises(UsageError, match="expected a property path"):
         parse("tags[")
 
 

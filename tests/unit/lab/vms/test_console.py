@@ -101,5 +101,5 @@ def test_a_command_fails_as_any_other_when_its_vm_is_switched_off_meanwhile(tmp_
 
     with shell_that_loses(0, tmp_path / "shell"):
         Thread(target=switch_off, daemon=True).start()
-        with pytest.raises(Failed, match="was cut off"):
+        with pytest.raises(Failed, match="lost its connection"):
             console.attempt(f"echo >{begun}; kill -STOP $$", timeout=60)

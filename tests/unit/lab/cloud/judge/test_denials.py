@@ -97,7 +97,7 @@ def test_credentials_that_aws_would_not_take_are_listed(node: Node) -> None:
         node.aws.with_credentials(credentials).client("ec2").describe_instances()
     (denial,) = listed(node)
     assert denial["kind"] == "credentials"
-    assert denial["reason"] == f"the credentials of node/{node.instance} are refused: ExpiredToken"
+    assert denial["reason"] == f"the credentials of node/{node.instance} were rejected: ExpiredToken"
 
 
 SSM = "application/x-amz-json-1.1"

@@ -181,7 +181,7 @@ def test_what_is_missing_is_named_by_statement_operator_key_and_value() -> None:
 
     assert verdict.near == (
         "statement ReadClaim is for ForAllValues:StringLike dynamodb:LeadingKeys claim | request#*, "
-        f"and this is plan; statement Other is for {QUEUE}"
+        f"but the request has plan; statement Other is for {QUEUE}"
     )
 
 

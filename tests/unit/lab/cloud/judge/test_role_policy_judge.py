@@ -33,7 +33,7 @@ def test_a_call_that_the_lab_cannot_judge_is_denied_whatever_is_allowed(node: No
     message = is_denied(lambda: request(client, node))
 
     assert message is not None
-    assert f"{call} is not a call that the lab can judge" in message
+    assert f"the lab cannot evaluate permissions for {call}" in message
 
 
 def test_every_role_may_ask_for_its_caller_identity(node: Node) -> None:
@@ -88,7 +88,7 @@ def test_no_role_may_use_a_key_whose_policy_does_not_name_the_account(node: Node
         message = is_denied(lambda: asks(Name="/cluster/token", WithDecryption=True))
         assert message is not None
         assert "kms:Decrypt" in message
-        assert "no statement of the key's policy" in message
+        assert "the key's policy does not delegate" in message
     finally:
         kms.put_key_policy(KeyId=node.key, PolicyName="default", Policy=before)
 
