@@ -19,6 +19,7 @@ from secrets import token_urlsafe
 from threading import Lock, Thread
 from typing import Protocol
 
+from quorate.timestamps import format_timestamp
 from quorate_lab.cloud.calls import Call
 from quorate_lab.cloud.faults import METADATA, Fault, Faults
 from quorate_lab.cloud.principals import Credentials, Principal
@@ -321,7 +322,7 @@ def _identity(view: InstanceView) -> str:
             "imageId": view.image_id,
             "instanceId": view.id,
             "instanceType": view.instance_type,
-            "pendingTime": view.launch_time.strftime("%Y-%m-%dT%H:%M:%SZ"),
+            "pendingTime": format_timestamp(view.launch_time),
             "privateIp": view.private_ip,
             "region": view.region,
             "version": "2017-09-30",
@@ -336,12 +337,12 @@ def _credentials(credentials: Credentials | None) -> str | None:
     return json.dumps(
         {
             "Code": "Success",
-            "LastUpdated": credentials.last_updated.strftime("%Y-%m-%dT%H:%M:%SZ"),
+            "LastUpdated": format_timestamp(credentials.last_updated),
             "Type": "AWS-HMAC",
             "AccessKeyId": credentials.access_key_id,
             "SecretAccessKey": credentials.secret_access_key,
             "Token": credentials.token,
-            "Expiration": credentials.expiration.strftime("%Y-%m-%dT%H:%M:%SZ"),
+            "Expiration": format_timestamp(credentials.expiration),
         },
         indent=2,
     )

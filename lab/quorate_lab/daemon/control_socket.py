@@ -6,7 +6,6 @@ import contextlib
 import http.client
 import json
 import os
-import socket
 import socketserver
 import threading
 import time
@@ -16,6 +15,7 @@ from pathlib import Path
 from typing import Any
 
 from quorate.errors import Failed, QuorateError, Unknown
+from quorate.swarm.docker.local_socket import UnixHTTPConnection
 
 SOCKET = "control.sock"
 FULL_PAUSE = 0.02
@@ -102,25 +102,23 @@ class ControlServer:
         self._path.unlink(missing_ok=True)
 
 
-class _Connection(http.client.HTTPConnection):
-    timeout: float
-
-    def __init__(self, directory: Path, timeout: float) -> None:
-        super().__init__("lab", timeout=timeout)
-        self._directory = directory
-
-    def connect(self) -> None:
-        deadline = time.monotonic() + self.timeout
-        self.sock = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM)
-        self.sock.settimeout(self.timeout)
-        with short_path(self._directory) as path:
-            while True:
-                try:
-                    return self.sock.connect(path)
-                except BlockingIOError:  # the queue is full, and connect(2) with a timeout does not wait
-                    if time.monotonic() > deadline:
-                        raise TimeoutError(f"connection timed out after {self.timeout:g} s") from None
-                    time.sleep(FULL_PAUSE)
+def _connect(directory: Path, timeout: float) -> UnixHTTPConnection:
+    """Connect to the daemon, retrying while its listen queue is full."""
+    deadline = time.monotonic() + timeout
+    with short_path(directory) as path:
+        connection = UnixHTTPConnection(path, timeout)
+        while True:
+            try:
+                connection.connect()
+                return connection
+            except OSError as error:
+                connection.close()
+                # On a socket with a timeout, connect(2) fails immediately if the queue is full.
+                if not isinstance(error, BlockingIOError):
+                    raise
+            if time.monotonic() > deadline:
+                raise TimeoutError(f"connection timed out after {timeout:g} s")
+            time.sleep(FULL_PAUSE)
 
 
 def ask(
@@ -131,17 +129,15 @@ def ask(
     Raises Unknown when none comes within `timeout` seconds, and Failed with the daemon's reason when it
     refuses.
     """
-    connection = _Connection(directory, timeout)
     try:
-        connection.request(method, path, body=json.dumps(document) if document is not None else None)
-        response = connection.getresponse()
-        answer: dict[str, Any] = json.loads(response.read())
+        with contextlib.closing(_connect(directory, timeout)) as connection:
+            connection.request(method, path, body=json.dumps(document) if document is not None else None)
+            response = connection.getresponse()
+            answer: dict[str, Any] = json.loads(response.read())
     except (OSError, http.client.HTTPException, ValueError) as error:
         raise Unknown(
             f"the lab's daemon did not respond to {path}: {error or type(error).__name__}"
         ) from error
-    finally:
-        connection.close()
     if response.status != http.HTTPStatus.OK:
         raise Failed(str(answer.get("error", f"{path}: {response.status}")))
     return answer

@@ -12,6 +12,8 @@ from typing import Any
 from moto.ec2.models.instances import Instance
 from moto.ec2.utils import random_spot_request_id
 
+from quorate.timestamps import format_timestamp
+
 NO_CAPACITY = "instance-terminated-no-capacity"
 MARKED = "marked-for-termination"
 
@@ -31,7 +33,7 @@ class Interruption:
     def begin(cls, *, marked: bool, now: float, seconds: float) -> Interruption:
         """Starts the notice's time."""
         end = datetime.now(UTC) + timedelta(seconds=seconds)
-        return cls(MARKED if marked else NO_CAPACITY, now + seconds, end.strftime("%Y-%m-%dT%H:%M:%SZ"))
+        return cls(MARKED if marked else NO_CAPACITY, now + seconds, format_timestamp(end))
 
 
 @dataclass

@@ -6,6 +6,7 @@ import json
 from typing import Any, ClassVar, Final
 from urllib.parse import unquote
 
+from quorate.timestamps import format_timestamp
 from quorate_lab.provider.row import InputChange, Made, Row, Wait, in_use, pick
 from quorate_lab.provider.rows.ec2 import PAGE, TAGS, tag_list, tag_map
 from quorate_lab.provider.schema import Property, Shape
@@ -68,7 +69,7 @@ class Role(Row):
 
     @staticmethod
     def _outputs(role: dict[str, Any]) -> Values:
-        created = role["CreateDate"].strftime("%Y-%m-%dT%H:%M:%SZ")
+        created = format_timestamp(role["CreateDate"])
         return {"arn": role["Arn"], "uniqueId": role["RoleId"], "createDate": created}
 
     def _seen(self, aws: AwsClients, name: str) -> dict[str, Any] | None:
@@ -245,7 +246,7 @@ class InstanceProfile(Row):
 
     @staticmethod
     def _outputs(profile: dict[str, Any]) -> Values:
-        created = profile["CreateDate"].strftime("%Y-%m-%dT%H:%M:%SZ")
+        created = format_timestamp(profile["CreateDate"])
         return {"arn": profile["Arn"], "uniqueId": profile["InstanceProfileId"], "createDate": created}
 
     def _seen(self, aws: AwsClients, name: str) -> dict[str, Any] | None:
