@@ -1,4 +1,4 @@
-"""The AWS services that the lab serves: those that a cluster is made of."""
+"""The AWS services that the lab simulates."""
 
 from typing import Final
 

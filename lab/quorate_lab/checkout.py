@@ -1,4 +1,4 @@
-"""Where Quorate's code is, in a checkout or an installation, for the processes that the lab starts."""
+"""Locate Quorate's code, in a checkout or an installation, for the lab's subprocesses."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The lab's AWS as its operator calls it: boto3 clients that reach this lab and nothing else."""
+"""boto3 clients that connect only to this lab, as its operator."""
 
 from __future__ import annotations
 

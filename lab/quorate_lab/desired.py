@@ -1,7 +1,6 @@
-"""The cluster that was asked for, as the lab's AWS has it: the plan, and the pools' desired counts.
+"""Read the desired cluster state: the plan and each pool's desired capacity.
 
-The daemon reads both where they are, in its own moto: a client would cost half a second of every `lab
-status`.
+The daemon reads moto directly, because a boto3 client would add half a second to `quorate lab status`.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""A lab's folder: marks it as one, locks it for one command at a time, and empties it."""
+"""Mark, lock and clean up a lab's state directory."""
 
 from __future__ import annotations
 

@@ -1,8 +1,7 @@
-"""One lab as an object, for the commands and the tests: started, laid out, looked at, taken down.
+"""Start, provision, inspect and stop a lab, from commands or tests.
 
-One lab lives in one folder, and everything that it has on the machine carries an id derived from that
-folder. What its cloud knows is in the daemon's memory: a lab whose daemon has ended is dead, and starts
-clean.
+Each lab has one directory, and its resources carry an ID derived from that path. The cloud's state is in the
+daemon's memory, so a lab whose daemon has exited must start from scratch.
 """
 
 from __future__ import annotations

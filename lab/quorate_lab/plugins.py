@@ -1,4 +1,4 @@
-"""Writes launchers for the lab's Pulumi provider and Session Manager plugin.
+"""Write launchers for the lab's Pulumi provider and Session Manager plugin.
 
 They have the names of the real programs, so they must not be entry points of the package. They are kept in
 the lab's state directory: only `quorate lab env` puts them on PATH, and `quorate lab down` removes them.

@@ -1,4 +1,4 @@
-"""The protocol by which long work reports its progress; the caller decides who shows it, and how."""
+"""The progress interface for long-running operations. The caller provides the display."""
 
 from __future__ import annotations
 

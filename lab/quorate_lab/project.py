@@ -1,4 +1,4 @@
-"""Finds the Pulumi project that a lab runs, and the directory for the lab's state."""
+"""Find the Pulumi project that a lab runs, and the directory for the lab's state."""
 
 from __future__ import annotations
 

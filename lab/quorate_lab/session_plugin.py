@@ -1,8 +1,8 @@
-"""Stands in for AWS's session-manager-plugin: joins standard input and output to a session of the lab.
+"""The lab's session-manager-plugin, which connects stdin and stdout to a session.
 
-It takes the plugin's arguments and, as that does, writes a line of its own before the session's bytes. In
-place of AWS's WebSocket it speaks plain TCP, to loopback alone. It imports the standard library only: ssh
-starts it for every connection.
+Like the AWS plugin, whose arguments it accepts, it prints a banner before the session data. It uses plain TCP
+on loopback instead of a WebSocket. It imports only the standard library, because ssh starts it for every
+connection.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""The state of a lab's cluster: what its own engines list, beside what was asked for."""
+"""Compare the cluster state that the engines report with the desired state."""
 
 from __future__ import annotations
 

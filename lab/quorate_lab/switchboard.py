@@ -1,4 +1,4 @@
-"""Takes zones and hosts down and up for commands and tests; each call says in one line what it did."""
+"""Start and end zone and host outages. Each call returns a one-line summary."""
 
 from __future__ import annotations
 

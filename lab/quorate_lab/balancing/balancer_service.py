@@ -1,4 +1,4 @@
-"""Runs the cloud's load balancers on a fabric, in step with what the cloud knows of them."""
+"""Run load balancers on the fabric and keep them in sync with the cloud."""
 
 from __future__ import annotations
 

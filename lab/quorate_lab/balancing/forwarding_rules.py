@@ -1,8 +1,8 @@
-"""Turns load balancers into rules of the fabric's kernel, as iptables-restore(8) reads them with --noflush.
+"""Render load balancers as rules for `iptables-restore --noflush`.
 
-The table `mangle` judges the way from a client to a node by the load balancer's security groups, and marks
-what it lets in as that node's. The table `nat` picks a target. The way from there to the target is judged by
-the packet filter, which knows the node by its mark.
+The `mangle` table applies the load balancer's security groups to client traffic and marks accepted packets
+with their node. The `nat` table selects a target. The packet filter then checks traffic to the target, using
+the mark to identify the node.
 """
 
 from __future__ import annotations

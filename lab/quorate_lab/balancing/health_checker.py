@@ -1,4 +1,4 @@
-"""Asks every registered target at its group's interval. Source: "Health checks for your target groups"."""
+"""Check each target at its group's interval. Source: "Health checks for your target groups"."""
 
 from __future__ import annotations
 

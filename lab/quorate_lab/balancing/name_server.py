@@ -1,4 +1,4 @@
-"""Answers questions for the addresses of load balancers, and knows no other names. Source: RFC 1035, 4.1."""
+"""A DNS server that resolves only load balancer names. Source: RFC 1035, 4.1."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Opens a node's own connections to targets. The calling thread has to be in the fabric's namespace."""
+"""Connect from a load balancer node to a target. The calling thread must be in the fabric's namespace."""
 
 from __future__ import annotations
 

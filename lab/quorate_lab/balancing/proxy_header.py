@@ -1,4 +1,4 @@
-"""Writes the header of the PROXY protocol, version 2. Source: HAProxy's proxy-protocol.txt, section 2.2."""
+"""Encode PROXY protocol version 2 headers. Source: HAProxy's proxy-protocol.txt, section 2.2."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Carries connections that change on their way: it ends TLS, writes the PROXY header, hides the client."""
+"""Relay connections that need TLS termination, a PROXY header or source address translation."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Decides to which targets a node of a load balancer sends, and which nodes its name in DNS lists.
+"""Select each load balancer node's targets, and the nodes to list in DNS.
 
 Source: "Target group health", with its default of one healthy target.
 """

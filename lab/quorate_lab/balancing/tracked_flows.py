@@ -1,4 +1,4 @@
-"""Has the kernel forget connections by their mark, as `conntrack --delete --mark` would.
+"""Delete tracked connections by mark, like `conntrack --delete --mark`.
 
 Sources: netlink(7), and linux/netfilter/nfnetlink_conntrack.h for the numbers.
 """

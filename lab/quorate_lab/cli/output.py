@@ -1,4 +1,4 @@
-"""Prints answers: one JSON document, or a table with aligned columns."""
+"""Print results as JSON or as a table."""
 
 from __future__ import annotations
 

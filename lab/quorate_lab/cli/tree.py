@@ -1,4 +1,4 @@
-"""Prints a cluster as a tree: zones, their nodes, and how many may fail."""
+"""Print a cluster as a tree of zones and nodes, with its fault tolerance."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Lets the hosts' side of the lab see the cloud's load balancers, and tell them what their checks found."""
+"""Expose load balancers to the data plane and record its health check results."""
 
 from __future__ import annotations
 

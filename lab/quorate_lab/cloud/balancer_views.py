@@ -1,4 +1,4 @@
-"""Load balancers as the rest of the lab sees them: plain values, read at one moment."""
+"""Snapshots of load balancers for the rest of the lab."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
-"""Reads AWS API calls from HTTP requests, and writes AWS's errors as HTTP answers.
+"""Parse AWS API calls from HTTP requests, and encode AWS error responses.
 
-Sources: "AWS Signature Version 4" for the credential scope; botocore's service models for the protocols
-(ec2, query, json) and for how each of them words an error.
+Sources: "AWS Signature Version 4" for the credential scope, and botocore's service models for the ec2, query
+and json protocols and their error formats.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Starts and stops the lab's AWS, and lets the hosts' side of the lab watch its instances."""
+"""Start and stop the simulated cloud, and watch its instances for changes."""
 
 from __future__ import annotations
 

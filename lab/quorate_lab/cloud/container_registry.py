@@ -1,7 +1,8 @@
-"""ECR: tokens that end and carry their asker's rights, and the gate that pulls have to pass with them.
+"""Issue expiring ECR tokens, and authorize pulls with the permissions of the token's owner.
 
-moto's own token is one text that never ends. The images are those of the lab's registry, to which the gate
-sends on what it lets through, as ECR sends a pull of layers on to S3.
+moto's token is a constant that never expires. Authorized pulls are redirected to the lab's registry, as ECR
+redirects layer downloads to S3.
+
 Source: Amazon ECR API Reference, GetAuthorizationToken.
 """
 

@@ -1,18 +1,18 @@
-"""Answers the lab's operator on paths under /quorate-lab, which only the loopback endpoint has.
+"""The lab's control API under /quorate-lab, served only on the loopback endpoint.
 
-GET    nonce                 {"nonce"}
-GET    instances             every instance with its zone, group and lifecycle state
-GET    calls                 how often each principal made which call
-GET    denials               which calls were denied, and what each of them lacked
-GET    faults                the faults in force
-POST   faults                add one, as {"kind", "action", ...}; answers its id. For a host's metadata:
-                             {"kind": "error", "status": 401, "action": "metadata:*", "principal": "*/i-1"}
-DELETE faults | faults/ID    clear all of them, or one
-GET    zones                 {"closed": [zone ids]}
-PUT    zones/ID              launches fail there from now on
-DELETE zones/ID              they succeed again
-PUT    launches              {"pending", "early_answers"}, as in `Timing`, for launches from now on
-PUT    ecr                   {"seconds"}: the life of ECR's tokens from now on
+GET    nonce        return {"nonce"}
+GET    instances    list instances with their zone, group and lifecycle state
+GET    calls        count calls by principal and action
+GET    denials      list denied calls and their missing permissions
+GET    faults       list active faults
+POST   faults       add {"kind", "action", ...} and return its ID. For instance metadata:
+                    {"kind": "error", "status": 401, "action": "metadata:*", "principal": "*/i-1"}
+DELETE faults[/ID]  clear all faults, or one
+GET    zones        return {"closed": [zone IDs]}
+PUT    zones/ID     make launches in the zone fail
+DELETE zones/ID     allow launches again
+PUT    launches     set {"pending", "early_answers"} for new launches (see `Timing`)
+PUT    ecr          set the lifetime of new ECR tokens to {"seconds"}
 """
 
 from __future__ import annotations

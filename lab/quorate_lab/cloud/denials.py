@@ -1,4 +1,4 @@
-"""Records the calls that were denied and why, for `lab status` and for the person who mends the policy."""
+"""Record denied calls and their reasons for `quorate lab status`."""
 
 from __future__ import annotations
 

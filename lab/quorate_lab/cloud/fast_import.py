@@ -1,7 +1,7 @@
-"""Imports moto's EC2 in half of its time.
+"""Halve the import time of moto's EC2.
 
-moto's module of regions reads botocore's table of endpoints once for each of three sessions (0.3 s); here
-they are one session. Its thousands of public images are not loaded: the lab has a few of its own.
+moto's regions module loads botocore's endpoint table for three sessions (0.3 s), so share one session. Also
+skip moto's thousands of public images, because the lab provides its own.
 """
 
 from __future__ import annotations

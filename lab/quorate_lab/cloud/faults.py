@@ -1,7 +1,7 @@
-"""Lets calls fail on demand: with an error, throttled, late, with an empty answer, or cut off.
+"""Inject errors, throttling, latency, empty responses and dropped connections.
 
-An instance's requests to its metadata service are calls, too: `metadata:GET /latest/user-data`, and
-`metadata:PUT /latest/api/token`. Only a fault whose action begins with `metadata:` applies to them.
+Metadata requests have actions such as `metadata:GET /latest/user-data` and `metadata:PUT /latest/api/token`.
+They match only faults whose action starts with `metadata:`.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Serves HTTP on a listening socket that was opened elsewhere, maybe in another network namespace."""
+"""Serve HTTP on an existing listening socket, which may belong to another network namespace."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Reads the present instances from moto's backends."""
+"""Read the current instances from moto's backends."""
 
 from __future__ import annotations
 

@@ -1,10 +1,12 @@
-"""Serves the metadata of one instance as IMDSv2 does, on a listening socket of that instance.
+"""Serve IMDSv2 for one instance.
 
-Source: "Use the Instance Metadata Service to access instance metadata" (EC2 User Guide). A PUT gives a
-session token with a lifetime of 1 to 21600 seconds, and every GET must carry it, else it gets 401. A PUT with
-X-Forwarded-For gets 403. The answer to the PUT leaves with the hop limit as its time to live. Inside a host's
-own namespace nothing counts hops, so a caller that is not the instance itself, such as a container behind a
-bridge, counts as one hop: with a limit of 1 its PUT gets no answer.
+Source: "Use the Instance Metadata Service to access instance metadata" (EC2 User Guide). A PUT returns a
+token that lasts 1 to 21600 seconds. A GET without a token returns 401, and a PUT with X-Forwarded-For returns
+403.
+
+The PUT response uses the hop limit as its TTL. Hops cannot be counted inside a host's namespace, so any
+caller other than the instance, such as a bridged container, counts as one hop. With a limit of 1, its PUT
+gets no response.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Creates, empties and reads moto's state. The lab's cloud reaches into moto's backends from here."""
+"""Create, reset and access moto's backends."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Lets Parameter Store encrypt a SecureString under the key that AWS would take."""
+"""Select a SecureString's encryption key as Parameter Store does."""
 
 from __future__ import annotations
 

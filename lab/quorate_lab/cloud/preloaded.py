@@ -1,4 +1,4 @@
-"""Importing this module loads all that a cloud needs: for a warm parent that forks labs' daemons."""
+"""Preload the cloud's dependencies in a process that forks lab daemons."""
 
 from __future__ import annotations
 

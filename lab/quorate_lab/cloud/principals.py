@@ -1,4 +1,4 @@
-"""Finds out who makes a call: an instance by its role's temporary credentials, or the lab's operator."""
+"""Identify the caller: an instance with temporary role credentials, or the lab's operator."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Runs Auto Scaling: a thread that works when something has changed or is due, and sleeps in between."""
+"""Reconcile Auto Scaling groups in a thread that wakes on changes and deadlines."""
 
 from __future__ import annotations
 

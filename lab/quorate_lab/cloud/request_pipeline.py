@@ -1,8 +1,7 @@
-"""Handles every HTTP request to the lab's cloud, with the checks in AWS's order.
+"""Process each request to the cloud, running the checks in the same order as AWS.
 
-Signer -> faults on demand -> credentials valid -> role allowed -> moto. moto's backends are not made for
-several threads, so one request at a time reaches them, under the lock that the reconciler holds, too. The
-wait that a fault asks for happens outside the lock.
+Identify the caller, inject faults, validate credentials, authorize, then dispatch to moto. moto is not
+thread-safe, so requests and the reconciler share one lock. Injected delays run outside the lock.
 """
 
 from __future__ import annotations

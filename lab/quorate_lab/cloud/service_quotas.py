@@ -1,4 +1,4 @@
-"""Service Quotas for EC2: a default for each quota, and an applied value only where somebody has changed it.
+"""EC2 service quotas. Each has a default, and an applied value only after it has been changed.
 
 Sources: EC2 User Guide, "Spot Instance quotas"; Service Quotas API Reference, GetServiceQuota.
 """

@@ -1,8 +1,7 @@
-"""Answers the two calls by which people reach an instance: SendSSHPublicKey and StartSession.
+"""Implement the login calls SendSSHPublicKey and StartSession.
 
-Sources: the API references of EC2 Instance Connect and Systems Manager. A key stays in the instance's
-metadata for 60 seconds. A session needs the instance's SSM agent to be connected, which it is only while its
-role allows the agent's five actions; otherwise the answer is TargetNotConnected.
+Sources: the EC2 Instance Connect and Systems Manager API references. A key stays in instance metadata for 60
+seconds. StartSession returns TargetNotConnected unless the instance's role allows all five SSM agent actions.
 """
 
 from __future__ import annotations

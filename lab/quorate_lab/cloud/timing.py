@@ -1,4 +1,4 @@
-"""Sets the waits of the lab's cloud, and the clock that it reads."""
+"""The cloud's clock and simulated delays."""
 
 from __future__ import annotations
 

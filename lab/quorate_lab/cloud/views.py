@@ -1,4 +1,4 @@
-"""An instance as the rest of the lab sees it: plain values, read at one moment."""
+"""Snapshots of instances for the rest of the lab."""
 
 from __future__ import annotations
 

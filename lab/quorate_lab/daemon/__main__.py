@@ -1,7 +1,7 @@
-"""`python -m quorate_lab.daemon --directory D`: the lab of that folder, as a background process.
+"""`python -m quorate_lab.daemon --directory D`: run a lab as a detached background process.
 
-The process detaches itself. All that the lab's cloud knows is in its memory: when it ends, in any way, the
-lab is dead. It removes nothing at its end; `quorate_lab.hosts.sweep` finds everything by the lab's id.
+The cloud's state is in memory and is lost when the process exits. The daemon does not clean up:
+`quorate_lab.hosts.sweep` finds and removes its resources by lab ID.
 """
 
 from __future__ import annotations

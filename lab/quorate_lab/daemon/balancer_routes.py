@@ -1,4 +1,4 @@
-"""Tells commands of the load balancers, and sets their times; the daemon's side of `quorate lab balancer`."""
+"""Daemon routes for `quorate lab balancer`: list load balancers and set their delays."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""Asks a lab's daemon which hosts there are, what is wrong with them, and what is laid out.
+"""Query the daemon for hosts, their problems and the provisioned cluster.
 
-`Lab` is such a client that also starts and ends the daemon; the switchboard needs no more than this part.
+`Lab` extends this client to start and stop the daemon. The switchboard needs only the client.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Connects commands with the lab's daemon: JSON over HTTP on a Unix socket in the lab's folder."""
+"""The daemon's control protocol: JSON over HTTP on a Unix socket in the lab's directory."""
 
 from __future__ import annotations
 

@@ -1,8 +1,8 @@
-"""Takes zones and single hosts down, and up again; the daemon's side of `quorate lab zone` and `host`.
+"""Daemon routes for `quorate lab zone` and `quorate lab host`.
 
-A zone without power: its hosts are off, launches fail there, and EC2 calls that name one of its instances
-fail, while the lists of other calls still show them as running. A zone that is cut off runs on, and no
-packet passes its border. Each call may be repeated: `changed` in the answer says whether it did anything.
+In a power outage, the zone's hosts are off, and launches and EC2 calls that name its instances fail. Other
+calls still list them as running. In a partition, the hosts keep running but no packets cross the zone
+boundary. Calls are idempotent, and `changed` in the response reports whether they had an effect.
 """
 
 from __future__ import annotations

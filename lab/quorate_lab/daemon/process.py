@@ -1,4 +1,4 @@
-"""The process of a lab's daemon, as daemon.json in the lab's folder records it."""
+"""Identify the daemon's process from daemon.json in the lab's directory."""
 
 from __future__ import annotations
 

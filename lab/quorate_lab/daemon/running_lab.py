@@ -1,7 +1,7 @@
-"""One running lab inside the daemon's process: the cloud, fabric, registry, hosts and load balancers.
+"""Run the cloud, fabric, registry, hosts and load balancers inside the daemon.
 
-The hosts and the packet filters follow what the cloud knows: a thread waits for changes of its instances
-and looks at the security groups twice a second.
+A thread keeps hosts and packet filters in sync with the cloud. It waits for instance changes and polls
+security groups twice a second.
 """
 
 from __future__ import annotations

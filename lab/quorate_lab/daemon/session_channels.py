@@ -1,7 +1,7 @@
-"""Carries sessions between the lab's session-manager-plugin and a port on a host's loopback.
+"""Relay sessions between the lab's session-manager-plugin and a host's loopback port.
 
-It plays Session Manager's data channel and the SSM agent at its far end. A host that loses its power or is
-cut off says no goodbye: its sessions fall silent, and it is for their clients to notice.
+This simulates Session Manager's data channel and the SSM agent. If a host loses power or is partitioned, its
+sessions hang without closing, and clients must detect the failure.
 """
 
 from __future__ import annotations

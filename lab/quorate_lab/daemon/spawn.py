@@ -1,4 +1,4 @@
-"""Starts a lab's daemon and reads its first answer."""
+"""Start the daemon and read its startup result."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""The drill: takes down everything that the layout says may be lost, and compares what happens.
+"""Simulate the failures that a layout should tolerate, and verify the outcomes.
 
-predict.py   lists the outages to rehearse, and what layout says of each: pure
-service.py   a replicated service and its clients, and how many of their requests failed
-rehearse.py  takes down, watches, brings back; one result for each outage
+predict.py   lists outages and their predicted outcomes
+service.py   runs a replicated service and counts failed requests
+rehearse.py  runs each outage and restores the cluster
 """

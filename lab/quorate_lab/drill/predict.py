@@ -1,4 +1,4 @@
-"""Lists the outages of a drill, each with what `quorate.layout` predicts for it."""
+"""List the outages of a drill, each with what `quorate.layout` predicts for it."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Carries out a drill: takes down, watches, brings back, and puts what was seen beside the prediction."""
+"""Run each outage, restore the cluster and compare the outcome with the prediction."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""The service of a drill, replicated on an overlay network, and a client of it on every node that runs tasks.
+"""The drill's replicated service on an overlay network, with a client on each node that runs tasks.
 
-Those are the workers; the managers where there is no worker and the plan lets managers run tasks.
+Tasks run on workers, or on schedulable managers if there are no workers.
 """
 
 from __future__ import annotations

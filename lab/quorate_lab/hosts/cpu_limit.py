@@ -1,4 +1,4 @@
-"""Gives all containers of a host one CPU limit together, as a small instance has."""
+"""Apply a shared CPU limit to a host's containers, to simulate a small instance."""
 
 from __future__ import annotations
 

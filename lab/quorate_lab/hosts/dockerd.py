@@ -1,4 +1,4 @@
-"""A host's Docker engine: its settings, its storage, and its restarts when it hangs or ends."""
+"""Configure a host's Docker Engine and storage, and restart the engine if it hangs or exits."""
 
 from __future__ import annotations
 

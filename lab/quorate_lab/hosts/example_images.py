@@ -1,4 +1,4 @@
-"""Builds the images of examples/ from Debian's packages, and puts them into the lab's registry."""
+"""Build the example images from Debian packages and push them to the lab's registry."""
 
 from __future__ import annotations
 

@@ -1,8 +1,7 @@
-"""The VPC on one machine: a network namespace with a bridge per subnet, routing between them.
+"""Simulate the VPC as a network namespace that routes between one bridge per subnet.
 
-Nothing of it touches the root namespace: bridges, routes and both ends of every cable (a veth pair) live in
-the fabric's namespace and in the hosts'. AWS's APIs, the registry and the metadata service listen here, on
-link-local addresses that no VPC can have.
+The root namespace is not modified: bridges, routes and veth pairs exist only in the fabric and host
+namespaces. The AWS APIs, registry and metadata service use link-local addresses, which cannot overlap a VPC.
 """
 
 from __future__ import annotations

@@ -1,9 +1,9 @@
-"""Forks the lab's Python programs from a process that has imported what they need.
+"""Fork the lab's Python programs from a process with preloaded imports.
 
-An agent spends half a second of CPU on importing botocore and Docker's client and on reading the models of
-AWS's services, and a cluster of eight nodes starts thirteen agents at once: the server does that once. What
-it forks has the arguments, environment, namespaces, output and exit code of a program that was started
-(tests/lab/hosts/test_fork_server.py compares the two).
+Each agent needs half a second of CPU time to load botocore, its service models and the Docker client, and an
+eight-node cluster starts thirteen agents concurrently. The server pays that cost once. Arguments,
+environment, namespaces, output and exit codes behave as in a normal subprocess (see
+tests/lab/hosts/test_fork_server.py).
 
     server = ForkServer.start(AGENTS)
     program = server.run("quorate.agent.join", log=log.fileno(), environment={...}, pid=host.pid)

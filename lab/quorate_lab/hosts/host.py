@@ -1,8 +1,8 @@
-"""One instance as a host: its disk, its namespaces, its power switch.
+"""One host's disk, namespaces and power state.
 
-The disk is a folder below the lab's and outlives a power cut; the namespaces live from power on to
-power off. The outermost process of a host is `unshare`; its only child is the host's first process,
-and with that one every process of the host ends, as in a power cut.
+The disk is a subdirectory of the lab and survives power loss. Namespaces exist only while the host is on. The
+outermost process is `unshare`, whose only child is the host's PID 1. Killing that child kills every process
+on the host, which simulates power loss.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""The hosts of a lab, which follow the cloud's instances and the outages, each in a thread of its own."""
+"""Keep hosts in sync with the cloud's instances and active outages, using one thread per host."""
 
 from __future__ import annotations
 

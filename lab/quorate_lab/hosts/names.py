@@ -1,4 +1,4 @@
-"""Derives every name that a lab has on the machine from the real path of its folder."""
+"""Derive a lab's resource names from the real path of its directory."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Enters namespaces: runs functions, opens sockets and starts programs inside them."""
+"""Run functions, open sockets and start programs inside namespaces."""
 
 from __future__ import annotations
 

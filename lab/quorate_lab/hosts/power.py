@@ -1,4 +1,4 @@
-"""The power of one host: which it shall have, and the boot that it has now."""
+"""Track a host's desired power state and its current boot."""
 
 from __future__ import annotations
 

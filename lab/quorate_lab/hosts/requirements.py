@@ -1,4 +1,4 @@
-"""Checks that a machine has what a lab needs: Linux, root, and the commands of a few Debian packages."""
+"""Check the lab's prerequisites: Linux, root and several Debian packages."""
 
 from __future__ import annotations
 

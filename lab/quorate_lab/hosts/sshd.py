@@ -1,7 +1,7 @@
-"""Runs the image's sshd on a host's loopback: its settings, its host key and its key command.
+"""Run sshd on a host's loopback with the image's configuration, host key and key command.
 
-It is started for a host's first session, so that a lab in which nobody logs in pays nothing. A host shares
-/etc and /usr with the machine, so sshd gets mounts of its own, with the accounts that an image has.
+It starts on the first session to save resources. Hosts share /etc and /usr with the machine, so sshd uses
+private mounts that provide the image's accounts.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""The state of hosts and of the outages that are in force, as the daemon reports them to commands."""
+"""Host and outage states, as reported by the daemon."""
 
 from __future__ import annotations
 

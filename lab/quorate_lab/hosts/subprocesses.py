@@ -1,4 +1,4 @@
-"""Runs programs of the machine to their end; the lab has no other place that does."""
+"""The lab's shared helper for running a subprocess to completion."""
 
 from __future__ import annotations
 

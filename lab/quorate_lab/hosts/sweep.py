@@ -1,6 +1,6 @@
-"""Finds everything that a lab has on the machine by the lab's id alone, and removes it.
+"""Find and remove a lab's resources using only its ID.
 
-Works in every state: half started, after a kill -9 of anything, after the folder was deleted by hand.
+This works after a partial start, after any process was killed, and after the directory was deleted.
 """
 
 from __future__ import annotations

@@ -1,8 +1,8 @@
-"""One boot of a host, as the images' systemd units do it: the engine, `join` beside it, then the steward.
+"""Boot a host as the image's systemd units do: the engine and `join` in parallel, then the steward.
 
-As on the images, join is started again when it was killed and never when it failed; after it has
-succeeded the sampler runs, and on managers the steward, each started again whenever it ends. Where user-data
-sets something of the engine, the engine waits for `configure_engine` at the host's first boot.
+Join restarts if it is killed, but not if it fails. After it succeeds, the sampler starts, as does the steward
+on managers. Both restart whenever they exit. If user data configures the engine, the engine waits for
+`configure_engine` on first boot.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""Clients outside the cluster: network namespaces beside the fabric, each with one address of its own.
+"""External clients, each with its own network namespace and address.
 
-outside_client.py  one such client: its programs, its sockets, and the names that it resolves
-steady_load.py     has a client send requests at a rate, and counts those that fail
-request_sender.py  the program that sends them
+outside_client.py  runs programs, opens sockets and resolves names as a client
+steady_load.py     generates load and counts failed requests
+request_sender.py  the load generator's subprocess
 """

@@ -1,7 +1,6 @@
-"""A client outside the cluster: a network namespace that is routed to the fabric, and is in no subnet.
+"""An external client: a network namespace that is routed to the fabric but belongs to no subnet.
 
-It is routed to private addresses too, which nobody on the internet is. So whether a node answers it is
-decided by the node's security groups alone.
+Unlike an internet client, it has routes to private addresses. Only security groups keep it from a node.
 """
 
 from __future__ import annotations

@@ -1,8 +1,8 @@
-"""Sends requests by HTTP at a rate until its standard input ends, and prints one line of JSON for each.
+"""Send HTTP requests at a fixed rate until stdin closes, printing one JSON line per request.
 
-`python request_sender.py SETTINGS` runs on the standard library alone; `steady_load.py` starts it. A request
-does not wait for the one before, has a connection of its own to one of the name's addresses, and is never
-tried again: a client that is kinder would hide what is lost.
+`steady_load.py` runs this as `python request_sender.py SETTINGS`. It needs only the standard library.
+Requests run concurrently, each on a new connection to one of the name's addresses. They are never retried,
+because retries would hide failures.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Has a client outside send requests at a rate while something happens, and counts those that fail."""
+"""Generate constant load from an external client and count failed requests."""
 
 from __future__ import annotations
 

@@ -1,8 +1,8 @@
-"""Security groups as packet filters in the fabric's namespace, and zones cut off from each other.
+"""Enforce security groups and zone partitions in the fabric's namespace.
 
-security_groups.py  the groups and their rules, read from the lab's EC2
-iptables.py         hosts, groups and cut zones -> the text that iptables-restore takes: pure
-nflog.py            denied packets as the kernel reports them
-denied_packets.py   names the rule that each denied packet lacked, and counts them
-enforcement.py      applies the filters in the fabric, in step with the cloud
+security_groups.py  reads groups and rules from EC2
+iptables.py         renders the rules for iptables-restore
+enforcement.py      applies the rules when the cloud changes
+nflog.py            reads denied packets from the kernel
+denied_packets.py   identifies the missing rule for each denied packet
 """

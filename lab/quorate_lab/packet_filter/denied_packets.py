@@ -1,4 +1,4 @@
-"""Explains denied packets: who sent what to whom, and which rule is missing. Counts those of one kind."""
+"""Count denied packets and describe their source, destination and missing rule."""
 
 from __future__ import annotations
 

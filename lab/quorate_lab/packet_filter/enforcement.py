@@ -1,4 +1,4 @@
-"""Applies the filters in the fabric's namespace, in step with the cloud's instances and security groups."""
+"""Keep the fabric's packet filters in sync with the cloud's instances and security groups."""
 
 from __future__ import annotations
 

@@ -1,9 +1,9 @@
-"""Turns hosts, their security groups and cut zones into one set of filters, as iptables-restore(8) reads it.
+"""Render hosts, security groups and zone partitions as input for iptables-restore(8).
 
-A packet between hosts must be let out by a rule of its sender's groups and in by one of its receiver's;
-what belongs to a connection that began so passes. Everything else is reported and dropped, as in a VPC.
-A load balancer's node sends by its own groups, also with a client's address: the kernel's mark tells whose
-the packet is. A client outside has no groups, so that its receiver's alone decide.
+A new connection between hosts needs an egress rule on the sender and an ingress rule on the receiver.
+Established connections pass, and all other packets are logged and dropped. A packet mark identifies load
+balancer traffic, so its security groups apply even when the client address is preserved. External clients
+have no groups, so only the receiver's rules apply.
 """
 
 from __future__ import annotations

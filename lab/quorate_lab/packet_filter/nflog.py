@@ -1,4 +1,4 @@
-"""Reads the packets that the fabric's filters denied from the kernel's log of them (NFLOG).
+"""Read denied packets from the kernel through NFLOG.
 
 Formats: linux/netfilter/nfnetlink_log.h and netlink(7) for the messages, RFC 791 for the packet in them.
 """

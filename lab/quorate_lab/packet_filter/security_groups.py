@@ -1,4 +1,4 @@
-"""Security groups and their rules as plain values, read in the daemon's process from the lab's own EC2."""
+"""Read security groups and their rules directly from the daemon's EC2 backend."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
-"""The provider functions about an account's region: instance types, images, roles, quotas.
+"""Provider functions for instance types, images, roles and quotas.
 
-Each makes the calls that the official provider makes, and says in its words that something is not there
-(terraform-provider-aws, internal/service). It answers with the properties that programs here read.
+They use the same API calls and not-found messages as the official provider (terraform-provider-aws,
+internal/service), but return only the properties that Quorate reads.
 """
 
 from __future__ import annotations

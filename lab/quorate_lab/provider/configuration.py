@@ -1,7 +1,7 @@
-"""Makes sure that the provider speaks to this machine's own cloud and to no other.
+"""Ensure that the provider connects only to this lab's cloud.
 
-The provider has the name of the official one. So it first verifies that every endpoint is a loopback address,
-and by its nonce that the cloud there is the lab that the caller means.
+The provider has the same name as the official one, so it first verifies that every endpoint is a loopback
+address and that the cloud's nonce matches.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Turns what AWS has into inputs: those of the program, except where AWS has drifted from them."""
+"""Update a resource's recorded inputs with the values that have drifted in AWS."""
 
 from __future__ import annotations
 

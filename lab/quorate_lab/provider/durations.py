@@ -1,4 +1,4 @@
-"""Reads durations as Pulumi and the official provider write them: 90s, 10m, 1h30m, 0."""
+"""Read durations as Pulumi and the official provider write them: 90s, 10m, 1h30m, 0."""
 
 from __future__ import annotations
 

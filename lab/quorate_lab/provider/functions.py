@@ -1,4 +1,4 @@
-"""Answers the provider functions (data sources) that a program may call."""
+"""Implement the provider functions (data sources)."""
 
 from __future__ import annotations
 

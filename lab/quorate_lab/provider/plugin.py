@@ -1,7 +1,7 @@
-"""`pulumi-resource-aws`: the lab's provider behind Pulumi's plugin protocol, for the real CLI.
+"""`pulumi-resource-aws`: serve the lab's provider over Pulumi's plugin protocol.
 
-The CLI starts it from PATH (`eval "$(quorate lab env)"`), reads the port from its first line and calls it
-over gRPC on loopback. It manages this lab's cloud alone, whatever it is configured for.
+The Pulumi CLI finds it on PATH after `eval "$(quorate lab env)"`, reads the port from its first output line
+and connects over gRPC on loopback. It manages only this lab's cloud, regardless of configuration.
 """
 
 from __future__ import annotations

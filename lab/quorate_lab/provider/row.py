@@ -1,7 +1,7 @@
-"""A row: everything that the lab knows of one resource type.
+"""Define a row: the schema and operations of one resource type.
 
-Creating a resource is split in two, so that a crash leaves no orphan: `make` is the one call after which the
-resource exists, and `finish_create` is everything after it and may run twice.
+Creation has two phases so that a crash leaves no orphan. `make` is the single call that creates the resource.
+`finish_create` does the rest and is idempotent.
 """
 
 from __future__ import annotations

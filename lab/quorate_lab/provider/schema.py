@@ -1,6 +1,6 @@
-"""Describes the properties of a resource type; checks inputs against them and compares two sets of inputs.
+"""Define resource properties, and validate and compare inputs.
 
-A property that a row does not list is refused by name, since the lab must not silently ignore an input.
+Unsupported properties are rejected by name, so that the lab never silently ignores an input.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Property values in plain Python, with one mark for a value that is not known yet."""
+"""Property values in plain Python, with a sentinel for unknown values."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Calls AWS for the provider, over boto3 clients of verified loopback endpoints, and sorts the errors."""
+"""Call verified loopback endpoints through boto3 and classify their errors."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The provider functions about a VPC and its parts, in the manner of those in account_functions.py."""
+"""Provider functions for VPC resources. They follow the conventions in account_functions.py."""
 
 from __future__ import annotations
 

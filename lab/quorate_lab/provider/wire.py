@@ -1,4 +1,4 @@
-"""Converts property values to and from the protobuf Structs of Pulumi's protocol."""
+"""Convert property values to and from the protobuf Structs of Pulumi's protocol."""
 
 from __future__ import annotations
 

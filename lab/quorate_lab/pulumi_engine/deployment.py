@@ -1,7 +1,7 @@
-"""Compares each resource that the program registers with the state, and has it created, updated or replaced.
+"""Compare registered resources with the state, and create, update or replace them.
 
-The order is the program's. Deletes come last, once the program has ended without an error: the resources that
-it no longer registers, and those that were replaced.
+Resources are processed in program order. Removed and replaced resources are deleted last, and only if the
+program succeeds.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""The events that a run emits while it works, and the changes that it sums up at its end."""
+"""A run's progress events and final change summary."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Carries out the steps that a deployment decides on: on AWS, or for a preview in memory alone."""
+"""Apply deployment steps to AWS, or simulate them in memory for a preview."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Lets one run at a time work on a state file."""
+"""Lock a state file against concurrent runs."""
 
 from __future__ import annotations
 

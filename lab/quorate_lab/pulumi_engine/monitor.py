@@ -1,4 +1,4 @@
-"""Serves Pulumi's resource monitor in this process: translates the program's calls for the deployment."""
+"""Serve Pulumi's resource monitor in this process and translate the program's calls for the deployment."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Orders deletes by dependencies, and runs those in parallel that do not depend on one another."""
+"""Delete resources in dependency order, in parallel where possible."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Runs the Pulumi program in this process, against the lab's own resource monitor."""
+"""Run the Pulumi program in this process, against the lab's own resource monitor."""
 
 from __future__ import annotations
 

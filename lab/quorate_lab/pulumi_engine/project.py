@@ -1,4 +1,4 @@
-"""Reads Pulumi.yaml and Pulumi.<stack>.yaml as the CLI does."""
+"""Read Pulumi.yaml and Pulumi.<stack>.yaml as the CLI does."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Applies the property paths of ignoreChanges and replaceOnChanges: a, a.b, a[0].b, a[*], a["b.c"]."""
+"""Apply the property paths of ignoreChanges and replaceOnChanges: a, a.b, a[0].b, a[*], a["b.c"]."""
 
 from __future__ import annotations
 

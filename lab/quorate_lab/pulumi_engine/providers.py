@@ -1,4 +1,4 @@
-"""Finds the provider of a resource: the default one, or one that the program declares."""
+"""Find the provider of a resource: the default one, or one that the program declares."""
 
 from __future__ import annotations
 

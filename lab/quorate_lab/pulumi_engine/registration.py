@@ -1,4 +1,4 @@
-"""Decodes the program's registration of a resource from Pulumi's protocol."""
+"""Decode the program's registration of a resource from Pulumi's protocol."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Runs a stack as the Pulumi CLI does: up, preview, refresh, destroy.
+"""Run a stack as the Pulumi CLI does: up, preview, refresh, destroy.
 
     run = Run(directory, "lab", state_path=path, endpoint="http://127.0.0.1:4615", nonce=nonce, on_event=show)
     outputs = run.up()

@@ -1,4 +1,4 @@
-"""Records a run: emits its events, collects its changes, and raises its first error at the end."""
+"""Emit a run's events, collect its changes and raise its first error at the end."""
 
 from __future__ import annotations
 

@@ -1,8 +1,8 @@
-"""The state of a stack as values and as a file: its resources, and the creates that were not answered yet.
+"""The stack state and its file format: resources and pending creates.
 
-The file is JSON, "schema": 1, and later versions must go on reading it: the file's own words are `intents`
-for pending creates and `doomed` for a resource that is pending delete. It holds no secret, since write-only
-inputs are left out before they get here.
+The file is JSON with "schema": 1, and later versions must remain able to read it. `intents` lists pending
+creates, and `doomed` marks a pending delete. It contains no secrets, because write-only inputs are removed
+beforehand.
 """
 
 from __future__ import annotations

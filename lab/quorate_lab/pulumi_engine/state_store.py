@@ -1,8 +1,8 @@
-"""Changes the stack's state for all threads, and writes it to disk; nothing else does either.
+"""The only writer of stack state, shared by all threads.
 
-A pending create is on disk before AWS is asked to create anything. The answer of a create is on disk with the
-next pending create or at the end of the run: a run after a crash in between finds the pending create, and by
-its token the resource. Everything else is on disk at once.
+A pending create is saved before the AWS call. Its result is saved with the next pending create or at the end
+of the run. After a crash in between, the next run finds the resource by the pending create's token. All other
+changes are saved immediately.
 """
 
 from __future__ import annotations

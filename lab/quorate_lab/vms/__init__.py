@@ -1,15 +1,11 @@
-"""Instances as virtual machines: a node's disk under qemu, on the lab's network, with the lab's AWS.
+"""Boot node images as QEMU virtual machines on the lab's network.
 
-Where a host of quorate_lab.hosts shares this machine's kernel, a VM brings its own: IPVS, and with it the
-routing mesh and virtual IPs, systemd, the image's own units. It costs a minute to boot where a host costs one
-second.
+Unlike a namespace host, a VM has its own kernel, so it can test IPVS, the routing mesh, virtual IPs and the
+image's systemd units. It takes a minute to boot instead of a second.
 
-fleet.py          boots a VM for every instance that the cloud launches, and ends it with its instance
-qemu.py           one VM: its disk over the image's, its serial ports, its power switch
-vm_fabric.py      the lab's fabric with cables for VMs: addresses by DHCP, metadata, the time
-console.py        a root shell on a VM's second serial port
-engine_socket.py  a Unix socket on this machine for the Docker Engine of a VM
-nfs.py            an NFS server at the mount targets of a file system
-ramdisk.py        adds files below /run to a VM at boot, without a change on its disk
-traffic.py        counts what goes through a VM's cable, by who is at the other end
+fleet.py      keeps VMs in sync with the cloud's instances
+qemu.py       one VM's disk, serial ports and power
+vm_fabric.py  networking, DHCP, metadata and time
+console.py    a root shell on a serial port
+nfs.py        simulated EFS
 """

@@ -1,4 +1,4 @@
-"""Runs commands in a root shell on a VM's second serial port, one at a time."""
+"""Run commands in a root shell on a VM's second serial port, one at a time."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""Gives the Docker Engine of a VM a Unix socket on this machine, such as a host's engine has.
+"""Expose a VM's Docker Engine on a local Unix socket.
 
-A docker CLI inside a VM without KVM needs seconds to start.
+This avoids running the Docker CLI in the VM, where it takes seconds to start without KVM.
 """
 
 from __future__ import annotations

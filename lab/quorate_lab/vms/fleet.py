@@ -1,4 +1,4 @@
-"""Boots a VM for every running instance of the cloud, and ends it when its instance does."""
+"""Boot a VM for each running instance, and stop it when the instance terminates."""
 
 from __future__ import annotations
 

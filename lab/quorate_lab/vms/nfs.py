@@ -1,4 +1,4 @@
-"""Plays an Elastic File System for VMs: NFS-Ganesha, with its files in memory, at every mount target."""
+"""Simulate EFS for VMs with an in-memory NFS-Ganesha server at every mount target."""
 
 from __future__ import annotations
 

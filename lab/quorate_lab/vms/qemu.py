@@ -1,4 +1,4 @@
-"""One virtual machine under qemu: a disk of its own over the image's, its serial ports, its power switch."""
+"""One QEMU virtual machine: its overlay disk, serial ports and power state."""
 
 from __future__ import annotations
 

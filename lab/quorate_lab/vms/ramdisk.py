@@ -1,7 +1,7 @@
-"""Adds files below /run to a node at boot, without a byte changed on its disk.
+"""Add files to a VM's /run at boot without modifying its disk.
 
-An initial ramdisk may be several cpio archives one after the other (kernel.org, "initramfs buffer format");
-the last one brings the files and a script that copies them into /run before the disk's own init starts.
+An initramfs can consist of concatenated cpio archives (kernel.org, "initramfs buffer format"). The last
+archive contains the files and a script that copies them to /run before init starts.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Counts what goes through a VM's cable in either direction, by who is at the other end."""
+"""Count a VM's network traffic in both directions, by peer."""
 
 from __future__ import annotations
 

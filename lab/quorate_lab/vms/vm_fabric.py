@@ -1,4 +1,4 @@
-"""Connects VMs to the lab's fabric: a tap on the subnet's bridge, an address by DHCP, metadata, the time."""
+"""Connect VMs to the fabric through tap devices, and provide DHCP, metadata and time services."""
 
 from __future__ import annotations
 

@@ -1,16 +1,11 @@
-"""EC2 as AWS has it, where moto differs.
+"""Corrections and additions to moto's EC2.
 
-    compute_backend.py   who has which address, what is deleted with what
-    dependencies.py      deletes that AWS refuses while something depends on the resource
-    instances.py         instances that release their address when they are terminated
-    machine_images.py    the images that the lab's region has from the start
-    placement_groups.py  spread placement groups
-    spot_requests.py     requests for spot instances, and their interruption
-    subnets.py           subnets that hand out each address in turn
-    security_rules.py    security group rules of protocols without ports
-    compute_api.py       the actions that moto answers otherwise than AWS
+compute_backend.py  address allocation and cascading deletes
+compute_api.py      API actions that moto handles differently from AWS
+dependencies.py     rejects the deletion of resources that are in use
 
-moto creates its objects by module-level names. `install` puts the classes of this package in their place.
+The other modules each cover one resource type. moto looks up its classes by module-level name, and `install`
+replaces them with those in this package.
 """
 
 from __future__ import annotations

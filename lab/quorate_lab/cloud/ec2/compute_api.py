@@ -1,4 +1,4 @@
-"""Answers those requests to the EC2 API that moto answers otherwise than AWS."""
+"""Override the EC2 API actions that moto handles differently from AWS."""
 
 from __future__ import annotations
 

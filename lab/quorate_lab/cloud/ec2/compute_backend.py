@@ -1,4 +1,4 @@
-"""moto's EC2 backend, with AWS's addresses, dependencies and refusals."""
+"""Extend moto's EC2 backend with AWS's address allocation, dependencies and validation."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Refuses deletes that AWS refuses while something depends on the resource; moto would let them through.
+"""Reject the deletion of resources that have dependents. AWS does this, but moto does not.
 
 Source of the codes: EC2 API Reference, "Error codes": DependencyViolation, InvalidIPAddress.InUse.
 """

@@ -1,6 +1,6 @@
-"""The images that the lab's region has from the start: public ones of another account.
+"""Public AMIs, owned by another account, that are preloaded in the lab's region.
 
-Every one of them boots the same host. There are several so that a stack can change from one to another.
+All of them boot the same host. There are several so that a stack can change its image.
 """
 
 from __future__ import annotations

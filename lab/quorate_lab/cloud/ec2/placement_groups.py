@@ -1,6 +1,7 @@
-"""Spread placement groups, which moto does not have. The lab has no racks: it counts and refuses.
+"""Spread placement groups, which moto lacks. The lab enforces the instance limit but has no racks.
 
-Source: EC2 API Reference, CreatePlacementGroup and DeletePlacementGroup; docs/reference/aws-assumptions.md for the limit.
+Sources: EC2 API Reference, CreatePlacementGroup and DeletePlacementGroup. See
+docs/reference/aws-assumptions.md for the limit.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Security group rules of protocols without ports, with a description on every kind of source."""
+"""Support security group rules for protocols without ports, and descriptions on all source types."""
 
 from __future__ import annotations
 

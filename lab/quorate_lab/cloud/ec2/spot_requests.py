@@ -1,4 +1,4 @@
-"""Spot requests, and the interruption of the instances that they have got.
+"""Spot requests and Spot Instance interruptions.
 
 Sources: EC2 User Guide, "State changes for a Spot request" and "Spot Instance interruption notices".
 """

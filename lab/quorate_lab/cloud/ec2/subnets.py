@@ -1,4 +1,4 @@
-"""Subnets that hand out each address in turn, without those that a VPC reserves."""
+"""Subnets that allocate addresses sequentially and skip the reserved ones."""
 
 from __future__ import annotations
 

@@ -1,14 +1,12 @@
-"""Network Load Balancers as AWS has them, where moto differs: its targets are healthy without being asked.
+"""The Network Load Balancer API. Unlike in moto, target health depends on health checks.
 
-    registrations.py     pure: the health of one target, from its registration to the end of its draining
-    instance_targets.py  a target group of instances: its attributes, and who is registered in it
-    network_balancer.py  a load balancer, with a node in each of its subnets
-    balancer_backend.py  the API's actions, with AWS's refusals
-    balancer_api.py      reads those actions from HTTP requests that moto reads otherwise than AWS
-    balancer_reader.py   reads from moto how load balancers are to forward now
+balancer_backend.py  API actions and validation
+network_balancer.py  load balancers and their nodes
+instance_targets.py  target groups
+registrations.py     the target health state machine
 
-Nothing here touches a network: `quorate_lab.balancing` asks the targets and carries the traffic. The quoted
-titles in this package are pages of the User Guide for Network Load Balancers.
+`quorate_lab.balancing` runs the health checks and forwards traffic. Quoted titles in this package refer to
+the User Guide for Network Load Balancers.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Reads those actions of Elastic Load Balancing from HTTP requests that moto reads otherwise than AWS."""
+"""Parse the Elastic Load Balancing requests that moto handles differently from AWS."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""Carries out the actions of Elastic Load Balancing's API, and refuses those that AWS refuses.
+"""Implement Elastic Load Balancing actions with AWS's validation.
 
-Source of the refusals and their codes: Elastic Load Balancing API Reference, version 2015-12-01.
+Source of the errors: Elastic Load Balancing API Reference, version 2015-12-01.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Reads from moto how load balancers are to forward now. The caller must hold the cloud's lock."""
+"""Read the current forwarding configuration from moto. The caller must hold the cloud's lock."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A target group of instances: its attributes, and who is registered in it.
+"""A target group with its attributes and registered instances.
 
 Source of the attributes and their defaults: API Reference, "TargetGroupAttribute".
 """

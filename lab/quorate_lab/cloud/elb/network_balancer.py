@@ -1,7 +1,7 @@
-"""A Network Load Balancer, with a node in each of its subnets.
+"""A Network Load Balancer with one node in each subnet.
 
-A node is a network interface, as on AWS ("Network Load Balancers", "Availability Zones"). So EC2 refuses to
-delete a load balancer's subnet or security group, and to detach the gateway of one that faces the internet.
+As on AWS, a node is a network interface ("Network Load Balancers", "Availability Zones"). EC2 therefore
+rejects deleting its subnet or security group, or detaching the gateway of an internet-facing load balancer.
 """
 
 from __future__ import annotations

@@ -1,9 +1,9 @@
-"""The health of one target, from its registration to the end of its draining.
+"""Track a target's health from registration until draining completes.
 
     initial -> healthy <-> unhealthy        any of them -> draining -> no longer listed
 
-Source: "Health checks for your target groups". The nodes of a load balancer learn of a change later than its
-API tells it, by the times of `BalancerTiming`. All times are seconds of the cloud's clock.
+Source: "Health checks for your target groups". Load balancer nodes lag behind the API by the delays in
+`BalancerTiming`. All times are seconds on the cloud's clock.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""An action on a resource that a call must be allowed, with the condition keys of the request.
+"""An action and resource to authorize, with the request's condition keys.
 
 Source: "Actions, resources, and condition keys for AWS services" (service authorization reference).
 """

@@ -1,4 +1,4 @@
-"""Reads from moto's backends what a decision needs. The caller must hold the cloud's lock."""
+"""Read the account state for policy evaluation from moto. The caller must hold the cloud's lock."""
 
 from __future__ import annotations
 

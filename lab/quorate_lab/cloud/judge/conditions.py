@@ -1,4 +1,4 @@
-"""Evaluates the Condition block of a statement for a request, and says which condition fails.
+"""Evaluate a statement's Condition block and report which condition fails.
 
 Sources: "IAM JSON policy elements: Condition operators" and "Multivalued context keys".
 """

@@ -1,4 +1,4 @@
-"""Decides as IAM does: an explicit Deny wins, an Allow is needed. What the lab cannot tell is denied.
+"""Evaluate IAM policies: a call needs an Allow and no explicit Deny. Unsupported cases are denied.
 
 Sources: "Policy evaluation logic" and "Permissions boundaries for IAM entities" (IAM), "Key policies in AWS
 KMS" and "Default key policy" (KMS).

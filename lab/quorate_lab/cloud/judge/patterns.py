@@ -1,7 +1,7 @@
-"""Matches IAM's wildcards: `*` for any text, `?` for one character. Patterns are compiled once.
+"""Match IAM wildcards: `*` for any string and `?` for one character. Compiled patterns are cached.
 
-Source: "IAM JSON policy elements: Resource": within an ARN's segments; a `*` at the end of a segment also
-reaches beyond its colon.
+Source: "IAM JSON policy elements: Resource". Wildcards match within an ARN segment, but a `*` at the end of a
+segment can match past the colon.
 """
 
 from __future__ import annotations

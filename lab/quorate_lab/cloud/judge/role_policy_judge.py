@@ -1,4 +1,4 @@
-"""Judges the calls of instances, and of IAM users, by their policies as AWS has them at that moment."""
+"""Authorize calls from instances and IAM users against their current policies."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Reads policy documents into statements, and tells whether a statement applies to a request.
+"""Parse policy documents into statements and match them against requests.
 
 Source: "IAM JSON policy elements reference".
 """

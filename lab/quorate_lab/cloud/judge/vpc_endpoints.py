@@ -1,4 +1,4 @@
-"""Finds the VPC endpoint that a call of an instance goes through. The caller must hold the cloud's lock.
+"""Find the VPC endpoint that a call of an instance goes through. The caller must hold the cloud's lock.
 
 Sources: "Gateway endpoints" and "Access an AWS service using an interface VPC endpoint" (PrivateLink).
 """

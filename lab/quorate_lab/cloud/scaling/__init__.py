@@ -1,15 +1,11 @@
-"""Auto Scaling's instance lifecycle on moto's groups.
+"""The Auto Scaling instance lifecycle, added to moto's groups.
 
-    hooks.py             lifecycle hooks, and the actions that wait for their completion
-    choice.py            pure: which subnet, which instance type, which instance is terminated
-    activities.py        scaling activities as the API lists them
-    instance_launch.py   one instance from a launch template
-    attached_targets.py  registers a group's instances in its target groups, and deregisters them
-    group.py             a group and its instances: every transition of their lifecycle
-    group_backend.py     the API's actions on groups, with AWS's refusals
-    group_api.py         reads those actions from HTTP requests
+group.py          lifecycle transitions
+hooks.py          lifecycle hooks and pending actions
+choice.py         selects subnets, instance types and instances to terminate
+group_backend.py  API actions and validation
 
-The quoted titles in this package are pages of the Amazon EC2 Auto Scaling User Guide.
+Quoted titles in this package refer to the Amazon EC2 Auto Scaling User Guide.
 """
 
 from __future__ import annotations

@@ -1,8 +1,8 @@
-"""Keeps the target groups that are attached to a group in step with the lifecycle of its instances.
+"""Keep attached target groups in sync with an Auto Scaling group's instances.
 
-An instance is registered once, as it enters service or as the target group is attached: whom somebody else
-has deregistered, the group does not register again. Source: "Use Elastic Load Balancing to distribute
-incoming application traffic in your Auto Scaling group".
+An instance is registered once, when it enters service or the target group is attached. If another caller
+deregisters it, it stays deregistered. Source: "Use Elastic Load Balancing to distribute incoming application
+traffic in your Auto Scaling group".
 """
 
 from __future__ import annotations

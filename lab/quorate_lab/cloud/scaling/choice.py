@@ -1,4 +1,4 @@
-"""Chooses the subnet and type of a new instance, and the instance that a scale-in terminates.
+"""Choose the subnet and type of a new instance, and the instance that a scale-in terminates.
 
 Pure functions.
 """

@@ -1,4 +1,4 @@
-"""A group with its instances, and every transition of their lifecycle.
+"""An Auto Scaling group and the lifecycle of its instances.
 
     Pending -> [Pending:Wait -> Pending:Proceed] -> InService
             -> Terminating -> [Terminating:Wait -> Terminating:Proceed] -> gone from the group
@@ -6,13 +6,15 @@
     Warmed:Pending -> [Warmed:Pending:Wait -> Warmed:Pending:Proceed] -> Warmed:Stopped -> Pending, as above
             -> Warmed:Terminating, as above
 
-Sources: "Amazon EC2 Auto Scaling instance lifecycle"; "Use lifecycle hooks with a warm pool" for instances of
-a warm pool, which wait for the launch hook twice; "Manage retained instances": a
-termination that is abandoned leaves the instance running where the group's policy says so, until a request
-terminates it anew, with its hooks. A terminating instance no longer counts towards the
-desired capacity, so its replacement is launched at once. An abandoned launch goes through the termination
-hooks, too. An instance stays Terminating until the group's target groups have drained it. Nothing here
-blocks: a transition happens in a call of the API, or when the reconciler calls `reconcile`.
+Warm pool instances wait for the launch hook twice. With a retention policy, an abandoned termination leaves
+the instance running until another request terminates it, which runs the hooks again. An abandoned launch also
+runs the termination hooks. A terminating instance does not count toward the desired capacity, so its
+replacement launches immediately. It stays in Terminating until its target groups have drained it.
+
+Transitions never block. They occur during an API call or in `reconcile`.
+
+Sources: "Amazon EC2 Auto Scaling instance lifecycle", "Use lifecycle hooks with a warm pool" and "Manage
+retained instances".
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Reads those Auto Scaling actions from HTTP requests that moto lacks or does not validate."""
+"""Parse the Auto Scaling requests that moto lacks or does not validate."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Carries out the actions of the Auto Scaling API on groups, and refuses those that AWS refuses."""
+"""Implement Auto Scaling group actions with AWS's validation."""
 
 from __future__ import annotations
 

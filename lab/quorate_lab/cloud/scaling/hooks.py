@@ -1,4 +1,4 @@
-"""Lifecycle hooks, and the actions that wait for their completion.
+"""Lifecycle hooks and pending lifecycle actions.
 
 Sources: "How lifecycle hooks work in Auto Scaling groups" and the API Reference, "PutLifecycleHook": the
 heartbeat timeout is 30 to 7200 s and 3600 s by default; an action lasts at most 100 heartbeats or 48 hours.

@@ -1,4 +1,4 @@
-"""Launches one instance of a group, with everything that its launch template says."""
+"""Launch an instance from its group's launch template."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""Sets the wall clock of one Python program wrong, by the seconds in the file that $QUORATE_LAB_CLOCK names.
+"""Offset a Python program's wall clock by the seconds in the file at $QUORATE_LAB_CLOCK.
 
-Python imports a module of this name at its start. `time` and `datetime` change, monotonic clocks do not.
+Python imports `sitecustomize` at startup. `time` and `datetime` are affected, but monotonic clocks are not.
 """
 
 from __future__ import annotations

@@ -1,25 +1,6 @@
-"""The resource types of the lab's provider, each a row with the AWS calls that create, read and delete it.
+"""The provider's resource types, each defined by a row with its schema and AWS calls.
 
-autoscaling.py        groups with their lifecycle hooks
-autoscaling_hooks.py  lifecycle hooks of groups that exist already
-dynamodb.py           tables and single items
-ec2.py                shared by all EC2 rows: tags, and looking a resource up
-ec2_default_group.py  the default security group of a VPC
-ec2_endpoints.py      VPC endpoints, and a gateway's route tables
-ec2_firewall.py       security groups and their rules
-ec2_gateways.py       internet gateways, NAT gateways, elastic addresses
-ec2_network.py        VPCs and subnets
-ec2_placement.py      placement groups
-ec2_routes.py         route tables, routes, associations
-ec2_templates.py      launch templates
-efs.py                file systems, mount targets
-elbv2.py              shared by the rows of Elastic Load Balancing: tags and attributes
-elbv2_balancers.py    Network Load Balancers, listeners
-elbv2_targets.py      target groups, and their attachment to groups
-iam.py                roles, their inline and attached policies, instance profiles
-kms.py                keys, aliases, grants
-logs.py               flow logs, log groups
-ssm.py                parameters
+Modules are named after the AWS service and topic. `ec2.py` and `elbv2.py` contain shared helpers.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Lifecycle hooks of groups that exist already."""
+"""Lifecycle hooks for existing Auto Scaling groups."""
 
 from __future__ import annotations
 

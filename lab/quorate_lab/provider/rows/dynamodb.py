@@ -1,4 +1,4 @@
-"""Tables, and single items that a program writes."""
+"""DynamoDB tables and items."""
 
 from __future__ import annotations
 

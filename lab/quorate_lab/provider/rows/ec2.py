@@ -1,4 +1,4 @@
-"""The common part of every EC2 row: tags, and looking a resource up by its id."""
+"""Shared helpers for EC2 resources: tags and lookup by ID."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The default security group of a VPC, which is taken over and never created or deleted."""
+"""A VPC's default security group, which is adopted instead of created, and never deleted."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""VPC endpoints: gateways for S3 and DynamoDB, interfaces for the rest; a gateway's route tables."""
+"""Gateway and interface VPC endpoints, and route table associations for gateways."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Internet gateways, elastic addresses, NAT gateways."""
+"""Internet gateways, Elastic IP addresses and NAT gateways."""
 
 from __future__ import annotations
 

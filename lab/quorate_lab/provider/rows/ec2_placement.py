@@ -1,4 +1,4 @@
-"""Placement groups: on which hardware EC2 puts instances."""
+"""EC2 placement groups."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Launch templates: what an Auto Scaling group starts."""
+"""EC2 launch templates."""
 
 from __future__ import annotations
 

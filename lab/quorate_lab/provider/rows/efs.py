@@ -1,4 +1,4 @@
-"""File systems of EFS, and their mount targets."""
+"""EFS file systems and mount targets."""
 
 from __future__ import annotations
 

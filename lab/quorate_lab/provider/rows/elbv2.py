@@ -1,4 +1,4 @@
-"""The common part of the rows of Elastic Load Balancing: ARNs as ids, tags, and attributes."""
+"""Shared helpers for Elastic Load Balancing resources: ARNs as IDs, tags and attributes."""
 
 from __future__ import annotations
 

@@ -1,17 +1,7 @@
-"""Lists the permissions that a call needs, for the calls that the lab can judge.
+"""Map supported API calls to the permissions that they require, with one module per service.
 
-    judged_call.py     the call, with its parameters and the ARNs of its region
-    autoscaling.py     groups
-    dynamodb.py        tables and the partition keys of their items
-    ec2.py             instances
-    ecr.py             tokens and repositories
-    kms.py             keys and encryption contexts
-    load_balancing.py  target groups
-    logins.py          who may log in to an instance, and what its SSM agent needs
-    ssm.py             parameters and their keys
-
-Source: "Service Authorization Reference", service by service. A call that is not here is denied whatever a
-policy says: better a wrong refusal than a permission that AWS would not give.
+Source: "Service Authorization Reference". Unlisted calls are always denied, so that the lab does not allow a
+call that AWS might deny.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Permissions of Auto Scaling: for the group by its ARN, or for every group where a call only describes."""
+"""Auto Scaling permissions: scoped to the group's ARN, except for Describe calls."""
 
 from __future__ import annotations
 

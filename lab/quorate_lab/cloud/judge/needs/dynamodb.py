@@ -1,4 +1,4 @@
-"""Permissions of DynamoDB: for the table, with the partition keys of the items that a call touches.
+"""DynamoDB permissions: scoped to the table and the partition keys that a call accesses.
 
 Source: "Using IAM policy conditions for fine-grained access control" (DynamoDB): dynamodb:LeadingKeys are
 the partition keys; a Scan has none. Transactions need the permission of each of their actions.

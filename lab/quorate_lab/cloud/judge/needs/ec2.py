@@ -1,4 +1,4 @@
-"""Permissions of EC2: for the instances that a call starts or ends, for all where it only describes."""
+"""EC2 permissions: scoped to the affected instances, except for Describe calls."""
 
 from __future__ import annotations
 

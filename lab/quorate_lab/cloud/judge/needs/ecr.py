@@ -1,4 +1,4 @@
-"""Permissions of ECR: a token for the whole registry, a pull for its repository."""
+"""ECR permissions: tokens apply to the registry, and pulls to one repository."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A call that is being judged, with its parameters and the ARNs of its region."""
+"""A call to authorize, with its parameters and regional ARNs."""
 
 from __future__ import annotations
 

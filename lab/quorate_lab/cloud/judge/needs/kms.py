@@ -1,6 +1,6 @@
-"""Permissions of KMS: for the key, with the encryption context, also where another service uses the key.
+"""KMS permissions: scoped to the key and encryption context, including use through other services.
 
-Source: "Condition keys for AWS KMS": kms:EncryptionContext:KEY, in the names of which case does not matter.
+Source: "Condition keys for AWS KMS". Names in kms:EncryptionContext:KEY are case-insensitive.
 """
 
 from __future__ import annotations

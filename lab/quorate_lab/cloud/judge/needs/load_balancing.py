@@ -1,4 +1,4 @@
-"""Permissions of Elastic Load Balancing: for a target group by its ARN, or for all where a call describes."""
+"""Elastic Load Balancing permissions: scoped to the target group's ARN, except for Describe calls."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
-"""Permissions of logins: a key for an instance's user, a session by a document, and the SSM agent's channels.
+"""Permissions for EC2 Instance Connect, Session Manager and the SSM agent.
 
-A session needs its target and its document allowed, each by itself. AWS's own documents have no account in
-their ARN, and no tags.
+A session's target and document are authorized separately. AWS-owned documents have no tags and no account ID
+in their ARN.
 """
 
 from __future__ import annotations

@@ -1,8 +1,8 @@
-"""Permissions of Parameter Store: for the parameter, and for the key of a SecureString.
+"""Parameter Store permissions: scoped to the parameter and, for a SecureString, its key.
 
-Source: "How AWS Systems Manager Parameter Store uses AWS KMS": standard parameters are encrypted by Encrypt,
-advanced ones under a data key, and the encryption context holds PARAMETER_ARN. The account's own key
-(alias/aws/ssm) is open to everybody of the account through SSM.
+Source: "How AWS Systems Manager Parameter Store uses AWS KMS". Standard parameters use Encrypt, advanced
+parameters use a data key, and the encryption context contains PARAMETER_ARN. Any principal in the account can
+use the AWS managed key (alias/aws/ssm) through SSM.
 """
 
 from __future__ import annotations
