@@ -21,7 +21,7 @@ from pairs import Figure
 from quorate.agent.steward.decide import decide
 from quorate_lab.lab import Lab
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "tests/unit/agent"))
+sys.path.append(str(Path(__file__).resolve().parents[1] / "tests/unit/agent/steward"))
 
 from autoscale.played_pools import BOOT_SECONDS, ZONES, Fleet, PlayedPools
 from autoscale.test_any_load import thousand_nodes

@@ -218,7 +218,7 @@ def run_part(name: str) -> bool:
     try:
         for figure in PARTS[name]():
             print(figure.row(), flush=True)
-    except Exception:
+    except Exception:  # noqa: BLE001 - the remaining benchmarks must still run
         traceback.print_exc()
         return False
     finally:

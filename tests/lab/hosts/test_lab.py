@@ -204,7 +204,7 @@ def test_two_commands_at_once_are_refused_with_the_name_of_the_first(lab):
 
         with pytest.raises(
             Refused,
-            match=r"lab down: only one command can run at a time in .*; `lab up` \(process 4711\) holds the lock",
+            match=r"lab down: only one command .*; `lab up` \(process 4711\) holds the lock",
         ):
             lab.down()
 

@@ -91,7 +91,7 @@ def test_a_directory_without_a_project_is_refused(tmp_path: Path) -> None:
 
 def test_a_project_without_a_program_is_refused(tmp_path: Path) -> None:
     (tmp_path / "Pulumi.yaml").write_text("name: x\nmain: nowhere\n")
-    with pytest.raises(UsageError, match="main is .* does not exist"):
+    with pytest.raises(UsageError, match=r"main is .* does not exist"):
         Project.read(tmp_path)
 
 
