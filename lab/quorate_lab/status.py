@@ -243,7 +243,7 @@ def missing(desired: DesiredCluster | None, nodes: Sequence[Node], clusters: Seq
     """Lists in words how the swarm that is there differs from the cluster that was asked for."""
     if desired is None and nodes:
         return [
-            f"the table has no plan for the {len(nodes)} existing nodes, so repairs are suspended; next: "
+            f"the table has no plan for the {len(nodes)} nodes, so repairs are suspended; next: "
             "`quorate lab deploy --refresh`"
         ]
     if desired is None:
