@@ -10,7 +10,7 @@ import time
 
 from pairs import HEAD, Figure
 from quorate.agent.steward.decide import decide
-from quorate.agent.steward.state.actions import Memory
+from quorate.agent.steward.state.memory import Memory
 from quorate.contract.plan import Plan, PlannedPool, PlannedSlot
 from quorate.swarm.state.snapshot import Claim, Group, GroupInstance, Instance, Node, Snapshot
 
