@@ -1,20 +1,20 @@
 # Each target sets up what it needs and may be repeated or interrupted at any moment.
 SHELL := /bin/bash
 .SHELLFLAGS := -o pipefail -c
-.PHONY: image test-image test-image-disk test-image-swarm test-image-build test-image-worker test-image-boots test-image-mesh test-image-mesh-stack test-image-storage test-image-one-node bench-image up down soak test test-all test-unit test-lab test-pulumi test-package engines lint format bench lock reference venv system help
+.PHONY: image test-image test-image-disk test-image-swarm test-image-build test-image-worker test-image-boots test-image-mesh test-image-mesh-stack test-image-storage test-image-one-node bench-image up down soak test test-all test-unit test-lab test-pulumi test-package engines lint format bench lock docs reference venv system help
 .DEFAULT_GOAL := help
-# Where it is set (containers often do), each Python compiles all its modules again: 8 s of CPU for a worker of pytest.
+# Containers often set this, which makes every Python process recompile all its modules.
 unexport PYTHONDONTWRITEBYTECODE
 python := .venv/bin/python
 
-help:            ## this list
+help:            ## list the targets
 	@sed -n 's/^\([a-z-]*\):[^#]*## \(.*\)/make \1	\2/p' $(MAKEFILE_LIST) | expand -t 24
 
-up: venv system  ## a whole cluster on this machine: five managers over three zones, three workers
+up: venv system  ## start a local cluster: five managers in three zones, and three workers
 	@scripts/lab up
 
-down:            ## take that cluster down and leave nothing behind
-	@if [ -x $(python) ]; then scripts/lab down; else echo "nothing is set up here, so nothing is up"; fi
+down:            ## remove the local cluster
+	@if [ -x $(python) ]; then scripts/lab down; else echo "No lab is running: this checkout has not been set up."; fi
 
 unit := tests/unit tests/contract tests/compat
 pytest := $(python) -m pytest -q
@@ -42,10 +42,10 @@ test-all: venv engines  ## the long tests; PART=name runs one part (see tests/pa
 engines:
 	@tests/can-run-engines || { echo "These tests need root and Linux namespaces. Run them as root, or run: make test" >&2; exit 1; }
 
-soak: venv system  ## hundreds of hostile boots, each from a seed (BOOTS=300 SEED=1), until one does not hold
+soak: venv system  ## boot clusters under seeded faults until one fails (BOOTS=300 SEED=1)
 	@PYTHONPATH=infra:lab:tests $(python) -m lab.agent.soak --boots $(or $(BOOTS),300) --seed $(or $(SEED),1)
 
-lint: venv       ## style, types, import rules, shell
+lint: venv       ## check style, types, import rules, shell scripts and workflows
 	@$(python) -m ruff check -q infra lab tests benchmarks ansible
 	@$(python) -m ruff format -q --check infra lab tests benchmarks ansible
 	@$(python) -m mypy
@@ -57,39 +57,43 @@ format: venv
 	@$(python) -m ruff check -q --fix infra lab tests benchmarks ansible
 	@$(python) -m ruff format -q infra lab tests benchmarks ansible
 
-bench: venv system  ## the figures of docs/reference/benchmarks.md, as ratios measured side by side
+bench: venv system  ## run the benchmarks (ONLY="planner drains" selects some)
 	@PYTHONPATH=infra:lab $(python) benchmarks/run.py $(ONLY)
 
-reference: venv  ## docs/reference/configuration.md and the keys in Pulumi.yaml, from the settings' types
+reference: venv  ## regenerate the configuration, IAM and CLI references
 	@$(python) -m quorate.settings.reference
 	@$(python) -m quorate.components.iam_reference
+	@$(python) -m quorate.cli.reference
+
+docs: venv       ## build the manual into site/
+	@$(python) -m mkdocs build --strict
 
 lock: venv       ## regenerate the hash locks from pyproject.toml
 	@scripts/lock
 
-image: venv      ## the node images as disks for local VMs, in .images (AMIs: scripts/build-image ami)
+image: venv      ## build node disks for local VMs in .images
 	@scripts/setup image && scripts/build-image disk
 
-test-image: venv ## what is on these disks, and three VMs that form a swarm from them (builds them if need be)
+test-image: venv ## test the disks, their builds, and a swarm of three VMs
 	@scripts/setup image && { [ -e .images/manager/disk.qcow2 ] && [ -e .images/worker/disk.qcow2 ] || scripts/build-image disk; } \
 	&& PYTHONPATH=infra:lab .venv-image/bin/python -m pytest tests/image/contents --confcutdir tests/image -q && $(python) -m pytest tests/image/build tests/image/vms -q --timeout 3600
 
-test-image-disk: venv ## of these, a manager's disk, built anew, and what is on it
+test-image-disk: venv ## rebuild and inspect the manager disk
 	@scripts/setup image && scripts/build-image disk manager \
 	&& PYTHONPATH=infra:lab .venv-image/bin/python -m pytest tests/image/contents --confcutdir tests/image -q -k '[manager]'
 
-test-image-swarm: venv ## of these, three VMs of the manager's disk that form a swarm (builds it if need be)
+test-image-swarm: venv ## form a swarm of three VMs
 	@scripts/setup image && { [ -e .images/manager/disk.qcow2 ] || scripts/build-image disk manager; } \
 	&& $(python) -m pytest tests/image/vms/test_swarm.py -q --timeout 3600
 
-test-image-build: venv ## of these, what needs no finished disk: builds, interrupted and failed ones, the roles
+test-image-build: venv ## test interrupted and failed builds, and the Ansible roles
 	@scripts/setup image && $(python) -m pytest tests/image/build -q --timeout 3600
 
-test-image-worker: venv ## of these, a worker's disk, built anew, and what is on it
+test-image-worker: venv ## rebuild and inspect the worker disk
 	@scripts/setup image && scripts/build-image disk worker \
 	&& PYTHONPATH=infra:lab .venv-image/bin/python -m pytest tests/image/contents --confcutdir tests/image -q -k '[worker]'
 
-test-image-boots: venv ## of these, boots of a manager's disk under bad conditions (builds it if need be)
+test-image-boots: venv ## boot VMs under faults
 	@scripts/setup image && { [ -e .images/manager/disk.qcow2 ] || scripts/build-image disk manager; } \
 	&& $(python) -m pytest tests/image/vms/test_boot_faults.py -q --timeout 3600
 
@@ -105,10 +109,10 @@ test-image-mesh-stack: venv ## in VMs: the ingress stack through the mesh, with 
 test-image-storage: venv ## in VMs: a volume on NFS through a drain
 	@$(workloads) tests/image/workloads/test_storage.py
 
-test-image-one-node: venv ## in a VM: a service that follows its load, and WordPress by a virtual IP
+test-image-one-node: venv ## in a VM: autoscaling, and WordPress behind a virtual IP
 	@$(workloads) tests/image/workloads/test_one_node.py
 
-bench-image: venv  ## boot to Ready against a bare join, size and build time against docker by hand
+bench-image: venv  ## measure boot time, image size and build time
 	@scripts/setup image && PYTHONPATH=infra:lab $(python) benchmarks/image_run.py
 
 venv:
