@@ -45,7 +45,7 @@ def test_a_service_survives_a_drain_and_the_loss_of_the_leaders_zone(lab):
     quorate("lab", "up", *directory)
     assert sorted(cluster.zones().values()) == [1, 2, 2]
 
-    shell = {**lab.environment(), "HELLO_IMAGE": cluster.push_image()}
+    shell = {**lab.environment(), "QUORATE_CLUSTER": "quorate-lab", "HELLO_IMAGE": cluster.push_image()}
     shell["PATH"] = f"{debian_13.cli_folder()}:{shell['PATH']}"  # Debian 12's docker CLI is too old to deploy
     quorate("cluster", "deploy", "hello", "docs/examples/hello.yaml", **shell)
     assert sorted(cluster.running("hello_web").values()) == [1, 1, 1]
