@@ -182,7 +182,10 @@ def test_every_manager_gets_a_new_image_and_no_request_fails(five: OutageWitness
     clusters, web = five.cluster_ids(), tasks(five, "web")
 
     def manager() -> str:
-        return next(host.name for host in hosts(five, "manager") if host.docker_host == five.manager())
+        engine = five.manager()
+        names = [host.name for host in hosts(five, "manager") if host.docker_host == engine]
+        assert names, f"the host of {engine} has just been terminated"
+        return names[0]
 
     with service.running(five.manager, IMAGE, 3, "worker", patience=10):
         eventually(lambda: service.count(five.manager(), frozenset()) == 3)
@@ -253,7 +256,8 @@ def test_a_leader_that_aws_does_not_answer_is_seen_and_another_one_takes_the_lea
         assert json.loads(seen)["troubles"]
         operator.run(hand_over, leader.name)
         successor = five.lab.host(eventually(lambda: led if (led := five.led()) != leader.address else None))
-        eventually(lambda: not json.loads(operator.run(look, successor.name))["troubles"])
+        # The key is missing until the successor's first pass as the leader.
+        eventually(lambda: json.loads(operator.run(look, successor.name)).get("troubles") == [])
         eventually(lambda: operator.sees_whole_cluster(successor.name))
     eventually(lambda: five.lab.status().healthy)
     assert five.cluster_ids() == clusters
