@@ -13,6 +13,7 @@ from quorate.contract.inventory import SCHEMA, read_mount
 from quorate.contract.items import DOCUMENT, INVENTORY_ITEM, ITEM_KEY
 from quorate.errors import Unknown
 from quorate.swarm.cloud.aws import Aws
+from quorate.swarm.cloud.errors import ConditionFailed
 from quorate.swarm.state.inventories import NodeInventory
 
 MAX_BYTES = 300_000  # DynamoDB limits an item to 400 KB
@@ -39,7 +40,13 @@ class InventoryStore:
         number = {"N": str(epoch)}
         item = {ITEM_KEY: {"S": INVENTORY_ITEM}, "number": number, DOCUMENT: {"S": encode(nodes)}}
         condition = "attribute_not_exists(id) OR #n <= :n"
-        self.aws.put_item(self.table, item, condition, {"#n": "number"}, {":n": number})
+        try:
+            self.aws.put_item(self.table, item, condition, {"#n": "number"}, {":n": number})
+        except ConditionFailed as error:
+            raise ConditionFailed(
+                "a newer leader has written them. If this persists, the epoch item was deleted or edited: "
+                f"delete the item {INVENTORY_ITEM} from table {self.table}"
+            ) from error
 
 
 def encode(nodes: Mapping[str, NodeInventory]) -> str:

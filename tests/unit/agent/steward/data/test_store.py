@@ -5,12 +5,17 @@ import json
 import random
 import zlib
 from contextlib import suppress
+from unittest.mock import create_autospec
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from quorate.agent.steward.data.store import decode, encode
+from quorate.agent.steward.data.store import InventoryStore, decode, encode
 from quorate.contract.inventory import LocalMount, MountKind, read_inventory
+from quorate.contract.items import INVENTORY_ITEM
+from quorate.swarm.cloud.aws import Aws
+from quorate.swarm.cloud.errors import ConditionFailed
 from quorate.swarm.state.inventories import NodeInventory
 from quorate.swarm.state.volume_marks import MARKS, MountClass, invalid_marks, marked_class
 
@@ -31,6 +36,13 @@ def test_a_thousand_nodes_fit_and_only_an_oversized_inventory_is_truncated():
     document = encode({**nodes, "i-large": volumes(3000, 100)})
     stored = decode(document)
     assert len(document) < 400_000 and stored.pop("i-large").truncated and stored == nodes
+
+
+def test_a_write_with_an_older_epoch_names_the_item_to_delete():
+    aws = create_autospec(Aws, instance=True)
+    aws.put_item.side_effect = ConditionFailed("the condition failed")
+    with pytest.raises(ConditionFailed, match=f"delete the item {INVENTORY_ITEM} from table shop"):
+        InventoryStore(aws, "shop").save({}, epoch=1)
 
 
 @given(st.text() | JSON.map(lambda value: json.dumps({"schema": 1, "mounts": value, "nodes": value})))
