@@ -179,7 +179,7 @@ class OutageWitness(Witness):
     def _wait_for(self, state: Callable[[], bool], failure: str, seconds: float, *lost: str) -> None:
         """Waits for a state of the swarm. `failure` says what is so without it; `lost`: zones that are down.
 
-        What Swarm itself has lost is started again by hand, as docs/reference/lab-fidelity.md says, and a warning tells.
+        Engines that Swarm has lost (docs/reference/limits.md) are restarted, with a warning.
         """
 
         def reached() -> bool:

@@ -312,7 +312,9 @@ def move_record(service: SwarmService) -> dict[str, Any]:
         return {}
     if not isinstance(found, dict):
         return {}
-    record = {key: value for key, value in found.items() if type(value) is _RECORD_TYPES.get(key)}
+    record: dict[str, Any] = {
+        key: value for key, value in found.items() if type(value) is _RECORD_TYPES.get(key)
+    }
     if "nodes" in record:
         record["nodes"] = [node for node in record["nodes"] if isinstance(node, str)]
     return record
