@@ -68,6 +68,17 @@ def public_names(module):
     return found
 
 
+def constants(module):
+    """Return the public names that a module assigns at its top level."""
+    targets = []
+    for statement in ast.parse(Path(module.__file__).read_text()).body:
+        if isinstance(statement, ast.Assign | ast.AnnAssign) and statement.value:
+            targets += statement.targets if isinstance(statement, ast.Assign) else [statement.target]
+    names = [node for target in targets for node in ast.walk(target) if isinstance(node, ast.Name)]
+    assigned = {node.id for node in names if isinstance(node.ctx, ast.Store)}
+    return {name for name in assigned if not name.startswith("_")} - {"TYPE_CHECKING"}
+
+
 def flags(parser, command=""):
     """Map each subcommand to its options and their choices."""
     found = {command: set()}
@@ -153,6 +164,7 @@ def record(tree):
     calls = [call for call in LAYOUT_CALLS if find_spec(f"quorate.cli.planner.{call.split()[0]}")]
     return {
         "config": joined(config_keys()),
+        "constants": {path: joined(names) for path in modules if (names := constants(import_module(path)))},
         "flags": {key: {name: joined(one) for name, one in found.items()} for key, found in parsers.items()},
         "json": {at: joined(keys) for path in modules for at, keys in json_keys(import_module(path)).items()},
         "layout_json": {call: joined(layout_fields(call)) for call in calls},

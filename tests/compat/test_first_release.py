@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 
 from quorate import layout, placement
+from quorate.agent.journal import Journal
 from quorate.cli.quorum_layout import run
 from quorate.errors import Failed
 from quorate.layout.move_files import LATER_FIELDS, read_move, verify
@@ -74,3 +75,19 @@ def test_settled_returns_a_pair_and_refused_returns_the_error(monkeypatch):
     assert components.settled() == ("settings", "region")
     error = components.refused(Failed("no zones"))
     assert (type(error), str(error)) == (pulumi.RunError, "no zones")
+
+
+def test_a_journal_that_overrides_say_sees_every_line(capsys):
+    lines = []
+
+    class Recorder(Journal):
+        def say(self, text):
+            lines.append(text)
+            super().say(text)
+
+    journal = Recorder("join")
+    journal.warning("heartbeat failed", instance="i-0a1b")
+    journal.say_once("state", "joined")
+    journal.say_once("state", "joined")
+    assert lines == ["heartbeat failed instance=i-0a1b", "joined"]
+    assert [line.partition("join: ")[2] for line in capsys.readouterr().err.splitlines()] == lines

@@ -63,6 +63,13 @@ def test_modules_names_and_signatures_are_kept(release):
     assert not broken, "\n".join(["Restore these, or add rows to quorate.compat:", *broken])
 
 
+def test_constants_are_kept(release):
+    recorded = release.get("constants", {})  # recorded since 299a3ec
+    assert not [
+        one for path, names in recorded.items() for one in broken_names(path, dict.fromkeys(names.split()))
+    ]
+
+
 def test_subcommands_and_flags_are_kept(release):
     for builder, commands in release["flags"].items():
         current = interface.flags(resolve_name(builder)())

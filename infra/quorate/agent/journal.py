@@ -47,8 +47,8 @@ class Journal:
         self._log(logging.ERROR, text, once, fields)
 
     def say(self, text: str) -> None:
-        """Log at INFO level. Equivalent to `info(text)`."""
-        self.info(text)
+        """Log at INFO level. A subclass that overrides this receives the lines of every level."""
+        self.emit(text, logging.INFO, {})
 
     def say_once(self, topic: str, text: str) -> None:
         """Log at INFO level without repeats. Equivalent to `info(text, once=topic)`."""
@@ -69,7 +69,10 @@ class Journal:
             if self._last.get(topic) == message:
                 return
             self._last[topic] = message
-        self.emit(text, level, fields)
+        if type(self).say is Journal.say:
+            self.emit(text, level, fields)
+        else:
+            self.say(text + _format_fields(fields))
 
 
 def _format_fields(fields: Mapping[str, object]) -> str:

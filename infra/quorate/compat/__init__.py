@@ -4,6 +4,8 @@ modules.py     the table of moved modules
 names.py       the table of moved and deprecated names
 aliases.py     resolves an old path or name through those tables
 deprecated.py  functions that Quorate no longer uses
+constants.py   constants that Quorate no longer uses
+*_cli.py       the earlier ways to register subcommands
 signatures.py  lets a function accept its earlier parameters too
 
 Every command loads this file, so it holds only the import hook. The tables are loaded the first time that

@@ -17,6 +17,215 @@ config: acceptExposure access access=none access=session-manager cluster crossZo
   workers.headroom workers.instanceTypes workers.labels workers.max workers.min workers.name workers.prices workers.securityGroups
   workers.spot workers.unneededSeconds workers.warm workers.warmImages workers.workerPolicies workers.zoneHeadroom
   workers.zones zones
+constants: {quorate.agent.configure_engine: DAEMON_FILE NEVER_BY_PROXY PROXY_FILE, quorate.agent.join.__main__: ENGINE_SECONDS
+    SERVICE_RECORD STANDBY_RECORD, quorate.agent.join.boot: END_SECONDS JOIN_SECONDS LOOKUP_SECONDS RECOVERY_HINT,
+  quorate.agent.join.cluster_id_check: BEGIN COMMON_NAME END EXPLICIT_VERSION OBJECT_ID ORGANISATION ORGANISATIONAL_UNIT
+    SEQUENCE SET, quorate.agent.join.founding: RENEW_BELOW_SECONDS, quorate.agent.join.init_claim: CLAIM_SECONDS,
+  quorate.agent.join.joining: ACTIVE_SECONDS LISTEN_SECONDS LOCAL_ERRORS PUBLISHED_FORM, quorate.agent.join.launch_hook: END_SECONDS
+    GIVE_UP_SECONDS OVER_SECONDS WAITING, quorate.agent.join.warming: PULL_SECONDS STATE_SECONDS, quorate.agent.metadata: METADATA_SECONDS
+    SESSION_SECONDS, quorate.agent.report_node: ENGINE_DATA METADATA_SECONDS, quorate.agent.sampler.__main__: EVERY_ADDRESS,
+  quorate.agent.sampler.cgroups: UNIFIED, quorate.agent.sampler.engine_look: ENGINE_SECONDS, quorate.agent.sampler.history_file: PRUNED_SHARE
+    PRUNE_SECONDS, quorate.agent.sampler.sample_server: CLIENT_SECONDS MANAGERS_SECONDS STRANGER_SECONDS, quorate.agent.sampler.samples_text: SERIES,
+  quorate.agent.sampler.take_samples: LATE_SECONDS LOOK_SECONDS METRIC_SECONDS MOST_METRIC_BYTES QUESTION_SECONDS
+    READINGS_SECONDS SHORTEST_SECONDS, quorate.agent.sampler.task_containers: KILLED SWARM_LABEL, quorate.agent.steward.actions: Action
+    AwsAction IDLE_SECONDS LabelAction NodeAction PoolAction ServiceAction Since SwarmAction, quorate.agent.steward.apply: PROOF_SECONDS,
+  quorate.agent.steward.autoscale.collect_samples: ANSWER_SECONDS FIELDS MOST_BYTES MOST_CORES MOST_MEMORY MOST_METRIC
+    MOST_TROUBLES, quorate.agent.steward.autoscale.explain_pools: GIB MOST_NAMED, quorate.agent.steward.autoscale.give_back_nodes: FORCE_SECONDS
+    MOST_AT_ONCE SHARE_AT_ONCE, quorate.agent.steward.autoscale.leave_alone: UPDATE_STATES, quorate.agent.steward.autoscale.pool_scaler: FORMER_SECONDS
+    READ_SECONDS READ_SHARE WATCH_SHARE, quorate.agent.steward.autoscale.pool_view: AVOID_SECONDS LEAST_MEMORY RETRY_SECONDS
+    SHOWN_SECONDS USABLE_MEMORY, quorate.agent.steward.autoscale.scale_pools: FIRST_SECONDS LAUNCH_LOOK_SECONDS
+    PENDING_SECONDS, quorate.agent.steward.autoscale.scale_services: CHANGE_SECONDS MOST_WRITES QUIET_SECONDS RETRY_SECONDS
+    ROUND_SECONDS, quorate.agent.steward.autoscale.scaling_report: DECISION_SECONDS, quorate.agent.steward.autoscale.service_load: RESOURCES,
+  quorate.agent.steward.check_voters: CHECK_SECONDS RETRY_SECONDS UNANSWERED_SECONDS WAIT_SECONDS, quorate.agent.steward.choose_instances: INTERRUPTION,
+  quorate.agent.steward.drain_leaving_nodes: LONGEST_SECONDS SLOW_SECONDS SPOT_DRAIN_SECONDS SPOT_LOOK_SECONDS,
+  quorate.agent.steward.follower: ANSWER_SECONDS LEADERLESS_SECONDS LOOK_SECONDS, quorate.agent.steward.forecast_drain: MOST_NODES,
+  quorate.agent.steward.handover: FEWEST_MEMBERS PAUSE SILENCE_SECONDS TIME_FORMAT, quorate.agent.steward.ingress.place_targets: UNHEALTHY_LOOK_SECONDS,
+  quorate.agent.steward.ingress.targets_view: ARRIVING HEALTH_SECONDS TARGET_LOOK_SECONDS, quorate.agent.steward.leader: AT_WORK_SECONDS
+    BURST_SECONDS CHANGE_LOOK_SECONDS CHANGE_SECONDS NEXT_REQUEST_SECONDS REQUEST_SECONDS SCALED_SECONDS, quorate.agent.steward.level_services: LEFT_ALONE
+    MOST_AT_ONCE STEP_SECONDS, quorate.agent.steward.login_rules: PULLED, quorate.agent.steward.move_tasks: CLOCK_SECONDS
+    LAST_MOVE_SECONDS MOST_MOVES MOVE_LOOK_SECONDS, quorate.agent.steward.observe: FIRST_LOOKS_SECONDS KNOCK_SECONDS
+    T TAGGED_CACHE_SECONDS TOKEN_CACHE_SECONDS, quorate.agent.steward.promote_and_demote: ARRIVAL_SECONDS CATCH_UP_SECONDS
+    ENTRY_SECONDS HOLD_SECONDS SNAPSHOT_ENTRIES STEADY_SECONDS STUCK_SECONDS YIELD_SECONDS, quorate.agent.steward.remove_gone: ENDED_SECONDS
+    GONE_SECONDS MISSED_SECONDS UNFINISHED_SECONDS, quorate.agent.steward.renew_logins: MOST_WRITES QUIET_SECONDS
+    RETRY_SECONDS ROLLBACK_SECONDS WAIT_SECONDS, quorate.agent.steward.replace_silent: HANG_SECONDS MARK_AGAIN_SECONDS,
+  quorate.agent.steward.report: CHANGE_SECONDS SHARE_OF_TIME SHORTEST_SECONDS, quorate.agent.steward.serve_request: EMPTY,
+  quorate.agent.steward.status_file: STATUS_FILE, quorate.agent.steward.watch_launches: LAUNCH_SECONDS, quorate.agent.time_peers: CONNECT_SECONDS
+    FIRST_PAUSES SAMPLES TCP_INFO, quorate.cli.cluster_access: CONTEXT DOCKER NEEDS NODE PROXY SHELL, quorate.cli.cluster_advise: ABOUT
+    ADVISE_EXAMPLES GOES_ON, quorate.cli.cluster_command: DESCRIPTION EXAMPLES FATES INTERRUPTED POOL_INTERRUPTED
+    PROGRAM, quorate.cli.cluster_deploy: ABOUT ACTIONS DEPLOY_EXAMPLES OLD_CLI, quorate.cli.cluster_ingress: ABOUT
+    EXAMPLES LAST_PORT, quorate.cli.cluster_scaling: ABOUT EXAMPLES REPLAY_OPTIONS, quorate.cli.cluster_status: COMPLAINT_SECONDS
+    SHOWN_DECISIONS, quorate.cli.command: WIDTH, quorate.cli.draw_scaling: AXIS LEFT PANEL Points RIGHT STYLE TITLE
+    WIDTH, quorate.cli.image: CLUSTER DESCRIPTION EXAMPLES PROGRAM ROLES, quorate.cli.planner.any_quorum: OUTAGES
+    SETS_SHOWN, quorate.cli.planner.arguments: CAUSES GOALS HEALTH LISTED READ RULES WRITTEN, quorate.cli.planner.check: ABOUT
+    EXAMPLES SETS_SHOWN, quorate.cli.planner.completion: ABOUT BASH SHELLS VALUES, quorate.cli.planner.compose_files: MODES
+    NUMBER UNITS, quorate.cli.planner.drawing: DISC GAP PER_ROW SHOWN STYLE WIDTH, quorate.cli.planner.engines: LAB_STACK
+    PATIENCE ROOT, quorate.cli.planner.figures: HOURS_A_YEAR RATES, quorate.cli.planner.files: LONGEST MISNAMED,
+  quorate.cli.planner.from_aws: REGION, quorate.cli.planner.frontier: ABOUT EXAMPLES, quorate.cli.planner.gate: ABOUT
+    DOWN EXAMPLES UP, quorate.cli.planner.live: ABOUT EXAMPLES FAILURES_SHOWN, quorate.cli.planner.member_lists: FIELDS
+    FORMS KINDS LONGEST_NAME, quorate.cli.planner.move: ABOUT EXAMPLES, quorate.cli.planner.page: COLOUR TEMPLATE,
+  quorate.cli.planner.plan: ABOUT CLOSE EXAMPLES PATIENCE TIES, quorate.cli.planner.pool: ABOUT EXAMPLES ON_MANAGERS,
+  quorate.cli.planner.tables: MOST NUMBERS TEXTS, quorate.cli.planner.words: BAD BOLD GOOD SECONDS_A_YEAR, quorate.cli.progress: NAME_WIDTH,
+  quorate.cli.quorum_layout: PROGRAM USAGE VERBS, quorate.cli.replay_scaling: MOST_CHARACTERS SHOWN_CHANGES SIGNALS,
+  quorate.cli.stack_command: DESCRIPTION EXAMPLES PROGRAM, quorate.components.access_policies: SSM_AGENT, quorate.components.file_system: NFS_PORT,
+  quorate.components.firewall_rules: DESCRIPTIONS HTTPS SAMPLES SWARM, quorate.components.flow_logs: RETENTION_DAYS
+    WRITING, quorate.components.groups: RETAIN TAGGED WARMUP_SECONDS, quorate.components.ingress_balancers: TLS_POLICY,
+  quorate.components.ingress_policies: INGRESS_DESCRIBES TARGET_ACTIONS TARGET_HEALTH, quorate.components.instance_sizes: GET_TYPE,
+  quorate.components.invokes: ABSENT Answer, quorate.components.listener_targets: CHECK_SECONDS CHECK_THRESHOLD
+    CHECK_TIMEOUT_SECONDS PASSING_CODES, quorate.components.living_stack: FRESH_SECONDS OWN_OUTPUTS, quorate.components.naming: DIGEST_LETTERS
+    LONGEST_BALANCER LONGEST_ROLE, quorate.components.network: ANYWHERE DEPARTURE_SECONDS SHUTDOWN_SECONDS, quorate.components.policies: AUTO_SCALING_GRANT
+    DESCRIBES HOOK_ACTIONS IMAGE_PARAMETER OPERATOR_DESCRIBES OWN_REPORT PULLS SCALING, quorate.components.policy_grammar: PolicyStatement,
+  quorate.components.program_end: PROCESS REASON_SHOWN, quorate.components.read_account: BY_PARAMETER, quorate.components.read_vpc: ROUTE_TARGETS,
+  quorate.components.roles_and_keys: DELETION_WINDOW_DAYS PROTECTED_DELETION_WINDOW_DAYS, quorate.components.stack_settings: UNVERSIONED,
+  quorate.components.table_and_token: TOKEN_PLACEHOLDER, quorate.contract.bridge_pools: BRIDGE_POOLS, quorate.contract.cluster_names: LAUNCH_HOOK
+    POOL_PREFIX SLOT_PREFIX TAG_AUTOSCALE TAG_CLUSTER TAG_PREFIX TERMINATION_HOOK, quorate.contract.compatibility: OLDER_IMAGE
+    READER SCHEMA, quorate.contract.forecasts: MOST_SERVICES, quorate.contract.hook_times: DRAIN_SECONDS LAUNCH_SECONDS
+    TERMINATION_SECONDS, quorate.contract.items: ANSWER_ITEM ASKED_ITEMS CHECK_ITEM CLAIM_ITEM DISSOLVE_ITEM DOCUMENT
+    EPOCH_ITEM FORECAST_ITEM HOLD_PREFIX ITEM_KEY LOOK_ITEMS PLAN_ITEM REPORT_ITEM REQUEST_ID REQUEST_ITEM ROLL_ITEM
+    SCALING_ITEM, quorate.contract.labels: INGRESS_IN LABEL_AWS_ANSWER LABEL_AWS_QUESTION LABEL_DRAIN_ORDER LABEL_DRAIN_PARALLEL
+    LABEL_DRAIN_RULE LABEL_DRAIN_UNTIL LABEL_HANDED_OVER LABEL_INGRESS LABEL_INGRESS_LEFT LABEL_INSTANCE LABEL_MOVING
+    LABEL_POOL LABEL_PREFIX LABEL_ROLE LABEL_SCALE LABEL_SCHEDULABLE LABEL_SLOT LABEL_UNNEEDED LABEL_ZONE, quorate.contract.listeners: DEREGISTRATION_SECONDS
+    HEALTH_PATH, quorate.contract.node_access: LOGIN_USER SSH_DOCUMENT SSH_PORT, quorate.contract.node_reports: EXPIRES
+    KEEP_SECONDS NODE_REPORT, quorate.contract.pool_scaling: UNNEEDED_SECONDS, quorate.contract.port_numbers: GOSSIP_PORT
+    HEALTH_PORT MANAGER_PORT OVERLAY_PORT PROXY_HEALTH_PORT SAMPLES_PORT, quorate.contract.reports: MOST_NAMES OLD_SECONDS
+    REPORT_SECONDS, quorate.contract.requests: CANCELLED DONE FAILED FINISHED KINDS MOST_CHARACTERS MOST_EVENTS
+    OPEN PORTS REFUSED SCALE_IN SCHEMA, quorate.contract.round_trips: LONGEST_MILLISECONDS ROUND_TRIPS ROUND_TRIP_SECONDS,
+  quorate.contract.samples: METRICS_PATH METRIC_NAME METRIC_PATH SAMPLE_SECONDS SERIES_AGE SERIES_CPU SERIES_CPU_TOTAL
+    SERIES_MEMORY SERIES_METRIC SERIES_METRIC_ERROR SERIES_THROTTLED, quorate.contract.scaling_reports: LAST_SECOND
+    MOST_BYTES MOST_DECISIONS SCALING_SECONDS STALE_SECONDS, quorate.contract.usage_periods: HISTORY_PATH HISTORY_SECONDS
+    LARGEST_NUMBER MOST_HISTORY_BYTES PERIOD_SECONDS, quorate.contract.user_data: DIRECT_HOST LIMIT LONGEST_CA LONGEST_TEXT
+    NEXT NO_IMAGES NULLABLE SERVER_URL UNSET, quorate.contract.zone_types: NO_ZONE_ID NO_ZONE_NAME ZoneId ZoneName,
+  quorate.errors: BAD_USAGE DOES_NOT_HOLD HOLDS INTERRUPTED NOT_KNOWN, quorate.layout.advice: DOCKER_MAXIMUM, quorate.layout.bounds: MAX_MANAGERS
+    MAX_NAME MAX_ZONES SEPARATORS Spread, quorate.layout.checks: FAILING_SHOWN, quorate.layout.common_causes: EFFORT
+    STATES_PER_LAYOUT States, quorate.layout.cost: EGRESS ENDPOINTS INGRESS LIST_PRICES PER_ZONE SINGLE SIZES USUAL,
+  quorate.layout.goals: REGION, quorate.layout.latency: LONGEST Matrix, quorate.layout.lifetime: Condition MAX_STATES
+    PRECISION ROUNDS State, quorate.layout.live_tolerance: UNLABELLED, quorate.layout.move_files: KIND SCHEMA, quorate.layout.moves: ADD
+    Alike Cost EFFORT Place REMOVE RENEW REPLACE SURGE SlotNumber State, quorate.layout.pareto: MOST_LAYOUTS, quorate.layout.plans: TOP,
+  quorate.layout.probability: NODE_OUTAGE ZONE_OUTAGE, quorate.layout.quorum_systems: MAX_GROUPS MAX_WEIGHT, quorate.layout.ranking: EFFORT
+    Key LAST_ZONES REPORT ROUNDING Watch, quorate.layout.spreads: ALTERNATIVES LOSSES, quorate.layout.transitions: Place
+    State, quorate.operations.advise.read_histories: AT_ONCE LeaderShell MOST_BYTES NODE_SECONDS, quorate.operations.advise.resize_service: BACK_SECONDS
+    LOOK_SECONDS, quorate.operations.advise.service_advice: KINDS UNITS, quorate.operations.cluster.compare_ingress: CONSTRAINT
+    REPAIR STEWARD, quorate.operations.cluster.engine_tunnel: CLOSING_SECONDS END_SECONDS LONGEST_FOLDER OTHER_ENGINES
+    READY, quorate.operations.cluster.find_cluster: LAB LAB_CLUSTER, quorate.operations.cluster.find_nodes: LEADER,
+  quorate.operations.cluster.follow: NO_STEWARD TABLE_SECONDS TAKEN_SECONDS, quorate.operations.cluster.group_states: IN_SERVICE,
+  quorate.operations.cluster.leader_engine: PATIENCE PAUSE_SECONDS WHO_LEADS, quorate.operations.cluster.node_ssh: SSH_FAILED
+    SSH_OPTIONS, quorate.operations.cluster.pool_group: RESOLVE, quorate.operations.cluster.read_balancers: EVERY_PROTOCOL
+    FILTER_VALUES PROTOCOL_NAMES, quorate.operations.cluster.record_scaling: LOOK_SECONDS, quorate.operations.cluster.request_table: CALLS
+    CONDITION_FAILED MOST_ITEMS T, quorate.operations.cluster.run_playbook: ENVIRONMENT ERRORS FAILED INTERRUPTED_CODES
+    INTERRUPT_SECONDS OTHER_REASONS ROOT TASK_ACTION UNANSWERED UNREACHABLE, quorate.operations.cluster.scale_pool: LOOK_SECONDS
+    MOST_FAILED Say, quorate.operations.cluster.session_manager: INSTALL_PLUGIN LAST_WITHOUT_VARIABLE PLUGIN RESPONSE_VARIABLE,
+  quorate.operations.cluster.ssh_proxy: COMMAND CONTEXT_NAME HOST_SUFFIX INCLUDE, quorate.operations.cluster.time_window: DAYS
+    EXAMPLE FORM, quorate.operations.deploy.convergence: ATTEMPTS LOGIN_SECONDS PENDING_SECONDS STABLE_SECONDS,
+  quorate.operations.deploy.deploy_lock: EXPIRY_SECONDS LABEL_HEARTBEAT LABEL_HOLDER LABEL_LOCK_OF RENEWAL_SECONDS,
+  quorate.operations.deploy.deploy_stack: LOOKS REGISTRATION_SECONDS T, quorate.operations.deploy.docker_stack: ENGINE_VARIABLES
+    LONGEST_NAME NO_ENGINE PASSING STACK_NAME, quorate.operations.deploy.leader_calls: CALL_SECONDS OVERTAKEN PAUSES
+    SUCCESSOR_SECONDS T, quorate.operations.deploy.preview: IMAGE NAMED_IMAGE REPLICAS, quorate.operations.deploy.revisions: LABEL_CONVERGED
+    LABEL_REVISION_OF MOST_REVISIONS, quorate.operations.deploy.stack_file: Fingerprints, quorate.operations.image.amis: CURRENT_VERSIONS
+    ENDING TAG_BUILD TAG_ROLE, quorate.operations.image.base: FILES MIRROR PACKAGES SECURITY_MIRROR SIZE SUITE USER,
+  quorate.operations.image.build: ROLES SSH_TIMEOUT Say, quorate.operations.image.build_paths: FULL_BYTES NEEDED_BYTES
+    REPOSITORY, quorate.operations.image.builder: APPLIED_WITHIN CHECK_IP PAUSE SET_IT WIDEST, quorate.operations.image.bundle: PLANNER
+    PLATFORMS PYTHON ROOMS, quorate.operations.image.downloads: LARGEST SECONDS, quorate.operations.image.engine_versions: INDEXES
+    REBUILD TESTED_ENGINES, quorate.operations.image.leftovers: DRAWN GROUP KEY LAUNCH LAUNCHED LISTED_WITHIN PAUSE
+    Say, quorate.operations.image.packer: BUILDER_MARK CONCERNS OLDEST WITH_PLUGINS, quorate.operations.image.pin: PATTERN
+    PIN_STAYS, quorate.operations.image.publish: PREFIX Regions, quorate.operations.image.ssm_agent: NOT_BUILT,
+  quorate.operations.programs: CAUSE HEARS_INTERRUPTS KILLED_WITHIN OUTCOME PATIENCE PREFIX, quorate.operations.stack.created_resources: ABSENT
+    GONE TAGGED, quorate.operations.stack.interrupted_creates: CREATING FindCreated State, quorate.placement.choose_nodes: MOST_REFUSED,
+  quorate.placement.filters: ARCHITECTURES CONSTRAINT, quorate.placement.inputs: Port, quorate.placement.level: Evenness,
+  quorate.placement.purchase: NO_ZONE Needs, quorate.placement.scheduler: Path, quorate.placement.simulation: TaskCounts,
+  quorate.placement.unneeded: EFFORT EFFORT_OF_A_TASK MOST_REFUSALS MOST_TRIALS, quorate.scaling.recorded_load: SERVICE_LABELS
+    UNNAMED, quorate.scaling.replay: MOST_DAYS, quorate.scaling.replica_count: DOUBLING_SECONDS IDLE ROUNDING TOLERANCE,
+  quorate.scaling.scale_labels: DOWN_WINDOW_SECONDS KEYS METRIC METRIC_EXAMPLE MOST_PERCENT T WINDOW_BOUNDS, quorate.scaling.schedule: DAYS_BACK
+    EXAMPLE LONGEST_SECONDS MONTHS MOST_ENTRIES MOST_REPLICAS UNITS WEEKDAYS, quorate.scaling.task_sizes: BEYOND_LIMIT
+    MARGIN MIB MORE_REPLICAS STEPS THROTTLED_SECONDS THROTTLED_SHARE TOLERANCE, quorate.settings.access_keys: AccessSetting
+    SessionKeySetting SessionLogSetting, quorate.settings.autoscale_rules: ONLY_WITH_AUTOSCALE, quorate.settings.disks: A_DISK
+    IOPS IOPS_PER_THROUGHPUT LARGEST_GIB LEAST_THROUGHPUT MOST_THROUGHPUT SMALLEST_GIB, quorate.settings.egress_keys: A_PORT
+    BUCKET BucketName EndpointServices LAST_PORT MOST_RESOURCES MOST_RULES OutboundRules PEER_ID RESOURCE_ARN RULE_DESCRIPTION
+    ResourceArns, quorate.settings.engine_keys: A_CA A_SERVER CERTIFICATES HIDDEN LOG_OPTIONS MOST_DIRECT_HOSTS
+    NEEDED_OPTION, quorate.settings.ingress_keys: CERTIFICATE CrossZoneSetting DeregistrationDelaySetting FROM_INTERNET
+    FROM_VPC IngressSetting LONGEST_DELAY MOST_LISTENERS PortNumber, quorate.settings.ingress_rules: CLUSTER_PORTS
+    ENGINE_PORTS LISTENER_RULES MOST_SOURCES SERVICE_PORTS, quorate.settings.key_types: A_COUNT A_TYPE Count INSTANCE_TYPE
+    InstanceType Text ZONE_ID ZoneIdText, quorate.settings.keys: CLUSTER IMAGE IMAGE_KEY LONGEST_CLUSTER LONGEST_DRAIN
+    MANAGER_TYPE MOST_MANAGERS MOST_POOLS MOST_TAGS MOST_ZONES SHORTEST_DRAIN TAG_TEXT, quorate.settings.metrics_keys: MOST_READERS
+    MetricsFromSetting SECURITY_GROUP, quorate.settings.network_keys: ID_DIGITS, quorate.settings.networks: BLOCK_BITS
+    DOCKER_BRIDGES LARGEST_OVERLAY LARGEST_VPC PRIVATE_RANGES RESERVED_BY_AWS SMALLEST_OVERLAY SMALLEST_VPC, quorate.settings.parsing: MISSING
+    OPTIONAL STRUCTURED, quorate.settings.policy_keys: BoundaryArn MOST_POLICIES POLICY_ARN PolicyArns, quorate.settings.pool_keys: IMAGE_NAME
+    ImageName LABEL_KEY POOL_NAME RESERVED_LABEL_PREFIXES SECURITY_GROUP, quorate.settings.preflight.check_account: SCALING_ROLE,
+  quorate.settings.preflight.check_balancers: FREE_ADDRESSES WITHOUT_BALANCERS, quorate.settings.preflight.check_images: ARCHITECTURE
+    ROOT_DEVICE, quorate.settings.preflight.check_quotas: ELASTIC_IPS SIZE VCPU_QUOTAS, quorate.settings.preflight.check_vpc: VPC_KEY,
+  quorate.settings.preflight.check_zones: WITHOUT_NAT, quorate.settings.problems: LONGEST_VALUE, quorate.settings.reference: INTRODUCTION
+    PAGE PAGE_WIDTH PROJECT PROJECT_WIDTH REPOSITORY SECTION, quorate.settings.rules: ARM_FAMILY RACKS_PER_ZONE
+    RULES, quorate.settings.storage_keys: EfsSetting, quorate.settings.ways_in: EVERY_ADDRESS, quorate.settings.ways_out: AGENT_SERVICES
+    ECR_SERVICES GATEWAY_SERVICES HTTPS_TO_ANYWHERE IN_ARNS, quorate.swarm.aws: ACCOUNTED ENDING_REQUESTS FILTER_VALUES
+    GROUPS_A_CALL NO_ACTION, quorate.swarm.aws_failures: ABSENCES DENIALS, quorate.swarm.backoff: HEARTBEAT_SECONDS,
+  quorate.swarm.coordination: Item KINDS RECOVERY_HINT T, quorate.swarm.engine: OVERLAY_SUBNET_BITS T, quorate.swarm.http_pages: MOST_CONNECTIONS,
+  quorate.swarm.ingress_state: DEREGISTERED HEALTHY INITIAL, quorate.swarm.node_lookup: CALL DATA END_HEADERS END_STREAM
+    GO_AWAY HEADERS MANAGER_NAME NOT_FOUND OK PREFACE RESET SECONDS SETTINGS STATUS, quorate.swarm.occupancy: Raw,
+  quorate.swarm.prometheus_text: CONTENT_TYPE, quorate.swarm.registry_login: SHORTEST_SECONDS, quorate.swarm.services: ALIVE
+    HALTED Raw START_FIRST UPDATING, quorate.swarm.stack_state: LABEL_IMAGE LABEL_STACK, quorate.swarm.start_first: MONITOR_NANOSECONDS,
+  quorate.swarm.volumes: EBS_DRIVER SHARED_FILESYSTEMS, quorate_lab.aws_services: AWS_SERVICES RARE_SERVICES, quorate_lab.balancing.balancer_service: IDLE_SECONDS
+    LOOK_SECONDS log, quorate_lab.balancing.forwarding_rules: HOOKS NEW TO_RELAY, quorate_lab.balancing.name_server: ADDRESS_IN_INTERNET
+    AUTHORITATIVE_ANSWER DNS_PORT HEADER NAME_OF_QUESTION NO_SUCH_NAME RECURSION_AVAILABLE RECURSION_DESIRED TIME_TO_LIVE,
+  quorate_lab.balancing.node_connections: Streams, quorate_lab.balancing.proxy_header: LOCAL PROXY SIGNATURE TCP_OVER_IPV4
+    WITHOUT_CLIENT, quorate_lab.balancing.relay: BACKLOG CONNECT_SECONDS RESET_AT_CLOSE, quorate_lab.balancing.tracked_flows: CTA_MARK
+    CTA_MARK_MASK DELETE HEADER NETLINK_NETFILTER REQUEST_WITH_ANSWER, quorate_lab.checkout: PRODUCT PYTHON_PATH
+    ROOT, quorate_lab.cli.__main__: DESCRIPTION EXAMPLES OWN_ARGUMENTS PROGRAM VERBS, quorate_lab.cli.balancer_verbs: BALANCER_HELP
+    OUTSIDE_HELP, quorate_lab.cli.drill_verb: HELP, quorate_lab.cli.outage_verbs: HOST_HELP ZONE_HELP, quorate_lab.cli.tree: NUMBERS
+    WIDTH, quorate_lab.clients: CREDENTIALS REGION, quorate_lab.cloud.calls: SIGNATURE_SECONDS, quorate_lab.cloud.cloud: LOOPBACK,
+  quorate_lab.cloud.container_registry: ACCOUNT ACTIONS PULL TOKEN_SECONDS, quorate_lab.cloud.denials: MOST RECENT
+    log, quorate_lab.cloud.ec2.compute_api: SPOT_FILTERS, quorate_lab.cloud.ec2.compute_backend: CONSTRAINED_ZONE,
+  quorate_lab.cloud.ec2.machine_images: OWNER PUBLIC_IMAGES, quorate_lab.cloud.ec2.placement_groups: ID_PREFIX MOST_PER_ZONE,
+  quorate_lab.cloud.ec2.spot_requests: MARKED NO_CAPACITY, quorate_lab.cloud.ec2.subnets: RESERVED_AT_START, quorate_lab.cloud.elb.balancer_backend: MOST_TAGS,
+  quorate_lab.cloud.elb.instance_targets: AS_BALANCER CROSS_ZONE DELAY END_DRAINED END_UNHEALTHY LONGEST_DELAY PRESERVE
+    PROXY_PROTOCOL, quorate_lab.cloud.elb.network_balancer: INTERNET_FACING PROTECTION PUBLIC_ADDRESSES, quorate_lab.cloud.elb.registrations: DRAINING
+    HEALTHY INITIAL UNHEALTHY UNUSED, quorate_lab.cloud.faults: KINDS METADATA, quorate_lab.cloud.judge.conditions: Match
+    YES, quorate_lab.cloud.judge.evaluation: BOUNDARY ENDPOINT_POLICY IDENTITY_POLICY, quorate_lab.cloud.judge.needs: FREE,
+  quorate_lab.cloud.judge.needs.dynamodb: LEADING_KEYS, quorate_lab.cloud.judge.needs.judged_call: ENDPOINT_KEYS
+    GLOBAL_ABSENT RESOURCE_ACCOUNT VIA_SERVICE, quorate_lab.cloud.judge.needs.kms: CONTEXT, quorate_lab.cloud.judge.needs.load_balancing: SERVICE,
+  quorate_lab.cloud.judge.needs.logins: CALLS DEFAULT_DOCUMENT, quorate_lab.cloud.judge.patterns: VARIABLE, quorate_lab.cloud.metadata_service: ADDRESS
+    LONGEST_TTL TOKEN_HEADER TTL_HEADER, quorate_lab.cloud.moto_backends: ACCOUNT PARTITION, quorate_lab.cloud.parameter_store: DEFAULT_KEY,
+  quorate_lab.cloud.principals: Judge, quorate_lab.cloud.reconciler: log, quorate_lab.cloud.request_pipeline: CONTROL_PATH
+    ControlHandler WSGIApp log, quorate_lab.cloud.scaling.group: WARMED log, quorate_lab.cloud.scaling.group_backend: WHOLLY_ON_DEMAND,
+  quorate_lab.cloud.scaling.hooks: ABANDON CONTINUE LAUNCHING TERMINATING, quorate_lab.cloud.scaling.instance_launch: SERVICE_ROLE,
+  quorate_lab.cloud.service_quotas: APPLIED DEFAULTS, quorate_lab.cloud.sessions: AGENT_CALLS KEY_SECONDS KEY_TYPES
+    SEND_KEY SSH_DOCUMENT START_SESSION, quorate_lab.cloud.timing: AWS_BALANCER_TIMING Clock, quorate_lab.daemon.client: DEFAULT_DIRECTORY,
+  quorate_lab.daemon.control_socket: FULL_PAUSE Route SOCKET, quorate_lab.daemon.outages: ZONE_LOST, quorate_lab.daemon.process: FILE,
+  quorate_lab.daemon.running_lab: AWS_PORT ECR_PORT RULES_SECONDS log, quorate_lab.daemon.session_channels: CHUNK
+    LONGEST_TOKEN, quorate_lab.daemon.spawn: MODULE START_SECONDS fork_server, quorate_lab.drill.rehearse: LEADER
+    NO_LEADER NO_LEADER_SECONDS POLL_SECONDS PREDICTION_SECONDS, quorate_lab.drill.service: ASK CLIENT NETWORK SERVE
+    WEB, quorate_lab.folder: LOCK LOCK_SECONDS MARK REMAINING, quorate_lab.hosts.cpu_limit: PERIOD_MICROSECONDS,
+  quorate_lab.hosts.dockerd: ENVIRONMENT IMAGE_SETTINGS IMAGE_UNIT MEMBER_PATIENCE PATIENCE REGISTRY_PORT RESTART_SECONDS
+    SHUTDOWN_SECONDS, quorate_lab.hosts.example_images: BUILD_SECONDS CACHE EXAMPLE_IMAGES RECIPE, quorate_lab.hosts.fabric: AWS_ADDRESS
+    BRIDGED ECR_HOST METADATA_ADDRESS METADATA_LISTENER NAME_SERVER_ADDRESS OUTSIDE_LINK REGISTRY_ADDRESS, quorate_lab.hosts.fork_server: AGENTS
+    DAEMON MESSAGE_BYTES NAMESPACES ROOM SERVICES, quorate_lab.hosts.host: PRIVATE, quorate_lab.hosts.names: LAB_VARIABLE
+    UNIX_PATH_LIMIT, quorate_lab.hosts.namespaces: CLONE_NEWNET RUN_NETNS T, quorate_lab.hosts.power: PAUSE_SECONDS
+    TRIES, quorate_lab.hosts.registry: ADDRESS APPLETS, quorate_lab.hosts.requirements: PACKAGES SBIN, quorate_lab.hosts.sshd: IMAGE_FILES
+    PASSWD SETTINGS SSHD START START_SECONDS, quorate_lab.hosts.states: CUT_OFF MANAGER WORKER, quorate_lab.hosts.sweep: CGROUPS,
+  quorate_lab.hosts.units: CLOCK CONFIGURED IMAGE_PRODUCT RESTART_SECONDS, quorate_lab.lab: BACKEND DEFAULT_PORT
+    HEALTHY_SECONDS PROGRAM_MODULES SILENT STACK, quorate_lab.outside.outside_client: DEFAULT_ADDRESS, quorate_lab.outside.request_sender: LONGEST_ANSWER,
+  quorate_lab.outside.steady_load: SENDER, quorate_lab.packet_filter.denied_packets: MOST_KINDS RECENT_SECONDS,
+  quorate_lab.packet_filter.enforcement: SERVICES, quorate_lab.packet_filter.iptables: IN OUT REPORTS SPOOFED TRACKED,
+  quorate_lab.packet_filter.nflog: BIND COMMAND CONFIG COPY_PACKET HEADER_BYTES MODE NETLINK_NETFILTER PACKET PAYLOAD
+    PREFIX PROTOCOLS RECEIVE_BUFFER REQUEST_WITH_ANSWER WITH_PORTS, quorate_lab.packet_filter.security_groups: ALL
+    ANYWHERE HTTPS PROTOCOLS, quorate_lab.provider.account_functions: FUNCTIONS NO_RESULTS, quorate_lab.provider.configuration: IGNORED
+    NONCE_PATH NONCE_VARIABLE, quorate_lab.provider.functions: FUNCTIONS, quorate_lab.provider.plugin: ORPHAN_CHECK_SECONDS
+    UNFINISHED WORKERS, quorate_lab.provider.provider: DEFAULTS, quorate_lab.provider.rows: ROWS, quorate_lab.provider.rows.autoscaling: DISTRIBUTION
+    HOOK OVERRIDE PLAIN POLICY RETENTION SPECIFICATION TEMPLATE WARM_POOL, quorate_lab.provider.rows.autoscaling_hooks: GONE,
+  quorate_lab.provider.rows.dynamodb: GONE, quorate_lab.provider.rows.ec2: CLIENT_TOKEN_TAG PAGE TAGS, quorate_lab.provider.rows.ec2_default_group: RULES
+    SIDES, quorate_lab.provider.rows.ec2_firewall: ALL_EGRESS, quorate_lab.provider.rows.ec2_network: GONE_STATES,
+  quorate_lab.provider.rows.ec2_routes: NO_TABLE, quorate_lab.provider.rows.ec2_templates: DISK FLAGS INTERFACE
+    METADATA PLACEMENT PROFILE WHOLE, quorate_lab.provider.rows.efs: GONE, quorate_lab.provider.rows.elbv2_targets: ENDS_CONNECTIONS
+    ENDS_CONNECTIONS_KEY HEALTH_CHECK, quorate_lab.provider.rows.iam: GONE, quorate_lab.provider.rows.kms: GONE,
+  quorate_lab.provider.rows.logs: GONE, quorate_lab.provider.rows.ssm: GONE, quorate_lab.provider.values: UNKNOWN
+    Values, quorate_lab.provider.vpc_functions: FUNCTIONS ROUTE_PROPERTIES, quorate_lab.provider.wire: OUTPUT RESOURCE
+    SECRET SIGNATURE UNKNOWNS UNKNOWN_TEXT, quorate_lab.pulumi_engine.deployment: CREDENTIALS, quorate_lab.pulumi_engine.events: Listener,
+  quorate_lab.pulumi_engine.monitor: STACK STACK_OUTPUTS, quorate_lab.pulumi_engine.order: WORKERS, quorate_lab.pulumi_engine.program: WORKERS,
+  quorate_lab.pulumi_engine.project: TYPES, quorate_lab.pulumi_engine.providers: PREFIX, quorate_lab.pulumi_engine.run: SECRET,
+  quorate_lab.pulumi_engine.run_record: RECOVERY_HINT SIGNAL_SECONDS, quorate_lab.pulumi_engine.state: SCHEMA, quorate_lab.session_plugin: CHUNK
+    STREAM VARIABLE, quorate_lab.status: AUTOLOCK CERTIFICATE, quorate_lab.switchboard: ANSWER_SECONDS INTERRUPTION_SECONDS,
+  quorate_lab.vms.console: COMMAND_SECONDS FILES GREETING_SECONDS RETRY_SECONDS UNIT, quorate_lab.vms.engine_socket: ENGINE_FILES
+    ENGINE_PORT, quorate_lab.vms.fleet: AWS_PORT ENVIRONMENT LAB_FILES log, quorate_lab.vms.nfs: SETTINGS, quorate_lab.vms.qemu: COMMAND_LINE
+    EMULATED_CPU EMULATED_KERNEL SLOW_CLOCK, quorate_lab.vms.ramdisk: FOLDER ORDER, quorate_lab.vms.traffic: ARP
+    AWS DHCP EVERY_PROTOCOL FORCED_BUFFER GROUP HEAD ICMP IPV4 IPV6 LINK_PROTOCOLS NEIGHBOURS PACKET SAMPLES STATISTICS
+    SWARM TRANSPORTS UNREACHABLE, quorate_lab.vms.vm_fabric: DHCP_SERVER FIRST_PORT NTP_EPOCH TIME_ADDRESS UNFILTERED}
 flags:
   quorate.cli.cluster_command:build_parser: {? '' : '', advise: --apply --check --cluster --force --hours --json
       --region --timeout, cancel: --cluster --json --region, context: --check --cluster --json --name --region,
