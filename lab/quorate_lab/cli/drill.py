@@ -75,7 +75,7 @@ def drill(lab: Lab, arguments: argparse.Namespace) -> int:
 
 
 def table_of(results: Sequence[DrillResult]) -> list[tuple[str, ...]]:
-    """Returns a row for each result, below one with the columns' names."""
+    """Return a header row and one row per result."""
     rows: list[tuple[str, ...]] = [
         ("LOST", "PREDICTED", "SEEN", "LEADER AFTER", "FULL COUNT AFTER", "FAILED REQUESTS")
     ]

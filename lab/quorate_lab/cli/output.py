@@ -15,6 +15,6 @@ def print_json(document: Any) -> None:
 
 
 def print_table(rows: Sequence[Sequence[str]]) -> None:
-    """Prints rows of equal length, each column as wide as its longest word."""
+    """Print rows of equal length as aligned columns."""
     for line in table(rows):
         print(line)

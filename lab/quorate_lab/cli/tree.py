@@ -42,7 +42,7 @@ def show(status: Status, stream: TextIO | None = None) -> None:
 
 
 def may_fail(status: Status) -> str:
-    """Says how much may fail, counted from the managers that are reachable now: `any one zone / 2 nodes`."""
+    """Describe the fault tolerance of the reachable managers, such as `any one zone / 2 nodes`."""
     spare = status.tolerates
     if status.leader is None:
         return "quorum is not available"

@@ -221,7 +221,7 @@ class ImageRegion:
 
     def newest_name(self, owner: str, pattern: str) -> str | None:
         """Return the name of an owner's newest available AMI whose name matches; None when there is none."""
-        with asking(f"AMIs of {owner} named {pattern} in {self.name}"):
+        with asking(f"looking up AMIs named {pattern} (owner {owner}) in {self.name}"):
             filters = [{"Name": "name", "Values": [pattern]}, {"Name": "state", "Values": ["available"]}]
             answer = self._ec2.describe_images(Owners=[owner], Filters=filters)  # type: ignore[arg-type]
             names = sorted((image["CreationDate"], image["Name"]) for image in answer["Images"])
