@@ -36,7 +36,7 @@ def parser() -> Parser:
     description += "This creates nothing on AWS and never overwrites a file."
     command = new_parser("quorate init", description, EXAMPLES, SIZES)
     add = command.add_argument
-    add("directory", metavar="DIR", type=Path, help="Project directory; created if missing")
+    add("directory", metavar="DIR", type=_directory, help="Project directory; created if missing")
     add("--region", help="AWS region (default: from your AWS configuration)")
     add(
         "--zones", metavar="ID,ID,...", help="Zone IDs (default: look up zones that offer the instance types)"
@@ -86,9 +86,15 @@ def run(argv: Sequence[str]) -> int:
     return 0
 
 
+def _directory(text: str) -> Path:
+    if not text:  # usually an unset shell variable
+        raise UsageError("DIR is an empty string: name a directory, or use . for the current one")
+    return Path(text)
+
+
 def _blueprint(arguments: argparse.Namespace) -> Blueprint:
     from quorate.operations.init import blueprint
-    from quorate.operations.init.zones import look_up_zones, parse_zones
+    from quorate.operations.init.zones import check_region, look_up_zones, parse_zones
 
     name = arguments.name or arguments.directory.resolve().name
     if arguments.lab:
@@ -109,6 +115,7 @@ def _blueprint(arguments: argparse.Namespace) -> Blueprint:
         zones, size = look_up_zones(region, size)
     else:
         zones = parse_zones(arguments.zones, size)
+        check_region(zones[0], region)
     return blueprint.Blueprint(name, stack, size, region, zones)
 
 

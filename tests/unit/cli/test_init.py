@@ -128,6 +128,7 @@ def test_a_failed_lookup_suggests_working_offline(generate, monkeypatch):
         ((*PRODUCTION, "--zones", "us-east-1a"), "expected a zone ID"),
         ((*PRODUCTION, "--zones", "use1-az1,use1-az2"), "3 or more"),
         ((*PRODUCTION, "--zones", "use1-az1,use1-az2,euw1-az1"), "one region"),
+        (("--region", "us-east-1", "--zones", "euc1-az1"), "not in us-east-1"),
     ],
 )
 def test_invalid_options_write_nothing(generate, options, message):
@@ -195,3 +196,16 @@ def test_the_requirement_names_the_install_source_without_credentials(url, detai
 def test_an_unknown_source_never_falls_back_to_pypi(record):
     requirement = requirement_from(record)
     assert requirement.line.startswith("#") and requirement.warning
+
+
+@pytest.mark.parametrize(
+    ("region", "zone"),
+    [("ap-southeast-2", "apse2-az1"), ("eu-central-1", "euc1-az1"), ("us-gov-west-1", "usgw1-az1")],
+)
+def test_zone_ids_of_the_region_are_accepted(region, zone):
+    assert init.run(["mine", "--region", region, "--zones", zone, "--check"]) == 0
+
+
+def test_an_empty_directory_name_is_rejected():
+    with pytest.raises(UsageError, match="empty string"):
+        init.run(["", "--lab", "--check"])

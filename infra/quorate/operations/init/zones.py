@@ -33,6 +33,20 @@ def parse_zones(text: str, size: Size) -> tuple[str, ...]:
     return zones
 
 
+def check_region(zone: str, region: str) -> None:
+    """Raise UsageError for a zone ID of another region. IDs abbreviate the region, as in apse2-az1."""
+    parts = re.fullmatch(r"([a-z]{2})-(north|south|central)?(east|west)?-([0-9]+)", region)
+    if parts is None:
+        return  # The preflight checks regions with other names, such as us-gov-west-1.
+    area, first, second, number = parts.groups("")
+    prefix = f"{area}{first[:1]}{second[:1]}{number}-"
+    if not zone.startswith(prefix):
+        raise UsageError(
+            f"zone {zone} is not in {region}, whose zone IDs start with {prefix!r}. "
+            "Change --region, or omit --zones to look the IDs up"
+        )
+
+
 def look_up_zones(region: str, size: Size) -> tuple[tuple[str, ...], Size]:
     """Return zones that offer the instance types, and `size` without the types that one of them lacks.
 
