@@ -71,3 +71,13 @@ def test_lines_that_are_no_series_are_passed_over() -> None:
     text = 'n\nn{a="b} 1\nn{a=b} 2\nn x\n# n 3\nn{' + 'a="\\' * 100_000 + "\nn 4\r\n"
 
     assert list(read_series(text, {"n"})) == [("n", {}, 4)]
+
+
+def test_an_error_status_and_a_refused_connection_have_their_own_fields() -> None:
+    missing = read_page(b"HTTP/1.1 404 Not Found\r\n\r\n")
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        (refused,) = fetch_pages([PageAddress(*closed.getsockname(), "/")], 60, 100)
+
+    assert (missing.error_status, missing.refused) == (404, False)
+    assert (refused.error_status, refused.refused) == (None, True)

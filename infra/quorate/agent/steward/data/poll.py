@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from http import HTTPStatus
 
 from quorate.agent.steward.data.gate import responds
 from quorate.agent.steward.data.specs import ServiceSpecs
@@ -66,7 +67,7 @@ def poll(known: Inventories, targets: Mapping[str, Target], engine: Engine, fetc
         # Agents without inventories return 404, and the oldest do not listen. A node that has ever reported
         # an inventory is not one of those: its sampler has failed.
         never_reported = last.from_specs if last else known.restored
-        older = trouble == "HTTP status 404" or (trouble == "connection refused" and never_reported)
+        older = page.error_status == HTTPStatus.NOT_FOUND or (page.refused and never_reported)
         if specs and (last or (target.nodes and (older or never_reported))):
             nodes[instance] = _infer(specs, target, last)
             errors[instance] = "" if older else errors[instance]

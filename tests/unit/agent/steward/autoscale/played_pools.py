@@ -322,7 +322,10 @@ class PlayedPools:
             mounts = [LocalMount(MountKind.VOLUME, name, (user,)) for name, user in node.volumes.items()]
             trouble = node.sampler if node.ready else "timed out"
             pages[node.address] = FetchedPage(
-                b"" if trouble else write_inventory(mounts).encode(), 0, trouble
+                b"" if trouble else write_inventory(mounts).encode(),
+                trouble=trouble,
+                error_status=int(trouble[-3:]) if trouble.startswith("HTTP status") else None,
+                refused=trouble == "connection refused",
             )
         return [pages.get(address, FetchedPage(trouble="timed out")) for address in addresses]
 
