@@ -54,6 +54,7 @@ class ReasonCode(StrEnum):
     TASK_FAILED = "task-failed"
     TIMED_OUT = "timed-out"
     CANCELLED = "cancelled"
+    REBALANCING = "rebalancing"
 
 
 class RequestRefused(Refused):

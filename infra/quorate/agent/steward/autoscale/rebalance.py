@@ -108,6 +108,13 @@ class _Pool:
         for instance, zone in self._zone_of.items():
             nodes = self._view.nodes_labelled.get(instance, ())
             if zone not in self._group.zones and nodes and all(one.down and not one.member for one in nodes):
+                if any(one.availability == "drain" and LABEL_UNNEEDED not in one.labels for one in nodes):
+                    message = (
+                        f"{self._removal.gate.name(instance)} was drained by an operator, so it stays in "
+                        f"zone {zone}. Run `quorate cluster undrain {instance}` to have it replaced"
+                    )
+                    self._draft.warn("zone-imbalance", instance, message)
+                    continue
                 verdict = self._removal.gate.check(instance)
                 if verdict.allowed:
                     reason = f"replacing {verdict.name}: it is down, and the pool no longer uses {zone}"

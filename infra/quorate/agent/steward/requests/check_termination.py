@@ -44,6 +44,7 @@ def check_termination(view: ClusterView, check: Request, draft: Draft) -> DrainF
     forecast, refusals = DrainForecast(check.id), list[Refused]()
     if check.kind == ROLL:
         forecast, refusals = forecast_roll(view, check, nodes, draft)
+        refusals += _rebalancing_refusals(view, check, draft)
     elif check.kind == SCALE_IN:
         forecast = forecast_nodes(view, check.id, nodes, draft)
         refusals = [*node_refusals(view, check, nodes), *service_refusals(check, forecast.services)]
@@ -129,6 +130,21 @@ def _choose(view: ClusterView, check: Request, verdicts: Mapping[str, Verdict]) 
         nodes = {node.instance: node for node in view.snapshot.nodes if not node.down}
         return {instance: nodes.get(instance) for instance in check.nodes}
     return choose_instances(view.snapshot, check, verdicts)
+
+
+def _rebalancing_refusals(view: ClusterView, check: Request, draft: Draft) -> Iterator[Refused]:
+    """Refuse a roll that would keep a zone move's extra node. An autoscaled pool removes that node itself."""
+    autoscaled = {pool.name for pool in view.plan.autoscaled}
+    sizes = {one.pool: one.group.desired for one in map(view.assignment_of.get, check.nodes) if one}
+    for pool, move in draft.before.pools.rebalancing.items():
+        if move.node and pool not in autoscaled and sizes.get(pool) == move.size + 1:
+            yield RequestRefused(
+                ReasonCode.REBALANCING,
+                f"pool {pool}",
+                "zone rebalancing has added a temporary node",
+                "a roll would keep it",
+                f"Try again in a few minutes, or run `quorate cluster scale {pool}={move.size}` first",
+            )
 
 
 def _replica_refusals(

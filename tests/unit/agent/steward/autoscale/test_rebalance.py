@@ -1,9 +1,13 @@
 """Pools even out after a zone outage: successor first, and never at the cost of data."""
 
 from collections import Counter
+from dataclasses import replace
 
 import pytest
 
+from quorate.agent.steward.requests.check_termination import check_termination
+from quorate.agent.steward.state.decision import Draft
+from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.requests import Request
 
 from .played_pools import ZONES, Fleet, PlayedPools
@@ -132,3 +136,34 @@ def test_a_size_set_by_an_operator_during_a_move_is_kept():
     cluster.fleets["web"].desired = 9
     cluster.run(400)
     assert zones(cluster) == "aaabbbccc" and len(cluster.calls) == 1
+
+
+def test_a_down_node_in_a_removed_zone_stays_if_an_operator_drained_it():
+    cluster = PlayedPools(Fleet(desired=6, autoscale=False))
+    cluster.run(5)
+    drained = next(one for one in cluster.staying() if one.zone == "c")
+    cluster.swarm.nodes[drained.id].availability = "drain"
+    cluster.lose_zone("c")
+    cluster.fleets["web"].zones = ("a", "b")
+    cluster.run(100)
+    assert [one for one in cluster.staying() if one.zone == "c"] == [drained]
+    assert f"quorate cluster undrain {drained.id}" in cluster.warnings
+
+
+def check_roll(cluster):
+    instances = tuple(node.id for node in cluster.workers())
+    snapshot = replace(cluster.snapshot(), occupancy=cluster.demand().occupancy)
+    cluster.collector.step(snapshot, instances, 1)
+    view = ClusterView(cluster.collector.attach(snapshot), snapshot.plan, snapshot.groups)
+    request = Request("r", "roll", instances, count=1)
+    return check_termination(view, request, Draft(cluster.now, cluster.memory))
+
+
+def test_a_roll_is_refused_while_a_move_has_raised_the_size():
+    cluster = after_outage()
+    assert not check_roll(cluster).refused
+    cluster.until(lambda: cluster.calls)
+    found = check_roll(cluster)
+    assert found.code == "rebalancing" and "scale web=6" in found.refused
+    cluster.until(lambda: cluster.fleets["web"].desired == 6)
+    assert not check_roll(cluster).refused
