@@ -34,7 +34,13 @@ from quorate.operations.cluster.pools.scale import (
     scale_in,
     scale_out,
 )
-from quorate.operations.cluster.pools.termination import ask_gate, await_services, empty_and_end, reactivate
+from quorate.operations.cluster.pools.termination import (
+    ask_gate,
+    await_services,
+    cancel_launches,
+    empty_and_end,
+    reactivate,
+)
 from quorate.operations.cluster.pools.time_window import TimeWindow
 from quorate.operations.cluster.request_table import RequestTable
 
@@ -261,12 +267,13 @@ class _Roll:
             return f"{old}, and `quorate cluster scale` has since changed the pool's size"
         reactivate(table, self.request, found.staying.intersection(self.drained_earlier), self.say)
         found = pool.size()
-        if found.desired != (launched := max(size, len(found.staying))):
+        if found.desired < (launched := max(size, len(found.staying))):
             pool.set_desired(launched)
-        # Prefer to keep old nodes, then schedulable new nodes, oldest first.
-        ids = [one.id for one in pool.instances()]
-        ids.sort(key=lambda one: (one not in self.plan.chosen, not states.get(one)))
         try:
+            cancel_launches(table, pool, self.request, floor=size)
+            # Prefer to keep old nodes, then schedulable new nodes, oldest first.
+            ids = [one.id for one in pool.instances()]
+            ids.sort(key=lambda one: (one not in self.plan.chosen, not states.get(one)))
             empty_and_end(table, pool, dict.fromkeys(ids[size:], ""), self.request, self.say)
         except Failed as error:
             return (

@@ -23,7 +23,7 @@ from quorate.operations.cluster.follow import (
     find_open,
 )
 from quorate.operations.cluster.pools.group import PoolGroup
-from quorate.operations.cluster.pools.termination import ask_gate, empty_and_end
+from quorate.operations.cluster.pools.termination import ask_gate, cancel_launches, empty_and_end
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.swarm.state.pool_size import PoolSize
 
@@ -156,14 +156,12 @@ def scale_out(
     late = sorted(new - arrived)
     ended |= {one: _reason_given(table, one) for one in late}
     reasons = [f"{instance} {reason}" for instance, reason in ended.items()]
-    # An instance that was launched just now and never joined has no data. Any other one may have some.
-    for instance in sorted({*shown, *states, *before.staying, *found.protected}.intersection(late)):
-        if refused := ask_gate(table, pool, request, [instance]).refused:
-            late.remove(instance)
-            reasons.append(refused)
-    left = _take_back(pool, late)
     if failure:
         reasons.append(f"AWS reported: {failure}")
+    # An instance that was launched just now and never joined has no data. Any other one may have some.
+    gated = {*shown, *states, *before.staying, *found.protected}
+    reasons += _undo_scale_out(table, pool, request, late, gated)
+    left = len(pool.size().staying)
     spent = request.seconds - max(0.0, end - time.monotonic())
     raise NotReady(f"pool {pool.pool} has {left} of {size} nodes after {spent:.0f} s: {'; '.join(reasons)}")
 
@@ -189,17 +187,24 @@ def _reason_given(table: RequestTable, instance: str) -> str:
     return f"did not become schedulable and reported: {'; '.join([report.failure, *short])}"
 
 
-def _take_back(pool: PoolGroup, late: list[str]) -> int:
-    """Terminate these new instances, cancel pending launches, and return the resulting size.
+def _undo_scale_out(
+    table: RequestTable, pool: PoolGroup, request: Request, late: list[str], gated: set[str]
+) -> list[str]:
+    """Terminate the late instances and cancel pending launches. Return what the gate refused.
 
     Only lowering the desired capacity would let AWS terminate an old node that runs tasks.
     """
+    refusals = []
     for instance in late:
-        pool.end(instance)
-    found = pool.size()
-    if len(found.staying) < found.desired:
-        pool.set_desired(found.launched)
-    return len(found.staying)
+        if instance in gated and (refused := ask_gate(table, pool, request, [instance]).refused):
+            refusals.append(refused)
+        else:
+            pool.end(instance)
+    try:
+        cancel_launches(table, pool, request)
+    except RequestFailed as error:
+        refusals.append(str(error))
+    return refusals
 
 
 def foresee_scale_in(
@@ -249,10 +254,8 @@ def scale_in(
     """Drain and terminate the nodes that the steward chooses, or has chosen in `plan`."""
     plan = plan or _plan_scale_in(table, pool, size, request)
     before = pool.size()
-    if len(before.staying) < before.desired:
-        # This capacity was never launched, so removing it terminates nothing.
-        pool.set_desired(max(size, len(before.staying)))
-    if len(before.staying) - size > (len(plan.chosen) if plan else 0):
+    cancel_launches(table, pool, request, floor=size)
+    if len(pool.size().staying) - size > (len(plan.chosen) if plan else 0):
         # Auto Scaling has launched a missing instance since the plan was made.
         plan = _plan_scale_in(table, pool, size, request)
     if plan is None:

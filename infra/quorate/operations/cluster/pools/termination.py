@@ -37,6 +37,25 @@ def ask_gate(
     return found if found.protocol >= PROTOCOL else check_for_older_leader(table, check, size.protected)
 
 
+def cancel_launches(table: RequestTable, pool: PoolGroup, request: Request, *, floor: int = 0) -> None:
+    """Lower the desired capacity to the instances that exist, but not below `floor`.
+
+    If a launch succeeds at the same moment, Auto Scaling terminates an unprotected instance of its own
+    choice. Raises Failed unless the gate allows every one of them.
+    """
+    found = pool.size()
+    if found.desired <= max(floor, found.launched):
+        return
+    if found.unprotected and (check := ask_gate(table, pool, request, sorted(found.unprotected))).refused:
+        raise RequestFailed(
+            f"the desired size of pool {pool.pool} stays at {found.desired}, because cancelling a launch can "
+            "make AWS terminate any unprotected node. Protect the following nodes with `aws autoscaling "
+            f"set-instance-protection`, then run `quorate cluster scale` again. Affected {check.refused}",
+            check.code,
+        )
+    pool.set_desired(max(floor, pool.size().launched))
+
+
 def empty_and_end(
     table: RequestTable,
     pool: PoolGroup,

@@ -282,3 +282,25 @@ def test_nothing_changes_if_an_older_leaders_engine_is_unreachable(older, run, m
     with pytest.raises(Failed, match="Upgrade the managers to the new image first"):
         run(older)
     assert_untouched(older)
+
+
+def test_pending_launches_are_not_cancelled_while_aws_could_choose_a_node_with_data(world):
+    world.store("i-w1", "pgdata")
+    world.pool.launch = lambda: None
+
+    for size in (6, 4):
+        with pytest.raises(Failed, match=r"set-instance-protection.*holds volume pgdata"):
+            world.scale(size)
+        assert world.pool.writes == [6]
+
+    world.pool.protected.add("i-w1")
+    world.scale(4)
+    assert_restored(world)
+
+
+def test_a_roll_without_capacity_cancels_its_launch_under_the_same_consent(world):
+    world.store("i-w1", "pgdata")
+    world.pool.launch = lambda: None
+    with pytest.raises(Failed, match="desired size is 4 again"):
+        world.roll(delete_volumes=("pgdata",))
+    assert_restored(world)
