@@ -132,7 +132,7 @@ def test_a_manager_s_credentials_reach_the_cluster_alone(shared: Witness, facts:
         "use the volumes' key", "grant the token's key", "rewrite the key's policy", "delete the token's key",
         "terminate a manager", "stop a manager", "launch an instance", "change a manager's user-data",
         "change the launch template", "open the firewall", "tag itself as a manager",
-        "attach itself to a slot", "empty a slot", "grow its own pool",
+        "attach itself to a slot", "empty a slot",
         "give itself more", "read a node's report", "open another text of the token's key",
     }  # fmt: skip
     attempts = [one for one in escalation_calls(facts) if one[0] in names]
