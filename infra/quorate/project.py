@@ -141,7 +141,7 @@ def _config(document: Mapping[str, Any], project: str, file: Path) -> dict[str, 
 
 
 def _read_yaml(file: Path) -> dict[str, Any]:
-    import yaml  # type: ignore[import-untyped]  # noqa: PLC0415 - not installed on nodes
+    import yaml  # noqa: PLC0415 - not installed on nodes
 
     try:
         with file.open("rb") as stream:

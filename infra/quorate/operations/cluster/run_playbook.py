@@ -17,7 +17,7 @@ from tempfile import TemporaryDirectory
 from typing import Any
 from urllib.request import getproxies
 
-import yaml  # type: ignore[import-untyped]
+import yaml
 
 from quorate.errors import Failed, QuorateError, Unknown, UsageError
 from quorate.operations.programs import run_logged

@@ -38,7 +38,7 @@ FORMATS = {
 def read_services(name: str) -> list[Service]:
     """Return the file's services. Raise UsageError if the file is invalid."""
     enable("yaml", "reading a compose file")
-    import yaml  # type: ignore[import-untyped]
+    import yaml
 
     content, where = read_text(name, "the compose file"), "its services"
     services = []
