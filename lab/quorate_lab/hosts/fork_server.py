@@ -21,6 +21,7 @@ import json
 import os
 import runpy
 import signal
+import site
 import socket
 import subprocess
 import sys
@@ -198,6 +199,8 @@ class ForkRequest:
         ours = PYTHON_PATH.split(os.pathsep)
         theirs = self.environment.get("PYTHONPATH", "").split(os.pathsep)
         sys.path[:] = [str(Path.cwd()), *theirs, *(path for path in sys.path[1:] if path not in ours)]
+        for directory in site.getsitepackages():
+            site.addsitedir(directory)  # restores our paths if Quorate is installed, as at a normal start
         sys.argv[1:] = self._arguments()
         code = 0
         atexit.register(lambda: _leave(code))  # runs last, when the program's own threads have ended
