@@ -70,6 +70,7 @@ def test_hosts_whose_clock_is_an_hour_off_join_once_it_is_right_and_say_why_not_
     assert three.said("join").count("swarm created") == 1
 
 
+@pytest.mark.part("boots")
 def test_a_claim_with_addresses_of_nobody_is_written_anew_and_a_waiting_node_joins(three: Cluster) -> None:
     """Given a whole cluster whose claim names managers that are long gone, when a worker boots."""
     layout = three.layout

@@ -41,6 +41,7 @@ def test_a_cluster_whose_groups_all_close_ends_at_once(cluster: Cluster) -> None
     eventually(lambda: _instances(cluster) == 0)
 
 
+@pytest.mark.part("mistakes")
 def test_a_leaderless_cluster_whose_groups_all_close_ends_too(cluster: Cluster) -> None:
     """Given a cluster without a quorum, when every group is emptied, its managers let go by themselves."""
     cluster.layout.pools.clear()

@@ -114,6 +114,7 @@ def claimed_addresses(five: OutageWitness) -> list[str]:
     return [address["S"] for address in item["addresses"]["L"]]
 
 
+@long
 def test_a_worker_is_drained_without_a_gap_and_gets_its_share_back(five: OutageWitness, operator: Operator):
     drain, give_back = commands("Drain a node")
     engine = five.manager()

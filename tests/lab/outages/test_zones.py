@@ -12,6 +12,7 @@ from ..waiting import eventually
 from .conftest import ZONES, OutageWitness
 
 
+@pytest.mark.part("outages")
 def test_a_zone_may_be_lost_and_with_a_second_one_nobody_leads_until_the_first_returns(five: OutageWitness):
     first, second, _ = ZONES
     five.lab.switches.zone_down(first)
@@ -47,6 +48,7 @@ def lose_the_next_and_let_it_return(five: OutageWitness, lost: str, other: str) 
     eventually(lambda: five.led(other))
 
 
+@pytest.mark.part("outages")
 def test_a_drill_loses_a_zone_finds_what_it_predicted_and_leaves_the_cluster_whole(five: OutageWitness):
     before = five.shape()
     eventually(lambda: five.lab.status().healthy)
