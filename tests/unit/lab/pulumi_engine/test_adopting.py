@@ -67,7 +67,7 @@ def test_the_successor_of_a_resource_that_was_being_replaced_leaves_the_former_o
 
 
 def test_one_of_several_is_not_guessed() -> None:
-    with pytest.raises(Failed, match="AWS has vpc-1, vpc-2"):
+    with pytest.raises(Failed, match="vpc-1, vpc-2"):
         repair(state(), lambda type_, inputs: ["vpc-1", "vpc-2"])
 
 

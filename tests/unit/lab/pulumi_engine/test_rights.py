@@ -111,7 +111,9 @@ def test_no_node_ends_an_instance_of_another_group_or_writes_its_report(account:
         report = {"id": {"S": f"report#arn:aws:ec2:us-east-1:123456789012:instance/{instance}"}}
         denied = denial(caller, "dynamodb.put_item", TableName=CLUSTER_OF[target], Item=report)
         assert bool(denied) == (target != group), target
-        if target != group:
+        # Managers terminate workers of their own cluster; test_autoscale_rights.py covers that.
+        manages = group in {SLOT, OTHER_SLOT} and CLUSTER_OF[target] == CLUSTER_OF[group]
+        if target != group and not manages:
             ending = {"InstanceId": instance, "ShouldDecrementDesiredCapacity": False}
             assert denial(caller, "autoscaling.terminate_instance_in_auto_scaling_group", **ending), target
 
