@@ -201,6 +201,10 @@ class ManualLayout:
                 for hook, change, seconds, result in hooks
             ],
         )
+        if role == "worker":
+            self.aws("autoscaling").suspend_processes(
+                AutoScalingGroupName=name, ScalingProcesses=["AZRebalance"]
+            )
         return name
 
     def launch(self) -> None:
