@@ -66,6 +66,18 @@ def test_every_unit_of_a_node_is_well(swarm: Site) -> None:
         assert shell.run("systemctl list-units --failed --plain --no-legend").strip() == ""
 
 
+def test_the_sampler_lists_volumes_from_inside_its_sandbox(swarm: Site) -> None:
+    vm = swarm.managers()[0]
+    shell = vm.qemu.console
+    url = f"http://{vm.plug.address}:{SAMPLER[1]}/inventory"
+    fetch = f"""python3 -c 'import urllib.request as r; print(r.urlopen("{url}").read())'"""
+    shell.run("docker volume create orders")
+
+    assert wait_for(lambda: '"name": "orders"' in shell.attempt(fetch)[1], "the volume in the inventory")
+
+    shell.run("docker volume rm orders")
+
+
 def test_nothing_listens_but_what_is_meant(swarm: Site) -> None:
     for vm in swarm.managers():
         for line in vm.qemu.console.run("ss -Hlntu").splitlines():
