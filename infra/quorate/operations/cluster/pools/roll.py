@@ -176,7 +176,7 @@ class _Roll:
             message = f"{error}. {self._roll_back()}"
             self.table.end_roll(self.record)
             if isinstance(error, NotReady):
-                back = f"quorate image roll-back --stack {self.pool.cluster}"
+                back = f"quorate image roll-back --cluster {self.pool.cluster}"
                 message += f". Publish a fixed image or run `{back}`, then roll again"
             raise RequestFailed(message, error.code if isinstance(error, RequestFailed) else "") from error
         self.table.end_roll(self.record)
