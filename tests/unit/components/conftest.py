@@ -8,6 +8,7 @@ import json
 import runpy
 import threading
 from collections.abc import Callable, Mapping
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -228,8 +229,16 @@ def run(
 def _run(
     recorder: Recorder, config: Mapping[str, str], stack: str, program: Callable[[], Any], project: str
 ) -> Exception | None:
-    loop = asyncio.new_event_loop()
-    asyncio.set_event_loop(loop)
+    loops = []
+
+    def new_loop():
+        loops.append(loop := asyncio.new_event_loop())
+        asyncio.set_event_loop(loop)
+        return loop
+
+    loop = new_loop()
+    # Pulumi's mocks would otherwise create a loop in each thread and never close it.
+    loop.set_default_executor(executor := ThreadPoolExecutor(initializer=new_loop))
     loop.set_exception_handler(lambda loop, context: None)
     try:
         mocks.set_mocks(recorder.mocks, project=project, stack=stack, preview=False, monitor=recorder)
@@ -244,7 +253,9 @@ def _run(
             return error
         return None
     finally:
-        loop.close()
+        executor.shutdown()
+        for each in loops:
+            each.close()
 
 
 def _program() -> None:
