@@ -70,8 +70,8 @@ engine() {
     local host=$1
     mkdir -p "$work/$host/run" "$work/$host/lib"
     nsenter --net="/run/netns/$tag-$host" unshare -m -u -i -p -f --kill-child --mount-proc sh -c "
-        hostname $host; mount --make-rprivate /
-        mount --bind $work/$host/run /run; mount --bind $work/$host/lib /var/lib/docker
+        set -e; hostname $host; mount --make-rprivate /
+        mount --bind $work/$host/run /run; mount --bind $work/$host/lib /var/lib
         exec dockerd -H unix:///run/docker.sock --cgroup-parent /$tag/$host --log-level error" \
         >"$work/$host/log" 2>&1 &
     echo $! >"$work/$host/pid"
