@@ -49,7 +49,9 @@ def label_nodes(view: ClusterView, draft: Draft) -> None:
             continue
         availability = _availability(view, assignment, node, labels)
         if not _needs_load_balancer(view, node, availability):
-            draft.do(Label(node.id, labels, availability))
+            # Each node is visited once, so skip the duplicate check in `do`, which would be quadratic.
+            draft.actions.append(Label(node.id, labels, availability))
+            draft.look_within(0.3)
     _note_strangers(view, accounted, draft)
 
 
