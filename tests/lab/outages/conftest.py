@@ -34,7 +34,7 @@ REGISTERED_AGO = timedelta(seconds=20)
 
 QUICK = ("swarm", "update", "--dispatcher-heartbeat", "3s")
 """So that Swarm misses a node, and moves its tasks, after ten seconds and not half a minute. With less than
-three a busy machine's nodes are missed that are there (docs/reference/lab-fidelity.md, "Of Swarm itself")."""
+three a busy machine's nodes are missed that are there (docs/reference/limits.md)."""
 
 
 CHANGES = {
