@@ -54,8 +54,8 @@ config:
   network:
     type: object
     description: >-
-      An existing VPC to use. Quorate does not modify or delete it, so it must already have the routes or endpoints
-      that egress requires. It cannot be changed later. It must be an object {vpcId, subnets}.
+      A VPC to use instead of a new one. Quorate does not modify or delete it, so it must already have the routes
+      or endpoints that egress requires. It cannot be changed later. It must be an object {vpcId, subnets}.
     default: {}
   overlayCidr:
     type: string
@@ -124,8 +124,8 @@ config:
       type: string
     description: >-
       Networks and security groups that can scrape node metrics on port 9377, for example from Prometheus. By
-      default, only managers can. It must be a list of at most 10 unique security groups (sg-…) or IPv4 networks
-      such as 10.30.0.0/24, with no host bits set and not 0.0.0.0/0.
+      default, only managers can. The port has no authentication. It must be a list of at most 10 unique security
+      groups (sg-…) or IPv4 networks such as 10.30.0.0/24, with no host bits set and not 0.0.0.0/0.
     default: []
   endpoints:
     type: array
@@ -165,7 +165,8 @@ config:
   workerImage:
     type: string
     description: >-
-      The worker AMI. It must be an AMI ID (ami-…) or an SSM parameter that contains one (resolve:ssm:/path).
+      The worker AMI. Defaults to image. It must be an AMI ID (ami-…) or an SSM parameter that contains one
+      (resolve:ssm:/path).
     default: ""
   imageKeys:
     type: array

@@ -27,7 +27,7 @@ ESCAPES = {"<": "&lt;", "*": r"\*", "|": r"\|"}
 
 INTRODUCTION = """\
 Set these keys in `Pulumi.<stack>.yaml` or with `pulumi config set quorate:KEY VALUE`. Invalid values are
-reported before any resource is declared. See `Pulumi.aws-example.yaml` for a
+reported, with the reason for the limit, before any resource is declared. See `Pulumi.aws-example.yaml` for a
 complete example. `make reference` generates this page from the source.
 """
 
@@ -85,18 +85,18 @@ def _entries(model: type[BaseModel], prefix: str = "") -> Iterator[str]:
             key = f"[{key}](#{(prefix + name).replace('.', '').lower()})"
             sections += [f"### {prefix}{name}", *_entries(inner, f"{prefix}{name}.")]
         default = f"`{json.dumps(schema['default'])}`" if "default" in schema else "no default"
-        text = f"{_escaped(schema['description'])}<br>*{_escaped(_valid_values(schema, bound))}*"
+        values = _escaped(_valid_values(bound))
+        text = _escaped(schema["description"]) + (f"<br>*{values}*" if values else "")
         rows.append(f"{key} | {schema['type']}, {default} | {text}")
     yield "\n".join(rows)
     yield from sections
 
 
-def _valid_values(schema: Mapping[str, Any], bound: Bound) -> str:
+def _valid_values(bound: Bound) -> str:
     """Describe a constraint without repeating the type column or the table of a nested object."""
     accepts = re.sub(r" \{\w+(, \w+)+\}", "", bound.accepts.removeprefix("must be "))
     accepts = re.sub(r"^an integer (from )|^a list of (?=at most|\d|unique)", r"\1", accepts)
-    obvious = schema["type"] == "boolean" or accepts == "an object"
-    return bound.reason if obvious else f"{accepts}; {bound.reason}"
+    return "" if accepts in ("true or false", "an object", "true, false or an object") else accepts
 
 
 def _stack_objects() -> dict[type[BaseModel] | None, str]:

@@ -186,7 +186,7 @@ class Settings(BaseModel):
     network: Annotated[
         ExistingNetwork | None,
         Field(
-            description="An existing VPC to use. Quorate does not modify or delete it, so it must "
+            description="A VPC to use instead of a new one. Quorate does not modify or delete it, so it must "
             "already have the routes or endpoints that egress requires. It cannot be changed later."
         ),
         Bound("must be an object {vpcId, subnets}", "omit it to create a new VPC"),
@@ -269,7 +269,7 @@ class Settings(BaseModel):
     worker_image: Annotated[
         str,
         StringConstraints(pattern=f"^$|{IMAGE}"),
-        Field(description="The worker AMI."),
+        Field(description="The worker AMI. Defaults to image."),
         Bound(
             "must be an AMI ID (ami-…) or an SSM parameter that contains one (resolve:ssm:/path)",
             "if it is omitted, workers use image",

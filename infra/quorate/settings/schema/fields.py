@@ -20,7 +20,7 @@ KEY_MODEL = ConfigDict(frozen=True, extra="forbid", alias_generator=to_camel, va
 
 @dataclass(frozen=True, slots=True)
 class Bound:
-    """The values that a key accepts and the reason, as shown in errors and the reference."""
+    """The values that a key accepts and the reason, as shown in errors."""
 
     accepts: str
     reason: str

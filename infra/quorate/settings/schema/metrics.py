@@ -29,7 +29,7 @@ MetricsFromSetting = Annotated[
     Field(
         max_length=MOST_READERS,
         description=f"Networks and security groups that can scrape node metrics on port {SAMPLES_PORT}, "
-        "for example from Prometheus. By default, only managers can.",
+        "for example from Prometheus. By default, only managers can. The port has no authentication.",
     ),
     AfterValidator(check_unique),
     Bound(

@@ -56,7 +56,11 @@ class VolumeKeys(BaseModel):
     model_config = KEY_MODEL
 
     disposable: Annotated[
-        MountPatterns, Field(description="Mounts that can be deleted with their node, such as caches.")
+        MountPatterns,
+        Field(
+            description="Mounts that can be deleted with their node, such as caches. Patterns match the full "
+            "volume name or bind mount source, with * and ? as wildcards."
+        ),
     ] = ()
     replicated: Annotated[
         MountPatterns,
@@ -156,7 +160,7 @@ class Pool(BaseModel):
     ] = ()
     spot: Annotated[
         bool,
-        Field(description="Uses Spot Instances."),
+        Field(description="Uses only Spot Instances."),
         Bound("must be true or false", "a pool cannot mix Spot and On-Demand Instances"),
     ] = False
     warm: Annotated[
