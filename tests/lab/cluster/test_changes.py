@@ -13,6 +13,7 @@ import pytest
 
 from quorate.errors import QuorateError
 from quorate_lab.lab import Lab
+from quorate_lab.status import zone_of
 
 from .. import engine_api
 from ..waiting import eventually
@@ -261,7 +262,11 @@ def test_each_key_changed_alone_keeps_the_cluster_and_its_quorum(life: Witness) 
     for key, value in KEYS.items():
         config[f"quorate:{key}"] = value
         with members_seen(str(engine)) as looks:
-            life.lab.up(config)
+            life.lab.deploy(config)
+            if key == "workers":
+                # The steward moves the workers after the update, with one extra node during each move.
+                eventually(lambda: [zone_of(node) for node in life.lab.status().workers] == ["use1-az1"] * 3)
+            life.lab.wait_healthy()
         assert looks, key
         assert [look for look in looks if not look.has_quorum] == [], key
         assert changed(life, config) == [], key
