@@ -283,7 +283,7 @@ def test_a_deploy_outlives_the_leader_and_goes_on_after_ctrl_c(empty: Lab, tmp_p
         assert (ended.code, deployer.configs()) == (130, ["quorate-revision.shop.1"]), ended.said
         assert deployer.deploy(first, "--json").document["revision"] == 1
 
-        # The leader has taken the lock and stored a revision; the CLI has not written yet.
+        # The command holds the lock and is converting the file; it has not changed a service yet.
         gate = hold_back_the_cli(deployer)
         process = deployer.begin(second, "--json")
         eventually((gate / "arrived").exists)
