@@ -100,7 +100,7 @@ def test_a_fresh_node_whose_join_is_killed_at_each_of_its_steps_ends_as_a_member
 
     # when its join is killed as soon as it waits for its orders, and then for each of these
     shell = new.qemu.console
-    kill = "systemctl kill -s KILL quorate-join"
+    kill = "systemctl kill --kill-whom=main -s KILL quorate-join"
     wait_for(lambda: "agent.join" in shell.attempt("pgrep -af quorate.agent.join")[1], "join at work")
     shell.run(kill)
     service.silent = False
