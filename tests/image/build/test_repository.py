@@ -115,5 +115,6 @@ def test_another_key_than_the_pinned_one_installs_nothing(
     debian_host: DebianHost, tmp_path: Path, repository: tuple[str, str]
 ) -> None:
     done = install(debian_host, tmp_path, repository[0], "0" * 40)
-    assert done.returncode == 2 and "is not signed" in done.stdout
+    output = " ".join(done.stdout.split())  # Ansible wraps long messages in its YAML output.
+    assert done.returncode == 2 and "is not signed" in output, done.stdout[-2000:]
     assert installed(debian_host) == set()
