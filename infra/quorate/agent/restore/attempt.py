@@ -42,6 +42,7 @@ from quorate.swarm.state.snapshot import Claim, Group, Instance
 
 RETRY_SECONDS = 120.0  # how long a step may keep failing
 PROBE_SECONDS = 0.5
+INGRESS_SETUP_SECONDS = 1.0
 EC2_SECONDS = 3.0  # interval between checks whether an awaited worker has stopped
 
 
@@ -67,9 +68,8 @@ class Attempt:
         self._phase(Phase.CONTACTING, self._await_workers)
         self._phase(Phase.STOPPING, self._await_workers)
         # Only a forced engine starts with an expired certificate, and `_move` waits for its renewal.
-        restart = ForcedEngine(self.context.environment).restart
         self._phase(
-            Phase.STARTING, self._start, self._hold_scheduling, self._move, restart, self._publish_token
+            Phase.STARTING, self._start, self._hold_scheduling, self._move, self._restart, self._publish_token
         )
         self._phase(Phase.REJOINING, self._await_workers, self._admit_workers)
         self._phase(
@@ -248,6 +248,12 @@ class Attempt:
         announce_address(self.context.swarm, self._address)
         compact_log(engine, self.context.swarm)
         engine.reconfigure(self._raft, rotate_tokens=True)
+
+    def _restart(self) -> None:
+        # An engine that is stopped while it creates its ingress network takes five seconds longer to exit
+        # ("timeout while waiting for ingress network removal"). The API does not report when it is done.
+        time.sleep(INGRESS_SETUP_SECONDS)
+        ForcedEngine(self.context.environment).restart()
 
     def _publish_token(self) -> None:
         user_data, token = self.context.user_data, self.context.engine.swarm()[1]
