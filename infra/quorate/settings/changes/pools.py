@@ -49,7 +49,7 @@ def _terminations(settings: Settings, deployed: DeployedPool) -> Iterator[_Termi
     name, names = deployed.name, [pool.name for pool in settings.workers]
     retire = (
         f"Keep {name} with min: 0 and without autoscale, add any replacement pool, and run `pulumi up`. "
-        f"Then run `quorate cluster scale {name} 0` and repeat this change"
+        f"Then run `quorate cluster scale {name}=0` and repeat this change"
     )
     if name not in names:
         if count := max(deployed.desired, len(deployed.displaced)):
@@ -63,7 +63,7 @@ def _terminations(settings: Settings, deployed: DeployedPool) -> Iterator[_Termi
             pool.max,
             f"must be at least the current size of {deployed.desired}",
             f"Auto Scaling terminates the instances of pool {name} above {pool.max}, and {DATA_LOSS}",
-            f"Lower min if necessary, run `quorate cluster scale {name} {pool.max}`, then lower max",
+            f"Lower min if necessary, run `quorate cluster scale {name}={pool.max}`, then lower max",
         )
     if pool.spot != deployed.spot and deployed.desired:
         effect = f"Auto Scaling may replace the instances of pool {name} when spot changes, and {DATA_LOSS}"

@@ -22,9 +22,9 @@ def test_a_protected_pool_can_only_be_removed_once_it_is_empty(tmp_path, engine)
         account.warned("up", **KEYS, workers=[WEB])
         eventually(lambda: len(instances()) == 2)
         for change, step in [
-            ({"workers": [WEB | {"name": "app"}]}, "scale web 0"),
-            ({"workers": [WEB | {"spot": True}]}, "scale web 0"),
-            ({"workers": [WEB | {"max": 1, "desired": 1}]}, "scale web 1"),
+            ({"workers": [WEB | {"name": "app"}]}, "scale web=0"),
+            ({"workers": [WEB | {"spot": True}]}, "scale web=0"),
+            ({"workers": [WEB | {"max": 1, "desired": 1}]}, "scale web=1"),
             ({"workers": [WEB], "zones": ["use1-az1"]}, "roll web"),
         ]:
             (line,) = account.refused(**KEYS | change)

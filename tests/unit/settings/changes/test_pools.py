@@ -15,11 +15,11 @@ def settings(**keys):
 @pytest.mark.parametrize(
     ("workers", "deployed", "step"),
     [
-        ([], DeployedPool("web", 3), "scale web 0"),
-        ([], DeployedPool("web", 0, displaced=("i-1",)), "scale web 0"),
-        ([WEB | {"name": "app"}], DeployedPool("web", 3), "scale web 0"),
-        ([WEB], DeployedPool("web", 4), "scale web 3"),
-        ([WEB], DeployedPool("web", 3, spot=True), "scale web 0"),
+        ([], DeployedPool("web", 3), "scale web=0"),
+        ([], DeployedPool("web", 0, displaced=("i-1",)), "scale web=0"),
+        ([WEB | {"name": "app"}], DeployedPool("web", 3), "scale web=0"),
+        ([WEB], DeployedPool("web", 4), "scale web=3"),
+        ([WEB], DeployedPool("web", 3, spot=True), "scale web=0"),
         ([WEB], DeployedPool("web", 3, displaced=("i-1",)), "roll web"),
         ([WEB], DeployedPool("web", 3, rebalances=True, displaced=("i-1",)), "suspend AZRebalance"),
     ],
