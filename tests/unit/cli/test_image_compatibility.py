@@ -26,14 +26,8 @@ def running_image(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     environment = {"HOME": str(tmp_path), "MOTO_EC2_LOAD_DEFAULT_AMIS": "false", "AWS_DEFAULT_REGION": REGION}
     with mock.patch.dict(os.environ, environment, clear=True), mock_aws():
-        tags = [{"Key": "quorate:cluster", "Value": "shop"}, {"Key": "quorate:slot", "Value": "a"}]
         ami = register(OLD)
-        boto3.client("ec2").run_instances(
-            ImageId=ami,
-            MinCount=1,
-            MaxCount=1,
-            TagSpecifications=[{"ResourceType": "instance", "Tags": tags}],
-        )
+        launch_manager(ami)
         boto3.client("dynamodb").create_table(
             TableName="shop",
             BillingMode="PAY_PER_REQUEST",
@@ -43,10 +37,17 @@ def running_image(tmp_path, monkeypatch):
         yield ami
 
 
-def register(engine):
+def launch_manager(ami):
+    tags = [{"Key": "quorate:cluster", "Value": "shop"}, {"Key": "quorate:slot", "Value": "a"}]
+    boto3.client("ec2").run_instances(
+        ImageId=ami, MinCount=1, MaxCount=1, TagSpecifications=[{"ResourceType": "instance", "Tags": tags}]
+    )
+
+
+def register(engine, role="manager"):
     ec2 = boto3.client("ec2")
     ami = ec2.register_image(Name=os.urandom(4).hex(), Architecture="x86_64")["ImageId"]
-    tags = [{"Key": "quorate:image", "Value": "manager"}, {"Key": "quorate:engine", "Value": engine}]
+    tags = [{"Key": "quorate:image", "Value": role}, {"Key": "quorate:engine", "Value": engine}]
     ec2.create_tags(Resources=[ami], Tags=tags)
     return ami
 
@@ -60,15 +61,15 @@ def report_agents(*agents):
     boto3.client("dynamodb").put_item(TableName="shop", Item=item)
 
 
-def publish(engine, *options):
-    ami = register(engine)
-    Path("ami.json").write_text(json.dumps({"schema": 1, "role": "manager", "amis": {REGION: ami}}))
+def publish(engine, *options, role="manager"):
+    ami = register(engine, role)
+    Path("ami.json").write_text(json.dumps({"schema": 1, "role": role, "amis": {REGION: ami}}))
     image.run(["publish", "ami.json", "--cluster=absent", "--cluster=shop", *options])
     return ami
 
 
-def published(cluster=""):
-    return ImageRegion.of(REGION).published("/quorate/images/manager", cluster).current
+def published(cluster="", role="manager"):
+    return ImageRegion.of(REGION).published(f"/quorate/images/{role}", cluster).current
 
 
 def test_a_newer_engine_is_refused_until_every_manager_has_the_new_agent():
@@ -100,3 +101,23 @@ def test_a_build_is_refused_before_it_starts(variables, bound, monkeypatch):
     Path("vars.hcl").write_text(variables)
     with pytest.raises(Refused, match=bound):
         image.run(["build", "--check", "--cluster=shop", "--vars=vars.hcl", "--directory=."])
+
+
+def test_only_workers_can_return_to_an_older_engine_once_all_managers_have_left_it(running_image):
+    report_agents("1.0")
+    publish(OLD)
+    old_worker, _ = publish(OLD, role="worker"), publish(NEW, role="worker")
+    launch_manager(new := publish(NEW))
+    assert image.run(["roll-back", "--cluster=shop", "--check"]) == 0
+
+    boto3.resource("ec2").instances.filter(
+        Filters=[{"Name": "image-id", "Values": [running_image]}]
+    ).terminate()
+
+    with pytest.raises(Refused, match="must not be older"):
+        image.run(["roll-back", "--cluster=shop"])
+    with pytest.raises(Refused, match="must not be older"):
+        publish(OLD)
+    image.run(["roll-back", "worker", "--cluster=shop"])
+    assert (published("shop"), published("shop", "worker")) == (new, old_worker)
+    assert publish(OLD, role="worker") == published("shop", "worker")

@@ -58,7 +58,7 @@ def _build(arguments: argparse.Namespace) -> int:
     shop = options.workshop(arguments)
     shop.packer.version()
     if arguments.check:
-        _require_compatible(source, regions, target.clusters)
+        _require_compatible(source, regions, target.clusters, roles)
         plan = {"pins": pins, "roles": roles, "regions": regions, "clusters": target.clusters}
         _print_plan(plan, as_json=arguments.json)
         return 0
@@ -68,7 +68,7 @@ def _build(arguments: argparse.Namespace) -> int:
     for pin in pins:
         _, version = update_pin(pin, source, region, keep_version=True)
         shop.say(f"pinned {pin} to {version} in {source.name}")
-    _require_compatible(source, regions, target.clusters)
+    _require_compatible(source, regions, target.clusters, roles)
     manifests = []
     for role in roles:
         shop.say(f"building the {role} AMI in {region}")
@@ -78,15 +78,17 @@ def _build(arguments: argparse.Namespace) -> int:
     return 0
 
 
-def _require_compatible(source: Path, regions: list[str], clusters: list[str]) -> None:
+def _require_compatible(source: Path, regions: list[str], clusters: list[str], roles: list[str]) -> None:
     """Refuse an image that could not be published, before the time is spent to build it."""
-    from quorate.operations.image.compatibility import ImageTraits, require_compatible
+    from quorate.operations.image.compatibility import ImageTraits, require_compatible, require_no_downgrade
     from quorate.operations.image.pin import expected_engine
     from quorate.operations.image.platforms import read_platform
 
     traits = ImageTraits(expected_engine(source), read_platform(source).architecture)
     for region, cluster in product(regions, clusters):
         require_compatible(region, cluster, traits)
+        if "manager" in roles:
+            require_no_downgrade(region, cluster, traits)
 
 
 def _print_plan(plan: dict[str, list[str]], *, as_json: bool) -> None:

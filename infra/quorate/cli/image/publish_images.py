@@ -57,7 +57,7 @@ def publish(arguments: argparse.Namespace) -> int:
 def publish_for(target: Target, manifests: Sequence[Path], arguments: argparse.Namespace) -> None:
     """Publish, print the result, and warn about each cluster that the images will not reach."""
     from quorate.operations.image.amis import ImageRegion
-    from quorate.operations.image.compatibility import read_traits, require_compatible
+    from quorate.operations.image.compatibility import read_traits, require_compatible, require_no_downgrade
     from quorate.operations.image.publish import publish as publish_manifests
     from quorate.operations.image.publish import read_manifest
 
@@ -66,7 +66,10 @@ def publish_for(target: Target, manifests: Sequence[Path], arguments: argparse.N
         target.require_regions(manifest["amis"])
         regions.update(manifest["amis"])
         for cluster, (region, image) in product(target.clusters, manifest["amis"].items()):
-            require_compatible(region, cluster, read_traits(region, [image])[image])
+            traits = read_traits(region, [image])[image]
+            require_compatible(region, cluster, traits)
+            if manifest["role"] == "manager":
+                require_no_downgrade(region, cluster, traits)
     check = getattr(arguments, "check", False)
     outcomes = publish_manifests(manifests, ImageRegion.of, arguments.prefix, target.clusters, check=check)
     print_outcomes(outcomes, as_json=arguments.json, check=check)

@@ -38,11 +38,15 @@ def roll_back(arguments: argparse.Namespace) -> int:
     """Roll back the cluster's labels, or the parameters if no cluster is selected."""
     from quorate.operations.image import publish
     from quorate.operations.image.amis import ImageRegion
+    from quorate.operations.image.compatibility import read_traits, require_no_downgrade
 
     target = select_target(arguments)
     region = ImageRegion.of(target.region(arguments))
     roles, cluster = arguments.roles or target.roles, next(iter(target.clusters), "")
     check = getattr(arguments, "check", False)
+    if cluster and "manager" in roles:
+        previous = publish.roll_back(["manager"], region, arguments.prefix, cluster, check=True)[0]["image"]
+        require_no_downgrade(region.name, cluster, read_traits(region.name, [previous])[previous])
     outcomes = publish.roll_back(roles, region, arguments.prefix, cluster, check=check)
     print_outcomes(outcomes, as_json=arguments.json, check=check)
     return 0

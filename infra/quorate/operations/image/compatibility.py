@@ -79,6 +79,22 @@ def require_compatible(region: str, cluster: str, image: ImageTraits) -> None:
         )
 
 
+def require_no_downgrade(region: str, cluster: str, image: ImageTraits) -> None:
+    """Refuse a manager image whose major engine is older than that of every manager.
+
+    While any manager has the older engine, an unfinished upgrade can still be rolled back.
+    """
+    engines = [one.engine for one in read_traits(region, _manager_images(region, cluster)).values()]
+    if engines and all(is_older(image.engine, engine, major=True) for engine in engines):
+        raise Refused(
+            f"Docker Engine {image.engine} for the managers of cluster {cluster}",
+            f"must not be older than their major version ({min(engines)})",
+            "a new manager could neither replace them safely nor restore their backups",
+            "Publish a fixed image with their engine. To roll back only a separate worker image, run "
+            f"`quorate image roll-back worker --cluster {cluster}`",
+        )
+
+
 def _manager_images(region: str, cluster: str) -> dict[str, str]:
     """Map the AMIs of the cluster's managers to their architectures."""
     with asking(f"the managers of cluster {cluster} in {region}"):
