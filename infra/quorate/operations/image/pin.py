@@ -47,16 +47,19 @@ def mismatched_pins(source: Path | None) -> list[str]:
     """Return the pins that were made for another release, architecture or engine source."""
     platform, engine, access = read_platform(source), read_engine(source), read_variables("access", source)
     version, containerd = engine["engine_version"], engine["containerd_version"]
-    if engine["engine_source"] == "docker":
-        matches_source = "+dfsg" not in version and bool(containerd) and platform.accepts(containerd)
-    else:
-        matches_source = "~debian." not in version
+    has_runtime = engine["engine_source"] != "docker" or (bool(containerd) and _applies(containerd, source))
     matches = {
         "base": platform.accepts(read_variables("base", source)["source_ami_name"]),
-        "engine": matches_source and platform.accepts(version),
+        "engine": has_runtime and _applies(version, source),
         "ssm-agent": not access["ssm_agent_sha256"] or platform.accepts(access["ssm_agent_architecture"]),
     }
     return [pin for pin in PINS if not matches[pin]]
+
+
+def _applies(version: str, source: Path | None) -> bool:
+    """Return False if a package version names another release or engine source."""
+    foreign = "+dfsg" if read_engine(source)["engine_source"] == "docker" else "~debian."
+    return foreign not in version and read_platform(source).accepts(version)
 
 
 def expected_engine(source: Path) -> str:
@@ -75,8 +78,10 @@ def update_pin(pin: str, source: Path, region: str, *, keep_version: bool = Fals
     if pin == "base":
         return pin_base(ImageRegion.of(region), source)
     if pin == "engine":
-        chosen = own_variables("engine", source).get("engine_version", "")
-        return pin_engine(source, version=chosen if keep_version else "")
+        own = own_variables("engine", source) if keep_version else {}
+        return pin_engine(
+            source, version=own.get("engine_version", ""), containerd=own.get("containerd_version", "")
+        )
     chosen = own_variables("access", source).get("ssm_agent_version", "")
     return pin_ssm_agent(source, chosen if keep_version else "")
 
@@ -97,9 +102,12 @@ def pin_base(region: ImageRegion, vars_folder: Path, pattern: str = "") -> tuple
 
 
 def pin_engine(
-    vars_folder: Path, indexes: Mapping[str, Sequence[str]] | None = None, version: str = ""
+    vars_folder: Path,
+    indexes: Mapping[str, Sequence[str]] | None = None,
+    version: str = "",
+    containerd: str = "",
 ) -> tuple[str, str]:
-    """Pin `version` if it is available, or else the latest allowed engine. Return the old and new version."""
+    """Pin the given versions, or else the latest allowed ones. Return the old and new engine version."""
     pinned = read_engine(vars_folder)
     source, package, before = pinned["engine_source"], pinned["engine_package"], pinned["engine_version"]
     lists = (indexes or package_indexes(read_platform(vars_folder))).get(source, ())
@@ -111,12 +119,23 @@ def pin_engine(
             f"only on {', '.join(TESTED_ENGINES)}; the pin remains {before}. To use another major version, "
             "set allow_untested_engine"
         )
-    pins = {"engine_version": version if version in offered else tested[-1]}
+
+    def choose(name: str, chosen: str, available: Sequence[str], latest: str) -> str:
+        if chosen in available:
+            return chosen
+        if chosen and _applies(chosen, vars_folder):
+            raise Failed(
+                f"{name} {chosen!r:.80} is not available from {source}. Set a full package version such as "
+                f"{latest}, or run `quorate image pin engine`"
+            )
+        return latest
+
+    pins = {"engine_version": choose("engine_version", version, offered, tested[-1])}
     if source == "docker":
         runtimes = offered_versions("containerd.io", lists)
         if not runtimes:
             raise Failed(f"{source} does not offer containerd.io; the pin remains {before}")
-        pins["containerd_version"] = runtimes[-1]
+        pins["containerd_version"] = choose("containerd_version", containerd, runtimes, runtimes[-1])
     write_variables("engine", vars_folder, pins)
     return before, pins["engine_version"]
 

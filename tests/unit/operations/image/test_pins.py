@@ -13,7 +13,7 @@ from threading import Thread
 import pytest
 
 from quorate.errors import Failed, Refused
-from quorate.operations.image.pin import mismatched_pins, pin_engine, pin_ssm_agent
+from quorate.operations.image.pin import mismatched_pins, pin_engine, pin_ssm_agent, update_pin
 from quorate.operations.image.ssm_agent import fetch_ssm_agent
 from quorate.operations.image.variables import CONCERNS, read_variables, write_variables
 from quorate.resources import resource_path
@@ -164,3 +164,23 @@ def test_the_ssm_agent_follows_the_architecture(source, folder, tmp_path):
     write_variables("access", folder, {"ssm_agent_url": source.replace("agent.deb", "{architecture}.deb")})
     pin_ssm_agent(folder)
     assert fetch_ssm_agent(read_variables("access", folder), tmp_path).read_bytes() == b"arm"
+
+
+def test_a_build_replaces_a_chosen_version_only_if_it_is_for_another_platform(tmp_path, monkeypatch):
+    suffix = "-1~debian.13~trixie"
+    offered = {"docker-ce": [f"5:28.5.2{suffix}"], "containerd.io": [f"1.7.9{suffix}", f"1.7.28{suffix}"]}
+    monkeypatch.setattr("quorate.operations.image.pin.offered_versions", lambda name, _: offered[name])
+    file = tmp_path / "image.pkrvars.hcl"
+
+    def build(name, chosen):
+        file.write_text(f'debian_release = "13"\nengine_source = "docker"\n{name} = "{chosen}"\n')
+        update_pin("engine", file, "us-east-1", keep_version=True)
+        return read_variables("engine", file)[name]
+
+    assert build("containerd_version", f"1.7.9{suffix}") == f"1.7.9{suffix}"
+    assert build("containerd_version", "1.7.9-1~debian.12~bookworm") == f"1.7.28{suffix}"
+    assert build("engine_version", "26.1.5+dfsg1-9") == f"5:28.5.2{suffix}"
+    for name in ("engine_version", "containerd_version"):
+        with pytest.raises(Failed, match=f"{name} '1.2.3' is not available.*trixie"):
+            build(name, "1.2.3")
+        assert read_variables("engine", file)[name] == "1.2.3"
