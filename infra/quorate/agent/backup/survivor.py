@@ -12,6 +12,7 @@ from quorate.agent.forced_engine import ForcedEngine
 from quorate.agent.journal import Journal
 from quorate.agent.metadata import InstanceIdentity, Metadata
 from quorate.contract.backups import BackupError
+from quorate.contract.events import EventKind
 from quorate.contract.items import DOCUMENT, ITEM_KEY
 from quorate.contract.node_reports import EXPIRES, KEEP_SECONDS
 from quorate.contract.recovery import (
@@ -79,6 +80,8 @@ class Survivor:
             self.forced.mark()  # The steward restarts the engine before it promotes a manager.
             self.engine.force_new_cluster(self.identity.address)
             self._election = Deadline(ELECTION_SECONDS)
+            message = "forced a new cluster; changes that only the other managers had stored are lost"
+            self.journal.event(EventKind.LEADER, "recover", self.identity.instance, "requested", message)
         except (BackupError, EngineRefused, OSError) as error:
             self._fail(report, str(error))
 

@@ -24,7 +24,7 @@ from quorate.agent.steward.reporting.status_file import StatusFile
 from quorate.contract.labels import LABEL_AWS_ANSWER, LABEL_AWS_QUESTION
 from quorate.contract.user_data import UserData
 from quorate.errors import QuorateError, Unknown
-from quorate.swarm.docker.local_socket import NodeEvents, ask
+from quorate.swarm.docker.local_socket import NodeEvents, answers, ask
 
 if TYPE_CHECKING:
     from quorate.agent.steward.leader import Leader
@@ -62,7 +62,7 @@ class Follower:
 
     def run(self, stopped: Callable[[], bool]) -> None:
         """Alternate between following and leading until `stopped` returns True."""
-        history = LeaderEvents(self.journal, self.identity.instance)
+        history = LeaderEvents(self.journal, self.identity.instance, lambda: answers(self.environment.docker))
         forced = ForcedEngine(self.environment)
         with NodeEvents(self.environment.docker) as events:
             while not stopped():

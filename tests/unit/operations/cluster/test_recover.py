@@ -169,3 +169,15 @@ def test_a_forgotten_request_has_no_effect_in_a_later_outage(cluster):
     (cluster.agents[4].swarm / SEGMENT).write_bytes(entry(3, 90))
     cluster.tick()
     assert cluster.forced == []
+
+
+def test_a_recovery_appears_in_the_event_history(cluster):
+    events = []
+    cluster.agents[3].journal.on_event = events.append
+    cluster.lose(terminated=[0, 1, 2], reporting=[3, 4])
+
+    cluster.recover()
+
+    assert [(one.action, one.subject, one.reason) for one in events] == [
+        ("recover", cluster.ids[3], "requested")
+    ]

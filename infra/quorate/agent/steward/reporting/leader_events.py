@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass
 
 from quorate.agent.journal import Journal
@@ -14,9 +15,11 @@ OUTAGE_SECONDS = 30.0  # longer than an election
 class LeaderEvents:
     journal: Journal
     instance: str
+    engine_responds: Callable[[], bool] = lambda: True
     _led: bool | None = None
     _missing_since: float | None = None
     _outage: bool = False
+    _engine_failed: bool = False
 
     def observe(self, leads: bool | None, now: float) -> None:
         """Process one poll. `leads` is None if no leader responded."""
@@ -24,16 +27,24 @@ class LeaderEvents:
             if self._missing_since is None:
                 self._missing_since = now
             if not self._outage and now - self._missing_since >= OUTAGE_SECONDS:
-                self._outage = True
-                self._record("lose-leader", "no-leader", f"no leader responded for {OUTAGE_SECONDS:.0f} s")
+                self._record_outage()
             return
-        if self._outage:
+        if self._outage and self._engine_failed:
+            self._record("lead" if leads else "follow", "engine-restored", "its Docker Engine responds again")
+        elif self._outage:
             self._record("lead" if leads else "follow", "quorum-restored", "reaches a quorum again")
         elif leads and self._led is None:
             self._record("lead", "steward-started", "the steward started on the leader")
         elif leads and not self._led:
             self._record("lead", "elected", "the previous leader stepped down or became unreachable")
         self._led, self._missing_since, self._outage = leads, None, False
+
+    def _record_outage(self) -> None:
+        self._outage, self._engine_failed = True, not self.engine_responds()
+        if self._engine_failed:
+            self._record("lose-leader", "engine-unavailable", "its own Docker Engine does not respond")
+        else:
+            self._record("lose-leader", "no-leader", f"no leader responded for {OUTAGE_SECONDS:.0f} s")
 
     def _record(self, action: str, reason: str, message: str) -> None:
         self.journal.event(EventKind.LEADER, action, self.instance, reason, message)

@@ -81,3 +81,10 @@ def test_changes_of_leader_are_recorded(journal, polls, expected):
     for number, leads in enumerate(polls):
         events.observe(leads, 10 * number)
     assert recorded(journal) == expected
+
+
+def test_an_outage_of_the_local_engine_is_not_recorded_as_a_lost_quorum(journal):
+    events = LeaderEvents(journal, "i-1", engine_responds=lambda: False)
+    for number, leads in enumerate([False, *[None] * 9, False]):
+        events.observe(leads, 10 * number)
+    assert recorded(journal) == ["lose-leader i-1 engine-unavailable", "follow i-1 engine-restored"]
