@@ -11,6 +11,7 @@ import json
 import os
 import sys
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
@@ -113,6 +114,8 @@ def main() -> int:
         configure(environment, Metadata(environment.metadata), journal)
     except (QuorateError, OSError) as error:
         journal.error(f"failed: {error}")
+        with suppress(OSError):
+            _write(environment.engine_error, str(error))
         return 1
     return 0
 

@@ -33,6 +33,11 @@ class Environment:
         return self.state / "engine-configured"
 
     @property
+    def engine_error(self) -> Path:
+        """Why `configure_engine` failed. Join reports it, because the journal is lost with the node."""
+        return self.state / "engine-error"
+
+    @property
     def root_certificate(self) -> Path:
         """The swarm's CA certificate, which Docker stores next to the node certificate."""
         return self.certificate.with_name("swarm-root-ca.crt")

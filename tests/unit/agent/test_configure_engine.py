@@ -10,6 +10,7 @@ import sys
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 
@@ -135,3 +136,14 @@ def test_a_log_group_selects_non_blocking_awslogs_that_bypasses_the_proxy(boot: 
     assert (daemon["log-driver"], daemon["log-opts"]["mode"]) == ("awslogs", "non-blocking")
     assert not {"awslogs-endpoint", "max-size"} & daemon["log-opts"].keys()
     assert "logs.us-east-1.amazonaws.com" in files["proxy.env"]
+
+
+def test_join_reports_why_the_engine_was_not_configured(node, monkeypatch):
+    monkeypatch.setattr(configure_engine, "read_environment", lambda: node)
+    monkeypatch.setattr(configure_engine, "configure", Mock(side_effect=OSError("read-only file system")))
+    user_data = read_user_data(json.dumps(WORKER | {"engine_log_driver": "local"}).encode())
+
+    assert configure_engine.main() == 1
+
+    with pytest.raises(Failed, match="read-only file system"):
+        join_main._require_configured_engine(user_data, node)

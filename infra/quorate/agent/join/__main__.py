@@ -141,8 +141,9 @@ def _wait_for_engine(docker: str) -> None:
 
 def _require_configured_engine(user_data: UserData, environment: Environment) -> None:
     if user_data.sets_engine and not environment.engine_record.exists():
+        reason = f": {environment.engine_error.read_text()}" if environment.engine_error.exists() else ""
         raise Failed(
-            "the engine started without the stack's `registry` and `engine` settings. "
+            f"the engine started without the stack's `registry`, `engine` and `logs` settings{reason}. "
             "See `journalctl -u quorate-configure-engine`"
         )
 
