@@ -47,6 +47,7 @@ DEFAULT_PORT = 4615
 BACKEND = "pulumi"
 """The folder in which the Pulumi CLI has the stack's state, by the variables of `environment`."""
 
+DESIRED_SECONDS = 10.0
 HEALTHY_SECONDS = 180.0
 
 SILENT = SilentListener()
@@ -144,9 +145,11 @@ class Lab(DaemonClient):
         """Returns the first healthy status. Raises Failed with what is missing when time is up."""
         deadline = time.monotonic() + seconds
         reached: list[str] = []
-        desired = None
+        desired, read_at = None, 0.0
         while True:
-            desired = desired or self.desired()
+            # The steward resizes pools while it rebalances zones.
+            if not desired or time.monotonic() - read_at > DESIRED_SECONDS:
+                desired, read_at = self.desired(), time.monotonic()
             status = self._read_status(desired)
             _report_milestones(status, reached, progress)
             if status.healthy:
