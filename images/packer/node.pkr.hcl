@@ -44,7 +44,7 @@ source "amazon-ebs" "node" {
   run_volume_tags    = { Name = "${local.name}-build", "quorate:image" = var.role, "quorate:build" = var.build }
 
   temporary_security_group_source_cidrs = [var.caller_cidr]
-  # current/builder.hcl stands here for a Packer that knows it
+  # Replaced by current/builder.hcl if Packer supports it.
 
   ssh_username            = var.ssh_username
   ssh_interface           = var.ssh_host == "" ? var.ssh_interface : ""

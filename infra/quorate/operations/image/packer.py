@@ -21,7 +21,7 @@ from quorate.resources import resource_path
 OLDEST = (1, 6, 6)
 WITH_PLUGINS = (1, 7, 0)
 """The first version that supports required_plugins and `packer init`."""
-BUILDER_MARK = "  # current/builder.hcl stands here for a Packer that knows it\n"
+BUILDER_MARK = "  # Replaced by current/builder.hcl if Packer supports it.\n"
 INSTALL = "Install Packer 1.6.6 or later: https://developer.hashicorp.com/packer/install"
 
 
