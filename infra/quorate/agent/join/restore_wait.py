@@ -7,7 +7,7 @@ import time
 from quorate.agent.backup.leader_watch import LeaderWatch
 from quorate.agent.join.launch_hook import LaunchHook
 from quorate.agent.restore.claim import ManagerRestore
-from quorate.agent.restore.context import MIN_POLL_SECONDS, RestoreContext
+from quorate.agent.restore.context import RestoreContext
 from quorate.agent.restore.worker import WorkerRejoin
 from quorate.errors import Unknown
 from quorate.swarm.docker.client import EngineRefused
@@ -34,7 +34,7 @@ class RestoreWait:
             try:
                 if not (self._manager.step() if manages else self._worker.step()):
                     return involved
-                pause = MIN_POLL_SECONDS if manages else self._worker.pause
+                pause = self._manager.pause if manages else self._worker.pause
             except (Unknown, EngineRefused) as error:
                 self._context.journal.warning(f"{error}; trying again", once="restore")
                 pause = RETRY_SECONDS

@@ -23,14 +23,19 @@ from quorate.contract.restore import Phase, RestoreCode, RestoreFailed, RestoreP
 from quorate.errors import QuorateError, Unknown
 
 OWNER_SECONDS = 5.0  # interval between checks that the owner still exists
+WAIT_SECONDS = 0.3  # poll interval while another manager restores
 
 
 @dataclass
 class ManagerRestore:
-    """A waiting manager's part in a restore. `heartbeat` extends its launch hook."""
+    """A waiting manager's part in a restore.
+
+    `heartbeat` extends its launch hook, and `pause` is the number of seconds until the next step is due.
+    """
 
     context: RestoreContext
     heartbeat: Callable[[], None]
+    pause: float = WAIT_SECONDS
     _owner_checked_at: float = float("-inf")
 
     @property
@@ -46,6 +51,7 @@ class ManagerRestore:
             return True
         if context.environment.certificate.exists():
             return False
+        self.pause = WAIT_SECONDS
         try:
             request = context.items.request()
         except Unknown:
@@ -93,6 +99,7 @@ class ManagerRestore:
             attempt.finish(Phase.FAILED, code, message)
         else:
             attempt.finish(Phase.DONE)
+            self.pause = 0.0
             self.context.journal.info("restored the swarm")
             backup = attempt.request.backup
             self.context.journal.event(EventKind.BACKUP, "restore", backup, "requested", "restored the swarm")

@@ -18,7 +18,7 @@ from quorate.swarm.cloud.restore_table import RestoreTable
 from quorate.swarm.docker.recovery_client import RecoveryEngine
 
 ENGINE_SECONDS = 30.0
-MIN_POLL_SECONDS = 0.2
+MIN_POLL_SECONDS = 0.1
 POLLS_PER_SECOND = 100  # of all workers together, because they read the same item
 
 
