@@ -12,9 +12,11 @@ from quorate.operations.image.build import Workshop, build_disk
 from quorate.operations.image.build_paths import BuildPaths
 from quorate.operations.image.packer import Packer
 from quorate.operations.programs import output_of
+from quorate.swarm.retry import Deadline
 from quorate_lab.vms.qemu import EMULATED_CPU, EMULATED_KERNEL
 
 PORT = 22522
+BOOT_SECONDS = 300
 STOCK = "with-docker.qcow2"
 """The baseline's disk. It is stored with the base disk, so that a new base discards it."""
 BY_HAND = (
@@ -42,9 +44,11 @@ def by_hand(paths: BuildPaths, folder: Path) -> tuple[int, float]:
         "2",
     ]
     words += ["-m", "1536", "-display", "none", "-kernel", str(base.kernel), "-initrd", str(base.initrd)]
+    console = folder / "console.log"
+    words += ["-vga", "none", "-serial", f"file:{console}"]
     words += [
         "-append",
-        f"root=/dev/vda rw net.ifnames=0 {EMULATED_KERNEL}",
+        f"root=/dev/vda rw console=ttyS0 net.ifnames=0 {EMULATED_KERNEL}",
         "-netdev",
         f"user,id=n,hostfwd=tcp:127.0.0.1:{PORT}-:22",
     ]
@@ -58,7 +62,11 @@ def by_hand(paths: BuildPaths, folder: Path) -> tuple[int, float]:
     ssh += ["-o", "UserKnownHostsFile=/dev/null", "-o", "ConnectTimeout=5", f"{USER}@127.0.0.1"]
     with subprocess.Popen(words) as vm:
         try:
+            deadline = Deadline(BOOT_SECONDS)
             while subprocess.run([*ssh, "true"], check=False).returncode != 0:
+                if deadline.passed or vm.poll() is not None:
+                    output = console.read_text(errors="replace")[-3000:]
+                    raise RuntimeError(f"the baseline VM did not boot within {BOOT_SECONDS} s:\n{output}")
                 time.sleep(1)
             output_of([*ssh, BY_HAND])
             subprocess.run([*ssh, "sudo systemctl poweroff"], check=False)
