@@ -55,6 +55,7 @@ from quorate.timestamps import format_timestamp
 
 EMPTY = "it is drained and empty"
 ROLLBACK_SECONDS = 45.0  # maximum wait for the rollback of a failed or cancelled request
+NEXT_STEP_SECONDS = 0.05  # a manager roll records each step in one pass, and takes it in the next
 MOST_TASKS = 5  # tasks listed per message
 
 
@@ -78,6 +79,8 @@ def serve_request(view: ClusterView, moves: Moves, draft: Draft) -> None:
             after = _undrain(view, request, after, moves)
         elif request.kind in {REPLACE, ROLL_MANAGERS}:
             after = ManagerRoll(view, request, draft).advance(after)
+            if before is None or after.roll != before.roll:
+                draft.look_within(NEXT_STEP_SECONDS)
         else:
             after = _level(view, request, after, moves, draft)
         after = replace(after, changed=after.changed or len(draft.actions) > done_before)
