@@ -29,11 +29,10 @@ class Figure:
 
     def row(self) -> str:
         """A line of the table in docs/reference/benchmarks.md."""
-        verdict = " | "
-        if self.bound is not None and self.at_least:
-            verdict = f"at least {self.bound:g} | {'met' if self.ratio >= self.bound else 'MISSED'}"
-        elif self.bound is not None:
-            verdict = f"{self.bound:g} | {'met' if self.ratio <= self.bound else 'MISSED'}"
+        verdict = ""
+        if self.bound is not None:
+            met = self.ratio >= self.bound if self.at_least else self.ratio <= self.bound
+            verdict = f"{'at least ' if self.at_least else ''}{self.bound:g}{'' if met else ', **missed**'}"
         spread = f"{shown(min(self.ratios))}-{shown(max(self.ratios))}"
         digits = 3 if self.unit == "s" else 0
         ours, other = (f"{statistics.median(one):.{digits}f} {self.unit}" for one in (self.ours, self.other))
@@ -49,10 +48,7 @@ def shown(ratio: float) -> str:
     return f"{ratio:.2f}" if ratio >= 0.1 else f"{ratio:.2g}"
 
 
-HEAD = (
-    "| Measurement / baseline | Quorate, median | Baseline, median | Ratio, median (min-max) | Target | "
-    "Result |\n|---|---|---|---|---|---|"
-)
+HEAD = "| Measurement / baseline | Quorate | Baseline | Ratio (range) | Target |\n|---|---|---|---|---|"
 
 
 def paired(
