@@ -341,6 +341,7 @@ def installed(world: World) -> ExitStack:
         use(
             follower,
             ask=partial(_ask_http, world),
+            answers=lambda docker: world.hosts[docker].image != "engine fails",
             NodeEvents=partial(ModelEvents, world),
             random=SimpleNamespace(uniform=lambda least, most: (least + most) / 2),
         )
