@@ -121,3 +121,19 @@ def test_only_workers_can_return_to_an_older_engine_once_all_managers_have_left_
     image.run(["roll-back", "worker", "--cluster=shop"])
     assert (published("shop"), published("shop", "worker")) == (new, old_worker)
     assert publish(OLD, role="worker") == published("shop", "worker")
+
+
+def test_a_rollback_on_the_same_engine_works_while_instances_cannot_be_listed():
+    previous, _ = publish(OLD), publish(OLD)
+    with mock.patch("quorate.operations.image.compatibility._manager_images", side_effect=Unknown("outage")):
+        image.run(["roll-back", "manager", "--cluster=shop"])
+    assert published("shop") == previous
+
+
+def test_a_build_that_would_downgrade_the_managers_is_refused(monkeypatch):
+    monkeypatch.setattr(Packer, "version", lambda _: (1, 6, 6))
+    boto3.resource("ec2").instances.terminate()
+    launch_manager(register(NEW))
+    Path("vars.hcl").write_text(f'engine_version = "{OLD}"')
+    with pytest.raises(Refused, match="must not be older"):
+        image.run(["build", "--check", "--cluster=shop", "--vars=vars.hcl", "--directory=."])

@@ -36,6 +36,7 @@ def run(argv: Sequence[str]) -> int:
 
 def roll_back(arguments: argparse.Namespace) -> int:
     """Roll back the cluster's labels, or the parameters if no cluster is selected."""
+    from quorate.contract.engines import is_older
     from quorate.operations.image import publish
     from quorate.operations.image.amis import ImageRegion
     from quorate.operations.image.compatibility import read_traits, require_no_downgrade
@@ -45,8 +46,11 @@ def roll_back(arguments: argparse.Namespace) -> int:
     roles, cluster = arguments.roles or target.roles, next(iter(target.clusters), "")
     check = getattr(arguments, "check", False)
     if cluster and "manager" in roles:
-        previous = publish.roll_back(["manager"], region, arguments.prefix, cluster, check=True)[0]["image"]
-        require_no_downgrade(region.name, cluster, read_traits(region.name, [previous])[previous])
+        (plan,) = publish.roll_back(["manager"], region, arguments.prefix, cluster, check=True)
+        traits = read_traits(region.name, [plan["image"], plan["previous"]])
+        # The check lists instances, which fails in a zone outage. Other rollbacks must not depend on that.
+        if is_older(traits[plan["image"]].engine, traits[plan["previous"]].engine, major=True):
+            require_no_downgrade(region.name, cluster, traits[plan["image"]])
     outcomes = publish.roll_back(roles, region, arguments.prefix, cluster, check=check)
     print_outcomes(outcomes, as_json=arguments.json, check=check)
     return 0
