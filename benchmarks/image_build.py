@@ -48,7 +48,7 @@ def by_hand(paths: BuildPaths, folder: Path) -> tuple[int, float]:
     words += ["-vga", "none", "-serial", f"file:{console}"]
     words += [
         "-append",
-        f"root=/dev/vda rw console=ttyS0 net.ifnames=0 {EMULATED_KERNEL}",
+        f"root=/dev/vda rw console=ttyS0 net.ifnames=0 no_timer_check {EMULATED_KERNEL}",
         "-netdev",
         f"user,id=n,hostfwd=tcp:127.0.0.1:{PORT}-:22",
     ]

@@ -58,11 +58,12 @@ source "amazon-ebs" "node" {
   skip_metadata_api_check = var.endpoint_ec2 != ""
 }
 
-# Without KVM, QEMU emulates newer instructions slowly and retranslates a program for each load address. These
-# settings apply only to the build VM and are not stored on the disk.
+# Without KVM, QEMU emulates newer instructions slowly and retranslates a program for each load address. It also
+# delivers timer interrupts late on a busy host, which fails the kernel's timer check. These settings apply only
+# to the build VM and are not stored on the disk.
 locals {
   builder_cpu    = var.accelerator == "tcg" ? "Nehalem" : "max"
-  builder_kernel = var.accelerator == "tcg" ? " mitigations=off norandmaps" : ""
+  builder_kernel = var.accelerator == "tcg" ? " mitigations=off norandmaps no_timer_check" : ""
 }
 
 source "qemu" "node" {
