@@ -5,17 +5,19 @@ from __future__ import annotations
 import json
 import tempfile
 import time
+from collections.abc import Callable
 from dataclasses import replace
 
 from lab_swarm import CLUSTER, LabSwarm, use_aws_of
-from pairs import Figure
+from pairs import Figure, paired
 from quorate.operations.cluster.playbook_task import run_task
 from quorate_lab.lab import Lab
 
 CONFIG = {
     "quorate:workers": json.dumps([{"name": "general", "min": 1, "max": 2, "instanceTypes": ["t3.small"]}])
 }
-IMAGES = ("ami-0900d0900d0900d09", "ami-0900d0900d0900d0a")
+NEW_IMAGE = "ami-0900d0900d0900d09"
+ROUNDS = 3
 TIMEOUT_SECONDS = 120.0
 
 
@@ -35,8 +37,7 @@ def replace_singly(lab: Lab) -> float:
     return time.monotonic() - start
 
 
-def roll(lab: Lab, image: str) -> float:
-    lab.deploy({**CONFIG, "quorate:image": image})
+def roll(lab: Lab) -> float:
     start = time.monotonic()
     result = run_task("roll-managers", cluster=CLUSTER, seconds=TIMEOUT_SECONDS, say=lambda _: None)
     assert result["changed"] and not result["failed"], result["msg"]
@@ -44,21 +45,24 @@ def roll(lab: Lab, image: str) -> float:
     return time.monotonic() - start
 
 
+def in_new_lab(measure: Callable[[Lab], float]) -> float:
+    """Use a new cluster, because a run ends with an election that would delay the next one."""
+    with tempfile.TemporaryDirectory(prefix="ql-") as folder:
+        lab = Lab(folder)
+        try:
+            lab.up(CONFIG)
+            use_aws_of(lab)
+            # A new manager dials each former one in the log. Snapshots keep the log short.
+            engine = LabSwarm(lab).engine
+            *_, spec = engine.inspect_swarm()
+            raft = {**spec.raw["Raft"], "SnapshotInterval": 5, "LogEntriesForSlowFollowers": 5}
+            engine.update_swarm(replace(spec, raw={**spec.raw, "Raft": raft}))
+            lab.deploy({**CONFIG, "quorate:image": NEW_IMAGE})
+            return measure(lab)
+        finally:
+            lab.down()
+
+
 def figures() -> list[Figure]:
-    rolled, singly = [], []
-    for image in IMAGES:
-        with tempfile.TemporaryDirectory(prefix="ql-") as folder:
-            lab = Lab(folder)
-            try:
-                lab.up(CONFIG)
-                use_aws_of(lab)
-                # A new manager dials each former one in the log. Snapshots keep the log short.
-                engine = LabSwarm(lab).engine
-                *_, spec = engine.inspect_swarm()
-                raft = {**spec.raw["Raft"], "SnapshotInterval": 5, "LogEntriesForSlowFollowers": 5}
-                engine.update_swarm(replace(spec, raw={**spec.raw, "Raft": raft}))
-                singly.append(replace_singly(lab))
-                rolled.append(roll(lab, image))
-            finally:
-                lab.down()
-    return [Figure("Roll of five managers / five single replacements", tuple(rolled), tuple(singly), 1.2)]
+    name = "Roll of five managers / five single replacements"
+    return [paired(name, 1.2, lambda: in_new_lab(roll), lambda: in_new_lab(replace_singly), ROUNDS)]

@@ -128,14 +128,15 @@ class ManagerRoll:
         )
         if successor is None:
             return self._await_promotion(answer, staying)
-        if text := self._unfinished(roll.current, str(successor.instance)):
+        if text := self._unfinished(roll, str(successor.instance)):
             return self._wait(answer, roll.current, text)
         # A response is written only after a Raft write in the same pass (see apply.py), so this is proven.
         text = (
             f"replaced by {successor.instance} (engine {successor.engine}), and the swarm committed a write"
         )
         answer = _noted(view, answer, roll.current, f"{text}; {describe_tolerance(view)}")
-        return self._next_step(answer, RollProgress(roll.queued, replaced=(*roll.replaced, roll.current)))
+        roll = RollProgress(roll.queued, replaced=(*roll.replaced, roll.current))
+        return self._choose_next(self._next_step(answer, roll))
 
     def _await_promotion(self, answer: StewardAnswer, staying: list[str]) -> StewardAnswer:
         roll = answer.roll
@@ -154,10 +155,11 @@ class ManagerRoll:
             text = f"waiting for {staying[0]} to join"
         return self._wait(answer, roll.current, text, ReasonCode.LAUNCH_FAILED)
 
-    def _unfinished(self, old: str, new: str) -> str:
+    def _unfinished(self, roll: RollProgress, new: str) -> str:
         view = self.view
-        listed = view.assignment_of.get(old)
-        if old in view.nodes_labelled or (listed and listed.listed.ending):
+        old = view.assignment_of.get(roll.current)
+        # Once a manager has left the swarm, the next step need not wait for its termination hook.
+        if roll.current in view.nodes_labelled or (old and old.listed.ending and not roll.queued):
             return f"{new} holds the Raft log; removing the old manager"
         if not view.assignment_of[new].listed.in_service or new in TargetsView(view).awaited:
             return f"waiting for {new} to be in service"
