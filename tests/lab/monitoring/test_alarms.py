@@ -14,7 +14,7 @@ from quorate.contract.port_numbers import SAMPLES_PORT
 from quorate_lab.provider.rows.monitoring import ALARM_FIELDS
 
 from ..cluster.operator_user import CLUSTER
-from ..cluster.upgrading import OLDEST, aged_cluster
+from ..cluster.upgrading import NEWEST, aged_cluster
 from ..outages.conftest import ZONES
 from ..waiting import eventually
 from .test_alert_rules import RULES
@@ -159,7 +159,7 @@ def test_a_first_up_a_drain_and_an_upgrade_raise_none(site, alarms):
     assert site.raised_by_up == []
     alarms.set_delays(short=False)
     before, old = alarms.raised(), {host.instance_id for host in site.lab.hosts()}
-    site.publish(OLDEST)
+    site.publish(NEWEST)
     site.run("upgrade --bake-time 1s --timeout 6m")
     (worker,) = [host for host in site.hosts("worker") if host.instance_id not in old]
     site.run(f"drain {worker.name}")
