@@ -46,7 +46,6 @@ def managers(folder: Path, count: int) -> Iterator[Site]:
         wait_for(lambda: len(fleet.vms()) == count, "VMs")
         for vm in list(fleet.vms().values())[1:]:
             vm.qemu.power_off()
-            _say_ready(cloud, vm)
         try:
             yield Site(cloud, fleet)
         except BaseException:
@@ -66,7 +65,7 @@ def _say_ready(cloud: Cloud, vm: Vm) -> None:
 
 def founder_and_other(site: Site) -> tuple[Vm, Vm]:
     """The founder, whose steward is kept from promoting anybody, and one that is off; the swarm is there."""
-    first, second, *_ = site.fleet.vms().values()
+    first, *others = site.fleet.vms().values()
     shell = first.qemu.console
 
     def founded() -> bool:
@@ -78,7 +77,10 @@ def founder_and_other(site: Site) -> tuple[Vm, Vm]:
     wait_for(founded, "a swarm")
     # the other one begins anew, its disk thrown away, again and again: never as a member whose vote counts
     shell.run("systemctl mask --runtime --now quorate-steward", 300)
-    return first, second
+    # Not earlier: a node refuses to create the swarm while other managers are in service.
+    for vm in others:
+        _say_ready(site.cloud, vm)
+    return first, others[0]
 
 
 def wait_for(done: Callable[[], Any], what: str, seconds: float = PATIENCE) -> Any:
