@@ -68,6 +68,15 @@ def test_every_unit_of_a_node_is_well(swarm: Site) -> None:
         assert shell.run("systemctl list-units --failed --plain --no-legend").strip() == ""
 
 
+def test_the_clock_is_synchronized_without_attempts_before_the_network_starts(swarm: Site) -> None:
+    for vm in swarm.managers():
+        shell = vm.qemu.console
+        network = shell.run("systemctl show -p ActiveEnterTimestampMonotonic --value systemd-networkd")
+        clock = shell.run("systemctl show -p InactiveExitTimestampMonotonic --value systemd-timesyncd")
+        assert 0 < int(network) <= int(clock)
+        assert "synchronization timed out" not in shell.run("journalctl -b -u quorate-join --no-pager")
+
+
 def test_the_engine_uses_cgroup_v2(swarm: Site) -> None:
     shell = swarm.managers()[0].qemu.console
     assert shell.run("docker info -f '{{.CgroupDriver}} {{.CgroupVersion}}'").split() == ["systemd", "2"]
