@@ -26,6 +26,7 @@ PACKAGES = [
     "initramfs-tools",
     "iproute2",
     "kmod",
+    "libnss-myhostname",  # Otherwise, every sudo waits for a DNS lookup of the host name.
     "linux-image-cloud-amd64",
     "openssh-server",
     "procps",
