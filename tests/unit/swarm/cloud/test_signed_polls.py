@@ -1,14 +1,21 @@
-"""Resent polls behave like botocore's calls, against a local HTTP server."""
+"""Resent polls behave like botocore's calls, against a local HTTPS or HTTP server."""
 
 import json
+import ssl
+from datetime import UTC, datetime, timedelta
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from ipaddress import ip_address
 from threading import Thread
 
 import botocore.session
 import pytest
 from botocore.exceptions import ClientError
+from cryptography import x509
+from cryptography.hazmat.primitives import hashes
+from cryptography.hazmat.primitives.asymmetric import ec
+from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 
-from quorate.swarm.cloud.signed_polls import SIGNATURE_SECONDS, SignedPolls
+from quorate.swarm.cloud.signed_polls import SIGNATURE_SECONDS, SignedPolls, _tls_context
 
 SESSION = botocore.session.Session()
 
@@ -30,13 +37,40 @@ class Handler(BaseHTTPRequestHandler):
 
 
 @pytest.fixture
-def server():
+def certificate(tmp_path, monkeypatch):
+    """A self-signed certificate for 127.0.0.1 and its key, in one file that the system trusts."""
+    key, name, now = (
+        ec.generate_private_key(ec.SECP256R1()),
+        x509.Name.from_rfc4514_string("CN=aws"),
+        datetime.now(UTC),
+    )
+    signed = (
+        x509.CertificateBuilder(name, name, key.public_key(), 1, now, now + timedelta(days=1))
+        .add_extension(x509.SubjectAlternativeName([x509.IPAddress(ip_address("127.0.0.1"))]), critical=False)
+        .sign(key, hashes.SHA256())
+    )
+    path = tmp_path / "aws.pem"
+    private = key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption())
+    path.write_bytes(signed.public_bytes(Encoding.PEM) + private)
+    monkeypatch.setenv("SSL_CERT_FILE", str(path))
+    _tls_context.cache_clear()
+    yield str(path)
+    _tls_context.cache_clear()
+
+
+@pytest.fixture(params=["https", "http"])
+def server(request, certificate):
     with ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
+        if request.param == "https":
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            context.load_cert_chain(certificate)
+            server.socket = context.wrap_socket(server.socket, server_side=True)
         Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         client = SESSION.create_client(
             "dynamodb",
             region_name="us-east-1",
-            endpoint_url=f"http://127.0.0.1:{server.server_port}",
+            endpoint_url=f"{request.param}://127.0.0.1:{server.server_port}",
+            verify=certificate,
             aws_access_key_id="test",
             aws_secret_access_key="test",
         )
@@ -82,3 +116,12 @@ def test_a_failed_poll_goes_to_botocore_and_never_returns_an_old_value(server, f
         server.poll()
     assert server.poll()["value"]["B"] == b"b"
     assert built(server) == 3
+
+
+@pytest.mark.parametrize("server", ["https"], indirect=True)
+def test_a_signed_request_is_not_resent_to_an_untrusted_server(server, monkeypatch):
+    monkeypatch.delenv("SSL_CERT_FILE")  # Only botocore still trusts the certificate.
+    server.responses = [item("")] * 2
+    server.poll()
+    server.poll()
+    assert built(server) == len(server.seen) == 2
