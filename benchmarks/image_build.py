@@ -13,7 +13,7 @@ from quorate.operations.image.build_paths import BuildPaths
 from quorate.operations.image.packer import Packer
 from quorate.operations.programs import output_of
 from quorate.swarm.retry import Deadline
-from quorate_lab.vms.qemu import EMULATED_CPU, EMULATED_KERNEL
+from quorate_lab.vms.qemu import EMULATED_CPU, EMULATED_KERNEL, REBOOT_ON_PANIC
 
 PORT = 22522
 BOOT_SECONDS = 300
@@ -48,7 +48,7 @@ def by_hand(paths: BuildPaths, folder: Path) -> tuple[int, float]:
     words += ["-vga", "none", "-serial", f"file:{console}"]
     words += [
         "-append",
-        f"root=/dev/vda rw console=ttyS0 net.ifnames=0 no_timer_check {EMULATED_KERNEL}",
+        f"root=/dev/vda rw console=ttyS0 net.ifnames=0 no_timer_check {EMULATED_KERNEL} {REBOOT_ON_PANIC}",
         "-netdev",
         f"user,id=n,hostfwd=tcp:127.0.0.1:{PORT}-:22",
     ]

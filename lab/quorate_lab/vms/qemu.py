@@ -16,6 +16,9 @@ COMMAND_LINE = "root={root} rw console=ttyS0 net.ifnames=0 quiet loglevel=3 no_t
 EMULATED_CPU, EMULATED_KERNEL = "Nehalem", "mitigations=off norandmaps"
 """Without KVM. Qemu is slow at newer instructions, and translates a program again for each address at which
 it is loaded. With these dockerd, which runs itself again for every container, starts four times as fast."""
+REBOOT_ON_PANIC = "panic=1"
+"""With several emulated CPUs, QEMU 7.2 occasionally runs stale code while the booting kernel patches itself.
+The kernel then panics with "Oops: int3"."""
 SLOW_CLOCK = "tsc_early_khz=6000000 tsc=reliable"
 """The guest counts the processor's cycles and takes six billion for a second: two or three real ones."""
 
@@ -95,6 +98,7 @@ class Qemu:
         emulated = spec.accelerator == "tcg"
         kernel_words = [COMMAND_LINE.format(root=spec.root)]
         kernel_words += [EMULATED_KERNEL] if emulated else []
+        kernel_words += [REBOOT_ON_PANIC] if emulated and spec.processors > 1 else []
         kernel_words += [SLOW_CLOCK] if spec.slow_clock else []
         return [
             "qemu-system-x86_64",
