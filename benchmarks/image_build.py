@@ -21,7 +21,7 @@ STOCK = "with-docker.qcow2"
 """The baseline's disk. It is stored with the base disk, so that a new base discards it."""
 BY_HAND = (
     "sudo apt-get update -qq && sudo DEBIAN_FRONTEND=noninteractive apt-get install -y -qq docker.io "
-    "&& sudo apt-get clean && sudo rm -rf /var/lib/apt/lists/* && sudo fstrim -a"
+    "&& sudo apt-get clean && sudo rm -rf /var/lib/apt/lists/* && sync && sudo fstrim -a"
 )
 
 
