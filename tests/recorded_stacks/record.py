@@ -1,7 +1,9 @@
 """Prints the recording of a lab's stack. Run it when a version is released:
 
 quorate lab start && quorate lab deploy --config efs=true
-python tests/recorded_stacks/record.py .lab/state.json efs=true > tests/recorded_stacks/VERSION-efs.json
+python tests/recorded_stacks/record.py .lab/state.json efs=true > tests/recorded_stacks/VERSION.json
+
+Turn on every optional feature, and add the recording to `RELEASES` in tests/unit/lab/pulumi_engine.
 """
 
 import json
@@ -20,6 +22,8 @@ def record(state, config):
     lines = []
     for resource in map(resources.get, order):
         outputs = {**resource["outputs"], "id": resource["id"]}
+        for generated in resource["inputs"].pop("__defaults", ()):  # The provider chooses these again.
+            del resource["inputs"][generated]
         inputs = json.dumps(resource["inputs"])
         if "userData" in resource["inputs"]:
             resource["inputs"]["userData"] = b64decode(resource["inputs"]["userData"]).decode()

@@ -13,6 +13,7 @@ from quorate.domains import canonical_name, enclosing_names
 from quorate_lab.cloud.elb.balancer_reader import backends_in_use
 
 LAB_ZONE = "example.com"
+_LAB_ZONE_ID = "Z0LABEXAMPLECOM0000000"  # Fixed, because recorded stacks refer to it.
 
 
 class ZoneBackend(Route53Backend):
@@ -20,7 +21,7 @@ class ZoneBackend(Route53Backend):
 
     def __init__(self, region_name: str, account_id: str) -> None:
         super().__init__(region_name, account_id)
-        self.create_hosted_zone(f"{LAB_ZONE}.", private_zone=False)
+        self._set_id(self.create_hosted_zone(f"{LAB_ZONE}.", private_zone=False), _LAB_ZONE_ID)
 
     @property
     def _url_module(self) -> Any:
@@ -28,10 +29,12 @@ class ZoneBackend(Route53Backend):
 
     def create_hosted_zone(self, *args: Any, **kwargs: Any) -> FakeZone:
         zone = super().create_hosted_zone(*args, **kwargs)
-        del self.zones[zone.resource_id]
-        zone.resource_id = f"Z{zone.resource_id[1:]}"  # as on AWS
-        self.zones[zone.resource_id] = zone
+        self._set_id(zone, f"Z{zone.resource_id[1:]}")  # as on AWS
         return zone
+
+    def _set_id(self, zone: FakeZone, zone_id: str) -> None:
+        self.zones[zone_id] = self.zones.pop(zone.resource_id)
+        zone.resource_id = zone_id
 
     def list_resource_record_sets(
         self, zone_id: str, start_type: str, start_name: str, max_items: int

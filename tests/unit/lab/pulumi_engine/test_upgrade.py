@@ -41,6 +41,7 @@ INGRESS_RULES = [f"ingress-tcp-{port}-{direction}" for port in (80, 8404) for di
 ROLES = [f"identity-{role}" for role in ("manager", "worker", "worker-batch", "worker-general")]
 CHANGED_SINCE_299A3EC = {"update": ["flow-logs", *ROLES, *INGRESS_RULES, "worker-batch", "worker-general"]}
 """Flow log and node permissions, rule descriptions, and the suspension of AZRebalance."""
+RELEASES = [("87ab50c", CHANGED), ("299a3ec", CHANGED_SINCE_299A3EC), ("0.2.0", {})]
 
 
 def as_in_older_labs():
@@ -48,7 +49,7 @@ def as_in_older_labs():
     return patch("quorate_lab.cloud.ec2.security_rules.check_description")
 
 
-@pytest.mark.parametrize(("release", "expected"), [("87ab50c", CHANGED), ("299a3ec", CHANGED_SINCE_299A3EC)])
+@pytest.mark.parametrize(("release", "expected"), RELEASES)
 def test_an_upgrade_makes_only_the_documented_changes(release, expected, tmp_path):
     with Cloud() as cloud:
         keys = {"aws_access_key_id": "witness", "aws_secret_access_key": "witness"}
@@ -74,7 +75,7 @@ def test_an_upgrade_makes_only_the_documented_changes(release, expected, tmp_pat
 
 @pytest.mark.part("preflight")
 @pytest.mark.timeout(900)
-@pytest.mark.parametrize(("release", "expected"), [("87ab50c", CHANGED), ("299a3ec", CHANGED_SINCE_299A3EC)])
+@pytest.mark.parametrize(("release", "expected"), RELEASES)
 def test_the_pulumi_cli_plans_the_same_upgrade(release, expected, tmp_path):
     with Cloud() as cloud:
         old = PulumiCli(recorded_stacks.HERE / "replay", tmp_path / "old", cloud.endpoint, cloud.nonce)
