@@ -32,6 +32,10 @@ def _service(random, image, name, port):
     }
     if name != "agent":
         deploy["replicas"] = random.randint(1, 3)
+    if name == "scaled":
+        # A redeploy briefly scales in by the pending tasks. If the steward first sees the service at that
+        # moment, it adopts the lower count, unless the minimum prevents it.
+        deploy["labels"]["quorate.scale.min"] = str(deploy["replicas"])
     if name != "job":
         deploy |= some(update_config=[{"order": "start-first"}, {"parallelism": 0, "max_failure_ratio": 0.1}])
     return {

@@ -107,8 +107,9 @@ def test_specs_equal_dockers_after_a_deploy_a_redeploy_and_an_update(swarm, seed
         result = swarm.plain(*files)
         assert result.returncode == 0, result.stderr
         expected.append(swarm.specs())
-    # The one documented difference: an autoscaled service keeps its count.
-    expected[2]["shop_scaled"]["Mode"] = expected[0]["shop_scaled"]["Mode"]
+    # The one documented difference: an autoscaled service keeps its count, within its new limits.
+    count = max(int(specs["shop_scaled"]["Labels"]["quorate.scale.min"]) for specs in expected)
+    expected[2]["shop_scaled"]["Mode"] = {"Replicated": {"Replicas": count}}
     swarm.clean()
 
     for files, specs in zip(steps, expected, strict=True):
