@@ -37,7 +37,7 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-          fetch-depth: 0 # the upgrade part runs a released agent
+          fetch-depth: 0 # some parts run a released agent
       - run: make test-all
         env:
           PART: ${{ matrix.part }}

@@ -2,7 +2,6 @@
 
 import json
 import shutil
-import subprocess
 import time
 
 import pytest
@@ -14,6 +13,7 @@ from ..ingress.ingress_lab import IngressSite
 from ..ingress.steps_under_load import asking
 from ..waiting import eventually
 from .operator_user import REPOSITORY
+from .released_agents import install_released_agent
 from .test_operators import break_engine
 from .upgrading import NEWEST, OLDEST, aged_cluster
 
@@ -62,16 +62,6 @@ def test_without_forced_snapshots_the_proof_fails_and_status_reports_the_freeze(
 
         eventually(detected, seconds=150, pause=15)
         assert len(site.voters()) == 2, "Swarm lists both as reachable"
-
-
-def install_released_agent(image):
-    target = image / IMAGE_PRODUCT.removeprefix("/")
-    target.mkdir(parents=True)
-    archive = subprocess.run(
-        ["git", "-C", REPOSITORY, "archive", "299a3ec:infra"], capture_output=True, check=False
-    )
-    assert archive.returncode == 0, "this test needs the git history: run `git fetch --unshallow`"
-    subprocess.run(["tar", "-xC", target], input=archive.stdout, check=True)
 
 
 def test_three_managers_of_the_last_release_get_the_new_agent_and_then_the_new_engine():

@@ -7,7 +7,10 @@ from quorate_lab.pulumi_engine import Action
 
 from ...recorded_stacks import provision
 from .conftest import Witness, folder
+from .released_agents import install_released_agent
 from .test_changes import members_seen
+
+RECORDED_IMAGE = "ami-785db401"
 
 
 @pytest.mark.part("replacements")
@@ -15,6 +18,7 @@ def test_an_older_stack_is_brought_up_to_date_and_keeps_its_members() -> None:
     with folder() as directory:
         lab = Lab(directory)
         lab.start()
+        install_released_agent(lab.names.image(RECORDED_IMAGE), "87ab50c")
         provision("87ab50c", directory / "state.json", lab.endpoint, lab.daemon.nonce)
         lab.wait_healthy()
         life = Witness(lab)
