@@ -12,6 +12,7 @@ from .cluster import Cluster, MemberWatch
 from .services import docker
 
 pytestmark = pytest.mark.part("replacements")
+LISTENING = "Listening for connections"
 
 
 @pytest.fixture
@@ -75,11 +76,16 @@ def test_ten_launches_of_each_slot_with_a_broken_image_leave_only_the_members_re
 def _stop_and_start(cluster: Cluster) -> list[str]:
     """Stop all instances until their groups retain the managers, and start those; return their ids."""
     nodes = cluster.nodes()
-    managers = [node.labels["quorate.instance"] for node in nodes if node.member]
+    members = sorted((node for node in nodes if node.member), key=lambda node: f"{node.address}:")
+    managers = [node.labels["quorate.instance"] for node in members]
     ec2 = cluster.layout.aws("ec2")
     ec2.stop_instances(InstanceIds=[node.labels["quorate.instance"] for node in nodes])
     eventually(lambda: all("Terminating:Retained" in states for states in _states(cluster).values()))
-    ec2.start_instances(InstanceIds=managers)
+    # The steward expects successors to join through the first address, and may replace one that did not.
+    starts = cluster.log(managers[0], "engine").count(LISTENING)
+    ec2.start_instances(InstanceIds=managers[:1])
+    eventually(lambda: cluster.log(managers[0], "engine").count(LISTENING) > starts)
+    ec2.start_instances(InstanceIds=managers[1:])
     return managers
 
 
