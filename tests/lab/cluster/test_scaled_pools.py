@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import time
 from collections import Counter
+from functools import partial
 from itertools import groupby
 from pathlib import Path
 from typing import Any
@@ -60,19 +61,19 @@ def test_under_ab_a_pool_goes_from_two_nodes_to_four_and_back_and_no_request_fai
     shorten_timers(empty, autoscale_warmup=10)
     empty.up(config)
     cluster = Witness(empty)
+    # The clients use this worker's proxy, so it must stay. The other is unneeded until the services run.
+    worker, other = (host for host in empty.hosts() if host.role == "worker")
+    protect = partial(
+        cluster.aws("autoscaling").set_instance_protection, AutoScalingGroupName=f"{CLUSTER}-worker-general"
+    )
+    protect(InstanceIds=[worker.instance_id, other.instance_id], ProtectedFromScaleIn=True)
     engine, image = cluster.manager(), empty.image("web")
     (tmp_path / "scaled.yaml").write_text(ONE_A_NODE)
     deploy_ingress(engine, image)
     deploy_stack(engine, "web", "web/compose.yaml", str(tmp_path / "scaled.yaml"), WEB_IMAGE=image)
     wait_running(engine, "ingress_proxy", 2)
     wait_running(engine, "web_web", 1)
-    # The clients ask this node's proxy, so it has to stay.
-    worker = next(host for host in empty.hosts() if host.role == "worker")
-    cluster.aws("autoscaling").set_instance_protection(
-        AutoScalingGroupName=f"{CLUSTER}-worker-general",
-        InstanceIds=[worker.instance_id],
-        ProtectedFromScaleIn=True,
-    )
+    protect(InstanceIds=[other.instance_id], ProtectedFromScaleIn=False)
     inside = ["nsenter", f"--net=/run/netns/{empty.names.netns(worker.instance_id)}"]
     requests: Counter[str] = Counter()
     desired: list[int] = []
