@@ -25,11 +25,22 @@ def heal(world: World) -> None:
         world.do(do="workload well")
     begun = world.clock.now
     while world.clock.now < begun + bound(world) and world.troubles():
+        _undrain_departed(world)
         world.pass_by(2.0 if world.clock.now < begun + 60 else 20.0)
         if world.lost() and world.reasons() and not world.destroyed:
             return
     left = world.troubles()
     assert not left, f"not whole {bound(world):.0f} s after all was well: {left}"
+
+
+def _undrain_departed(world: World) -> None:
+    """Follow the remedy for a worker that an operator drained, and whose engine has left the swarm."""
+    swarm = world.cluster()
+    for node in list(swarm.nodes.values()) if swarm else ():
+        host = world.in_slot(node.instance)
+        drained = node.availability == "drain" and (node.drained or node.instance in world.to_be_drained)
+        if drained and host is not None and host.node != node.id:
+            world.do(do="ask", kind="undrain", where=node.instance)
 
 
 def _repair_without_workload(world: World) -> None:
