@@ -237,6 +237,12 @@ config:
       Creates an encrypted EFS file system with a mount target in each zone, for volumes that any node can mount.
       Disabling it deletes the file system and all its files, which protect prevents. It must be true or false.
     default: false
+  pinVolumes:
+    type: boolean
+    description: >-
+      Keeps each single-replica service that has a local volume or a writable bind mount on the instance that holds
+      its data. The service stops while that node is unavailable. It must be true or false.
+    default: false
   ecr:
     type: boolean
     description: >-

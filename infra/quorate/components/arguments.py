@@ -172,6 +172,7 @@ class ClusterArgs(TypedDict, total=False):
     permissions_boundary: Input[str]
     drain_seconds: int
     efs: bool
+    pin_volumes: bool
     ecr: bool
     registry: RegistryArgs
     engine: EngineArgs

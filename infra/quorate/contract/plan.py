@@ -80,6 +80,7 @@ class Plan(Document):
     backup: BackupConfig | None = added_key(None)  # noqa: RUF009 - added_key returns a field
     restore_from: str = added_key("", reader=3)
     monitoring: bool = added_key(False)
+    pin_volumes: bool = added_key(False)
 
     def zones_of(self, pool: str) -> tuple[ZoneId, ...]:
         """Return the zones of a pool: all of the cluster's, unless the pool lists its own."""
@@ -156,6 +157,7 @@ def read_plan(document: str) -> Plan:
             backup=BackupConfig.from_dict(raw["backup"]) if raw.get("backup") else None,
             restore_from=str(raw.get("restore_from", "")),
             monitoring=raw.get("monitoring") is True,
+            pin_volumes=raw.get("pin_volumes") is True,
             ignored_keys=unknown_keys(raw, Plan.keys()),
         )
     except (ValueError, KeyError, TypeError, AttributeError, RecursionError) as error:

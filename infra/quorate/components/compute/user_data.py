@@ -88,6 +88,7 @@ def plan(
         overlay_cidr=str(settings.overlay_cidr),
         drain_seconds=settings.drain_seconds,
         spot_pools=tuple(pool.name for pool in settings.workers if pool.spot),
+        pin_volumes=settings.pin_volumes,
         ecr_registry=region.ecr_registry if settings.ecr else "",
         autoscaled=tuple(_autoscaled(pool, settings, region) for pool in settings.workers if pool.autoscale),
         pool_volumes=tuple(

@@ -357,6 +357,14 @@ class Settings(BaseModel):
         ),
     ] = DRAIN_SECONDS
     efs: EfsSetting = False
+    pin_volumes: Annotated[
+        bool,
+        Field(
+            description="Keeps each single-replica service that has a local volume or a writable bind "
+            "mount on the instance that holds its data. The service stops while that node is unavailable."
+        ),
+        Bound("must be true or false", "it applies to all services"),
+    ] = False
     ecr: Annotated[
         bool,
         Field(
