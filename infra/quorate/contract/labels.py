@@ -32,6 +32,8 @@ LABEL_UNNEEDED = "quorate.unneeded"
 """Set to `true` on a node that the leader is draining for scale-in."""
 LABEL_MOVING = "quorate.moving"
 """Set on a service during a drain, rebalance or resize. Stores the nodes and its original settings."""
+LABEL_REDUCED = "quorate.reduced"
+"""Set on a service while it is scaled in by its pending tasks: `REDUCED/ORIGINAL` replica counts."""
 
 LABEL_DRAIN_RULE = "quorate.drain"
 """Set by users on a service: `hold` makes a drain wait for it, `ignore` stops its tasks with the node."""

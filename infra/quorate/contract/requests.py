@@ -104,6 +104,8 @@ class Request:
     protocol: int = PROTOCOL
     engine: str = ""
     """The engine version of the image that new managers launch with, or empty if it is unknown."""
+    renewed: float = 0.0
+    """For a pool roll, the Unix time of its command's last heartbeat. Older commands send none."""
 
     @property
     def command(self) -> str:
@@ -216,6 +218,7 @@ def read_request(document: str) -> Request:
             delete_volumes=_consent(raw.get("delete_volumes")),
             protocol=int(raw.get("protocol", 1)),
             engine=str(raw.get("engine", "")),
+            renewed=finite(raw.get("renewed", 0.0)),
         )
     except (KeyError, OverflowError, TypeError, ValueError) as error:
         raise Unknown(

@@ -58,7 +58,7 @@ class WorkloadReader:
         requests = snapshot.requests
         open_requests = [one for one in (requests.open, requests.check) if one] if requests else []
         named = {name for request in open_requests for name in request.nodes}
-        ending = {one.id for one in _instances(snapshot) if one.ending}
+        ending = {one.id for one in _instances(snapshot) if one.ending or one.retained}
         self._interrupted |= snapshot.interrupted or frozenset()
         ending |= self._interrupted
         draining = [
