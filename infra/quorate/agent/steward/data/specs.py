@@ -2,30 +2,42 @@
 
 from __future__ import annotations
 
+import glob
+import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
+from fnmatch import fnmatchcase
 
 from quorate.contract.inventory import LocalMount, MountKind, merge_mounts
+from quorate.contract.labels import LABEL_SCHEDULABLE
 from quorate.placement import NodeInfo
 from quorate.placement.filters import satisfies
 from quorate.swarm.state.inventories import NodeInventory, Replicas
 from quorate.swarm.state.services import UPDATING, ServiceTask, SwarmService, constraints_of
 from quorate.swarm.state.snapshot import Node
-from quorate.swarm.state.volume_marks import MountClass, marked_class
+from quorate.swarm.state.volume_marks import MARKS, MountClass, marked_class, read_patterns
 from quorate.swarm.state.volumes import local_mounts
 
 UNKNOWN_ATTRIBUTES = ("engine.", "node.platform.")
 """A snapshot lacks these, so constraints on them are assumed to be met."""
+TEMPLATE = re.compile(r"\{\{.*?\}\}")
 
 
 def may_run_on(service: SwarmService, node: Node) -> bool:
     """Return whether the node meets the service's constraints and is not a drained manager."""
-    if node.member and node.availability == "drain":
+    # A former manager keeps its label, and never ran tasks if that says so.
+    if node.availability == "drain" and (node.member or node.labels.get(LABEL_SCHEDULABLE) == "false"):
         return False
     info = NodeInfo(node.id, node.hostname, node.address, node.role, labels=node.labels)
     constraints = (one.strip() for one in constraints_of(service.spec))
     return all(one.lower().startswith(UNKNOWN_ATTRIBUTES) or satisfies(info, one) for one in constraints)
+
+
+def _resolves_to(source: LocalMount, mount: LocalMount) -> bool:
+    """Return whether a spec's mount, whose name may be a template such as `db-{{.Task.Slot}}`, is `mount`."""
+    pattern = "*".join(map(glob.escape, TEMPLATE.split(source.name)))
+    return source.kind is mount.kind and fnmatchcase(mount.name, pattern)
 
 
 class ServiceSpecs:
@@ -55,7 +67,7 @@ class ServiceSpecs:
         for mount in merge_mounts(mounts):
             names = mount.services or tuple(sorted(self._users.get(mount.name, ())))
             classes = {
-                marked_class(mount, service.spec) if service else MountClass.DATA
+                self._class_of(mount, service) if service else MountClass.DATA
                 for service in map(self._by_name.get, names)
             }
             safest = next((one for one in MountClass if one in classes), MountClass.DATA)
@@ -65,6 +77,17 @@ class ServiceSpecs:
             replicated=tuple(found[MountClass.REPLICATED]),
             disposable=tuple(found[MountClass.DISPOSABLE]),
         )
+
+    def _class_of(self, mount: LocalMount, service: SwarmService) -> MountClass:
+        """Classify a mount that the service has written to. `true` covers only those of its current spec."""
+        found = marked_class(mount, service.spec)
+        # An image's VOLUME is not in the spec, and a node lists it only while its task runs.
+        if found is MountClass.DATA or mount.kind is MountKind.ANONYMOUS:
+            return found
+        if any(_resolves_to(current, mount) for current in self._mounts[service.id]):
+            return found
+        labels = {k: v for k, v in service.labels.items() if k not in MARKS or "*" not in read_patterns(v)}
+        return marked_class(mount, {**service.spec, "Labels": labels})
 
     def in_use_on(self, node: Node) -> Iterator[LocalMount]:
         """Yield the mounts of the tasks that were alive when the node last reported to Swarm."""
