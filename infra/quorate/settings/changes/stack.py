@@ -28,7 +28,8 @@ class LivingStack:
     `slots` maps each occupied slot to its zone. `silent` lists the slots with an unreachable manager, and is
     None without a recent report. `whole` is true if the plan, the outputs and the leader agree on the slots.
     `existing_subnets` has the node subnets if the stack uses an existing VPC. `protected_files` is the file
-    system's ID if the previous update protected it. `disks` is keyed by group name.
+    system's ID if the previous update protected it. `disks` is keyed by group name. `managers_schedulable` is
+    None if the plan is unknown.
     """
 
     cluster: str
@@ -45,6 +46,7 @@ class LivingStack:
     pools: tuple[str, ...] = ()
     zones: tuple[ZoneId, ...] = ()
     disks: Mapping[str, DeployedDisk] = field(default_factory=dict)
+    managers_schedulable: bool | None = None
 
 
 class ExposureRefused(UsageError):
@@ -90,6 +92,13 @@ def check_changes(settings: Settings, living: LivingStack, namespace: str) -> tu
     coming = {name: zone for name, zone in planned.items() if name not in living.slots}
     if problems := list(_silent_managers(living, leaving)):
         raise SettingsRefused(namespace, problems)
+    if settings.protect and (removed := _removed_schedulable_slots(settings, living)):
+        reason = (
+            "this change terminates their managers, which may hold local volumes. Move any data off them, "
+            f"then repeat the change with {qualified_key(namespace, 'protect')} set to false"
+        )
+        limit = f"must keep the slots {', '.join(removed)} while protect is true"
+        raise SettingsRefused(namespace, [Problem("managers", sum(settings.spread), limit, reason)])
     reason = _exposure(settings, living, planned, leaving)
     if reason and not settings.accept_exposure:
         problem = Problem("acceptExposure", False, "must be true for this change", reason)
@@ -109,6 +118,22 @@ def check_changes(settings: Settings, living: LivingStack, namespace: str) -> tu
         *(f"{name} will be removed{when}" for name in sorted(leaving)),
         *(f"{name} is unchanged" for name in sorted(planned.keys() - coming.keys())),
     )
+
+
+def slot_removal_warnings(settings: Settings, living: LivingStack) -> list[str]:
+    """Return a warning for each removed slot whose manager may hold data."""
+    return [
+        f"removing {slot} terminates a manager that runs tasks. If it holds local volumes, the update waits "
+        "until you release them: see `quorate cluster status`"
+        for slot in _removed_schedulable_slots(settings, living)
+    ]
+
+
+def _removed_schedulable_slots(settings: Settings, living: LivingStack) -> list[str]:
+    deployed = living.managers_schedulable
+    if not (settings.managers_schedulable if deployed is None else deployed):
+        return []
+    return sorted(living.slots.keys() - {slot.name for slot in slots(settings.zones, settings.spread)})
 
 
 def _changed_vpc(settings: Settings, living: LivingStack) -> Iterator[Problem]:

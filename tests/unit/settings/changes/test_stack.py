@@ -15,6 +15,7 @@ from quorate.contract.zone_types import ZoneId
 from quorate.errors import QuorateError
 from quorate.layout import slots
 from quorate.settings import LivingStack, Settings, check_changes, check_names, parse
+from quorate.settings.changes.stack import slot_removal_warnings
 
 from ..conftest import ACCEPTED, as_handed_over
 
@@ -129,3 +130,23 @@ def test_the_name_and_the_region_of_a_cluster_stay() -> None:
         check_names(living, "quorate-renamed", "us-east-1", "quorate")
     with pytest.raises(QuorateError, match="aws:region = eu-west-1: must stay us-east-1"):
         check_names(living, "quorate-prod", "eu-west-1", "quorate")
+
+
+@pytest.mark.parametrize(("deployed", "wanted"), [(True, True), (True, False), (None, True)])
+def test_protect_guards_the_slot_of_a_manager_that_runs_tasks(deployed, wanted):
+    living = replace(standing(settings()), managers_schedulable=deployed)
+    keys = {"zones": [*ZONES[:2], "use1-az5"], "managersSchedulable": wanted}
+    (line,) = refused(settings(**keys, protect=True), living)
+    assert "manager-use1-az4-1 while protect is true" in line and "local volumes" in line
+
+    assert check_changes(settings(**keys, protect=False), living, "quorate")
+    (warning,) = slot_removal_warnings(settings(**keys, protect=False), living)
+    assert "manager-use1-az4-1" in warning
+
+
+def test_the_slot_guard_ignores_added_slots_and_managers_that_never_ran_tasks():
+    living = standing(settings(managers=3))
+    more = settings(managers=5, managersSchedulable=True, protect=True, acceptExposure=True)
+    moved = settings(zones=[*ZONES[:2], "use1-az5"], managersSchedulable=True, protect=True)
+    assert slot_removal_warnings(more, living) == []
+    assert check_changes(moved, replace(standing(settings()), managers_schedulable=False), "quorate")
