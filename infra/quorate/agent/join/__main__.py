@@ -16,6 +16,7 @@ from quorate.agent.join.boot import Boot
 from quorate.agent.join.cluster_id_check import read_certificate
 from quorate.agent.join.context import JoinContext
 from quorate.agent.join.launch_hook import LaunchHook, ServiceRecord
+from quorate.agent.join.local_data import may_hold_data
 from quorate.agent.join.restore_wait import RestoreWait
 from quorate.agent.join.warming import pull_images, stands_by
 from quorate.agent.journal import Journal, redact
@@ -75,6 +76,7 @@ def _boot(environment: Environment, journal: Journal, metadata: Metadata, user_d
         is_ending=metadata.must_terminate,
         lists_group=user_data.manages,
         termination=user_data.termination_hook,
+        may_hold_data=lambda: may_hold_data(environment),
     )
     table = CoordinationTable(aws, user_data.table)
     context = JoinContext(
@@ -183,7 +185,16 @@ def _abandon_without_user_data(
         shipper.flush(FAILURE_FLUSH_SECONDS)
     record = ServiceRecord(environment.state / SERVICE_RECORD)
     aws = Aws(region, metadata.endpoint)
-    LaunchHook(aws, LAUNCH_HOOK, group, instance, journal, record, metadata.must_terminate).abandon(reason)
+    LaunchHook(
+        aws,
+        LAUNCH_HOOK,
+        group,
+        instance,
+        journal,
+        record,
+        metadata.must_terminate,
+        may_hold_data=lambda: may_hold_data(environment),
+    ).abandon(reason)
 
 
 if __name__ == "__main__":

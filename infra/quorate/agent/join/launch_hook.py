@@ -74,7 +74,7 @@ class LaunchHook:
 
     `is_ending` returns whether the metadata shows that Auto Scaling is terminating the instance.
     `lists_group` is whether the role may describe the group. `termination` is the name of the termination
-    hook, which runs after the launch is abandoned.
+    hook, which runs after the launch is abandoned. `may_hold_data` returns whether the disk may have volumes.
     """
 
     aws: Aws
@@ -87,6 +87,7 @@ class LaunchHook:
     lists_group: bool = False
     termination: str = TERMINATION_HOOK
     clock: Callable[[], float] = time.monotonic
+    may_hold_data: Callable[[], bool] = lambda: False
     _heartbeat_at: float = field(init=False)
 
     def __post_init__(self) -> None:
@@ -145,8 +146,11 @@ class LaunchHook:
         """Complete the termination hook of an abandoned instance.
 
         The group may retain an instance whose termination hook is never completed, and only this node knows
-        for certain that it never joined.
+        for certain that it never joined. If it has data after all, the steward's gate decides.
         """
+        if self.may_hold_data():
+            self.journal.warning("termination hook not completed because this disk may hold data")
+            return
         for _ in Backoff(first=0.3, most=5.0).rounds(Deadline(END_SECONDS)):
             try:
                 if self.aws.complete(self.termination, self.group, self.instance, "CONTINUE"):

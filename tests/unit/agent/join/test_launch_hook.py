@@ -10,9 +10,12 @@ from typing import Any
 
 import pytest
 
+from quorate.agent.environment import read_environment
 from quorate.agent.join import launch_hook
 from quorate.agent.join.launch_hook import LaunchHook, ServiceRecord
+from quorate.agent.join.local_data import may_hold_data
 from quorate.agent.journal import Journal
+from quorate.contract.inventory import LocalMount, MountKind, write_inventory
 from quorate.errors import Unknown
 from quorate.swarm.retry import Backoff, Deadline
 from quorate.swarm.state.snapshot import Group, GroupInstance
@@ -142,6 +145,25 @@ def test_an_instance_that_is_given_up_is_let_go_by_its_termination_hook_too(hook
     aws = AutoScaling(waits_at=20.0)
     hook_of(aws).abandon("no JSON")
     assert aws.answers == ["launch ABANDON", "termination CONTINUE"]
+
+
+@pytest.mark.parametrize(
+    ("ledger", "completed"),
+    [
+        (None, True),
+        (write_inventory([]), True),
+        (write_inventory([LocalMount(MountKind.VOLUME, "db")]), False),
+        ("{", False),
+    ],
+    ids=["missing", "empty", "volume", "unreadable"],
+)
+def test_a_node_with_data_leaves_its_termination_hook_to_the_steward(hook_of, tmp_path, ledger, completed):
+    environment, aws = read_environment({"QUORATE_STATE": str(tmp_path)}), AutoScaling()
+    if ledger:
+        (tmp_path / "sampler").mkdir()
+        (tmp_path / "sampler/mounts.json").write_text(ledger)
+    hook_of(aws, may_hold_data=lambda: may_hold_data(environment)).abandon("cannot rejoin")
+    assert ("termination CONTINUE" in aws.answers) == completed
 
 
 def test_a_disk_that_takes_no_record_keeps_nobody_out_of_service(hook_of: Hook, tmp_path: Path) -> None:
