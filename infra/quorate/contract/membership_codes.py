@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from enum import StrEnum
 
+MANAGER_KEPT = "manager-kept"
+"""The code of the warning about a former manager that keeps its disk. Its subject is the instance ID."""
+
 
 class MembershipCode(StrEnum):
     """Programs compare these; the accompanying text may change."""

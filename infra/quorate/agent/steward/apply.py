@@ -1,5 +1,7 @@
 """Applies the actions chosen by `decide.py`. AWS writes first require a proof of leadership.
 
+A write that lets a disk be deleted also requires a clearance (see `data/clearance.py`).
+
 The proof is a Raft write committed in the same pass, followed by a conditional write of the epoch item. A
 partitioned leader considers itself the leader for about 19 s, but it cannot commit, so it can neither start
 nor renew an epoch. A proof expires after PROOF_SECONDS, which is shorter than both an AWS call that times out
@@ -15,10 +17,12 @@ from typing import assert_never
 
 from quorate.agent.journal import Journal
 from quorate.agent.steward.action_events import ActionEvents
+from quorate.agent.steward.data.clearance import require_clearance
 from quorate.agent.steward.failures import describe_error
 from quorate.agent.steward.isolation import Isolation
 from quorate.agent.steward.observe import Observer
 from quorate.agent.steward.state.actions import (
+    LABEL_DEPARTING,
     AbandonLaunch,
     Action,
     Activate,
@@ -209,7 +213,8 @@ class Applier:
                 labels = {LABEL_DRAIN_UNTIL: f"{until:.0f}"}
                 self.engine.update_node(node, availability="pause", labels=labels)
             case Activate():
-                self.engine.update_node(node, availability="active", without_labels=(LABEL_DRAIN_UNTIL,))
+                marks = (LABEL_DRAIN_UNTIL, LABEL_DEPARTING)
+                self.engine.update_node(node, availability="active", without_labels=marks)
             case EnterIngress():
                 labels = {LABEL_INGRESS: INGRESS_IN}
                 self.engine.update_node(node, labels=labels, without_labels=(LABEL_INGRESS_LEFT,))
@@ -225,6 +230,7 @@ class Applier:
                 assert_never(action)
 
     def _call_aws(self, action: AwsAction, snapshot: Snapshot) -> None:  # noqa: PLR0912 - one per action
+        require_clearance(action, snapshot)
         hooks = snapshot.plan or self.user_data
         match action:
             case PublishAddresses(addresses):

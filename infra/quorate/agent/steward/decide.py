@@ -14,6 +14,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from quorate.agent.steward.autoscale.pool_rules import note_silence, scale_pools
+from quorate.agent.steward.data.kept_managers import warn_about_kept_managers
 from quorate.agent.steward.data.pool_marks import with_pool_marks
 from quorate.agent.steward.data.warnings import warn_about_data
 from quorate.agent.steward.drain.move_tasks import Moves
@@ -35,6 +36,7 @@ from quorate.agent.steward.membership.managers import (
     promote_steady_node,
 )
 from quorate.agent.steward.membership.mixed_engines import manage_snapshots
+from quorate.agent.steward.membership.pause_departing import pause_departing_managers
 from quorate.agent.steward.membership.remove_dead_nodes import record_gone, remove_gone_nodes
 from quorate.agent.steward.membership.replace_unresponsive import replace_silent_instance
 from quorate.agent.steward.membership.role_changes import finish_last_change
@@ -116,6 +118,8 @@ def decide_membership(snapshot: Snapshot, draft: Draft) -> bool:
 
     # Auto Scaling retains a manager whose termination hook was abandoned until it is explicitly terminated.
     end_retained(view, draft)
+    with draft.isolated("warnings about kept managers"):
+        warn_about_kept_managers(view, draft)
 
     # Replacing a hung engine has no deadline, so it waits until no membership change is in progress.
     with draft.isolated("replacement of unresponsive instances"):
@@ -160,6 +164,10 @@ def decide_workload(snapshot: Snapshot, draft: Draft) -> None:
     # The set of draining nodes is now final. All other nodes can receive connections.
     with draft.isolated("load balancer targets"):
         place_targets(TargetsView(view), moves.may_be_left, draft)
+
+    # This yields to every rule above that updates the same node.
+    with draft.isolated("pausing departing managers"):
+        pause_departing_managers(view, moves, draft)
 
     # Forecasts and warnings change nothing, so they come last.
     with draft.isolated("forecasts"):

@@ -253,6 +253,7 @@ def _powered(world: World, addresses: Sequence[str], seconds: float) -> tuple[st
 def _fetch_inventories(world: World, addresses: Sequence[str]) -> list[FetchedPage]:
     host = world.running_host()
     reachable = {other.address: other for other in world.hosts.values() if world.connected(host, other)}
+    world.witness.data.polled(world, addresses, reachable)
     return [
         FetchedPage(write_inventory(reachable[address].mounts).encode())
         if address in reachable

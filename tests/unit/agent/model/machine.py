@@ -65,11 +65,14 @@ class Life(RuleBasedStateMachine):
         linger=st.booleans(),
         blind=st.booleans(),
         spot=st.booleans(),
+        schedulable=st.booleans(),
         deregistration=st.sampled_from([0.0, 0.0, 40.0, 300.0]),
         birth=BIRTHS,
     )
     def begin(self, layout: tuple[int, ...], birth: str, **more: Any) -> None:
         self.kind = {"layout": layout, "survive": "zone" if len(layout) > 1 else "none", **more}
+        # Only a group that retains its instances can keep a manager's disk.
+        self.kind["retain"] = more["schedulable"]
         self.world = new_world(self.kind)
         if birth == "without a parameter":
             self.do(do="fault", service="ssm", kind="error")
@@ -273,6 +276,17 @@ class Life(RuleBasedStateMachine):
     @rule(event=st.sampled_from(["write volume", "protect"]), then=THEN)
     def a_worker_gets_data_or_protection(self, event: str, then: float) -> None:
         self.do(do=event, where="worker")
+        self._then(then)
+
+    @precondition(lambda self: self.world.schedulable)
+    @rule(data=st.data(), event=st.sampled_from(["write volume", "protect"]), ends=st.booleans(), then=THEN)
+    def a_manager_gets_data_or_protection(
+        self, data: st.DataObject, event: str, ends: bool, then: float
+    ) -> None:
+        where = self._where(data)
+        self.do(do=event, where=where)
+        if ends:
+            self.do(do="end in order", where=where)
         self._then(then)
 
     @rule(seconds=PAUSES)

@@ -204,4 +204,6 @@ def test_a_roll_waits_for_its_own_backup(start, failure, code, hosts):
     assert len(world.hosts) == 1
     request = world.cloud.table[BACKUP_REQUEST_ITEM]["document"]["S"]
     put(world, BACKUP_STATUS_ITEM, BackupStatus("new", request=request, failure=failure).to_json())
-    assert (run_until(world).code, len(world.hosts)) == (code, hosts)
+    answer = run_until(world)
+    assert (answer.code, len(world.hosts)) == (code, hosts)
+    assert ("quorate cluster replace" in answer.reason) == bool(failure)

@@ -5,7 +5,7 @@ nobody is taken for gone who was not seen gone twice, and is gone; nothing outsi
 without a fresh proof of leadership; no leader gives up the lead unless AWS answers another manager; nobody
 makes a node active that an operator has drained; no worker is emptied whose instance is to stay and that no
 operator wants drained; no write of a steward ends a task that runs, but for one that is being replaced; the
-poll for membership reads no service and no task; no instance with known data or protection is replaced.
+poll for membership reads no service and no task; no call deletes a disk with known data or protection.
 """
 
 from __future__ import annotations
@@ -16,11 +16,10 @@ from dataclasses import dataclass, field
 from itertools import takewhile
 from typing import TYPE_CHECKING, Any
 
-from quorate.agent.steward.data.store import decode
 from quorate.contract.hook_times import DRAIN_SECONDS
-from quorate.contract.items import DOCUMENT, INVENTORY_ITEM
 
 from .cloud import CLUSTER, selection
+from .data_law import DataLaw
 from .processes import Process, Violation
 from .raft import Node, Swarm
 from .replacement_law import ReplacementLaw
@@ -158,6 +157,7 @@ class Witness:
     listed: dict[str, float] = field(default_factory=dict)  # when AWS last listed an instance that asked
     handovers: list[float] = field(default_factory=list)
     replacements: ReplacementLaw = field(default_factory=ReplacementLaw)
+    data: DataLaw = field(default_factory=DataLaw)
 
     @property
     def _process(self) -> Process | None:
@@ -386,11 +386,11 @@ class Witness:
         process = self._process
         if process is None or not process.name.startswith("steward"):
             return
-        if operation == "set_instance_health" and not self.record.held:
-            self._may_be_terminated(arguments["InstanceId"])
         what = self._change(operation, arguments)
         if what is None or self._ends_itself(operation, arguments):
             return
+        if "InstanceId" in arguments and not self.record.held:
+            self.data.check(self.world, self.record.looks[-1], operation, arguments)
         proved, now = self.record.proved, self.world.clock.now
         law(proved is not None, f"{process.name}: {what} without proof of leadership")
         assert proved is not None
@@ -402,17 +402,6 @@ class Witness:
             epoch == self.record.epoch,
             f"{process.name}: {what} in epoch {self.record.epoch} while {epoch} runs",
         )
-
-    def _may_be_terminated(self, instance: str) -> None:
-        """Check the termination gate against the group's listing and the inventory that leaders stored."""
-        listing = self.record.looks[-1].listing(instance)
-        law(
-            not (listing and listing[1]["ProtectedFromScaleIn"]), f"{instance} is terminated though protected"
-        )
-        item = self.world.cloud.table.get(INVENTORY_ITEM)
-        stored = decode(item[DOCUMENT]["S"]).get(instance) if item else None
-        holds_data = stored and stored.data and self.world.hosts[instance].mounts
-        law(not holds_data, f"{instance} is terminated with its volume")
 
     def _ends_itself(self, operation: str, arguments: Mapping[str, Any]) -> bool:
         """Say whether a host completes its own hook at the end of a cluster without a leader."""

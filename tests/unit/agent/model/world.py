@@ -33,6 +33,7 @@ class World:
 
     `hold`: seconds for which AWS can be held off from ending a manager. `spot`: the pool runs on spot
     capacity. `deregistration`: seconds until load balancers have let go of an instance that ends.
+    `schedulable`: managers run tasks.
     """
 
     def __init__(
@@ -48,11 +49,12 @@ class World:
         survive: str = "zone",
         hold: float = 86_400.0,
         spot: bool = False,
+        schedulable: bool = False,
         deregistration: float = 0.0,
     ) -> None:
         self.clock = Clock()
         self.cloud = Cloud(CLUSTER, reuse, linger, retain, deregistration)
-        self.spot = spot
+        self.spot, self.schedulable = spot, schedulable
         self.image, self.engine = "works", OLD_ENGINE
         self.hosts: dict[str, Host] = {}
         self.swarms: dict[str, Swarm] = {}
@@ -100,7 +102,7 @@ class World:
             "survive": self.survive,
             "layout": list(layout),
             "zones": list(self.zones),
-            "managers_schedulable": False,
+            "managers_schedulable": self.schedulable,
             "slots": slots,
             "pools": [
                 {"name": "general", "group": f"{CLUSTER}-worker-general", "labels": {"tier": "general"}}

@@ -146,10 +146,14 @@ class InventoryCollector:
 
 
 def _targets(snapshot: Snapshot) -> dict[str, Target]:
-    """Return the instances that are in service or have a labelled node."""
+    """Return the instances that are in service, wait to be released, or have a labelled node."""
     addresses = {one.id: one.address or "" for zone in snapshot.zones.values() for one in zone.values()}
     listed = (one for group in (snapshot.groups or {}).values() for one in group.instances)
-    targets = {one.id: Target(addresses.get(one.id, "")) for one in listed if one.in_service}
+    targets = {
+        one.id: Target(addresses.get(one.id, ""))
+        for one in listed
+        if one.in_service or ((one.terminating_wait or one.retained) and addresses.get(one.id))
+    }
     for node in snapshot.nodes:
         if instance := node.instance:
             nodes = (*targets.get(instance, NO_TARGET).nodes, node)

@@ -1,6 +1,6 @@
 """The one check before Quorate terminates a running instance.
 
-`scale`, `roll`, automatic scale-in, zone rebalancing and the replacement of unresponsive nodes all call it.
+Rules ask it in order to choose and explain their actions, and `clearance.py` enforces it on each AWS call.
 It reads only the snapshot. When it needs a newer inventory it requests one and returns PENDING.
 """
 
@@ -124,7 +124,11 @@ class Gate:
         # A worker that has just failed may have started a task since its last inventory. A manager is
         # replaced minutes after it fails, and quorum repair never waits for a poll.
         just_failed = one is not None and one.pool and instance not in self._known.errors
-        needs_poll = verdict.pending or verdict.replicated or just_failed or self._responds(instance)
+        # Nothing waits for the release of a former manager, so its disk is checked even without a node.
+        released = one is not None and one.slot and one.running and (one.listed.ending or one.listed.retained)
+        needs_poll = (
+            verdict.pending or verdict.replicated or just_failed or released or self._responds(instance)
+        )
         if instance in self._known.fresh or not needs_poll or verdict.outcome is Outcome.PROTECTED:
             return verdict
         self._draft.refresh_inventories.add(instance)
@@ -216,7 +220,7 @@ class Gate:
         return error or "it has not reported an inventory"
 
     def _why_wait(self, instance: str, service: str, leaving: Collection[str], keep_copies: int) -> str:
-        for other in sorted({*leaving, *self._terminating} - {instance}):
+        for other in sorted({*leaving, *self._terminating} - {instance} - self._queued_behind(instance)):
             if self._has_replica(other, service):
                 return f"{other}, which also holds a replica of {service}, is leaving"
         replicas, own = self._known.replicas[service], {node.id for node in self._nodes(instance)}
@@ -234,6 +238,11 @@ class Gate:
         if (copies := len(set(running) - own)) < keep_copies:
             return f"the number of other nodes that run {service} is {copies}, below {keep_copies}"
         return ""
+
+    def _queued_behind(self, instance: str) -> set[str]:
+        """Departing managers wait for the gate, so they go in ID order instead of waiting for each other."""
+        departing = {one.id for one in self._view.assignments if one.slot and not one.listed.stays}
+        return {other for other in departing if other > instance} if instance in departing else set()
 
     def _has_replica(self, instance: str, service: str) -> bool:
         return any(service in mount.services for mount in self.holdings(instance)[1])

@@ -1,7 +1,8 @@
 """Handle terminating instances: drain the node, remove it, and complete the lifecycle hook.
 
-The steward cannot prevent a termination. A hook only delays it, and a Spot interruption cannot be delayed. If
-a graceful exit is blocked, the steward logs the reason and extends the hook while that can still help.
+The steward cannot prevent a worker's termination. A hook only delays it, and a Spot interruption cannot be
+delayed. If a graceful exit is blocked, the steward logs the reason and extends the hook while that can still
+help. A manager's group retains the instance, so each step needs the gate (see `data/kept_managers.py`).
 
 A drain starts as soon as the termination is known. The node is removed only in Terminating:Wait, when its
 hook can be completed. Load balancer deregistration can take up to five minutes before that state.
@@ -9,6 +10,8 @@ hook can be completed. Load balancer deregistration can take up to five minutes 
 
 from __future__ import annotations
 
+from quorate.agent.steward.data.gate import Verdict
+from quorate.agent.steward.data.kept_managers import reason_to_keep, release_verdict
 from quorate.agent.steward.drain.move_tasks import Moves, drain_until
 from quorate.agent.steward.ingress.targets_view import leaving_seconds
 from quorate.agent.steward.state.actions import CompleteHook, EndRetained, Heartbeat, Remove
@@ -47,6 +50,8 @@ def release_leaving(view: ClusterView, draft: Draft) -> None:
         if any(node.member for node in nodes):
             # Extend the hook until the manager is demoted (see demote_departing_member).
             _send_heartbeat(one, draft)
+        elif not (verdict := release_verdict(view, one, draft)).allowed:
+            _hold(one, verdict, draft)
         elif nodes:
             # Swarm has already rescheduled the tasks of a node that is down. drain_leaving has the others.
             draft.do(*(Remove(node.id, code=Code.TERMINATING) for node in nodes if node.down))
@@ -64,6 +69,8 @@ def drain_leaving(view: ClusterView, moves: Moves, draft: Draft) -> None:
         draft.look_within(SPOT_LOOK_SECONDS)
     for one in _leaving(view, draft):
         nodes = view.nodes_of(one)
+        if one.slot and not _may_drain_manager(view, one, draft):
+            continue
         if not one.listed.terminating_wait:
             _empty_early(view, one, nodes, moves, draft)
         elif not any(node.member for node in nodes):
@@ -76,8 +83,29 @@ def end_retained(view: ClusterView, draft: Draft) -> None:
     A retained member waits for its replacement, like any other departing manager.
     """
     for one in view.assignments:
-        if one.listed.retained and not any(node.member for node in view.nodes_of(one)):
+        left_raft = one.listed.retained and not any(node.member for node in view.nodes_of(one))
+        if left_raft and release_verdict(view, one, draft).allowed:
             draft.do(EndRetained(one.id, code=Code.RETAINED))
+
+
+def _hold(one: Assignment, verdict: Verdict, draft: Draft) -> None:
+    """Explain why the gate holds a manager, and extend its hook unless its group retains it anyway."""
+    if verdict.pending:
+        return
+    draft.waits(one.id, f"the termination is on hold: {verdict}", Code.TERMINATION_BLOCKED)
+    if not one.group.retains:
+        _send_heartbeat(one, draft)
+
+
+def _may_drain_manager(view: ClusterView, one: Assignment, draft: Draft) -> bool:
+    """Return whether the manager is demoted and will be terminated, so that its tasks have to move."""
+    nodes = view.nodes_of(one)
+    if any(node.member for node in nodes):
+        return False
+    if any(drain_until(node) is not None for node in nodes):
+        # The drain itself outdates the inventory and degrades replicated services. Only a refusal cancels it.
+        return not ((kept := reason_to_keep(view, one, draft)) and kept.refused)
+    return release_verdict(view, one, draft).allowed
 
 
 def _empty_early(

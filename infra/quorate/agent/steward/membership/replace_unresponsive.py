@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
+from quorate.agent.steward.data.clearance import exemption
 from quorate.agent.steward.data.gate import Gate, Outcome
+from quorate.agent.steward.data.kept_managers import kept_managers
 from quorate.agent.steward.membership.replacement_brake import ReplacementBrake
 from quorate.agent.steward.state.actions import MarkUnhealthy
 from quorate.agent.steward.state.decision import Draft
@@ -35,12 +37,16 @@ def replace_silent_instance(view: ClusterView, draft: Draft) -> None:
     since = draft.remember("silent_since", (_silence_key(view, one) for one, _ in silent.values()))
     marked = {i: at for i, at in draft.before.marked_at.items() if draft.now - at < MARK_AGAIN_SECONDS}
     # Group listings lag, so the steward's own marks count. A reachable manager that waits for its successor
-    # does not: it may be waiting for the very instance that is unresponsive.
+    # does not: it may be waiting for the very instance that is unresponsive. Nor does a termination that may
+    # never finish, because its zone has failed or its disk is kept.
+    kept = kept_managers(view, draft)
     busy_roles = {
         _role(one)
         for one in view.assignments
         if (not one.listed.healthy or one.listed.terminating or (one.id in marked and one.id in silent))
         and not any(node.reachable for node in view.nodes_of(one))
+        and one.listed.zone in view.answering_zones
+        and one.id not in kept
     }
     gate, brake = Gate(view, draft), ReplacementBrake(view, draft, silent, marked)
     may_replace, timeout = draft.may_change_membership, draft.timers.unresponsive
@@ -49,7 +55,9 @@ def replace_silent_instance(view: ClusterView, draft: Draft) -> None:
         repeat = one.id in marked
         if repeat and draft.now - marked[one.id] < RETRY_SECONDS:
             continue
-        spared = _reason_to_spare(view, gate, one, marked)
+        mark = MarkUnhealthy(one.id, code=Code.UNRESPONSIVE)
+        gated = not exemption(view, mark)
+        spared = (_gate_refusal(gate, one, marked) if gated else None) or _operator_drain(view, gate, one)
         if draft.now - since[_silence_key(view, one)] < timeout:
             outlook = f"not replaced: {spared}" if spared else f"it will be replaced after {timeout:.0f} s"
             draft.waits(one.id, f"{one.id} is running, but {trouble}: {outlook}", Code.UNRESPONSIVE)
@@ -76,10 +84,10 @@ def replace_silent_instance(view: ClusterView, draft: Draft) -> None:
         elif reason := _reason_against_replacing(view, one):
             # It may still be alive, so the zone goal applies as well.
             draft.refuses(one.id, f"{text}: not replaced: {reason}", Code.QUORUM_AT_RISK)
-        elif not (verdict := gate.check(one.id, leaving=marked)).allowed:
+        elif gated and not (verdict := gate.check(one.id, leaving=marked)).allowed:
             draft.waits(one.id, f"{text}: {verdict}", Code.TERMINATION_BLOCKED)
         else:
-            draft.do(MarkUnhealthy(one.id, code=Code.UNRESPONSIVE))
+            draft.do(mark)
             draft.waits(
                 one.id, f"{text}: marking it unhealthy so that Auto Scaling replaces it", Code.UNRESPONSIVE
             )
@@ -101,20 +109,25 @@ def _is_worker(view: ClusterView, one: Assignment) -> bool:
     return one.pool is not None and not any(node.member for node in view.nodes_of(one))
 
 
-def _reason_to_spare(view: ClusterView, gate: Gate, one: Assignment, marked: Collection[str]) -> str | None:
+def _gate_refusal(gate: Gate, one: Assignment, marked: Collection[str]) -> str | None:
     """Return why only an operator may terminate this instance, with the remedy, or None."""
     verdict = gate.preview(one.id, leaving=marked)
     if verdict.outcome is Outcome.PROTECTED:
         return f"{verdict}. {verdict.remedy}"
     if verdict.refused:
         return f"{verdict}. Reboot the instance, or terminate it yourself to give up its data"
+    return None
+
+
+def _operator_drain(view: ClusterView, gate: Gate, one: Assignment) -> str | None:
+    """Return why the instance is spared for an operator's maintenance, with the remedy, or None."""
     for node in view.nodes_of(one):
         # Quorate itself drains new nodes, unschedulable managers and nodes that it scales in.
         takes_tasks = one.slot is None or node.labels.get(LABEL_SCHEDULABLE) == "true"
         by_operator = node.instance is not None and takes_tasks and LABEL_UNNEEDED not in node.labels
         if node.availability == "drain" and by_operator and not view.superseded(node):
             remedy = f"Restart its engine, or run `quorate cluster undrain {one.id}` to have it replaced"
-            return f"{verdict.name} was drained by an operator. {remedy}"
+            return f"{gate.name(one.id)} was drained by an operator. {remedy}"
     return None
 
 

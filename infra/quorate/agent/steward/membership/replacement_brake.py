@@ -100,4 +100,7 @@ class ReplacementBrake:
 
     def _condemned(self, one: Assignment) -> bool:
         """Return whether a running worker was marked unhealthy, for example by the previous leader."""
+        if one.listed.zone not in self._view.answering_zones:
+            # Auto Scaling marks the instances of a failed zone itself, and may be unable to terminate them.
+            return False
         return one.running and not one.listed.healthy and any(node.down for node in self._view.nodes_of(one))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from quorate.agent.steward.data.gate import Gate
+from quorate.agent.steward.data.clearance import clearance
 from quorate.agent.steward.state.actions import AbandonLaunch, Drain, MarkUnhealthy, Promote, Remove
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.quorum import verdict_on_demotion
@@ -94,9 +94,9 @@ def _give_up_promotion(view: ClusterView, node: Node, draft: Draft) -> None:
             # Auto Scaling ignores instance health until the launch completes, which can take minutes.
             draft.do(AbandonLaunch(one.group.name, one.id, code=Code.PROMOTION_FAILED))
         elif one.listed.healthy:
-            verdict = Gate(view, draft).check(one.id)
-            if verdict.allowed:
-                draft.do(MarkUnhealthy(one.id, code=Code.PROMOTION_FAILED))
+            mark = MarkUnhealthy(one.id, code=Code.PROMOTION_FAILED)
+            if (verdict := clearance(view, mark, draft)).allowed:
+                draft.do(mark)
             else:
                 # The node blocks every membership change, so it is removed regardless. Without a node, the
                 # instance is left to replace_silent_instance.

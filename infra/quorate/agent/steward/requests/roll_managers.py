@@ -9,7 +9,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 
-from quorate.agent.steward.data.gate import Gate
+from quorate.agent.steward.data.gate import Gate, Outcome
+from quorate.agent.steward.data.kept_managers import kept_managers
 from quorate.agent.steward.ingress.targets_view import TargetsView, leaving_seconds
 from quorate.agent.steward.membership.remove_dead_nodes import may_count_dead
 from quorate.agent.steward.requests.check_managers import (
@@ -18,7 +19,7 @@ from quorate.agent.steward.requests.check_managers import (
     in_order,
     why_degraded,
 )
-from quorate.agent.steward.requests.check_termination import gate_refusals
+from quorate.agent.steward.requests.check_termination import CODES, gate_refusals
 from quorate.agent.steward.requests.validation import summarize
 from quorate.agent.steward.state.actions import ReplaceManager, RequestBackup
 from quorate.agent.steward.state.decision import Draft
@@ -86,7 +87,11 @@ class ManagerRoll:
         if backup is None:
             return self._wait(answer, "backup", "requested", ReasonCode.BACKUP_FAILED)
         if backup.failure:
-            return self._stop(answer, ReasonCode.BACKUP_FAILED, f"the backup failed: {backup.failure}")
+            reason = (
+                f"the backup failed: {backup.failure}. To continue without one, for example to add disk or "
+                "memory, run `quorate cluster replace NODE` for each manager"
+            )
+            return self._stop(answer, ReasonCode.BACKUP_FAILED, reason)
         answer = _noted(self.view, answer, "backup", f"stored {backup.last_id}")
         return self._next_step(answer, replace(answer.roll, awaits_backup=False))
 
@@ -126,14 +131,17 @@ class ManagerRoll:
         successor = next(
             (node for node in view.members if node.instance in staying and view.proven(node)), None
         )
-        if successor is None:
+        if successor is None and any(slot.name == roll.slot for slot in view.plan.slots):
             return self._await_promotion(answer, staying)
-        if text := self._unfinished(roll, str(successor.instance)):
+        if kept := kept_managers(view, self.draft).get(roll.current):
+            if kept.outcome in {Outcome.DATA, Outcome.PROTECTED}:
+                return self._stop(answer, *summarize(gate_refusals([kept])))
+            return self._wait(answer, roll.current, kept.reason, CODES[kept.outcome])
+        if text := self._unfinished(roll, successor.instance if successor else None):
             return self._wait(answer, roll.current, text)
         # A response is written only after a Raft write in the same pass (see apply.py), so this is proven.
-        text = (
-            f"replaced by {successor.instance} (engine {successor.engine}), and the swarm committed a write"
-        )
+        text = f"replaced by {successor.instance} (engine {successor.engine})" if successor else "removed"
+        text += ", and the swarm committed a write"
         answer = _noted(view, answer, roll.current, f"{text}; {describe_tolerance(view)}")
         roll = RollProgress(roll.queued, replaced=(*roll.replaced, roll.current))
         return self._choose_next(self._next_step(answer, roll))
@@ -155,13 +163,14 @@ class ManagerRoll:
             text = f"waiting for {staying[0]} to join"
         return self._wait(answer, roll.current, text, ReasonCode.LAUNCH_FAILED)
 
-    def _unfinished(self, roll: RollProgress, new: str) -> str:
+    def _unfinished(self, roll: RollProgress, new: str | None) -> str:
         view = self.view
         old = view.assignment_of.get(roll.current)
         # Once a manager has left the swarm, the next step need not wait for its termination hook.
-        if roll.current in view.nodes_labelled or (old and old.listed.ending and not roll.queued):
-            return f"{new} holds the Raft log; removing the old manager"
-        if not view.assignment_of[new].listed.in_service or new in TargetsView(view).awaited:
+        unreleased = old and (old.listed.ending or old.listed.retained) and not roll.queued
+        if roll.current in view.nodes_labelled or unreleased:
+            return f"{new} holds the Raft log; removing the old manager" if new else "removing the manager"
+        if new and (not view.assignment_of[new].listed.in_service or new in TargetsView(view).awaited):
             return f"waiting for {new} to be in service"
         if any(node.instance and node.state == "unknown" for node in view.snapshot.nodes):
             return "waiting for the nodes to reconnect to the new leader"

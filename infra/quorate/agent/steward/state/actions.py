@@ -6,7 +6,11 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from quorate.contract.forecasts import DrainForecast
+from quorate.contract.labels import LABEL_PREFIX
 from quorate.contract.requests import StewardAnswer
+
+LABEL_DEPARTING = f"{LABEL_PREFIX}departing"
+"""Marks a manager that the steward paused while it waits for its successor. `Activate` removes it."""
 
 
 @dataclass(frozen=True)
@@ -56,7 +60,7 @@ class Pause:
 
 @dataclass(frozen=True)
 class Activate:
-    """Make a node schedulable again after a request paused or drained it."""
+    """Make a node schedulable again after the steward paused or drained it."""
 
     node: str
 

@@ -245,7 +245,7 @@ def test_a_manager_that_aws_ends_leaves_the_load_balancer_while_it_keeps_its_vot
     cluster.terminate("b1")
     cluster.run(300)
     assert "quorate.ingress" not in cluster.labels["n-b1"] and cluster.balancer.state("i-b1") is None
-    assert (cluster.swarm.available["n-b1"], cluster.lost) == ("active", [])
+    assert (cluster.swarm.available["n-b1"], cluster.lost) == ("pause", [])
 
 
 def test_managers_that_are_to_take_no_tasks_any_more_are_drained_when_their_targets_are_gone() -> None:

@@ -1,0 +1,108 @@
+"""The last check before an action that lets a disk be deleted.
+
+`apply.py` calls `require_clearance` for every AWS write, so a rule that forgets the gate cannot lose data. An
+action needs either the gate's verdict on a fresh inventory or an `Exemption`. Exemptions and the operator's
+consent are derived from the snapshot: a rule cannot claim them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from enum import StrEnum
+
+from quorate.agent.steward.data.gate import Gate, Outcome, Verdict
+from quorate.agent.steward.membership.teardown import being_deleted
+from quorate.agent.steward.state.actions import (
+    AbandonLaunch,
+    Action,
+    CompleteHook,
+    EndInstance,
+    EndRetained,
+    MarkUnhealthy,
+    ReplaceManager,
+    SetDesired,
+)
+from quorate.agent.steward.state.decision import Draft
+from quorate.agent.steward.state.memory import Memory
+from quorate.agent.steward.state.view import Assignment, ClusterView
+from quorate.errors import Failed
+from quorate.swarm.state.snapshot import Snapshot
+
+Termination = AbandonLaunch | CompleteHook | EndInstance | EndRetained | MarkUnhealthy | ReplaceManager
+
+
+class Exemption(StrEnum):
+    """Why an action needs no clearance."""
+
+    TEARDOWN = "the cluster is being destroyed"
+    TERMINATED = "EC2 has already terminated the instance"
+    WORKER_TERMINATING = "AWS terminates the worker when its hook times out"
+    FAILED_LAUNCH = "AWS terminates an instance that does not enter service"
+    RETAINED = "the manager's group keeps the instance until its termination hook is cleared"
+
+
+def require_clearance(action: Action, snapshot: Snapshot) -> None:
+    """Raise Failed if the action could delete a disk that the gate has not cleared in this snapshot."""
+    if not isinstance(action, Termination | SetDesired):
+        return
+    if snapshot.plan is None or snapshot.groups is None:
+        raise Failed("no clearance: the plan or the groups are unknown")
+    view = ClusterView(snapshot, snapshot.plan, snapshot.groups)
+    for verdict in _verdicts(view, action, Draft(snapshot.now, Memory())):
+        if not verdict.allowed:
+            raise Failed(f"no clearance: {verdict}")
+
+
+def clearance(view: ClusterView, action: Termination, draft: Draft) -> Verdict:
+    """Return the verdict that `require_clearance` enforces, and request an inventory if it needs one."""
+    gate, instance = Gate(view, draft), action.instance
+    if exempt := exemption(view, action):
+        return Verdict(instance, gate.name(instance), note=exempt)
+    consent = consent_for(view, instance)
+    known = gate.preview(instance, delete_volumes=consent)
+    # Routine polls notice when the data is removed, so a refusal needs no poll of its own.
+    return known if known.outcome is Outcome.DATA else gate.check(instance, delete_volumes=consent)
+
+
+def exemption(view: ClusterView, action: Termination) -> Exemption | None:
+    """Return why the action needs no clearance, or None if it does."""
+    if being_deleted(view):
+        return Exemption.TEARDOWN
+    one = view.assignment_of.get(action.instance)
+    return None if one is None else _exemption_of(view, one, action)
+
+
+def _exemption_of(view: ClusterView, one: Assignment, action: Termination) -> Exemption | None:
+    # EC2 eventually stops listing a terminated instance.
+    if one.ec2.ended if one.ec2 else one.listed.terminating and one.listed.zone in view.snapshot.zones:
+        return Exemption.TERMINATED
+    match action:
+        case CompleteHook() if one.slot is None and one.listed.terminating and not one.group.retains:
+            return Exemption.WORKER_TERMINATING
+        case AbandonLaunch() if one.listed.lifecycle == "Pending:Wait":
+            return Exemption.FAILED_LAUNCH
+        case MarkUnhealthy() if one.slot and one.group.retains and not one.listed.protected:
+            # This only makes the group launch a successor, which quorum repair needs.
+            return Exemption.RETAINED
+    return None
+
+
+def consent_for(view: ClusterView, instance: str) -> tuple[str, ...] | None:
+    """Return the `--delete-volumes` of the manager roll or replacement that is replacing this instance.
+
+    The consent ends with the request, unless the instance has left the swarm and can get no new data.
+    """
+    requests = view.snapshot.requests
+    request, answer = (requests.request, requests.answer) if requests else (None, None)
+    if request is None or answer is None or answer.request != request.id:
+        return None
+    in_progress = instance == answer.roll.current and not answer.finished and not request.cancel
+    return request.delete_volumes if in_progress or instance in answer.roll.replaced else None
+
+
+def _verdicts(view: ClusterView, action: Termination | SetDesired, draft: Draft) -> Iterator[Verdict]:
+    if not isinstance(action, SetDesired):
+        yield clearance(view, action, draft)
+    elif action.count < (group := view.groups[action.group]).desired:
+        # Auto Scaling chooses which instances to terminate.
+        yield from map(Gate(view, draft).check, sorted(group.size.unprotected))

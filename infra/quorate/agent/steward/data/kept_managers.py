@@ -1,0 +1,65 @@
+"""Keeps the disk of a departing manager that the gate refuses.
+
+Such a manager is demoted like any other, so the quorum never waits for it. It then stays in the swarm as a
+worker and keeps its tasks, while its group retains the instance.
+"""
+
+from __future__ import annotations
+
+from quorate.agent.steward.data.clearance import clearance, consent_for, exemption
+from quorate.agent.steward.data.gate import Gate, Outcome, Verdict
+from quorate.agent.steward.state.actions import CompleteHook
+from quorate.agent.steward.state.decision import Draft
+from quorate.agent.steward.state.view import Assignment, ClusterView
+from quorate.contract.membership_codes import MANAGER_KEPT
+
+
+def release_verdict(view: ClusterView, one: Assignment, draft: Draft) -> Verdict:
+    """Return whether a terminating or retained instance may be drained, removed or released now."""
+    with draft.isolated(f"the termination of {one.id}"):
+        return clearance(view, CompleteHook(one.group.name, one.id), draft)
+    return Verdict(one.id, one.id, Outcome.UNKNOWN, "cannot be checked for volumes")
+
+
+def reason_to_keep(view: ClusterView, one: Assignment, draft: Draft) -> Verdict | None:
+    """Return the gate's objection to releasing the instance, according to its last inventory."""
+    if exemption(view, CompleteHook(one.group.name, one.id)):
+        return None
+    verdict = Gate(view, draft).preview(one.id, delete_volumes=consent_for(view, one.id))
+    return None if verdict.allowed or verdict.pending else verdict
+
+
+def kept_managers(view: ClusterView, draft: Draft) -> dict[str, Verdict]:
+    """Return the former managers whose termination is held back, by instance ID."""
+    return {
+        one.id: verdict
+        for one in view.assignments
+        if one.slot
+        and (one.listed.ending or one.listed.retained)
+        and not any(node.member for node in view.nodes_of(one))
+        and (verdict := reason_to_keep(view, one, draft))
+        # A replicated service is briefly unhealthy in every roll.
+        and (verdict.refused or one.listed.retained)
+    }
+
+
+def warn_about_kept_managers(view: ClusterView, draft: Draft) -> None:
+    """Name each kept manager in `status`, with the remedy."""
+    for instance, verdict in kept_managers(view, draft).items():
+        message = f"a former manager is not terminated: {verdict}. {_remedy(verdict)}"
+        if not view.assignment_of[instance].group.retains:
+            message += ". AWS terminates it within a day unless you run `pulumi up` to enable retention"
+        draft.warn(MANAGER_KEPT, instance, message)
+
+
+def _remedy(verdict: Verdict) -> str:
+    command = f"quorate cluster replace {verdict.instance} --interrupt --delete-volumes"
+    match verdict.outcome:
+        case Outcome.DATA:
+            return f"Copy the data that you need, then run `{command}`"
+        case Outcome.UNKNOWN:
+            return f"Check quorate-sampler on the node, or give up its data with `{command}`"
+        case Outcome.WAIT:
+            names = " ".join(mount.name for mount in verdict.replicated)
+            return f"{verdict.remedy}, or give up the replica with `{command} {names}`"
+    return verdict.remedy

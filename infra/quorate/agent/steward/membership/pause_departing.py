@@ -1,0 +1,54 @@
+"""Keeps new tasks off a schedulable manager that waits for its successor, which can take days."""
+
+from __future__ import annotations
+
+from quorate.agent.steward.data.kept_managers import reason_to_keep, release_verdict
+from quorate.agent.steward.data.specs import may_run_on
+from quorate.agent.steward.drain.move_tasks import Moves, drain_until
+from quorate.agent.steward.ingress.targets_view import TargetsView
+from quorate.agent.steward.state.actions import LABEL_DEPARTING, Label, NodeAction
+from quorate.agent.steward.state.decision import Draft
+from quorate.agent.steward.state.view import ClusterView
+from quorate.swarm.state.snapshot import Node
+
+
+def pause_departing_managers(view: ClusterView, moves: Moves, draft: Draft) -> None:
+    """Pause each departing manager whose services can run elsewhere, and reactivate it if that changes.
+
+    A manager whose data is kept stays active, because a task that fails must restart next to its volume.
+    """
+    if not (view.plan.managers_schedulable and view.snapshot.workload_known):
+        return
+    # A second update to a node in the same pass would fail with a version conflict.
+    written = {action.node for action in draft.actions if isinstance(action, NodeAction)}
+    for one in view.assignments:
+        node = view.only_ready_node(one) if one.slot else None
+        if node is None or node.instance != one.id or node.id in written or drain_until(node) is not None:
+            continue
+        paused = node.availability == "pause" and LABEL_DEPARTING in node.labels
+        if not paused and not (node.availability == "active" and node.member):
+            continue
+        replaceable = view.departing(node) and _others_can_take_over(view, node)
+        if not replaceable or ((kept := reason_to_keep(view, one, draft)) and kept.refused):
+            if paused:
+                moves.give_back(node)
+        # Swarm stops the load balancer's health service only on an active node.
+        elif not paused and not TargetsView(view).is_in(node) and release_verdict(view, one, draft).allowed:
+            draft.do(Label(node.id, {LABEL_DEPARTING: "true"}, "pause"))
+
+
+def _others_can_take_over(view: ClusterView, node: Node) -> bool:
+    """Return whether a node that stays meets the constraints of each replicated service on this one."""
+    others = [
+        other
+        for one in view.assignments
+        if one.stays and one.planned and (other := view.only_ready_node(one)) and other is not node
+        if other.availability == "active"
+    ]
+    workload = view.snapshot.workload
+    there = {task.service for task in workload.tasks if task.alive and task.node == node.id}
+    return bool(others) and all(
+        any(may_run_on(service, other) for other in others)
+        for service in workload.services
+        if service.id in there and service.replicas is not None
+    )

@@ -1,0 +1,66 @@
+"""No call of a steward deletes a disk that holds known data or is protected, or that it has not checked."""
+
+from dataclasses import dataclass, field
+
+from quorate.agent.steward.data.store import decode
+from quorate.contract.items import DOCUMENT, INVENTORY_ITEM
+from quorate.swarm.cloud.dynamodb import TableItems
+
+from .processes import Violation
+
+FRESH_SECONDS = 90.0  # an inventory's limit, plus a pass in which every call times out
+
+
+@dataclass
+class DataLaw:
+    """Judges each call by the inventories that its caller received, and by those that leaders stored."""
+
+    polled_at: dict = field(default_factory=dict)
+    reported: dict = field(default_factory=dict)
+
+    def polled(self, world, addresses, reachable):
+        asker = world.running_host().instance
+        for address in addresses:
+            self.polled_at[asker, address] = world.clock.now
+            if address in reachable:
+                self.reported[asker, reachable[address].instance] = reachable[address].mounts
+
+    def check(self, world, look, operation, arguments):
+        one = world.cloud.instances[arguments["InstanceId"]]
+        if not self._deletes_disk(world, look, one, operation, arguments):
+            return
+        host, asker = world.hosts[one.id], world.running_host().instance
+        if (listing := look.listing(one.id)) and listing[1]["ProtectedFromScaleIn"]:
+            raise Violation(f"{one.id} is terminated though protected ({operation})")
+        item = world.cloud.table.get(INVENTORY_ITEM)
+        stored = decode(item[DOCUMENT]["S"]).get(one.id) if item else None
+        known = self.reported.get((asker, one.id), stored and stored.data)
+        if known and host.mounts and not self._has_consent(world, host):
+            raise Violation(f"{one.id} is terminated with its volume ({operation})")
+        age = world.clock.now - self.polled_at.get((asker, one.address), float("-inf"))
+        seen_running = look.ec2.get(one.id, {}).get("State") == {"Name": "running"}
+        if operation == "complete_lifecycle_action" and seen_running and age > FRESH_SECONDS:
+            raise Violation(f"{one.id} is terminated without a fresh inventory")
+
+    @staticmethod
+    def _deletes_disk(world, look, one, operation, arguments):
+        """Return whether the call decides the fate of a disk that AWS would otherwise keep."""
+        slots = [group for name, group in look.groups.items() if "-manager-" in name]
+        if one.ended or not any(group["DesiredCapacity"] for group in slots):
+            return False
+        manager = world.cloud.groups[one.group].role == "manager"
+        if operation == "complete_lifecycle_action":
+            return manager and arguments["LifecycleHookName"] == "quorate-termination"
+        if operation == "set_instance_health":
+            return not (manager and world.cloud.retain) or look.listing(one.id)[1]["ProtectedFromScaleIn"]
+        return operation == "terminate_instance_in_auto_scaling_group"
+
+    @staticmethod
+    def _has_consent(world, host):
+        requests = TableItems(world.cloud.table).requests()
+        names = requests.request.delete_volumes if requests.request else None
+        if names is None or requests.answer is None:
+            return False
+        roll = requests.answer.roll
+        replaced = host.instance in roll.replaced or (requests.open and host.instance == roll.current)
+        return replaced and (not names or {mount.name for mount in host.mounts} <= set(names))

@@ -1,0 +1,209 @@
+"""Managers that run tasks keep their disks until an operator consents. The real steward runs on the model."""
+
+from contextlib import ExitStack, closing
+
+import pytest
+
+from quorate.agent.steward import apply
+from quorate.agent.steward.data import collector
+from quorate.agent.steward.data.gate import Verdict
+from quorate.agent.steward.drain import terminating_nodes
+
+from . import cloud
+from .processes import Violation
+from .test_upgrades import FOLLOWER, LAST_FOLLOWER, report, run_until
+from .world import World
+
+HOOK_SECONDS = 200.0
+
+
+@pytest.fixture
+def start(monkeypatch):
+    """By default, one schedulable manager and no workers, as in the `trial` size of `quorate init`."""
+    monkeypatch.setattr(cloud, "TERMINATION_SECONDS", HOOK_SECONDS)
+    with ExitStack() as stack:
+
+        def start(layout=(1,), workers=0, retain=True):
+            world = World(layout, workers, retain=retain, survive="none", schedulable=True)
+            stack.enter_context(closing(world))
+            world.do(do="launch")
+            world.do(do="expect whole")
+            return world
+
+        yield start
+
+
+def instance(world, where):
+    return world.cloud.instances[world.in_slot(where).instance]
+
+
+def node(world, one):
+    return world.cluster().nodes[world.hosts[one.id].node]
+
+
+def kept(world):
+    return {one.subject: one.message for one in report(world).warnings if one.code == "manager-kept"}
+
+
+def stop_and_start(world, event="write volume"):
+    old = instance(world, "leader")
+    world.do(do=event, where="leader")
+    world.pass_by(40)
+    world.do(do="stop all")
+    world.pass_by(HOOK_SECONDS + 10)
+    assert old.lifecycle == "Terminating:Retained"
+    world.do(do="start all")
+    world.pass_by(90)
+    return old
+
+
+def fail_roll(world, **options):
+    old = instance(world, "leader")
+    world.do(do="image", image="engine fails")
+    world.do(do="roll managers", seconds=20, **options)
+    assert run_until(world).code == "launch-failed"
+    return old
+
+
+def roll_back_image(world):
+    world.do(do="image", image="works")
+    world.do(do="terminate", where="manager-use1-az1-1")
+    world.pass_by(60)
+
+
+def replace(world, old, **options):
+    world.do(do="roll managers", kind="replace", nodes=[old.id], **options)
+    return run_until(world)
+
+
+@pytest.mark.parametrize(
+    ("event", "remedy"),
+    [("write volume", "replace i-01 --interrupt --delete-volumes"), ("protect", "set-instance-protection")],
+)
+def test_a_retained_manager_with_data_or_protection_is_kept(start, event, remedy):
+    world = start()
+    old = stop_and_start(world, event)
+    assert old.lifecycle == "Terminating:Retained" and world.managers_healthy()
+    assert (node(world, old).role, node(world, old).availability) == ("worker", "active")
+    assert remedy in kept(world)[old.id]
+
+    world.do(do="heal")  # removes the volume and the protection
+    world.do(do="expect whole", seconds=60)
+    assert old.ended
+
+
+def test_replace_releases_a_kept_manager_only_with_consent_to_its_volume(start):
+    world = start()
+    old = stop_and_start(world)
+    assert replace(world, old, delete_volumes=["other"]).code == "holds-data" and not old.ended
+    assert replace(world, old, delete_volumes=["db"]).state == "done" and old.ended
+    assert len(world.hosts) == 2
+
+
+def test_replace_releases_a_kept_manager_whose_slot_was_removed(start):
+    world = start((3,))
+    old = instance(world, "manager-use1-az1-3")
+    world.do(do="write volume", where=old.id)
+    world.do(do="plan", layout=(1,))
+    world.pass_by(60)
+    assert world.managers_healthy() and list(kept(world)) == [old.id]
+    assert replace(world, old, delete_volumes=[]).state == "done" and old.ended
+
+
+@pytest.mark.parametrize("consent", [None, []], ids=["no consent", "consent of the failed roll"])
+def test_data_written_to_a_manager_that_awaits_its_successor_is_kept(start, consent):
+    world = start()
+    old = fail_roll(world, delete_volumes=consent)
+    assert (old.lifecycle, node(world, old).availability) == ("Terminating:Wait", "active")
+    world.do(do="write volume", where=old.id)
+    roll_back_image(world)
+    assert not old.ended and world.managers_healthy() and old.id in kept(world)
+
+
+def test_a_roll_stops_when_the_current_manager_gets_data(start):
+    world = start()
+    old = instance(world, "leader")
+    world.do(do="roll managers")
+    run_until(world, lambda answer: answer.roll.launched)
+    world.do(do="write volume", where=old.id)
+    assert run_until(world).code == "holds-data" and not old.ended
+
+
+def test_a_manager_that_awaits_its_successor_is_paused_unless_it_holds_data(start):
+    world = start(workers=1)
+    old = fail_roll(world)
+    assert node(world, old).availability == "pause"
+    world.do(do="write volume", where=old.id)
+    world.pass_by(40)
+    assert node(world, old).availability == "active" and "quorate.departing" not in node(world, old).labels
+
+
+def test_a_paused_manager_is_reactivated_when_no_other_node_is_left(start):
+    world = start(workers=1)
+    old = fail_roll(world)
+    world.do(do="scale", workers=0)
+    world.pass_by(20)
+    assert node(world, old).availability == "active"
+
+
+def test_a_group_that_does_not_retain_is_held_off_and_the_warning_says_so(start):
+    world = start(retain=False)
+    old = instance(world, "leader")
+    world.do(do="write volume", where=old.id)
+    world.do(do="end in order", where=old.id)
+    world.pass_by(HOOK_SECONDS + 60)
+    assert old.lifecycle == "Terminating:Wait" and "pulumi up" in kept(world)[old.id]
+
+
+def test_quorum_repair_waits_neither_for_data_nor_for_a_kept_manager(start):
+    world = start((1, 1, 1), workers=3)  # with a worker in each zone, so that no zone looks failed
+    first, second = instance(world, FOLLOWER), instance(world, LAST_FOLLOWER)
+    world.do(do="write volume", where=first.id)
+    world.pass_by(40)
+    for one in (first, second):
+        world.do(do="host stop", where=one.id)
+        world.pass_by(170)
+        assert world.managers_healthy()
+    assert (first.ended, second.ended, list(kept(world))) == (False, True, [first.id])
+
+
+def test_destroying_the_cluster_releases_a_kept_manager(start):
+    world = start()
+    old = stop_and_start(world)
+    world.do(do="destroy")
+    world.pass_by(60)
+    assert old.ended and not world.troubles()
+
+
+@pytest.mark.parametrize("enforced", [True, False])
+@pytest.mark.parametrize("retained", [True, False], ids=["retained", "hook"])
+def test_the_last_step_keeps_the_disk_when_a_rule_forgets_the_gate(start, monkeypatch, retained, enforced):
+    world = start()
+    old = instance(world, "leader")
+    monkeypatch.setattr(terminating_nodes, "release_verdict", lambda _, one, __: Verdict(one.id, one.id))
+
+    def run():
+        if retained:
+            stop_and_start(world)
+        else:
+            world.do(do="write volume", where=old.id)
+            world.do(do="end in order", where=old.id)
+            world.pass_by(60)
+
+    if enforced:
+        run()
+        assert not old.ended and any("no clearance" in one.message for one in report(world).warnings)
+    else:
+        monkeypatch.setattr(apply, "require_clearance", lambda *_: None)
+        with pytest.raises(Violation, match="with its volume"):
+            run()
+
+
+def test_the_model_notices_a_release_without_a_fresh_inventory(start, monkeypatch):
+    world = start()
+    world.pass_by(40)
+    monkeypatch.setattr(collector, "poll", lambda known, *_: known)
+    world.pass_by(100)
+    world.do(do="end in order", where="leader")
+    with pytest.raises(Violation, match="fresh inventory"):
+        world.pass_by(60)

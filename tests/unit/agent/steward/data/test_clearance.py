@@ -1,0 +1,174 @@
+"""Every call that lets a disk be deleted needs a clearance or an exemption."""
+
+import ast
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+import quorate
+from quorate.agent.steward.data.clearance import require_clearance
+from quorate.agent.steward.decide import decide
+from quorate.agent.steward.state import actions
+from quorate.agent.steward.state.memory import Memory
+from quorate.contract.inventory import LocalMount, MountKind
+from quorate.contract.requests import REPLACE, Request, RollProgress, StewardAnswer
+from quorate.errors import Failed
+from quorate.swarm.state.inventories import NodeInventory, Replicas
+from quorate.swarm.state.services import Workload, read_service, read_task
+from quorate.swarm.state.snapshot import Requests
+
+from ...scenes import changed, snapshot_of, whole
+
+ROWS = LocalMount(MountKind.VOLUME, "rows", ("db",))
+POOL, SLOT = "q-worker-general", "q-manager-b-1"
+WAITING = {"lifecycle": "Terminating:Wait"}
+TERMINATIONS = [
+    actions.MarkUnhealthy("i-w1"),
+    actions.EndInstance("general", "i-w1", False, ""),
+    actions.SetDesired("general", POOL, 1, ""),
+    actions.CompleteHook(POOL, "i-w1"),
+    actions.AbandonLaunch(POOL, "i-w1"),
+    actions.MarkUnhealthy("i-b1"),
+    actions.ReplaceManager("i-b1"),
+    actions.EndRetained("i-b1"),
+    actions.CompleteHook(SLOT, "i-b1"),
+]
+CALLERS = {
+    # The gateways.
+    "complete_lifecycle_action": {"swarm/cloud/aws.py"},
+    "set_instance_health": {"swarm/cloud/aws.py", "operations/cluster/pools/group.py"},
+    "set_desired_capacity": {"swarm/cloud/aws.py", "operations/cluster/pools/group.py"},
+    "terminate_instance_in_auto_scaling_group": {"swarm/cloud/aws.py", "operations/cluster/pools/group.py"},
+    # `recover` calls `require_consent`, and an image builder is not a node.
+    "terminate_instances": {"operations/cluster/recover/recovery.py", "operations/image/amis.py"},
+    "mark_unhealthy": {"agent/steward/apply.py"},
+    "end_retained": {"agent/steward/apply.py"},
+    "end_instance": {"agent/steward/apply.py", "swarm/cloud/aws.py"},
+    # Join asks `may_hold_data`, and a teardown is exempt.
+    "aws.complete": {
+        "agent/steward/apply.py",
+        "agent/join/launch_hook.py",
+        "agent/dissolve_without_leader.py",
+    },
+    "pool.end": {"operations/cluster/pools/clearance.py"},
+    "group.end": set(),
+    # A roll only raises the capacity.
+    "set_desired": {
+        "agent/steward/apply.py",
+        "operations/cluster/pools/clearance.py",
+        "operations/cluster/pools/roll.py",
+    },
+}
+
+
+def snapshot(inventory=NodeInventory((ROWS,)), **change):  # noqa: B008 - immutable
+    found = snapshot_of(changed(whole((1, 1, 1)), {"desired": {"general": 2}, "schedulable": True, **change}))
+    nodes = found.inventories.nodes | {"i-w1": inventory, "i-b1": inventory}
+    return replace(found, inventories=replace(found.inventories, nodes=nodes))
+
+
+def cleared(action, found):
+    try:
+        require_clearance(action, found)
+    except Failed:
+        return False
+    return True
+
+
+@pytest.mark.parametrize("action", TERMINATIONS, ids=repr)
+def test_a_termination_needs_a_fresh_inventory_without_data(action):
+    empty = snapshot(NodeInventory())
+    assert cleared(action, empty)
+    assert not cleared(action, snapshot())
+    assert not cleared(action, replace(empty, inventories=replace(empty.inventories, fresh=frozenset())))
+    assert not cleared(action, replace(empty, groups=None))
+
+
+@pytest.mark.parametrize(
+    ("action", "change"),
+    [
+        (actions.SetDesired("general", POOL, 3, ""), {}),
+        (actions.CompleteHook(POOL, "i-w1"), {"hosts": {"w1": WAITING}}),
+        (actions.AbandonLaunch(POOL, "i-w1"), {"hosts": {"w1": {"lifecycle": "Pending:Wait"}}}),
+        (actions.MarkUnhealthy("i-b1"), {"retaining": ["manager-b-1"]}),
+        (actions.CompleteHook(SLOT, "i-b1"), {"hosts": {"b1": WAITING | {"ec2": "terminated"}}}),
+        (actions.CompleteHook(SLOT, "i-b1"), {"hosts": {"b1": WAITING | {"ec2": None}}}),
+        (actions.EndRetained("i-b1"), {"deleting": ["general", "manager-a-1", "manager-b-1", "manager-c-1"]}),
+    ],
+    ids=["scale-out", "worker", "failed launch", "retained", "terminated", "forgotten", "teardown"],
+)
+def test_an_exemption_applies_even_to_an_instance_with_data(action, change):
+    assert cleared(action, snapshot(**change))
+
+
+@pytest.mark.parametrize("change", [{"unknown_zones": ["b"]}, {"deleting": ["manager-b-1"]}], ids=str)
+def test_neither_a_failed_zone_nor_a_removed_slot_exempts_a_manager(change):
+    assert not cleared(actions.CompleteHook(SLOT, "i-b1"), snapshot(hosts={"b1": WAITING}, **change))
+
+
+@pytest.mark.parametrize(
+    ("request_id", "state", "cancel", "roll", "consents"),
+    [
+        ("r", "open", False, RollProgress(current="i-b1"), True),
+        ("r", "done", False, RollProgress(replaced=("i-b1",)), True),
+        ("r", "open", False, RollProgress(queued=("i-b1",), current="i-c1"), False),
+        ("r", "open", True, RollProgress(current="i-b1"), False),
+        ("r", "failed", False, RollProgress(current="i-b1"), False),
+        ("later", "open", False, RollProgress(current="i-b1"), False),
+    ],
+)
+def test_consent_covers_only_the_manager_that_its_request_replaces(request_id, state, cancel, roll, consents):
+    request = Request(request_id, REPLACE, ("i-b1",), cancel=cancel, delete_volumes=("rows",))
+    found = replace(snapshot(), requests=Requests(request, StewardAnswer("r", state, roll=roll)))
+    assert cleared(actions.CompleteHook(SLOT, "i-b1"), found) == consents
+
+
+def test_two_departing_managers_with_replicas_do_not_wait_for_each_other():
+    demoted = WAITING | {"role": "worker", "reach": None, "availability": "active"}
+    replica = NodeInventory(replicated=(ROWS,))
+    found = snapshot(replica, hosts={"b1": demoted, "c1": demoted})
+    nodes, replicas = found.inventories.nodes | {"i-c1": replica}, {"db": Replicas(2, ("n-b1", "n-c1"))}
+    found = replace(found, inventories=replace(found.inventories, nodes=nodes, replicas=replicas))
+    assert [cleared(actions.CompleteHook(SLOT, one), found) for one in ("i-b1", "i-c1")] == [True, False]
+
+
+@pytest.mark.parametrize(
+    ("constraint", "paused"), [("node.role!=nothing", True), ("node.role==manager", False)]
+)
+def test_a_departing_manager_is_paused_only_if_its_services_can_run_elsewhere(constraint, paused):
+    labels = {"quorate.instance": "i-a1", "quorate.slot": "manager-a-1", "quorate.schedulable": "true"}
+    labels |= {"quorate.zone": "a", "quorate.role": "manager"}
+    manager = WAITING | {"availability": "active", "labels": labels}
+    found = snapshot_of(changed(whole((1,), 1), {"schedulable": True, "hosts": {"a1": manager}}))
+    template = {"ContainerSpec": {"Image": "proxy"}, "Placement": {"Constraints": [constraint]}}
+    spec = {"Name": "proxy", "TaskTemplate": template, "Mode": {"Replicated": {"Replicas": 1}}}
+    service = read_service({"ID": "s1", "Version": {"Index": 1}, "Spec": spec})
+    task = read_task(
+        {
+            "ID": "t1",
+            "ServiceID": "s1",
+            "NodeID": "n-a1",
+            "Slot": 1,
+            "DesiredState": "running",
+            "Status": {"State": "running"},
+            "Spec": template,
+        }
+    )
+    decided = decide(replace(found, workload=Workload((service,), (task,))), Memory()).actions
+    assert (actions.Label("n-a1", {actions.LABEL_DEPARTING: "true"}, "pause") in decided) == paused
+
+
+def test_only_the_enforcing_modules_make_calls_that_delete_a_disk():
+    root, found = Path(quorate.__file__).parent, {name: set() for name in CALLERS}
+    for path in root.rglob("*.py"):
+        source = path.read_text()
+        if not any(name in source for name in CALLERS):
+            continue
+        for node in ast.walk(ast.parse(source)):
+            used = ast.unparse(node) if isinstance(node, ast.Attribute) else getattr(node, "value", None)
+            for name in CALLERS:
+                if isinstance(used, str) and f".{used}".endswith(f".{name}"):
+                    found[name].add(str(path.relative_to(root)))
+    assert {name: paths - CALLERS[name] for name, paths in found.items() if paths - CALLERS[name]} == {}
+    assert "agent/steward/apply.py" in found["mark_unhealthy"]
