@@ -6,21 +6,25 @@ change of engine. This only installs the current agent; the steward performs eve
 
 from __future__ import annotations
 
+import secrets
 import time
 from collections.abc import Mapping
 from dataclasses import replace
 
 from quorate.contract.engines import AGENT_FIRST, engine_release, is_older
 from quorate.contract.forecasts import DrainForecast
-from quorate.contract.requests import DONE, ReasonCode, Request, RollProgress, StewardAnswer
+from quorate.contract.requests import DONE, REPLACE, ReasonCode, Request, RollProgress, StewardAnswer
 from quorate.errors import Unknown
 from quorate.operations.cluster.follow import RequestFailed, Say, forecast
 from quorate.operations.cluster.managers.slots import (
     SlotGroup,
     current_report,
     image_engine,
+    kept_instances,
     manager_problems,
 )
+from quorate.operations.cluster.pools.clearance import Clearance, terminate
+from quorate.operations.cluster.pools.termination import run_on_nodes
 from quorate.operations.cluster.request_table import RequestTable
 
 POLL_SECONDS = 2.0
@@ -58,8 +62,9 @@ def roll(table: RequestTable, request: Request, targets: Mapping[str, SlotGroup]
     for instance in plan.changes:
         group = targets[instance]
         old = {one.name for one in current_report(table).managers if one.slot == group.pool}
+        _require_no_data(table, replace(request, id=secrets.token_hex(8)))
         try:
-            group.end(instance, replaced=True)
+            terminate(group, instance, Clearance(frozenset({instance})), replaced=True)
         except Unknown as error:
             if "AccessDenied" not in str(error):
                 raise
@@ -68,6 +73,9 @@ def roll(table: RequestTable, request: Request, targets: Mapping[str, SlotGroup]
             ) from error
         say(instance, "waiting for its successor")
         _await_successor(table, old, request.seconds)
+        if instance in kept_instances(current_report(table)):
+            # The new leader has a gate, and takes the operator's consent only from a request.
+            run_on_nodes(table, request, REPLACE, [instance], say)
         # A leader commits a write before each report.
         say(instance, "replaced, and the swarm committed a write")
     return StewardAnswer(request.id, DONE, changed=True, roll=RollProgress(replaced=plan.changes))

@@ -10,6 +10,7 @@ from boto3.session import Session
 from quorate.aws_pages import all_pages
 from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.engines import TAG_ENGINE
+from quorate.contract.membership_codes import MANAGER_KEPT
 from quorate.contract.reports import OLD_SECONDS, Report
 from quorate.errors import Unknown
 from quorate.operations.cluster.pools.group import PoolGroup
@@ -53,6 +54,11 @@ def current_report(table: RequestTable) -> Report:
     return report
 
 
+def kept_instances(report: Report) -> set[str]:
+    """Return the former managers that the steward keeps for their data."""
+    return {warning.subject for warning in report.warnings if warning.code == MANAGER_KEPT}
+
+
 def manager_problems(table: RequestTable, report: Report) -> str:
     """Describe why the managers are not healthy and settled, or return an empty string."""
     problems = [f"{one.name} is unreachable" for one in report.managers if not one.reachable]
@@ -60,6 +66,11 @@ def manager_problems(table: RequestTable, report: Report) -> str:
         problems.append(f"the swarm has {len(report.managers)} managers instead of {planned}")
     for group in group_states(table.cluster, table.session):
         slot, _ = table.names.slot_or_pool(group.name)
-        if slot and group.instances.keys() - RELEASED != {IN_SERVICE}:
+        leaving = sum(
+            count for state, count in group.instances.items() if state not in {IN_SERVICE, *RELEASED}
+        )
+        kept = len(kept_instances(report).intersection(group.ids))
+        # A kept instance may be all that remains of a slot that was removed.
+        if slot and (leaving > kept or not (IN_SERVICE in group.instances or (kept and not group.desired))):
             problems.append(f"{slot} is being replaced")
     return "; ".join(problems)

@@ -118,8 +118,11 @@ class PoolGroup:
     def replace_warm(self, instance: str) -> None:
         """Replace a warm pool instance by marking it unhealthy.
 
-        AWS rejects TerminateInstanceInAutoScalingGroup for these instances.
+        AWS rejects TerminateInstanceInAutoScalingGroup for these instances. They need no clearance, because
+        they have never joined. One that has left the warm pool in the meantime is skipped.
         """
+        if not self.size().instances.get(instance, "Warmed").startswith("Warmed"):
+            return
         with asking(f"autoscaling SetInstanceHealth of {instance}"):
             self._client.set_instance_health(InstanceId=instance, HealthStatus="Unhealthy")
 
@@ -164,7 +167,7 @@ class PoolGroup:
         )
 
     def set_desired(self, count: int) -> None:
-        """Set the desired capacity. If this shrinks the group, AWS chooses the instances to terminate."""
+        """Set the desired capacity. Commands call `clearance.resize`, which guards a decrease."""
         with asking(f"autoscaling SetDesiredCapacity of {self.name}"):
             self._client.set_desired_capacity(
                 AutoScalingGroupName=self.name, DesiredCapacity=count, HonorCooldown=False
@@ -172,7 +175,7 @@ class PoolGroup:
         self._changes.resized(count)
 
     def end(self, instance: str, *, replaced: bool = False) -> None:
-        """Terminate an instance unless it is already terminating.
+        """Terminate an instance unless it is already terminating. Commands call `clearance.terminate`.
 
         The desired capacity is decremented unless `replaced` is set or the group is at its minimum size,
         where AWS would reject the decrement.

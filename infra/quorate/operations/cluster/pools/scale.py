@@ -22,6 +22,7 @@ from quorate.operations.cluster.follow import (
     Say,
     find_open,
 )
+from quorate.operations.cluster.pools.clearance import Clearance, Exemption, resize, terminate
 from quorate.operations.cluster.pools.group import PoolGroup
 from quorate.operations.cluster.pools.termination import ask_gate, cancel_launches, empty_and_end
 from quorate.operations.cluster.request_table import RequestTable
@@ -125,8 +126,11 @@ def scale_out(
     began, end = datetime.now(UTC), time.monotonic() + request.seconds
     before = pool.size()
     old = before_asking or frozenset(reported_nodes(table, pool)) & before.staying
-    if before.desired != size:
-        pool.set_desired(size)
+    if before.desired > size:
+        # Auto Scaling must not choose a node to terminate, so only missing launches are withdrawn.
+        cancel_launches(table, pool, request, floor=size)
+    elif before.desired < size:
+        resize(pool, before, size)
         say(pool.pool, f"scaling from {before.desired} to {size} nodes")
     shown: set[str] = set()
     seen: set[str] = set()
@@ -196,10 +200,12 @@ def _undo_scale_out(
     """
     refusals = []
     for instance in late:
-        if instance in gated and (refused := ask_gate(table, pool, request, [instance]).refused):
+        if instance not in gated:
+            terminate(pool, instance, Exemption.NEVER_JOINED)
+        elif refused := ask_gate(table, pool, request, [instance]).refused:
             refusals.append(refused)
         else:
-            pool.end(instance)
+            terminate(pool, instance, Clearance(frozenset({instance})))
     try:
         cancel_launches(table, pool, request)
     except RequestFailed as error:

@@ -11,6 +11,7 @@ from quorate.contract.forecasts import DrainForecast
 from quorate.contract.requests import PROTOCOL, TERMINATE, ReasonCode, Request
 from quorate.errors import Failed
 from quorate.operations.cluster.follow import RequestFailed, Say, follow, forecast, now, submit, succeeded
+from quorate.operations.cluster.pools.clearance import Clearance, resize, terminate
 from quorate.operations.cluster.pools.group import PoolGroup
 from quorate.operations.cluster.pools.older_leader import check_for_older_leader
 from quorate.operations.cluster.request_table import RequestTable
@@ -53,7 +54,8 @@ def cancel_launches(table: RequestTable, pool: PoolGroup, request: Request, *, f
             f"set-instance-protection`, then run `quorate cluster scale` again. Affected {check.refused}",
             check.code,
         )
-    pool.set_desired(max(floor, pool.size().launched))
+    clearance = Clearance(found.unprotected)
+    resize(pool, found, max(floor, pool.size().launched), clearance)
 
 
 def empty_and_end(
@@ -84,8 +86,11 @@ def empty_and_end(
             run_on_nodes(table, request, "drain", (cleared.chosen[one] for one in batch), say)
             # A task or a user may have created a volume, or protected an instance, during the drain.
             later = _await_clearance(table, pool, batch, request, say, plan=plan).replicated[1:]
+            clearance = Clearance(frozenset(batch).difference(later))
             for instance in (one for one in batch if one not in later):
-                pool.end(instance, replaced=replaced)
+                if clearance.expired:
+                    break  # The next round asks the gate again.
+                terminate(pool, instance, clearance, replaced=replaced)
                 left.remove(instance)
                 say(instance, "is being terminated")
         except Failed:

@@ -1,0 +1,56 @@
+"""The termination gate for a cluster without a leader, based on the last inventories that one stored."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable
+
+from quorate.agent.steward.data.gate import Outcome, Verdict
+from quorate.agent.steward.data.store import decode
+from quorate.agent.steward.requests.check_termination import CODES
+from quorate.contract.items import INVENTORY_ITEM
+from quorate.errors import Unknown
+from quorate.operations.cluster.documents import Documents
+from quorate.operations.cluster.follow import RequestFailed
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.swarm.state.inventories import NodeInventory
+
+
+def require_consent(
+    table: RequestTable, instances: Iterable[str], delete_volumes: Collection[str] | None
+) -> tuple[str, ...]:
+    """Return one line for each of these managers whose termination deletes data.
+
+    `delete_volumes` is the operator's consent: None for nothing, empty for everything, or mount names. Raises
+    RequestFailed if it does not cover the data. Replicas count as data, because their health is unknown.
+    """
+    if not (instances := list(instances)):
+        return ()
+    try:
+        stored, problem = Documents(table).read(INVENTORY_ITEM, decode) or {}, "no inventory is stored"
+    except (Unknown, ValueError) as error:
+        stored, problem = {}, f"the stored inventories cannot be read ({error})"
+    plan = table.plan()
+    unknown = problem if plan is None or plan.managers_schedulable else ""
+    verdicts = [_verdict(one, stored.get(one), unknown, delete_volumes) for one in instances]
+    if refused := [verdict for verdict in verdicts if verdict.refused]:
+        raise RequestFailed(
+            f"{'; '.join(map(str, refused))}. Snapshot the disks that you need, then pass --delete-volumes",
+            CODES[refused[0].outcome],
+        )
+    return tuple(
+        f"Terminating {one.name} deletes {', '.join(map(str, one.data))}" for one in verdicts if one.data
+    )
+
+
+def _verdict(
+    instance: str, inventory: NodeInventory | None, unknown: str, delete_volumes: Collection[str] | None
+) -> Verdict:
+    data = (*inventory.data, *inventory.replicated) if inventory else ()
+    if inventory:
+        unknown = "its stored inventory is incomplete" if inventory.truncated else ""
+    if delete_volumes is None or delete_volumes:
+        if kept := [str(mount) for mount in data if mount.name not in (delete_volumes or ())]:
+            return Verdict(instance, instance, Outcome.DATA, f"holds {', '.join(kept)}")
+        if unknown:
+            return Verdict(instance, instance, Outcome.UNKNOWN, f"may hold data: {unknown}")
+    return Verdict(instance, instance, data=data)

@@ -1,0 +1,57 @@
+"""An operator's command deletes a disk only with a fresh clearance."""
+
+from types import SimpleNamespace
+
+import pytest
+
+from quorate.contract.requests import Request
+from quorate.errors import Failed
+from quorate.operations.cluster.pools import clearance, scale
+from quorate.operations.cluster.pools.clearance import Clearance, resize, terminate
+from quorate.operations.cluster.pools.group import PoolGroup
+from quorate.swarm.state.pool_size import PoolSize
+
+from .simulated_pool import ORIGINAL, World
+
+
+@pytest.fixture
+def world(monkeypatch):
+    return World(monkeypatch)
+
+
+@pytest.mark.parametrize("given", [Clearance(frozenset({"i-w2"})), Clearance(frozenset(ORIGINAL), at=0.0)])
+def test_a_stale_clearance_or_one_for_other_instances_changes_nothing(world, given):
+    with pytest.raises(Failed, match="i-w1 may hold data"):
+        terminate(world.pool, "i-w1", given)
+    with pytest.raises(Failed, match="may hold data"):
+        resize(world.pool, world.pool.size(), 3, given)
+    assert world.pool.writes == []
+
+
+def test_a_command_that_was_suspended_between_terminations_asks_the_gate_again(world, monkeypatch):
+    end, real = world.pool.end, clearance.time.time
+
+    def end_then_sleep(instance, **options):
+        end(instance, **options)
+        monkeypatch.setattr(clearance, "time", SimpleNamespace(time=lambda: real() + 3600))
+        for other in world.pool.members:
+            world.store(other, "rows")
+
+    world.pool.end = end_then_sleep
+    with pytest.raises(Failed, match="holds volume rows"):
+        world.scale(1)
+    assert len(world.pool.members) == 3
+
+
+def test_scaling_out_to_a_smaller_size_never_lets_aws_choose_a_node(world):
+    with pytest.raises(scale.Resized):
+        scale.scale_out(world.table, world.pool, 3, Request("", "roll", seconds=20), world.say)
+    assert world.pool.writes == []
+
+
+@pytest.mark.parametrize(("listed", "marked"), [({}, ["i-1"]), ({"i-1": "InService"}, [])])
+def test_a_warm_instance_is_not_replaced_once_it_has_entered_the_group(listed, marked):
+    calls = []
+    client = SimpleNamespace(set_instance_health=lambda InstanceId, **_: calls.append(InstanceId))
+    PoolGroup.replace_warm(SimpleNamespace(size=lambda: PoolSize(1, 0, 2, listed), _client=client), "i-1")
+    assert calls == marked

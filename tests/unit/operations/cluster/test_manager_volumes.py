@@ -1,0 +1,73 @@
+"""The operator's commands that terminate managers without the steward."""
+
+from types import SimpleNamespace
+from unittest.mock import Mock
+
+import pytest
+
+from quorate.agent.steward.data.store import encode
+from quorate.contract.cluster_names import ClusterNames
+from quorate.contract.forecasts import DrainForecast
+from quorate.contract.inventory import LocalMount, MountKind
+from quorate.contract.reports import Report, ReportedWarning
+from quorate.contract.requests import ROLL_MANAGERS, Request
+from quorate.errors import Unknown
+from quorate.operations.cluster.follow import RequestFailed
+from quorate.operations.cluster.managers import older_leader, slots, stored_volumes
+from quorate.operations.cluster.pools.group_states import GroupState
+from quorate.swarm.state.inventories import NodeInventory
+
+ROWS = (LocalMount(MountKind.VOLUME, "rows"),)
+KEPT = (ReportedWarning("manager-kept", "i-1", "a former manager is not terminated"),)
+
+
+@pytest.fixture
+def consent(monkeypatch):
+    def consent(stored, names, schedulable=True):
+        def read(_item, parse):
+            if isinstance(stored, Exception):
+                raise stored
+            return parse(stored if isinstance(stored, str) else encode({"i-1": stored})) if stored else None
+
+        monkeypatch.setattr(stored_volumes, "Documents", lambda _: SimpleNamespace(read=read))
+        table = SimpleNamespace(plan=lambda: SimpleNamespace(managers_schedulable=schedulable))
+        return stored_volumes.require_consent(table, ["i-1"], names)
+
+    return consent
+
+
+@pytest.mark.parametrize("stored", [NodeInventory(ROWS), NodeInventory(replicated=ROWS)])
+def test_without_a_leader_stored_volumes_need_consent(consent, stored):
+    for names in (None, ["other"]):
+        with pytest.raises(RequestFailed, match=r"i-1 holds volume rows.*--delete-volumes"):
+            consent(stored, names)
+    assert consent(stored, ["rows"]) == consent(stored, []) == ("Terminating i-1 deletes volume rows",)
+    assert consent(NodeInventory(disposable=ROWS), None) == ()
+
+
+@pytest.mark.parametrize("stored", [None, "damaged", Unknown("AccessDenied")], ids=repr)
+def test_an_unknown_inventory_needs_consent_only_if_managers_run_tasks(consent, stored):
+    with pytest.raises(RequestFailed) as refusal:
+        consent(stored, ["rows"])
+    assert refusal.value.code == "data-unknown"
+    assert consent(stored, []) == consent(stored, None, schedulable=False) == ()
+
+
+@pytest.mark.parametrize(("warnings", "problem"), [(KEPT, ""), ((), "manager-a-1 is being replaced")])
+def test_a_kept_manager_does_not_make_its_slot_degraded(monkeypatch, warnings, problem):
+    names, states = ClusterNames("q"), {"InService": 1, "Terminating:Retained": 1}
+    group = GroupState(names.slot_group("manager-a-1"), 1, states, ids=("i-1", "i-2"))
+    monkeypatch.setattr(slots, "group_states", lambda *_: [group])
+    report = Report(0.0, "swarm", "a1", 1, 1, "none", warnings=warnings)
+    assert slots.manager_problems(Mock(names=names), report) == problem
+
+
+def test_a_roll_under_an_older_leader_passes_its_consent_to_the_new_one(monkeypatch):
+    report, repeat = Report(0.0, "swarm", "a1", 1, 1, "none", warnings=KEPT), Mock()
+    monkeypatch.setattr(older_leader, "check_roll", lambda *_: DrainForecast("r", changes=("i-1",)))
+    monkeypatch.setattr(older_leader, "current_report", lambda _: report)
+    monkeypatch.setattr(older_leader, "manager_problems", lambda *_: "")
+    monkeypatch.setattr(older_leader, "run_on_nodes", repeat)
+    request = Request("r", ROLL_MANAGERS, ("i-1",), interrupt=True, delete_volumes=())
+    older_leader.roll(None, request, {"i-1": Mock()}, lambda *_: None)
+    assert repeat.call_args.args[1:4] == (request, "replace", ["i-1"])
