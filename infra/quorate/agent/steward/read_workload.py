@@ -89,7 +89,9 @@ class WorkloadReader:
         return {
             node.id: self.engine.tasks_alive(node.id)
             for node in snapshot.nodes
-            if node.instance in terminating and node.availability == "drain" and not node.member
+            if (node.instance in terminating or (terminating and node.instance is None))
+            and node.availability == "drain"
+            and not node.member
         }
 
 
