@@ -11,7 +11,6 @@ from collections.abc import Iterator
 from enum import StrEnum
 
 from quorate.agent.steward.data.gate import Gate, Outcome, Verdict
-from quorate.agent.steward.membership.teardown import being_deleted
 from quorate.agent.steward.state.actions import (
     AbandonLaunch,
     Action,
@@ -23,6 +22,7 @@ from quorate.agent.steward.state.actions import (
     SetDesired,
 )
 from quorate.agent.steward.state.decision import Draft
+from quorate.agent.steward.state.deletion import being_deleted
 from quorate.agent.steward.state.memory import Memory
 from quorate.agent.steward.state.view import Assignment, ClusterView
 from quorate.errors import Failed
