@@ -73,8 +73,9 @@ def exemption(view: ClusterView, action: Termination) -> Exemption | None:
 
 
 def _exemption_of(view: ClusterView, one: Assignment, action: Termination) -> Exemption | None:
-    # EC2 eventually stops listing a terminated instance.
-    if one.ec2.ended if one.ec2 else one.listed.terminating and one.listed.zone in view.snapshot.zones:
+    # EC2 eventually stops listing a terminated instance, which its group may still retain.
+    forgotten = one.listed.zone in view.snapshot.zones and (one.listed.terminating or one.listed.retained)
+    if one.ec2.ended if one.ec2 else forgotten:
         return Exemption.TERMINATED
     match action:
         case CompleteHook() if one.slot is None and one.listed.terminating and not one.group.retains:

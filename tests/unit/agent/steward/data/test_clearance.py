@@ -93,7 +93,7 @@ def test_a_termination_needs_a_fresh_inventory_without_data(action):
         (actions.AbandonLaunch(POOL, "i-w1"), {"hosts": {"w1": {"lifecycle": "Pending:Wait"}}}),
         (actions.MarkUnhealthy("i-b1"), {"retaining": ["manager-b-1"]}),
         (actions.CompleteHook(SLOT, "i-b1"), {"hosts": {"b1": WAITING | {"ec2": "terminated"}}}),
-        (actions.CompleteHook(SLOT, "i-b1"), {"hosts": {"b1": WAITING | {"ec2": None}}}),
+        (actions.EndRetained("i-b1"), {"hosts": {"b1": {"lifecycle": "Terminating:Retained", "ec2": None}}}),
         (actions.EndRetained("i-b1"), {"deleting": ["general", "manager-a-1", "manager-b-1", "manager-c-1"]}),
     ],
     ids=["scale-out", "worker", "failed launch", "retained", "terminated", "forgotten", "teardown"],
