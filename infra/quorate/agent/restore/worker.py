@@ -12,9 +12,11 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict, dataclass, field, replace
 from typing import Any
 
+from quorate.agent import kept_volumes
 from quorate.agent.forced_engine import ForcedEngine
 from quorate.agent.restore.context import RestoreContext, poll_seconds, write_durably
 from quorate.agent.restore.swarm_state import discard_state
+from quorate.agent.sampler.inventory import ANONYMOUS_NAME, LABEL_SERVICE
 from quorate.contract.port_numbers import GOSSIP_PORT
 from quorate.contract.restore import Phase, RestoreProgress, WorkerReport
 from quorate.errors import Unknown
@@ -138,14 +140,21 @@ class WorkerRejoin:
         engine = self._context.engine
         self._context.journal.info("stopping all tasks for a restore", once="restore")
         # Leaving would delete the containers together with their anonymous volumes.
+        containers = engine.task_containers()
+        self._record_anonymous_volumes(containers)
         with ThreadPoolExecutor(CONCURRENT_STOPS) as pool:
-            list(
-                pool.map(
-                    lambda one: engine.remove_container(one["Id"], _grace(one)), engine.task_containers()
-                )
-            )
+            list(pool.map(lambda one: engine.remove_container(one["Id"], _grace(one)), containers))
         discard_state(engine, self._context.swarm)
         return record
+
+    def _record_anonymous_volumes(self, containers: Sequence[Mapping[str, Any]]) -> None:
+        """Keep the volumes in the node's inventory once their containers are gone."""
+        directory = self._context.environment.state / kept_volumes.DIRECTORY
+        for container in containers:
+            service = container["Labels"].get(LABEL_SERVICE, "")
+            for mount in container.get("Mounts") or ():
+                if ANONYMOUS_NAME.fullmatch(mount.get("Name") or ""):
+                    write_durably(directory / mount["Name"], f"{service}:{mount['Destination']}\n")
 
     def _rejoin(self, record: RejoinRecord, progress: RestoreProgress) -> None:
         context = self._context

@@ -7,6 +7,7 @@ import sys
 import time
 from threading import Thread
 
+from quorate.agent import kept_volumes
 from quorate.agent.environment import read_environment
 from quorate.agent.journal import Journal
 from quorate.agent.metrics_file import MetricsFile
@@ -26,7 +27,8 @@ def main() -> int:
     history = HistoryFile(environment.history, journal)
     sampler = Sampler(TaskContainers(environment.docker), history, journal)
     managers = ManagerAddresses(environment.docker)
-    inventory = InventoryReader(environment.docker, environment.history.with_name("mounts.json"), journal)
+    ledger, kept = environment.history.with_name("mounts.json"), environment.state / kept_volumes.DIRECTORY
+    inventory = InventoryReader(environment.docker, ledger, journal, kept=kept)
     try:
         server = SampleServer((EVERY_ADDRESS, SAMPLES_PORT), sampler, history, managers.includes, inventory)
     except OSError as error:

@@ -12,6 +12,7 @@ from threading import Lock
 from typing import Any
 
 from quorate.agent.journal import Journal
+from quorate.agent.kept_volumes import read_kept_volumes
 from quorate.contract.inventory import LocalMount, MountKind, merge_mounts, read_inventory, write_inventory
 from quorate.errors import Unknown
 from quorate.swarm.docker.local_socket import ask
@@ -28,10 +29,19 @@ class InventoryReader:
     """Reads the inventory on demand. Thread-safe.
 
     When a container is removed, the engine forgets its bind mounts and which volumes it wrote to. Both are
-    therefore recorded in `ledger` until the path or the volume is deleted.
+    therefore recorded in `ledger` until the path or the volume is deleted. `kept` is the directory in which
+    a restore records the anonymous volumes that it detaches.
     """
 
-    def __init__(self, docker_host: str, ledger: Path, journal: Journal, root: Path = Path("/")) -> None:
+    def __init__(
+        self,
+        docker_host: str,
+        ledger: Path,
+        journal: Journal,
+        root: Path = Path("/"),
+        kept: Path | None = None,
+    ) -> None:
+        self._kept = kept
         self._docker_host, self._ledger, self._journal, self._root = docker_host, ledger, journal, root
         self._lock = Lock()
         self._known = self._saved = self._load()
@@ -49,6 +59,10 @@ class InventoryReader:
         except (LookupError, TypeError, AttributeError) as error:
             raise Unknown(f"unexpected response from the engine ({type(error).__name__})") from error
         found += [LocalMount(MountKind.VOLUME, one) for one in volumes if not ANONYMOUS_NAME.fullmatch(one)]
+        if self._kept:
+            # No service writes to a detached volume, so no service's label can mark it as disposable.
+            detached = read_kept_volumes(self._kept, filter(ANONYMOUS_NAME.fullmatch, volumes))
+            found += [LocalMount(MountKind.ANONYMOUS, name, ("",)) for name in detached]
         with self._lock:
             earlier = (one for one in self._known if one.kind is MountKind.BIND or one.name in volumes)
             mounts = tuple(

@@ -26,7 +26,9 @@ class Host:
 
     def restart_sampler(self):
         root, journal = self.node.root, Journal("sampler", quiet=True)
-        self.node.server.inventory = InventoryReader(f"unix://{root}/e", root / "mounts.json", journal, root)
+        self.node.server.inventory = InventoryReader(
+            f"unix://{root}/e", root / "mounts.json", journal, root, root / "kept-volumes"
+        )
 
     def volume(self, name, driver="local", **options):
         self.volumes.append({"Name": name, "Driver": driver, "Options": options or None})
@@ -83,6 +85,22 @@ def test_mounts_are_remembered_after_stack_rm_and_a_restart_until_they_are_delet
     host.volumes.clear()
     (host.node.root / "srv").rmdir()
     assert host.inventory() == {}
+
+
+def test_an_anonymous_volume_that_a_restore_kept_is_data_until_it_is_removed(host):
+    host.volume(ANONYMOUS)
+    host.volume("6e" * 32)
+    (host.node.root / "kept-volumes").mkdir()
+    (host.node.root / "kept-volumes" / ANONYMOUS).write_text("db:/data\n")
+    assert host.inventory() == {"anonymous volume db:/data": ("",)}
+    host.volumes.clear()
+    assert host.inventory() == {}
+
+
+def test_an_unreadable_record_of_a_kept_volume_is_an_error(host):
+    host.volume(ANONYMOUS)
+    (host.node.root / "kept-volumes" / ANONYMOUS).mkdir(parents=True)
+    assert host.page().trouble == "HTTP status 503"
 
 
 def test_a_path_that_the_sandbox_hides_counts_as_data(host):
