@@ -16,6 +16,9 @@ RECOVER_ITEM = "request#recover"
 SURVIVOR_PREFIX = "survivor#"
 """Followed by an instance ARN. A manager writes only its own item, and only while it has no leader."""
 
+RESUME_SECONDS = 3600.0
+"""How long after a swarm is recovered or restored an interrupted command can be repeated to finish it."""
+
 
 class SurvivorPhase(StrEnum):
     WAITING = "waiting"

@@ -24,8 +24,8 @@ from quorate.contract.recovery import (
     survivor_item,
 )
 from quorate.contract.user_data import UserData
-from quorate.swarm.backup.archive import WAL, require_copyable, write_archive
-from quorate.swarm.backup.wal import last_entry
+from quorate.swarm.backup.archive import SNAPSHOTS, WAL, require_copyable, write_archive
+from quorate.swarm.backup.wal import last_entry, last_snapshot
 from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.docker.client import EngineRefused
 from quorate.swarm.docker.recovery_client import RecoveryEngine
@@ -57,7 +57,7 @@ class Survivor:
         self.engine.release()  # Raises Unknown if the engine is down, and so could not be the survivor.
         stored = self.aws.get_item(self.table, RECOVER_ITEM)
         request = read_recover_request(stored.get(DOCUMENT, {}).get("S", "")) if stored else None
-        term, index = last_entry(self.swarm / WAL)
+        term, index = max(last_entry(self.swarm / WAL), last_snapshot(self.swarm / SNAPSHOTS))
         report, last = SurvivorReport(time.time(), term, index), self._last
         if request is None or request.survivor != self.identity.instance:
             self._report(report)

@@ -27,7 +27,8 @@ quorate cluster recover --check
 quorate cluster recover --yes"""
 NOTES = """\
 Requires the stack's recoveryPolicy. Refuses while quorum can still return, as
-in a zone outage. After an interruption, run it again."""
+in a zone outage, or while a stopped manager may have newer state. After an
+interruption, run it again."""
 
 
 def parser() -> Parser:
@@ -43,7 +44,7 @@ def run(argv: Sequence[str]) -> int:
 
 
 def recover(arguments: argparse.Namespace) -> int:
-    from quorate.operations.cluster.recover.choose import RecoverCode, RecoverFailed, plan_recovery
+    from quorate.operations.cluster.recover.choose import RecoverCode, RecoverFailed
     from quorate.operations.cluster.recover.recovery import Recovery
     from quorate.swarm.retry import Deadline
 
@@ -51,7 +52,7 @@ def recover(arguments: argparse.Namespace) -> int:
     recovery = Recovery(table, partial(output.print_event, table.cluster))
     document = {"schema": 1, "cluster": table.cluster, "check": arguments.check}
     try:
-        plan = plan_recovery(recovery.observe())
+        plan = recovery.plan(Deadline(arguments.timeout))
         print(_describe(plan), file=sys.stderr if arguments.json else sys.stdout, flush=True)
         if not arguments.check:
             if not (arguments.yes or plan.resumed or _confirmed(table.cluster)):

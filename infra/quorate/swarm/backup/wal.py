@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Iterator
 from pathlib import Path
 from typing import IO
 
 HEADER_BYTES = 8
 ENTRY_RECORD = 2
+SNAPSHOT_NAME = re.compile(r"([0-9a-f]{16})-([0-9a-f]{16})\.snap")  # the term and the index
 
 
 def records(segment: IO[bytes]) -> Iterator[tuple[int, int]]:
@@ -35,6 +37,15 @@ def last_entry(directory: Path) -> tuple[int, int]:
                 if len(values) >= 6 and values[0] == ENTRY_RECORD:
                     return values[4], values[5]
     return 0, 0
+
+
+def last_snapshot(directory: Path) -> tuple[int, int]:
+    """Return the term and index of the newest snapshot, or (0, 0).
+
+    A manager that has caught up through a snapshot has no log entry for it.
+    """
+    names = (SNAPSHOT_NAME.fullmatch(path.name) for path in directory.glob("*.snap"))
+    return max(((int(name[1], 16), int(name[2], 16)) for name in names if name), default=(0, 0))
 
 
 def _varints(data: bytes) -> Iterator[int]:

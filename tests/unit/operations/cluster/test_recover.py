@@ -90,6 +90,8 @@ class Cluster:
 
     def tick(self, _seconds=0):
         self.lose(reporting=self.existing())
+        if self.forced:
+            self.report(self.forced[-1])
 
     def recover(self, interrupt_at=None):
         steps = iter(range(100))
@@ -125,7 +127,7 @@ def cluster(clients, tmp_path, monkeypatch):
         ({"terminated": [4], "reporting": [3]}, "leader-exists"),
         ({"reporting": range(5)}, "quorum-can-return"),
         ({"terminated": [0, 1], "stopped": [2], "reporting": [3, 4]}, "quorum-can-return"),
-        ({"terminated": [0, 1, 2], "reporting": [4]}, "manager-unreachable"),
+        ({"terminated": [0, 1, 2], "stopped": [3], "reporting": [4]}, "newer-log"),
         ({"terminated": range(4), "stopped": [4]}, "no-survivor"),
         ({"terminated": [0, 1, 2], "reporting": [3, 4]}, "not-confirmed"),
     ],
@@ -169,6 +171,31 @@ def test_a_forgotten_request_has_no_effect_in_a_later_outage(cluster):
     (cluster.agents[4].swarm / SEGMENT).write_bytes(entry(3, 90))
     cluster.tick()
     assert cluster.forced == []
+
+
+def test_the_command_waits_for_a_manager_that_has_not_reported_yet(cluster, capsys):
+    cluster.lose(terminated=[0, 1, 2], reporting=[4])
+
+    recover.run(["--check", "--json"])
+
+    printed = capsys.readouterr()
+    assert json.loads(printed.out)["survivor"] == cluster.ids[3]
+    assert f"waiting for {cluster.ids[3]} to report" in printed.err
+
+
+def test_a_manager_that_never_reports_is_not_terminated(cluster):
+    cluster.lose(terminated=[0, 1, 2], reporting=[4])
+    with pytest.raises(RecoverFailed) as failure:
+        recovery.Recovery(cluster.table, print).plan(Deadline(0))
+    assert (failure.value.code, cluster.existing()) == ("manager-unreachable", [3, 4])
+
+
+def test_a_snapshot_counts_as_part_of_the_log(cluster):
+    swarm = cluster.agents[4].swarm
+    (swarm / SEGMENT).write_bytes(b"")
+    (swarm / archive.SNAPSHOTS / f"{2:016x}-{900:016x}.snap").touch()
+    cluster.lose(terminated=[0, 1, 2], reporting=[3, 4])
+    assert recovery.Recovery(cluster.table, print).plan(Deadline(0)).survivor == cluster.ids[4]
 
 
 def test_a_recovery_appears_in_the_event_history(cluster):

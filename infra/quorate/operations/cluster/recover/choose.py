@@ -6,20 +6,26 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import StrEnum
 
-from quorate.contract.recovery import RecoverRequest, SurvivorPhase, SurvivorReport
+from quorate.contract.recovery import RESUME_SECONDS, RecoverRequest, SurvivorPhase, SurvivorReport
 from quorate.contract.reports import OLD_SECONDS, Report
 from quorate.errors import Failed
 from quorate.swarm.state.fencing import describe_states
 from quorate.swarm.state.snapshot import Instance
+
+EMPTY_LOG = (0, 0)
+REPORT_WAIT_SECONDS = 120.0  # a manager reports within a minute of losing its leader
+FROZEN_WAIT_SECONDS = 45.0  # a leader that is only cut off steps down and reports that within this time
 
 
 class RecoverCode(StrEnum):
     """Why a recovery was refused or failed."""
 
     LEADER_EXISTS = "leader-exists"
+    FROZEN = "swarm-frozen"
     QUORUM_CAN_RETURN = "quorum-can-return"
     UNREACHABLE = "manager-unreachable"
     NO_SURVIVOR = "no-survivor"
+    NEWER_LOG = "newer-log"
     NOT_CONFIRMED = "not-confirmed"
     SUPERSEDED = "superseded"
     SURVIVOR_FAILED = "survivor-failed"
@@ -30,6 +36,14 @@ class RecoverFailed(Failed):
     def __init__(self, code: RecoverCode, message: str) -> None:
         super().__init__(message)
         self.code = code
+
+
+class AwaitingReports(RecoverFailed):
+    """A refusal that is final only if it still applies after waiting `seconds` for `awaited`."""
+
+    def __init__(self, code: RecoverCode, message: str, awaited: str, seconds: float) -> None:
+        super().__init__(code, message)
+        self.awaited, self.seconds = awaited, seconds
 
 
 @dataclass(frozen=True)
@@ -47,23 +61,36 @@ class Outage:
     request: RecoverRequest | None = None
 
     @property
+    def logs(self) -> dict[str, tuple[int, int]]:
+        """The term and index at which each manager's log ends, unless a leader may have extended it since."""
+        return {
+            name: (one.term, one.index) for name, one in self.survivors.items() if one.at > self.report.at
+        }
+
+    @property
     def leaderless(self) -> dict[str, SurvivorReport]:
         """The running managers that currently report that they have no leader."""
         return {
             name: one
             for name, one in self.survivors.items()
-            if self.instances[name].state == "running" and self.now - one.at <= OLD_SECONDS
+            if self.instances[name].state == "running"
+            and self.now - one.at <= OLD_SECONDS
+            and name in self.logs
         }
 
     @property
     def members(self) -> dict[str, str]:
         """The EC2 states of the Raft members that could still vote."""
-        listed = {manager.name for manager in self.report.managers}
+        listed = {key for manager in self.report.managers for key in (manager.name, manager.instance)}
         return {
             name: one.state
             for name, one in self.instances.items()
-            if not one.ended and (name in self.survivors or _hostname(one) in listed)
+            if not one.ended and (name in self.survivors or name in listed or _hostname(one) in listed)
         }
+
+    @property
+    def has_majority(self) -> bool:
+        return len(self.members) > len(self.report.managers) // 2
 
     @property
     def has_leader(self) -> bool:
@@ -84,45 +111,107 @@ class RecoveryPlan:
 
 def plan_recovery(outage: Outage) -> RecoveryPlan:
     """Choose the manager with the most complete log. Raises RecoverFailed if recovery is not justified."""
-    request, candidates = outage.request, outage.leaderless
-    chosen = outage.survivors.get(request.survivor) if request else None
-    begun = request and chosen and (chosen.request, chosen.phase) == (request.id, SurvivorPhase.FORCING)
-    if request and begun and outage.instances[request.survivor].state == "running":
-        return RecoveryPlan(request.survivor, (), resumed=True)
+    if outage.request and _is_resumable(outage, outage.request):
+        return RecoveryPlan(outage.request.survivor, (), resumed=True)
     _require_lost_quorum(outage)
-    survivor = max(candidates, key=lambda name: (candidates[name].term, candidates[name].index, name))
+    survivor = _choose_survivor(outage)
     # An instance that is shutting down has no address to identify it by, but its engine may still run.
     ending = {name for name, one in outage.instances.items() if one.ended}
     return RecoveryPlan(survivor, tuple(sorted({*outage.members, *ending} - {survivor})))
 
 
+def _is_resumable(outage: Outage, request: RecoverRequest) -> bool:
+    """Return whether the survivor has begun the request, and no later outage has made it obsolete."""
+    chosen = outage.survivors.get(request.survivor)
+    if chosen is None or (chosen.request, chosen.phase) != (request.id, SurvivorPhase.FORCING):
+        return False
+    if outage.instances[request.survivor].state != "running" or outage.now - chosen.at > RESUME_SECONDS:
+        return False
+    has_led = outage.report.at > chosen.at
+    return not has_led or (outage.has_leader and outage.has_majority and outage.report.writable is not False)
+
+
 def _require_lost_quorum(outage: Outage) -> None:
     report, members = outage.report, outage.members
-    majority_exists = len(members) > len(report.managers) // 2
-    if outage.has_leader and majority_exists:
+    if outage.has_leader and outage.has_majority:
+        if report.writable is False:
+            raise _frozen(outage)
         raise RecoverFailed(
             RecoverCode.LEADER_EXISTS,
             f"the cluster has a leader: {report.leader} reported {report.age(outage.now):.0f} s ago. "
             "Its steward replaces lost managers. Run `quorate cluster status`",
         )
-    if majority_exists:
+    if outage.has_majority:
         raise RecoverFailed(
             RecoverCode.QUORUM_CAN_RETURN,
             f"{len(members)} of {len(report.managers)} managers still exist: {describe_states(members)}. "
             "Quorum returns when they can reach each other. Start stopped managers, or wait for their "
             "zone. If a manager is permanently broken, terminate it and run this command again",
         )
-    running = {name: state for name, state in members.items() if state == "running"}
+    # A manager that was just started is `pending`, and reports once it has booted.
+    running = {name: state for name, state in members.items() if state in {"pending", "running"}}
     if silent := {name: state for name, state in running.items() if name not in outage.leaderless}:
-        raise RecoverFailed(
+        raise AwaitingReports(
             RecoverCode.UNREACHABLE,
-            f"these managers have not reported the loss of their leader: {describe_states(silent)}. They "
-            "report within a minute, unless their zone is unreachable, their engine has failed or is locked, "
-            "or their image predates this command. Try again, or see docs/operations/troubleshooting.md",
+            f"these managers have not reported the loss of their leader: {describe_states(silent)}. Their "
+            "logs may be the newest. Either their zone is unreachable, their engine has failed or is locked, "
+            "or their image predates this command. Reboot them, or terminate them to give up their logs. "
+            "See docs/operations/troubleshooting.md",
+            f"{', '.join(sorted(silent))} to report",
+            REPORT_WAIT_SECONDS,
         )
-    if not running:
-        remedy = f"Start {describe_states(members)}" if members else "Run `quorate cluster restore latest`"
-        raise RecoverFailed(RecoverCode.NO_SURVIVOR, f"no running manager has the swarm's state. {remedy}")
+
+
+def _frozen(outage: Outage) -> AwaitingReports:
+    """Name the voters to terminate so that the leader, whose log is the newest, can be the survivor."""
+    report, members = outage.report, outage.members
+    failing = {key for one in report.managers if not one.reachable for key in (one.name, one.instance)}
+    followers = sorted(
+        (failing.isdisjoint({name, _hostname(outage.instances[name])}), name)
+        for name in members
+        if _hostname(outage.instances[name]) != report.leader
+    )
+    voters = " ".join(name for _, name in followers[: len(members) - len(report.managers) // 2])
+    cure = (
+        "Too few of the other managers hold its log. Copy any local volumes from them, run "
+        f"`aws ec2 terminate-instances --instance-ids {voters}`, then run this command again to recover from "
+        "the leader"
+        if voters
+        else "It is the only manager: check its free disk space, and reboot it"
+    )
+    return AwaitingReports(
+        RecoverCode.FROZEN,
+        f"the swarm is frozen: {report.leader} leads but cannot commit a write, so it cannot replace "
+        f"managers. {cure}",
+        f"{report.leader} to commit a write or step down",
+        FROZEN_WAIT_SECONDS,
+    )
+
+
+def _choose_survivor(outage: Outage) -> str:
+    """Return the running manager with the newest log. As in Raft, the term counts before the index."""
+    logs = outage.logs
+    off = {name: state for name, state in outage.members.items() if state != "running"}
+    candidates = [name for name in outage.leaderless if logs[name] != EMPTY_LOG]
+    if not candidates:
+        remedy = "Run `quorate cluster restore latest`"
+        if empty := ", ".join(sorted(outage.leaderless)):
+            remedy = f"Terminate {empty}, whose Raft log is empty, and run `quorate cluster restore latest`"
+        raise RecoverFailed(
+            RecoverCode.NO_SURVIVOR,
+            "no running manager has the swarm's state. "
+            + (f"Start {describe_states(off)}" if off else remedy),
+        )
+    survivor = max(candidates, key=lambda name: (logs[name], name))
+    if newer := {
+        name: state for name, state in off.items() if name not in logs or logs[name] > logs[survivor]
+    }:
+        raise RecoverFailed(
+            RecoverCode.NEWER_LOG,
+            f"these managers may have a newer Raft log than {survivor}: {describe_states(newer)}. Start them "
+            "and run this command again. To give up their logs instead, terminate them",
+        )
+    return survivor
 
 
 def _hostname(instance: Instance) -> str:

@@ -21,10 +21,11 @@ from quorate.contract.recovery import (
     read_survivor_report,
     survivor_item,
 )
-from quorate.contract.reports import OLD_SECONDS
+from quorate.contract.reports import OLD_SECONDS, Report
 from quorate.errors import Unknown
 from quorate.operations.cluster.documents import Documents
 from quorate.operations.cluster.recover.choose import (
+    AwaitingReports,
     Outage,
     RecoverCode,
     RecoverFailed,
@@ -50,15 +51,32 @@ class Recovery:
         self._autoscaling = table.session.client("autoscaling", config=CALLS)
         _, partition, _, _, account, *_ = table.caller().split(":")
         self._location = partition, str(table.session.region_name), account
+        self._earlier: Report | None = None  # the report from before this command, which proves no success
 
     def observe(self) -> Outage:
         """Read the cluster's state. Raises Unknown."""
         request = self._documents.read(RECOVER_ITEM, read_recover_request)
         if (report := self._table.report()) is None or not report.managers:
             raise Unknown("no leader has ever reported the managers. Run `quorate cluster status`")
+        self._earlier = self._earlier or report
         instances = self._managers()
         survivors = {name: found for name in instances if (found := self._survivor(name))}
         return Outage(time.time(), report, instances, survivors, request)
+
+    def plan(self, deadline: Deadline) -> RecoveryPlan:
+        """Choose the survivor, waiting for any report that the choice depends on. Raises RecoverFailed."""
+        limits: dict[str, Deadline] = {}
+        pauses = Backoff(first=1.0, most=3.0).rounds()
+        while True:
+            next(pauses)
+            try:
+                return plan_recovery(self.observe())
+            except AwaitingReports as refusal:
+                if refusal.awaited not in limits:
+                    limits[refusal.awaited] = Deadline(refusal.seconds)
+                    self._progress(f"waiting for {refusal.awaited}")
+                if deadline.passed or limits[refusal.awaited].passed:
+                    raise
 
     def run(self, plan: RecoveryPlan, deadline: Deadline) -> None:
         """Carry out a confirmed plan, and wait until all planned managers are reachable."""
@@ -118,7 +136,9 @@ class Recovery:
 
     def _is_healthy(self) -> bool:
         report = self._table.report()
-        if report is None or report.age(time.time()) > OLD_SECONDS:
+        if report is None or report == self._earlier or report.age(time.time()) > OLD_SECONDS:
+            return False
+        if report.writable is False:
             return False
         return [one.reachable for one in report.managers] == [True] * sum(report.planned.values())
 
@@ -178,5 +198,6 @@ def _refusing_zone_outage() -> Iterator[None]:
         raise RecoverFailed(
             RecoverCode.UNREACHABLE,
             "EC2 is unavailable, as it can be during a zone outage, so the lost managers may still return. "
-            "Wait for the zone, then run the command again",
+            "Wait for the zone, or restore a backup into a new stack: see "
+            "docs/operations/restore.md#restore-during-a-zone-outage",
         ) from error
