@@ -1,0 +1,49 @@
+"""A backup is uploaded only if the restored copy matches the swarm."""
+
+from contextlib import nullcontext
+from unittest.mock import Mock
+
+import pytest
+
+from quorate.agent.backup import take
+from quorate.agent.backup.objects import SwarmObject
+from quorate.contract.backups import BackupError
+
+from ...swarm.backup.samples import sample_state
+
+SERVICES = {"s": SwarmObject("web", 7, "digest")}
+
+
+@pytest.fixture
+def back_up(tmp_path, monkeypatch):
+    """Take a backup whose copy contains the given services."""
+    engine = Mock(swarm=lambda: ("swarm", "token"), release=lambda: "26.1.5", nodes=tuple)
+    monkeypatch.setattr(take, "RecoveryEngine", lambda *_: engine)
+    monkeypatch.setattr(take, "temporary_engine", lambda _: nullcontext("copy"))
+    source = take.BackupSource("shop", "us-east-1", "i-1", "live", sample_state(tmp_path), tmp_path / "work")
+
+    def run(copied, store):
+        listings = {"live": {"services": SERVICES}, "copy": {"services": copied}}
+        monkeypatch.setattr(take, "list_objects", listings.__getitem__)
+        return take.take_backup(source, store)
+
+    return run
+
+
+def test_a_matching_copy_is_uploaded(back_up):
+    store = Mock()
+    assert back_up(SERVICES, store).services == ("web",)
+    store.upload.assert_called_once()
+
+
+@pytest.mark.parametrize(
+    "copied",
+    [{}, {"s": SwarmObject("web", 6, "digest")}, {"s": SwarmObject("web", 7, "other")}],
+    ids=["missing", "outdated", "different"],
+)
+def test_a_copy_that_does_not_match_is_not_uploaded(back_up, copied):
+    store = Mock()
+    with pytest.raises(BackupError, match="services/web") as raised:
+        back_up(copied, store)
+    assert raised.value.reason == "verification"
+    store.upload.assert_not_called()
