@@ -49,6 +49,7 @@ class RestoreCode(StrEnum):
     MANAGERS_REMAIN = "managers-remain"
     WORKERS_REMAIN = "workers-remain"
     SOURCE_UNKNOWN = "source-unknown"
+    ZONE_OUTAGE = "zone-outage"
     DAMAGED = "damaged-archive"
     OLDER_ENGINE = "older-engine"
     DISK = "disk-error"
@@ -76,7 +77,8 @@ class RestoreRequest:
     """A request made at the Unix time `at` by the principal `by`.
 
     `from_source` selects the bucket of the stack that this one replaces. `given_up` lists the worker
-    instances not to wait for. `epoch` is that of the lost leader's last report.
+    instances not to wait for. `epoch` is that of the lost leader's last report. `source_is_down` is the
+    operator's consent to ignore the other stack's instances in a failed zone.
     """
 
     id: str
@@ -86,6 +88,7 @@ class RestoreRequest:
     from_source: bool = False
     given_up: tuple[str, ...] = ()
     epoch: int = 0
+    source_is_down: bool = False
 
     def is_expired(self, now: float) -> bool:
         return now - self.at > CLAIM_SECONDS
@@ -95,8 +98,9 @@ class RestoreRequest:
 class RestoreProgress:
     """One attempt of the instance `owner` at a request.
 
-    `workers` are the instances that must rejoin at `address`, and `waiting_for` those that delay this phase.
-    `message` is the error that is being retried, or the reason for the failure.
+    `workers` are the instances that must rejoin at `address`, and `waiting_for` those that delay this phase,
+    or the services that delay the scheduling phase. `message` is the error that is being retried, or the
+    reason for the failure. `finished_at` is a Unix time, which older agents leave at 0.
     """
 
     request: str
@@ -110,6 +114,7 @@ class RestoreProgress:
     warnings: tuple[str, ...] = ()
     code: str = ""
     message: str = ""
+    finished_at: float = 0.0
 
     @property
     def finished(self) -> bool:
@@ -146,6 +151,7 @@ def read_restore_request(document: str) -> RestoreRequest:
             from_source=raw["from_source"] is True,
             given_up=_strings(raw["given_up"]),
             epoch=int(raw["epoch"]),
+            source_is_down=raw.get("source_is_down") is True,
         )
 
 
@@ -165,6 +171,7 @@ def read_restore_progress(document: str) -> RestoreProgress:
             warnings=_strings(raw["warnings"]),
             code=str(raw["code"]),
             message=str(raw["message"]),
+            finished_at=finite(raw.get("finished_at", 0.0)),
         )
 
 

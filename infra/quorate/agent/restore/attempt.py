@@ -7,7 +7,7 @@ start until all of them have stopped their tasks, so no task can run twice.
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any
@@ -33,6 +33,7 @@ from quorate.contract.restore import (
 from quorate.errors import Failed, Unknown
 from quorate.swarm.backup.archive import extract_archive
 from quorate.swarm.backup.store import BackupStore, node_store
+from quorate.swarm.cloud.zone_outage import is_zone_outage
 from quorate.swarm.docker.client import EngineRefused
 from quorate.swarm.docker.local_socket import listening
 from quorate.swarm.retry import Backoff, Deadline
@@ -73,12 +74,20 @@ class Attempt:
         )
         self._phase(Phase.REJOINING, self._await_workers, self._admit_workers)
         self._phase(
-            Phase.SCHEDULING, self._hold.place_stateful_tasks, self._hold.release, self._publish_claim
+            Phase.SCHEDULING,
+            self._hold.place_stateful_tasks,
+            self._hold.release,
+            self._await_steady_tasks,
+            self._hold.release_stateful_tasks,
+            self._hold.check_placement,
+            self._publish_claim,
         )
 
     def finish(self, phase: Phase, code: str = "", message: str = "") -> None:
         """Write the outcome. Retry indefinitely, because an unconfirmed write may have taken effect."""
-        final = replace(self.progress, phase=phase, waiting_for=(), code=code, message=message)
+        final = replace(
+            self.progress, phase=phase, waiting_for=(), code=code, message=message, finished_at=time.time()
+        )
         for _ in Backoff().rounds():
             try:
                 self.context.items.write_progress(final, self.progress)
@@ -154,7 +163,7 @@ class Attempt:
         self._groups = context.aws.groups_tagged(context.user_data.cluster)
         known = known_roles(self._manifest, self.previous)
         listed = [one.id for group in self._groups.values() for one in group.instances]
-        self._instances, self._listed_at = context.aws.instances(me, [*listed, *known]), time.monotonic()
+        self._instances, self._listed_at = self._look_up(listed, known), time.monotonic()
         survivors = find_survivors(context.user_data.cluster, self._groups.values(), self._instances, known)
         survivors.require_no_managers()
         if me not in survivors.waiting:
@@ -166,6 +175,25 @@ class Attempt:
         own = self._manifest.cluster == context.user_data.cluster
         workers = tuple(one for one in survivors.workers if own or one in listed)
         self._report(workers=workers, cluster_id=self._manifest.cluster_id, address=self._address)
+
+    def _look_up(self, listed: Sequence[str], known: Mapping[str, str]) -> dict[str, Instance]:
+        """Describe the instances. Only another stack's may be unreachable, if the operator accepted that."""
+        aws, me = self.context.aws, self.context.identity.instance
+        try:
+            return aws.instances(me, [*listed, *known])
+        except Unknown as error:
+            foreign = self._manifest.cluster != self.context.user_data.cluster
+            if not (foreign and self.request.source_is_down and is_zone_outage(error)):
+                raise
+        source = {node.instance for node in self._manifest.nodes}
+        found = aws.instances(me, [*listed, *known.keys() - source])
+        for instance in sorted(one for one in source if known.get(one) == "manager"):
+            try:
+                found |= aws.instances(me, [instance])
+            except Unknown as error:
+                if not is_zone_outage(error):
+                    raise
+        return found
 
     def _unpack(self) -> None:
         archive = self.context.environment.state / "restore.tar.gz"
@@ -259,6 +287,11 @@ class Attempt:
         user_data, token = self.context.user_data, self.context.engine.swarm()[1]
         assert user_data.token_key is not None
         self.context.aws.put_parameter(user_data.token_parameter, token, user_data.token_key)
+
+    def _await_steady_tasks(self) -> bool:
+        done = self._hold.await_steady_tasks()
+        self._report(waiting_for=shortened_texts(self._hold.unsteady))
+        return done
 
     def _publish_claim(self) -> None:
         self._report(warnings=shortened_texts(sorted(self._hold.warnings)))

@@ -1,7 +1,9 @@
 """Keep a restored swarm from scheduling, then return stateful tasks to the nodes that have their data.
 
-Swarm cannot assign a task to a given node. So all nodes are paused and all services are scaled to zero, and
-a stateful service is then scaled up by one task at a time while only that task's node is active.
+All services are scaled to zero, and the stateful ones start first, constrained to their nodes. The
+constraints stay until the tasks have run steadily, because a task that fails while its dependencies start
+would otherwise move to an empty volume. Removing them restarts nothing (see `IsTaskDirty` in SwarmKit's
+orchestrator/task.go).
 
 A service must not be updated while it has a pending task, because the scheduler stops retrying the tasks of
 earlier versions (see `noSuitableNode` in SwarmKit's scheduler.go).
@@ -11,49 +13,44 @@ The original values are kept in memory only, because an interrupted restore star
 
 from __future__ import annotations
 
-import json
+import time
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import replace
 
+from quorate.agent.restore.held_swarm import HeldSwarm
+from quorate.agent.restore.homes import (
+    are_home,
+    choose_nodes,
+    is_pinned,
+    is_stateful,
+    needs_its_node,
+    own_placement,
+    pinned_instance,
+)
+from quorate.agent.restore.steadiness import Steadiness
+from quorate.agent.restore.task_placer import TaskPlacer
 from quorate.swarm.docker.recovery_client import RecoveryEngine
-from quorate.swarm.retry import Backoff, Deadline
+from quorate.swarm.retry import Deadline
 from quorate.swarm.state.services import SwarmService
-from quorate.swarm.state.volumes import local_mounts, zonal_volumes
 
 ASSIGN_SECONDS = 30.0  # how long a task may wait for its node
-RELEASE_SECONDS = 10.0  # the same for all remaining tasks together
-
-
-def choose_nodes(
-    service: SwarmService, reported: Mapping[int, str], backed_up: Mapping[int, str]
-) -> list[str | None]:
-    """Return the node for slot 1, 2 and so on, or None for a slot whose node is lost.
-
-    Both mappings have node IDs by slot. The workers' reports are newer than the backup, but a worker that
-    has rebooted has nothing to report.
-    """
-    older = [
-        (slot, node)
-        for slot, node in sorted(backed_up.items())
-        if slot not in reported and node not in reported.values()
-    ]
-    slots = range(1, (service.replicas or 0) + 1)
-    homes = dict([*sorted(reported.items()), *older][: len(slots)])
-    if ".Task.Slot" not in json.dumps(service.template):
-        # The slots are interchangeable. Lost ones come last, where they cannot take another task's node.
-        return [homes[slot] for slot in sorted(homes)]
-    renumbered = iter(node for slot, node in homes.items() if slot not in slots)
-    nodes = [homes.get(slot) or next(renumbered, None) for slot in slots]
-    while nodes and nodes[-1] is None:
-        nodes.pop()
-    return nodes
+RELEASE_SECONDS = 10.0  # how long all released tasks together may wait for their nodes
+WATCH_SECONDS = 1.0  # poll interval while tasks are held on their nodes
 
 
 class SchedulingHold:
     """Create it as soon as the swarm has started. Every method is safe to repeat after an error."""
 
-    def __init__(self, engine: RecoveryEngine, own_node: str, heartbeat: Callable[[], None]) -> None:
-        self._engine, self._own_node, self._heartbeat = engine, own_node, heartbeat
+    def __init__(
+        self,
+        engine: RecoveryEngine,
+        own_node: str,
+        heartbeat: Callable[[], None],
+        clock: Callable[[], float] = time.monotonic,
+        sleep: Callable[[float], None] = time.sleep,
+    ) -> None:
+        self._engine, self._own_node = engine, own_node
+        self._swarm = HeldSwarm(engine, heartbeat, clock, sleep, ASSIGN_SECONDS)
         self._nodes = {node.id: node for node in engine.nodes() if node.id != own_node}
         self._tasks = engine.tasks(wanted="running ready")
         # Scaling a finished one-off service down and up would run it again.
@@ -63,9 +60,11 @@ class SchedulingHold:
         self._availability: dict[str, str] = {}  # the final availability, by node ID
         self._rejoined: dict[str, str] = {}  # the current node ID, by instance
         self._reported: dict[str, str] = {}  # the node ID, by SERVICE.SLOT
-        self._active: set[str] = set()
-        self._outcomes: dict[str, list[bool]] = {}  # whether each task was placed, by service ID
+        self._placers: dict[str, TaskPlacer] = {}  # by service ID
         self._released: set[str] = set()
+        self._steadiness: Steadiness | None = None
+        self.unsteady: list[str] = []
+        """The names of the services that are still held on their nodes."""
         self.warnings: set[str] = set()
 
     def begin(self, workers: Collection[str]) -> None:
@@ -79,13 +78,13 @@ class SchedulingHold:
                 self.warnings.add(f"{service.name} was not restarted, because its restart condition is none")
             elif workers:
                 self._held.append(service)
-                self._scale(service, 0)
-            elif _is_stateful(service):
+                self._swarm.scale(service, 0)
+            elif is_stateful(service):
                 self._warn_about_data(service)
         for node in self._nodes.values():
             if node.instance in workers and not node.member:
                 self._availability[node.id] = node.availability
-                self._set_availability(
+                self._swarm.set_availability(
                     node.id, "pause" if node.availability == "active" else node.availability
                 )
             else:
@@ -108,43 +107,132 @@ class SchedulingHold:
         self._reported |= dict.fromkeys(tasks, node_id)
 
     def place_stateful_tasks(self) -> None:
-        for service in filter(_is_stateful, self._held):
-            nodes = choose_nodes(service, self._reported_slots(service), self._backed_up_slots(service))
-            if sum(map(bool, nodes)) < (service.replicas or 0):
-                self._warn_about_data(service)
-            usable = {node for node in self._rejoined.values() if self._availability[node] == "active"}
-            outcomes = self._outcomes.setdefault(service.id, [])
-            for node in nodes[len(outcomes) :]:
-                if node and self._availability[node] == "drain":
+        wanted = []
+        for service in filter(is_stateful, self._held):
+            instance = pinned_instance(service)
+            nodes = self._pinned_node(service, instance) if instance else self._last_nodes(service)
+            wanted += [(service, nodes)] if nodes else []
+            for node in filter(None, nodes):
+                if self._availability[node] == "drain":
                     self._availability[node] = "active"  # it was undrained after the backup
-                self._activate_only({node} if node else usable.difference(nodes) or usable)
-                outcomes.append(self._add_task(service, sum(outcomes)))
+        for node, availability in self._availability.items():
+            self._swarm.set_availability(node, availability)
+        usable = frozenset(node for node in self._rejoined.values() if self._availability[node] == "active")
+        for service, nodes in wanted:
+            placer = TaskPlacer(self._swarm, service, nodes, self._availability, usable)
+            self._place(self._placers.setdefault(service.id, placer))
 
     def release(self) -> None:
-        """Restore the nodes' availability, then the replica counts, so that the tasks spread evenly."""
-        for node, availability in self._availability.items():
-            self._set_availability(node, availability)
-        for service in self._held:
+        """Start the services that have no home to return to."""
+        self._restore_specs([service for service in self._held if service.id not in self._placers])
+
+    def await_steady_tasks(self) -> bool:
+        """Poll the held tasks once. Return whether all have run steadily, or the wait has timed out."""
+        self._steadiness = self._steadiness or Steadiness(self._swarm.clock())
+        watched = [
+            one
+            for one in self._placers.values()
+            if (one.homes or not one.finished) and needs_its_node(one.service) and not is_pinned(one.service)
+        ]
+        if not watched:
+            return True
+        tasks, now = self._engine.tasks(wanted="running ready"), self._swarm.clock()
+        unsteady, overdue = self._steadiness.unsteady(tasks, now), self._steadiness.is_overdue(now)
+        for one in watched:
+            own = [task for task in tasks if task.service == one.service.id]
+            # Replicas that fail together can swap nodes. Starting over would repeat any completed task.
+            if not overdue and len(own) == len(one.homes) and not are_home(one.service, one.homes, own):
+                one.start_over()
+            if not one.finished:
+                self._place(one)
+                unsteady.add(one.service.id)
+        self.unsteady = sorted(one.service.name for one in watched if one.service.id in unsteady)
+        if self.unsteady and not overdue:
+            self._swarm.sleep(WATCH_SECONDS)
+            return False
+        return True
+
+    def release_stateful_tasks(self) -> None:
+        """Remove the constraints of the services that ran steadily. The others would lose their data."""
+        self._restore_specs([one.service for one in self._placers.values()])
+        for one in self._placers.values():
+            if one.service.name in self.unsteady:
+                undo = "deploy it again"
+                if len(set(one.homes)) == 1:
+                    option = f"--constraint-rm node.id=={one.homes[0]}"
+                    undo = f"run `docker service update {option} {one.service.name}`"
+                self.warnings.add(
+                    f"{one.service.name} has not run steadily, so it stays constrained to the nodes that "
+                    f"have its data. Once it is healthy, {undo}"
+                )
+
+    def check_placement(self) -> None:
+        """Warn about every service that has ended up away from its data."""
+        for one in self._placers.values():
+            if needs_its_node(one.service) and not are_home(
+                one.service, one.homes, self._swarm.wanted(one.service)
+            ):
+                self._warn_about_data(one.service)
+
+    def _last_nodes(self, service: SwarmService) -> list[str | None]:
+        """Return an entry for every slot, or none if the service has no home left."""
+        nodes = choose_nodes(service, self._reported_slots(service), self._backed_up_slots(service))
+        if sum(map(bool, nodes)) < (service.replicas or 0):
+            self._warn_about_data(service)
+        return [*nodes, *[None] * ((service.replicas or 0) - len(nodes))] if nodes else []
+
+    def _pinned_node(self, service: SwarmService, instance: str) -> list[str | None]:
+        """Return the node of a pinned service, unless it must stay stopped. A restore never moves a pin."""
+        node, reported = self._rejoined.get(instance), self._reported_slots(service).values()
+        for other, other_node in self._rejoined.items():
+            if other_node in reported and other != instance:
+                self.warnings.add(
+                    f"{service.name} is pinned to {instance} in the backup, but last ran on {other}, which "
+                    "may have newer data"
+                )
+        if node is None:
+            self._warn_about_data(service)
+        elif self._availability[node] != "active" and node not in reported:
+            self.warnings.add(f"{service.name} stays stopped until `quorate cluster undrain {instance}`")
+        else:
+            return [node]
+        return []
+
+    def _place(self, placer: TaskPlacer) -> None:
+        placer.place()
+        if len(placer.homes) < len(placer.wanted):
+            self._warn_about_data(placer.service)
+
+    def _restore_specs(self, services: Collection[SwarmService]) -> None:
+        def restore(service: SwarmService) -> None:
+            confined = service.id in self._placers and service.name not in self.unsteady
+            self._swarm.scale(service, service.replicas or 0, own_placement(service) if confined else None)
+
+        for service in services:
             if service.id not in self._released:
-                self._scale(service, service.replicas or 0)
+                if not self._is_final(service):
+                    restore(service)
                 self._released.add(service.id)
-        deadline = Deadline(RELEASE_SECONDS)
-        for service in self._held:
-            if self._is_assigned(service, service.replicas or 0, deadline):
+        deadline = Deadline(RELEASE_SECONDS, self._swarm.clock)
+        for service in services:
+            if self._has_no_pending_task(service, deadline):
                 # A second update keeps `docker service rollback` from scaling the service down again.
-                self._scale(service, service.replicas or 0)
+                restore(service)
             else:
                 self.warnings.add(f"{service.name} has pending tasks. Rolling it back would scale it down")
 
-    def _add_task(self, service: SwarmService, placed: int) -> bool:
-        """Add a task on an active node, and return whether it was assigned."""
-        self._scale(service, placed + 1)
-        if self._is_assigned(service, placed + 1, Deadline(ASSIGN_SECONDS)):
-            return True
-        self._warn_about_data(service)
-        self._scale(service, placed)  # Swarm removes unassigned tasks first
-        self._is_assigned(service, placed, Deadline(ASSIGN_SECONDS))
-        return False
+    def _is_final(self, service: SwarmService) -> bool:
+        """Return whether a service already has its replica count, and keeps its current constraints."""
+        one = self._placers.get(service.id)
+        keeps = service.name in self.unsteady or is_pinned(service)
+        return one is not None and one.placed_all and keeps
+
+    def _has_no_pending_task(self, service: SwarmService, deadline: Deadline) -> bool:
+        one = self._placers.get(service.id)
+        if one and one.placed_all:
+            # All of its tasks were created, and some may have completed since.
+            return all(task.node for task in self._swarm.wanted(service))
+        return bool(self._swarm.await_assigned(service, service.replicas or 0, deadline))
 
     def _reported_slots(self, service: SwarmService) -> dict[int, str]:
         names = ((*task.rpartition("."), node) for task, node in self._reported.items())
@@ -161,34 +249,11 @@ class SchedulingHold:
             and (node := self._rejoined.get(self._nodes[task.node].instance or ""))
         }
 
-    def _activate_only(self, nodes: set[str]) -> None:
-        for node in self._active - nodes:
-            self._set_availability(node, "pause")
-        self._active = nodes
-        for node in nodes:
-            self._set_availability(node, "active")
-
-    def _is_assigned(self, service: SwarmService, count: int, deadline: Deadline) -> bool:
-        """Wait until the service has exactly `count` tasks, each with a node."""
-        for _ in Backoff(first=0.05, most=1.0).rounds(deadline):
-            tasks = self._engine.tasks(services=[service.id], wanted="running ready")
-            if len(tasks) == count and all(task.node for task in tasks):
-                return True
-        return False
-
-    def _set_availability(self, node_id: str, availability: str) -> None:
-        node = self._engine.read_node(node_id)
-        if node.availability != availability:
-            self._engine.update_node(node, availability=availability)
-
-    def _scale(self, service: SwarmService, replicas: int) -> None:
-        self._heartbeat()
-        current = self._engine.read_service(service.id)
-        self._engine.update_service(current, {**current.spec, "Mode": {"Replicated": {"Replicas": replicas}}})
-
     def _warn_about_data(self, service: SwarmService) -> None:
-        self.warnings.add(f"{service.name} has tasks that could not return to their node and its local data")
-
-
-def _is_stateful(service: SwarmService) -> bool:
-    return bool(local_mounts(service.spec) or zonal_volumes(service.template))
+        warning = f"{service.name} has tasks that could not return to their node and its local data"
+        if (instance := pinned_instance(service)) and instance not in self._rejoined:
+            warning = (
+                f"{service.name} stays stopped, because it is pinned to {instance}, which has not rejoined. "
+                f"To start it with empty volumes, run `quorate cluster unpin {service.name}`"
+            )
+        self.warnings.add(warning)

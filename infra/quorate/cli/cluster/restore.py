@@ -40,7 +40,7 @@ def parser() -> Parser:
     parser.add_argument(
         "--source-is-down",
         action="store_true",
-        help="With --from, continue if AWS cannot confirm that the source cluster has stopped",
+        help="With --from, continue if an outage hides whether the source cluster has stopped",
     )
     parser.add_argument(
         "--give-up",

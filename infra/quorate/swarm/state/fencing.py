@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from quorate.contract.backups import Manifest
 from quorate.contract.cluster_names import ClusterNames
@@ -20,12 +20,20 @@ OFF = frozenset({"stopped", "terminated"})
 class Survivors:
     """The instances that are not terminated, each with its EC2 state or `retained`.
 
-    `waiting` lists the running manager instances that have not joined a swarm.
+    `waiting` lists the running manager instances that have not joined a swarm. During a zone outage,
+    `unlisted` is set because EC2 cannot search by tag, and `unreachable` has the zone name, if known, of
+    each instance whose state is unknown.
     """
 
     managers: Mapping[str, str]
     workers: Mapping[str, str]
     waiting: tuple[str, ...]
+    unlisted: bool = False
+    unreachable: Mapping[str, str] = field(default_factory=dict)
+
+    @property
+    def incomplete(self) -> bool:
+        return self.unlisted or bool(self.unreachable)
 
     def require_no_managers(self) -> None:
         """Raise RestoreFailed if a manager could return and lead a second swarm."""

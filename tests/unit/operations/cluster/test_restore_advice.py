@@ -25,6 +25,7 @@ OLD_ENGINE = CURRENT | {"quorate:engine": "5:20.10.24-1"}
 @pytest.fixture
 def client():
     client = Mock(cluster="shop", claim=lambda: None)
+    client.report.return_value = None
     client.store().manifest.return_value = Mock(
         cluster="shop", region=client.session.region_name, nodes=(), engine_version="26.1.5"
     )

@@ -13,6 +13,11 @@ from quorate.contract.plan import Plan
 from quorate.contract.restore import RestoreCode, RestoreFailed
 from quorate.errors import Unknown, UsageError
 from quorate.operations.cluster.restore.client import RestoreClient
+from quorate.operations.cluster.restore.zone_outage import (
+    describe_outage,
+    refusal_in_failed_zone,
+    refusal_in_place,
+)
 from quorate.swarm.state.fencing import OFF, Survivors, describe_states, known_roles, require_same_swarm
 
 TAG_BUILT = "quorate:built"  # on the AMIs of every release
@@ -23,7 +28,7 @@ TAG_RESTORE = "quorate:restore"  # on AMIs whose agent supports restores
 class RestoreOptions:
     """`backup` is an ID or `latest`, and `source` is another stack's bucket.
 
-    `source_is_down` is the operator's assurance for the case that the source's region does not respond.
+    `source_is_down` is the operator's assurance for the case that a zone or region of the source is down.
     """
 
     backup: str
@@ -39,6 +44,14 @@ class RestorePreview:
     warnings: tuple[str, ...] = ()
 
 
+@dataclass(frozen=True)
+class _Source:
+    """What remains of the other stack. `workers` are the instances that --give-up may name."""
+
+    workers: frozenset[str] = frozenset()
+    warnings: tuple[str, ...] = ()
+
+
 def check_restore(client: RestoreClient, options: RestoreOptions) -> RestorePreview:
     """Return what a restore would involve. Raises RestoreFailed if it is unsafe or impossible."""
     plan = client.plan()
@@ -46,7 +59,7 @@ def check_restore(client: RestoreClient, options: RestoreOptions) -> RestorePrev
     try:
         manifest = store.manifest(options.backup)
         require_same_swarm(manifest, client.claim())
-        survivors = _check_instances(client, manifest, options)
+        survivors, warnings = _check_instances(client, manifest, options, store.bucket)
         with tempfile.TemporaryDirectory() as directory:
             store.download(manifest, Path(directory, "backup.tar.gz"))
     except BackupError as error:
@@ -57,7 +70,7 @@ def check_restore(client: RestoreClient, options: RestoreOptions) -> RestorePrev
     except OSError as error:
         message = f"cannot download the backup to verify it: {error}. Free some space, or set TMPDIR"
         raise RestoreFailed(RestoreCode.DISK, message) from error
-    return RestorePreview(manifest, survivors, _check_images(client, manifest, survivors))
+    return RestorePreview(manifest, survivors, (*warnings, *_check_images(client, manifest, survivors)))
 
 
 def require_workers(named: Collection[str], workers: Collection[str]) -> None:
@@ -81,15 +94,26 @@ def _choose_bucket(plan: Plan, source: str) -> str:
     return source or plan.backup.bucket
 
 
-def _check_instances(client: RestoreClient, manifest: Manifest, options: RestoreOptions) -> Survivors:
-    known, workers = known_roles(manifest, client.progress()), set()
-    if (manifest.cluster, manifest.region) != (client.cluster, client.session.region_name):
-        workers = _check_source(client, manifest, options)
-        known = {instance: role for instance, role in known.items() if role == "manager"}
+def _check_instances(
+    client: RestoreClient, manifest: Manifest, options: RestoreOptions, bucket: str
+) -> tuple[Survivors, tuple[str, ...]]:
+    """Return this stack's surviving instances, and any warning about the stack that took the backup."""
+    known = known_roles(manifest, client.progress())
+    foreign = (manifest.cluster, manifest.region) != (client.cluster, client.session.region_name)
+    source = _Source()
+    if foreign:
+        source = _check_source(client, manifest, options)
+        checked = {node.instance for node in manifest.nodes}
+        known = {instance: role for instance, role in known.items() if instance not in checked}
     survivors = client.survivors(client.cluster, None, known)
+    # A stack that has never had a swarm has no old manager that the outage could hide.
+    if survivors.incomplete and (not foreign or client.claim() is not None):
+        raise refusal_in_place(survivors, bucket)
+    if survivors.unreachable:
+        raise refusal_in_failed_zone(survivors)
     survivors.require_no_managers()
-    require_workers(options.give_up, workers.union(survivors.workers))
-    return survivors
+    require_workers(options.give_up, source.workers.union(survivors.workers))
+    return survivors, source.warnings
 
 
 def _check_images(client: RestoreClient, manifest: Manifest, survivors: Survivors) -> tuple[str, ...]:
@@ -117,20 +141,17 @@ def _check_images(client: RestoreClient, manifest: Manifest, survivors: Survivor
     return tuple(warnings)
 
 
-def _check_source(client: RestoreClient, manifest: Manifest, options: RestoreOptions) -> set[str]:
-    """Verify that the cluster that took the backup no longer runs. Return its remaining workers."""
+def _check_source(client: RestoreClient, manifest: Manifest, options: RestoreOptions) -> _Source:
+    """Verify that the cluster that took the backup no longer runs, as far as EC2 responds."""
     source = f"cluster {manifest.cluster} in {manifest.region}"
     try:
         survivors = client.survivors(manifest.cluster, manifest.region, known_roles(manifest, None))
     except Unknown as error:
-        if options.source_is_down:
-            return set()
-        raise RestoreFailed(
-            RestoreCode.SOURCE_UNKNOWN,
-            f"cannot verify that {source} has stopped: {error}. If it is running or returns later, every "
-            "service will run twice. To accept that, pass --source-is-down",
-        ) from error
+        return _Source(warnings=(_accept_unverified(source, str(error), options),))
     survivors.require_no_managers()
+    warnings = (
+        (_accept_unverified(source, describe_outage(survivors), options),) if survivors.incomplete else ()
+    )
     running = {
         instance: state
         for instance, state in survivors.workers.items()
@@ -142,4 +163,15 @@ def _check_source(client: RestoreClient, manifest: Manifest, options: RestoreOpt
             f"workers of {source} may still run tasks, and cannot join this stack: "
             f"{describe_states(running)}. Copy their data and stop them, or name them with --give-up",
         )
-    return set(survivors.workers)
+    return _Source(frozenset({*survivors.workers, *survivors.unreachable}), warnings)
+
+
+def _accept_unverified(source: str, reason: str, options: RestoreOptions) -> str:
+    """Return a warning about a source that may be running. Raises RestoreFailed without consent."""
+    risk = (
+        f"cannot verify that {source} has stopped: {reason}. If it is running or returns later, every "
+        "service will run twice"
+    )
+    if not options.source_is_down:
+        raise RestoreFailed(RestoreCode.SOURCE_UNKNOWN, f"{risk}. To accept that, pass --source-is-down")
+    return f"{risk}. Stop its instances as soon as EC2 responds"

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
+from functools import partial
 from typing import Any
 
 from botocore.exceptions import ClientError
@@ -27,6 +29,8 @@ from quorate.swarm.backup.store import S3_CALLS, BackupStore
 from quorate.swarm.cloud.aws import FILTER_VALUES, read_group, read_instance
 from quorate.swarm.cloud.dynamodb import RECOVERY_HINT, TableItems
 from quorate.swarm.cloud.errors import require_field
+from quorate.swarm.cloud.instance_lookup import describe_existing
+from quorate.swarm.cloud.zone_outage import is_zone_outage
 from quorate.swarm.state.fencing import Survivors, find_survivors
 from quorate.swarm.state.snapshot import Claim, Group
 
@@ -101,23 +105,28 @@ class RestoreClient(RequestTable):
             ]
 
     def survivors(self, cluster: str, region: str | None, known: Mapping[str, str]) -> Survivors:
-        """List a cluster's old nodes, including managers that were detached from their groups."""
-        found = self._instances(region, f"tag:{TAG_CLUSTER}", [cluster])
-        groups = self.groups(cluster, region)
-        listed = {one.id for group in groups for one in group.instances}
+        """List a cluster's old nodes, including managers that were detached from their groups.
+
+        During a zone outage, the result is marked as incomplete.
+        """
+        tagged = _unless_zone_outage(partial(self._tagged, region, cluster))
+        found, groups = dict(tagged or {}), self.groups(cluster, region)
+        listed = {one.id: str(one.zone_name) for group in groups for one in group.instances}
         manager = {"Key": f"{TAG_PREFIX}role", "Value": "manager"}
         detached = {
             instance: "manager"
             for instance, raw in found.items()
             if instance not in listed and manager in raw.get("Tags", ())
         }
-        found |= self._instances(region, "instance-id", sorted(listed.union(known).difference(found)))
-        instances = {instance: read_instance(raw) for instance, raw in found.items()}
-        return find_survivors(cluster, groups, instances, {**known, **detached})
+        remaining = {one: listed.get(one, "") for one in sorted({*listed, *known}.difference(found))}
+        described, unreachable = self._by_zone(region, remaining)
+        instances = {instance: read_instance(raw) for instance, raw in (found | described).items()}
+        survivors = find_survivors(cluster, groups, instances, {**known, **detached})
+        return replace(survivors, unlisted=tagged is None, unreachable=unreachable)
 
     def image_tags(self, instances: Sequence[str]) -> dict[str, dict[str, str]]:
         """Return the tags of each instance's AMI. A shared or deregistered AMI has none."""
-        found = self._instances(None, "instance-id", instances)
+        found = self._instances(None, instances)
         if not (images := {one: raw["ImageId"] for one, raw in found.items() if "ImageId" in raw}):
             return {}
         with asking("ec2 DescribeImages"):
@@ -130,13 +139,51 @@ class RestoreClient(RequestTable):
             }
         return {instance: tags.get(image, {}) for instance, image in images.items()}
 
-    def _instances(self, region: str | None, name: str, values: Sequence[str]) -> dict[str, Any]:
-        what, found = "ec2 DescribeInstances", {}
+    def _by_zone(self, region: str | None, zones: Mapping[str, str]) -> tuple[dict[str, Any], dict[str, str]]:
+        """Describe instances, given each one's zone. Also return the entries that EC2 could not describe."""
+        if (every := _unless_zone_outage(partial(self._instances, region, list(zones)))) is not None:
+            return every, {}
+        batches: dict[str, list[str]] = {}
+        for instance, zone in zones.items():
+            batches.setdefault(zone or instance, []).append(instance)
+        found: dict[str, Any] = {}
+        unreachable: dict[str, str] = {}
+        for batch in batches.values():
+            if (described := _unless_zone_outage(partial(self._instances, region, batch))) is None:
+                unreachable |= {instance: zones[instance] for instance in batch}
+            else:
+                found |= described
+        return found, unreachable
+
+    def _instances(self, region: str | None, ids: Sequence[str]) -> dict[str, Any]:
+        return {
+            raw["InstanceId"]: raw
+            for start in range(0, len(ids), FILTER_VALUES)
+            for raw in describe_existing(
+                lambda batch: self._describe(region, InstanceIds=batch), ids[start : start + FILTER_VALUES]
+            )
+        }
+
+    def _tagged(self, region: str | None, cluster: str) -> dict[str, Any]:
+        filters = [{"Name": f"tag:{TAG_CLUSTER}", "Values": [cluster]}]
+        return {raw["InstanceId"]: raw for raw in self._describe(region, Filters=filters)}
+
+    def _describe(self, region: str | None, **query: Any) -> list[Any]:
+        what = "ec2 DescribeInstances"
         with asking(what):
-            for start in range(0, len(values), FILTER_VALUES):
-                client: Any = self.session.client("ec2", region_name=region, config=CALLS)
-                filters = [{"Name": name, "Values": list(values[start : start + FILTER_VALUES])}]
-                for page in client.get_paginator("describe_instances").paginate(Filters=filters):
-                    for reservation in require_field(page, "Reservations", what):
-                        found.update({raw["InstanceId"]: raw for raw in reservation["Instances"]})
-        return found
+            client: Any = self.session.client("ec2", region_name=region, config=CALLS)
+            return [
+                raw
+                for page in client.get_paginator("describe_instances").paginate(**query)
+                for reservation in require_field(page, "Reservations", what)
+                for raw in reservation["Instances"]
+            ]
+
+
+def _unless_zone_outage(describe: Callable[[], dict[str, Any]]) -> dict[str, Any] | None:
+    try:
+        return describe()
+    except Unknown as error:
+        if is_zone_outage(error):
+            return None
+        raise

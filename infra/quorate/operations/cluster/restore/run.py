@@ -6,7 +6,8 @@ import secrets
 import time
 from dataclasses import dataclass, replace
 
-from quorate.contract.reports import Report
+from quorate.contract.recovery import RESUME_SECONDS
+from quorate.contract.reports import OLD_SECONDS, Report
 from quorate.contract.requests import Request
 from quorate.contract.restore import Phase, RestoreCode, RestoreFailed, RestoreProgress, RestoreRequest
 from quorate.errors import Failed, QuorateError
@@ -48,9 +49,7 @@ def _if_active(
     if progress is None or progress.request != request.id:
         active = not request.is_expired(time.time())
     elif progress.phase is Phase.DONE:
-        # The command was interrupted. The restored swarm may have been lost again since.
-        managers = client.survivors(client.cluster, None, {progress.owner: "manager"}).managers
-        active = same and managers.get(progress.owner) == "running"
+        active = same and _is_resumable(client, request, progress)
     else:
         active = not progress.finished
     if active and not same:
@@ -64,6 +63,22 @@ def _if_active(
     return request if active else None
 
 
+def _is_resumable(client: RestoreClient, request: RestoreRequest, done: RestoreProgress) -> bool:
+    """Return whether the request of an interrupted command still describes the running swarm."""
+    now = time.time()
+    if now - (done.finished_at or request.at) > RESUME_SECONDS:
+        return False
+    report = client.report()
+    if (
+        report
+        and report.epoch > request.epoch
+        and (report.age(now) > OLD_SECONDS or report.writable is False)
+    ):
+        return False  # The restored swarm has lost its quorum again.
+    managers = client.survivors(client.cluster, None, {done.owner: "manager"}).managers
+    return managers.get(done.owner) == "running"
+
+
 def submit(client: RestoreClient, options: RestoreOptions) -> RestoreRequest:
     """Request the restore of a backup ID. If another operator has just done so, return that request."""
     report = client.report()
@@ -75,6 +90,7 @@ def submit(client: RestoreClient, options: RestoreOptions) -> RestoreRequest:
         from_source=bool(options.source),
         given_up=options.give_up,
         epoch=report.epoch if report else 0,
+        source_is_down=options.source_is_down,
     )
     while True:
         last = client.restore_request()
@@ -111,9 +127,11 @@ class RestoreFollower:
     deadline: Deadline
     say: follow.Say
     _shown: tuple[str, str] = ("", "")
+    _earlier: Report | None = None
 
     def run(self) -> RestoreProgress:
         """Return the final progress, including any warning about the rebalance. Raises RestoreFailed."""
+        self._earlier = self.client.report()
         progress = self._await_swarm()
         self._await_managers()
         self._await_new_workers(progress)
@@ -151,6 +169,8 @@ class RestoreFollower:
                 phase, slow = progress.phase, Deadline(SLOW_WORKER_SECONDS)
             if progress.message:
                 text += f": {progress.message}; trying again"
+            elif progress.waiting_for and phase is Phase.SCHEDULING:
+                text += f": holding {', '.join(progress.waiting_for):.300} in place until they run steadily"
             elif progress.waiting_for and (slow.passed or self.deadline.passed):
                 text += f": waiting for {', '.join(progress.waiting_for)} (skip a worker with --give-up)"
             self._wait(progress.owner, text, _stall_advice(progress))
@@ -158,11 +178,13 @@ class RestoreFollower:
     def _await_managers(self) -> None:
         while True:
             if (report := self._report()) is None or not report.planned:
-                self._wait("managers", "waiting for the leader's first report", CHECK_STATUS)
+                self._wait("managers", "waiting for the leader's next report", CHECK_STATUS)
                 continue
             reachable, planned = sum(one.reachable for one in report.managers), sum(report.planned.values())
             text = f"{reachable} of {planned} managers are reachable"
-            if reachable >= planned:
+            if report.writable is False:
+                text += ", but the swarm cannot commit a write"
+            elif reachable >= planned:
                 self.say("managers", text)
                 return
             self._wait("managers", text, CHECK_STATUS)
@@ -196,9 +218,9 @@ class RestoreFollower:
         return "" if follow.succeeded(answer) else answer.reason
 
     def _report(self) -> Report | None:
-        """Return the leader's report, unless it is from before the restore."""
+        """Return the leader's report, unless it is from before the restore or before this command."""
         report = self.client.report()
-        return report if report and report.epoch > self.request.epoch else None
+        return report if report and report != self._earlier and report.epoch > self.request.epoch else None
 
     def _show(self, subject: str, text: str) -> None:
         if self._shown != (subject, text):

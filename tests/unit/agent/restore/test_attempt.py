@@ -1,0 +1,124 @@
+"""The restoring manager starts the swarm only when no old manager exists and no old task runs."""
+
+from dataclasses import replace
+from unittest.mock import Mock
+
+import pytest
+
+from quorate.agent.restore import attempt
+from quorate.contract.backups import ManifestNode
+from quorate.contract.restore import Phase, RestoreFailed, RestoreProgress, RestoreRequest, WorkerReport
+from quorate.errors import Unknown
+from quorate.swarm.state.snapshot import Group, GroupInstance, Instance
+
+OUTAGE = Unknown("ec2 describe_instances: AWS returned Unavailable: The server is overloaded")
+
+
+class Site:
+    """A waiting manager and a surviving worker, which takes three polls to complete each phase."""
+
+    def __init__(self, folder, monkeypatch):
+        self.states = {"i-me": "running", "i-worker": "running", "i-old": "terminated"}
+        self.managers_listening, self.polls, self.done, self.done_at_start = set(), 0, [], None
+        self.request = RestoreRequest("r", 0.0, backup="b")
+        nodes = (ManifestNode("n", "i-old", "manager", "i-old"),)
+        self.manifest = Mock(cluster="shop", cluster_id="swarm", engine_version="26.1.5", nodes=nodes)
+        groups = [
+            Group("shop-manager-use1-az1-1", 1, (GroupInstance("i-me", "Pending:Wait"),)),
+            Group("shop-worker-general", 1, (GroupInstance("i-worker", "InService"),)),
+        ]
+        self.context = context = Mock(swarm=folder / "swarm")
+        context.environment.state, context.user_data.cluster, context.identity.instance = (
+            folder,
+            "shop",
+            "i-me",
+        )
+        context.metadata.must_terminate.return_value = False
+        context.table.read_claim.return_value, context.table.read_plan().pools = None, ()
+        context.aws = Mock(
+            groups_tagged=lambda _: {one.name: one for one in groups}, instances=self.instances
+        )
+        context.items.worker_reports = self.worker_reports
+        context.engine = Mock(release=lambda: "26.1.5", swarm=lambda: ("swarm", "token"))
+        context.engine.nodes.return_value = [Mock(id="node", address="i-worker", ready=True)]
+        context.engine.force_new_cluster = self.start
+        self.hold = Mock(warnings=set(), unsteady=[])
+        monkeypatch.setattr(attempt, "SchedulingHold", lambda *_: self.hold)
+        monkeypatch.setattr(attempt, "node_store", lambda *_: Mock(manifest=lambda _: self.manifest))
+        monkeypatch.setattr(
+            attempt, "listening", lambda ports, _: self.managers_listening.intersection(ports)
+        )
+        for name in ("extract_archive", "announce_address", "compact_log", "ForcedEngine"):
+            monkeypatch.setattr(attempt, name, Mock())
+        monkeypatch.setattr(attempt, "poll_seconds", lambda _: 0)
+        monkeypatch.setattr(attempt, "INGRESS_SETUP_SECONDS", 0)
+        monkeypatch.setattr(attempt, "RETRY_SECONDS", 0)
+
+    def instances(self, asker, ids):
+        states = {one: self.states[one] for one in (asker, *ids)}
+        if None in states.values():
+            raise OUTAGE
+        return {one: Instance(one, state, one) for one, state in states.items()}
+
+    def worker_reports(self, *_):
+        phase = self.attempt.progress.phase
+        self.polls += 1
+        if self.polls % 3 == 0:
+            self.done.append(phase)
+        return {"i-worker": WorkerReport("a", self.done[-1], node="node")} if self.done else {}
+
+    def start(self, _address):
+        self.done_at_start = list(self.done)
+
+    def run(self):
+        self.attempt = attempt.Attempt(self.context, self.request, RestoreProgress("r", "a", "i-me"), Mock())
+        self.attempt.run()
+
+
+@pytest.fixture
+def site(tmp_path, monkeypatch):
+    return Site(tmp_path, monkeypatch)
+
+
+def test_the_swarm_starts_only_after_the_workers_have_stopped_their_tasks(site):
+    site.run()
+    assert site.done_at_start == [Phase.CONTACTING, Phase.STOPPING]
+
+
+@pytest.mark.parametrize(
+    ("state", "listening"), [("stopped", ()), ("running", ()), ("terminated", ["i-worker:2377"])]
+)
+def test_an_old_manager_stops_the_restore_before_any_worker_is_contacted(site, state, listening):
+    site.states["i-old"], site.managers_listening = state, set(listening)
+    with pytest.raises(RestoreFailed) as raised:
+        site.run()
+    assert (raised.value.code, site.polls, site.done_at_start) == ("managers-remain", 0, None)
+
+
+def test_placement_is_checked_after_the_tasks_are_steady_and_released(site):
+    site.hold.await_steady_tasks.side_effect = [False, True]
+    site.hold.check_placement.side_effect = lambda: site.hold.warnings.add("db moved")
+    site.run()
+    last = [name for name, *_ in site.hold.mock_calls][-4:]
+    assert last == ["await_steady_tasks", "await_steady_tasks", "release_stateful_tasks", "check_placement"]
+    assert site.attempt.progress.warnings == ("db moved",)
+
+
+@pytest.mark.parametrize(("cluster", "consent"), [("shop", True), ("old", False)])
+def test_an_old_manager_in_a_failed_zone_stops_the_restore(site, cluster, consent):
+    site.states["i-old"], site.manifest.cluster = None, cluster
+    site.request = replace(site.request, source_is_down=consent)
+    with pytest.raises(Unknown):
+        site.run()
+    assert site.done_at_start is None
+
+
+def test_with_consent_only_another_stacks_managers_in_the_failed_zone_are_ignored(site):
+    site.manifest.cluster, site.request = "old", replace(site.request, source_is_down=True)
+    site.manifest.nodes += (ManifestNode("m", "i-other", "manager", "i-other"),)
+    site.states |= {"i-old": None, "i-other": "stopped"}
+    with pytest.raises(RestoreFailed, match="i-other"):
+        site.run()
+    site.states["i-other"] = "terminated"
+    site.run()
+    assert site.done_at_start

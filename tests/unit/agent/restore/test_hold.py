@@ -1,0 +1,173 @@
+"""A restore returns stateful tasks to their data, and holds them there until they have run steadily."""
+
+from dataclasses import replace
+
+import pytest
+
+from quorate.agent.restore.hold import SchedulingHold
+from quorate.agent.restore.steadiness import HOLD_SECONDS, STARTUP_SECONDS, STEADY_SECONDS, Steadiness
+from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_INSTANCE
+from quorate.swarm.state.pins import Pin, with_pin
+from quorate.swarm.state.services import ServiceTask, constraints_of
+
+from .scheduler import Scheduler
+
+OWN = {"Constraints": ["node.role==worker"]}
+
+
+def spec(name, volume=None, replicas=1, **labels):
+    mounts = [] if volume is None else [{"Type": "volume", "Source": volume, "Target": "/data"}]
+    template = {"ContainerSpec": {"Mounts": mounts}, "Placement": OWN}
+    return {
+        "Name": name,
+        "Labels": labels,
+        "Mode": {"Replicated": {"Replicas": replicas}},
+        "TaskTemplate": template,
+    }
+
+
+def pinned(node):
+    return with_pin(spec("db", "rows"), Pin(LABEL_INSTANCE, f"i-{node}"))
+
+
+@pytest.fixture
+def swarm():
+    return Scheduler("a", "b", "c")
+
+
+def start(swarm, survivors="abc", reported=None):
+    hold = SchedulingHold(swarm, "manager", lambda: None, lambda: swarm.now, swarm.sleep)
+    hold.begin({f"i-{node}" for node in survivors})
+    for node in survivors:
+        hold.admit(f"i-{node}", node, {}, (reported or {}).get(node, ()))
+    hold.place_stateful_tasks()
+    hold.release()
+    return hold
+
+
+def restore(swarm, *arguments, **options):
+    hold = start(swarm, *arguments, **options)
+    while not hold.await_steady_tasks():
+        pass
+    hold.release_stateful_tasks()
+    hold.check_placement()
+    return sorted(hold.warnings)
+
+
+def test_a_task_that_fails_until_its_dependency_starts_never_leaves_its_node(swarm):
+    swarm.add(spec("app", "uploads"), "b")
+    swarm.add(spec("cache"), "a")
+    swarm.fails_until["app"] = 50
+
+    assert restore(swarm) == []
+
+    runs = [task.node for task in swarm.runs if task.service == "app"]
+    assert len(runs) > 5
+    assert set(runs) == {"b"}
+    assert swarm.now >= 50 + STEADY_SECONDS
+    assert [one.spec for one in swarm.services()] == [spec("app", "uploads"), spec("cache")]
+
+
+@pytest.mark.parametrize("homes", ["cb", "cbc", "bbc"])
+@pytest.mark.parametrize("failing", [0, 50])
+def test_each_slot_ends_on_the_node_that_has_its_volume(swarm, homes, failing):
+    original = spec("db", "db{{.Task.Slot}}", len(homes))
+    swarm.add(original, *homes)
+    swarm.fails_until["db"] = failing
+
+    assert restore(swarm) == []
+
+    assert swarm.placement("db") == list(homes)
+    assert "a" not in {task.node for task in swarm.runs}
+    assert swarm.read_service("db").spec == original
+    assert {node.availability for node in swarm.nodes() if node.id != "manager"} == {"active"}
+
+
+def test_a_replica_whose_node_is_lost_starts_with_the_others_on_a_free_node(swarm):
+    swarm.add(spec("db", "rows", 2), "b", "c")
+    hold = start(swarm, "ab")
+    assert swarm.placement("db") == ["b", "a"]
+    assert hold.warnings == {"db has tasks that could not return to their node and its local data"}
+
+
+def test_a_task_that_never_runs_steadily_stays_constrained_with_a_warning(swarm):
+    swarm.add(spec("app", "uploads"), "b")
+    swarm.fails_until["app"] = float("inf")
+
+    (warning,) = restore(swarm)
+
+    assert "`docker service update --constraint-rm node.id==b app`" in warning
+    assert HOLD_SECONDS <= swarm.now < HOLD_SECONDS + 10
+    swarm.sleep(60)
+    assert {task.node for task in swarm.runs} == {"b"}
+
+
+def test_a_task_that_moves_after_the_hold_is_reported(swarm):
+    swarm.add(spec("app", "uploads"), "b")
+    hold = start(swarm)
+    while not hold.await_steady_tasks():
+        pass
+    hold.release_stateful_tasks()
+    swarm.fails_until["app"] = float("inf")
+    swarm.sleep(1)
+
+    hold.check_placement()
+
+    assert hold.warnings == {"app has tasks that could not return to their node and its local data"}
+
+
+def test_neither_a_steady_nor_a_completed_task_runs_twice(swarm):
+    swarm.add(spec("db", "rows"), "b")
+    swarm.add(spec("migrate", "state"), "c")
+    swarm.completes.add("migrate")
+    assert restore(swarm) == []
+    assert [task.service for task in swarm.runs] == ["db", "migrate"]
+
+
+@pytest.mark.parametrize(
+    "service", [spec("db"), spec("db", ""), spec("db", "cache", **{LABEL_DISPOSABLE: "true"}), pinned("b")]
+)
+def test_a_service_that_cannot_lose_data_by_moving_does_not_delay_the_restore(swarm, service):
+    swarm.add(service, "b")
+    assert restore(swarm) == []
+    assert (swarm.now, swarm.read_service("db").spec) == (0, service)
+
+
+def test_a_pin_overrides_a_workers_report_and_gets_no_further_constraint(swarm):
+    swarm.add(pinned("b"), "b")
+
+    (warning,) = restore(swarm, reported={"c": ["db.1"]})
+
+    (task,) = swarm.runs
+    assert (task.node, task.template) == ("b", pinned("b")["TaskTemplate"])
+    assert "i-c" in warning
+
+
+def test_a_service_that_is_pinned_to_a_lost_instance_stays_stopped(swarm):
+    swarm.add(pinned("c"), "c")
+
+    warnings = restore(swarm, "ab")
+
+    assert any("`quorate cluster unpin db`" in warning for warning in warnings)
+    assert (swarm.runs, swarm.read_service("db").spec) == ([], pinned("c"))
+
+
+def test_a_service_that_is_pinned_to_a_drained_node_stays_stopped(swarm):
+    swarm.update_node(swarm.read_node("c"), availability="drain")
+    swarm.add(pinned("c"), "")
+
+    warnings = restore(swarm)
+
+    assert any("undrain i-c" in warning for warning in warnings)
+    assert (swarm.runs, swarm.read_node("c").availability) == ([], "drain")
+    assert constraints_of(swarm.read_service("db").spec) == constraints_of(pinned("c"))
+
+
+def test_steady_time_counts_only_once_the_other_services_have_started_or_timed_out():
+    app, cache = ServiceTask("t1", "app", "a"), ServiceTask("t2", "cache", "b", state="starting")
+    waiting, started = Steadiness(0), Steadiness(0)
+    for now in (0, STEADY_SECONDS, STARTUP_SECONDS):
+        assert "app" in waiting.unsteady([app, cache], now)
+    assert waiting.unsteady([app, cache], STARTUP_SECONDS + STEADY_SECONDS) == {"cache"}
+    assert started.unsteady([app, replace(cache, state="running")], 0)
+    assert not started.unsteady([app, replace(cache, state="running")], STEADY_SECONDS)

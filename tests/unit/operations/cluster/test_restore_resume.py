@@ -1,0 +1,67 @@
+"""A request left by an interrupted `cluster restore` proves nothing about the cluster today."""
+
+import time
+from dataclasses import replace
+from unittest.mock import Mock
+
+import pytest
+
+from quorate.cli.cluster import restore
+from quorate.contract.reports import Report, ReportedManager
+from quorate.contract.restore import Phase, RestoreFailed, RestoreProgress, RestoreRequest
+from quorate.operations.cluster.restore import client as clients
+from quorate.operations.cluster.restore import run
+from quorate.swarm.retry import Deadline
+from quorate.swarm.state.fencing import Survivors
+
+WEEK = 7 * 86_400
+
+
+def report(age, **changes):
+    managers = tuple(ReportedManager(f"m{n}", "", "", True) for n in range(3))
+    return replace(Report(time.time() - age, "swarm", "m0", 1, 3, "zone", {"az": 3}, managers), **changes)
+
+
+@pytest.fixture
+def client(monkeypatch):
+    """The restoring manager still runs, and the request was never closed."""
+    client = Mock(cluster="shop", groups=lambda _: [], claim=lambda: None)
+    client.store().manifest.return_value = Mock(cluster="shop", region=client.session.region_name, nodes=())
+    client.restore_request.return_value = RestoreRequest("old", time.time() - WEEK, backup="last-week")
+    client.progress.return_value = RestoreProgress("old", "a", "i-1", Phase.DONE, "swarm")
+    client.survivors.return_value = Survivors({"i-1": "running"}, {}, ())
+    monkeypatch.setattr(restore.common, "target", lambda _: ())
+    monkeypatch.setattr(clients, "RestoreClient", lambda: client)
+    monkeypatch.setattr(run.RestoreFollower, "_rebalance", lambda _: "")
+    return client
+
+
+@pytest.mark.parametrize(
+    ("finished_ago", "age", "writable"),
+    [(None, 3600, None), (WEEK, 3600, True), (WEEK, 5, True), (900, 300, True), (900, 5, False)],
+    ids=["older-agent", "quorum-lost", "healthy", "quorum-lost-soon-after", "frozen"],
+)
+def test_an_obsolete_request_is_not_resumed(client, finished_ago, age, writable):
+    finished_at = time.time() - finished_ago if finished_ago else 0.0
+    client.progress.return_value = replace(client.progress(), finished_at=finished_at)
+    client.report.return_value = report(age, writable=writable)
+    with pytest.raises(RestoreFailed) as raised:
+        restore.run(["latest", "--yes", "--timeout=1s"])
+    assert raised.value.code == "managers-remain"
+
+
+@pytest.mark.parametrize("change", [{}, {"at": 2e9, "writable": False}], ids=["old", "frozen"])
+def test_an_earlier_or_frozen_report_is_no_success(client, change):
+    first = report(5)
+    client.report.side_effect = [first, replace(first, **change)]
+    with pytest.raises(RestoreFailed) as raised:
+        run.RestoreFollower(client, client.restore_request(), Deadline(0), Mock()).run()
+    assert raised.value.code == "timed-out"
+
+
+def test_a_restore_that_has_just_finished_is_resumed_and_closed_after_a_new_report(client):
+    client.progress.return_value = replace(client.progress(), finished_at=time.time() - 60)
+    earlier, later = report(5), report(0)
+    client.report.side_effect = [earlier, earlier, later, later]
+    assert restore.run(["latest", "--yes"]) == 0
+    client.close_restore.assert_called_once()
