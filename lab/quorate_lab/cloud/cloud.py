@@ -348,6 +348,8 @@ def _bind(port: int) -> socket.socket:
     listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
     try:
         listener.bind((LOOPBACK, port))
+        # With SO_REUSEADDR, several sockets can bind one port. Only listening reserves it.
+        listener.listen()
     except OSError as failure:
         listener.close()
         raise Failed(

@@ -19,6 +19,7 @@ from moto.ec2.models import EC2Backend, ec2_backends
 
 from quorate.errors import Failed
 from quorate_lab.cloud import Cloud, Credentials
+from quorate_lab.cloud.cloud import _bind
 
 from .conftest import Aws, ManualClock
 
@@ -227,3 +228,17 @@ def test_many_callers_at_once_all_get_their_answers(aws: Aws) -> None:
     # then exactly one of them had its way
     item = table.get_item(TableName="t", Key={"id": {"S": "claim"}}, ConsistentRead=True)["Item"]
     assert [int(item["owner"]["N"])] == won
+
+
+def test_a_cloud_reserves_its_port_before_it_has_finished_starting(monkeypatch):
+    begin, refusals = Cloud._begin, []
+
+    def begin_after_a_rival(cloud, loopback, listeners):
+        with pytest.raises(Failed) as refusal:
+            _bind(loopback.getsockname()[1]).close()
+        refusals.append(str(refusal.value))
+        begin(cloud, loopback, listeners)
+
+    monkeypatch.setattr(Cloud, "_begin", begin_after_a_rival)
+    with Cloud() as cloud:
+        assert f"port {cloud.port}" in refusals[0]
