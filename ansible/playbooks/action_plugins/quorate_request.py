@@ -8,12 +8,19 @@ import time
 from contextlib import suppress
 from typing import Any
 
+from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
-from quorate.cli.command import printable
-from quorate.operations.cluster.playbook_task import run_task
-from quorate.operations.cluster.run_playbook import CALLER_PID, task_options
+try:
+    from quorate.cli.command import printable
+    from quorate.operations.cluster.playbook_task import run_task
+    from quorate.operations.cluster.run_playbook import CALLER_PID, task_options
+except ModuleNotFoundError as error:
+    raise AnsibleError(
+        f"this Ansible cannot import {error.name}. Use the one in Quorate's Python environment. "
+        "In a checkout, run `scripts/setup ansible` and try again"
+    ) from None
 
 OPTIONS = {
     "kind": {"required": True},

@@ -17,7 +17,7 @@ def setup(tmp_path):
     shutil.copy(ROOT / "pyproject.toml", tmp_path)
     tools = tmp_path / ".venv/bin"
     tools.mkdir(parents=True)
-    for name in ("cat", "cksum", "dirname", "rm", "sed"):
+    for name in ("cat", "cksum", "dirname", "ln", "mkdir", "rm", "sed"):
         (tools / name).symlink_to(shutil.which(name))
     for name in ("python", "python3", "pip", "uv"):
         (tools / name).write_text(RECORDING_TOOL)
@@ -62,3 +62,25 @@ def test_an_unknown_command_is_a_usage_error(setup):
 
     assert done.returncode == 2
     assert "unknown command 'vnev'" in done.stderr
+
+
+@pytest.mark.parametrize("old_folder", [False, True])
+@pytest.mark.parametrize("command", ["venv", "ansible"])
+def test_the_first_releases_ansible_commands_run_in_the_main_environment(
+    setup, tmp_path, command, old_folder
+):
+    assert setup("venv").returncode == 0
+    old = tmp_path / ".venv-ansible/bin"
+    for name in ("ansible", "ansible-playbook"):
+        (tmp_path / ".venv/bin" / name).write_text(f"#!/bin/sh\necho current {name}\n")
+        (tmp_path / ".venv/bin" / name).chmod(0o755)
+    if old_folder:
+        old.mkdir(parents=True)
+        for name in ("ansible", "ansible-playbook", "own-tool"):
+            (old / name).write_text("old")
+
+    assert [setup(command).returncode for _ in range(2)] == [0, 0]
+
+    for name in ("ansible", "ansible-playbook"):
+        assert subprocess.check_output([old / name], text=True) == f"current {name}\n"
+    assert (old / "own-tool").exists() == old_folder
