@@ -43,6 +43,7 @@ from quorate.scaling.scale_labels import KEYS, METRIC_EXAMPLE, WrongLabel, read_
 from quorate.swarm.cloud.dynamodb import TableItems, _epoch_in
 from quorate.swarm.state.drain_labels import invalid_labels
 from quorate.swarm.state.inventories import NodeInventory
+from quorate.swarm.state.reduced_count import unreduced_spec
 from quorate.swarm.state.services import ServiceTask, SwarmService, fate_on_drain
 from quorate.swarm.state.snapshot import Node
 from quorate.swarm.state.start_first import moved_spec, restored_spec, widened_spec
@@ -159,6 +160,9 @@ PARSERS = {
     ),
     **{key: service_label(key, valid) for key, valid in SERVICE_LABELS.items()},
     **{labels.LABEL_SCALE + key: scale_label(key) for key in KEYS},
+    labels.LABEL_REDUCED: Parser(
+        lambda text: unreduced_spec(service_with(labels.LABEL_REDUCED, text)), "2/5"
+    ),
     labels.LABEL_DRAIN_UNTIL: time_label(labels.LABEL_DRAIN_UNTIL, drain_until),
     labels.LABEL_INGRESS_LEFT: time_label(labels.LABEL_INGRESS_LEFT, left_at),
     labels.LABEL_HANDED_OVER: Parser(

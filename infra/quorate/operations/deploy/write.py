@@ -8,10 +8,10 @@ from collections.abc import Mapping
 from quorate.errors import Failed
 from quorate.operations.deploy.stack_specs import container_of, with_container, with_references
 from quorate.swarm.docker.client import EngineRefused
-from quorate.swarm.docker.pending_tasks import remove_pending_tasks
+from quorate.swarm.docker.pending_tasks import remove_pending_tasks, restoring_count
 from quorate.swarm.docker.stack_client import PORT_IN_USE, StackEngine
 from quorate.swarm.retry import Deadline
-from quorate.swarm.state.services import HALTED, Raw
+from quorate.swarm.state.services import HALTED, Raw, SwarmService
 from quorate.swarm.state.stacks import by_path
 
 PORT_RELEASE_SECONDS = 10.0
@@ -51,7 +51,12 @@ def write_service(
         # Swarm itself replaces pending tasks if their placement changes.
         old, new = (by_path(one["TaskTemplate"].get("Placement") or {}) for one in (service.spec, spec))
         if keeps_tasks and old == new:
-            service = remove_pending_tasks(engine, service)
+            with restoring_count(engine, service):
+                return _write(engine, remove_pending_tasks(engine, service), spec, login)
+    return _write(engine, service, spec, login)
+
+
+def _write(engine: StackEngine, service: SwarmService | None, spec: Raw, login: str) -> list[str]:
     deadline = Deadline(PORT_RELEASE_SECONDS)
     while True:
         try:

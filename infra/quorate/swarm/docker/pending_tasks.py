@@ -6,9 +6,12 @@ SwarmKit's scheduler.go). They stay pending even after a node joins.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager, suppress
 
+from quorate.errors import Failed, QuorateError
 from quorate.swarm.docker.client import Engine
+from quorate.swarm.state.reduced_count import reduced_spec, unreduced_spec
 from quorate.swarm.state.services import ServiceTask, SwarmService
 
 
@@ -21,6 +24,8 @@ def remove_pending_tasks(engine: Engine, service: SwarmService) -> SwarmService:
 
     Swarm removes unassigned tasks first, and creates them again when the caller restores the count. Does
     nothing while Swarm is updating or scaling in the service, because a running task could be stopped.
+
+    A label stores the count. The caller's update removes it; otherwise the steward restores the count.
     """
     if not service.replicas or service.update not in {"", "completed"}:
         return service
@@ -28,7 +33,25 @@ def remove_pending_tasks(engine: Engine, service: SwarmService) -> SwarmService:
     pending, slots = count_unschedulable(tasks), {task.slot for task in tasks}
     if not pending or len(tasks) > min(len(slots), service.replicas):
         return service
-    spec = {**service.spec, "Mode": {"Replicated": {"Replicas": service.replicas - pending}}}
+    spec = reduced_spec(service, service.replicas - pending)
     engine.update_service(service, spec)
     # After another client's update, the outdated version makes the caller's update fail.
     return next((one for one in engine.services() if one.id == service.id and one.spec == spec), service)
+
+
+@contextmanager
+def restoring_count(engine: Engine, service: SwarmService) -> Iterator[None]:
+    """Undo `remove_pending_tasks` at once if the block is rejected or interrupted."""
+    try:
+        yield
+    except (Failed, KeyboardInterrupt):
+        with suppress(QuorateError):
+            for found in engine.services():
+                if found.id == service.id and _is_reduced(found, service):
+                    engine.update_service(found, unreduced_spec(found))
+        raise
+
+
+def _is_reduced(found: SwarmService, original: SwarmService) -> bool:
+    """Return whether the reduction is the only change since `original`."""
+    return found.spec == reduced_spec(original, found.replicas or 0)

@@ -1,11 +1,14 @@
 """Redeploying a service must not leave its pending tasks unschedulable."""
 
 from dataclasses import replace
+from unittest.mock import Mock, patch
 
 import pytest
 
+from quorate.errors import Unknown
 from quorate.operations.deploy.write import write_service
 from quorate.swarm.docker.client import EngineRefused
+from quorate.swarm.state.reduced_count import intended_count
 from quorate.swarm.state.services import ServiceTask, SwarmService
 
 SPEC = {"Name": "web", "Mode": {"Replicated": {"Replicas": 3}}, "TaskTemplate": {}}
@@ -64,3 +67,21 @@ def test_a_concurrent_update_is_not_overwritten():
     with pytest.raises(EngineRefused):
         write_service(engine, SPEC, "", skip_unchanged=False, keeps_tasks=True)
     assert engine.current.labels == {"team": "shop"}
+
+
+@pytest.mark.parametrize("error", [EngineRefused("service update", 400, "invalid spec"), KeyboardInterrupt()])
+def test_a_rejected_or_interrupted_update_leaves_the_service_unchanged(error):
+    engine = FakeEngine([running(1), pending(2), pending(3)])
+    engine.write_service = Mock(side_effect=error)
+    with pytest.raises(type(error)):
+        write_service(engine, SPEC, "", skip_unchanged=False, keeps_tasks=True)
+    assert (engine.counts, engine.current.labels) == ([1, 3], {})
+
+
+def test_a_lost_connection_leaves_the_count_in_a_label_until_the_next_deployment():
+    engine = FakeEngine([running(1), pending(2), pending(3)])
+    with patch.object(engine, "write_service", side_effect=Unknown("no response")), pytest.raises(Unknown):
+        write_service(engine, SPEC, "", skip_unchanged=False, keeps_tasks=True)
+    assert (engine.current.replicas, intended_count(engine.current)) == (1, 3)
+    write_service(engine, SPEC, "", skip_unchanged=True, keeps_tasks=True)
+    assert engine.current.spec == SPEC

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from quorate.contract.labels import LABEL_REDUCED
 from quorate.swarm.state.services import ServiceTask, SwarmService, in_flight
 from quorate.swarm.state.stacks import container_settings
 
@@ -28,7 +29,7 @@ def reason_to_leave(service: SwarmService, tasks: Sequence[ServiceTask]) -> str:
         return "its tasks are being moved" if service.own_count is None else "it is being rebalanced"
     if service.update in UPDATE_STATES:
         return UPDATE_STATES[service.update].format(service.name)
-    if in_flight(tasks):
+    if LABEL_REDUCED in service.labels or in_flight(tasks):
         return "a task is being replaced"
     present = container_settings(service.template)
     # Swarm sets the update status shortly after the spec changes.

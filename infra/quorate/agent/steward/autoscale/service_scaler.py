@@ -2,7 +2,7 @@
 
 Each update goes through Raft with the version that was read, so a partitioned leader cannot write and a
 concurrent deploy is never overwritten. If no service has scale labels, the scaler only watches the service
-list and collects no samples.
+list, also for `restore_counts.py`, and collects no samples.
 """
 
 from __future__ import annotations
@@ -15,6 +15,7 @@ from dataclasses import dataclass, field, replace
 
 from quorate.agent.steward.autoscale.blockers import reason_to_leave
 from quorate.agent.steward.autoscale.collect_samples import SampleCollector
+from quorate.agent.steward.autoscale.restore_counts import CountRestorer
 from quorate.agent.steward.autoscale.scaling_report import DecisionLog
 from quorate.agent.steward.autoscale.service_load import for_report, rule_of, task_loads, unsampled_signals
 from quorate.agent.steward.failures import describe_error
@@ -26,6 +27,7 @@ from quorate.scaling.scale_labels import ScaleRule, WrongLabel
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.docker.local_socket import ServiceEvents
 from quorate.swarm.docker.pending_tasks import count_unschedulable, remove_pending_tasks
+from quorate.swarm.state.reduced_count import intended_count
 from quorate.swarm.state.services import ServiceTask, SwarmService
 from quorate.swarm.state.snapshot import Node
 
@@ -33,6 +35,7 @@ QUIET_SECONDS = 60.0  # fallback poll interval, in case an event is lost
 CHANGE_SECONDS = 1.0  # minimum poll interval while services keep changing
 RETRY_SECONDS = 5.0  # delay after an engine error
 ROUND_SECONDS = 0.3  # poll interval while samples are being collected
+ADOPT_SECONDS = 30.0  # how long a count that was only observed may still be raised by another client
 MOST_WRITES = 20  # per step, to avoid delaying reconciliation
 
 
@@ -41,7 +44,7 @@ class FollowedService:
     """An autoscaled service and its scaling history.
 
     `count` is the last chosen replica count. It is None before the first decision, and after an update whose
-    outcome is unknown.
+    outcome is unknown. `since` is when the scaler first saw the service.
     """
 
     service: SwarmService
@@ -49,6 +52,7 @@ class FollowedService:
     tasks: Sequence[ServiceTask] = ()
     count: int | None = None
     history: ScaleHistory = field(default_factory=ScaleHistory)
+    since: float = -math.inf
 
 
 @dataclass
@@ -68,6 +72,9 @@ class ServiceScaler:
     _retry_at: float = -math.inf
     _writes: int = 0
     _has_samples: bool = False
+
+    def __post_init__(self) -> None:
+        self._restorer = CountRestorer(self.engine, self.log.journal)
 
     @property
     def notes(self) -> tuple[str, ...]:
@@ -123,10 +130,12 @@ class ServiceScaler:
         self._look_at = min(self._look_at, self._looked_at + CHANGE_SECONDS)
 
     def _look(self) -> None:
-        """Read the services that have a rule, and their tasks."""
+        """Read the services that have a rule, and their tasks. Restore any service that was left reduced."""
+        services = sorted(self.engine.services(), key=lambda service: service.name)
+        restore_at = self._restorer.step(services, self.clock())
         found: dict[str, FollowedService] = {}
         wrong = {}
-        for service in sorted(self.engine.services(), key=lambda service: service.name):
+        for service in services:
             try:
                 rule = rule_of(service)
             except WrongLabel as error:
@@ -138,7 +147,7 @@ class ServiceScaler:
                 )
                 continue
             if rule is not None:
-                before = self._followed.get(service.id) or FollowedService(service, rule)
+                before = self._followed.get(service.id) or FollowedService(service, rule, since=self.clock())
                 # Changing the labels invalidates earlier recommendations, so restart the window.
                 history = before.history if before.rule == rule else replace(before.history, recommended=())
                 found[service.id] = replace(before, service=service, rule=rule, history=history)
@@ -152,17 +161,20 @@ class ServiceScaler:
             self._note(about, text)
         if self.clock() >= self._look_at:
             self._look_at = self.clock() + QUIET_SECONDS
-        self._looked_at = self.clock()
+        self._look_at, self._looked_at = min(self._look_at, restore_at), self.clock()
 
     def _scale(self, one: FollowedService, samples: dict[str, TaskSample]) -> ScaledService:
         """Choose the service's replica count, and apply it unless the update is blocked."""
         service, loads = one.service, task_loads(one.tasks, samples)
         found = service.replicas or 0
-        own = found if service.own_count is None else service.own_count
+        own = (intended_count(service) or 0) if service.own_count is None else service.own_count
+        now, utc = self.clock(), self.log.wall_clock()
+        if one.count is not None and own > one.count and now - one.since < ADOPT_SECONDS:
+            # An older `deploy` reduces a service without a label, so the first count may have been temporary.
+            one.count, one.history = None, replace(one.history, recommended=())
         # A deploy resets the count to the value in its file, so continue from the last decision. Without a
         # load target, users choose the count within the limits.
         one.count = last = one.count if one.count is not None and one.rule.targets else own
-        now, utc = self.clock(), self.log.wall_clock()
         decision = decide_replicas(one.rule, last, loads, one.history, now=now, utc=utc)
         # The window advances while scaling is paused, but only an applied update counts as a scale-up.
         one.history = replace(one.history, recommended=decision.history.recommended)

@@ -6,11 +6,19 @@ from collections.abc import Iterator
 
 from quorate.agent.steward.autoscale.service_load import rule_of
 from quorate.agent.steward.failures import skipped
-from quorate.contract.labels import LABEL_DRAIN_RULE, LABEL_MOVING, LABEL_PREFIX, LABEL_SCALE
+from quorate.contract.labels import (
+    LABEL_DRAIN_RULE,
+    LABEL_MOVING,
+    LABEL_PIN,
+    LABEL_PREFIX,
+    LABEL_REDUCED,
+    LABEL_SCALE,
+)
 from quorate.contract.reports import ReportedWarning
 from quorate.scaling.scale_labels import WrongLabel
 from quorate.swarm.state.demand import Demand
 from quorate.swarm.state.drain_labels import invalid_labels
+from quorate.swarm.state.reduced_count import intended_count
 from quorate.swarm.state.services import SwarmService
 
 BELOW_COUNT = "service-below-count"
@@ -38,7 +46,8 @@ def service_warnings(demand: Demand) -> tuple[ReportedWarning, ...]:
 def _below_count(service: SwarmService, demand: Demand, reason: str) -> Iterator[ReportedWarning]:
     running = demand.running.get(service.id, 0)
     # A global service should run the tasks that Swarm has created for it.
-    desired = demand.desired.get(service.id, 0) if service.replicas is None else service.replicas
+    count = intended_count(service)
+    desired = demand.desired.get(service.id, 0) if count is None else count
     if running + demand.completed.get(service.id, 0) < desired and not service.is_job:
         yield ReportedWarning(
             BELOW_COUNT,
@@ -55,7 +64,7 @@ def label_errors(service: SwarmService) -> Iterator[str]:
         rule_of(service)
     except WrongLabel as error:
         yield f"invalid {error}"
-    for key in sorted(service.labels.keys() - {LABEL_MOVING}):
+    for key in sorted(service.labels.keys() - {LABEL_MOVING, LABEL_PIN, LABEL_REDUCED}):
         if key.startswith(LABEL_PREFIX) and not key.startswith(VALIDATED_PREFIXES):
             expected = "quorate.drain, quorate.drain.*, quorate.scale.* or quorate.volumes.*"
             yield f"invalid label {key!r:.60}: expected {expected}"

@@ -23,6 +23,7 @@ from quorate.agent.steward.autoscale.scaling_report import DecisionLog
 from quorate.agent.steward.autoscale.service_scaler import ServiceScaler
 from quorate.errors import Unknown
 from quorate.swarm.docker.client import EngineRefused
+from quorate.swarm.state.reduced_count import counted_spec
 from quorate.swarm.state.services import ServiceTask, SwarmService
 from quorate.swarm.state.snapshot import Node
 
@@ -181,7 +182,8 @@ class PlayedSwarm:
             raise Unknown("service update: the engine did not answer")
         if one.version != self.services[one.id].version:
             raise EngineRefused("service update", 500, "update out of sequence")
-        assert {**spec, "Mode": None} == {**one.spec, "Mode": None}, "nothing but the count is written"
+        before, after = (counted_spec(it, 0) for it in (self.services[one.id], replace(one, spec=spec)))
+        assert before == after, "nothing but the count and its label is written"
         self.services[one.id] = replace(one, spec=spec, version=one.version + 1, update="")
         self.writes.append((self.now, one.id, spec["Mode"]["Replicated"]["Replicas"]))
         self._updated(self.services[one.id])
