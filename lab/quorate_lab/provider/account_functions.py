@@ -57,6 +57,7 @@ def _image(aws: AwsClients, arguments: Values) -> Values:
         "state": found[0]["State"],
         "architecture": found[0].get("Architecture", ""),
         "rootDeviceName": found[0].get("RootDeviceName", ""),
+        "tags": {tag["Key"]: tag["Value"] for tag in found[0].get("Tags", ())},
     }
 
 

@@ -25,12 +25,23 @@ def _group(aws: AwsClients, arguments: Values) -> Values:
 
 def _instances(aws: AwsClients, arguments: Values) -> Values:
     filters = [{"Name": one["name"], "Values": one["values"]} for one in arguments.get("filters") or ()]
-    filters.append({"Name": "instance-state-name", "Values": ["running"]})
+    filters.append(
+        {"Name": "instance-state-name", "Values": arguments.get("instanceStateNames") or ["running"]}
+    )
     reservations = aws.call("ec2", "describe_instances", Filters=filters)["Reservations"]
     return {
         "id": aws.region,
         "ids": [one["InstanceId"] for each in reservations for one in each["Instances"]],
     }
+
+
+def _instance(aws: AwsClients, arguments: Values) -> Values:
+    absent = ("InvalidInstanceID.NotFound",)
+    found = aws.lookup("ec2", "describe_instances", absent, InstanceIds=[arguments["instanceId"]])
+    for one in (one for each in (found or {}).get("Reservations", ()) for one in each["Instances"]):
+        if one["State"]["Name"] != "terminated":
+            return {"id": one["InstanceId"], "ami": one["ImageId"]}
+    raise AwsRefused("reading EC2 Instance", "Query", "no matching EC2 Instance found")
 
 
 def _launch_template(aws: AwsClients, arguments: Values) -> Values:
@@ -49,5 +60,6 @@ def _launch_template(aws: AwsClients, arguments: Values) -> Values:
 FUNCTIONS: Final = {
     "aws:ec2/getLaunchTemplate:getLaunchTemplate": (_launch_template, frozenset({"name"})),
     "aws:autoscaling/getGroup:getGroup": (_group, frozenset({"name"})),
-    "aws:ec2/getInstances:getInstances": (_instances, frozenset({"filters"})),
+    "aws:ec2/getInstances:getInstances": (_instances, frozenset({"filters", "instanceStateNames"})),
+    "aws:ec2/getInstance:getInstance": (_instance, frozenset({"instanceId"})),
 }

@@ -6,6 +6,8 @@ import asyncio
 
 from quorate.components.lookup.instance_sizes import GET_TYPE
 from quorate.components.lookup.invokes import Questions
+from quorate.components.lookup.manager_engines import read_manager_engines
+from quorate.contract.engines import TAG_ENGINE
 from quorate.contract.zone_types import ZoneId
 from quorate.settings import Settings
 from quorate.settings.preflight.account_facts import AccountFacts, ImageFacts
@@ -27,7 +29,10 @@ async def read_account(settings: Settings, questions: Questions) -> AccountFacts
         _constrained_zones(settings, questions),
         _manager_memory(settings, questions),
     )
-    return AccountFacts(offerings, images, None if role is None else bool(role), quotas, constrained, memory)
+    tagged = images.get(settings.image, ImageFacts()).engine
+    engines = await read_manager_engines(settings.cluster, questions) if tagged else ()
+    has_role = None if role is None else bool(role)
+    return AccountFacts(offerings, images, has_role, quotas, constrained, memory, engines)
 
 
 async def _manager_memory(settings: Settings, questions: Questions) -> dict[str, int]:
@@ -90,7 +95,8 @@ async def _image(name: str, questions: Questions) -> ImageFacts | None:
     )
     if not found:
         return None if found is None else ImageFacts(image_id)
-    return ImageFacts(image_id, found["state"], found["architecture"], found["rootDeviceName"])
+    engine = (found.get("tags") or {}).get(TAG_ENGINE, "")
+    return ImageFacts(image_id, found["state"], found["architecture"], found["rootDeviceName"], engine)
 
 
 async def _quotas(settings: Settings, questions: Questions) -> dict[str, int | None]:

@@ -12,7 +12,7 @@ import boto3
 
 from quorate.contract.architectures import architecture_of
 from quorate.contract.cluster_names import TAG_CLUSTER, TAG_PREFIX
-from quorate.contract.engines import AGENT_FIRST, TAG_ENGINE, is_older
+from quorate.contract.engines import AGENT_FIRST, TAG_ENGINE, is_downgrade, is_older
 from quorate.errors import Refused, Unknown
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.image.amis import asking
@@ -80,12 +80,9 @@ def require_compatible(region: str, cluster: str, image: ImageTraits) -> None:
 
 
 def require_no_downgrade(region: str, cluster: str, image: ImageTraits) -> None:
-    """Refuse a manager image whose major engine is older than that of every manager.
-
-    While any manager has the older engine, an unfinished upgrade can still be rolled back.
-    """
+    """Refuse a manager image whose major engine is older than that of every manager."""
     engines = [one.engine for one in read_traits(region, _manager_images(region, cluster)).values()]
-    if engines and all(is_older(image.engine, engine, major=True) for engine in engines):
+    if is_downgrade(image.engine, engines):
         raise Refused(
             f"Docker Engine {image.engine} for the managers of cluster {cluster}",
             f"must not be older than their major version ({min(engines)})",

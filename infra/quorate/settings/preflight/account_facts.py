@@ -16,6 +16,8 @@ class ImageFacts:
     state: str = ""
     architecture: str = ""
     root_device: str = ""
+    engine: str = ""
+    """The engine version from its tag. Tags are not visible on an image from another account."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,3 +35,5 @@ class AccountFacts:
     """Zones that EC2 reports as constrained. Only read with `ingress`."""
     memory_mib: Mapping[str, int] = field(default_factory=dict)
     """The memory of each manager instance type."""
+    manager_engines: tuple[str, ...] = ()
+    """The engine version of each existing manager, or an empty string. Only read if `image` has one."""

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from quorate.settings.preflight.account_facts import AccountFacts
 from quorate.settings.preflight.check_balancers import balancer_findings
-from quorate.settings.preflight.check_images import image_findings
+from quorate.settings.preflight.check_images import downgrade_findings, image_findings
 from quorate.settings.preflight.check_managers import manager_memory_findings
 from quorate.settings.preflight.check_quotas import quota_findings
 from quorate.settings.preflight.check_targets import hairpin_findings, target_quota_findings
@@ -27,6 +27,7 @@ def account_findings(settings: Settings, region: Region, facts: AccountFacts) ->
     yield from hairpin_findings(settings)
     yield from target_quota_findings(settings)
     yield from image_findings(settings, region.name, facts.images)
+    yield from downgrade_findings(settings, facts.images, facts.manager_engines)
     if facts.has_scaling_role is False:
         yield Finding(
             "",

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 
 from quorate.contract.architectures import architecture_of
+from quorate.contract.engines import is_downgrade
 from quorate.settings.preflight.account_facts import ImageFacts
 from quorate.settings.preflight.findings import Finding
 from quorate.settings.schema.cluster import Settings
@@ -28,6 +29,22 @@ def image_findings(settings: Settings, region: str, images: Mapping[str, ImageFa
     for key, name in images_in_use(settings).items():
         if name in images and (lack := _lack(images[name], region, architecture, build)):
             yield Finding(key, name, *lack)
+
+
+def downgrade_findings(
+    settings: Settings, images: Mapping[str, ImageFacts], manager_engines: Collection[str]
+) -> Iterator[Finding]:
+    """Yield a finding if new managers would boot an older major engine, which publishing refuses too."""
+    image = images.get(settings.image)
+    if image is not None and is_downgrade(image.engine, manager_engines):
+        yield Finding(
+            "image",
+            settings.image,
+            f"must not have an older major engine version than the managers ({min(manager_engines)})",
+            f"{image.id} has Docker Engine {image.engine}, so a new manager could neither replace them "
+            "safely nor restore their backups; use an image with their engine, or set `workerImage` to roll "
+            "back only the workers",
+        )
 
 
 def _lack(image: ImageFacts, region: str, architecture: str, build: str) -> tuple[str, str] | None:

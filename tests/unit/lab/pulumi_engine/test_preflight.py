@@ -165,6 +165,35 @@ def test_graviton_types_require_an_arm64_image(account: Account) -> None:
     assert account.warned(**graviton, image=register(account, Name="arm", Architecture="arm64")) == []
 
 
+def tagged(account: Account, engine: str) -> str:
+    image, tags = register(account, Name=f"engine {engine}"), [{"Key": "quorate:engine", "Value": engine}]
+    if engine:
+        account.aws("ec2").create_tags(Resources=[image], Tags=tags)
+    return image
+
+
+def launch_manager(account: Account, image: str) -> str:
+    tags = [{"Key": "quorate:cluster", "Value": "shop"}, {"Key": "quorate:slot", "Value": "manager-a-1"}]
+    launched = account.aws("ec2").run_instances(
+        ImageId=image, MinCount=1, MaxCount=1, TagSpecifications=[{"ResourceType": "instance", "Tags": tags}]
+    )
+    return str(launched["Instances"][0]["InstanceId"])
+
+
+def test_an_image_with_an_older_major_engine_than_every_manager_is_refused(account: Account) -> None:
+    keys = {**SMALLEST, "workers": [], "cluster": "shop"}
+    old, current = tagged(account, "20.10.24+dfsg1-1"), tagged(account, "26.1.5+dfsg1-9")
+    account.aws("ec2").stop_instances(InstanceIds=[launch_manager(account, current)])
+
+    (line,) = account.refused(**keys, image=old)
+
+    assert line.startswith(f"quorate:image = {old}: must not have an older major engine version")
+    assert account.warned(**keys, image=tagged(account, "")) == []
+    # An unfinished upgrade can be rolled back.
+    launch_manager(account, old)
+    assert account.warned(**keys, image=old) == []
+
+
 # The role and quotas
 
 

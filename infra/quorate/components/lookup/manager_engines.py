@@ -1,0 +1,39 @@
+"""Read the engine versions of a cluster's managers from the tags of their images."""
+
+from __future__ import annotations
+
+import asyncio
+
+from quorate.components.lookup.invokes import Questions
+from quorate.contract.cluster_names import TAG_CLUSTER, TAG_PREFIX
+from quorate.contract.engines import TAG_ENGINE
+
+SUBJECT = "the managers' engine version"
+STATES = ["pending", "running", "stopping", "stopped"]
+
+
+async def read_manager_engines(cluster: str, questions: Questions) -> tuple[str, ...]:
+    """Return the version of each manager. It is an empty string if the tag cannot be read."""
+    found = await questions.ask(
+        SUBJECT,
+        "aws:ec2/getInstances:getInstances",
+        filters=[
+            {"name": f"tag:{TAG_CLUSTER}", "values": [cluster]},
+            {"name": "tag-key", "values": [f"{TAG_PREFIX}slot"]},
+        ],
+        instanceStateNames=STATES,
+    )
+    return tuple(await asyncio.gather(*(_engine(one, questions) for one in (found or {}).get("ids") or ())))
+
+
+async def _engine(instance: str, questions: Questions) -> str:
+    found = await questions.ask(SUBJECT, "aws:ec2/getInstance:getInstance", instanceId=instance)
+    if not found:
+        return ""
+    image = await questions.ask(
+        SUBJECT,
+        "aws:ec2/getAmi:getAmi",
+        filters=[{"name": "image-id", "values": [found["ami"]]}],
+        includeDeprecated=True,
+    )
+    return str(((image or {}).get("tags") or {}).get(TAG_ENGINE, ""))
