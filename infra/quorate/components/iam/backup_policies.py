@@ -12,7 +12,14 @@ from quorate.components.iam.arns import Arns
 from quorate.components.iam.statements import PolicyStatement, allow, allow_items, policy_document
 from quorate.contract.backups import BACKUP_REQUEST_ITEM, BACKUP_STATUS_ITEM, MANIFESTS
 from quorate.contract.cluster_names import SLOT_PREFIX, TAG_CLUSTER, TAG_PREFIX
-from quorate.contract.items import ANSWER_ITEM, CLAIM_ITEM, PLAN_ITEM, REPORT_ITEM, REQUEST_ITEM
+from quorate.contract.items import (
+    ANSWER_ITEM,
+    CLAIM_ITEM,
+    INVENTORY_ITEM,
+    PLAN_ITEM,
+    REPORT_ITEM,
+    REQUEST_ITEM,
+)
 from quorate.contract.node_reports import NODE_REPORT
 from quorate.contract.recovery import RECOVER_ITEM, SURVIVOR_PREFIX
 from quorate.contract.restore import REJOIN_PREFIX, RESTORE_PROGRESS_ITEM, RESTORE_REQUEST_ITEM
@@ -77,7 +84,7 @@ def operator_backups(arns: Arns, bucket: BackupBucket | None) -> list[PolicyStat
 def recovery_policy(arns: Arns, settings: Settings, bucket: BackupBucket | None = None) -> str:
     """Return the policy for `quorate cluster restore` and `quorate cluster recover`."""
     requests = [RESTORE_REQUEST_ITEM, RECOVER_ITEM, REQUEST_ITEM]
-    state = [PLAN_ITEM, CLAIM_ITEM, REPORT_ITEM, f"{NODE_REPORT}*", f"{SURVIVOR_PREFIX}*"]
+    state = [PLAN_ITEM, CLAIM_ITEM, INVENTORY_ITEM, REPORT_ITEM, f"{NODE_REPORT}*", f"{SURVIVOR_PREFIX}*"]
     managers = {
         f"aws:ResourceTag/{TAG_CLUSTER}": arns.naming.cluster,
         f"aws:ResourceTag/{TAG_PREFIX}role": "manager",

@@ -182,6 +182,7 @@ def operator_policy(arns: Arns, settings: Settings, bucket: BackupBucket | None 
                     *ASKED_ITEMS,
                     ANSWER_ITEM,
                     FORECAST_ITEM,
+                    INVENTORY_ITEM,
                     PLAN_ITEM,
                     REPORT_ITEM,
                     ROLL_ITEM,

@@ -10,6 +10,7 @@ if TYPE_CHECKING:
 FATES = {
     "moves": "would move without downtime",
     "interrupted": "would stop briefly (--interrupt)",
+    "pinned": "would stay stopped while its node is drained (--interrupt)",
     "waits": "would have to finish first",
     "ends": "would stop with the node",
     "blocked": "would block the drain",
