@@ -6,6 +6,7 @@ import time
 from collections.abc import Callable, Iterator
 
 from quorate.contract.events import EVENTS_PREFIX, Event, EventKind, read_history
+from quorate.contract.pool_rolls import abandonment_event, is_abandoned
 from quorate.errors import Unknown
 from quorate.operations.cluster.request_table import RequestTable
 
@@ -24,7 +25,14 @@ class EventHistory(RequestTable):
                     found += read_history(document)
                 except Unknown as error:
                     warn(f"skipped the {kind} events: {error}")
-        return sorted((event for event in found if event.at >= since), key=lambda event: event.at)
+        try:
+            # The leader records this too, but only if there is one, and an older one does not.
+            if (roll := self.roll()) and is_abandoned(roll, time.time()):
+                found.append(abandonment_event(roll))
+        except Unknown as error:
+            warn(f"cannot check for an abandoned roll: {error}")
+        recent = {event.id: event for event in found if event.at >= since}
+        return sorted(recent.values(), key=lambda event: event.at)
 
     def follow(self, since: float, warn: Callable[[str], None]) -> Iterator[Event]:
         """Yield each event once, even if it is stored late. Only a failure of the first read is raised."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import replace
@@ -27,6 +28,7 @@ from quorate.contract.items import (
 )
 from quorate.contract.node_reports import NodeReport, node_report_item, read_node_report
 from quorate.contract.plan import Plan, read_plan
+from quorate.contract.pool_rolls import is_abandoned
 from quorate.contract.pool_scaling import PoolHold, hold_item, read_hold
 from quorate.contract.reports import Report, read_report
 from quorate.contract.requests import Request, StewardAnswer, read_answer, read_request
@@ -75,13 +77,7 @@ class RequestTable:
         """Write a request if `after` is still the latest one. Return whether it was written."""
         if after is None:
             return self._put(request, REQUEST_ITEM, ConditionExpression="attribute_not_exists(id)")
-        return self._put(
-            request,
-            REQUEST_ITEM,
-            ConditionExpression="#request = :last",
-            ExpressionAttributeNames={"#request": REQUEST_ID},
-            ExpressionAttributeValues={":last": {"S": after.id}},
-        )
+        return self._replace(request, REQUEST_ITEM, after)
 
     def post_check(self, request: Request) -> None:
         """Submit a check, replacing any previous one."""
@@ -102,6 +98,10 @@ class RequestTable:
     def report(self) -> Report | None:
         """Return the leader's latest status report."""
         return self._read(REPORT_ITEM, read_report)
+
+    def read_item(self, name: str, parse: Callable[[str], T]) -> T | None:
+        """Parse an item's document, or return None if the item does not exist."""
+        return self._read(name, parse)
 
     def scaling_report(self) -> ScalingReport | None:
         """Return the leader's latest autoscaling report."""
@@ -155,6 +155,15 @@ class RequestTable:
     def roll(self) -> Request | None:
         """Return the active or interrupted roll. Its `count` is the pool's original size."""
         return self._read(ROLL_ITEM, read_request)
+
+    def active_roll(self) -> Request | None:
+        """Return the roll that blocks other work, which an abandoned one does not."""
+        roll = self.roll()
+        return None if roll is None or is_abandoned(roll, time.time()) else roll
+
+    def renew_roll(self, request: Request) -> bool:
+        """Update the record of this roll. Return False if it has ended."""
+        return self._replace(request, ROLL_ITEM, request)
 
     def begin_roll(self, request: Request) -> bool:
         """Record a roll unless one already exists. Return whether it was recorded."""
@@ -213,6 +222,16 @@ class RequestTable:
         if document is None:
             raise Unknown(f"{name}: the table's item has no document. Delete it and try again")
         return read(str(document))
+
+    def _replace(self, request: Request, name: str, last: Request) -> bool:
+        """Write a request if the item still holds `last`, and return whether it did."""
+        return self._put(
+            request,
+            name,
+            ConditionExpression="#request = :last",
+            ExpressionAttributeNames={"#request": REQUEST_ID},
+            ExpressionAttributeValues={":last": {"S": last.id}},
+        )
 
     def _put(self, request: Request, name: str, **condition: Any) -> bool:
         """Write a request conditionally, and return whether the write succeeded."""

@@ -15,6 +15,7 @@ from quorate.agent.steward.autoscale.scaling_report import DecisionLog
 from quorate.agent.steward.state.actions import Action, PoolAction
 from quorate.agent.steward.state.decision import Decision
 from quorate.contract.plan import Plan
+from quorate.contract.pool_rolls import is_abandoned
 from quorate.contract.scaling_reports import ScaledPool
 from quorate.errors import Failed, Unknown
 from quorate.swarm.cloud.aws import Aws
@@ -113,6 +114,8 @@ class PoolScaler:
         demand, failures = self.engine.demand(), self._read_launch_failures(snapshot, plan)
         # Read holds last, because an operator resizes a pool immediately after placing a hold.
         holds, roll = self.table.read_holds([pool.name for pool in plan.autoscaled])
+        if roll is not None and is_abandoned(roll, snapshot.utc):
+            roll = None
         leading = self.clock() - self._began
         return replace(demand, leading_seconds=leading, holds=holds, roll=roll, launch_failures=failures)
 

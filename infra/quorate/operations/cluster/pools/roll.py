@@ -2,7 +2,7 @@
 
 The first new node is a canary: no old node is removed until it has been healthy for the bake time. An
 interrupted roll can resume, because outdated nodes are detected again and the table stores the pool's
-original size.
+original size. A roll that is not resumed in time is abandoned; see `quorate.contract.pool_rolls`.
 """
 
 from __future__ import annotations
@@ -19,11 +19,13 @@ from boto3.session import Session
 
 from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.forecasts import DrainForecast
+from quorate.contract.pool_rolls import abandonment_warning, describe_blocking, is_abandoned
 from quorate.contract.requests import ROLL, ReasonCode, Request
 from quorate.errors import Failed, UsageError
 from quorate.operations.cluster.follow import RequestFailed, Say, find_open, follow
 from quorate.operations.cluster.pools.group import PoolGroup, PoolInstance
 from quorate.operations.cluster.pools.group_states import GroupState
+from quorate.operations.cluster.pools.roll_heartbeat import RollHeartbeat, RollLost
 from quorate.operations.cluster.pools.scale import (
     LOOK_SECONDS,
     NotReady,
@@ -113,16 +115,17 @@ def outdated_by_pool(
 
 def plan_roll(table: RequestTable, pool: PoolGroup, pace: Pace, request: Request) -> DrainForecast:
     """Forecast every drain and termination of a roll, without changing anything."""
-    roll = table.roll()
-    if roll is not None and not (pace.resume and roll.nodes == (pool.pool,)):
-        raise _under_way(roll)
-    if not (behind := _due(table, pool, pace)):
+    roll, behind = _record_to_resume(table, pool, pace), _due(table, pool, pace)
+    if roll is None and not behind:
         return DrainForecast("")
-    if roll is None and (other := find_open(table)):
+    # Only a roll that has excluded other work can assume that an open request is its own drain.
+    if (roll is None or is_abandoned(roll, time.time())) and (other := find_open(table)):
         raise Failed(
             f"{other.subject} is in progress (started at {other.at}). Wait for it with "
             "`quorate cluster follow`"
         )
+    if not behind:
+        return DrainForecast("")
     found = pool.size()
     spare = 0 if pace.only else max(0, found.largest - (roll.count if roll else found.desired))
     return ask_gate(table, pool, request, behind[: pace.most or None], kind=ROLL, count=spare)
@@ -134,17 +137,23 @@ def roll_pool(table: RequestTable, pool: PoolGroup, pace: Pace, request: Request
     Raises Failed after restoring the pool's size and closing the roll. After an interruption, or an unknown
     response, the roll stays open for `pace.resume`.
     """
-    plan, record = plan_roll(table, pool, pace, request), table.roll() if pace.resume else None
+    plan, record = plan_roll(table, pool, pace, request), _record_to_resume(table, pool, pace)
     if record is None:
         _require_allowed(pool, plan)
         _renew_warm(pool, request, say)
         size = pool.size().desired
         if not plan.chosen:
             return Scaling(pool.pool, size, size)
-        record = replace(request, id=secrets.token_hex(8), kind=ROLL, nodes=(pool.pool,), count=size)
-        if not table.begin_roll(record):
-            raise _under_way(table.roll() or record)
+        record = replace(
+            request, id=secrets.token_hex(8), kind=ROLL, nodes=(pool.pool,), count=size, renewed=time.time()
+        )
+        _begin(table, record, say)
         return _Roll(table, pool, pace, request, say, record, plan).run(resumed=False)
+    if not pace.resume:
+        say(pool.pool, f"continuing the abandoned roll that {record.by} began at {record.at}")
+    record = replace(record, renewed=time.time())
+    if not table.renew_roll(record):
+        raise Failed(f"another command has just ended the {record.subject}. Run this command again")
     return _Roll(table, pool, pace, request, say, record, plan).run(resumed=True)
 
 
@@ -163,18 +172,28 @@ class _Roll:
     went: list[str] = field(default_factory=list)
     drained_earlier: list[str] = field(default_factory=list)
 
+    def __post_init__(self) -> None:
+        self._heartbeat = RollHeartbeat(self.table, self.record)
+
     def run(self, *, resumed: bool) -> Scaling:
+        with self._heartbeat.running():
+            return self._run(resumed=resumed)
+
+    def _run(self, *, resumed: bool) -> Scaling:
         try:
             if resumed:
                 self._resume()
             for note in self.plan.notes:
                 self.say(self.pool.pool, note)
             self._replace_nodes()
+        except RollLost:
+            raise
         except Resized:
             self.table.end_roll(self.record)
             raise
         except Failed as error:
             self.say(self.pool.pool, f"stopping the roll: {error}")
+            self._heartbeat.require_held()
             message = f"{error}. {self._roll_back()}"
             self.table.end_roll(self.record)
             if isinstance(error, NotReady):
@@ -221,6 +240,7 @@ class _Roll:
                 self._launch(max(found.desired, size + step), before_asking)
                 # Choose only now, because the new nodes decide which zone is the fullest.
                 going = self._left()[:step]
+                self._heartbeat.require_held()
                 before_asking = _start_next(pool, size + step + min(surge, len(left) - step))
                 self._terminate(going)
             self.went += going
@@ -228,6 +248,7 @@ class _Roll:
             self.say(
                 pool.pool, f"{remaining} nodes are still to be replaced: run the command again to continue"
             )
+        self._heartbeat.require_held()
         if pool.size().desired > size:
             # An old node has been terminated by AWS, or an interrupted roll had launched more.
             scale_in(self.table, pool, size, self.request, self.say)
@@ -243,6 +264,7 @@ class _Roll:
 
     def _launch(self, size: int, before_asking: frozenset[str] = frozenset()) -> list[str]:
         """Bring the pool to this size, and return its new instances once they are healthy."""
+        self._heartbeat.require_held()
         table, pool, seconds = self.table, self.pool, self.request.seconds
         done = scale_out(table, pool, size, self.request, self.say, before_asking=before_asking)
         spare = [one.id for one in pool.instances()[self.record.count :]]
@@ -256,6 +278,7 @@ class _Roll:
         return new
 
     def _terminate(self, instances: list[str], *, replaced: bool = False) -> None:
+        self._heartbeat.require_held()
         going = dict.fromkeys(instances, "")
         empty_and_end(self.table, self.pool, going, self.request, self.say, plan=self.plan, replaced=replaced)
 
@@ -299,13 +322,37 @@ def _require_allowed(pool: PoolGroup, plan: DrainForecast) -> None:
         raise RequestFailed(f"pool {pool.pool} cannot be rolled: {plan.refused}", plan.code)
 
 
-def _under_way(roll: Request) -> Failed:
-    name = roll.nodes[0]
-    return Failed(
-        f"{roll.subject} is in progress (requested by {roll.by} at {roll.at}). If it was interrupted, "
-        f"continue with `quorate cluster roll {name} --resume`, or stop it with "
-        f"`quorate cluster scale {name}={roll.count}`"
-    )
+def _record_to_resume(table: RequestTable, pool: PoolGroup, pace: Pace) -> Request | None:
+    """Return the roll that this one continues, if any. Raises Failed if a roll in progress blocks it.
+
+    The pool's abandoned roll is continued even without `pace.resume`, so that its extra nodes are removed.
+    """
+    roll = table.roll()
+    if roll is None:
+        return None
+    if not is_abandoned(roll, time.time()):
+        if not (pace.resume and roll.nodes == (pool.pool,)):
+            raise Failed(describe_blocking(roll))
+        return roll
+    if roll.nodes != (pool.pool,):
+        return None
+    # The autoscaler or `pulumi up` may have resized the pool since.
+    found = pool.size()
+    size = found.desired if pool.autoscaled() else min(max(roll.count, found.smallest), found.largest)
+    return replace(roll, count=size)
+
+
+def _begin(table: RequestTable, record: Request, say: Say) -> None:
+    """Record a new roll. The table holds only one, so this discards another pool's abandoned roll."""
+    if (other := table.roll()) and is_abandoned(other, time.time()):
+        pool = abandonment_warning(other).subject
+        say(
+            pool,
+            f"discarding its abandoned roll. `quorate cluster scale {pool}={other.count}` restores its size",
+        )
+        table.end_roll(other)
+    if not table.begin_roll(record):
+        raise Failed(describe_blocking(table.roll() or record))
 
 
 def _renew_warm(pool: PoolGroup, request: Request, say: Say) -> None:

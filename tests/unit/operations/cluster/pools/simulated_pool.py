@@ -10,8 +10,8 @@ from quorate.contract.reports import Report, ReportedPool
 from quorate.contract.requests import Request, read_answer, read_request
 from quorate.operations.cluster import follow
 from quorate.operations.cluster.pools import roll as roll_pool
+from quorate.operations.cluster.pools import roll_heartbeat, termination
 from quorate.operations.cluster.pools import scale as scale_pool
-from quorate.operations.cluster.pools import termination
 from quorate.operations.cluster.pools.group import Launch, PoolInstance
 from quorate.swarm.state.inventories import NodeInventory, Replicas
 from quorate.swarm.state.pool_size import PoolSize
@@ -32,7 +32,7 @@ class World(Cluster):
         self.pool, self.table = Pool(self), Table(self)
         self.on_step = lambda: None
         clock = SimpleNamespace(sleep=self.step, monotonic=lambda: self.now, time=lambda: 1000 + self.now)
-        for module in (follow, roll_pool, scale_pool, termination):
+        for module in (follow, roll_heartbeat, roll_pool, scale_pool, termination):
             monkeypatch.setattr(module, "time", clock)
 
     def step(self, _seconds):
@@ -170,8 +170,13 @@ class Table:
         return self.record
 
     def begin_roll(self, record):
-        self.record = record
-        return True
+        self.record = self.record or record
+        return self.record is record
+
+    def renew_roll(self, record):
+        if self.record and self.record.id == record.id:
+            self.record = record
+        return self.record is record
 
     def end_roll(self, record):
         self.record = None

@@ -1,0 +1,105 @@
+"""A pool roll whose command has stopped sending heartbeats."""
+
+import time
+from dataclasses import replace
+from threading import Event
+from types import SimpleNamespace
+
+import pytest
+
+from quorate.contract.pool_rolls import ABANDONED_SECONDS
+from quorate.contract.requests import Request
+from quorate.errors import Failed, Unknown
+from quorate.operations.cluster.pools import roll_heartbeat
+from quorate.operations.cluster.pools.roll_heartbeat import RollHeartbeat, RollLost
+
+from .simulated_pool import NEW, World
+
+
+@pytest.fixture
+def world(monkeypatch):
+    world = World(monkeypatch)
+    world.pool.autoscaled = lambda: False
+    return world
+
+
+def left_behind(world, pool, *, abandoned):
+    """The world's clock starts at 1000."""
+    renewed = 1000 - (ABANDONED_SECONDS if abandoned else 60)
+    world.table.record = Request("old", "roll", (pool,), "ana", count=4, renewed=renewed)
+
+
+@pytest.mark.parametrize("pool", ["general", "batch"])
+def test_a_recent_roll_blocks_and_states_for_how_long(world, pool):
+    left_behind(world, pool, abandoned=False)
+    with pytest.raises(Failed, match="stops blocking other work 15 minutes after"):
+        world.roll()
+    assert not world.pool.writes
+
+
+@pytest.mark.parametrize(("autoscaled", "size"), [(False, 4), (True, 5)])
+def test_the_next_roll_continues_an_abandoned_one(world, autoscaled, size):
+    left_behind(world, "general", abandoned=True)
+    world.pool.autoscaled, world.pool.desired = lambda: autoscaled, 5
+    world.step(0)
+    world.roll()
+    assert list(world.pool.members.values()) == [NEW] * size and world.table.record is None
+
+
+def test_another_pools_abandoned_roll_is_discarded_with_its_remedy(world):
+    left_behind(world, "batch", abandoned=True)
+    assert not world.check_roll().refused and world.table.record.id == "old"
+    world.roll()
+    assert set(world.pool.members.values()) == {NEW}
+    assert any("scale batch=4" in line for line in world.lines)
+
+
+def test_an_abandoned_roll_waits_for_work_that_began_since(world):
+    left_behind(world, "general", abandoned=True)
+    world.request = Request("r", "roll-managers")
+    with pytest.raises(Failed, match="roll of the managers is in progress"):
+        world.roll(resume=True)
+    assert not world.pool.writes
+
+
+def test_a_roll_that_wakes_up_after_it_was_abandoned_changes_nothing_more(world, monkeypatch):
+    def suspend_while_the_canary_launches():
+        if world.pool.writes:
+            monkeypatch.setattr(
+                roll_heartbeat, "time", SimpleNamespace(time=lambda: 2000 + ABANDONED_SECONDS)
+            )
+
+    world.on_step = suspend_while_the_canary_launches
+    with pytest.raises(RollLost, match="--resume"):
+        world.roll()
+    assert world.pool.writes == [5] and world.table.record.count == 4
+
+
+def test_heartbeats_continue_while_the_command_waits_and_after_a_failed_one(monkeypatch):
+    monkeypatch.setattr(roll_heartbeat, "HEARTBEAT_SECONDS", 0.01)
+    record, sent, done = Request("r", "roll", ("general",), renewed=time.time() - 60), [], Event()
+
+    def renew(renewed):
+        sent.append(renewed)
+        if len(sent) == 1:
+            raise Unknown("timed out")
+        done.set()
+        return True
+
+    with RollHeartbeat(SimpleNamespace(renew_roll=renew), record).running():
+        assert done.wait(30)
+    assert sent[1].renewed > record.renewed and replace(sent[1], renewed=record.renewed) == record
+
+
+def test_a_roll_that_another_command_has_ended_stops():
+    record = Request("r", "roll", ("general",), renewed=time.time())
+    heartbeat = RollHeartbeat(SimpleNamespace(renew_roll=lambda _: False), record)
+    heartbeat.send()
+    with pytest.raises(RollLost, match="another command"):
+        heartbeat.require_held()
+
+
+def test_a_late_heartbeat_does_not_revive_the_roll():
+    record, sent = Request("r", "roll", ("general",), renewed=time.time() - ABANDONED_SECONDS), []
+    RollHeartbeat(SimpleNamespace(renew_roll=sent.append), record).send()
+    assert sent == []
