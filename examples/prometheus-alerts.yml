@@ -18,6 +18,13 @@ groups:
         annotations:
           summary: No manager publishes metrics. First run `quorate cluster status`.
           runbook: docs/operations/troubleshooting.md#quorum-is-lost
+      - alert: QuorateNoAwsAccess
+        expr: max by (cluster) (quorate_aws_access) < 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: The leader cannot use the AWS APIs. First run `quorate cluster status`.
+          runbook: docs/operations/monitoring.md#the-leader-has-no-aws-access
       # Remove this rule if you run fewer than three managers.
       - alert: QuorateQuorumAtRisk
         expr: max by (cluster) (quorate_quorum_margin) < 1

@@ -12,6 +12,7 @@ class Metric(StrEnum):
     """A metric. The value is its name in CloudWatch, where it has no dimensions."""
 
     LEADER_PRESENT = "LeaderPresent"
+    AWS_ACCESS = "AwsAccess"
     QUORUM_MARGIN = "QuorumMargin"
     SURVIVAL_GOAL_MET = "SurvivalGoalMet"
     UNRESPONSIVE_WORKERS = "UnresponsiveWorkers"
@@ -29,6 +30,7 @@ class Metric(StrEnum):
 
 DESCRIPTIONS = {
     Metric.LEADER_PRESENT: "1 if the swarm has a leader that can commit writes",
+    Metric.AWS_ACCESS: "1 if the leader can read its plan, groups and instances, and write its report",
     Metric.QUORUM_MARGIN: "Managers that can still fail without losing quorum",
     Metric.SURVIVAL_GOAL_MET: "1 if the reachable managers meet the survival goal",
     Metric.UNRESPONSIVE_WORKERS: "In-service workers that are not ready",

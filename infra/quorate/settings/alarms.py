@@ -55,6 +55,14 @@ def alarms_of(settings: Settings) -> list[Alarm]:
             period_seconds=30,
         ),
         Alarm(
+            "no-aws-access",
+            Metric.AWS_ACCESS,
+            "The leader cannot use the AWS APIs, so it repairs and scales no nodes",
+            "monitoring.md#the-leader-has-no-aws-access",
+            threshold=1,
+            below=True,
+        ),
+        Alarm(
             "quorum-at-risk",
             Metric.QUORUM_MARGIN,
             "One more manager failure would lose the quorum",

@@ -7,7 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 from threading import Event, Thread
 from types import SimpleNamespace
-from unittest.mock import create_autospec
+from unittest.mock import Mock, create_autospec
 
 import pytest
 
@@ -97,7 +97,12 @@ def test_drained_launching_and_terminating_workers_are_not_unresponsive():
 
 def test_unknown_values_are_omitted_and_a_frozen_leader_does_not_count():
     latest = LeaderPass(replace(observed().snapshot, groups=None), PLAN, None, False)
-    assert health_metrics(latest) == {"LeaderPresent": 0, "QuorumMargin": 1, "SurvivalGoalMet": 1}
+    assert health_metrics(latest) == {
+        "LeaderPresent": 0,
+        "AwsAccess": 0,
+        "QuorumMargin": 1,
+        "SurvivalGoalMet": 1,
+    }
 
 
 def test_cloudwatch_and_prometheus_get_the_same_values(node, monkeypatch):
@@ -110,7 +115,7 @@ def test_cloudwatch_and_prometheus_get_the_same_values(node, monkeypatch):
         assert f'{metric.series}{{cluster="shop"}} {float(values[metric])}\n' in node.file.read()
 
 
-def test_an_aws_outage_keeps_the_backup_status_and_the_prometheus_metrics(node):
+def test_an_aws_outage_keeps_the_backup_age_and_the_prometheus_metrics(node):
     status = BackupStatus("id", time.time() - 5000, failure="denied")
     node.aws.get_items.return_value = {BACKUP_STATUS_ITEM: {"document": {"S": status.to_json()}}}
     node.monitor.leads(observed(groups=[Group(POOL, 1)]))
@@ -118,8 +123,28 @@ def test_an_aws_outage_keeps_the_backup_status_and_the_prometheus_metrics(node):
     for call in (node.aws.get_items, node.aws.launch_failure, node.aws.put_metrics):
         call.side_effect = Unknown("timed out")
     values = published(node, after=60)
-    assert values["BackupAgeSeconds"] >= 5000 and values["BackupFailing"] == 1
+    assert values["BackupAgeSeconds"] >= 5000 and "BackupFailing" not in values
     assert "leader_present" in node.file.read() and "failed_launches" not in node.file.read()
+
+
+def test_a_new_leader_that_cannot_read_the_backup_status_publishes_no_age(node):
+    node.aws.get_items.side_effect = Unknown("denied")
+    node.monitor.leads(observed())
+    assert not {"BackupAgeSeconds", "BackupFailing"} & published(node).keys()
+
+
+def test_a_probe_that_crashes_does_not_leave_its_previous_values(node, monkeypatch):
+    node.monitor.leads(observed())
+    assert "ManagerDiskPercent" in published(node)
+    monkeypatch.setattr(probes, "disk_percent", Mock(side_effect=OSError))
+    published(node, after=55)
+    assert "ManagerDiskPercent" not in published(node, after=1)
+
+
+def test_the_values_of_an_old_pass_are_not_published(node):
+    node.monitor.leads(observed())
+    assert published(node, after=monitor_module.CURRENT_SECONDS + 1) == {"LeaderPresent": 1}
+    assert "quorum_margin" not in node.file.read()
 
 
 @pytest.mark.parametrize(("leads", "after"), [(False, 0), (True, monitor_module.STALE_SECONDS)])

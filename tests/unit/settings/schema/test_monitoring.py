@@ -58,6 +58,7 @@ def test_one_manager_without_backups_gets_no_alarm_that_could_never_clear():
     names = {alarm.name for alarm in alarms_of(settings("true", managers="1", survive="none"))}
     assert names == {
         "no-leader",
+        "no-aws-access",
         "unresponsive-workers",
         "services-below-count",
         "failed-launches",

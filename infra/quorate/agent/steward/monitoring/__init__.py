@@ -1,1 +1,1 @@
-"""Publishes the cluster's health metrics from a thread, so that the steward never waits for them."""
+"""Publishes health metrics and AWS events from a thread, so that the steward never waits for them."""

@@ -15,12 +15,16 @@ from quorate.swarm.state.snapshot import Snapshot
 
 @dataclass(frozen=True)
 class LeaderPass:
-    """What one pass observed. `plan` is the latest plan that could be read."""
+    """What one pass observed. `plan` is the latest plan that could be read.
+
+    `reports` is False if the last attempt to write the report to the table failed.
+    """
 
     snapshot: Snapshot
     plan: Plan
     services_below_count: int | None
     writable: bool
+    reports: bool = True
 
 
 def health_metrics(latest: LeaderPass) -> dict[Metric, float]:
@@ -34,6 +38,7 @@ def health_metrics(latest: LeaderPass) -> dict[Metric, float]:
     loss = worst_loss((largest + unlabelled, *others), Goal(latest.plan.survive))
     values: dict[Metric, float] = {
         Metric.LEADER_PRESENT: int(latest.writable),
+        Metric.AWS_ACCESS: int(_has_aws_access(latest)),
         Metric.QUORUM_MARGIN: margin,
         Metric.SURVIVAL_GOAL_MET: int(loss <= margin),
     }
@@ -45,3 +50,11 @@ def health_metrics(latest: LeaderPass) -> dict[Metric, float]:
     if latest.services_below_count is not None:
         values[Metric.SERVICES_BELOW_COUNT] = latest.services_below_count
     return values
+
+
+def _has_aws_access(latest: LeaderPass) -> bool:
+    """One zone's instances are enough, because a zone outage does not stop repairs in the others."""
+    snapshot = latest.snapshot
+    reads = snapshot.plan is not None and snapshot.groups is not None and any(snapshot.zones.values())
+    # A swarm that cannot commit also fails the report, and has its own alarm.
+    return reads and (latest.reports or not latest.writable)

@@ -55,18 +55,20 @@ class Probes:
         return failing
 
     def _backup_metrics(self) -> dict[Metric, float]:
-        """Without a backup, the age counts from the first read. If a read fails, it keeps growing."""
-        if self._backups_since is None:
-            self._backups_since = self.clock()
+        """Without a backup, the age counts from the first read.
+
+        If a read fails, the age of the last known backup keeps growing, so that its alarm still fires.
+        """
+        values: dict[Metric, float] = {}
         try:
             self._backup = BackupRequests(self.aws, self.table).progress().status
+            self._backups_since = self._backups_since or self.clock()
+            values[Metric.BACKUP_FAILING] = int(bool(self._backup.failure))
         except Unknown as error:
             self.journal.warning(f"cannot read the backup status: {error}", once="backup metric")
-        age = self.clock() - (self._backup.last_at or self._backups_since)
-        return {
-            Metric.BACKUP_AGE_SECONDS: max(0, round(age)),
-            Metric.BACKUP_FAILING: int(bool(self._backup.failure)),
-        }
+        if since := self._backup.last_at or self._backups_since:
+            values[Metric.BACKUP_AGE_SECONDS] = max(0, round(self.clock() - since))
+        return values
 
 
 def _fullest_disk(snapshot: Snapshot) -> int:

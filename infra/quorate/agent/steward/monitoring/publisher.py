@@ -41,9 +41,14 @@ class Publisher:
     def publish_health(self, latest: LeaderPass) -> None:
         self._enabled = True
         if self.clock() - self._probed_at >= READ_SECONDS:
-            self._probed_at = self.clock()
+            # If the read raises, the previous values must not be published again.
+            self._probed_at, self._probed = self.clock(), {}
             self._probed = self._probes.read(latest)
         self._publish(health_metrics(latest) | self._probed)
+
+    def publish_leader_present(self, latest: LeaderPass) -> None:
+        """Report only that this manager still leads, because the other values of its last pass are stale."""
+        self._publish({Metric.LEADER_PRESENT: int(latest.writable)})
 
     def publish_no_leader(self) -> None:
         """Report that this manager cannot reach a leader, if the plan enables monitoring."""

@@ -57,6 +57,8 @@ class Reporter:
     _service_warnings: tuple[ReportedWarning, ...] = ()
     services_below_count: int | None = None
     writable: bool = True
+    reports: bool = True
+    _probed_at: float = float("-inf")
 
     def __post_init__(self) -> None:
         self._reads, self._writes = Isolation(self.clock), Isolation(self.clock)
@@ -67,13 +69,16 @@ class Reporter:
         Like other AWS writes, this requires a proof of leadership, except to report that the swarm
         cannot commit one. The epoch keeps such a report from overwriting that of a later leader.
         """
-        if snapshot.plan is None:
-            return REPORT_SECONDS
+        # The metrics use these results, which need no AWS access and must stay current without it.
         if self.clock() >= self._services_due:
             self._reads.run("service checks", lambda: self._check_services(snapshot))
+        if snapshot.plan is None:
+            self._writes.run("the Raft write check", lambda: self._check_writable(snapshot))
+            return REPORT_SECONDS
         warnings = (*decision.warnings, *self._service_warnings, *self._reads.warnings)
         decision = replace(decision, warnings=warnings)
         due = self._writes.run("the report", lambda: self._write(snapshot, decision, troubles))
+        self.reports = due is not None
         for warning in self._writes.warnings:
             self.journal.warning(warning.message, once="report")
         return REPORT_SECONDS if due is None else due
@@ -100,8 +105,13 @@ class Reporter:
         self._last, self._written_at = content, self.clock()
         return REPORT_SECONDS
 
+    def _check_writable(self, snapshot: Snapshot) -> None:
+        if self.clock() - self._probed_at >= REPORT_SECONDS:
+            self._probed_at = self.clock()
+            self.writable = not self._is_frozen(snapshot)
+
     def _is_frozen(self, snapshot: Snapshot) -> bool:
-        """Retry only the Raft write of a failed proof, which rules out AWS errors and version conflicts."""
+        """Try only the Raft write of a proof, which rules out AWS errors and version conflicts."""
         try:
             self.leadership.engine.prove_leadership(snapshot.node_id)
         except (Unknown, EngineRefused) as error:
@@ -112,7 +122,7 @@ class Reporter:
         began = self.clock()
         # If the read fails, it is not repeated at once and its old findings are not reported as current.
         self._service_warnings, self._services_due = (), began + 3 * SERVICES_SECONDS
-        self.services_below_count = None
+        self.services_below_count, self._fragile = None, FragileServices()
         demand = snapshot.demand or self.leadership.engine.demand()
         self._fragile = find_fragile(demand.occupancy, snapshot.utc)
         self._service_warnings = service_warnings(demand)

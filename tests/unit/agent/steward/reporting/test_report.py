@@ -28,6 +28,8 @@ class Ledger:
 
     def prove(self, node: str) -> None: ...
 
+    def prove_leadership(self, node: str) -> None: ...
+
     def write_report(self, report: Report) -> None:
         self.reports.append(report)
 

@@ -1,0 +1,81 @@
+"""A leader without AWS access raises an alarm, and publishes no value from the time when it had access."""
+
+from dataclasses import replace
+from unittest.mock import Mock
+
+import pytest
+
+from quorate.agent.journal import Journal
+from quorate.agent.steward.monitoring.health import LeaderPass, health_metrics
+from quorate.agent.steward.reporting.report import Reporter
+from quorate.agent.steward.state.decision import Decision
+from quorate.errors import Unknown
+from quorate.settings import Settings
+from quorate.settings.alarms import alarms_of
+from quorate.swarm.state.services import SwarmService
+
+from ...scenes import changed, snapshot_of, whole
+from .test_report import Ledger
+
+HEALTHY = snapshot_of(whole())
+BLIND = snapshot_of(changed(whole(), {"plan_known": False, "groups_known": False}))
+ALARMS = alarms_of(
+    Settings.model_validate({"zones": ["use1-az1", "use1-az2", "use1-az4"], "image": "ami-12345678"})
+)
+
+
+class Leader:
+    def __init__(self):
+        self.now, self.ledger = 0.0, Ledger()
+        self.reporter = Reporter(self.ledger, Journal("steward", quiet=True), clock=lambda: self.now)
+        assert self.alarms(HEALTHY) == set()
+
+    def alarms(self, snapshot):
+        """Run a pass two minutes later, and return the alarms that its metrics breach."""
+        self.now += 120
+        it = self.reporter
+        it.report(snapshot, Decision(), ())
+        values = health_metrics(
+            LeaderPass(snapshot, HEALTHY.plan, it.services_below_count, it.writable, it.reports)
+        )
+        found = ((one, values[one.metric]) for one in ALARMS if one.metric in values)
+        return {
+            one.name
+            for one, value in found
+            if (value < one.threshold if one.below else value > one.threshold)
+        }
+
+
+@pytest.mark.parametrize(
+    "snapshot",
+    [BLIND, replace(HEALTHY, groups=None, zones={}), replace(HEALTHY, zones={})],
+    ids=["table", "groups", "instances"],
+)
+def test_a_leader_that_cannot_read_aws_raises_an_alarm_until_it_can(snapshot):
+    leader = Leader()
+    assert leader.alarms(snapshot) == {"no-aws-access"}
+    assert leader.alarms(HEALTHY) == set()
+
+
+def test_a_leader_that_cannot_write_to_the_table_raises_the_alarm():
+    leader = Leader()
+    leader.ledger.prove = Mock(side_effect=Unknown("access denied"))
+    assert leader.alarms(HEALTHY) == {"no-aws-access"}
+
+
+def test_one_unresponsive_zone_does_not_raise_it():
+    assert Leader().alarms(snapshot_of(changed(whole(), {"unknown_zones": ["c"]}))) == set()
+
+
+def test_services_are_counted_without_the_plan():
+    leader = Leader()
+    web = SwarmService("web", 1, {"Mode": {"Replicated": {"Replicas": 2}}})
+    leader.ledger.demand = Mock(return_value=replace(leader.ledger.demand(), services=(web,)))
+    assert leader.alarms(BLIND) == {"no-aws-access", "services-below-count"}
+
+
+def test_a_frozen_swarm_is_detected_without_the_plan():
+    leader = Leader()
+    leader.ledger.prove_leadership = Mock(side_effect=[Unknown("timed out"), None])
+    assert leader.alarms(BLIND) == {"no-aws-access", "no-leader"}
+    assert leader.alarms(BLIND) == {"no-aws-access"}
