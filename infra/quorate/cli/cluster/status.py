@@ -24,19 +24,23 @@ from quorate.errors import DOES_NOT_HOLD, HOLDS, NOT_KNOWN, Unknown
 
 if TYPE_CHECKING:
     from quorate.cli.cluster.render.status import ClusterState
+    from quorate.contract.reports import Report
     from quorate.contract.scaling_reports import ScalingReport
     from quorate.operations.cluster.request_table import RequestTable
+    from quorate.operations.cluster.stopped_voters import VoterStates
 
 DESCRIPTION = """\
 Show managers, fault tolerance, pools and warnings from the leader's latest
-report, and the current state of the Auto Scaling groups."""
+report, and the current state of the managers' instances and of the Auto
+Scaling groups."""
 EXAMPLES = """\
 quorate cluster status
 quorate cluster status --watch 10s
 quorate cluster status --scaling --json"""
 NOTES = """\
-exit codes: 0 the managers are healthy; 1 they are not, or the swarm cannot
-commit a write; 3 no recent report. Warnings do not change the exit code."""
+exit codes: 0 the managers are healthy; 1 a manager is missing, unreachable,
+stopped or terminated, or the swarm cannot commit a write; 3 no recent report.
+Warnings, services and alarms do not change the exit code."""
 
 
 def parser() -> Parser:
@@ -105,6 +109,7 @@ def _refreshes(interval: float | None) -> Iterator[str]:
 
 def _state(table: RequestTable) -> ClusterState:
     from quorate.cli.cluster.render.status import ClusterState
+    from quorate.contract.pool_rolls import is_abandoned
     from quorate.operations.cluster.backups import backup_state
     from quorate.operations.cluster.follow import find_open
     from quorate.operations.cluster.managers.slots import outdated_managers
@@ -112,7 +117,10 @@ def _state(table: RequestTable) -> ClusterState:
     from quorate.operations.cluster.pools.roll import outdated_by_pool
 
     groups = group_states(table.cluster, table.session)
-    state = ClusterState(table.cluster, time.time(), table.report(), groups, find_open(table) or table.roll())
+    (report, voters), roll, now = _checked_report(table), table.roll(), time.time()
+    active, abandoned = (None, roll) if roll and is_abandoned(roll, now) else (roll, None)
+    request = find_open(table) or active
+    state = ClusterState(table.cluster, now, report, groups, request, voters=voters, abandoned_roll=abandoned)
     instances = [instance for group in groups for instance in group.ids]
     # A failed read must not hide the rest of the status, which matters most during an outage.
     try:
@@ -133,6 +141,20 @@ def _state(table: RequestTable) -> ClusterState:
         return replace(state, outdated=outdated_by_pool(table.cluster, table.session, groups))
     except Unknown as error:
         return replace(state, outdated_unknown=str(error))
+
+
+def _checked_report(table: RequestTable) -> tuple[Report | None, VoterStates]:
+    """Return the leader's report, and EC2's view of its voters."""
+    from quorate.operations.cluster.stopped_voters import VoterStates, voter_states
+
+    report = table.report()
+    if report is None:
+        return None, VoterStates()
+    voters = voter_states(table.cluster, table.session, report)
+    # The leader may have removed a voter between the two reads.
+    if voters.contradict_report and (newer := table.report()) and newer != report:
+        return newer, voter_states(table.cluster, table.session, newer)
+    return report, voters
 
 
 def _scaling_unknown(table: RequestTable, report: ScalingReport | None, now: float) -> str:

@@ -12,12 +12,14 @@ from quorate.cli.cluster.render.versions import NodeVersions, node_versions, ver
 from quorate.cli.command import WIDTH, printable
 from quorate.cli.planner.commands import live
 from quorate.cli.planner.render import formatting
+from quorate.contract.pool_rolls import abandonment_warning
 from quorate.contract.reports import OLD_SECONDS
 from quorate.layout.live_tolerance import LiveTolerance, Member, live_tolerance
+from quorate.operations.cluster.stopped_voters import VoterStates
 
 if TYPE_CHECKING:
     from quorate.contract.node_reports import NodeReport
-    from quorate.contract.reports import Report
+    from quorate.contract.reports import Report, ReportedWarning
     from quorate.contract.requests import Request
     from quorate.contract.scaling_reports import ScalingReport
     from quorate.operations.cluster.backups import BackupState
@@ -50,6 +52,8 @@ class ClusterState:
     backup: BackupState | None = None
     backup_unknown: str = ""
     outdated_managers: Sequence[str] | None = None
+    voters: VoterStates = field(default_factory=VoterStates)
+    abandoned_roll: Request | None = None
 
     @property
     def age(self) -> float:
@@ -58,12 +62,13 @@ class ClusterState:
 
     @property
     def tolerance(self) -> LiveTolerance | None:
-        """The tolerance of the managers that the report lists; None without a report."""
-        if self.report is None or not self.report.managers:
+        """The tolerance of the managers that the report lists; None without one, or if EC2 contradicts it."""
+        if self.report is None or not self.report.managers or self.voters.contradict_report:
             return None
         members = [
             Member(one.name, one.zone, one.reachable, one.name == self.report.leader, slot=one.slot)
             for one in self.report.managers
+            if one.name not in self.voters.replaced
         ]
         return live_tolerance(members, self.report.survive, self.report.planned)
 
@@ -77,8 +82,27 @@ class ClusterState:
         return ""
 
     @property
+    def stopped(self) -> str:
+        """The reported voters that EC2 shows as stopped or terminated, or an empty string."""
+        if self.report is None or not self.voters.stopped:
+            return ""
+        named = ", ".join(f"{one.name} ({one.instance}) is {one.state}" for one in self.voters.stopped)
+        share = f"{len(self.voters.stopped)} of {len(self.report.managers)}"
+        return f"EC2 shows {share} managers as not running: {named}"
+
+    @property
     def trouble(self) -> str:
-        """The reported problems with the managers, or an empty string."""
+        """The problems with the managers, or an empty string."""
+        return "; ".join(filter(None, (self.stopped, self._reported_trouble)))
+
+    @property
+    def warnings(self) -> list[ReportedWarning]:
+        """The conditions that need attention, but do not make the cluster unhealthy."""
+        found = list(self.report.warnings) if self.report else []
+        return [*found, abandonment_warning(self.abandoned_roll)] if self.abandoned_roll else found
+
+    @property
+    def _reported_trouble(self) -> str:
         if self.report is not None and self.report.writable is False:
             return NOT_WRITABLE
         found = self.tolerance
@@ -107,6 +131,7 @@ class ClusterState:
     def to_json(self) -> dict[str, Any]:
         """Return the document for `quorate cluster status --json`."""
         tolerance = self.tolerance
+        current = not (self.unknown or self.voters.contradict_report)
         return {
             "schema": 1,
             "cluster": self.cluster,
@@ -114,12 +139,14 @@ class ClusterState:
             "report_age_seconds": round(self.age, 1) if self.report else None,
             "report": asdict(self.report) if self.report else None,
             "tolerance": tolerance.to_json() if tolerance else None,
-            "warnings": [asdict(one) for one in self.report.warnings] if self.report else [],
+            "warnings": [asdict(one) for one in self.warnings],
+            "stopped_managers": [asdict(one) for one in self.voters.stopped],
+            "unverified_managers": dict(self.voters.unknown),
             "request": asdict(self.request) if self.request else None,
             "groups": [{**asdict(one), "full": one.full} for one in self.groups],
             "complaints": {instance: asdict(report) for instance, report in self.recent_complaints.items()},
             "backup": self.backup.to_json(self.now) if self.backup else None,
-            "writable": self.report.writable if self.report and not self.unknown else None,
+            "writable": self.report.writable if self.report and current else None,
             "nodes": [asdict(one) for one in self.nodes],
             "outdated_managers": self.outdated_managers,
             "outdated": None if self.outdated_unknown else dict(self.outdated),
@@ -135,8 +162,16 @@ def shown(state: ClusterState) -> str:
 
 def _managers(state: ClusterState) -> Iterator[str]:
     report, tolerance = state.report, state.tolerance
+    if state.stopped:
+        yield printable(f"{state.cluster}: {state.stopped}")
     if report is None:
         yield f"{state.cluster}: no leader has reported yet"
+    elif state.unknown or state.voters.contradict_report:
+        yield (
+            f"{state.cluster}: fault tolerance is unknown. The last report, by {report.leader} "
+            f"{_duration(state.age)} ago, is out of date. {_advice(state, len(report.managers))}"
+        )
+        yield ""
     elif tolerance is not None:
         yield f"{state.cluster}, reported by {report.leader} {_duration(state.age)} ago:"
         yield ""
@@ -144,7 +179,15 @@ def _managers(state: ClusterState) -> Iterator[str]:
         yield ""
 
 
+def _advice(state: ClusterState, voters: int) -> str:
+    if state.voters.stopped and 2 * len(state.voters.stopped) < voters and not state.unknown:
+        return "The other managers can keep the quorum: check again in a minute"
+    return "See docs/operations/troubleshooting.md#quorum-is-lost"
+
+
 def _details(state: ClusterState) -> Iterator[str]:
+    if unverified := state.voters.unknown:
+        yield f"cannot read the EC2 state of {', '.join(unverified)}: {next(iter(unverified.values()))}"
     yield from version_lines(state.nodes, state.outdated_managers)
     if (report := state.report) is not None:
         yield from _workers(report)
@@ -175,9 +218,9 @@ def _details(state: ClusterState) -> Iterator[str]:
             f"{formatting.count(len(instances), 'node')} in pool {pool} with an outdated image or template"
         )
         yield f"{behind}: {', '.join(instances)}. Replace them with `quorate cluster roll {pool}`"
-    if report is not None and report.warnings:
+    if state.warnings:
         yield ""
-        yield from (f"warning: {one.message}" for one in report.warnings)
+        yield from (f"warning: {one.message}" for one in state.warnings)
 
 
 def _workers(report: Report) -> Iterator[str]:

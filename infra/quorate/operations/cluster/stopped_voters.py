@@ -1,0 +1,117 @@
+"""Compare the voters in the leader's report with EC2. A report outlives the managers that it describes."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Any
+
+from boto3.session import Session
+from botocore.config import Config
+
+from quorate.contract.cluster_names import TAG_CLUSTER, TAG_PREFIX
+from quorate.contract.reports import Report, ReportedManager
+from quorate.errors import Unknown
+from quorate.operations.cluster.instances import describe_instances
+from quorate.operations.cluster.request_table import asking
+
+TERMINATED = frozenset({"shutting-down", "terminated"})
+NOT_RUNNING = TERMINATED | {"stopping", "stopped"}
+SHORT_CALLS = Config(connect_timeout=3, read_timeout=5, retries={"total_max_attempts": 1})
+"""A disrupted zone must not delay `status`. The query for each voter serves as the retry."""
+
+
+@dataclass(frozen=True)
+class StoppedVoter:
+    """A voter whose instance is in one of the NOT_RUNNING states. `reachable` is what the report says."""
+
+    name: str
+    instance: str
+    state: str
+    reachable: bool
+
+
+@dataclass(frozen=True)
+class VoterStates:
+    """EC2's view of a report's voters.
+
+    `replaced` names the voters that a roll has terminated since the report, which are not in `stopped`.
+    `unknown` has the error for each voter that EC2 did not describe.
+    """
+
+    stopped: tuple[StoppedVoter, ...] = ()
+    replaced: frozenset[str] = frozenset()
+    unknown: Mapping[str, str] = field(default_factory=dict)
+
+    @property
+    def contradict_report(self) -> bool:
+        return any(one.reachable for one in self.stopped)
+
+
+def voter_states(cluster: str, session: Session, report: Report) -> VoterStates:
+    """Ask EC2 about the report's voters. A failed query affects only its own voter."""
+    ec2 = session.client("ec2", config=SHORT_CALLS)
+    try:
+        return compare(report, _describe(ec2, cluster, report.at, report.managers))
+    except Unknown:
+        # One instance in a disrupted zone fails the whole call.
+        found, unknown = {}, {}
+    for voter in report.managers:
+        try:
+            found |= _describe(ec2, cluster, report.at, [voter])
+        except Unknown as error:
+            unknown[voter.name] = str(error)
+    return replace(compare(report, found), unknown=unknown)
+
+
+def compare(report: Report, instances: Mapping[str, Mapping[str, Any]]) -> VoterStates:
+    """Classify the voters. `instances` has EC2's description of each, by the voter's name."""
+    states = {name: str(raw["State"]["Name"]) for name, raw in instances.items()}
+    stopped = tuple(
+        StoppedVoter(one.name, instances[one.name]["InstanceId"], states[one.name], one.reachable)
+        for one in report.managers
+        if states.get(one.name) in NOT_RUNNING
+    )
+    running = Counter(
+        one.zone for one in report.managers if one.reachable and states.get(one.name) == "running"
+    )
+    # A roll terminates one extra voter at a time, after its successor has joined. The others keep the quorum.
+    rolled = (
+        len(stopped) == 1
+        and stopped[0].state in TERMINATED
+        and stopped[0].reachable
+        and running == Counter(report.planned)
+        and 2 * running.total() > len(report.managers)
+    )
+    return VoterStates(replaced=frozenset({stopped[0].name})) if rolled else VoterStates(stopped)
+
+
+def _describe(ec2: Any, cluster: str, at: float, voters: Sequence[ReportedManager]) -> dict[str, Any]:
+    by_id = {raw["InstanceId"]: raw for raw in describe_instances(ec2, [one.instance for one in voters])}
+    found = {
+        one.name: by_id.get(one.instance) if one.instance else _in_slot(ec2, cluster, one.slot, at)
+        for one in voters
+    }
+    return {name: raw for name, raw in found.items() if raw}
+
+
+def _in_slot(ec2: Any, cluster: str, slot: str, at: float) -> Any:
+    """Guess the instance for an older leader's report, which names none.
+
+    Of the slot's instances at the time of the report, prefer one that runs, and then the newest.
+    """
+    if not slot:
+        return None
+    filters = [
+        {"Name": f"tag:{TAG_CLUSTER}", "Values": [cluster]},
+        {"Name": f"tag:{TAG_PREFIX}slot", "Values": [slot]},
+    ]
+    with asking("ec2 DescribeInstances"):
+        pages = ec2.get_paginator("describe_instances").paginate(Filters=filters)
+        found = [raw for page in pages for each in page["Reservations"] for raw in each["Instances"]]
+    return max(
+        (raw for raw in found if raw["LaunchTime"].timestamp() <= at),
+        key=lambda raw: (raw["State"]["Name"] not in NOT_RUNNING, raw["LaunchTime"]),
+        default=None,
+    )

@@ -1,0 +1,225 @@
+"""`status` and `events` against a table and instances in moto."""
+
+import json
+import time
+from dataclasses import replace
+from types import SimpleNamespace
+
+import boto3
+import pytest
+from moto import mock_aws
+
+from quorate.cli.cluster import main
+from quorate.contract.pool_rolls import ABANDONED_SECONDS, OLDER_COMMAND_SECONDS, abandonment_event
+from quorate.contract.reports import Report, ReportedManager, ReportedWarning
+from quorate.contract.requests import Request
+from quorate.errors import Unknown
+from quorate.operations.cluster import stopped_voters
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.swarm.cloud.aws import Aws
+from quorate.swarm.cloud.dynamodb import CoordinationTable
+from quorate.swarm.cloud.event_table import EventTable
+from quorate.timestamps import format_timestamp
+
+CLUSTER, REGION, CLAIM = "shop", "us-east-1", "survives the loss of any one zone"
+
+
+class Cluster:
+    def __init__(self):
+        self.ec2, self.table = boto3.client("ec2"), RequestTable(CLUSTER, REGION)
+        self.aws = Aws(REGION)
+        boto3.client("dynamodb").create_table(
+            TableName=CLUSTER,
+            KeySchema=[{"AttributeName": "id", "KeyType": "HASH"}],
+            AttributeDefinitions=[{"AttributeName": "id", "AttributeType": "S"}],
+            BillingMode="PAY_PER_REQUEST",
+        )
+
+    def launch(self, name):
+        """The first letter of the name is the zone."""
+        slot = f"manager-{name[0]}-1"
+        tags = [{"Key": "quorate:cluster", "Value": CLUSTER}, {"Key": "quorate:slot", "Value": slot}]
+        specifications = [{"ResourceType": "instance", "Tags": tags}]
+        found = self.ec2.run_instances(
+            ImageId="ami-1", MinCount=1, MaxCount=1, TagSpecifications=specifications
+        )
+        return ReportedManager(name, slot, name[0], True, found["Instances"][0]["InstanceId"])
+
+    def terminate(self, *voters):
+        self.ec2.terminate_instances(InstanceIds=[one.instance for one in voters])
+
+    def report(self, voters, age=0, **fields):
+        planned = {one.zone: 1 for one in voters}
+        survive = "zone" if len(planned) > 1 else "none"
+        report = Report(
+            time.time() - age, "swarm", voters[-1].name, 1, 3, survive, planned, tuple(voters), **fields
+        )
+        CoordinationTable(self.aws, CLUSTER).write_report(report)
+
+
+@pytest.fixture(scope="module")
+def cluster():
+    with pytest.MonkeyPatch.context() as patch, mock_aws():
+        patch.setenv("AWS_DEFAULT_REGION", REGION)
+        patch.delenv("AWS_ENDPOINT_URL", raising=False)
+        cluster = Cluster()
+        # Each new session would load the service models again.
+        patch.setattr("quorate.operations.cluster.request_table.new_session", lambda _: cluster.table.session)
+        yield cluster
+
+
+@pytest.fixture
+def voters(cluster):
+    voters = [cluster.launch(name) for name in ("a1", "b1", "c1")]
+    cluster.report(voters)
+    yield voters
+    cluster.terminate(*voters)
+    if roll := cluster.table.roll():
+        cluster.table.end_roll(roll)
+
+
+@pytest.fixture
+def run(capsys):
+    def run(*words):
+        code = main.run([*words, "--cluster", CLUSTER, "--region", REGION])
+        out = capsys.readouterr().out
+        return SimpleNamespace(code=code, text=" ".join(out.split()), json=lambda: json.loads(out))
+
+    return run
+
+
+def test_warnings_do_not_change_the_exit_code(cluster, voters, run):
+    cluster.report(voters, warnings=(ReportedWarning("service-below-count", "web", "web is down"),))
+    found = run("status")
+    assert found.code == 0 and CLAIM in found.text and "web is down" in found.text
+
+
+@pytest.mark.parametrize(("count", "state"), [(1, "stopped"), (1, "terminated"), (3, "terminated")])
+def test_a_stopped_voter_comes_first_and_cancels_the_claim(cluster, voters, run, count, state):
+    end = cluster.ec2.stop_instances if state == "stopped" else cluster.ec2.terminate_instances
+    end(InstanceIds=[one.instance for one in voters[:count]])
+    found = run("status")
+    assert found.text.startswith(
+        f"shop: EC2 shows {count} of 3 managers as not running: a1 ({voters[0].instance}) is {state}"
+    )
+    assert found.code == 1 and "survives" not in found.text
+
+
+def test_the_json_document_drops_the_claim_too(cluster, voters, run):
+    cluster.report(voters, writable=True)
+    cluster.terminate(voters[0])
+    found = run("status", "--json").json()
+    assert (found["tolerance"], found["writable"]) == (None, None)
+    assert [(one["instance"], one["state"]) for one in found["stopped_managers"]] == [
+        (voters[0].instance, "terminated")
+    ]
+
+
+def test_a_report_that_knows_of_the_loss_keeps_its_tolerance(cluster, voters, run):
+    cluster.terminate(voters[0])
+    cluster.report([replace(voters[0], reachable=False), *voters[1:]])
+    found = run("status", "--json")
+    assert found.code == 1 and found.json()["tolerance"] and found.json()["stopped_managers"]
+
+
+def test_an_older_leaders_voters_are_found_by_slot(cluster, voters, run):
+    cluster.report([replace(one, instance="") for one in voters])
+    assert run("status").code == 0
+    cluster.terminate(voters[1])
+    found = run("status")
+    assert found.code == 1 and "1 of 3 managers as not running: b1" in found.text
+
+
+def test_a_stale_report_makes_no_claim(cluster, voters, run):
+    cluster.report(voters, age=500)
+    found = run("status")
+    assert found.code == 3 and "survives" not in found.text and "out of date" in found.text
+
+
+def test_a_manager_that_a_roll_has_just_replaced_is_no_contradiction(cluster, voters, run):
+    old = cluster.launch("a0")
+    cluster.report([old, *voters])
+    cluster.terminate(old)
+    found = run("status")
+    assert found.code == 0 and CLAIM in found.text and "EC2 shows" not in found.text
+
+
+def test_a_lone_manager_that_is_terminated_while_it_votes_is_a_contradiction(cluster, voters, run):
+    old = cluster.launch("a0")
+    cluster.report([old, voters[0]])
+    cluster.terminate(old)
+    assert "EC2 shows 1 of 2" in run("status").text
+
+
+def test_a_voter_that_is_removed_between_the_two_reads_is_no_contradiction(cluster, voters, run, monkeypatch):
+    old, describe = cluster.launch("a0"), stopped_voters.describe_instances
+    cluster.report([old, voters[0]])
+
+    def describe_after_the_roll(*arguments):
+        cluster.report([voters[0]])
+        cluster.terminate(old)
+        return describe(*arguments)
+
+    monkeypatch.setattr(stopped_voters, "describe_instances", describe_after_the_roll)
+    assert run("status").code == 0
+
+
+def test_a_disrupted_zone_hides_only_its_own_voter(cluster, voters, run, monkeypatch):
+    describe = stopped_voters.describe_instances
+
+    def describe_outside_zone_c(ec2, ids):
+        if voters[2].instance in ids:
+            raise Unknown("the server is overloaded")
+        return describe(ec2, ids)
+
+    monkeypatch.setattr(stopped_voters, "describe_instances", describe_outside_zone_c)
+    found = run("status")
+    assert found.code == 0 and "cannot read the EC2 state of c1" in found.text
+    cluster.terminate(voters[0])
+    assert run("status").code == 1
+
+
+def roll(began, renewed=None):
+    """The arguments are ages in seconds. An older command sends no heartbeat."""
+    at, heartbeat = format_timestamp(time.time() - began), 0 if renewed is None else time.time() - renewed
+    return Request("r1", "roll", ("general",), "ana", at, count=4, renewed=heartbeat)
+
+
+@pytest.mark.parametrize(
+    ("began", "renewed", "abandoned"),
+    [
+        (9 * OLDER_COMMAND_SECONDS, 60, False),
+        (3600, ABANDONED_SECONDS, True),
+        (3600, None, False),
+        (OLDER_COMMAND_SECONDS + 1, None, True),
+    ],
+)
+@pytest.mark.usefixtures("voters")
+def test_status_and_events_name_an_abandoned_roll(cluster, run, began, renewed, abandoned):
+    cluster.table.begin_roll(roll(began, renewed))
+    status, events = run("status", "--json"), run("events", "--json").json()["events"]
+    assert status.code == 0
+    assert [one["code"] for one in status.json()["warnings"]] == ["roll-abandoned"] * abandoned
+    assert [(one["reason"], one["subject"]) for one in events] == [("roll-abandoned", "general")] * abandoned
+    assert (status.json()["request"] is None) == (cluster.table.active_roll() is None) == abandoned
+
+
+def test_a_heartbeat_does_not_recreate_an_ended_roll(cluster, voters):
+    record = roll(100, 50)
+    cluster.table.begin_roll(record)
+    assert cluster.table.renew_roll(replace(record, renewed=7)) and cluster.table.roll().renewed == 7
+    cluster.table.end_roll(record)
+    assert not cluster.table.renew_roll(record) and cluster.table.roll() is None
+
+
+def test_an_abandoned_roll_that_the_leader_has_recorded_is_listed_once(cluster, voters, run):
+    record = roll(7200, 3600)
+    cluster.table.begin_roll(record)
+    EventTable(cluster.aws, CLUSTER).append([abandonment_event(record)])
+    try:
+        assert run("events").text.count("[roll-abandoned]") == 1
+        assert "`quorate cluster roll general --resume`" in run("status").text
+    finally:
+        boto3.client("dynamodb").delete_item(
+            TableName=CLUSTER, Key={"id": {"S": "report#events#replacement"}}
+        )
