@@ -26,6 +26,7 @@ from quorate.swarm.state.services import (
     fate_on_drain,
     image_of,
 )
+from quorate.swarm.state.task_progress import completed_slots
 
 PULLED = frozenset({"ready", "starting", "running"})
 """Task states after the image pull. New credentials make Swarm replace tasks in earlier states."""
@@ -77,8 +78,9 @@ def next_step(
     misplaced = any(task.template.get("Placement") != service.template.get("Placement") for task in pulled)
     if service.renews_login:
         return _while_replacing(service, tasks, misplaced=misplaced, outdated=outdated, expiring=expiring)
-    if service.is_job:
-        return LoginWait("it is a job, and an update would rerun it: deploy it with --with-registry-auth")
+    if service.is_job or (completed_slots(service, tasks) and not any(task.stays for task in tasks)):
+        what = "is a job" if service.is_job else "has finished"
+        return LoginWait(f"it {what}, and an update would rerun it: deploy it with --with-registry-auth")
     if service.touched:
         return LoginWait("its tasks are being moved")
     if _failed_to_enter(service, tasks, registry):

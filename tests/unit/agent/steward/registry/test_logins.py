@@ -253,3 +253,10 @@ def test_a_token_goes_into_the_engines_header_and_into_no_text_about_it() -> Non
 def test_an_answer_without_a_whole_token_is_unknown(data: Any) -> None:
     with pytest.raises(Unknown, match="incomplete response"):
         read_login(ECR, {"authorizationData": data}, now=0)
+
+
+def test_a_renewal_never_reruns_a_one_shot_service_that_has_finished() -> None:
+    once = service(mode={"Replicated": {"Replicas": 1}})
+    once.spec["TaskTemplate"]["RestartPolicy"] = {"Condition": "on-failure"}
+    site = Site([once], [task(1, state="complete", wanted="shutdown")])
+    assert site.at(0) == [] and "has finished" in site.says
