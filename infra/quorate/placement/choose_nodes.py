@@ -6,6 +6,7 @@ from collections import Counter
 from collections.abc import Iterable, Mapping, Set
 from dataclasses import dataclass
 
+from quorate.placement.filters import satisfies
 from quorate.placement.inputs import NodeInfo, Occupancy
 from quorate.placement.scheduler import without_nodes
 
@@ -93,14 +94,16 @@ class _Rules:
         self._waiting = self._without_place(frozenset())
         zones = {node.zone for node in now.nodes if node.zone} if keep_zones else set()
         self._nodes_of = {zone: {node.id for node in now.nodes if node.zone == zone} for zone in zones}
-        self._covered = [zone for zone in sorted(zones) if not self._without_place(self._nodes_of[zone])]
+        # A service that can run in only one zone, such as a pinned one, must not exempt the others there.
+        lost = {zone: self._without_place(self._nodes_of[zone]) for zone in sorted(zones)}
+        self._lost_with = {zone: names for zone, names in lost.items() if names <= _confined_to(now, zone)}
 
     def shortage(self, gone: Iterable[str]) -> Shortage | None:
         ids = set(gone)
         if services := self._without_place(ids):
             return Shortage(tuple(sorted(services)))
-        for zone in self._covered:
-            if services := self._without_place(ids | self._nodes_of[zone]):
+        for zone, lost in self._lost_with.items():
+            if services := self._without_place(ids | self._nodes_of[zone]) - lost:
                 return Shortage(tuple(sorted(services)), zone)
         return None
 
@@ -108,3 +111,13 @@ class _Rules:
         """Return the services that would not fit, excluding those that already do not."""
         lacking = {outcome.service for outcome in without_nodes(self._now, gone) if not outcome.fits}
         return lacking - self._waiting
+
+
+def _confined_to(now: Occupancy, zone: str) -> set[str]:
+    """Return the services whose constraints exclude every node outside the zone."""
+    outside = [node for node in now.nodes if node.zone != zone]
+    return {
+        one.name
+        for one in now.services
+        if one.constraints and not any(all(satisfies(node, c) for c in one.constraints) for node in outside)
+    }

@@ -114,3 +114,11 @@ def test_as_many_go_as_there_is_room_for_and_no_more(
     else:
         assert chosen.shortage is None
     assert len(set(chosen.nodes)) == len(chosen.nodes)
+
+
+def test_a_pinned_service_does_not_exempt_its_zone_from_the_outage_check() -> None:
+    now = swarm("abb", [4, 2, 2])
+    pinned = Service("p", "db", 1, constraints=("node.id==n0",))
+    now = replace(now, services=(*now.services, pinned), tasks=(*now.tasks, Task("p", "n0")))
+    choice = choose(now, 1, keep_zones=True, protected=frozenset({"n0"}))
+    assert (choice.nodes, choice.shortage) == ((), Shortage(("web",), "a"))
