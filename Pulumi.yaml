@@ -276,8 +276,8 @@ config:
     type: boolean
     description: >-
       Prevents deletion of the VPC, table, KMS keys, worker token parameter, file system, log groups and load
-      balancers, and refuses pool changes that terminate workers. Set it to false and run `pulumi up` before
-      `pulumi destroy`. It must be true or false.
+      balancers, and refuses changes that terminate workers or schedulable managers. Set it to false and run
+      `pulumi up` before `pulumi destroy`. It must be true or false.
     default: true
   tags:
     type: object

@@ -23,7 +23,9 @@ REPLACE = "replace"
 """The kind of a request that replaces one manager, whatever its image."""
 ROLL_MANAGERS = "roll-managers"
 """The kind of a request that replaces the named managers one at a time."""
-KINDS = ("drain", "undrain", "level", REPLACE, ROLL_MANAGERS)
+PIN, UNPIN = "pin", "unpin"
+"""The kinds of the requests that move and release one service's home. Their response names the instance."""
+KINDS = ("drain", "undrain", "level", REPLACE, ROLL_MANAGERS, PIN, UNPIN)
 """The supported request kinds. The error for an unknown kind lists them."""
 SCALE_IN = "scale-in"
 """The kind of a check that selects nodes for scale-in. It is never submitted as a change."""
@@ -117,6 +119,8 @@ class Request:
         """A description such as `drain of web-1` or `rebalance of all services`."""
         if self.kind == ROLL_MANAGERS:
             return "roll of the managers"
+        if self.kind == PIN:
+            return f"pin of {', '.join(self.services)} to {', '.join(self.nodes)}"
         noun = "replacement" if self.kind == REPLACE else self.command
         return f"{noun} of {', '.join((*self.nodes, *self.services)) or 'all services'}"
 

@@ -42,7 +42,9 @@ from quorate.scaling.recorded_load import read_range_query
 from quorate.scaling.scale_labels import KEYS, METRIC_EXAMPLE, WrongLabel, read_rule
 from quorate.swarm.cloud.dynamodb import TableItems, _epoch_in
 from quorate.swarm.state.drain_labels import invalid_labels
+from quorate.swarm.state.homes import Home, read_home
 from quorate.swarm.state.inventories import NodeInventory
+from quorate.swarm.state.pins import Pin, has_pin, pin_of, with_pin
 from quorate.swarm.state.reduced_count import unreduced_spec
 from quorate.swarm.state.services import ServiceTask, SwarmService, fate_on_drain
 from quorate.swarm.state.snapshot import Node
@@ -90,6 +92,7 @@ def service_label(key, valid):
             moved_spec(service, ["n"], 1),
             widened_spec(service),
             restored_spec(service),
+            has_pin(service.spec, pin_of(service.spec)),
         )
 
     return Parser(parse, valid)
@@ -139,6 +142,7 @@ SERVICE_LABELS = {
     labels.LABEL_DRAIN_PARALLEL: "2",
     labels.LABEL_DISPOSABLE: "cache-*,/var/log",
     labels.LABEL_REPLICATED: "true",
+    labels.LABEL_PIN: with_pin({}, Pin("a", "b"))["Labels"][labels.LABEL_PIN],
     labels.LABEL_MOVING: moved_spec(service_with("a", "b"), ["n"], 1)["Labels"][labels.LABEL_MOVING],
 }
 ITEM_READERS = (
@@ -163,6 +167,7 @@ PARSERS = {
     labels.LABEL_REDUCED: Parser(
         lambda text: unreduced_spec(service_with(labels.LABEL_REDUCED, text)), "2/5"
     ),
+    labels.LABEL_HOME_RECORD: Parser(read_home, Home("db", "i-1", ("rows",)).to_json(), (ValueError,)),
     labels.LABEL_DRAIN_UNTIL: time_label(labels.LABEL_DRAIN_UNTIL, drain_until),
     labels.LABEL_INGRESS_LEFT: time_label(labels.LABEL_INGRESS_LEFT, left_at),
     labels.LABEL_HANDED_OVER: Parser(

@@ -30,6 +30,7 @@ from quorate.agent.steward.membership.handover import Silence, consider_handover
 from quorate.agent.steward.monitoring.health import LeaderPass
 from quorate.agent.steward.monitoring.monitor import Monitor
 from quorate.agent.steward.observe import Observer
+from quorate.agent.steward.pins.keeper import PinKeeper
 from quorate.agent.steward.registry.renew_logins import LoginRenewal
 from quorate.agent.steward.reporting.report import Reporter
 from quorate.agent.steward.reporting.status_file import StatusFile
@@ -44,6 +45,7 @@ from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.cloud.dynamodb import CoordinationTable
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.docker.local_socket import NodeEvents, ServiceEvents
+from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.snapshot import Node, Snapshot
 
 CHANGE_LOOK_SECONDS = 0.1  # node poll interval during a membership change
@@ -110,6 +112,7 @@ class Leader:
         self._applier = Applier(user_data, self._engine, aws, self._observer, journal, leadership)
         self._reporter = Reporter(leadership, journal)
         self._logins = LoginRenewal(self._engine, aws, ServiceEvents(docker), journal)
+        self._pins = PinKeeper(StackEngine(docker), ServiceEvents(docker), journal, time.monotonic)
         log = DecisionLog(journal)
         services = ServiceScaler(self._engine, ServiceEvents(docker), SampleCollector(), log)
         self._pools = PoolScaler(self._engine, aws, leadership.table, log)
@@ -134,7 +137,7 @@ class Leader:
 
     def lead(self, node_id: str, events: NodeEvents, stopped: Callable[[], bool]) -> None:
         """Run passes until this node loses leadership or `stopped` returns True."""
-        with self._logins.events, self._autoscaler.services.events:
+        with self._logins.events, self._pins.events, self._autoscaler.services.events:
             self._make_passes(node_id, events, stopped)
 
     def _make_passes(self, node_id: str, events: NodeEvents, stopped: Callable[[], bool]) -> None:
@@ -173,7 +176,7 @@ class Leader:
         self._isolation.run("the scaling log", lambda: self._pools.record(draft.decision(), done))
         self._renew_logins(snapshot)
         draft.notes += self._logins.notes
-        draft.warnings += self._isolation.warnings
+        draft.warnings += (*self._pins.warnings, *self._isolation.warnings)
         report_due = self._publish(snapshot, draft.decision(), list(map(describe, done)))
         self._update_monitor(snapshot)
         pause = draft.look_again
@@ -200,7 +203,9 @@ class Leader:
 
     def _manage_workload(self, polled: Snapshot, draft: Draft) -> Snapshot:
         """Read, decide and apply drains, pool sizes and targets. Return the completed snapshot."""
-        snapshot = self._observer.with_workload(polled)
+        # Consent to delete a pinned service's data is stored before the check that carries it is answered.
+        self._keep_pins(polled)
+        snapshot = self._observer.with_workload(self._pins.attach(polled))
         snapshot = (
             self._isolation.run("pool autoscaling", partial(self._pools.with_demand, snapshot)) or snapshot
         )
@@ -232,6 +237,9 @@ class Leader:
             silence_seconds=self._timers.handover,
         )
         return decision
+
+    def _keep_pins(self, snapshot: Snapshot) -> None:
+        self._isolation.run("volume pins", lambda: self._pins.step(snapshot))
 
     def _renew_logins(self, snapshot: Snapshot) -> None:
         if snapshot.plan is not None:
@@ -265,7 +273,9 @@ class Leader:
         if self._monitor and plan:
             self._observer.aws.resend_polls = plan.monitoring  # offsets the CPU time of publishing
             reporter = self._reporter
-            self._monitor.leads(LeaderPass(snapshot, plan, reporter.services_below_count, reporter.writable))
+            self._monitor.leads(
+                LeaderPass(snapshot, plan, reporter.services_below_count, reporter.writable, reporter.reports)
+            )
 
     def _wait(self, seconds: float, events: NodeEvents, snapshot: Snapshot) -> None:
         """Wait for the next poll. While a membership change is pending, watch only that change."""
@@ -279,10 +289,12 @@ class Leader:
         while (left := end - time.monotonic()) > 0 and not self._asked():
             at_work = time.monotonic() - self._asked_at < AT_WORK_SECONDS
             pause = NEXT_REQUEST_SECONDS if at_work else REQUEST_SECONDS
-            if events.wait(min(left, pause, max(self._autoscaler.next_step, SCALED_SECONDS))):
+            next_step = min(self._autoscaler.next_step, self._pins.next_step)
+            if events.wait(min(left, pause, max(next_step, SCALED_SECONDS))):
                 time.sleep(BURST_SECONDS)
                 return
-            # A new service cannot pull its image without a login, so do not wait for the next pass.
+            # A deployment can remove a pin or need a login, so do not wait for the next pass.
+            self._keep_pins(snapshot)
             self._renew_logins(snapshot)
             if self._autoscale(snapshot):
                 return

@@ -17,6 +17,8 @@ from quorate.placement import Occupancy
 from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.state.ingress import IngressState
+from quorate.swarm.state.occupancy import read_service
+from quorate.swarm.state.pins import pin_of, with_pin
 from quorate.swarm.state.services import Workload
 from quorate.swarm.state.snapshot import GroupInstance, Snapshot
 
@@ -40,18 +42,30 @@ class WorkloadReader:
         workload = run("drains", lambda: self._read_workload(snapshot))
         needs_ports = requests is not None and requests.check is not None and requests.check.kind == PORTS
         can_forecast = workload is not None and not (needs_ports and ingress is None)
+        occupancy = partial(self._read_occupancy, snapshot, workload or Workload())
         return replace(
             snapshot,
             # While it is unknown which nodes serve their listeners, none becomes a target.
             ingress=ingress or IngressState(starting=frozenset(node.id for node in snapshot.nodes)),
             workload=workload or Workload(),
             workload_known=workload is not None,
-            occupancy=run("forecasts", lambda: self._read_occupancy(snapshot)) if can_forecast else None,
+            occupancy=run("forecasts", occupancy) if can_forecast else None,
             tasks=run("removal of drained nodes", lambda: self._count_tasks(snapshot)) or {},
         )
 
-    def _read_occupancy(self, snapshot: Snapshot) -> Occupancy | None:
-        return self.engine.occupancy() if snapshot.requests and snapshot.requests.needs_occupancy else None
+    def _read_occupancy(self, snapshot: Snapshot, workload: Workload) -> Occupancy | None:
+        if not snapshot.requests or not snapshot.requests.needs_occupancy:
+            return None
+        now, check = self.engine.occupancy(), snapshot.requests.check
+        if check is None or check.delete_volumes is None:
+            return now
+        # Deleting a service's data releases its pin, so its task needs capacity on another node.
+        released = {
+            one.id: read_service({"ID": one.id, "Spec": with_pin(one.spec, None)})
+            for one in workload.services
+            if (pin := pin_of(one.spec)) and pin.value in check.nodes
+        }
+        return replace(now, services=tuple(released.get(one.id, one) for one in now.services))
 
     def _read_workload(self, snapshot: Snapshot) -> Workload:
         """Return the services that are moving or run on a node to be drained, with all their tasks."""

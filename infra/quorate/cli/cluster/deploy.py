@@ -101,6 +101,7 @@ def deploy(arguments: argparse.Namespace) -> int:
     from quorate.operations.cluster.access.leader_engine import leader_engine
     from quorate.operations.deploy.deploy_stack import StackDeploy
     from quorate.operations.deploy.leader_calls import LeaderCalls
+    from quorate.operations.deploy.pinning import read_pinning
     from quorate.operations.deploy.pool_growth import read_offers
     from quorate.operations.deploy.revisions import read_revisions
     from quorate.swarm.retry import Deadline
@@ -122,6 +123,7 @@ def deploy(arguments: argparse.Namespace) -> int:
                     deadline,
                     output.print_event,
                     pools=lambda now: read_offers(table, now),
+                    pinning=read_pinning(table),
                 ),
                 arguments,
             )
@@ -202,6 +204,9 @@ def _approve(preview: DeployPreview, arguments: argparse.Namespace) -> None:
         f"{one.service} {ACTIONS[one.action]}" + (f": {'; '.join(one.details)}" if one.details else "")
         for one in preview.changes
     ]
+    lines += [
+        f"{name} is pinned to its data on {instance}" for name, instance in sorted(preview.pins.items())
+    ]
     lines += [f"Pool {pool} will grow by {n} node{'s' * (n != 1)}" for pool, n in preview.growth.items()]
     lines += [
         f"An outage of {zone} would stop {describe(one)}"
@@ -269,6 +274,7 @@ def _document(
         "warnings": preview and list(preview.warnings),
         "problems": preview and [asdict(one) for one in (*preview.problems, *preview.placement_problems)],
         "growth": preview and dict(preview.growth),
+        "pins": preview and dict(preview.pins),
     }
 
 

@@ -12,8 +12,9 @@ from quorate.cli.command import (
 
 DESCRIPTION = """\
 Move all tasks off the nodes, then mark the nodes as drained. Each replacement
-task starts before the old one stops. Local volumes stay on the node: a moved
-task starts with an empty volume."""
+task starts before the old one stops. Local volumes stay on the node: a pinned
+service stays stopped until `undrain`, and any other moved task starts with an
+empty volume."""
 EXAMPLES = """\
 quorate cluster drain ip-10-0-4-7 --check
 quorate cluster drain ip-10-0-4-7

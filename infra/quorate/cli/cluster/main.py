@@ -38,6 +38,8 @@ COMMANDS = Group(
         Subcommand("drain", "quorate.cli.cluster.drain", "Move all tasks off nodes"),
         Subcommand("undrain", "quorate.cli.cluster.undrain", "Make drained nodes schedulable again"),
         Subcommand("rebalance", "quorate.cli.cluster.rebalance", "Spread tasks evenly", aliases=["level"]),
+        Subcommand("pin", "quorate.cli.cluster.pin", "Move a pinned service to another copy of its data"),
+        Subcommand("unpin", "quorate.cli.cluster.unpin", "Start a pinned service without its data"),
         Subcommand("scale", "quorate.cli.cluster.scale", "Resize a worker pool"),
         Subcommand("roll", "quorate.cli.cluster.roll", "Replace outdated managers or a pool's nodes"),
         Subcommand("replace", "quorate.cli.cluster.replace", "Replace one manager or worker"),

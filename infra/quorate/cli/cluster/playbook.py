@@ -93,6 +93,31 @@ def execute(name: str, arguments: argparse.Namespace, *, resume_hint: str = "", 
     return code
 
 
+def execute_request(kind: str, arguments: argparse.Namespace, **options: Any) -> int:
+    """Like `execute`, for a request that has no playbook. `options` are those of `run_task`."""
+    from quorate.operations.cluster.playbook_task import run_task
+
+    cluster, region = common.target(arguments)
+    try:
+        result = run_task(
+            kind,
+            cluster=cluster,
+            region=region,
+            seconds=arguments.timeout,
+            check=arguments.check,
+            say=lambda line: print(printable(line), file=sys.stderr, flush=True),
+            **options,
+        )
+    except KeyboardInterrupt:
+        raise KeyboardInterrupt(
+            "Nothing was changed" if arguments.check else common.REQUEST_CONTINUES
+        ) from None
+    if document := result.get("forecast") or result.get("answer"):
+        return _print_result(result, document, as_json=arguments.json)
+    complain(common.PROGRAM, result["msg"])
+    return int(result["exit_code"])
+
+
 def _prompt_for_mfa(region: str | None) -> None:
     """Ask for an MFA code before Ansible starts. boto3 is slow to import, so look for the setting first."""
     defaults = {"AWS_CONFIG_FILE": "~/.aws/config", "AWS_SHARED_CREDENTIALS_FILE": "~/.aws/credentials"}

@@ -11,8 +11,9 @@ from quorate.cli.command import (
 )
 
 DESCRIPTION = """\
-Make drained nodes schedulable again. Running tasks do not move back until you
-run `quorate cluster rebalance`."""
+Make drained nodes schedulable again. Services that are pinned to them start
+again. Other tasks do not move back until you run `quorate cluster rebalance`.
+Also names the data that moved services have left on the nodes."""
 EXAMPLES = "quorate cluster undrain ip-10-0-4-7"
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import TypeVar
 
@@ -19,6 +19,7 @@ from quorate.operations.deploy.convergence import Convergence, ServiceProgress, 
 from quorate.operations.deploy.convert import convert
 from quorate.operations.deploy.deploy_lock import DeployLock
 from quorate.operations.deploy.leader_calls import LeaderCalls
+from quorate.operations.deploy.pinning import Pinning, plan_pins
 from quorate.operations.deploy.prepare import Prepared, prepare
 from quorate.operations.deploy.preview import (
     DeployPreview,
@@ -34,6 +35,7 @@ from quorate.placement import Occupancy
 from quorate.placement.offers import Offer
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.retry import Backoff, Deadline
+from quorate.swarm.state.pins import with_pin
 from quorate.swarm.state.services import HALTED
 from quorate.swarm.state.stacks import StackState
 
@@ -90,6 +92,7 @@ class StackDeploy:
     outcome: DeployOutcome = field(default_factory=DeployOutcome)
     _lock: DeployLock | None = None
     pools: Offers | None = None
+    pinning: Pinning | None = None
 
     def check(self) -> None:
         """Compute the preview without changing anything."""
@@ -186,6 +189,8 @@ class StackDeploy:
     def _prepare(self, source: ComposeFiles | Revision, before: StackState) -> Prepared:
         current = before.specs
         specs = StackSpecs(source.specs) if isinstance(source, Revision) else self._convert(source)
+        # An older client stores pins in its revisions.
+        specs = replace(specs, services={name: with_pin(one, None) for name, one in specs.services.items()})
         existing: Objects = {
             kind: self._ask(partial(StackEngine.objects, kind=kind)) if specs.uses(kind) else {}
             for kind in specs.objects
@@ -205,7 +210,11 @@ class StackDeploy:
         for _ in LOOKS.rounds(Deadline(REGISTRATION_SECONDS)):
             if all(node.state != "unknown" for node in self._ask(StackEngine.nodes)):
                 break
-        check = partial(prepare, stack=self.stack, prune=self.prune, pools=self._offers)
+        pins = None
+        if self.pinning is not None:
+            plan = partial(plan_pins, pinning=self.pinning, before=before, networks=existing["network"])
+            pins = self._ask(partial(plan, specs=specs.services))
+        check = partial(prepare, stack=self.stack, prune=self.prune, pools=self._offers, pins=pins)
         prepared = self._ask(partial(check, specs=specs, current=current, changes=changes, existing=existing))
         self.outcome.preview = prepared.preview
         return prepared

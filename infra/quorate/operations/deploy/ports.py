@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Container, Iterator, Mapping
 from graphlib import CycleError, TopologicalSorter
 
 from quorate.contract.port_numbers import GOSSIP_PORT, MANAGER_PORT, OVERLAY_PORT, SAMPLES_PORT
@@ -46,10 +46,14 @@ def port_problems(wanted: Mapping[str, Raw], live: Mapping[str, Raw]) -> Iterato
         yield Problem("port-in-use", names[0], message)
 
 
-def write_order(wanted: Mapping[str, Raw], live: Mapping[str, Raw]) -> list[str]:
-    """Order services so that a port is released before it is published again. Raises CycleError."""
+def write_order(wanted: Mapping[str, Raw], live: Mapping[str, Raw], first: Container[str] = ()) -> list[str]:
+    """Order services so that a port is released before it is published again. Raises CycleError.
+
+    Where the ports allow it, the services named in `first` precede the others.
+    """
     held = {name: _held(live[name]) for name in wanted if name in live}
-    ports = {name: published(wanted[name].get("EndpointSpec")) for name in sorted(wanted)}
+    names = sorted(wanted, key=lambda name: (name not in first, name))
+    ports = {name: published(wanted[name].get("EndpointSpec")) for name in names}
     after = {
         name: [other for other in held if other != name and _conflicts(own, held[other])]
         for name, own in ports.items()

@@ -7,12 +7,14 @@ from dataclasses import dataclass, replace
 
 from quorate.operations.deploy.capacity import Offers, check_capacity
 from quorate.operations.deploy.data_warnings import data_warnings
+from quorate.operations.deploy.pinning import StackPins
 from quorate.operations.deploy.ports import write_order
 from quorate.operations.deploy.preview import DeployPreview, ServiceChange, preview, replaces_tasks
 from quorate.operations.deploy.stack_specs import Objects, StackSpecs
 from quorate.operations.deploy.validation import find_problems, label_warnings, network_warnings
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.occupancy import read_service
+from quorate.swarm.state.pins import with_pin
 from quorate.swarm.state.services import Raw
 
 
@@ -40,8 +42,19 @@ def prepare(
     existing: Objects,
     prune: bool,
     pools: Offers,
+    pins: StackPins | None = None,
 ) -> Prepared:
-    """Check `specs` against the swarm. `current` has the specs of the stack's existing services."""
+    """Check `specs` against the swarm, and add their `pins`, which are None without `pinVolumes`.
+
+    `current` has the specs of the stack's existing services.
+    """
+    warnings = [
+        *data_warnings((spec for _, spec in sorted(specs.services.items())), recommend_pins=pins is None),
+        *label_warnings(specs),
+    ]
+    pins = pins or StackPins()
+    pinned = {name: with_pin(spec, pins.pins.get(name)) for name, spec in specs.services.items()}
+    specs = replace(specs, services=pinned)
     wanted, live = specs.services, engine.objects("service")
     removed = {
         name: live.pop(name)["ID"] for name in current.keys() - wanted.keys() if prune and name in live
@@ -56,14 +69,19 @@ def prepare(
     }
     capacity = check_capacity(now, wanted, removed.keys(), replaced, pools)
     arriving = [read_service({"ID": name, "Spec": spec}) for name, spec in sorted(wanted.items())]
-    warnings = [*data_warnings(wanted[name] for name in sorted(wanted)), *label_warnings(specs)]
+    explained = {one.subject for one in pins.problems}
     found = replace(
         preview(now, arriving, changes, prune=prune, stack=list(current)),
         unplaced=capacity.unplaced,
-        warnings=(*warnings, *network_warnings(specs, existing)),
+        warnings=(*warnings, *pins.warnings, *network_warnings(specs, existing)),
         problems=tuple(problems),
-        placement_problems=capacity.problems,
+        placement_problems=(
+            *pins.problems,
+            *(one for one in capacity.problems if one.subject not in explained),
+        ),
+        pins={name: pin.value for name, pin in pins.pins.items()},
         growth=capacity.growth,
     )
-    order = () if problems else write_order(wanted, live)
+    # A pinned task has no other node, so it is scheduled before the others can fill that one.
+    order = () if problems else write_order(wanted, live, first=pins.pins.keys())
     return Prepared(specs, found, order, list(removed.values()), replaced)

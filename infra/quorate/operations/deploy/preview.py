@@ -55,6 +55,8 @@ class DeployPreview:
     """The cause of each entry in `unplaced`."""
     growth: Mapping[str, int] = field(default_factory=dict)
     """The number of nodes that each autoscaled pool must add."""
+    pins: Mapping[str, str] = field(default_factory=dict)
+    """The instance to which each pinned service is constrained."""
 
 
 def preview(

@@ -406,8 +406,8 @@ class Settings(BaseModel):
         bool,
         Field(
             description="Prevents deletion of the VPC, table, KMS keys, worker token parameter, file "
-            "system, log groups and load balancers, and refuses pool changes that terminate workers. "
-            "Set it to false and run `pulumi up` before `pulumi destroy`."
+            "system, log groups and load balancers, and refuses changes that terminate workers or "
+            "schedulable managers. Set it to false and run `pulumi up` before `pulumi destroy`."
         ),
         Bound("must be true or false", "deleted resources cannot be recovered"),
     ] = True

@@ -26,11 +26,14 @@ class Pin:
     def constraint(self) -> str:
         return f"node.labels.{self.label}=={self.value}"
 
+    def matches(self, constraint: str) -> bool:
+        return constraint.replace(" ", "") == self.constraint
+
 
 def pin_of(spec: Raw) -> Pin | None:
     """Return the pin that is in effect in a service spec."""
     pin, _ = _read_record(spec)
-    return pin if pin and pin.constraint in constraints_of(spec) else None
+    return pin if pin and any(map(pin.matches, constraints_of(spec))) else None
 
 
 def with_pin(spec: Raw, pin: Pin | None) -> Raw:
@@ -47,10 +50,8 @@ def with_pin(spec: Raw, pin: Pin | None) -> Raw:
     template = spec.get("TaskTemplate") or {}
     placement: dict[str, Any] = dict(template.get("Placement") or {})
     constraints = list(placement.pop("Constraints", None) or ())
-    if former and former.constraint in constraints:
-        constraints.reverse()  # The user may have the same constraint, and ours is the last.
-        constraints.remove(former.constraint)
-        constraints.reverse()
+    if ours := [index for index, one in enumerate(constraints) if former and former.matches(one)]:
+        del constraints[ours[-1]]  # The user may have the same constraint.
     if limited and placement.get("MaxReplicas") == 1:
         del placement["MaxReplicas"]
     if pin is not None:
@@ -63,12 +64,24 @@ def with_pin(spec: Raw, pin: Pin | None) -> Raw:
     return {**spec, "Labels": labels, "TaskTemplate": {**template, "Placement": placement}}
 
 
+def with_respelled_pin(spec: Raw, pin: Pin) -> Raw:
+    """Return a pinned spec whose constraints differ only in spaces, so that Swarm replaces a pending task."""
+    other = {pin.constraint: pin.constraint.replace("==", " == ")}
+    constraints = [
+        other.get(one, pin.constraint) if pin.matches(one) else one for one in constraints_of(spec)
+    ]
+    template = spec["TaskTemplate"]
+    placement = {**template["Placement"], "Constraints": constraints}
+    return {**spec, "TaskTemplate": {**template, "Placement": placement}}
+
+
 def has_pin(spec: Raw, pin: Pin | None) -> bool:
-    """Return whether `with_pin` would change nothing but the order of the constraints."""
+    """Return whether `with_pin` would change nothing but the order and spelling of the constraints."""
 
     def essence(one: Raw) -> object:
         placement = (one.get("TaskTemplate") or {}).get("Placement") or {}
-        return one.get("Labels"), sorted(constraints_of(one)), placement.get("MaxReplicas")
+        constraints = sorted(constraint.replace(" ", "") for constraint in constraints_of(one))
+        return one.get("Labels"), constraints, placement.get("MaxReplicas")
 
     return essence(spec) == essence(with_pin(spec, pin))
 

@@ -77,6 +77,8 @@ class Leaving(StrEnum):
     """Another update blocks the move until it finishes."""
     NOWHERE = "nowhere"
     """Some tasks cannot be scheduled on any other node."""
+    PINNED = "pinned"
+    """The task stops, and starts again on the same node once that is active."""
 
 
 @dataclass(frozen=True)

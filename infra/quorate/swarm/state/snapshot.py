@@ -13,6 +13,7 @@ from quorate.contract.requests import Request, StewardAnswer
 from quorate.contract.zone_types import NO_ZONE_ID, NO_ZONE_NAME, ZoneId, ZoneName
 from quorate.placement import Occupancy
 from quorate.swarm.state.demand import Demand
+from quorate.swarm.state.homes import PinState
 from quorate.swarm.state.ingress import IngressState
 from quorate.swarm.state.inventories import Inventories
 from quorate.swarm.state.pool_size import PoolSize
@@ -300,6 +301,8 @@ class Snapshot:
     swarm_spec: SwarmSpec = field(default_factory=SwarmSpec)
     backup: BackupStatus | None = None
     """Read only while a manager roll waits for its backup, and None until that backup has finished."""
+    pins: PinState | None = None
+    """None without `pinVolumes`, and until the homes have been read."""
 
     @property
     def own_node(self) -> Node | None:

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
+from quorate.swarm.state.pins import with_pin
+from quorate.swarm.state.reduced_count import unreduced_spec
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService, read_service, read_task
 from quorate.swarm.state.start_first import restored_spec
 
@@ -30,8 +32,9 @@ class StackState:
 
     @property
     def specs(self) -> dict[str, Raw]:
-        """Service specs by name, without the steward's temporary changes."""
-        return {one.name: restored_spec(one) if one.touched else one.spec for one in self.services}
+        """Service specs by name, without pins and Quorate's temporary changes."""
+        services = (replace(one, spec=unreduced_spec(one)) for one in self.services)
+        return {one.name: with_pin(restored_spec(one) if one.touched else one.spec, None) for one in services}
 
     def tasks_of(self, service: SwarmService) -> list[ServiceTask]:
         return [task for task in self.tasks if task.service == service.id]

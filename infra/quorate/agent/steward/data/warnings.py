@@ -6,15 +6,19 @@ from collections import defaultdict
 from collections.abc import Sequence
 
 from quorate.agent.steward.data.gate import Gate
+from quorate.agent.steward.data.left_behind import left_behind
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import ClusterView
+from quorate.contract.inventory import MountKind
+from quorate.contract.reports import ReportedWarning
 
+RECOMMEND_PIN = ". A restarted task can land on another node, without it: set `pinVolumes: true`"
 MAX_NODES = 5  # nodes listed per warning
 MAX_MOUNTS = 20  # mounts that get an individual warning
 
 
 def warn_about_data(view: ClusterView, draft: Draft) -> None:
-    """Warn about mounts whose data exists on only one disk, and about incomplete inventories."""
+    """Warn about mounts whose data exists on only one disk or was left behind, and incomplete inventories."""
     known, gate = view.snapshot.inventories, Gate(view, draft)
     for subject, message in known.problems.items():
         draft.warn("inventory-unknown", subject, message)
@@ -22,7 +26,8 @@ def warn_about_data(view: ClusterView, draft: Draft) -> None:
         draft.warn("invalid-label", service, f"service {service}: {message}")
     holders: dict[str, list[str]] = defaultdict(list)
     failing: dict[str, list[str]] = defaultdict(list)
-    exposed = set()
+    exposed, pinnable = set(), set()
+    single = {name for name, one in known.replicas.items() if one.desired == 1 and not one.is_global}
     for one in view.assignments:
         inventory = known.nodes.get(one.id)
         if one.id in known.errors and one.stays and (node := view.only_ready_node(one)):
@@ -31,6 +36,8 @@ def warn_about_data(view: ClusterView, draft: Draft) -> None:
             source = " according to service specs" if inventory.from_specs else ""
             for mount in gate.holdings(one.id)[0]:
                 holders[str(mount)].append(gate.name(one.id) + source)
+                if mount.kind is not MountKind.ANONYMOUS and single.intersection(mount.services):
+                    pinnable.add(str(mount))
                 if one.pool and "AZRebalance" not in one.group.suspended:
                     exposed.add(one.pool)
     for error, names in failing.items():
@@ -42,9 +49,14 @@ def warn_about_data(view: ClusterView, draft: Draft) -> None:
         draft.warn("az-rebalance", pool, message)
     for subject, names in sorted(holders.items())[:MAX_MOUNTS]:
         message = f"{subject} on {_some(names)} exists on one disk only and is lost if the instance fails"
-        draft.warn("local-data", subject, message)
+        movable = not view.plan.pin_volumes and subject in pinnable
+        draft.warn("local-data", subject, message + RECOMMEND_PIN * movable)
     if (more := len(holders) - MAX_MOUNTS) > 0:
         draft.warn("local-data", "other mounts", f"further mounts that exist on one disk only: {more}")
+    draft.warnings += (
+        ReportedWarning("data-left-behind", one.service, one.message)
+        for one in left_behind(view)[:MAX_MOUNTS]
+    )
 
 
 def _some(names: Sequence[str]) -> str:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Sequence
+from collections.abc import Container, Iterable, Sequence
 from contextlib import nullcontext
 from functools import partial
 
@@ -14,6 +14,7 @@ from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.forecasts import DrainForecast, ServiceForecast
 from quorate.placement import Occupancy, PlacementOutcome, without_nodes
 from quorate.swarm.state.drain_labels import invalid_labels
+from quorate.swarm.state.pins import pin_of
 from quorate.swarm.state.services import HALTED, UPDATING, Leaving, SwarmService, Workload, fate_on_drain
 from quorate.swarm.state.snapshot import Node
 from quorate.swarm.state.volume_marks import MountClass, marked_class
@@ -26,10 +27,11 @@ def forecast_nodes(view: ClusterView, request: str, nodes: Sequence[Node], draft
     """Forecast a drain of the nodes, without deciding whether it is allowed."""
     workload, now, ids = view.snapshot.workload, view.snapshot.occupancy, frozenset(node.id for node in nodes)
     assert now is not None
+    pinned = {one.name for one in workload.services if pin_of(one.spec)}
     return DrainForecast(
         request,
         services=forecast_services(workload, now, ids, draft),
-        unplaced=unplaced_services(now, ids),
+        unplaced=unplaced_services(now, ids, pinned),
         changes=tuple(dict.fromkeys(node.hostname_or_id for node in nodes if node.availability != "drain")),
         notes=(*service_notes(workload, ids, draft).values(), *forecast_leaving(TargetsView(view), nodes)),
     )
@@ -70,7 +72,13 @@ def service_notes(workload: Workload, nodes: frozenset[str], draft: Draft) -> di
                 for mount in local_mounts(service.spec)
                 if marked_class(mount, service.spec) is not MountClass.DISPOSABLE
             ]
-            if mounts and service.replicas is not None:
+            if pin_of(service.spec):
+                texts.insert(
+                    0,
+                    f"{service.name} is pinned to its data, and stays stopped until `undrain`. If its node "
+                    "is terminated with --delete-volumes, it restarts elsewhere with empty volumes",
+                )
+            elif mounts and service.replicas is not None:
                 empty = f"A moved task of {service.name} starts with an empty volume"
                 texts.insert(0, f"{empty}: the data in {', '.join(mounts)} is not copied to its new node")
             if texts:
@@ -78,13 +86,17 @@ def service_notes(workload: Workload, nodes: frozenset[str], draft: Draft) -> di
     return notes
 
 
-def unplaced_services(now: Occupancy, nodes: frozenset[str]) -> dict[str, tuple[str, ...]]:
+def unplaced_services(
+    now: Occupancy, nodes: frozenset[str], ignored: Container[str] = ()
+) -> dict[str, tuple[str, ...]]:
     """Return by zone the services that would not all fit if it were lost while the nodes are drained."""
     zones = sorted({node.zone for node in now.nodes if node.zone and node.id not in nodes})
     found = {}
     for zone in zones:
         lost = nodes | {node.id for node in now.nodes if node.zone == zone}
-        names = tuple(one.service for one in without_nodes(now, lost) if not one.fits)
+        names = tuple(
+            one.service for one in without_nodes(now, lost) if not (one.fits or one.service in ignored)
+        )
         if names:
             found[zone] = names
     return found
@@ -94,6 +106,8 @@ def _fate(service: SwarmService, outcome: PlacementOutcome | None, zones: list[s
     fate, reason = fate_on_drain(service)
     if fate not in {Leaving.MOVES, Leaving.INTERRUPTED}:
         return fate, reason
+    if pin := pin_of(service.spec):
+        return Leaving.PINNED, f"it is pinned to its data on {pin.value}"
     if outcome is not None and not outcome.fits:
         fate, reason = Leaving.NOWHERE, _refusals(outcome)
     if fate is not Leaving.MOVES:

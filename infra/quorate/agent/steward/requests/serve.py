@@ -10,6 +10,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
 
+from quorate.agent.steward.data.left_behind import left_behind
 from quorate.agent.steward.drain.forecast import forecast_nodes, forecast_services, service_notes
 from quorate.agent.steward.drain.move_tasks import Moves
 from quorate.agent.steward.drain.rebalance import forecast_level, next_step, services_to_level
@@ -17,6 +18,7 @@ from quorate.agent.steward.ingress.describe_ports import describe_ports
 from quorate.agent.steward.ingress.targets_view import TargetsView, leaving_seconds
 from quorate.agent.steward.requests.check_managers import check_managers
 from quorate.agent.steward.requests.check_termination import check_old_roll, check_termination
+from quorate.agent.steward.requests.move_home import awaited_step, check_home_change, forecast_home_change
 from quorate.agent.steward.requests.roll_managers import ManagerRoll, begin_roll
 from quorate.agent.steward.requests.validation import (
     node_refusals,
@@ -36,6 +38,7 @@ from quorate.contract.requests import (
     FAILED,
     KINDS,
     OPEN,
+    PIN,
     PORTS,
     REFUSED,
     REPLACE,
@@ -43,11 +46,14 @@ from quorate.contract.requests import (
     ROLL_MANAGERS,
     SCALE_IN,
     TERMINATE,
+    UNPIN,
     ReasonCode,
     Request,
     StewardAnswer,
 )
 from quorate.errors import Refused
+from quorate.placement import Occupancy
+from quorate.swarm.state.pins import pin_of
 from quorate.swarm.state.services import Leaving
 from quorate.swarm.state.snapshot import Node
 from quorate.swarm.state.task_progress import describe_task, served_slots, stuck_tasks
@@ -77,6 +83,8 @@ def serve_request(view: ClusterView, moves: Moves, draft: Draft) -> None:
             after = _drain(view, request, after, moves, draft)
         elif request.kind == "undrain":
             after = _undrain(view, request, after, moves)
+        elif request.kind in {PIN, UNPIN}:
+            after = _change_home(view, request, after)
         elif request.kind in {REPLACE, ROLL_MANAGERS}:
             after = ManagerRoll(view, request, draft).advance(after)
             if before is None or after.roll != before.roll:
@@ -110,16 +118,26 @@ def _forecast(view: ClusterView, check: Request, draft: Draft) -> DrainForecast 
         return check_termination(view, check, draft)
     if check.kind in {REPLACE, ROLL_MANAGERS}:
         return check_managers(view, check, draft)
+    if check.kind in {PIN, UNPIN}:
+        return forecast_home_change(view, check, draft)
     if check.kind == PORTS:
         return DrainForecast(check.id, ingress=describe_ports(TargetsView(view), now))
+    return _forecast_moves(view, check, now, draft)
+
+
+def _forecast_moves(view: ClusterView, check: Request, now: Occupancy, draft: Draft) -> DrainForecast:
     if check.kind == "level":
         services = forecast_level(view.snapshot.workload, now, check.services)
-        return DrainForecast(check.id, services=services, changes=tuple(one.service for one in services))
+        changes = tuple(one.service for one in services)
+        return DrainForecast(
+            check.id, services=services, changes=changes, notes=(*_data_notes(view).values(),)
+        )
     nodes = resolve_nodes(view, check)
     if check.kind == "undrain":
         require_schedulable(view, nodes)
         inactive = (node.hostname_or_id for node in nodes if node.availability != "active")
-        return DrainForecast(check.id, changes=tuple(dict.fromkeys(inactive)))
+        notes = tuple(_data_notes(view, nodes).values())
+        return DrainForecast(check.id, changes=tuple(dict.fromkeys(inactive)), notes=notes)
     forecast = forecast_nodes(view, check.id, nodes, draft)
     code, refused = summarize(
         [*node_refusals(view, check, nodes), *service_refusals(check, forecast.services)]
@@ -136,19 +154,35 @@ def _begin(view: ClusterView, request: Request, moves: Moves, draft: Draft) -> S
             reason = "timed out before it began: the steward cannot read services and tasks. See `status`"
             failed = replace(answer, state=FAILED, code=ReasonCode.TIMED_OUT, reason=reason)
             return failed if _has_expired(request, view.snapshot.utc) else None
-        if request.kind in {REPLACE, ROLL_MANAGERS}:
-            return begin_roll(view, request, draft)
-        if request.kind == "level":
-            meant = services_to_level(view.snapshot.workload, request.services)
-            return replace(answer, levelled={service.id: 0 for service in meant})
-        nodes = resolve_nodes(view, request)
-        if request.kind == "drain":
-            return _begin_drain(view, request, nodes, moves, draft)
-        require_schedulable(view, nodes)
+        return _accept(view, request, answer, moves, draft)
     except Refused as refusal:
         code, reason = summarize([refusal])
         return replace(answer, state=REFUSED, code=code, reason=reason)
-    return replace(answer, nodes=tuple(dict.fromkeys(node.id for node in nodes)))
+
+
+def _accept(
+    view: ClusterView, request: Request, answer: StewardAnswer, moves: Moves, draft: Draft
+) -> StewardAnswer | None:
+    if request.kind in {REPLACE, ROLL_MANAGERS}:
+        return begin_roll(view, request, draft)
+    if request.kind == "level":
+        meant = services_to_level(view.snapshot.workload, request.services)
+        return _with(view, replace(answer, levelled={one.id: 0 for one in meant}), _data_notes(view))
+    if request.kind in {PIN, UNPIN}:
+        return _accept_home_change(view, request, answer, draft)
+    nodes = resolve_nodes(view, request)
+    if request.kind == "drain":
+        return _begin_drain(view, request, nodes, moves, draft)
+    require_schedulable(view, nodes)
+    answer = replace(answer, nodes=tuple(dict.fromkeys(node.id for node in nodes)))
+    return _with(view, answer, _data_notes(view, nodes))
+
+
+def _data_notes(view: ClusterView, nodes: Sequence[Node] | None = None) -> dict[str, str]:
+    """Describe, by subject, the data that services have left on these nodes, or on any node."""
+    instances = None if nodes is None else {node.instance for node in nodes}
+    found = [one for one in left_behind(view) if instances is None or one.instance in instances]
+    return {f"{one.service} on {one.instance}": one.message for one in found}
 
 
 def _has_expired(request: Request, utc: float) -> bool:
@@ -179,7 +213,7 @@ def _begin_drain(
         with draft.isolated(f"service {service.name}"):
             if fates[service.name] == Leaving.NOWHERE:
                 stops.append(service.id)
-            elif service.replicas:
+            elif service.replicas and not pin_of(service.spec):
                 # A service that is already below its count must not make every drain fail.
                 counts[service.id] = served_slots(service, moves.tasks_of(service))
     return replace(answer, nodes=ids, stops=tuple(stops), counts=counts)
@@ -302,6 +336,25 @@ def _undrain(view: ClusterView, request: Request, answer: StewardAnswer, moves: 
         waits = "; ".join(f"{name}: {text}" for name, text in texts.items())
         return _ended(answer, f"{waits}. See `{'status' if drained else 'ingress'}`")
     return _with(view, answer, texts)
+
+
+def _accept_home_change(
+    view: ClusterView, request: Request, answer: StewardAnswer, draft: Draft
+) -> StewardAnswer | None:
+    if (change := check_home_change(view, request, draft)) is None:
+        return None
+    answer = replace(answer, nodes=(change.instance,), changed=change.changes)
+    return _with(view, answer, {request.services[0]: change.text})
+
+
+def _change_home(view: ClusterView, request: Request, answer: StewardAnswer) -> StewardAnswer:
+    """Wait while `pins/keeper.py` moves or releases the home, and until the task runs in its new place."""
+    done, text = awaited_step(view, request, answer.nodes[0])
+    answer = _with(view, answer, {f"{request.services[0]} task": text})
+    if done:
+        return replace(answer, state=DONE)
+    answer = _note_end(view, request, answer)
+    return _ended(answer, f"{text}. See `status`") if answer.code else answer
 
 
 def _level(

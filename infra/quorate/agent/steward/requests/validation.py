@@ -8,7 +8,7 @@ from quorate.agent.steward.drain.forecast import named
 from quorate.agent.steward.ingress.targets_view import TargetsView
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.forecasts import ServiceForecast
-from quorate.contract.requests import KINDS, PORTS, SCHEMA, ReasonCode, Request, RequestRefused
+from quorate.contract.requests import KINDS, PORTS, SCHEMA, UNPIN, ReasonCode, Request, RequestRefused
 from quorate.errors import Refused
 from quorate.swarm.state.services import Leaving
 from quorate.swarm.state.snapshot import Node
@@ -21,7 +21,7 @@ def require_known(request: Request, kinds: Sequence[str] = KINDS) -> None:
         raise Refused("schema", f"{request.schema}", f"this steward supports schema {SCHEMA}", update)
     if request.kind not in kinds:
         raise Refused("kind", f"{request.kind!r:.40}", f"this steward supports {', '.join(kinds)}", update)
-    if request.cancel or not (request.nodes or request.kind in {"level", PORTS}):
+    if request.cancel or not (request.nodes or request.kind in {"level", PORTS, UNPIN}):
         what = "it was cancelled before it began" if request.cancel else "no node was specified"
         raise Refused("request", request.id, what, "Nothing was changed")
 
@@ -78,6 +78,9 @@ def service_refusals(request: Request, services: Sequence[ServiceForecast]) -> I
     if not request.interrupt and (interrupted := named(services, Leaving.INTERRUPTED)):
         effect, next_step = "they would be interrupted", "Retry with --interrupt"
         yield RequestRefused(ReasonCode.NEEDS_INTERRUPT, "services", effect, interrupted, next_step)
+    if not request.interrupt and (pinned := named(services, Leaving.PINNED)):
+        effect, next_step = "they would stop while their node is drained", "Retry with --interrupt"
+        yield RequestRefused(ReasonCode.NEEDS_INTERRUPT, "services", effect, pinned, next_step)
 
 
 def summarize(refusals: Iterable[Refused]) -> tuple[str, str]:

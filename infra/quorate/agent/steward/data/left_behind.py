@@ -1,0 +1,82 @@
+"""Find data that stayed on a node when its service went elsewhere, and say how to return to it."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from dataclasses import dataclass
+
+from quorate.agent.steward.data.gate import Gate
+from quorate.agent.steward.state.decision import Draft
+from quorate.agent.steward.state.memory import Memory
+from quorate.agent.steward.state.view import ClusterView
+from quorate.contract.inventory import LocalMount, MountKind
+from quorate.contract.labels import LABEL_INSTANCE
+from quorate.swarm.state.pins import Pin, pin_of
+
+MAX_MOUNTS_CHARACTERS = 60  # a message is cut at 300 characters, and ends with a command
+
+
+@dataclass(frozen=True)
+class LeftBehind:
+    """A service's data on an instance where it has no task."""
+
+    service: str
+    instance: str
+    message: str
+
+
+def left_behind(view: ClusterView) -> list[LeftBehind]:
+    """Return the data of each replicated service that is on none of the instances that the service uses."""
+    gate, places = Gate(view, Draft(view.snapshot.now, Memory())), _places(view)
+    found: dict[tuple[str, str], list[LocalMount]] = defaultdict(list)
+    for instance, inventory in view.snapshot.inventories.nodes.items():
+        ec2 = view.instances.get(instance)
+        if inventory.from_specs or instance not in view.assignment_of or (ec2 and ec2.ended):
+            continue
+        for mount in gate.holdings(instance)[0]:
+            for service in mount.services if mount.kind is not MountKind.ANONYMOUS else ():
+                if places.get(service) and instance not in places[service]:
+                    found[service, instance].append(mount)
+    return [
+        LeftBehind(service, instance, _describe(view, service, instance, mounts, len(places[service])))
+        for (service, instance), mounts in sorted(found.items())
+    ]
+
+
+def _places(view: ClusterView) -> dict[str, set[str]]:
+    """Return, by service name, the instance of its pin or else the instances of its tasks."""
+    snapshot = view.snapshot
+    replicas = snapshot.inventories.replicas
+    nodes = {name: set(one.running_on) for name, one in replicas.items() if not one.is_global}
+    if (now := snapshot.occupancy) is not None:
+        # This is newer than the inventories, which may predate the last drain.
+        names = {one.id: one.name for one in now.services if one.replicas}
+        nodes = {name: set() for name in names.values()}
+        for task in (one for one in now.tasks if one.service in names):
+            nodes[names[task.service]].add(task.node)
+    instances = {node.id: node.instance or node.id for node in snapshot.nodes}
+    places = {name: {instances.get(one, one) for one in ids} for name, ids in nodes.items()}
+    for name, service in snapshot.pins.services.items() if snapshot.pins else ():
+        if pin := pin_of(service.spec):
+            places[name] = {pin.value}
+    return places
+
+
+def _describe(view: ClusterView, service: str, instance: str, mounts: list[LocalMount], places: int) -> str:
+    listed = ", ".join(map(str, mounts))
+    if len(listed) > MAX_MOUNTS_CHARACTERS:
+        listed = f"{listed[: MAX_MOUNTS_CHARACTERS - 3]}..."
+    name = next((node.hostname_or_id for node in view.nodes_labelled.get(instance, ())), instance)
+    pins, replicas = view.snapshot.pins, view.snapshot.inventories.replicas.get(service)
+    if pins and service in pins.homes and service in pins.services and pin_of(pins.services[service].spec):
+        return (
+            f"{service} is pinned to {pins.homes[service].place}, and has left a stray copy of {listed} on "
+            f"{name}. Delete it there, or switch to it with `quorate cluster pin {service} {instance}`"
+        )
+    left = f"{service} has left {listed} behind on {name}, and runs without that data"
+    if places > 1 or (replicas and replicas.desired > 1):
+        return (
+            f"{left}. To return to it, constrain the service to the nodes with its data, such as {instance}"
+        )
+    update = f"service update --constraint-add {Pin(LABEL_INSTANCE, instance).constraint} {service}"
+    return f"{left}. To return to it: `quorate cluster docker -- {update}`"

@@ -1,0 +1,146 @@
+"""Decide each service's home. A home is chosen once, and only an operator moves or releases it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from quorate.agent.steward.pins.local_data import (
+    find_copies,
+    first_home,
+    named_mounts,
+    task_instance,
+    why_not_pinnable,
+)
+from quorate.agent.steward.state.view import ClusterView
+from quorate.contract.labels import LABEL_INSTANCE
+from quorate.contract.requests import PIN, REPLACE, ROLL_MANAGERS, TERMINATE, UNPIN
+from quorate.swarm.state.homes import Home
+from quorate.swarm.state.pins import Pin
+from quorate.swarm.state.services import ServiceTask, SwarmService
+
+CONSENT_SECONDS = 300.0  # from the operator's last check until Auto Scaling lists the termination
+
+
+def next_home(
+    view: ClusterView,
+    home: Home | None,
+    service: SwarmService | None,
+    tasks: Sequence[ServiceTask],
+    pin: Pin | None,
+) -> Home | None:
+    """Return the home to store, or None for none. `service` is without its `pin`, or None if removed."""
+    pinnable = service is not None and not why_not_pinnable(service)
+    if home is not None:
+        home = _with_consent(view, _as_requested(view, home))
+        if not pinnable and _is_obsolete(view, home, exists=service is not None):
+            return None
+    if service is None or not pinnable:
+        return home
+    mounts = named_mounts(service)
+    if home is not None and not home.released:
+        return replace(home, mounts=mounts)
+    place = _requested_place(view, service.name) or (
+        _place_after_release(view, home, tasks) if home else _first_place(view, service, tasks, pin)
+    )
+    return Home(service.name, place, mounts) if place else home
+
+
+def is_gone(view: ClusterView, instance: str) -> bool:
+    """Return whether the instance is terminated, or is listed neither by a group nor by the swarm."""
+    if (ec2 := view.instances.get(instance)) is not None:
+        return ec2.ended
+    return instance not in view.assignment_of and instance not in view.nodes_labelled
+
+
+def is_available(view: ClusterView, instance: str) -> bool:
+    """Return whether the instance can take tasks."""
+    return any(node.ready and node.availability == "active" for node in view.nodes_labelled.get(instance, ()))
+
+
+def _is_leaving(view: ClusterView, instance: str) -> bool:
+    one = view.assignment_of.get(instance)
+    return is_gone(view, instance) or (one is not None and (one.listed.terminating or one.listed.retained))
+
+
+def _first_place(
+    view: ClusterView, service: SwarmService, tasks: Sequence[ServiceTask], pin: Pin | None
+) -> str | None:
+    if pin is not None and pin.label == LABEL_INSTANCE:
+        return pin.value  # chosen by `deploy`
+    nodes, known = view.snapshot.nodes, view.snapshot.inventories
+    if service.replicas != 1 or not (known.restored or known.nodes):
+        return None
+    copies = [one for one in find_copies(service, nodes, known.nodes) if not is_gone(view, one)]
+    return first_home(task_instance(tasks, nodes), copies, known.nodes)
+
+
+def _place_after_release(view: ClusterView, home: Home, tasks: Sequence[ServiceTask]) -> str | None:
+    instance = task_instance(tasks, view.snapshot.nodes)
+    # The former home may still be running the old task.
+    if instance is None or _is_leaving(view, instance):
+        return None
+    return instance if instance != home.place or is_available(view, instance) else None
+
+
+def _accepted(view: ClusterView, kind: str, service: str) -> str | None:
+    """Return the instance that an accepted, open request of this kind names for the service."""
+    requests = view.snapshot.requests
+    request, answer = (requests.open, requests.progress) if requests else (None, None)
+    if request is None or answer is None or request.cancel:
+        return None
+    return answer.nodes[0] if (request.kind, request.services) == (kind, (service,)) else None
+
+
+def _requested_place(view: ClusterView, service: str) -> str | None:
+    return _accepted(view, PIN, service)
+
+
+def _as_requested(view: ClusterView, home: Home) -> Home:
+    place = _requested_place(view, home.service)
+    if place is not None and (place != home.place or home.released):
+        return Home(home.service, place, home.mounts)
+    return replace(home, released=True) if _accepted(view, UNPIN, home.service) == home.place else home
+
+
+def _with_consent(view: ClusterView, home: Home) -> Home:
+    """Record `--delete-volumes`, and release the home only once its instance is in fact terminating."""
+    utc = view.snapshot.utc
+    if home.released:
+        return home
+    if home.consent_until < utc + CONSENT_SECONDS / 2 and _has_consent(view, home):
+        home = replace(home, consent_until=utc + CONSENT_SECONDS)
+    if utc >= home.consent_until:
+        return replace(home, consent_until=0.0)
+    # A terminating manager runs its tasks until it is drained, and the gate may yet keep its disk.
+    nodes = view.nodes_labelled.get(home.place, ())
+    in_use = any(node.availability != "drain" and not node.down for node in nodes)
+    if is_gone(view, home.place) or (_is_leaving(view, home.place) and not in_use):
+        return replace(home, released=True, consent_until=0.0)
+    return home
+
+
+def _has_consent(view: ClusterView, home: Home) -> bool:
+    """Return whether an operator is about to terminate the home's instance, and accepts losing its data."""
+    requests, consent = view.snapshot.requests, None
+    if requests is None:
+        return False
+    check, request, answer = requests.check, requests.open, requests.progress
+    # Unlike the other checks, this one is never a dry run.
+    if check is not None and check.kind == TERMINATE and home.place in check.nodes:
+        consent = check.delete_volumes
+    if request and answer and request.kind in {REPLACE, ROLL_MANAGERS} and answer.roll.current == home.place:
+        consent = request.delete_volumes
+    return consent is not None and (not consent or any(map(home.has_mount, consent)))
+
+
+def _is_obsolete(view: ClusterView, home: Home, *, exists: bool) -> bool:
+    """Return whether the home of a removed or unpinnable service no longer protects any data."""
+    if is_gone(view, home.place):
+        # A removed service keeps it, so that deploying it again does not silently start it empty.
+        return exists or home.released
+    known = view.snapshot.inventories
+    inventory = known.nodes.get(home.place)
+    if inventory is None or inventory.from_specs or inventory.truncated:
+        return False
+    return home.place not in known.errors and not any(home.has_mount(one.name) for one in inventory.mounts)

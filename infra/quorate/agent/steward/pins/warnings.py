@@ -1,0 +1,38 @@
+"""Warnings in `status` about pinned services that cannot run on their instance."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from quorate.agent.steward.data.specs import may_run_on
+from quorate.agent.steward.pins.home_rules import is_available, is_gone
+from quorate.agent.steward.pins.local_data import has_finished, unpinned
+from quorate.agent.steward.state.view import ClusterView
+from quorate.contract.reports import ReportedWarning
+from quorate.swarm.state.homes import PinState
+from quorate.swarm.state.pins import pin_of
+
+
+def stopped_services(view: ClusterView, state: PinState) -> Iterator[ReportedWarning]:
+    """Name each pinned service that is stopped because of its pin, with the command that starts it."""
+    for name, service in state.services.items():
+        pin, tasks = pin_of(service.spec), state.tasks.get(name, ())
+        if pin is None or not service.replicas or has_finished(service, tasks):
+            continue
+        instance, nodes = pin.value, view.nodes_labelled.get(pin.value, [])
+        stopped, unpin = f"{name} is stopped: it is pinned to {instance}", f"`quorate cluster unpin {name}`"
+        if is_gone(view, instance):
+            message = f"{stopped}, which is gone with its data. To start it with empty volumes, run {unpin}"
+            yield ReportedWarning("pin-instance-gone", name, message)
+        elif not any(node.ready for node in nodes):
+            message = f"{stopped}, which is down. It starts when that node returns, or empty after {unpin}"
+            yield ReportedWarning("pin-node-unavailable", name, message)
+        elif not is_available(view, instance):
+            if not any(task.stays and task.node for task in tasks):
+                message = f"{stopped}, which takes no tasks. Run `quorate cluster undrain {instance}`"
+                yield ReportedWarning("pin-node-unavailable", name, message)
+        elif not any(may_run_on(unpinned([service], view.plan, ())[0], node) for node in nodes):
+            remedy = f"Change them, or copy the data and run `quorate cluster pin {name} NODE`"
+            yield ReportedWarning(
+                "pin-conflict", name, f"{stopped}, which its own constraints exclude. {remedy}"
+            )

@@ -1,0 +1,37 @@
+"""Decide when a service's spec may be updated to add, change or remove its pin.
+
+Such an update keeps a task that is on the right node, unless the service's registry credentials have also
+changed since the task started (see `registry/login_rules.py`). The task then restarts once, on that node.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+
+from quorate.agent.steward.pins.local_data import has_finished
+from quorate.swarm.state.services import HALTED, UPDATING, ServiceTask, SwarmService, in_flight
+from quorate.swarm.state.stacks import container_settings
+
+
+def may_run_again(service: SwarmService, tasks: Sequence[ServiceTask]) -> bool:
+    """Return whether an update could repeat work that is meant to run once."""
+    return service.is_job or service.restart_condition == "none" or has_finished(service, tasks)
+
+
+def reason_to_wait(service: SwarmService, tasks: Sequence[ServiceTask], at_home: Collection[str]) -> str:
+    """Return why the update has to wait, or an empty string. `at_home` has the pin's responsive node IDs."""
+    if service.touched:
+        return "its tasks are being moved"
+    if service.replicas and not tasks:
+        return "it has no task yet"
+    settings = container_settings(service.template)
+    live = [task for task in tasks if task.wanted in {"ready", "running"}]
+    current = [task for task in live if container_settings(task.template) == settings]
+    # A second update does not wait for the task that the first one stops, so both would use the data.
+    if any(task.alive and task.node in at_home and task not in current for task in tasks):
+        return "its previous task has not stopped"
+    if not live or any(task.node not in at_home for task in live):
+        return ""
+    # An update now would end the overlap of two tasks, or replace the spec that Swarm rolls back to.
+    halted = service.update in HALTED and not any(task.state == "running" for task in live)
+    return "its update has not finished" if in_flight(tasks) or service.update in UPDATING or halted else ""

@@ -1,0 +1,206 @@
+"""Choose the pins that a deployment writes with its specs, so that no task starts away from its data.
+
+The steward stores the home of a service that arrives with a pin, and pins any that is left out here.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field
+
+from quorate.agent.steward.data.specs import may_run_on
+from quorate.agent.steward.data.store import decode
+from quorate.agent.steward.pins.local_data import (
+    data_mounts,
+    find_copies,
+    first_home,
+    has_finished,
+    task_instance,
+    unpinned,
+    why_not_pinnable,
+)
+from quorate.contract.inventory import MountKind
+from quorate.contract.items import INVENTORY_ITEM
+from quorate.contract.labels import LABEL_INSTANCE
+from quorate.contract.plan import Plan
+from quorate.errors import QuorateError, Unknown
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.deploy.preview import replaces_tasks
+from quorate.operations.deploy.stack_specs import Problem
+from quorate.placement import Occupancy, with_services
+from quorate.swarm.docker.home_store import HomeStore
+from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.homes import Home
+from quorate.swarm.state.inventories import NodeInventory
+from quorate.swarm.state.occupancy import read_service
+from quorate.swarm.state.pins import Pin, pin_of, starts_first, with_pin
+from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
+from quorate.swarm.state.snapshot import Node
+from quorate.swarm.state.stacks import StackState
+
+OLD_LEADER = "the leader's agent predates pinVolumes. Run `quorate cluster upgrade`"
+
+
+@dataclass(frozen=True)
+class Pinning:
+    """What the table says about a cluster that sets `pinVolumes`, or may set it.
+
+    `plan` and `inventories` are None if they cannot be read. Unless `supported`, the leader ignores the key.
+    """
+
+    plan: Plan | None = None
+    inventories: Mapping[str, NodeInventory] | None = None
+    supported: bool = True
+
+
+@dataclass
+class StackPins:
+    """The pins by service name. `problems` are reasons why a service would not start on its data."""
+
+    pins: dict[str, Pin] = field(default_factory=dict)
+    warnings: list[str] = field(default_factory=list)
+    problems: list[Problem] = field(default_factory=list)
+
+
+def read_pinning(table: RequestTable) -> Pinning | None:
+    """Return None if the stack does not set `pinVolumes`."""
+    try:
+        plan = table.plan()
+        if plan is None or not plan.pin_volumes:
+            return None
+        inventories, report = None, table.report()
+    except QuorateError:
+        # A pipeline needs no access to the table. The homes are in the swarm, and exist only with the key.
+        return Pinning()
+    with suppress(Unknown, ValueError):  # An older copy of the operator's policy does not allow this read.
+        inventories = table.read_item(INVENTORY_ITEM, decode) or {}
+    # An agent reports the keys of the plan that it does not know.
+    ignored = report is not None and any("'pin_volumes'" in trouble for trouble in report.troubles)
+    return Pinning(plan, inventories, supported=not ignored)
+
+
+def plan_pins(
+    engine: StackEngine,
+    *,
+    pinning: Pinning,
+    specs: Mapping[str, Raw],
+    before: StackState,
+    networks: Mapping[str, Raw],
+) -> StackPins:
+    """Return the pins for the unpinned `specs`. `before` is the stack's current state."""
+    nodes = engine.nodes()
+    arriving = (SwarmService(name, 0, spec) for name, spec in sorted(specs.items()))
+    services = [one for one in unpinned(arriving, pinning.plan, nodes) if data_mounts(one)]
+    if not services:
+        return StackPins()
+    planner = _Planner(pinning, HomeStore(engine, LABEL_INSTANCE).load(), nodes, before, networks)
+    homeless = [service for service in services if planner.pin_to_existing_data(service)]
+    if homeless:
+        planner.pin_to_free_nodes(homeless, services, engine.occupancy())
+    return planner.result
+
+
+@dataclass
+class _Planner:
+    pinning: Pinning
+    homes: Mapping[str, Home]
+    nodes: Sequence[Node]
+    before: StackState
+    networks: Mapping[str, Raw]
+    result: StackPins = field(default_factory=StackPins)
+
+    def pin_to_existing_data(self, service: SwarmService) -> bool:
+        """Pin the service or say why not. Return whether it has no data yet and needs a node."""
+        name, result, home = service.name, self.result, self.homes.get(service.name)
+        live = next((one for one in self.before.services if one.name == name), None)
+        tasks, pin = (self.before.tasks_of(live), pin_of(live.spec)) if live else ([], None)
+        reason = why_not_pinnable(service) or ("" if self.pinning.supported or home or pin else OLD_LEADER)
+        if reason:
+            # A global service's tasks never move.
+            if (service.replicas is not None or service.is_job) and (self.pinning.plan or self.homes):
+                result.warnings.append(f"{name} cannot be pinned to its data: {reason}")
+        elif (
+            live and has_finished(live, tasks) and not replaces_tasks(service.spec, live.spec, self.networks)
+        ):
+            # A change of its placement could run it again.
+            result.pins |= {name: pin} if pin else {}
+        elif home is None and pin is None:
+            return self.pinning.plan is not None and self._pin_first_time(service, tasks)
+        elif pin := home.pin(LABEL_INSTANCE) if home else pin:
+            self._pin(service, pin.value)
+        return False
+
+    def _pin_first_time(self, service: SwarmService, tasks: Sequence[ServiceTask]) -> bool:
+        name, result = service.name, self.result
+        inventories = self.pinning.inventories or {}
+        copies = find_copies(service, self.nodes, inventories)
+        if instance := first_home(task_instance(tasks, self.nodes), copies, inventories):
+            self._pin(service, instance)
+        elif copies:
+            constraint = Pin(LABEL_INSTANCE, copies[0]).constraint
+            message = (
+                f"{name} has a copy of its data on each of {', '.join(copies)}. Delete the stale ones, or "
+                f"choose one for this deployment with a constraint such as {constraint}"
+            )
+            result.problems.append(Problem("pin-ambiguous", name, message))
+        return not (instance or copies) and service.replicas == 1 and self.pinning.inventories is not None
+
+    def pin_to_free_nodes(
+        self, homeless: Sequence[SwarmService], services: Sequence[SwarmService], now: Occupancy
+    ) -> None:
+        """Pin services without data where Swarm would place them, or next to one that shares a volume."""
+        pins, instances = self.result.pins, {node.id: node.instance for node in self.nodes}
+
+        def place(now: Occupancy, service: SwarmService, pin: Pin | None) -> tuple[Occupancy, str | None]:
+            arriving = read_service({"ID": service.name, "Spec": with_pin(service.spec, pin)})
+            after, _ = with_services(now, [arriving])
+            key = next(one.id for one in after.services if one.name == service.name)
+            return after, next((instances.get(one.node) for one in after.tasks if one.service == key), None)
+
+        for service in (one for one in services if one.name in pins):
+            now, _ = place(now, service, pins[service.name])
+        for service in homeless:
+            shared = [
+                pins[one.name] for one in services if one.name in pins and _share_a_volume(one, service)
+            ]
+            for pin in (*shared, None):
+                after, instance = place(now, service, pin)
+                if instance:
+                    now = after
+                    self._pin(service, instance)
+                    break
+
+    def _pin(self, service: SwarmService, instance: str) -> None:
+        name, result = service.name, self.result
+        result.pins[name] = Pin(LABEL_INSTANCE, instance)
+        if starts_first(service.spec):
+            result.warnings.append(
+                f"{name} is pinned and updates start-first, so two tasks will use its data at once. Unless "
+                "that is safe, set `order: stop-first`"
+            )
+        nodes = [node for node in self.nodes if node.instance == instance]
+        pinned, unpin = f"{name} is pinned to {instance}", f"`quorate cluster unpin {name}`"
+        if not nodes:
+            code, message = (
+                "pin-instance-gone",
+                f"{pinned}, which is gone. To start it empty, run {unpin} first",
+            )
+        elif not any(node.ready and node.availability == "active" for node in nodes):
+            code = "pin-node-unavailable"
+            message = f"{pinned}, which is drained or down. See `quorate cluster status` and `undrain`"
+        elif not any(may_run_on(service, node) for node in nodes):
+            code = "pin-conflict"
+            message = (
+                f"{pinned}, which its constraints exclude. Change them, or copy the data and run "
+                f"`quorate cluster pin {name} NODE` first"
+            )
+        else:
+            return
+        if service.replicas:
+            result.problems.append(Problem(code, name, message))
+
+
+def _share_a_volume(one: SwarmService, other: SwarmService) -> bool:
+    first, second = ({m.name for m in data_mounts(s) if m.kind is MountKind.VOLUME} for s in (one, other))
+    return bool(first & second)

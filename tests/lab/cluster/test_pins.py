@@ -1,0 +1,228 @@
+"""On real engines, a pinned database stays with its rows, and starts empty only when an operator says so."""
+
+import json
+import shlex
+import time
+from contextlib import contextmanager
+
+import pytest
+
+from quorate_lab.lab import Lab
+
+from ..engine_api import ask
+from ..waiting import eventually
+from .conftest import folder
+from .deploying import Deployer
+from .ecr_services import Ecr
+from .restoring import Site
+
+pytestmark = pytest.mark.part("safety")
+
+DB = "shop_db"
+PIN = "node.labels.quorate.instance=="
+
+
+class Shop:
+    """A stack with a database, on a cluster with one manager and two workers."""
+
+    def __init__(self, site, directory, image):
+        self.site, self.directory, self.image = site, directory, image
+        self.deployer = Deployer(site.operator, directory, image)
+
+    def file(self, version, **others):
+        db = self.deployer.service(version, restart_policy={"delay": "1s"}) | {"volumes": ["rows:/data"]}
+        volumes = {"rows": {}, "marks": {}}
+        path = self.directory / "shop.yaml"
+        path.write_text(json.dumps({"version": "3.9", "services": {"db": db, **others}, "volumes": volumes}))
+        return str(path)
+
+    def deploy(self, *words):
+        done = self.deployer.deploy(*words, "--json")
+        assert done.code == 0, done.said
+        return done.document
+
+    def deploy_with_docker(self, path):
+        self.site.docker(self.site.manager(), "stack", "deploy", "--resolve-image=never", "-c", path, "shop")
+
+    def run(self, *words):
+        done = self.site.operator.cluster(*words)
+        assert done.returncode == 0, done.stdout + done.stderr
+        return done.stdout + done.stderr
+
+    def pinned_to(self, service=DB):
+        placement = ask(self.site.manager(), f"/services/{service}")["Spec"]["TaskTemplate"]["Placement"]
+        found = [one.replace(" ", "").removeprefix(PIN) for one in placement.get("Constraints", ())]
+        return next((one for one in found if one.startswith("i-")), None)
+
+    def task(self):
+        return self.site.tasks(DB, 1)[1]
+
+    def write_rows(self):
+        self.site.run_in(self.task(), "echo rows >/data/rows; sync")
+        return self.site.host_of(self.task()).instance_id
+
+    def rows(self):
+        return eventually(lambda: [self.site.run_in(self.task(), "cat /data/rows 2>/dev/null || true")])[0]
+
+    def other_worker(self, instance):
+        return next(host for host in self.site.hosts("worker") if host.instance_id != instance)
+
+    def warning(self, code):
+        def find():
+            warnings = json.loads(self.site.operator.cluster("status", "--json").stdout)["warnings"]
+            return next((one["message"] for one in warnings if one["code"] == code), None)
+
+        return eventually(find, pause=2)
+
+    def follow_advice(self, message):
+        program, group, *words = shlex.split(message.split("`")[-2])
+        assert (program, group) == ("quorate", "cluster")
+        return self.run(*words)
+
+    def assert_stays_stopped(self):
+        eventually(lambda: not self.site.running(DB))
+        time.sleep(3)
+        assert not self.site.running(DB)
+
+
+@contextmanager
+def running_shop(directory, **keys):
+    with folder() as lab_directory:
+        site = Site(Lab(lab_directory))
+        site.lab.start()
+        site.provision(1, 2, access="session-manager", **{"pinVolumes": True, **keys})
+        site.lab.wait_healthy()
+        yield Shop(site, directory, site.push_image())
+
+
+def test_a_pinned_database_keeps_its_rows(tmp_path):
+    with running_shop(tmp_path) as shop:
+        site = shop.site
+        first = shop.deploy(shop.file("1"))
+        home = shop.write_rows()
+        assert first["pins"] == {DB: home} and shop.pinned_to() == home
+        other = shop.other_worker(home)
+
+        # Swarm prefers the node with fewer tasks, which is now the other one.
+        busy = ["--detach", "--name=busy", "--replicas=3", f"--constraint={PIN}{home}", "--stop-signal=KILL"]
+        site.docker(site.manager(), "service", "create", *busy, shop.image, "sleep", "1d")
+        shop.deploy(shop.file("2"))
+        assert shop.rows() == "rows"
+        shop.deploy("--revision", str(first["revision"]))
+        assert shop.rows() == "rows"
+        (unchanged,) = shop.deploy(shop.file("1"), "--check")["changes"]
+        assert unchanged["action"] == "unchanged"
+        site.docker(site.manager(), "service", "rm", "busy")
+
+        refused = site.operator.cluster("drain", home)
+        assert refused.returncode == 1 and "--interrupt" in refused.stderr and "--force" not in refused.stderr
+        assert "until `undrain`" in shop.run("drain", home, "--interrupt")
+        shop.assert_stays_stopped()
+        # After this update, Swarm alone would never schedule the pending task.
+        site.docker(site.manager(), "service", "update", "--detach", "--label-add=team=shop", DB)
+        shop.follow_advice(shop.warning("pin-node-unavailable"))
+        assert shop.rows() == "rows"
+
+        site.lab.switches.host_kill(home)
+        shop.assert_stays_stopped()
+        site.lab.switches.host_start(home)
+        assert shop.rows() == "rows"
+
+        site.lab.wait_healthy()
+        site.back_up()
+        site.lose_managers()
+        assert site.restore("latest", "--yes")["warnings"] == []
+        site.lab.wait_healthy()
+        assert shop.rows() == "rows"
+
+        # The home is in the backup, and outlives the stack.
+        site.docker(site.manager(), "stack", "rm", "shop")
+        eventually(lambda: not ask(site.manager(), "/networks", name=["shop_default"]))
+        assert shop.deploy(shop.file("3"))["pins"] == {DB: home}
+        assert shop.rows() == "rows"
+        assert "shop_rows" not in site.docker(other.docker_host, "volume", "ls")
+
+
+def test_only_an_operator_moves_or_releases_a_pin(tmp_path):
+    with running_shop(tmp_path) as shop:
+        site = shop.site
+        shop.deploy_with_docker(shop.file("1"))
+        home = shop.write_rows()
+        eventually(lambda: shop.pinned_to() == home)
+        other = shop.other_worker(home).instance_id
+
+        # Without its pin, the task can only start on the other node.
+        site.docker(site.manager(), "node", "update", "--availability=pause", home)
+        shop.deploy_with_docker(shop.file("2"))
+        eventually(lambda: shop.pinned_to() == home)
+        site.docker(site.manager(), "node", "update", "--availability=active", home)
+        eventually(lambda: site.host_of(shop.task()).instance_id == home)
+        assert shop.rows() == "rows"
+        site.docker(site.lab.host(other).docker_host, "volume", "create", "shop_rows")
+
+        assert site.operator.cluster("unpin", DB).returncode == 1
+        shop.follow_advice(shop.warning("data-left-behind"))
+        assert (shop.pinned_to(), shop.rows()) == (other, "")
+        shop.run("pin", DB, home)
+        assert shop.rows() == "rows"
+        site.docker(site.lab.host(other).docker_host, "container", "prune", "--force")
+        site.docker(site.lab.host(other).docker_host, "volume", "rm", "shop_rows")
+
+        site.aws("ec2").terminate_instances(InstanceIds=[home])
+        advice = shop.warning("pin-instance-gone")
+        shop.assert_stays_stopped()
+        assert (
+            shop.deployer.deploy(shop.file("2"), "--json").document["problems"][0]["code"]
+            == "pin-instance-gone"
+        )
+        shop.follow_advice(advice)
+        assert shop.rows() == ""
+        second = shop.write_rows()
+        assert shop.pinned_to() == second
+
+        site.lab.wait_healthy()
+        shop.run("replace", second, "--interrupt", "--delete-volumes", "shop_rows")
+        eventually(lambda: shop.pinned_to() not in {second, None})
+        assert shop.rows() == ""
+
+
+def test_pins_and_ecr_renewals_restart_and_rerun_nothing(tmp_path):
+    with running_shop(tmp_path, ecr=True) as shop:
+        ecr = Ecr(shop.site, token_seconds=16)
+        shop.deployer.image = ecr.image("shop")
+        once = {
+            name: shop.deployer.service(script="true", **deploy) | {"volumes": ["marks:/data"]}
+            for name, deploy in {
+                "once": {"restart_policy": {"condition": "on-failure", "delay": "1s"}},
+                "job": {"mode": "replicated-job"},
+            }.items()
+        }
+        once["job"]["image"] = shop.image
+
+        def finished():
+            tasks = [task for name in once for task in ecr.all_tasks(f"shop_{name}")]
+            return {task["ID"] for task in tasks if task["Status"]["State"] == "complete"}
+
+        def await_renewal():
+            version = ecr.service(DB)["Version"]
+            ecr.wait_until_present_tokens_end()
+            eventually(lambda: ecr.service(DB)["Version"] != version)
+
+        document = shop.deploy(shop.file("1", **once))
+        assert any("shop_job cannot be pinned" in warning for warning in document["warnings"])
+        home, task, runs = shop.write_rows(), shop.task()["ID"], finished()
+        await_renewal()
+        assert (shop.task()["ID"], shop.pinned_to()) == (task, home)
+
+        shop.run("drain", home, "--interrupt")
+        await_renewal()
+        shop.assert_stays_stopped()
+        shop.run("undrain", home)
+        assert shop.rows() == "rows"
+
+        # With renewed credentials, even the loss of the constraint makes Swarm replace the task.
+        await_renewal()
+        ecr.docker("service", "update", "--detach", f"--constraint-rm={PIN}{home}", DB)
+        eventually(lambda: shop.pinned_to() == home and shop.rows() == "rows")
+        await_renewal()
+        assert (shop.rows(), finished(), len(runs)) == ("rows", runs, 2)

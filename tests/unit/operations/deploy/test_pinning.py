@@ -1,0 +1,141 @@
+"""`deploy` writes pins with the specs, and says which services it cannot pin."""
+
+from types import SimpleNamespace
+
+import pytest
+
+from quorate.errors import Unknown
+from quorate.operations.deploy.data_warnings import data_warnings
+from quorate.operations.deploy.pinning import Pinning, plan_pins, read_pinning
+from quorate.swarm.state.pins import Pin, pin_of, with_pin
+from quorate.swarm.state.reduced_count import reduced_spec
+from quorate.swarm.state.services import SwarmService
+from quorate.swarm.state.stacks import StackState
+
+from ...agent.steward.pins.pinned_swarm import PinnedSwarm, pinned_swarm, spec_of
+
+PIN = Pin("quorate.instance", "i-w1")
+
+
+def plan(swarm, *specs, pinning=None, **changes):
+    snapshot = swarm.snapshot()
+    return plan_pins(
+        swarm,
+        pinning=pinning or Pinning(snapshot.plan, snapshot.inventories.nodes, **changes),
+        specs={spec["Name"]: spec for spec in specs},
+        before=StackState(snapshot.workload.services, snapshot.workload.tasks),
+        networks={},
+    )
+
+
+def volume(name):
+    return {"Type": "volume", "Source": name, "Target": f"/{name}"}
+
+
+def test_new_services_are_spread_unless_they_share_a_volume():
+    specs = spec_of("a"), spec_of("b", mounts=[volume("other")]), spec_of("c")
+    pins = plan(PinnedSwarm(), *specs).pins
+    assert pins["a"] == pins["c"] != pins["b"]
+    assert all(pin.value.startswith("i-w") for pin in pins.values())
+
+
+def test_a_new_service_goes_to_the_only_copy_and_two_copies_need_a_choice():
+    swarm = PinnedSwarm()
+    swarm.store_copy("w3")
+    assert plan(swarm, spec_of()).pins["db"].value == "i-w3"
+    swarm.store_copy("w1")
+    found = plan(swarm, spec_of())
+    assert (found.pins, [one.code for one in found.problems]) == ({}, ["pin-ambiguous"])
+    assert plan(swarm, spec_of(Placement={"Constraints": [PIN.constraint]})).pins == {"db": PIN}
+
+
+def test_a_pipeline_without_access_to_the_table_still_writes_the_stored_home():
+    def denied():
+        raise Unknown("AccessDeniedException")
+
+    swarm = pinned_swarm()
+    swarm.remove()
+    found = plan(swarm, spec_of(), spec_of("new"), pinning=read_pinning(SimpleNamespace(plan=denied)))
+    assert found.pins == {"db": PIN}
+
+
+def test_a_running_service_is_pinned_where_it_runs():
+    swarm = PinnedSwarm()
+    swarm.deploy(spec_of(), on="w3")
+    assert plan(swarm, spec_of(version="2")).pins["db"].value == "i-w3"
+
+
+@pytest.mark.parametrize(
+    ("settings", "reason"),
+    [
+        ({"replicas": 2}, "2 replicas"),
+        ({"mode": {"ReplicatedJob": {}}}, "job"),
+        ({"RestartPolicy": {"Condition": "none"}}, "restart condition"),
+        ({"labels": {"quorate.scale.max": "2"}}, "autoscaled"),
+        ({"mounts": [{"Type": "volume", "Target": "/data"}]}, "anonymous"),
+    ],
+)
+def test_a_service_that_cannot_be_pinned_is_named_with_the_reason(settings, reason):
+    found = plan(PinnedSwarm(), spec_of(**settings))
+    (warning,) = found.warnings
+    assert warning.startswith("db cannot be pinned") and reason in warning and not found.pins
+
+
+def test_services_that_need_no_pin_are_not_named():
+    replicated = spec_of("c", replicas=3, labels={"quorate.volumes.replicated": "true"})
+    found = plan(PinnedSwarm(), spec_of("a", mounts=[]), spec_of("b", mode={"Global": {}}), replicated)
+    assert (found.pins, found.warnings) == ({}, [])
+
+
+def test_nothing_is_pinned_under_a_leader_that_could_not_release_it():
+    found = plan(PinnedSwarm(), spec_of(), supported=False)
+    assert not found.pins and "upgrade" in found.warnings[0]
+
+
+def test_a_finished_service_gets_its_pin_only_with_an_update_that_reruns_it_anyway():
+    swarm, policy = PinnedSwarm(), {"Condition": "on-failure"}
+    swarm.deploy(spec_of(RestartPolicy=policy), on="w1", state="complete", wanted="shutdown")
+    swarm.store_copy("w1")
+    assert plan(swarm, spec_of(RestartPolicy=policy)).pins == {}
+    assert plan(swarm, spec_of(RestartPolicy=policy, version="2")).pins == {"db": PIN}
+
+
+@pytest.mark.parametrize(
+    ("change", "constraints", "code"),
+    [
+        ({"node": None}, [], "pin-instance-gone"),
+        ({"availability": "drain"}, [], "pin-node-unavailable"),
+        ({}, ["node.hostname==w2"], "pin-conflict"),
+    ],
+)
+def test_a_home_that_cannot_run_the_task_is_a_problem_and_keeps_the_pin(change, constraints, code):
+    swarm = pinned_swarm()
+    swarm.change("w1", **change)
+    found = plan(swarm, spec_of(Placement={"Constraints": constraints}))
+    assert (found.pins, [one.code for one in found.problems]) == ({"db": PIN}, [code])
+
+
+def test_a_pin_allows_one_task_except_under_start_first_which_gets_a_warning():
+    overlapping = {**spec_of(), "UpdateConfig": {"Order": "start-first"}}
+    assert with_pin(spec_of(), PIN)["TaskTemplate"]["Placement"]["MaxReplicas"] == 1
+    assert "MaxReplicas" not in with_pin(overlapping, PIN)["TaskTemplate"]["Placement"]
+    assert "start-first" in plan(PinnedSwarm(), overlapping).warnings[0]
+
+
+@pytest.mark.parametrize("pin", [PIN, Pin("quorate.zone", "use1-az1")])
+@pytest.mark.parametrize("placement", [{}, {"Constraints": [PIN.constraint, "a==b"], "MaxReplicas": 1}])
+def test_revisions_hold_the_user_s_own_placement(pin, placement):
+    swarm = PinnedSwarm()
+    swarm.deploy(with_pin(spec_of(Placement=placement), pin))
+    assert pin_of(swarm.listed["db"].spec) == pin
+    assert StackState((swarm.listed["db"],)).specs == {"db": spec_of(Placement=placement)}
+
+
+def test_the_data_warning_recommends_the_key_only_where_it_would_help():
+    single, pair = data_warnings([spec_of(), spec_of(replicas=2)], recommend_pins=True)
+    assert "pinVolumes" in single and "pinVolumes" not in pair
+
+
+def test_revisions_hold_the_count_from_before_an_interrupted_redeploy():
+    reduced = SwarmService("s", 2, reduced_spec(SwarmService("s", 1, spec_of(replicas=3)), 1))
+    assert StackState((reduced,)).specs == {"db": spec_of(replicas=3)}
