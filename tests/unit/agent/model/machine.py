@@ -71,8 +71,10 @@ class Life(RuleBasedStateMachine):
     )
     def begin(self, layout: tuple[int, ...], birth: str, **more: Any) -> None:
         self.kind = {"layout": layout, "survive": "zone" if len(layout) > 1 else "none", **more}
-        # Only a group that retains its instances can keep a manager's disk.
+        # Only a group that retains its instances can keep a manager's disk. It would also retain a manager
+        # that dies while it creates the swarm, which needs an operator, so these worlds begin healthy.
         self.kind["retain"] = more["schedulable"]
+        birth = "whole" if more["schedulable"] else birth
         self.world = new_world(self.kind)
         if birth == "without a parameter":
             self.do(do="fault", service="ssm", kind="error")

@@ -199,6 +199,19 @@ def test_the_last_step_keeps_the_disk_when_a_rule_forgets_the_gate(start, monkey
             run()
 
 
+def test_an_instance_that_never_joined_is_polled_before_its_release(start):
+    world = start()
+    world.cloud.deregistration = 5.0
+    world.do(do="image", image="no agent")
+    world.do(do="end in order", where="leader")
+    world.pass_by(1)
+    new = instance(world, "manager-use1-az1-1")
+    world.do(do="write volume", where=new.id)
+    world.cloud.begin_end(new.id, world.clock.now)
+    world.pass_by(30)
+    assert not new.ended and new.id in kept(world)
+
+
 def test_the_model_notices_a_release_without_a_fresh_inventory(start, monkeypatch):
     world = start()
     world.pass_by(40)

@@ -27,6 +27,7 @@ def heal(world: World) -> None:
     while world.clock.now < begun + bound(world) and world.troubles():
         _undrain_departed(world)
         world.pass_by(2.0 if world.clock.now < begun + 60 else 20.0)
+        _release_retained(world)
         if world.lost() and world.reasons() and not world.destroyed:
             return
     left = world.troubles()
@@ -41,6 +42,13 @@ def _undrain_departed(world: World) -> None:
         drained = node.availability == "drain" and (node.drained or node.instance in world.to_be_drained)
         if drained and host is not None and host.node != node.id:
             world.do(do="ask", kind="undrain", where=node.instance)
+
+
+def _release_retained(world: World) -> None:
+    """Follow the runbook for a `pulumi destroy` that hangs because no leader is left."""
+    for one in world.cloud.instances.values() if world.destroyed and world.lost() else ():
+        if one.lifecycle == "Terminating:Retained":
+            one.state, one.lifecycle = one.state if one.ended else "shutting-down", None
 
 
 def _repair_without_workload(world: World) -> None:

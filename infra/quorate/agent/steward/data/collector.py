@@ -152,7 +152,7 @@ def _targets(snapshot: Snapshot) -> dict[str, Target]:
     targets = {
         one.id: Target(addresses.get(one.id, ""))
         for one in listed
-        if one.in_service or ((one.terminating_wait or one.retained) and addresses.get(one.id))
+        if one.in_service or ((one.ending or one.retained) and addresses.get(one.id))
     }
     for node in snapshot.nodes:
         if instance := node.instance:
