@@ -67,6 +67,7 @@ def read_living_stack(cluster: str) -> LivingStack:
         ingress=replace(known.ingress, listeners=plan.listeners),
         pools=tuple(sorted({*known.pools, *(pool.name for pool in plan.pools)})),
         zones=tuple(sorted({*known.zones, *plan.zones})),
+        managers_schedulable=plan.managers_schedulable,
     )
 
 

@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import replace
 
+from quorate.contract.pool_rolls import describe_blocking
 from quorate.contract.requests import DONE, FAILED, REPLACE, ROLL_MANAGERS, ReasonCode, Request, StewardAnswer
 from quorate.errors import Failed, Unknown
 from quorate.operations.cluster.follow import RequestFailed, find_open, forecast
@@ -62,11 +63,8 @@ def prepare(table: RequestTable, request: Request, targets: Mapping[str, SlotGro
                 f"the cluster is degraded: {problems}. Check `quorate cluster status`", ReasonCode.DEGRADED
             )
         return replace(request, nodes=())
-    if roll := table.roll():
-        raise Failed(
-            f"{roll.subject} is in progress (requested by {roll.by} at {roll.at}). If it was interrupted, "
-            f"finish it with `quorate cluster roll {roll.nodes[0]} --resume`"
-        )
+    if roll := table.active_roll():
+        raise Failed(describe_blocking(roll))
     image = next(iter(targets.values())).next_launch().image
     return replace(request, nodes=tuple(targets), engine=image_engine(table.session, image))
 

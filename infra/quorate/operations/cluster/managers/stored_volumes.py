@@ -30,7 +30,7 @@ def require_consent(
     except (Unknown, ValueError) as error:
         stored, problem = {}, f"the stored inventories cannot be read ({error})"
     plan = table.plan()
-    unknown = problem if plan is None or plan.managers_schedulable else ""
+    unknown = problem if plan and plan.managers_schedulable else ""
     verdicts = [_verdict(one, stored.get(one), unknown, delete_volumes) for one in instances]
     if refused := [verdict for verdict in verdicts if verdict.refused]:
         raise RequestFailed(
