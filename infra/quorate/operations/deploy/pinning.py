@@ -133,6 +133,8 @@ class _Planner:
 
     def _pin_first_time(self, service: SwarmService, tasks: Sequence[ServiceTask]) -> bool:
         name, result = service.name, self.result
+        if len({task.node for task in tasks if task.stays and task.node}) > 1:
+            return False  # Swarm chooses the task to keep, and the steward then pins that one.
         inventories = self.pinning.inventories or {}
         copies = find_copies(service, self.nodes, inventories)
         if instance := first_home(task_instance(tasks, self.nodes), copies, inventories):

@@ -1,5 +1,6 @@
 """`deploy` writes pins with the specs, and says which services it cannot pin."""
 
+from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
@@ -139,3 +140,13 @@ def test_the_data_warning_recommends_the_key_only_where_it_would_help():
 def test_revisions_hold_the_count_from_before_an_interrupted_redeploy():
     reduced = SwarmService("s", 2, reduced_spec(SwarmService("s", 1, spec_of(replicas=3)), 1))
     assert StackState((reduced,)).specs == {"db": spec_of(replicas=3)}
+
+
+def test_scaling_in_to_one_replica_leaves_the_choice_of_the_task_to_swarm():
+    swarm = PinnedSwarm()
+    swarm.deploy(spec_of(replicas=2), on="w1")
+    swarm.all_tasks.append(replace(swarm.all_tasks[0], id="second", slot=2, node="n-w2"))
+    swarm.store_copy("w1")
+    swarm.store_copy("w2")
+    found = plan(swarm, spec_of())
+    assert (found.pins, found.problems) == ({}, [])

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from quorate.agent.steward.pins.local_data import (
+    data_mounts,
     find_copies,
     first_home,
     named_mounts,
@@ -18,6 +19,7 @@ from quorate.contract.requests import PIN, REPLACE, ROLL_MANAGERS, TERMINATE, UN
 from quorate.swarm.state.homes import Home
 from quorate.swarm.state.pins import Pin
 from quorate.swarm.state.services import ServiceTask, SwarmService
+from quorate.swarm.state.volumes import local_mounts
 
 CONSENT_SECONDS = 300.0  # from the operator's last check until Auto Scaling lists the termination
 
@@ -33,7 +35,7 @@ def next_home(
     pinnable = service is not None and not why_not_pinnable(service)
     if home is not None:
         home = _with_consent(view, _as_requested(view, home))
-        if not pinnable and _is_obsolete(view, home, exists=service is not None):
+        if not pinnable and _is_obsolete(view, home, service):
             return None
     if service is None or not pinnable:
         return home
@@ -134,11 +136,16 @@ def _has_consent(view: ClusterView, home: Home) -> bool:
     return consent is not None and (not consent or any(map(home.has_mount, consent)))
 
 
-def _is_obsolete(view: ClusterView, home: Home, *, exists: bool) -> bool:
+def _is_obsolete(view: ClusterView, home: Home, service: SwarmService | None) -> bool:
     """Return whether the home of a removed or unpinnable service no longer protects any data."""
     if is_gone(view, home.place):
         # A removed service keeps it, so that deploying it again does not silently start it empty.
-        return exists or home.released
+        return service is not None or home.released
+    if service is not None and not data_mounts(service):
+        # Data that is now replicated or disposable moves with the tasks, and this copy becomes stale.
+        mounted = {mount.name for mount in local_mounts(service.spec)}
+        if mounted.issuperset(home.mounts):
+            return True
     known = view.snapshot.inventories
     inventory = known.nodes.get(home.place)
     if inventory is None or inventory.from_specs or inventory.truncated:

@@ -228,3 +228,14 @@ def test_a_damaged_home_is_reported_and_not_replaced():
     swarm.run_pass()
     assert any(config.name in warning.message for warning in swarm.keeper.warnings)
     assert swarm.updates == []
+
+
+def test_a_home_is_forgotten_once_the_service_replicates_its_data():
+    swarm, marked = pinned_swarm(), {"quorate.volumes.replicated": "true"}
+    swarm.deploy(spec_of(replicas=3, labels=marked))
+    swarm.run_pass()
+    swarm.run_pass(after=120)
+    swarm.store_copy("w2")
+    swarm.deploy(spec_of(labels=marked), on="w2")
+    swarm.run_pass()
+    assert swarm.pinned_to() == "w2", "the copy on w1 may be out of date"
