@@ -57,7 +57,7 @@ def worker_recovery(arns: Arns) -> list[PolicyStatement]:
 
 
 def manager_backup_policy(arns: Arns, settings: Settings, bucket: BackupBucket) -> str:
-    """Return the policy that lets managers add and read backups, but not delete or overwrite them."""
+    """Return the policy that lets managers add, read and tag backups. A tag lets a backup expire."""
     objects = f"{_arn(arns, bucket.name)}/*"
     items = [BACKUP_REQUEST_ITEM, BACKUP_STATUS_ITEM]
     return policy_document(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import Any
 
@@ -52,11 +53,10 @@ class VoterStates:
 def voter_states(cluster: str, session: Session, report: Report) -> VoterStates:
     """Ask EC2 about the report's voters. A failed query affects only its own voter."""
     ec2 = session.client("ec2", config=SHORT_CALLS)
-    try:
+    with suppress(Unknown):  # One instance in a disrupted zone fails the whole call.
         return compare(report, _describe(ec2, cluster, report.at, report.managers))
-    except Unknown:
-        # One instance in a disrupted zone fails the whole call.
-        found, unknown = {}, {}
+    found: dict[str, Any] = {}
+    unknown: dict[str, str] = {}
     for voter in report.managers:
         try:
             found |= _describe(ec2, cluster, report.at, [voter])
