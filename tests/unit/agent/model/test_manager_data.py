@@ -8,6 +8,7 @@ from quorate.agent.steward import apply
 from quorate.agent.steward.data import collector
 from quorate.agent.steward.data.gate import Verdict
 from quorate.agent.steward.drain import terminating_nodes
+from quorate.contract.inventory import LocalMount, MountKind
 
 from . import cloud
 from .processes import Violation
@@ -90,6 +91,15 @@ def test_a_retained_manager_with_data_or_protection_is_kept(start, event, remedy
     world.do(do="heal")  # removes the volume and the protection
     world.do(do="expect whole", seconds=60)
     assert old.ended
+
+
+def test_the_remedy_survives_a_list_of_volumes_that_the_report_truncates(start):
+    world = start()
+    old = instance(world, "leader")
+    world.hosts[old.id].mounts = tuple(LocalMount(MountKind.VOLUME, f"shop_{n}") for n in range(40))
+    world.do(do="end in order", where=old.id)
+    world.pass_by(60)
+    assert "--delete-volumes" in kept(world)[old.id] and "holds volume shop_0" in kept(world)[old.id]
 
 
 def test_replace_releases_a_kept_manager_only_with_consent_to_its_volume(start):

@@ -87,3 +87,11 @@ def test_a_table_that_does_not_answer_ends_the_program(refusal: Any, living: Any
     said, recorded = refusal(answers=Silent(outputs=living._outputs))
     assert "could not read the plan in the table quorate-lab" in said
     assert "nothing was changed" in said and recorded.resources == []
+
+
+def test_the_slot_guard_follows_the_deployed_plan(deploy, refusal, answers):
+    stack = deploy(managersSchedulable=True)
+    plan = plan_in(stack)
+    living = answers(outputs=stack.outputs, documents={"plan": plan, "report": report_on(plan)})
+    said, recorded = refusal(answers=living, managers=3, acceptExposure=True, protect=True)
+    assert "while protect is true" in said and "local volumes" in said and recorded.resources == []

@@ -18,7 +18,7 @@ from quorate.operations.cluster.pools.group_states import GroupState
 from quorate.swarm.state.inventories import NodeInventory
 
 ROWS = (LocalMount(MountKind.VOLUME, "rows"),)
-KEPT = (ReportedWarning("manager-kept", "i-1", "a former manager is not terminated"),)
+KEPT = (ReportedWarning("manager-kept", "i-1", "former manager i-1 is kept"),)
 
 
 @pytest.fixture

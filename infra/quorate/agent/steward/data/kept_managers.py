@@ -46,10 +46,11 @@ def kept_managers(view: ClusterView, draft: Draft) -> dict[str, Verdict]:
 def warn_about_kept_managers(view: ClusterView, draft: Draft) -> None:
     """Name each kept manager in `status`, with the remedy."""
     for instance, verdict in kept_managers(view, draft).items():
-        message = f"a former manager is not terminated: {verdict}. {_remedy(verdict)}"
+        message = f"former manager {instance} is kept. {_remedy(verdict)}"
         if not view.assignment_of[instance].group.retains:
             message += ". AWS terminates it within a day unless you run `pulumi up` to enable retention"
-        draft.warn(MANAGER_KEPT, instance, message)
+        # The volumes come last, because a report truncates long messages.
+        draft.warn(MANAGER_KEPT, instance, f"{message}. {verdict}")
 
 
 def _remedy(verdict: Verdict) -> str:
