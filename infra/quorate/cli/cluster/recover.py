@@ -12,7 +12,8 @@ from typing import TYPE_CHECKING
 
 from quorate.cli import output
 from quorate.cli.cluster import common
-from quorate.cli.command import Parser
+from quorate.cli.cluster.playbook import add_delete_volumes
+from quorate.cli.command import Parser, printable
 from quorate.errors import HOLDS
 
 if TYPE_CHECKING:
@@ -35,6 +36,7 @@ def parser() -> Parser:
     parser = common.new_parser("recover", recover, DESCRIPTION, EXAMPLES, NOTES)
     common.add_check(parser)
     parser.add_argument("--yes", action="store_true", help="Do not ask for confirmation")
+    add_delete_volumes(parser)
     common.add_timeout(parser, "How long to wait for a healthy cluster")
     return parser
 
@@ -44,26 +46,34 @@ def run(argv: Sequence[str]) -> int:
 
 
 def recover(arguments: argparse.Namespace) -> int:
+    from quorate.operations.cluster.follow import RequestFailed
     from quorate.operations.cluster.recover.choose import RecoverCode, RecoverFailed
     from quorate.operations.cluster.recover.recovery import Recovery
     from quorate.swarm.retry import Deadline
 
     table = common.open_table(arguments)
-    recovery = Recovery(table, partial(output.print_event, table.cluster))
+    recovery = Recovery(table, partial(output.print_event, table.cluster), arguments.delete_volumes)
     document = {"schema": 1, "cluster": table.cluster, "check": arguments.check}
     try:
         plan = recovery.plan(Deadline(arguments.timeout))
-        print(_describe(plan), file=sys.stderr if arguments.json else sys.stdout, flush=True)
+        deleted = recovery.check_volumes(plan)
+        print(
+            _describe(plan),
+            *map(printable, deleted),
+            sep="\n",
+            file=sys.stderr if arguments.json else sys.stdout,
+            flush=True,
+        )
         if not arguments.check:
             if not (arguments.yes or plan.resumed or _confirmed(table.cluster)):
                 raise RecoverFailed(RecoverCode.NOT_CONFIRMED, "nothing was changed. Pass --yes to confirm")
             recovery.run(plan, Deadline(arguments.timeout))
-    except RecoverFailed as error:
+    except (RecoverFailed, RequestFailed) as error:
         if arguments.json:
             print(json.dumps({**document, "code": error.code, "message": str(error)}))
         raise
     if arguments.json:
-        print(json.dumps({**document, **asdict(plan)}))
+        print(json.dumps({**document, **asdict(plan), "deleted_data": deleted}))
     elif not arguments.check:
         print("Quorum is restored, and all managers are reachable.")
     return HOLDS

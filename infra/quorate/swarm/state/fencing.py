@@ -42,7 +42,8 @@ class Survivors:
                 RestoreCode.MANAGERS_REMAIN,
                 f"old managers still exist: {describe_states(self.managers)}. They could form a second "
                 "swarm, and their state is newer than any backup. Start any that are stopped, or run "
-                "`quorate cluster recover` if they have no quorum. To restore anyway, terminate them first",
+                "`quorate cluster recover` if they have no quorum. To restore anyway, terminate them first, "
+                "which deletes any volumes on them",
             )
 
 

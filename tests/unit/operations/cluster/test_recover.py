@@ -10,10 +10,15 @@ import pytest
 from quorate.agent.backup.survivor import Survivor
 from quorate.agent.journal import Journal
 from quorate.agent.metadata import InstanceIdentity
+from quorate.agent.steward.data.store import encode
 from quorate.cli.cluster import recover
+from quorate.contract.inventory import LocalMount, MountKind
+from quorate.contract.items import INVENTORY_ITEM
 from quorate.contract.node_reports import node_report_item
 from quorate.contract.recovery import survivor_item
 from quorate.contract.reports import Report, ReportedManager
+from quorate.operations.cluster.documents import Documents
+from quorate.operations.cluster.follow import RequestFailed
 from quorate.operations.cluster.recover import recovery
 from quorate.operations.cluster.recover.choose import RecoverFailed, plan_recovery
 from quorate.operations.cluster.request_table import RequestTable
@@ -21,6 +26,7 @@ from quorate.swarm.backup import archive
 from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.cloud.dynamodb import CoordinationTable
 from quorate.swarm.retry import Backoff, Deadline
+from quorate.swarm.state.inventories import NodeInventory
 from quorate_lab.cloud import Cloud
 
 from ...swarm.backup.samples import SEGMENT, entry, sample_state
@@ -196,6 +202,32 @@ def test_a_snapshot_counts_as_part_of_the_log(cluster):
     (swarm / archive.SNAPSHOTS / f"{2:016x}-{900:016x}.snap").touch()
     cluster.lose(terminated=[0, 1, 2], reporting=[3, 4])
     assert recovery.Recovery(cluster.table, print).plan(Deadline(0)).survivor == cluster.ids[4]
+
+
+def store_volume(cluster, number):
+    inventory = NodeInventory(data=(LocalMount(MountKind.VOLUME, "rows", ("db",)),))
+    Documents(cluster.table).write(INVENTORY_ITEM, encode({cluster.ids[number]: inventory}))
+
+
+def test_a_manager_with_data_is_terminated_only_with_consent(cluster, capsys):
+    store_volume(cluster, 4)
+    cluster.lose(terminated=[0, 1, 2], reporting=[3, 4])
+
+    with pytest.raises(RequestFailed):
+        recover.run(["--json", "--yes"])
+    assert (json.loads(capsys.readouterr().out)["code"], cluster.existing()) == ("holds-data", [3, 4])
+
+    recover.run(["--yes", "--delete-volumes", "rows"])
+    assert "deletes volume rows" in capsys.readouterr().out
+    assert cluster.forced == [3]
+
+
+def test_the_volumes_are_checked_again_just_before_the_termination(cluster):
+    cluster.lose(terminated=[0, 1, 2], reporting=[3, 4])
+    store_volume(cluster, 4)
+    with pytest.raises(RequestFailed):
+        cluster.recover()
+    assert cluster.existing() == [3, 4]
 
 
 def test_a_recovery_appears_in_the_event_history(cluster):

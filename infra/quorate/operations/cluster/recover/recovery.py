@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import secrets
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Collection, Iterator
 from contextlib import contextmanager
 from typing import TypeVar
 
@@ -24,6 +24,7 @@ from quorate.contract.recovery import (
 from quorate.contract.reports import OLD_SECONDS, Report
 from quorate.errors import Unknown
 from quorate.operations.cluster.documents import Documents
+from quorate.operations.cluster.managers.stored_volumes import require_consent
 from quorate.operations.cluster.recover.choose import (
     AwaitingReports,
     Outage,
@@ -42,10 +43,18 @@ T = TypeVar("T")
 
 
 class Recovery:
-    """Recovers one cluster with the recovery policy. `progress` receives a line for each step."""
+    """Recovers one cluster with the recovery policy. `progress` receives a line for each step.
 
-    def __init__(self, table: RequestTable, progress: Callable[[str], None]) -> None:
-        self._table, self._progress = table, progress
+    `delete_volumes` is the consent to delete local data: None for nothing, empty for everything, or names.
+    """
+
+    def __init__(
+        self,
+        table: RequestTable,
+        progress: Callable[[str], None],
+        delete_volumes: Collection[str] | None = None,
+    ) -> None:
+        self._table, self._progress, self._delete_volumes = table, progress, delete_volumes
         self._documents = Documents(table)
         self._ec2 = table.session.client("ec2", config=CALLS)
         self._autoscaling = table.session.client("autoscaling", config=CALLS)
@@ -78,6 +87,12 @@ class Recovery:
                 if deadline.passed or limits[refusal.awaited].passed:
                     raise
 
+    def check_volumes(self, plan: RecoveryPlan) -> tuple[str, ...]:
+        """Describe the local data that the plan deletes. Raises RequestFailed if that lacks consent."""
+        instances = self._managers() if plan.terminate else {}
+        existing = [name for name in plan.terminate if name in instances and not instances[name].ended]
+        return require_consent(self._table, existing, self._delete_volumes)
+
     def run(self, plan: RecoveryPlan, deadline: Deadline) -> None:
         """Carry out a confirmed plan, and wait until all planned managers are reachable."""
         outage = self._confirm(plan)
@@ -86,6 +101,7 @@ class Recovery:
         self._progress(f"saved the state in {saved.detail} on {plan.survivor}")
         if plan.terminate and saved.phase is SurvivorPhase.SAVED:
             self._confirm(plan)
+            self.check_volumes(plan)
             self._progress(f"terminating {', '.join(plan.terminate)}")
             with asking("ec2 TerminateInstances"):
                 self._ec2.terminate_instances(InstanceIds=list(plan.terminate))
