@@ -19,13 +19,14 @@ from boto3.session import Session
 
 from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.forecasts import DrainForecast
-from quorate.contract.pool_rolls import abandonment_warning, describe_blocking, is_abandoned
+from quorate.contract.pool_rolls import is_abandoned
 from quorate.contract.requests import ROLL, ReasonCode, Request
 from quorate.errors import Failed, UsageError
 from quorate.operations.cluster.follow import RequestFailed, Say, find_open, follow
 from quorate.operations.cluster.pools.group import PoolGroup, PoolInstance
 from quorate.operations.cluster.pools.group_states import GroupState
 from quorate.operations.cluster.pools.roll_heartbeat import RollHeartbeat, RollLost
+from quorate.operations.cluster.pools.roll_record import begin_record, record_to_resume
 from quorate.operations.cluster.pools.scale import (
     LOOK_SECONDS,
     NotReady,
@@ -115,7 +116,7 @@ def outdated_by_pool(
 
 def plan_roll(table: RequestTable, pool: PoolGroup, pace: Pace, request: Request) -> DrainForecast:
     """Forecast every drain and termination of a roll, without changing anything."""
-    roll, behind = _record_to_resume(table, pool, pace), _due(table, pool, pace)
+    roll, behind = record_to_resume(table, pool, resume=pace.resume), _due(table, pool, pace)
     if roll is None and not behind:
         return DrainForecast("")
     # Only a roll that has excluded other work can assume that an open request is its own drain.
@@ -137,7 +138,7 @@ def roll_pool(table: RequestTable, pool: PoolGroup, pace: Pace, request: Request
     Raises Failed after restoring the pool's size and closing the roll. After an interruption, or an unknown
     response, the roll stays open for `pace.resume`.
     """
-    plan, record = plan_roll(table, pool, pace, request), _record_to_resume(table, pool, pace)
+    plan, record = plan_roll(table, pool, pace, request), record_to_resume(table, pool, resume=pace.resume)
     if record is None:
         _require_allowed(pool, plan)
         _renew_warm(pool, request, say)
@@ -147,10 +148,8 @@ def roll_pool(table: RequestTable, pool: PoolGroup, pace: Pace, request: Request
         record = replace(
             request, id=secrets.token_hex(8), kind=ROLL, nodes=(pool.pool,), count=size, renewed=time.time()
         )
-        _begin(table, record, say)
+        begin_record(table, record, say)
         return _Roll(table, pool, pace, request, say, record, plan).run(resumed=False)
-    if not pace.resume:
-        say(pool.pool, f"continuing the abandoned roll that {record.by} began at {record.at}")
     record = replace(record, renewed=time.time())
     if not table.renew_roll(record):
         raise Failed(f"another command has just ended the {record.subject}. Run this command again")
@@ -320,39 +319,6 @@ def _due(table: RequestTable, pool: PoolGroup, pace: Pace) -> list[str]:
 def _require_allowed(pool: PoolGroup, plan: DrainForecast) -> None:
     if plan.refused:
         raise RequestFailed(f"pool {pool.pool} cannot be rolled: {plan.refused}", plan.code)
-
-
-def _record_to_resume(table: RequestTable, pool: PoolGroup, pace: Pace) -> Request | None:
-    """Return the roll that this one continues, if any. Raises Failed if a roll in progress blocks it.
-
-    The pool's abandoned roll is continued even without `pace.resume`, so that its extra nodes are removed.
-    """
-    roll = table.roll()
-    if roll is None:
-        return None
-    if not is_abandoned(roll, time.time()):
-        if not (pace.resume and roll.nodes == (pool.pool,)):
-            raise Failed(describe_blocking(roll))
-        return roll
-    if roll.nodes != (pool.pool,):
-        return None
-    # The autoscaler or `pulumi up` may have resized the pool since.
-    found = pool.size()
-    size = found.desired if pool.autoscaled() else min(max(roll.count, found.smallest), found.largest)
-    return replace(roll, count=size)
-
-
-def _begin(table: RequestTable, record: Request, say: Say) -> None:
-    """Record a new roll. The table holds only one, so this discards another pool's abandoned roll."""
-    if (other := table.roll()) and is_abandoned(other, time.time()):
-        pool = abandonment_warning(other).subject
-        say(
-            pool,
-            f"discarding its abandoned roll. `quorate cluster scale {pool}={other.count}` restores its size",
-        )
-        table.end_roll(other)
-    if not table.begin_roll(record):
-        raise Failed(describe_blocking(table.roll() or record))
 
 
 def _renew_warm(pool: PoolGroup, request: Request, say: Say) -> None:

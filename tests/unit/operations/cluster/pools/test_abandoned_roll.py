@@ -38,20 +38,23 @@ def test_a_recent_roll_blocks_and_states_for_how_long(world, pool):
 
 
 @pytest.mark.parametrize(("autoscaled", "size"), [(False, 4), (True, 5)])
-def test_the_next_roll_continues_an_abandoned_one(world, autoscaled, size):
+def test_an_abandoned_roll_can_still_be_resumed(world, autoscaled, size):
     left_behind(world, "general", abandoned=True)
     world.pool.autoscaled, world.pool.desired = lambda: autoscaled, 5
     world.step(0)
-    world.roll()
+    world.roll(resume=True)
     assert list(world.pool.members.values()) == [NEW] * size and world.table.record is None
 
 
-def test_another_pools_abandoned_roll_is_discarded_with_its_remedy(world):
-    left_behind(world, "batch", abandoned=True)
+@pytest.mark.parametrize("pool", ["general", "batch"])
+def test_a_new_roll_discards_an_abandoned_one_and_keeps_its_extra_nodes(world, pool):
+    left_behind(world, pool, abandoned=True)
+    world.pool.desired = 5
+    world.step(0)
     assert not world.check_roll().refused and world.table.record.id == "old"
     world.roll()
-    assert set(world.pool.members.values()) == {NEW}
-    assert any("scale batch=4" in line for line in world.lines)
+    assert list(world.pool.members.values()) == [NEW] * 5
+    assert any(f"scale {pool}=4" in line for line in world.lines)
 
 
 def test_an_abandoned_roll_waits_for_work_that_began_since(world):

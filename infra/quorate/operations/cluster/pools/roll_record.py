@@ -1,0 +1,46 @@
+"""Begin or resume a pool roll's table item, of which a cluster has only one."""
+
+from __future__ import annotations
+
+import time
+from dataclasses import replace
+
+from quorate.contract.pool_rolls import abandonment_warning, describe_blocking, is_abandoned
+from quorate.contract.requests import Request
+from quorate.errors import Failed
+from quorate.operations.cluster.follow import Say
+from quorate.operations.cluster.pools.group import PoolGroup
+from quorate.operations.cluster.request_table import RequestTable
+
+
+def record_to_resume(table: RequestTable, pool: PoolGroup, *, resume: bool) -> Request | None:
+    """Return the roll that a command continues, if any. Raises Failed if a roll in progress blocks it.
+
+    Only `resume` continues a roll, even an abandoned one. Resuming removes the extra nodes, which another
+    command's consent to delete data does not cover.
+    """
+    roll = table.roll()
+    if roll is None:
+        return None
+    resumed = resume and roll.nodes == (pool.pool,)
+    if not is_abandoned(roll, time.time()):
+        if not resumed:
+            raise Failed(describe_blocking(roll))
+        return roll
+    if not resumed:
+        return None
+    # The autoscaler or `pulumi up` may have resized the pool since.
+    found = pool.size()
+    size = found.desired if pool.autoscaled() else min(max(roll.count, found.smallest), found.largest)
+    return replace(roll, count=size)
+
+
+def begin_record(table: RequestTable, record: Request, say: Say) -> None:
+    """Record a new roll in place of any abandoned one. Raises Failed if another roll is in progress."""
+    if (other := table.roll()) and is_abandoned(other, time.time()):
+        pool = abandonment_warning(other).subject
+        remedy = f"quorate cluster scale {pool}={other.count}"
+        say(pool, f"discarding its abandoned roll. To restore the pool's size later, run `{remedy}`")
+        table.end_roll(other)
+    if not table.begin_roll(record):
+        raise Failed(describe_blocking(table.roll() or record))
