@@ -41,7 +41,7 @@ def test_tasks_that_fail_until_their_dependency_starts_keep_their_volumes(site):
     start(site, 2)
     delay_from = int(time.time()) + 20
     site.create_service("cache", f"--env=DELAY_FROM={delay_from}", command=CACHE)
-    site.tasks("cache", 1)
+    eventually(lambda: site.run_in(site.tasks("cache", 1)[1], "cat /www/ok"))
     site.create_service("app", "--mount=src=uploads,dst=/data", command=APP)
     site.create_service("shards", "--replicas=2", "--mount=src=shard{{.Task.Slot}},dst=/data", command=APP)
     once = ("--restart-condition=on-failure", "--mount=src=migrations,dst=/data")
