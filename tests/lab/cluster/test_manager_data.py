@@ -1,0 +1,71 @@
+"""A manager that runs tasks keeps its disk until an operator consents."""
+
+import time
+
+import pytest
+
+from quorate_lab.lab import Lab
+
+from ..waiting import eventually
+from .conftest import folder
+from .restoring import Site
+
+pytestmark = pytest.mark.part("safety")
+
+
+@pytest.fixture
+def site():
+    with folder() as directory:
+        site = Site(Lab(directory))
+        site.lab.start()
+        site.provision(1, 1, managersSchedulable=True)
+        site.lab.wait_healthy()
+        site.image = site.push_image()
+        site.docker(site.manager(), "network", "create", "--driver=overlay", "inside")
+        yield site
+
+
+def set_hook_timeout(site, group, seconds):
+    scaling = site.aws("autoscaling")
+    for hook in scaling.describe_lifecycle_hooks(AutoScalingGroupName=group)["LifecycleHooks"]:
+        if hook["LifecycleTransition"].endswith("TERMINATING"):
+            keys = {key: hook[key] for key in ("LifecycleHookName", "LifecycleTransition", "DefaultResult")}
+            scaling.put_lifecycle_hook(AutoScalingGroupName=group, HeartbeatTimeout=seconds, **keys)
+
+
+def test_a_stopped_and_started_manager_keeps_its_volume(site):
+    (old,), ec2 = site.hosts("manager"), site.aws("ec2")
+    (group,) = (name for name in site.groups() if "-manager-" in name)
+    home = f"node.labels.quorate.instance=={old.instance_id}"
+    site.create_service("db", "--mount=src=rows,dst=/data", f"--constraint={home}")
+    site.run_in(site.tasks("db", 1)[1], "echo rows >/data/file")
+
+    def states():
+        return {one["InstanceId"]: one["LifecycleState"] for one in site.groups()[group]["Instances"]}
+
+    set_hook_timeout(site, group, 30)
+    ec2.stop_instances(InstanceIds=[old.instance_id])
+    eventually(lambda: states()[old.instance_id] == "Terminating:Retained")
+    set_hook_timeout(site, group, 900)
+    ec2.start_instances(InstanceIds=[old.instance_id])
+
+    remedy = ("replace", old.instance_id, "--interrupt", "--delete-volumes")
+
+    def status_names_the_remedy():
+        status = site.operator.cluster("status")
+        assert " ".join(remedy) in " ".join(status.stdout.split()), status.stdout + status.stderr
+        return True
+
+    eventually(status_names_the_remedy, 150)
+    time.sleep(15)  # An ungated termination follows the demotion within seconds.
+    status = site.operator.cluster("status")
+    print(status.stdout)
+    assert status.returncode == 0 and states()[old.instance_id] == "Terminating:Retained"
+    assert site.run_in(site.tasks("db", 1)[1], "cat /data/file") == "rows"
+    assert "holds volume rows" in " ".join(site.operator.cluster(*remedy[:-1]).stderr.split())
+
+    site.docker(site.manager(), "service", "update", "--detach", f"--constraint-rm={home}", "db")
+    done = site.operator.cluster(*remedy)
+    print(done.stdout, done.stderr)
+    assert done.returncode == 0
+    eventually(lambda: list(states().values()) == ["InService"])
