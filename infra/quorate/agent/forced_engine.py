@@ -9,15 +9,14 @@ A rejoining worker uses the same restart if a forced leave has left its gossip l
 
 from __future__ import annotations
 
-import os
-import signal
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
+from quorate.agent.engine_process import EngineProcess, running_engine
 from quorate.agent.environment import Environment
 from quorate.errors import Unknown
-from quorate.swarm.docker.local_socket import answers, socket_path
+from quorate.swarm.docker.local_socket import answers
 from quorate.swarm.retry import Backoff, Deadline
 
 RESTART_SECONDS = 120.0
@@ -31,20 +30,21 @@ class ForcedEngine:
 
     def mark(self) -> None:
         """Record the running process. Call it before forcing, because the caller can be killed."""
+        process = running_engine(self.environment.docker)
+        if process is None:
+            raise FileNotFoundError("Docker has no PID file. See `journalctl -u docker`")
         self._record.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         new = self._record.with_suffix(".new")
-        new.write_bytes(self._process())
+        new.write_text(_describe(process))
         new.replace(self._record)
 
     def needs_restart(self) -> bool:
-        return self._forced_pid() is not None
+        return self._forced_process() is not None
 
     def restart(self) -> None:
         """Stop the forced process, if it still runs, and wait for systemd to replace it. Raises Unknown."""
-        if pid := self._forced_pid():
-            # The agent's units have dockerd's user ID, so this requires no capability.
-            with suppress(ProcessLookupError):
-                os.kill(pid, signal.SIGTERM)
+        if process := self._forced_process():
+            process.stop()
         for _ in Backoff(first=0.05, most=0.1).rounds(Deadline(RESTART_SECONDS)):
             if not self.needs_restart() and answers(self.environment.docker):
                 return
@@ -55,13 +55,13 @@ class ForcedEngine:
         """The backup unit can write only to this directory."""
         return self.environment.state / "backup/forced-engine"
 
-    def _forced_pid(self) -> int | None:
+    def _forced_process(self) -> EngineProcess | None:
+        process = running_engine(self.environment.docker)
         with suppress(FileNotFoundError):
-            if (forced := self._record.read_bytes()) == self._process():
-                return int(forced.split()[0])
+            if process and self._record.read_text() == _describe(process):
+                return process
         return None
 
-    def _process(self) -> bytes:
-        """Return dockerd's process ID and start time. The ID alone can repeat after a reboot."""
-        file = Path(socket_path(self.environment.docker)).with_name("docker.pid")
-        return b"%s %d" % (file.read_bytes(), file.stat().st_mtime_ns)
+
+def _describe(process: EngineProcess) -> str:
+    return f"{process.pid} {process.started_ns}"

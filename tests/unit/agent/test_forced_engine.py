@@ -3,11 +3,12 @@
 import os
 import signal
 import subprocess
+import sys
 from unittest.mock import Mock
 
 import pytest
 
-from quorate.agent import forced_engine
+from quorate.agent import engine_process, forced_engine
 from quorate.agent.environment import Environment
 from quorate.agent.forced_engine import ForcedEngine
 from quorate.agent.steward.follower import Follower, LocalNode
@@ -23,6 +24,7 @@ def environment(tmp_path):
 def dockerd(environment, monkeypatch):
     monkeypatch.setattr(forced_engine, "answers", lambda _: True)
     monkeypatch.setattr(forced_engine, "RESTART_SECONDS", 0)
+    monkeypatch.setattr(engine_process, "EXIT_SECONDS", 0.2)
     with subprocess.Popen(["sleep", "60"]) as process:
         (environment.run / "docker.pid").write_text(str(process.pid))
         ForcedEngine(environment).mark()
@@ -49,3 +51,16 @@ def test_an_engine_with_the_same_process_id_after_a_reboot_is_not_stopped(enviro
     ForcedEngine(environment).restart()
     dockerd.kill()
     assert dockerd.wait(10) == -signal.SIGKILL
+
+
+def test_an_engine_that_ignores_sigterm_is_killed(environment, dockerd):
+    script = "import signal, time; signal.signal(15, signal.SIG_IGN); print(flush=True); time.sleep(60)"
+    with subprocess.Popen([sys.executable, "-c", script], stdout=subprocess.PIPE) as stuck:
+        stuck.stdout.readline()
+        (environment.run / "docker.pid").write_text(str(stuck.pid))
+        ForcedEngine(environment).mark()
+
+        with pytest.raises(Unknown):  # Nothing starts a successor here.
+            ForcedEngine(environment).restart()
+
+        assert stuck.wait(10) == -signal.SIGKILL
