@@ -13,13 +13,11 @@ import botocore.session
 import pytest
 from hypothesis import HealthCheck, settings
 
-from .parts import PARTS
+from .parts import ENGINE_PARTS, PARTS
 from .shared_methods import shared
 
 PROPERTIES = "properties"
 """The part in which all property tests of `make test` run again, with many more examples."""
-DEBIAN_13 = "debian-13"
-"""The part in which tests marked `every_engine` run again, on Debian 13's Docker Engine."""
 
 # moto, botocore and pulumi_aws leave 800,000 objects for the life of the process. By Python's own thresholds,
 # looking through them for garbage takes a fifth of the time of a test on the lab's cloud.
@@ -80,7 +78,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
     def is_wanted(item: pytest.Item) -> bool:
         part = part_of(item)
-        if wanted in (DEBIAN_13, "engines") and item.get_closest_marker("every_engine"):
+        if wanted in ENGINE_PARTS and item.get_closest_marker("every_engine"):
             return True
         return part == wanted or (part is None and wanted == PROPERTIES and tests_a_property(item))
 

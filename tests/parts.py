@@ -16,12 +16,14 @@ PARTS = {
     "autoscaling-outages": "autoscaling during leader and zone failures",
     "backup": "backups under writes and faults, and recovery from a lost quorum",
     "boots": "boots under faults, and configuration changes on a running cluster",
+    "debian-12": "tests marked `every_engine`, on Debian 12's Docker Engine",
     "debian-13": "tests marked `every_engine`, on Debian 13's Docker Engine",
     "deploy": "`deploy` compared with `docker stack deploy`",
     "drains": "drains under traffic, with the steward killed at each step",
     "engines": "tests marked `every_engine` on Docker Engine 28, mixed engines, and the agent on arm64",
     "eventual-consistency": "every command under stale reads, pagination and throttling",
     "examples": "the stacks in examples/",
+    "frozen-engines": "recovery of a frozen engine, and no restart of one that is only cut off",
     "https": "the HTTPS tutorial and the Traefik example (needs micromamba)",
     "ingress": "listeners, port scans and zone outages behind the load balancer",
     "ingress-order": "no failed request during scaling, drains and rolls",
@@ -41,6 +43,7 @@ PARTS = {
     "restore": "restores onto new instances, under faults",
     "runbooks": "the documented runbooks, executed as written",
     "safety": "data protection, isolated membership repair and the replacement limit",
+    "silent-deaths": "forty silent deaths of managers under a stream of Raft writes",
     "upgrade": "manager replacement and engine upgrades of aged swarms",
     "wordpress": "the WordPress and Galera example",
     "image-disk": "build and inspect a manager disk",
@@ -55,6 +58,8 @@ PARTS = {
     "image-observability": "metrics, logs and events from one VM",
     "image-restore": "backup and restore in two VMs",
 }
+ENGINE_PARTS = {"debian-12": "20.10", "debian-13": "26.1", "engines": "28.5"}
+"""These parts also run the tests marked `every_engine`, on the given Docker Engine."""
 
 
 def command(name):

@@ -28,6 +28,7 @@ from quorate_lab.daemon.client import DaemonClient
 from quorate_lab.daemon.spawn import StartingDaemon, spawn
 from quorate_lab.desired import DesiredCluster
 from quorate_lab.hosts import namespaces, sweep
+from quorate_lab.hosts.engines import engine_root, install_engine, requested_engine
 from quorate_lab.hosts.example_images import EXAMPLE_IMAGES, push_example_image
 from quorate_lab.hosts.host import keep_logs, unit_environment
 from quorate_lab.hosts.registry import push_test_image
@@ -169,8 +170,13 @@ class Lab(DaemonClient):
         return remains
 
     def _start(self, progress: ProgressListener, meanwhile: Callable[[], None] = lambda: None) -> None:
+        if engine := requested_engine():
+            with step(progress, f"Docker Engine {engine}"):
+                engine_root(engine)
         with step(progress, "local cloud"):
             starting = self._spawn(progress)
+            if engine:
+                install_engine(self.names.base_image, engine)
             meanwhile()
             process = starting.wait()
             progress.tell(f"AWS on 127.0.0.1:{process.port}")

@@ -2,19 +2,27 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterator
 
 import pytest
 
 from quorate_lab.daemon import spawn
+from quorate_lab.hosts.engines import ENGINE_VARIABLE, IMAGE_ENGINE
 from quorate_lab.hosts.fork_server import AGENTS, DAEMON, ForkServer
 from quorate_lab.lab import Lab
 
+from ..conftest import part_of
+from ..parts import ENGINE_PARTS
 from .diagnostics import dump_diagnostics
 from .folder_labs import end_labs_of_folder
 from .guard import watch
 
-LONG = {"outages", "test_traces", "test_boots"}
+LONG = {"outages", "test_traces", "test_boots", "test_silent_deaths"}
+CLUSTER_FOLDERS = {"agent", "cluster", "ingress", "outages"}
+IMAGE_ENGINE_PARTS = {None, "drains", "frozen-engines", "leaders", "outages", "replacements", "silent-deaths"}
+"""In these parts and in CI, tests in CLUSTER_FOLDERS run the default image's engine."""
+ENVIRONMENT = pytest.StashKey[pytest.MonkeyPatch]()
 
 
 @pytest.fixture(scope="session", autouse=True)
@@ -46,11 +54,24 @@ def _last_folder(_fork_server: None, _guard: None) -> Iterator[None]:
 
 
 @pytest.hookimpl(wrapper=True)
+def pytest_runtest_setup(item: pytest.Item):
+    """Selects the engine of the labs that this test starts. Other tests use the machine's engine."""
+    item.stash[ENVIRONMENT] = patch = pytest.MonkeyPatch()
+    engine = ENGINE_PARTS.get(item.config.getoption("part")) or os.environ.get(ENGINE_VARIABLE)
+    if not engine and item.path.parent.name in CLUSTER_FOLDERS and part_of(item) in IMAGE_ENGINE_PARTS:
+        engine = IMAGE_ENGINE
+    if engine:
+        patch.setenv(ENGINE_VARIABLE, engine)
+    return (yield)
+
+
+@pytest.hookimpl(wrapper=True)
 def pytest_runtest_teardown(item: pytest.Item, nextitem: pytest.Item | None):
     """Ends a folder's labs after its last test's fixtures, which may still use them."""
     try:
         return (yield)
     finally:
+        item.stash[ENVIRONMENT].undo()
         if nextitem is None or nextitem.path.parent != item.path.parent:
             end_labs_of_folder()
 

@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from quorate.cli.command import Parser
 from quorate.cli.options import duration
 from quorate_lab.cli.options import LONGEST_SECONDS, add_config, lab_parser, overrides
+from quorate_lab.hosts.engines import engine_note
 from quorate_lab.hosts.requirements import ACCESS_PACKAGES, describe_missing
 from quorate_lab.lab import HEALTHY_SECONDS, Lab
 
@@ -15,7 +16,10 @@ DESCRIPTION = """\
 Start the lab and wait for a healthy cluster.
 
 Runs the current project's `lab` stack. Run it again to apply changes or to
-continue after an interruption."""
+continue after an interruption.
+
+Hosts run this machine's Docker Engine, unless QUORATE_LAB_ENGINE selects
+20.10, 26.1 or 28.5, which is then downloaded from Debian."""
 EXAMPLES = """\
 quorate lab up
 quorate lab up --config managers=3 --timeout 10m"""
@@ -49,6 +53,8 @@ def up(lab: Lab, arguments: argparse.Namespace) -> int:
         cluster = lab.up(overrides(arguments.config), steps, arguments.patience)
         if missing := describe_missing(ACCESS_PACKAGES):
             steps.note(f"logins and deployments need {missing}")
+        if note := engine_note(node.engine for node in cluster.nodes):
+            steps.note(note)
         seconds = steps.seconds
     print()
     tree.show(cluster)

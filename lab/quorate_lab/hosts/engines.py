@@ -9,16 +9,41 @@ from __future__ import annotations
 import fcntl
 import os
 import tempfile
+from collections.abc import Iterable
 from pathlib import Path
 from shlex import quote
 
+from quorate.contract.engines import engine_release
 from quorate.errors import Failed, UsageError
 from quorate_lab.hosts.subprocesses import run
 
 SUITES = {"20.10": "bookworm", "26.1": "trixie", "28.5": "forky"}
 """The Debian release that packages each engine, oldest first."""
+IMAGE_ENGINE = "26.1"
+"""The engine of the default node image."""
+ENGINE_VARIABLE = "QUORATE_LAB_ENGINE"
 SOURCE = "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian"
 CACHE = (Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "quorate/engines").resolve()
+
+
+def requested_engine() -> str | None:
+    """Return the engine that the environment selects for new hosts, or None for this machine's own."""
+    version = os.environ.get(ENGINE_VARIABLE) or None
+    if version is not None and version not in SUITES:
+        raise UsageError(f"invalid {ENGINE_VARIABLE} {version!r:.40}: expected one of {', '.join(SUITES)}")
+    return version
+
+
+def engine_note(versions: Iterable[str]) -> str | None:
+    """Return a note if any of the hosts' engine versions differs from the default image's."""
+    releases = {".".join(map(str, engine_release(version)[:2])) for version in versions}
+    others = sorted(releases - {"", IMAGE_ENGINE})
+    if not others:
+        return None
+    return (
+        f"hosts run Docker Engine {' and '.join(others)}, but the default node image has {IMAGE_ENGINE}. "
+        f"To match it, start a new lab with {ENGINE_VARIABLE}={IMAGE_ENGINE}"
+    )
 
 
 def install_engine(image: Path, version: str) -> None:

@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterable
 from concurrent.futures import Future, ThreadPoolExecutor, wait
 from dataclasses import replace
 from ipaddress import IPv4Network
+from pathlib import Path
 from typing import Protocol
 
 from quorate.contract.zone_types import ZoneId
@@ -171,8 +172,8 @@ class Inventory:
         )
         spec = HostSpec(plug, role if role in {MANAGER, WORKER} else "unknown", instance.zone_id)
         host = Host(self.names, self.fabric, spec)
-        cgroup, image = self.names.cgroup(instance.id), self.names.image(instance.image_id)
-        if image.is_dir():
+        cgroup = self.names.cgroup(instance.id)
+        for image in filter(Path.is_dir, (self.names.base_image, self.names.image(instance.image_id))):
             shutil.copytree(image, host.disk, dirs_exist_ok=True)
         host.write_etc({"docker/daemon.json": engine_settings(cgroup, self._storage_driver)})
 

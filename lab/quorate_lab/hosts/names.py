@@ -57,6 +57,11 @@ class Names:
         return self.directory / "images" / image_id
 
     @property
+    def base_image(self) -> Path:
+        """Files that every new host gets before those of its own image. The directory need not exist."""
+        return self.image("base")
+
+    @property
     def logs(self) -> Path:
         """The folder that stays after `down`: the daemon's log and those of hosts that are gone."""
         return self.directory / "log"

@@ -9,10 +9,8 @@ from dataclasses import replace
 from quorate.contract.backups import archive_key, backup_id, manifest_key
 from quorate.contract.restore import RESTORE_PROGRESS_ITEM, read_restore_progress
 from quorate.swarm.backup.store import BackupStore
-from quorate_lab.hosts.engines import install_engine
 from quorate_lab.lab import Lab
 
-from ..agent.conftest import ENGINES
 from ..engine_api import ask
 from ..waiting import eventually
 from .conftest import Witness, folder
@@ -164,12 +162,10 @@ class Site(Witness):
 
 
 @contextmanager
-def running_site(config, managers, workers):
+def running_site(managers, workers):
     with folder() as directory:
         site = Site(Lab(directory))
         site.lab.start()
-        if engine := ENGINES.get(config.getoption("part")):
-            install_engine(site.lab.names.image(IMAGE), engine)
         site.provision(managers, workers)
         site.lab.wait_healthy()
         site.create_database(workers)

@@ -12,14 +12,14 @@ pytestmark = pytest.mark.part("restore")
 
 
 @pytest.fixture
-def site(pytestconfig):
-    with running_site(pytestconfig, managers=3, workers=2) as site:
+def site():
+    with running_site(managers=3, workers=2) as site:
         yield site
 
 
 @pytest.fixture
-def small(pytestconfig):
-    with running_site(pytestconfig, managers=1, workers=1) as site:
+def small():
+    with running_site(managers=1, workers=1) as site:
         yield site
 
 

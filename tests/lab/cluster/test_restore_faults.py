@@ -25,8 +25,8 @@ SWARM = "/var/lib/docker/swarm"
 
 
 @pytest.fixture(scope="module")
-def cluster(pytestconfig):
-    with running_site(pytestconfig, managers=1, workers=1) as site:
+def cluster():
+    with running_site(managers=1, workers=1) as site:
         yield site
 
 

@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 
 from quorate_lab.checkout import ROOT
+from quorate_lab.hosts.engines import IMAGE_ENGINE
 from quorate_lab.lab import Lab
 
 COMMAND = str(ROOT / "scripts/lab")
@@ -68,9 +69,12 @@ def test_up_can_be_interrupted_at_any_moment_and_run_again_to_a_whole_cluster(fo
     done = call(folder, "up")
 
     assert done.returncode == 0, done.stderr
-    assert [line.split("  ")[1] for line in done.stderr.splitlines()] == [
+    steps = [line for line in done.stderr.splitlines() if "Docker Engine" not in line]
+    assert [line.split("  ")[1] for line in steps] == [
         *("local cloud", "Pulumi program", "engines", "joined", "managers reachable", "workers active"),
     ]
+    engine = call(folder, "exec", "ip-10-20-0-4", "--", "dockerd", "--version").stdout
+    assert ("default node image has" in done.stderr) == (f"version {IMAGE_ENGINE}." not in engine)
     assert "quorate-lab  healthy  5 managers 2-2-1, 3 workers" in done.stdout
     assert "may fail: any one zone / 2 nodes" in done.stdout
     assert max(map(len, done.stdout.partition("up in")[0].splitlines())) <= 80
