@@ -82,9 +82,9 @@ test-image-disk: venv ## rebuild and inspect the manager disk
 	@scripts/setup image && scripts/build-image disk manager \
 	&& PYTHONPATH=infra:lab .venv-image/bin/python -m pytest tests/image/contents --confcutdir tests/image -q -k '[manager]'
 
-test-image-swarm: venv ## form a swarm of three VMs
+test-image-swarm: venv ## form a swarm of three VMs, and test the watchdog in it
 	@scripts/setup image && { [ -e .images/manager/disk.qcow2 ] || scripts/build-image disk manager; } \
-	&& $(python) -m pytest tests/image/vms/test_swarm.py -q --timeout 3600
+	&& $(python) -m pytest tests/image/vms/test_swarm.py tests/image/vms/test_watchdog.py -q --timeout 3600
 
 test-image-build: venv ## test interrupted and failed builds, and the Ansible roles
 	@scripts/setup image && $(python) -m pytest tests/image/build -q --timeout 3600

@@ -3,8 +3,10 @@
 join/                        creates or joins the swarm and verifies the membership
 steward/                     the controller: observe, decide, apply
 sampler/                     collects task metrics
+watchdog/                    keeps a manager's engine from freezing
 configure_engine.py          applies the registry mirror, log driver and proxy before Docker starts
 dissolve_without_leader.py   tears down a cluster that has no leader
+engine_process.py            identifies and stops dockerd
 environment.py, timers.py    endpoints, paths and timeouts
 journal.py                   logging
 metadata.py                  IMDSv2 client

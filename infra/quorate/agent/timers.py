@@ -1,4 +1,4 @@
-"""The steward's long timers. Tests shorten them through QUORATE_TIMERS; real nodes use the defaults."""
+"""The agent's timers. Tests change them through QUORATE_TIMERS; real nodes use the defaults."""
 
 from __future__ import annotations
 
@@ -18,6 +18,12 @@ class Timers:
     """Until a leader that cannot reach AWS offers the leadership to another manager."""
     autoscale_warmup: float = 60.0
     """Until a new leader starts to resize pools."""
+    stalled_connection: float = 4.0
+    """Until the watchdog closes a connection to a manager that acknowledges nothing.
+
+    Longer than SwarmKit's send timeout of 2 s. With the poll interval, shorter than the 8 s after which
+    SwarmKit closes a removed member's connection.
+    """
 
 
 DEFAULT_TIMERS = Timers()

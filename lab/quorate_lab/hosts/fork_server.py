@@ -47,6 +47,7 @@ AGENTS = (
     "quorate.agent.backup.schedule",
     "quorate.agent.backup.survivor",
     "quorate.agent.backup.take",
+    "quorate.agent.watchdog.__main__",
 )
 """A node's programs and their deferred imports. `join` already imports everything that `rejoin` needs."""
 

@@ -1,8 +1,8 @@
 """Boot a host as the image's systemd units do: the engine and `join` in parallel, then the steward.
 
 Join restarts if it is killed, but not if it fails. After it succeeds, the sampler starts, as does the steward
-on managers and `rejoin` on workers. They restart whenever they exit. If user data configures the engine, the
-engine waits for `configure_engine` on first boot.
+on managers and `rejoin` on workers. A manager's watchdog does not wait for join. They restart whenever they
+exit. If user data configures the engine, the engine waits for `configure_engine` on first boot.
 """
 
 from __future__ import annotations
@@ -122,6 +122,8 @@ class HostBoot:
             raise
         self._start_thread("engine", self._run_engine)
         self._start_thread("agent", self._run_agent)
+        if self._manages:
+            self._start_thread("watchdog", lambda: self._keep_running("watchdog"))
 
     def power_off(self) -> None:
         """Cuts the power; returns when nothing of the host runs any more."""

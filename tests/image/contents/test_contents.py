@@ -50,6 +50,7 @@ def test_only_a_manager_has_a_steward(node: Host, root: Path, role: str) -> None
     packages = next(root.glob("opt/quorate/lib/python3*/site-packages"))
     managing = role == "manager"
     assert node.file("/usr/lib/systemd/system/quorate-steward.service").exists == managing
+    assert node.file("/usr/lib/systemd/system/quorate-watchdog.service").exists == managing
     assert (packages / "quorate/agent/steward").exists() == managing
     assert (packages / "quorate/agent/join").exists()
 

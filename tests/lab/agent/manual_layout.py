@@ -34,6 +34,7 @@ class ManualLayout:
     retains: bool = False
     """Whether managers' groups retain an instance whose termination nobody answers."""
     pools: dict[str, int] = field(default_factory=lambda: {"general": 3})
+    managers_schedulable: bool = False
     spot: bool = False
     """Whether all pools run on spot capacity. No group rebalances: EC2 alone tells of an interruption."""
 
@@ -104,7 +105,7 @@ class ManualLayout:
             "survive": self.survive,
             "layout": list(self.spread),
             "zones": self.zones,
-            "managers_schedulable": False,
+            "managers_schedulable": self.managers_schedulable,
             "slots": [
                 {"name": name, "zone": zone, "group": f"{CLUSTER}-{name}"} for name, zone in self.slots()
             ],

@@ -9,6 +9,7 @@ import pytest
 from quorate.swarm.state.snapshot import Node
 
 from ..waiting import eventually
+from ..write_stream import steady_writes
 from .cluster import Cluster, MemberWatch
 
 
@@ -19,7 +20,7 @@ def test_terminated_managers_are_replaced_in_their_zones_and_never_below_quorum(
     before = cluster.form()
     follower = next(node for node in before if node.reachable and not node.leader)
     ended: list[Node] = []
-    with MemberWatch(cluster) as watch:
+    with MemberWatch(cluster) as watch, steady_writes(cluster.lab):
         for choose in (lambda: follower, cluster.leader):
             ended.append(eventually(choose))
             cluster.terminate(ended[-1].labels["quorate.instance"])
@@ -40,7 +41,7 @@ def test_a_group_that_replaces_the_leader_costs_no_member(cluster: Cluster) -> N
     """Its successor is a member before it is demoted, and its instance ends after that."""
     cluster.layout.pools.clear()
     cluster.form()
-    with MemberWatch(cluster) as watch:
+    with MemberWatch(cluster) as watch, steady_writes(cluster.lab):
         victim, successor = _replace_leader(cluster)
     assert (watch.fewest, watch.most) == (5, 6)
     promoted, demoted, removed = f"promote {successor}", f"demote {victim.id}", f"remove {victim.id}"
@@ -61,7 +62,7 @@ def test_thirty_leaders_are_replaced_one_after_the_other_and_no_member_is_ever_m
     layout.write_plan()
     cluster.form()
     took = []
-    with MemberWatch(cluster) as watch:
+    with MemberWatch(cluster) as watch, steady_writes(cluster.lab):
         for _ in range(30):
             began = time.monotonic()
             _replace_leader(cluster)

@@ -12,6 +12,7 @@ from quorate.swarm.state.snapshot import Node
 
 from ..timers import shorten_timers
 from ..waiting import eventually
+from ..write_stream import steady_writes
 from .cluster import Cluster, MemberWatch
 
 BIG_PACKETS = ["-p", "tcp", "--dport", "2377", "-m", "length", "--length", "400:65535"]
@@ -30,7 +31,7 @@ def test_silent_instances_are_replaced_while_another_manager_ends(cluster: Clust
     deaf, ended = others[0], others[-1]
     worker = next(node for node in cluster.nodes() if not node.member)
     gone = {_instance(node) for node in (deaf, ended, worker)}
-    with MemberWatch(cluster) as watch:
+    with MemberWatch(cluster) as watch, steady_writes(cluster.lab):
         done = cluster.lab.exec(_instance(deaf), ["iptables", "-I", "INPUT", *BIG_PACKETS, "-j", "DROP"])
         assert done.returncode == 0, done.stderr
         Engine(str(cluster.leading_host().docker_host)).remove_node(worker.id)
@@ -59,7 +60,7 @@ def test_a_voter_that_hears_the_leader_and_cannot_answer_is_replaced(cluster: Cl
     cluster.form()
     leader = cluster.leader()
     voter = next(node for node in cluster.members() if not node.leader)
-    with MemberWatch(cluster) as watch:
+    with MemberWatch(cluster) as watch, steady_writes(cluster.lab):
         cluster.cut_answers(voter, leader)
         unreached = f"{_instance(voter)} is running, but the other managers cannot reach its node {voter.id}"
         eventually(lambda: unreached in cluster.said("steward"), seconds=REPLACED_SECONDS / 2)
@@ -97,7 +98,7 @@ def test_a_manager_is_not_given_up_for_a_successor_that_cannot_answer_the_leader
     eventually(lambda: engine.update_node(newcomer(), role="manager") is None)  # type: ignore[func-returns-value]
     successor = eventually(lambda: node if (node := newcomer()).reachable else None)
     cluster.cut_answers(successor, leader)
-    with MemberWatch(cluster) as watch:
+    with MemberWatch(cluster) as watch, steady_writes(cluster.lab):
         os.kill(steward, signal.SIGCONT)
         gone = {old.id, successor.id}
         eventually(

@@ -7,6 +7,7 @@ import time
 import pytest
 
 from ..waiting import eventually
+from ..write_stream import steady_writes
 from .cluster import Cluster, MemberWatch
 
 BOOT_SECONDS = 75.0  # from launch to join, as on AWS
@@ -48,7 +49,7 @@ def test_all_managers_move_to_other_zones_and_the_goal_never_needs_more_than_the
 ) -> None:
     """Given 1-1-1, when all three zones are exchanged, there are never fewer than three that answer."""
     form(cluster, (1, 1, 1, 0, 0, 0))
-    with MemberWatch(cluster) as watch:
+    with MemberWatch(cluster) as watch, steady_writes(cluster.lab):
         move(cluster, (0, 0, 0, 1, 1, 1), boot_seconds=3.0)
         eventually(cluster.is_whole)
     assert (watch.fewest, watch.most) == (3, 4)

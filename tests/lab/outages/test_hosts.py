@@ -12,6 +12,7 @@ from quorate_lab.checkout import ROOT
 
 from ..cluster.conftest import IMAGE
 from ..waiting import eventually
+from ..write_stream import steady_writes
 from .conftest import OutageWitness
 
 
@@ -33,7 +34,8 @@ def test_a_leader_switched_off_is_followed_by_another_and_boots_from_its_own_dis
     before = five.shape()
     old = eventually(five.led)
     host = five.lab.host(old)
-    first = lab(five, "host", how, host.name)
+    with steady_writes(five.lab):
+        first = lab(five, "host", how, host.name)
     again = lab(five, "host", how, host.name)
     assert (first.returncode, again.returncode) == (0, 0)
     assert again.stdout == f"host {host.name} is already off\n"

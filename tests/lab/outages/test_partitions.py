@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from ..waiting import eventually
+from ..write_stream import steady_writes
 from .conftest import CHANGES, ZONES, OutageWitness
 
 
@@ -14,8 +15,9 @@ def test_the_leaders_zone_cut_off_loses_the_lead_and_a_worker_lost_meanwhile_is_
     clusters = five.cluster_ids()
     old = eventually(five.led)
     cut = five.zone_of(old)
-    five.lab.switches.zone_cut(cut)
-    new = eventually(lambda: five.led(cut))
+    with steady_writes(five.lab):
+        five.lab.switches.zone_cut(cut)
+        new = eventually(lambda: five.led(cut))
     assert new != old
 
     pool = "quorate-lab-worker-general"
@@ -33,8 +35,9 @@ def test_the_leaders_zone_cut_off_loses_the_lead_and_a_worker_lost_meanwhile_is_
     assert five.changes_refused(five.lab.host(old).docker_host, "a node") == {"a node"}
     assert five.changes_refused(five.lab.host(new).docker_host, "a node") == set()
 
-    five.lab.switches.zone_up(cut)
-    five.becomes_whole()
+    with steady_writes(five.lab):
+        five.lab.switches.zone_up(cut)
+        five.becomes_whole()
     assert five.cluster_ids() == clusters
     assert len(five.nodes()) == 8, "a ghost of the lost worker, or a worker too many"
     assert len(after - before) == 1
@@ -50,9 +53,10 @@ def test_the_side_of_two_refuses_every_change_and_the_side_of_three_goes_on(five
     leader = eventually(five.led)
     cut = next(zone for zone in ZONES if zone != five.zone_of(leader))
     inside = [host for host in five.lab.hosts() if host.zone == cut]
-    five.lab.switches.zone_cut(cut)
-    eventually(lambda: five.leaderless(*(zone for zone in ZONES if zone != cut)))
-    eventually(lambda: five.led(cut) == leader)
+    with steady_writes(five.lab):
+        five.lab.switches.zone_cut(cut)
+        eventually(lambda: five.leaderless(*(zone for zone in ZONES if zone != cut)))
+        eventually(lambda: five.led(cut) == leader)
     assert {host.state for host in five.lab.hosts() if host.zone == cut} == {"cut off"}
     assert sum(host.role == "manager" for host in inside) == 2
     assert five.changes_refused(inside[0].docker_host) == set(CHANGES)

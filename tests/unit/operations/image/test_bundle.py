@@ -43,7 +43,7 @@ def test_every_systemd_entry_point_imports_from_the_bundle_alone(node, role, tmp
     modules = set(re.findall(r"python -m (quorate\.\S+)", units))
     assert len(modules) >= 4
     if role == "worker":
-        modules -= {"quorate.agent.steward", "quorate.agent.backup"}
+        modules -= {"quorate.agent.steward", "quorate.agent.backup", "quorate.agent.watchdog"}
         node = shutil.copytree(node, tmp_path / "worker", ignore=shutil.ignore_patterns("steward"))
     else:
         modules.add("quorate.agent.steward.leader")

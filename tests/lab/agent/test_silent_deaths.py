@@ -1,0 +1,142 @@
+"""Repairing managers that died silently never interrupts writes for longer than an election."""
+
+import re
+import time
+from functools import partial
+from itertools import cycle, islice
+from pathlib import Path
+
+import pytest
+
+from quorate.swarm.docker.client import Engine
+from quorate_lab.hosts.engines import IMAGE_ENGINE
+
+from ..cluster.released_agents import install_released_agent
+from ..waiting import eventually
+from ..write_stream import MAX_GAP_SECONDS, SMALL_BYTES, steady_writes, write
+from .silent_deaths import (
+    CLOSE_SECONDS,
+    form_managers,
+    instance_of,
+    kill_silently,
+    launches_suspended,
+    run_on,
+)
+
+LIMITS_PAGE = Path(__file__).parents[3] / "docs/reference/limits.md"
+CATCH_UP_SECONDS = 2.0
+"""The leader sends large writes only to a member that has caught up."""
+
+
+def followers_of_a_zone(cluster, wait):
+    """Kill every manager in the largest zone that does not have the leader."""
+    members, zone = cluster.members(), cluster.leader().labels["quorate.zone"]
+    zones = [node.labels["quorate.zone"] for node in members if node.labels["quorate.zone"] != zone]
+    victims = [node for node in members if node.labels["quorate.zone"] == max(zones, key=zones.count)]
+    kill_silently(cluster, [instance_of(node) for node in victims])
+    return victims
+
+
+def follower_demoted_by_an_operator(cluster, wait):
+    """The removal comes at once, before Swarm or the steward has noticed the death."""
+    victim = next(node for node in cluster.members() if not node.leader)
+    engine = Engine(cluster.leading_host().docker_host)
+    kill_silently(cluster, [instance_of(victim)])
+
+    def demote():
+        engine.update_node(next(node for node in engine.nodes() if node.id == victim.id), role="worker")
+        return True
+
+    wait(demote)
+    return [victim]
+
+
+def leader(cluster, wait):
+    """The followers' send buffers fill with the writes that they forward."""
+    victim = cluster.leader()
+    kill_silently(cluster, [instance_of(victim)])
+    return [victim]
+
+
+def successor_after_its_promotion(cluster, wait):
+    """A manager dies, and its successor dies as soon as it is a Raft member."""
+    members = cluster.members()
+    first, known = next(node for node in members if not node.leader), {node.id for node in members}
+    engine = Engine(cluster.leading_host().docker_host, timeout=3)
+    kill_silently(cluster, [instance_of(first)])
+    cluster.terminate(instance_of(first))
+    successor = wait(lambda: next((n for n in engine.nodes() if n.id not in known and n.reachability), None))
+    kill_silently(cluster, [instance_of(successor)])
+    return [successor]
+
+
+DEATHS = (followers_of_a_zone, follower_demoted_by_an_operator, leader, successor_after_its_promotion)
+
+
+def repair_under_writes(cluster, deaths):
+    with steady_writes(cluster.lab) as writes:
+
+        def wait(condition):
+            found = eventually(lambda: writes.longest_gap() >= MAX_GAP_SECONDS or condition())
+            assert writes.longest_gap() < MAX_GAP_SECONDS, f"no write succeeded for {MAX_GAP_SECONDS:.0f} s"
+            return found
+
+        def keep_writing(seconds):
+            end = time.monotonic() + seconds
+            wait(lambda: writes.resumed_after(end))
+
+        def remove(victim):
+            cluster.terminate(instance_of(victim))
+            wait(lambda: victim.id not in {node.id for node in cluster.nodes_now()})
+            keep_writing(CLOSE_SECONDS + 1)
+
+        for number, death in enumerate(deaths, 1):
+            began = time.monotonic()
+            keep_writing(CATCH_UP_SECONDS)
+            victims = death(cluster, wait)
+            with launches_suspended(cluster, victims):
+                for victim in victims:
+                    remove(victim)
+            wait(cluster.is_whole)
+            # A frozen follower causes no gap, but forwards no write.
+            for host in cluster.managers():
+                wait(partial(write, host.docker_host, SMALL_BYTES))
+            print(f"run {number}, {death.__name__}: longest gap {writes.longest_gap(since=began):.1f} s")
+    log = cluster.said("watchdog")
+    assert "is frozen" not in log
+    assert "ERROR" not in log
+    assert log.count("closed a stalled connection") >= len(deaths)
+    assert "marking it unhealthy" not in cluster.said("steward")
+
+
+@pytest.mark.every_engine
+def test_writes_continue_when_a_silent_manager_is_removed(cluster):
+    form_managers(cluster, (1, 1, 1))
+    repair_under_writes(cluster, [followers_of_a_zone])
+
+
+@pytest.mark.part("silent-deaths")
+@pytest.mark.timeout(3000)
+@pytest.mark.parametrize("spread", [(1, 1, 1), (2, 2, 1)], ids=["three", "five"])
+def test_writes_continue_through_twenty_silent_deaths(cluster, spread):
+    form_managers(cluster, spread)
+    repair_under_writes(cluster, list(islice(cycle(DEATHS), 20)))
+    assert {node.engine[: len(IMAGE_ENGINE)] for node in cluster.nodes()} == {IMAGE_ENGINE}
+
+
+@pytest.mark.part("silent-deaths")
+@pytest.mark.parametrize("spread", [(1, 1, 1), (2, 2, 1)], ids=["three", "five"])
+def test_the_agent_of_0_2_0_stops_writes_until_the_documented_cure(cluster, spread):
+    install_released_agent(cluster.lab.names.image(cluster.layout.image), "877d1ca")
+    form_managers(cluster, spread)
+    addresses = {host.instance_id: host.address for host in cluster.managers()}
+
+    with pytest.raises(AssertionError, match="no write succeeded for"):
+        repair_under_writes(cluster, DEATHS[:1])
+
+    cure = re.search(r"`sudo (ss -K .*?)`", LIMITS_PAGE.read_text())[1]
+    (victim,) = cluster.terminated
+    survivors = [host for host in cluster.managers() if host.docker_host]
+    for host in survivors:
+        run_on(cluster, host.instance_id, *cure.replace("DEAD_ADDRESS", addresses[victim]).split())
+    assert eventually(lambda: write(survivors[0].docker_host, SMALL_BYTES), seconds=2 * MAX_GAP_SECONDS)
