@@ -30,7 +30,7 @@ class EngineProcess:
     def stop(self) -> None:
         """Send SIGTERM, and SIGKILL after EXIT_SECONDS. Never signal a later process.
 
-        Containers outlive a killed dockerd. Its successor stops them with their own grace periods.
+        Containers outlive a killed dockerd. Its successor stops them when it starts.
         """
         # The agent's units have dockerd's user ID, so signals require no capability.
         with suppress(ProcessLookupError):

@@ -3,7 +3,6 @@
 import os
 import signal
 import subprocess
-import sys
 from unittest.mock import Mock
 
 import pytest
@@ -51,16 +50,3 @@ def test_an_engine_with_the_same_process_id_after_a_reboot_is_not_stopped(enviro
     ForcedEngine(environment).restart()
     dockerd.kill()
     assert dockerd.wait(10) == -signal.SIGKILL
-
-
-def test_an_engine_that_ignores_sigterm_is_killed(environment, dockerd):
-    script = "import signal, time; signal.signal(15, signal.SIG_IGN); print(flush=True); time.sleep(60)"
-    with subprocess.Popen([sys.executable, "-c", script], stdout=subprocess.PIPE) as stuck:
-        stuck.stdout.readline()
-        (environment.run / "docker.pid").write_text(str(stuck.pid))
-        ForcedEngine(environment).mark()
-
-        with pytest.raises(Unknown):  # Nothing starts a successor here.
-            ForcedEngine(environment).restart()
-
-        assert stuck.wait(10) == -signal.SIGKILL

@@ -39,7 +39,7 @@ class Connection:
 def list_connections() -> list[Connection]:
     """Return this host's connections to manager ports. Raises Failed.
 
-    Tasks have their own network namespaces, so their connections are not included.
+    Tasks have their own network namespaces, so this includes only those on the host network.
     """
     return _ss("dport", "=", f":{MANAGER_PORT}")
 
@@ -67,7 +67,10 @@ def _ss(*arguments: str) -> list[Connection]:
     for row in _ROW.finditer(result.stdout):
         acknowledged = re.search(r"\bbytes_acked:(\d+)", row["info"])  # omitted while it is 0
         count = int(acknowledged[1]) if acknowledged else 0
-        connections.append(Connection(row["local"], row["peer"], int(row["queued"]), count))
+        local = re.sub(
+            r"%[^:\]]+", "", row["local"]
+        )  # `ss` prints a bound device, but rejects it in a filter
+        connections.append(Connection(local, row["peer"], int(row["queued"]), count))
     return connections
 
 

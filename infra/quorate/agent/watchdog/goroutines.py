@@ -2,12 +2,13 @@
 
 The loop is `Node.Run` in SwarmKit's raft.go. It waits for work in its own `select`, also during a partition
 or after the loss of quorum. On a slow machine it is running or in a system call, or waits for a goroutine
-that is. Only a frozen loop waits in a function that it has called while nothing works on the swarm's state.
+that is. Only a frozen loop waits in a function that it has called while nothing else makes progress.
 """
 
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from dataclasses import dataclass
 from http import HTTPStatus
 
@@ -15,8 +16,18 @@ from quorate.errors import Unknown
 from quorate.swarm.docker.local_socket import ask
 
 RAFT_LOOP = "/manager/state/raft.(*Node).Run("
-STATE_PACKAGES = ("/manager/state/", "etcd/raft", "etcd.io/raft")
-"""Code that the loop may be waiting for: SwarmKit's store, log and transport, and the Raft library."""
+STATE_WORK = (
+    "/manager/state/",
+    "etcd/raft",
+    "etcd.io/raft",
+    "/wal.",
+    "/snap.",
+    "/ioutils.Atomic",
+    "syscall.Fsync",
+)
+"""SwarmKit's store and transport, the Raft library and its files, and writes of the node's key."""
+LOGGER = "/logrus."
+"""Its lock is held while the journal does not read. For other code, `IO wait` means a wait for a peer."""
 DUMP_SECONDS = 20.0
 BLOCKED_STATES = ("semacquire", "sync.", "chan ", "select")
 _HEADER = re.compile(r"goroutine (\d+) [^\[]*\[([^,\]]+)")
@@ -35,11 +46,6 @@ class Goroutine:
     def blocked(self) -> bool:
         return self.state.startswith(BLOCKED_STATES)
 
-    @property
-    def busy(self) -> bool:
-        """Whether it uses or awaits a CPU, or is in a system call. `IO wait` is a wait for the network."""
-        return not self.blocked and self.state != "IO wait"
-
     def calls(self, *names: str) -> bool:
         return any(name in function for function in self.functions for name in names)
 
@@ -52,15 +58,26 @@ def dump_goroutines(docker_host: str) -> str:
     return dump
 
 
-def blocked_raft_loop(dump: str) -> Goroutine | None:
-    """Return the Raft loop if it is blocked. Return None if it is idle, busy, or not in the dump."""
-    goroutines = [goroutine for text in dump.split("\n\n") if (goroutine := _parse(text))]
-    if any(goroutine.busy and goroutine.calls(*STATE_PACKAGES) for goroutine in goroutines):
-        return None
+def parse_dump(dump: str) -> list[Goroutine]:
+    """Return the goroutines of a dump, skipping any text that is not one."""
+    return [goroutine for text in dump.split("\n\n") if (goroutine := _parse(text))]
+
+
+def blocked_raft_loop(goroutines: Iterable[Goroutine]) -> Goroutine | None:
+    """Return the Raft loop if it waits in a function that it has called."""
     for goroutine in goroutines:
         if goroutine.calls(RAFT_LOOP) and goroutine.blocked and RAFT_LOOP not in goroutine.functions[0]:
             return goroutine
     return None
+
+
+def may_be_slow(goroutines: Iterable[Goroutine]) -> bool:
+    """Return whether the loop could be waiting for code that needs only a CPU, a disk or the journal."""
+    return any(
+        goroutine.calls(LOGGER) if goroutine.state == "IO wait" else goroutine.calls(LOGGER, *STATE_WORK)
+        for goroutine in goroutines
+        if not goroutine.blocked
+    )
 
 
 def _parse(text: str) -> Goroutine | None:

@@ -17,7 +17,13 @@ from quorate.agent.engine_process import EngineProcess, running_engine
 from quorate.agent.environment import Environment
 from quorate.agent.journal import Journal
 from quorate.agent.watchdog.connections import close_connection, list_connections
-from quorate.agent.watchdog.goroutines import Goroutine, blocked_raft_loop, dump_goroutines
+from quorate.agent.watchdog.goroutines import (
+    Goroutine,
+    blocked_raft_loop,
+    dump_goroutines,
+    may_be_slow,
+    parse_dump,
+)
 from quorate.agent.watchdog.restarts import RestartHistory
 from quorate.contract.events import EventKind
 from quorate.contract.reports import REPORT_SECONDS
@@ -25,18 +31,17 @@ from quorate.errors import Failed, Unknown
 
 POLL_SECONDS = 5.0
 QUIET_SECONDS = REPORT_SECONDS + 10  # each report writes to the log, so a healthy engine is never dumped
-CONFIRM_SECONDS = 20.0  # how long the loop must stay blocked before each of the two remedies
+DISCONNECT_DUMPS, RESTART_DUMPS = 5, 9  # how many dumps must show a frozen loop before each remedy
 KEPT_DUMPS = 5
 
 
 @dataclass
 class _Suspicion:
-    """A blocked Raft loop. `disconnected` is set once its connections have been closed."""
+    """A blocked Raft loop. `dumps` counts the dumps in which nothing could have released it."""
 
     process: EngineProcess
     loop: Goroutine
-    since: float
-    disconnected: bool = False
+    dumps: int = 0
 
 
 @dataclass
@@ -51,7 +56,7 @@ class EngineMonitor:
 
     def poll(self) -> None:
         """Inspect the engine once, and apply the next remedy if it is frozen."""
-        previous, self._suspicion = self._suspicion, None
+        suspicion, self._suspicion = self._suspicion, None
         process = running_engine(self.environment.docker)
         if not self._log_is_quiet() or process is None:
             return
@@ -61,21 +66,22 @@ class EngineMonitor:
             # A starting engine and an overloaded machine look the same.
             self.journal.warning(f"cannot inspect the Raft loop: {error}", once="loop")
             return
-        loop = blocked_raft_loop(dump)
+        goroutines = parse_dump(dump)
+        loop = blocked_raft_loop(goroutines)
         if loop is None:
             self.journal.info("the Raft log is not changing, but the engine is not frozen", once="loop")
             return
-        if previous is None or (previous.process, previous.loop) != (process, loop):
-            self._suspicion = _Suspicion(process, loop, self.clock())
+        if suspicion is None or (suspicion.process, suspicion.loop) != (process, loop):
+            suspicion = _Suspicion(process, loop)
+        self._suspicion = suspicion
+        if may_be_slow(goroutines):
+            # This proves nothing either way: a frozen engine still serves some reads.
             return
-        self._suspicion = previous
-        if self.clock() - previous.since < CONFIRM_SECONDS:
-            return
-        if previous.disconnected:
-            self._restart(process)
-        else:
+        suspicion.dumps += 1
+        if suspicion.dumps == DISCONNECT_DUMPS:
             self._disconnect(dump)
-            previous.disconnected, previous.since = True, self.clock()
+        elif suspicion.dumps >= RESTART_DUMPS:
+            self._restart(process)
 
     def _log_is_quiet(self) -> bool:
         """Return whether this node has a Raft log that has not changed for QUIET_SECONDS."""

@@ -107,3 +107,16 @@ def test_a_missing_ss_is_a_clear_error(monkeypatch, tmp_path):
 
     with pytest.raises(Failed, match=r"cannot inspect connections.*'ss'"):
         connections.list_connections()
+
+
+def test_only_the_manager_port_is_listed_and_a_refused_close_is_an_error(monkeypatch):
+    row = "ESTAB 0 65663 10.0.0.1%eth0:40000 10.0.0.2:2377 cubic rto:204 bytes_acked:512 segs_out:9\n"
+    run = Mock(return_value=Mock(stdout=row))
+    monkeypatch.setattr(connections.subprocess, "run", run)
+
+    (connection,) = connections.list_connections()
+
+    assert connection == Connection("10.0.0.1:40000", "10.0.0.2:2377", 65663, 512)
+    assert run.call_args.args[0][-3:] == ["dport", "=", ":2377"]
+    with pytest.raises(Failed, match="CAP_NET_ADMIN"):
+        connections.close_connection(connection)

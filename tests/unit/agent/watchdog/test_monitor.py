@@ -1,6 +1,7 @@
 """Only a frozen engine is restarted, after the harmless remedy and with a backoff.
 
-The dumps are excerpts from Engine 26.1: a frozen leader, and a leader that is cut off.
+The dumps are excerpts from real engines: a frozen and a cut-off leader on 26.1, and engines whose log
+output is not being read.
 """
 
 import os
@@ -14,13 +15,13 @@ from quorate.agent.engine_process import EngineProcess
 from quorate.agent.environment import Environment
 from quorate.agent.journal import Journal
 from quorate.agent.watchdog import monitor
-from quorate.agent.watchdog.goroutines import blocked_raft_loop
 from quorate.agent.watchdog.monitor import EngineMonitor
 from quorate.contract.reports import REPORT_SECONDS
 from quorate.errors import Failed, Unknown
 
-FROZEN, CUT_OFF = (
-    (Path(__file__).with_name("dumps") / name).read_text() for name in ("frozen.txt", "cut-off.txt")
+FROZEN, CUT_OFF, JOURNAL_20, JOURNAL_28 = (
+    (Path(__file__).with_name("dumps") / name).read_text()
+    for name in ("frozen.txt", "cut-off.txt", "stalled-journal-20.10.txt", "stalled-journal-28.5.txt")
 )
 SNAPSHOT_WRITER = """
 goroutine 7 [syscall]:
@@ -28,6 +29,11 @@ syscall.Fsync(0x1f)
 \tsyscall/zsyscall_linux_amd64.go:511 +0x25
 github.com/moby/swarmkit/v2/manager/state/raft/storage.(*EncryptedRaftLogger).SaveSnapshot(0xc0)
 \tgithub.com/moby/swarmkit/v2/manager/state/raft/storage/storage.go:216 +0x1a
+"""
+LOG_ALLOCATOR = """
+goroutine 8 [syscall]:
+go.etcd.io/etcd/server/v3/wal.(*filePipeline).alloc(0xc0)
+\tgo.etcd.io/etcd/server/v3/wal/file_pipeline.go:81 +0x1a
 """
 DIALER = next(text for text in CUT_OFF.split("\n\n") if "[IO wait]" in text)
 HOUR = 3600
@@ -90,11 +96,17 @@ def manager(tmp_path, monkeypatch):
         pytest.param(FROZEN, id="on a lock"),
         pytest.param(FROZEN.replace("sync.Mutex.Lock", "semacquire"), id="as Go 1.19 names it"),
         pytest.param(FROZEN.replace("sync.Mutex.Lock", "chan send"), id="on a channel"),
+        pytest.param(JOURNAL_20.replace("[syscall", "[chan send"), id="on Engine 20.10"),
+        pytest.param(JOURNAL_28.replace("[syscall", "[chan send"), id="on Engine 28.5"),
         pytest.param(f"{FROZEN}\n{DIALER}", id="while a peer is being dialled"),
     ],
 )
-def test_a_blocked_raft_loop_is_found(dump):
-    assert blocked_raft_loop(dump).id == 269
+def test_a_blocked_raft_loop_is_restarted(manager, dump):
+    manager.dump.return_value = dump
+
+    manager.run(120)
+
+    assert manager.times("restart")
 
 
 @pytest.mark.parametrize(
@@ -107,6 +119,10 @@ def test_a_blocked_raft_loop_is_found(dump):
         pytest.param(FROZEN + SNAPSHOT_WRITER, id="waiting for a snapshot on a slow disk"),
         pytest.param(FROZEN.replace("267 [select]", "267 [runnable]"), id="waiting for a starved goroutine"),
         pytest.param(FROZEN.replace("(*Node).Run(", "(*Node).Other("), id="no Raft loop"),
+        pytest.param(JOURNAL_20, id="waiting for the journal on Engine 20.10"),
+        pytest.param(JOURNAL_28, id="waiting for the journal on Engine 28.5"),
+        pytest.param(JOURNAL_28.replace("[syscall", "[IO wait"), id="waiting for a non-blocking journal"),
+        pytest.param(FROZEN + LOG_ALLOCATOR, id="waiting for a new log file"),
         pytest.param("", id="empty"),
         pytest.param("goroutine 1 [select]:\n\t\n\n<html>", id="malformed"),
     ],
@@ -169,6 +185,14 @@ def test_one_different_dump_discards_the_evidence(manager, other):
     manager.run(600)
 
     assert manager.steps == []
+
+
+def test_other_work_in_some_dumps_only_delays_the_remedies(manager):
+    manager.dump.side_effect = cycle([FROZEN, FROZEN + SNAPSHOT_WRITER])
+
+    manager.run(200)
+
+    assert manager.steps == [(110, "close"), (150, "restart")]
 
 
 def test_evidence_against_one_process_never_stops_the_one_that_a_restore_started(manager):
