@@ -15,6 +15,8 @@ from quorate.swarm.docker.local_socket import UnixHTTPConnection
 
 MAX_GAP_SECONDS = 30.0
 """Longer than an election, which begins 10 to 20 seconds after the leader fails."""
+SPLIT_VOTE_SECONDS = 50.0
+"""Longer than two elections. Tests that share the CPU and fail the leader allow for a split vote."""
 INTERVAL_SECONDS = 0.3
 TIMEOUT_SECONDS = 5.0
 SMALL_BYTES, LARGE_BYTES = 100, 400_000

@@ -5,7 +5,7 @@ import time
 
 import pytest
 
-from quorate.agent.watchdog.goroutines import blocked_raft_loop
+from quorate.agent.watchdog.goroutines import blocked_raft_loop, parse_dump
 
 from .. import engine_api
 from ..timers import shorten_timers
@@ -64,7 +64,7 @@ def test_closing_its_connections_releases_a_frozen_leader_without_a_restart(clus
     assert eventually(lambda: frozen_events(cluster)) == [("disconnect", host.instance_id)]
     (dump,) = (cluster.lab.names.hosts / host.instance_id / "disk/var/lib/quorate/watchdog").iterdir()
     assert "RemovePeer" in dump.read_text()
-    assert blocked_raft_loop(dump.read_text())
+    assert blocked_raft_loop(parse_dump(dump.read_text()))
 
 
 def test_a_frozen_leader_is_restarted_if_its_connections_cannot_be_closed(cluster):
@@ -102,6 +102,7 @@ def test_a_leader_that_is_cut_off_for_ten_minutes_keeps_its_engine_and_tasks(clu
 
     assert processes(cluster, host) == before
     assert "is frozen" not in cluster.said("watchdog")
+    assert "the engine is not frozen" in cluster.log(host.instance_id, "watchdog")
     cluster.lab.switches.zone_up(host.zone)
     eventually(cluster.is_whole)
     assert processes(cluster, host)[0] == before[0]
@@ -118,3 +119,4 @@ def test_a_manager_without_a_quorum_keeps_its_engine_and_tasks(cluster):
 
     assert processes(cluster, survivor) == before
     assert "is frozen" not in cluster.said("watchdog")
+    assert "the engine is not frozen" in cluster.log(survivor.instance_id, "watchdog")

@@ -20,12 +20,11 @@ from .silent_deaths import (
     instance_of,
     kill_silently,
     launches_suspended,
+    log_indexes,
     run_on,
 )
 
 LIMITS_PAGE = Path(__file__).parents[3] / "docs/reference/limits.md"
-CATCH_UP_SECONDS = 2.0
-"""The leader sends large writes only to a member that has caught up."""
 
 
 def followers_of_a_zone(cluster, wait):
@@ -81,18 +80,20 @@ def repair_under_writes(cluster, deaths):
             assert writes.longest_gap() < MAX_GAP_SECONDS, f"no write succeeded for {MAX_GAP_SECONDS:.0f} s"
             return found
 
-        def keep_writing(seconds):
-            end = time.monotonic() + seconds
-            wait(lambda: writes.resumed_after(end))
-
         def remove(victim):
             cluster.terminate(instance_of(victim))
             wait(lambda: victim.id not in {node.id for node in cluster.nodes_now()})
-            keep_writing(CLOSE_SECONDS + 1)
+            closed = time.monotonic() + CLOSE_SECONDS + 1
+            wait(lambda: writes.resumed_after(closed))
+
+        def wait_for_logs():
+            """A repair ends when the successor holds the log. Until then, it is not a working voter."""
+            newest = max(log_indexes(cluster))
+            wait(lambda: min(log_indexes(cluster)) > newest)
 
         for number, death in enumerate(deaths, 1):
+            wait_for_logs()
             began = time.monotonic()
-            keep_writing(CATCH_UP_SECONDS)
             victims = death(cluster, wait)
             with launches_suspended(cluster, victims):
                 for victim in victims:

@@ -12,7 +12,7 @@ from quorate_lab.checkout import ROOT
 
 from ..cluster.conftest import IMAGE
 from ..waiting import eventually
-from ..write_stream import steady_writes
+from ..write_stream import SPLIT_VOTE_SECONDS, steady_writes
 from .conftest import OutageWitness
 
 
@@ -34,7 +34,7 @@ def test_a_leader_switched_off_is_followed_by_another_and_boots_from_its_own_dis
     before = five.shape()
     old = eventually(five.led)
     host = five.lab.host(old)
-    with steady_writes(five.lab):
+    with steady_writes(five.lab, SPLIT_VOTE_SECONDS):
         first = lab(five, "host", how, host.name)
     again = lab(five, "host", how, host.name)
     assert (first.returncode, again.returncode) == (0, 0)
@@ -42,9 +42,10 @@ def test_a_leader_switched_off_is_followed_by_another_and_boots_from_its_own_dis
     assert five.lab.host(old).state == "off"
     assert eventually(lambda: next((h for h, _ in five.heads() if h not in {"", old}), None))
 
-    assert lab(five, "host", "start", host.name).stdout == f"host {host.name} boots\n"
-    assert lab(five, "host", "start", host.name).stdout == f"host {host.name} is already on\n"
-    five.becomes_whole()
+    with steady_writes(five.lab):
+        assert lab(five, "host", "start", host.name).stdout == f"host {host.name} boots\n"
+        assert lab(five, "host", "start", host.name).stdout == f"host {host.name} is already on\n"
+        five.becomes_whole()
     five.regains(before)
     assert five.lab.host(old).instance_id == host.instance_id
     engine = (five.lab.names.hosts / host.instance_id / "log/engine.log").read_text()

@@ -14,7 +14,7 @@ from quorate_lab.lab import Lab
 
 from ..cluster.conftest import folder
 from ..waiting import eventually
-from ..write_stream import steady_writes
+from ..write_stream import SPLIT_VOTE_SECONDS, steady_writes
 from .conftest import CHANGES, QUICK, OutageWitness
 
 pytestmark = [pytest.mark.part("outages"), pytest.mark.timeout(1800)]
@@ -67,7 +67,10 @@ def drill(seen: OutageWitness, *words: str) -> dict[str, str]:
 
 
 def test_three_over_three_lose_any_one_zone():
-    with managers_alone(dict.fromkeys(FIVE_ZONES[:3], 1), "zone") as seen, steady_writes(seen.lab):
+    with (
+        managers_alone(dict.fromkeys(FIVE_ZONES[:3], 1), "zone") as seen,
+        steady_writes(seen.lab, SPLIT_VOTE_SECONDS),
+    ):
         before = seen.shape()
         for zone in FIVE_ZONES[:3]:
             seen.lab.switches.zone_down(zone)

@@ -9,14 +9,14 @@ from quorate_lab.drill.rehearse import drill
 from quorate_lab.progress_listener import SilentListener
 
 from ..waiting import eventually
-from ..write_stream import steady_writes
+from ..write_stream import SPLIT_VOTE_SECONDS, steady_writes
 from .conftest import ZONES, OutageWitness
 
 
 @pytest.mark.part("outages")
 def test_a_zone_may_be_lost_and_with_a_second_one_nobody_leads_until_the_first_returns(five: OutageWitness):
     first, second, _ = ZONES
-    with steady_writes(five.lab):
+    with steady_writes(five.lab, SPLIT_VOTE_SECONDS):
         five.lab.switches.zone_down(first)
     lose_the_next_and_let_it_return(five, first, second)
 
