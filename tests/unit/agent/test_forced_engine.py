@@ -7,7 +7,7 @@ from unittest.mock import Mock
 
 import pytest
 
-from quorate.agent import forced_engine
+from quorate.agent import engine_process, forced_engine
 from quorate.agent.environment import Environment
 from quorate.agent.forced_engine import ForcedEngine
 from quorate.agent.steward.follower import Follower, LocalNode
@@ -23,6 +23,7 @@ def environment(tmp_path):
 def dockerd(environment, monkeypatch):
     monkeypatch.setattr(forced_engine, "answers", lambda _: True)
     monkeypatch.setattr(forced_engine, "RESTART_SECONDS", 0)
+    monkeypatch.setattr(engine_process, "EXIT_SECONDS", 0.2)
     with subprocess.Popen(["sleep", "60"]) as process:
         (environment.run / "docker.pid").write_text(str(process.pid))
         ForcedEngine(environment).mark()
