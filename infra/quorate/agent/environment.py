@@ -52,6 +52,11 @@ class Environment:
         """The sampler's history of resource usage per service."""
         return self.state / "sampler/history.jsonl"
 
+    @property
+    def mount_ledger(self) -> Path:
+        """The sampler's record of the data that tasks have mounted on this node."""
+        return self.state / "sampler/mounts.json"
+
 
 def read_environment(variables: Mapping[str, str] = os.environ) -> Environment:
     """Read the QUORATE_* environment variables, using defaults for any that are unset."""

@@ -9,7 +9,7 @@ from quorate.contract.inventory import read_inventory
 def may_hold_data(environment: Environment) -> bool:
     """Return whether the sampler has recorded a volume or a bind mount. An unreadable record counts."""
     try:
-        return bool(read_inventory(environment.history.with_name("mounts.json").read_bytes()))
+        return bool(read_inventory(environment.mount_ledger.read_bytes()))
     except FileNotFoundError:
         return False
     except (OSError, ValueError):

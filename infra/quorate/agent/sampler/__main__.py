@@ -27,7 +27,7 @@ def main() -> int:
     history = HistoryFile(environment.history, journal)
     sampler = Sampler(TaskContainers(environment.docker), history, journal)
     managers = ManagerAddresses(environment.docker)
-    ledger, kept = environment.history.with_name("mounts.json"), environment.state / kept_volumes.DIRECTORY
+    ledger, kept = environment.mount_ledger, environment.state / kept_volumes.DIRECTORY
     inventory = InventoryReader(environment.docker, ledger, journal, kept=kept)
     try:
         server = SampleServer((EVERY_ADDRESS, SAMPLES_PORT), sampler, history, managers.includes, inventory)
