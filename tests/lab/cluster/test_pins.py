@@ -23,7 +23,7 @@ PIN = "node.labels.quorate.instance=="
 
 
 class Shop:
-    """A stack with a database, on a cluster with one manager and two workers."""
+    """A stack with a database, on a cluster with one manager."""
 
     def __init__(self, site, directory, image):
         self.site, self.directory, self.image = site, directory, image
@@ -86,11 +86,11 @@ class Shop:
 
 
 @contextmanager
-def running_shop(directory, **keys):
+def running_shop(directory, workers=2, **keys):
     with folder() as lab_directory:
         site = Site(Lab(lab_directory))
         site.lab.start()
-        site.provision(1, 2, access="session-manager", **{"pinVolumes": True, **keys})
+        site.provision(1, workers, access="session-manager", **{"pinVolumes": True, **keys})
         site.lab.wait_healthy()
         yield Shop(site, directory, site.push_image())
 
@@ -152,10 +152,11 @@ def test_only_an_operator_moves_or_releases_a_pin(tmp_path):
         other = shop.other_worker(home).instance_id
 
         # Without its pin, the task can only start on the other node.
-        site.docker(site.manager(), "node", "update", "--availability=pause", home)
+        node = shop.task()["NodeID"]
+        site.docker(site.manager(), "node", "update", "--availability=pause", node)
         shop.deploy_with_docker(shop.file("2"))
         eventually(lambda: shop.pinned_to() == home)
-        site.docker(site.manager(), "node", "update", "--availability=active", home)
+        site.docker(site.manager(), "node", "update", "--availability=active", node)
         eventually(lambda: site.host_of(shop.task()).instance_id == home)
         assert shop.rows() == "rows"
         site.docker(site.lab.host(other).docker_host, "volume", "create", "shop_rows")
@@ -171,10 +172,9 @@ def test_only_an_operator_moves_or_releases_a_pin(tmp_path):
         site.aws("ec2").terminate_instances(InstanceIds=[home])
         advice = shop.warning("pin-instance-gone")
         shop.assert_stays_stopped()
-        assert (
-            shop.deployer.deploy(shop.file("2"), "--json").document["problems"][0]["code"]
-            == "pin-instance-gone"
-        )
+        eventually(lambda: node not in {one["ID"] for one in site.nodes()})
+        (problem,) = shop.deployer.deploy(shop.file("2"), "--json").document["problems"]
+        assert problem["code"] == "pin-instance-gone"
         shop.follow_advice(advice)
         assert shop.rows() == ""
         second = shop.write_rows()
@@ -226,3 +226,17 @@ def test_pins_and_ecr_renewals_restart_and_rerun_nothing(tmp_path):
         eventually(lambda: shop.pinned_to() == home and shop.rows() == "rows")
         await_renewal()
         assert (shop.rows(), finished(), len(runs)) == ("rows", runs, 2)
+
+
+def test_replacing_a_manager_with_delete_volumes_releases_its_pin(tmp_path):
+    with running_shop(tmp_path, workers=1, managersSchedulable=True) as shop:
+        (worker,) = shop.site.hosts("worker")
+        shop.run("drain", worker.instance_id)
+        shop.deploy(shop.file("1"))
+        home = shop.write_rows()
+        assert shop.pinned_to() == home != worker.instance_id
+
+        shop.run("replace", home, "--interrupt", "--delete-volumes", "shop_rows")
+
+        eventually(lambda: shop.pinned_to() not in {home, None})
+        assert shop.rows() == ""
