@@ -161,9 +161,9 @@ class RequestTable:
         roll = self.roll()
         return None if roll is None or is_abandoned(roll, time.time()) else roll
 
-    def renew_roll(self, request: Request) -> bool:
-        """Update the record of this roll. Return False if it has ended."""
-        return self._replace(request, ROLL_ITEM, request)
+    def renew_roll(self, request: Request, previous: Request | None = None) -> bool:
+        """Update the record of this roll, or take over `previous`. Return False if that has ended."""
+        return self._replace(request, ROLL_ITEM, previous or request)
 
     def begin_roll(self, request: Request) -> bool:
         """Record a roll unless one already exists. Return whether it was recorded."""

@@ -26,7 +26,7 @@ from quorate.operations.cluster.follow import RequestFailed, Say, find_open, fol
 from quorate.operations.cluster.pools.group import PoolGroup, PoolInstance
 from quorate.operations.cluster.pools.group_states import GroupState
 from quorate.operations.cluster.pools.roll_heartbeat import RollHeartbeat, RollLost
-from quorate.operations.cluster.pools.roll_record import begin_record, record_to_resume
+from quorate.operations.cluster.pools.roll_record import begin_record, record_to_resume, take_over
 from quorate.operations.cluster.pools.scale import (
     LOOK_SECONDS,
     NotReady,
@@ -150,10 +150,7 @@ def roll_pool(table: RequestTable, pool: PoolGroup, pace: Pace, request: Request
         )
         begin_record(table, record, say)
         return _Roll(table, pool, pace, request, say, record, plan).run(resumed=False)
-    record = replace(record, renewed=time.time())
-    if not table.renew_roll(record):
-        raise Failed(f"another command has just ended the {record.subject}. Run this command again")
-    return _Roll(table, pool, pace, request, say, record, plan).run(resumed=True)
+    return _Roll(table, pool, pace, request, say, take_over(table, record), plan).run(resumed=True)
 
 
 @dataclass
@@ -250,7 +247,9 @@ class _Roll:
         self._heartbeat.require_held()
         if pool.size().desired > size:
             # An old node has been terminated by AWS, or an interrupted roll had launched more.
-            scale_in(self.table, pool, size, self.request, self.say)
+            scale_in(
+                self.table, pool, size, self.request, self.say, require_held=self._heartbeat.require_held
+            )
 
     def _left(self) -> list[str]:
         """Return the instances still to replace. One that the plan did not cover waits for the next roll."""
@@ -277,9 +276,17 @@ class _Roll:
         return new
 
     def _terminate(self, instances: list[str], *, replaced: bool = False) -> None:
-        self._heartbeat.require_held()
         going = dict.fromkeys(instances, "")
-        empty_and_end(self.table, self.pool, going, self.request, self.say, plan=self.plan, replaced=replaced)
+        empty_and_end(
+            self.table,
+            self.pool,
+            going,
+            self.request,
+            self.say,
+            plan=self.plan,
+            replaced=replaced,
+            require_held=self._heartbeat.require_held,
+        )
 
     def _roll_back(self) -> str:
         """Remove spare nodes or launch missing ones, and describe the state of the pool."""
@@ -298,7 +305,10 @@ class _Roll:
             # Prefer to keep old nodes, then schedulable new nodes, oldest first.
             ids = [one.id for one in pool.instances()]
             ids.sort(key=lambda one: (one not in self.plan.chosen, not states.get(one)))
-            empty_and_end(table, pool, dict.fromkeys(ids[size:], ""), self.request, self.say)
+            spare = dict.fromkeys(ids[size:], "")
+            empty_and_end(
+                table, pool, spare, self.request, self.say, require_held=self._heartbeat.require_held
+            )
         except Failed as error:
             return (
                 f"{old}. The spare nodes could not be removed ({error}): run "

@@ -54,7 +54,9 @@ class RollHeartbeat:
         """Raise RollLost if the roll was abandoned, as on a suspended laptop, or ended by another command."""
         roll = self._record
         if self._ended:
-            raise RollLost(f"another command has ended the {roll.subject}. Check `quorate cluster status`")
+            raise RollLost(
+                f"another command has ended or resumed the {roll.subject}. Check `quorate cluster status`"
+            )
         if is_abandoned(roll, time.time()):
             raise RollLost(
                 f"the {roll.subject} stopped, because this command could not reach the cluster for "

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import secrets
 import time
 from dataclasses import replace
 
@@ -33,6 +34,14 @@ def record_to_resume(table: RequestTable, pool: PoolGroup, *, resume: bool) -> R
     found = pool.size()
     size = found.desired if pool.autoscaled() else min(max(roll.count, found.smallest), found.largest)
     return replace(roll, count=size)
+
+
+def take_over(table: RequestTable, roll: Request) -> Request:
+    """Give a resumed roll a new ID, so that its previous command can neither renew nor end it."""
+    record = replace(roll, id=secrets.token_hex(8), renewed=time.time())
+    if not table.renew_roll(record, roll):
+        raise Failed(f"another command has just ended or resumed the {roll.subject}. Run this command again")
+    return record
 
 
 def begin_record(table: RequestTable, record: Request, say: Say) -> None:

@@ -8,7 +8,7 @@ operation resumes from the state of AWS, the table and the swarm.
 from __future__ import annotations
 
 import time
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
@@ -256,6 +256,7 @@ def scale_in(
     say: Say,
     *,
     plan: DrainForecast | None = None,
+    require_held: Callable[[], None] = lambda: None,
 ) -> Scaling:
     """Drain and terminate the nodes that the steward chooses, or has chosen in `plan`."""
     plan = plan or _plan_scale_in(table, pool, size, request)
@@ -269,7 +270,9 @@ def scale_in(
     say(pool.pool, f"scaling from {len(before.staying)} to {size} nodes")
     for note in plan.notes:
         say(pool.pool, note)
-    empty_and_end(table, pool, plan.chosen, request, say, plan=plan, just_checked=True)
+    empty_and_end(
+        table, pool, plan.chosen, request, say, plan=plan, just_checked=True, require_held=require_held
+    )
     return Scaling(pool.pool, before.desired, size, went=tuple(plan.chosen))
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import secrets
 import time
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 
 from quorate.contract.forecasts import DrainForecast
@@ -68,6 +68,7 @@ def empty_and_end(
     replaced: bool = False,
     plan: DrainForecast | None = None,
     just_checked: bool = False,
+    require_held: Callable[[], None] = lambda: None,
 ) -> None:
     """Drain and terminate the instances that are the keys of `going`.
 
@@ -76,12 +77,14 @@ def empty_and_end(
 
     `plan` is the forecast from before the operation: services that were healthy then have to be healthy
     before each step. With `just_checked`, it also serves as the check before the first drain. With
-    `replaced`, the group launches other instances in their place.
+    `replaced`, the group launches other instances in their place. `require_held` raises if the caller may no
+    longer change the pool.
     """
     left, cleared = list(going), plan if just_checked else None
     while left:
         cleared = cleared or _await_clearance(table, pool, left, request, say, plan=plan)
         batch = [one for one in left if one not in cleared.replicated[1:]]
+        require_held()
         try:
             run_on_nodes(table, request, "drain", (cleared.chosen[one] for one in batch), say)
             # A task or a user may have created a volume, or protected an instance, during the drain.
@@ -90,10 +93,12 @@ def empty_and_end(
             for instance in (one for one in batch if one not in later):
                 if clearance.expired:
                     break  # The next round asks the gate again.
+                require_held()
                 terminate(pool, instance, clearance, replaced=replaced)
                 left.remove(instance)
                 say(instance, "is being terminated")
         except Failed:
+            require_held()
             reactivate(table, request, [one for one in batch if one in left and one in cleared.active], say)
             raise
         cleared = None

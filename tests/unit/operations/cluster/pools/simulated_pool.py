@@ -173,10 +173,11 @@ class Table:
         self.record = self.record or record
         return self.record is record
 
-    def renew_roll(self, record):
-        if self.record and self.record.id == record.id:
+    def renew_roll(self, record, previous=None):
+        if self.record and self.record.id == (previous or record).id:
             self.record = record
         return self.record is record
 
     def end_roll(self, record):
-        self.record = None
+        if self.record and self.record.id == record.id:
+            self.record = None

@@ -13,7 +13,7 @@ from quorate.errors import Failed, Unknown
 from quorate.operations.cluster.pools import roll_heartbeat
 from quorate.operations.cluster.pools.roll_heartbeat import RollHeartbeat, RollLost
 
-from .simulated_pool import NEW, World
+from .simulated_pool import NEW, ORIGINAL, World
 
 
 @pytest.fixture
@@ -76,6 +76,47 @@ def test_a_roll_that_wakes_up_after_it_was_abandoned_changes_nothing_more(world,
     with pytest.raises(RollLost, match="--resume"):
         world.roll()
     assert world.pool.writes == [5] and world.table.record.count == 4
+
+
+def test_a_roll_that_wakes_up_after_a_drain_does_not_terminate_the_node(world, monkeypatch):
+    def suspend_during_the_drain():
+        if world.table.drains:
+            monkeypatch.setattr(
+                roll_heartbeat, "time", SimpleNamespace(time=lambda: 2000 + ABANDONED_SECONDS)
+            )
+
+    world.on_step = suspend_during_the_drain
+    with pytest.raises(RollLost, match="--resume"):
+        world.roll()
+    assert world.pool.members.keys() >= set(ORIGINAL)
+    assert world.request.kind == "drain", "another command may rely on the drain"
+
+
+def test_a_roll_that_wakes_up_before_a_drain_does_not_start_it(world, monkeypatch):
+    def suspend_during_the_last_check():
+        if world.pool.writes and world.check:
+            monkeypatch.setattr(
+                roll_heartbeat, "time", SimpleNamespace(time=lambda: 2000 + ABANDONED_SECONDS)
+            )
+
+    world.on_step = suspend_during_the_last_check
+    with pytest.raises(RollLost):
+        world.roll()
+    assert world.table.drains == []
+
+
+def test_a_command_that_wakes_up_cannot_renew_or_end_the_roll_that_another_has_resumed(world):
+    left_behind(world, "general", abandoned=False)
+    first, renewed = world.table.record, []
+
+    def wake_up():
+        renewed.append(world.table.renew_roll(first))
+        world.table.end_roll(first)
+        assert world.table.record is not None
+
+    world.on_step = lambda: world.pool.writes and wake_up()
+    world.roll(resume=True)
+    assert renewed and not any(renewed)
 
 
 def test_heartbeats_continue_while_the_command_waits_and_after_a_failed_one(monkeypatch):

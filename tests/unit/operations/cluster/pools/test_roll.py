@@ -102,7 +102,7 @@ def test_a_node_that_the_leader_had_not_reported_before_a_roll_is_replaced_like_
         return reported.pop() if reported else dict.fromkeys(pool.there, True)
 
     def drained(
-        _: object, group: Pool, going: Mapping[str, str], *_more: object, replaced=False, plan=None
+        _: object, group: Pool, going: Mapping[str, str], *_more: object, replaced=False, **_options
     ) -> None:
         for one in going:
             group.end(one, replaced=replaced)
@@ -142,7 +142,7 @@ def balanced(monkeypatch: pytest.MonkeyPatch, looks: int) -> tuple[Any, Any]:
     table = BalancedTable(pool, looks)
 
     def drained(
-        _: object, group: Pool, going: Mapping[str, str], *_more: object, replaced=False, plan=None
+        _: object, group: Pool, going: Mapping[str, str], *_more: object, replaced=False, **_options
     ) -> None:
         for one in going:
             table.went[one] = [other for other in pool.there if other not in {one, *table.unhealthy()}]
