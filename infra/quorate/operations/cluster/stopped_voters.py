@@ -77,10 +77,12 @@ def compare(report: Report, instances: Mapping[str, Mapping[str, Any]]) -> Voter
         one.zone for one in report.managers if one.reachable and states.get(one.name) == "running"
     )
     # A roll terminates one extra voter at a time, after its successor has joined. The others keep the quorum.
+    # A leader steps down first, so its successor has reported by then.
     rolled = (
         len(stopped) == 1
         and stopped[0].state in TERMINATED
         and stopped[0].reachable
+        and stopped[0].name != report.leader
         and running == Counter(report.planned)
         and 2 * running.total() > len(report.managers)
     )

@@ -13,8 +13,9 @@ from quorate.cli.cluster import main
 from quorate.contract.pool_rolls import ABANDONED_SECONDS, OLDER_COMMAND_SECONDS, abandonment_event
 from quorate.contract.reports import Report, ReportedManager, ReportedWarning
 from quorate.contract.requests import Request
-from quorate.errors import Unknown
+from quorate.errors import Failed, Unknown
 from quorate.operations.cluster import stopped_voters
+from quorate.operations.cluster.pools.roll_record import take_over
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.cloud.dynamodb import CoordinationTable
@@ -144,6 +145,14 @@ def test_a_manager_that_a_roll_has_just_replaced_is_no_contradiction(cluster, vo
     assert found.code == 0 and CLAIM in found.text and "EC2 shows" not in found.text
 
 
+def test_a_leader_that_is_terminated_during_a_roll_is_a_contradiction(cluster, voters, run):
+    leader = cluster.launch("a0")
+    cluster.report([*voters, leader])
+    cluster.terminate(leader)
+    found = run("status")
+    assert found.code == 1 and "survives" not in found.text
+
+
 def test_a_lone_manager_that_is_terminated_while_it_votes_is_a_contradiction(cluster, voters, run):
     old = cluster.launch("a0")
     cluster.report([old, voters[0]])
@@ -210,6 +219,16 @@ def test_a_heartbeat_does_not_recreate_an_ended_roll(cluster, voters):
     assert cluster.table.renew_roll(replace(record, renewed=7)) and cluster.table.roll().renewed == 7
     cluster.table.end_roll(record)
     assert not cluster.table.renew_roll(record) and cluster.table.roll() is None
+
+
+def test_only_one_command_takes_over_a_roll(cluster, voters):
+    first = roll(100, 50)
+    cluster.table.begin_roll(first)
+    second = take_over(cluster.table, first)
+    with pytest.raises(Failed, match="resumed"):
+        take_over(cluster.table, first)
+    cluster.table.end_roll(first)
+    assert not cluster.table.renew_roll(first) and cluster.table.roll() == second
 
 
 def test_an_abandoned_roll_that_the_leader_has_recorded_is_listed_once(cluster, voters, run):
