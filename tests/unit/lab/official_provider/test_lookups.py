@@ -1,0 +1,29 @@
+"""Lookups that an ordinary stack does not trigger work with the official provider."""
+
+import pytest
+
+from quorate.errors import QuorateError
+
+pytestmark = pytest.mark.part("official-provider")
+
+
+def tagged_image(ec2, engine):
+    image = ec2.register_image(Name=f"engine {engine}", Architecture="x86_64", RootDeviceName="/dev/xvda")
+    ec2.create_tags(Resources=[image["ImageId"]], Tags=[{"Key": "quorate:engine", "Value": engine}])
+    return image["ImageId"]
+
+
+def test_an_engine_downgrade_is_refused(account):
+    ec2 = account.aws("ec2")
+    old, current = tagged_image(ec2, "20.10.24"), tagged_image(ec2, "26.1.5")
+    tags = [{"Key": "quorate:cluster", "Value": "shop"}, {"Key": "quorate:slot", "Value": "manager-a-1"}]
+    ec2.run_instances(
+        ImageId=current,
+        InstanceType="t3.medium",
+        MinCount=1,
+        MaxCount=1,
+        TagSpecifications=[{"ResourceType": "instance", "Tags": tags}],
+    )
+
+    with pytest.raises(QuorateError, match="older major engine version"):
+        account.run("preview", {"cluster": "shop", "image": old})
