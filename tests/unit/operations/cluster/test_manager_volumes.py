@@ -71,3 +71,20 @@ def test_a_roll_under_an_older_leader_passes_its_consent_to_the_new_one(monkeypa
     request = Request("r", ROLL_MANAGERS, ("i-1",), interrupt=True, delete_volumes=())
     older_leader.roll(None, request, {"i-1": Mock()}, lambda *_: None)
     assert repeat.call_args.args[1:4] == (request, "replace", ["i-1"])
+
+
+def test_a_roll_under_an_older_leader_checks_only_managers_that_still_exist(monkeypatch):
+    existing = ["i-1", "i-2", "i-3"]
+    group = Mock(end=lambda instance, replaced: existing.remove(instance))
+
+    def forecast(_table, check):
+        known = set(check.nodes) <= set(existing)
+        return DrainForecast(check.id, "set managersSchedulable" if known else "no such node")
+
+    monkeypatch.setattr(older_leader, "forecast", forecast)
+    monkeypatch.setattr(older_leader, "check_roll", lambda *_: DrainForecast("r", changes=tuple(existing)))
+    monkeypatch.setattr(older_leader, "current_report", lambda _: Report(0.0, "swarm", "a1", 1, 1, "none"))
+    monkeypatch.setattr(older_leader, "manager_problems", lambda *_: "")
+    request = Request("r", ROLL_MANAGERS, tuple(existing))
+    answer = older_leader.roll(None, request, dict.fromkeys(existing, group), lambda *_: None)
+    assert (answer.state, existing) == ("done", [])

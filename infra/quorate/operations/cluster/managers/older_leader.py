@@ -62,7 +62,7 @@ def roll(table: RequestTable, request: Request, targets: Mapping[str, SlotGroup]
     for instance in plan.changes:
         group = targets[instance]
         old = {one.name for one in current_report(table).managers if one.slot == group.pool}
-        _require_no_data(table, replace(request, id=secrets.token_hex(8)))
+        _require_no_data(table, replace(request, id=secrets.token_hex(8), nodes=(instance,)))
         try:
             terminate(group, instance, Clearance(frozenset({instance})), replaced=True)
         except Unknown as error:
