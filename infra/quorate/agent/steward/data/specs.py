@@ -21,7 +21,8 @@ from quorate.swarm.state.volumes import local_mounts
 
 UNKNOWN_ATTRIBUTES = ("engine.", "node.platform.")
 """A snapshot lacks these, so constraints on them are assumed to be met."""
-TEMPLATE = re.compile(r"\{\{.*?\}\}")
+TEMPLATE = re.compile(r"\{\{(.*?)\}\}")
+SWARM_ID = "[0-9a-z]" * 25
 
 
 def may_run_on(service: SwarmService, node: Node) -> bool:
@@ -34,10 +35,23 @@ def may_run_on(service: SwarmService, node: Node) -> bool:
     return all(one.lower().startswith(UNKNOWN_ATTRIBUTES) or satisfies(info, one) for one in constraints)
 
 
-def _resolves_to(source: LocalMount, mount: LocalMount) -> bool:
+def _resolves_to(service: SwarmService, source: LocalMount, mount: LocalMount) -> bool:
     """Return whether a spec's mount, whose name may be a template such as `db-{{.Task.Slot}}`, is `mount`."""
-    pattern = "*".join(map(glob.escape, TEMPLATE.split(source.name)))
-    return source.kind is mount.kind and fnmatchcase(mount.name, pattern)
+    slot = SWARM_ID if service.replicas is None else "[0-9]*"
+    placeholders = {
+        ".Service.Name": service.name,
+        ".Service.ID": service.id,
+        ".Task.Name": f"{service.name}.{slot}.{SWARM_ID}",
+        ".Task.Slot": slot,
+        ".Task.ID": SWARM_ID,
+        ".Node.ID": SWARM_ID,
+    }
+    pattern = "".join(
+        placeholders.get(part.strip(), "*") if index % 2 else glob.escape(part)
+        for index, part in enumerate(TEMPLATE.split(source.name))
+    )
+    # A name that consists of other placeholders alone could be any volume.
+    return source.kind is mount.kind and bool(pattern.strip("*-_.")) and fnmatchcase(mount.name, pattern)
 
 
 class ServiceSpecs:
@@ -84,7 +98,7 @@ class ServiceSpecs:
         # An image's VOLUME is not in the spec, and a node lists it only while its task runs.
         if found is MountClass.DATA or mount.kind is MountKind.ANONYMOUS:
             return found
-        if any(_resolves_to(current, mount) for current in self._mounts[service.id]):
+        if any(_resolves_to(service, current, mount) for current in self._mounts[service.id]):
             return found
         labels = {k: v for k, v in service.labels.items() if k not in MARKS or "*" not in read_patterns(v)}
         return marked_class(mount, {**service.spec, "Labels": labels})
