@@ -89,11 +89,14 @@ class WorkloadReader:
         if requests and requests.progress:
             # A drain waits for these services to recover after they have left the node.
             concerned |= set(requests.progress.counts)
-        level = any(request.kind == "level" for request in open_requests)
-        if not concerned and not level:
+        # A manager that awaits its successor is paused only while every service can run elsewhere.
+        departing = any(node.member and node.instance in ending for node in snapshot.nodes)
+        may_pause = departing and snapshot.plan is not None and snapshot.plan.managers_schedulable
+        read_all = may_pause or any(request.kind == "level" for request in open_requests)
+        if not concerned and not read_all:
             return Workload()
         # The tasks of a dead node outlive their service, so `concerned` can name removed services.
-        services = tuple(one for one in self.engine.services() if one.id in concerned or level)
+        services = tuple(one for one in self.engine.services() if one.id in concerned or read_all)
         tasks = self.engine.tasks(services=[one.id for one in services]) if services else []
         return Workload(services, tuple(tasks))
 

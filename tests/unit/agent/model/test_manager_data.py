@@ -8,6 +8,7 @@ from quorate.agent.steward import apply
 from quorate.agent.steward.data import collector
 from quorate.agent.steward.data.gate import Verdict
 from quorate.agent.steward.drain import terminating_nodes
+from quorate.agent.steward.membership import pause_departing
 from quorate.contract.inventory import LocalMount, MountKind
 
 from . import cloud
@@ -152,6 +153,18 @@ def test_a_paused_manager_is_reactivated_when_no_other_node_is_left(start):
     world = start(workers=1)
     old = fail_roll(world)
     world.do(do="scale", workers=0)
+    world.pass_by(20)
+    assert node(world, old).availability == "active"
+
+
+def test_a_paused_manager_is_reactivated_for_a_new_service_that_only_it_can_run(start, monkeypatch):
+    world = start(workers=1)
+    old = fail_roll(world)
+    # The model's scheduler knows no roles, so this stands for the constraint node.role==manager.
+    monkeypatch.setattr(pause_departing, "may_run_on", lambda _, one: one.role == "manager")
+    world.pass_by(20)
+    assert node(world, old).availability == "pause"
+    world.do(do="deploy", replicas=1)
     world.pass_by(20)
     assert node(world, old).availability == "active"
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from enum import StrEnum
 
-from quorate.agent.steward.data.gate import Gate, Outcome, Verdict
+from quorate.agent.steward.data.gate import Gate, Outcome, Verdict, responds
 from quorate.agent.steward.state.actions import (
     AbandonLaunch,
     Action,
@@ -75,6 +75,7 @@ def exemption(view: ClusterView, action: Termination) -> Exemption | None:
 def _exemption_of(view: ClusterView, one: Assignment, action: Termination) -> Exemption | None:
     # EC2 eventually stops listing a terminated instance, which its group may still retain.
     forgotten = one.listed.zone in view.snapshot.zones and (one.listed.terminating or one.listed.retained)
+    forgotten = forgotten and not any(map(responds, view.nodes_of(one)))
     if one.ec2.ended if one.ec2 else forgotten:
         return Exemption.TERMINATED
     match action:

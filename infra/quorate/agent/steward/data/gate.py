@@ -205,13 +205,14 @@ class Gate:
 
     def _why_unknown(self, instance: str) -> str:
         inventory, error = self._known.nodes.get(instance), self._known.errors.get(instance, "")
+        one = self._view.assignment_of.get(instance)
+        # Neither quorum repair nor a replacement under way waits for a manager that runs no tasks.
+        idle = one is not None and one.slot and not self._view.plan.managers_schedulable
         if inventory is not None:
             if inventory.truncated:
                 return "its last inventory was too long to store in full"
-            return error if self._responds(instance) else ""
-        one = self._view.assignment_of.get(instance)
-        if one is not None and one.slot and not self._view.plan.managers_schedulable:
-            # Such a manager runs no tasks, and quorum repair must not wait for an inventory.
+            return error if self._responds(instance) and not (idle and one and not one.stays) else ""
+        if idle:
             return ""
         # Nodes join drained, and take tasks only after the steward has labelled them.
         launching = one is not None and one.listed.lifecycle.startswith("Pending")
@@ -253,12 +254,13 @@ class Gate:
 
     @cached_property
     def _terminating(self) -> set[str]:
-        """Running instances that AWS is about to terminate."""
+        """Running instances that AWS is about to terminate. A retained one stays until the gate clears it."""
         interrupted = self._view.snapshot.interrupted or ()
         return {
             one.id
             for one in self._view.assignments
-            if one.running and (one.listed.terminating or not one.listed.healthy or one.id in interrupted)
+            if one.running and not one.listed.retained
+            if one.listed.terminating or not one.listed.healthy or one.id in interrupted
         }
 
     @cached_property

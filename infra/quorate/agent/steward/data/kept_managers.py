@@ -29,8 +29,8 @@ def reason_to_keep(view: ClusterView, one: Assignment, draft: Draft) -> Verdict 
     return None if verdict.allowed or verdict.pending else verdict
 
 
-def kept_managers(view: ClusterView, draft: Draft) -> dict[str, Verdict]:
-    """Return the former managers whose termination is held back, by instance ID."""
+def held_managers(view: ClusterView, draft: Draft) -> dict[str, Verdict]:
+    """Return the former managers whose termination the gate holds back, by instance ID."""
     return {
         one.id: verdict
         for one in view.assignments
@@ -38,8 +38,16 @@ def kept_managers(view: ClusterView, draft: Draft) -> dict[str, Verdict]:
         and (one.listed.ending or one.listed.retained)
         and not any(node.member for node in view.nodes_of(one))
         and (verdict := reason_to_keep(view, one, draft))
+    }
+
+
+def kept_managers(view: ClusterView, draft: Draft) -> dict[str, Verdict]:
+    """Return the held managers that need an operator's attention."""
+    return {
+        instance: verdict
+        for instance, verdict in held_managers(view, draft).items()
         # A replicated service is briefly unhealthy in every roll.
-        and (verdict.refused or one.listed.retained)
+        if verdict.refused or view.assignment_of[instance].listed.retained
     }
 
 

@@ -13,7 +13,7 @@ from quorate.swarm.state.snapshot import Node
 
 
 def pause_departing_managers(view: ClusterView, moves: Moves, draft: Draft) -> None:
-    """Pause each departing manager whose services can run elsewhere, and reactivate it if that changes.
+    """Pause each terminating manager that no service depends on, and reactivate it if that changes.
 
     A manager whose data is kept stays active, because a task that fails must restart next to its volume.
     """
@@ -28,7 +28,7 @@ def pause_departing_managers(view: ClusterView, moves: Moves, draft: Draft) -> N
         paused = node.availability == "pause" and LABEL_DEPARTING in node.labels
         if not paused and not (node.availability == "active" and node.member):
             continue
-        replaceable = view.departing(node) and _others_can_take_over(view, node)
+        replaceable = (one.listed.ending or one.listed.retained) and _others_can_take_over(view, node)
         if not replaceable or ((kept := reason_to_keep(view, one, draft)) and kept.refused):
             if paused:
                 moves.give_back(node)
@@ -38,7 +38,7 @@ def pause_departing_managers(view: ClusterView, moves: Moves, draft: Draft) -> N
 
 
 def _others_can_take_over(view: ClusterView, node: Node) -> bool:
-    """Return whether a node that stays meets the constraints of each replicated service on this one."""
+    """Return whether a node that stays meets the constraints of each service that may run on this one."""
     others = [
         other
         for one in view.assignments
@@ -50,5 +50,5 @@ def _others_can_take_over(view: ClusterView, node: Node) -> bool:
     return bool(others) and all(
         any(may_run_on(service, other) for other in others)
         for service in workload.services
-        if service.id in there and service.replicas is not None
+        if service.id in there or may_run_on(service, node)
     )

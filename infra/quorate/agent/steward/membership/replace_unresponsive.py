@@ -6,7 +6,7 @@ from collections.abc import Collection
 
 from quorate.agent.steward.data.clearance import exemption
 from quorate.agent.steward.data.gate import Gate, Outcome
-from quorate.agent.steward.data.kept_managers import kept_managers
+from quorate.agent.steward.data.kept_managers import held_managers
 from quorate.agent.steward.membership.replacement_brake import ReplacementBrake
 from quorate.agent.steward.state.actions import MarkUnhealthy
 from quorate.agent.steward.state.decision import Draft
@@ -38,15 +38,15 @@ def replace_silent_instance(view: ClusterView, draft: Draft) -> None:
     marked = {i: at for i, at in draft.before.marked_at.items() if draft.now - at < MARK_AGAIN_SECONDS}
     # Group listings lag, so the steward's own marks count. A reachable manager that waits for its successor
     # does not: it may be waiting for the very instance that is unresponsive. Nor does a termination that may
-    # never finish, because its zone has failed or its disk is kept.
-    kept = kept_managers(view, draft)
+    # never finish, because its zone has failed or the gate holds it.
+    held = held_managers(view, draft)
     busy_roles = {
         _role(one)
         for one in view.assignments
         if (not one.listed.healthy or one.listed.terminating or (one.id in marked and one.id in silent))
         and not any(node.reachable for node in view.nodes_of(one))
         and one.listed.zone in view.answering_zones
-        and one.id not in kept
+        and one.id not in held
     }
     gate, brake = Gate(view, draft), ReplacementBrake(view, draft, silent, marked)
     may_replace, timeout = draft.may_change_membership, draft.timers.unresponsive

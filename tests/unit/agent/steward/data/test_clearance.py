@@ -23,6 +23,9 @@ from ...scenes import changed, snapshot_of, whole
 ROWS = LocalMount(MountKind.VOLUME, "rows", ("db",))
 POOL, SLOT = "q-worker-general", "q-manager-b-1"
 WAITING = {"lifecycle": "Terminating:Wait"}
+RETAINED = {"lifecycle": "Terminating:Retained", "healthy": False}
+DEMOTED = {"role": "worker", "reach": None, "availability": "active"}
+DOWN = DEMOTED | {"state": "down"}
 TERMINATIONS = [
     actions.MarkUnhealthy("i-w1"),
     actions.EndInstance("general", "i-w1", False, ""),
@@ -93,7 +96,7 @@ def test_a_termination_needs_a_fresh_inventory_without_data(action):
         (actions.AbandonLaunch(POOL, "i-w1"), {"hosts": {"w1": {"lifecycle": "Pending:Wait"}}}),
         (actions.MarkUnhealthy("i-b1"), {"retaining": ["manager-b-1"]}),
         (actions.CompleteHook(SLOT, "i-b1"), {"hosts": {"b1": WAITING | {"ec2": "terminated"}}}),
-        (actions.EndRetained("i-b1"), {"hosts": {"b1": {"lifecycle": "Terminating:Retained", "ec2": None}}}),
+        (actions.EndRetained("i-b1"), {"hosts": {"b1": RETAINED | DOWN | {"ec2": None}}}),
         (actions.EndRetained("i-b1"), {"deleting": ["general", "manager-a-1", "manager-b-1", "manager-c-1"]}),
     ],
     ids=["scale-out", "worker", "failed launch", "retained", "terminated", "forgotten", "teardown"],
@@ -105,6 +108,21 @@ def test_an_exemption_applies_even_to_an_instance_with_data(action, change):
 @pytest.mark.parametrize("change", [{"unknown_zones": ["b"]}, {"deleting": ["manager-b-1"]}], ids=str)
 def test_neither_a_failed_zone_nor_a_removed_slot_exempts_a_manager(change):
     assert not cleared(actions.CompleteHook(SLOT, "i-b1"), snapshot(hosts={"b1": WAITING}, **change))
+
+
+def test_a_manager_that_responds_is_not_exempt_when_ec2_omits_it():
+    found = snapshot(hosts={"b1": WAITING | DEMOTED | {"ec2": None}})
+    assert not cleared(actions.CompleteHook(SLOT, "i-b1"), found)
+
+
+@pytest.mark.parametrize(
+    ("schedulable", "last", "released"),
+    [(False, NodeInventory(), True), (True, NodeInventory(), False), (False, NodeInventory((ROWS,)), False)],
+)
+def test_a_failed_sampler_keeps_only_a_manager_that_ran_tasks(schedulable, last, released):
+    found = snapshot(last, schedulable=schedulable, hosts={"b1": WAITING | DEMOTED})
+    found = replace(found, inventories=replace(found.inventories, errors={"i-b1": "timed out"}))
+    assert cleared(actions.CompleteHook(SLOT, "i-b1"), found) == released
 
 
 @pytest.mark.parametrize(
@@ -125,7 +143,7 @@ def test_consent_covers_only_the_manager_that_its_request_replaces(request_id, s
 
 
 def test_two_departing_managers_with_replicas_do_not_wait_for_each_other():
-    demoted = WAITING | {"role": "worker", "reach": None, "availability": "active"}
+    demoted = WAITING | DEMOTED
     replica = NodeInventory(replicated=(ROWS,))
     found = snapshot(replica, hosts={"b1": demoted, "c1": demoted})
     nodes, replicas = found.inventories.nodes | {"i-c1": replica}, {"db": Replicas(2, ("n-b1", "n-c1"))}
@@ -133,16 +151,46 @@ def test_two_departing_managers_with_replicas_do_not_wait_for_each_other():
     assert [cleared(actions.CompleteHook(SLOT, one), found) for one in ("i-b1", "i-c1")] == [True, False]
 
 
+@pytest.mark.parametrize(("manager", "allowed"), [(RETAINED, True), (WAITING, False)])
+def test_a_retained_manager_with_a_replica_does_not_block_other_nodes(manager, allowed):
+    found = snapshot(NodeInventory(replicated=(ROWS,)), hosts={"b1": manager | DEMOTED})
+    replicas = {"db": Replicas(3, ("n-b1", "n-w1", "n-w2"))}
+    found = replace(found, inventories=replace(found.inventories, replicas=replicas))
+    assert cleared(actions.EndInstance("general", "i-w1", False, ""), found) == allowed
+
+
+def test_quorum_repair_does_not_wait_for_a_former_managers_replica():
+    hosts = {
+        "b1": WAITING | DOWN,
+        "b1x": {"assignment": "manager-b-1", "zone": "b", "role": "manager", "reach": "reachable"},
+        "c1": {"state": "down", "reach": "unreachable"},
+    }
+    scene = changed(whole((2, 2, 1), 3), {"hosts": hosts, "retaining": ["manager-b-1", "manager-c-1"]})
+    replicas, memory, decided = {"db": Replicas(3, ("n-w1",))}, Memory(), []
+    for at in range(0, 200, 20):
+        found = snapshot_of(replace(scene, at=at, survive="none"))
+        nodes = found.inventories.nodes | dict.fromkeys(("i-b1", "i-c1"), NodeInventory(replicated=(ROWS,)))
+        decision = decide(
+            replace(found, inventories=replace(found.inventories, nodes=nodes, replicas=replicas)), memory
+        )
+        memory, decided = decision.memory, [*decided, *decision.actions]
+    assert actions.MarkUnhealthy("i-c1") in decided and actions.Remove("n-b1") not in decided
+
+
+@pytest.mark.parametrize("runs", [True, False], ids=["running", "pending"])
+@pytest.mark.parametrize(
+    "mode", [{"Replicated": {"Replicas": 1}}, {"Global": {}}], ids=["replicated", "global"]
+)
 @pytest.mark.parametrize(
     ("constraint", "paused"), [("node.role!=nothing", True), ("node.role==manager", False)]
 )
-def test_a_departing_manager_is_paused_only_if_its_services_can_run_elsewhere(constraint, paused):
+def test_a_departing_manager_is_paused_only_if_services_can_run_elsewhere(constraint, paused, mode, runs):
     labels = {"quorate.instance": "i-a1", "quorate.slot": "manager-a-1", "quorate.schedulable": "true"}
     labels |= {"quorate.zone": "a", "quorate.role": "manager"}
     manager = WAITING | {"availability": "active", "labels": labels}
     found = snapshot_of(changed(whole((1,), 1), {"schedulable": True, "hosts": {"a1": manager}}))
     template = {"ContainerSpec": {"Image": "proxy"}, "Placement": {"Constraints": [constraint]}}
-    spec = {"Name": "proxy", "TaskTemplate": template, "Mode": {"Replicated": {"Replicas": 1}}}
+    spec = {"Name": "proxy", "TaskTemplate": template, "Mode": mode}
     service = read_service({"ID": "s1", "Version": {"Index": 1}, "Spec": spec})
     task = read_task(
         {
@@ -155,7 +203,7 @@ def test_a_departing_manager_is_paused_only_if_its_services_can_run_elsewhere(co
             "Spec": template,
         }
     )
-    decided = decide(replace(found, workload=Workload((service,), (task,))), Memory()).actions
+    decided = decide(replace(found, workload=Workload((service,), (task,) if runs else ())), Memory()).actions
     assert (actions.Label("n-a1", {actions.LABEL_DEPARTING: "true"}, "pause") in decided) == paused
 
 
