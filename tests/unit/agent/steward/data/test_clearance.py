@@ -12,13 +12,14 @@ from quorate.agent.steward.decide import decide
 from quorate.agent.steward.state import actions
 from quorate.agent.steward.state.memory import Memory
 from quorate.contract.inventory import LocalMount, MountKind
+from quorate.contract.labels import LABEL_DRAIN_UNTIL
 from quorate.contract.requests import REPLACE, Request, RollProgress, StewardAnswer
 from quorate.errors import Failed
 from quorate.swarm.state.inventories import NodeInventory, Replicas
 from quorate.swarm.state.services import Workload, read_service, read_task
 from quorate.swarm.state.snapshot import Requests
 
-from ...scenes import changed, snapshot_of, whole
+from ...scenes import changed, right_labels, snapshot_of, whole
 
 ROWS = LocalMount(MountKind.VOLUME, "rows", ("db",))
 POOL, SLOT = "q-worker-general", "q-manager-b-1"
@@ -108,6 +109,32 @@ def test_an_exemption_applies_even_to_an_instance_with_data(action, change):
 @pytest.mark.parametrize("change", [{"unknown_zones": ["b"]}, {"deleting": ["manager-b-1"]}], ids=str)
 def test_neither_a_failed_zone_nor_a_removed_slot_exempts_a_manager(change):
     assert not cleared(actions.CompleteHook(SLOT, "i-b1"), snapshot(hosts={"b1": WAITING}, **change))
+
+
+def test_marking_a_protected_manager_is_not_exempt():
+    found = snapshot(NodeInventory(), retaining=["manager-b-1"])
+    protected = tuple(replace(one, protected=True) for one in found.groups[SLOT].instances)
+    groups = found.groups | {SLOT: replace(found.groups[SLOT], instances=protected)}
+    assert not cleared(actions.MarkUnhealthy("i-b1"), replace(found, groups=groups))
+
+
+@pytest.mark.parametrize("node", [DOWN, {"node": None}], ids=["down", "removed"])
+def test_a_running_manager_needs_a_fresh_inventory_even_without_a_ready_node(node):
+    found, release = (
+        snapshot(NodeInventory(), hosts={"b1": WAITING | node}),
+        actions.CompleteHook(SLOT, "i-b1"),
+    )
+    assert cleared(release, found)
+    assert not cleared(release, replace(found, inventories=replace(found.inventories, fresh=frozenset())))
+
+
+@pytest.mark.parametrize("begun", [False, True], ids=["active", "drain begun"])
+@pytest.mark.parametrize(("inventory", "drained"), [(NodeInventory(), True), (NodeInventory((ROWS,)), False)])
+def test_a_former_manager_with_data_is_not_drained(inventory, drained, begun):
+    labels = right_labels(whole((1, 1, 1)).hosts["b1"], schedulable=True)
+    paused = {"availability": "pause", "labels": labels | {LABEL_DRAIN_UNTIL: "900"}}
+    found = snapshot(inventory, hosts={"b1": WAITING | DEMOTED | (paused if begun else {})})
+    assert (actions.Drain("n-b1") in decide(found, Memory()).actions) == drained
 
 
 def test_a_manager_that_responds_is_not_exempt_when_ec2_omits_it():
