@@ -3,10 +3,14 @@
 import json
 import os
 import socketserver
+from unittest.mock import Mock
 
 import pytest
 
+from quorate.agent.environment import read_environment
 from quorate.agent.journal import Journal
+from quorate.agent.kept_volumes import DIRECTORY
+from quorate.agent.sampler import __main__ as sampler
 from quorate.agent.sampler.inventory import InventoryReader
 from quorate.agent.steward.data.poll import fetch_inventories
 from quorate.contract.inventory import read_inventory
@@ -118,3 +122,12 @@ def test_an_unexpected_engine_response_is_an_error_and_not_an_empty_inventory(ho
 def test_only_managers_may_read_the_inventory(host):
     host.node.managers = ["10.0.0.1"]
     assert host.page().trouble == "HTTP status 403"
+
+
+def test_the_sampler_looks_for_kept_volumes_where_a_restore_records_them(tmp_path, monkeypatch):
+    reader, environment = Mock(), read_environment({"QUORATE_STATE": str(tmp_path)})
+    monkeypatch.setattr(sampler, "read_environment", lambda: environment)
+    monkeypatch.setattr(sampler, "InventoryReader", reader)
+    monkeypatch.setattr(sampler, "SampleServer", Mock(side_effect=OSError("stop before serving")))
+    sampler.main()
+    assert reader.call_args.kwargs["kept"] == tmp_path / DIRECTORY
