@@ -75,6 +75,22 @@ def test_a_stopped_manager_whose_log_is_known_to_be_no_newer_is_terminated():
     assert (plan.survivor, plan.terminate) == ("i-1", ("i-0",))
 
 
+@pytest.mark.parametrize("state", ["running", "stopped"])
+@pytest.mark.parametrize("count", [3, 5])
+def test_a_former_manager_that_is_kept_as_a_worker_is_not_a_member(state, count):
+    """It reported in an earlier outage, and its instance still has the manager tag."""
+    existing = instances("running") | {"i-kept": Instance("i-kept", state, "10.0.0.99")}
+    survivors = {"i-0": SurvivorReport(NOW, 2, 400), "i-kept": SurvivorReport(NOW - 86_400, 1, 5)}
+    plan = plan_recovery(Outage(NOW, report(count, 900), existing, survivors))
+    assert (plan.survivor, plan.terminate) == ("i-0", ())
+
+
+def test_a_manager_that_was_promoted_after_the_last_report_is_a_member():
+    existing = instances("running") | {"i-new": Instance("i-new", "stopped", "10.0.0.99")}
+    survivors = {"i-0": SurvivorReport(NOW, 2, 400), "i-new": SurvivorReport(NOW - 300, 2, 401)}
+    assert refusal(Outage(NOW, report(5, 900), existing, survivors)).code == "newer-log"
+
+
 def test_an_empty_log_is_not_chosen_even_if_it_is_the_only_one():
     error = refusal(Outage(NOW, report(3, 900), instances("running"), {"i-0": SurvivorReport(NOW, 0, 0)}))
     assert error.code == "no-survivor"

@@ -80,12 +80,15 @@ class Outage:
 
     @property
     def members(self) -> dict[str, str]:
-        """The EC2 states of the Raft members that could still vote."""
+        """The EC2 states of the Raft members that could still vote.
+
+        A report from an earlier outage proves nothing: its author may since have been kept as a worker.
+        """
         listed = {key for manager in self.report.managers for key in (manager.name, manager.instance)}
         return {
             name: one.state
             for name, one in self.instances.items()
-            if not one.ended and (name in self.survivors or name in listed or _hostname(one) in listed)
+            if not one.ended and (name in self.logs or name in listed or _hostname(one) in listed)
         }
 
     @property
