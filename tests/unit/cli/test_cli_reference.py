@@ -12,7 +12,7 @@ def test_the_page_is_current():
 def test_shared_options_appear_once_with_their_commands():
     text = reference.page("")
     assert text.count("- `--delete-volumes") == 1
-    assert "**scale, roll, replace, upgrade**\n\n- `--delete-volumes" in text
+    assert "**scale, roll, replace, upgrade, recover**\n\n- `--delete-volumes" in text
     assert "--surge" in text.partition("### cluster roll\n")[2].partition("###")[0]
     assert "Alias: `level`" in text
     assert "%(default)" not in text
