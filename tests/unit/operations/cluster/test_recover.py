@@ -72,8 +72,10 @@ class Cluster:
         return Survivor(self.aws, engine, "shop", item, identity, swarm, folder, journal, Mock())
 
     def report(self, leader):
-        managers = tuple(ReportedManager(name, "", "", True) for name in self.names)
-        report = Report(time.time(), "swarm", self.names[leader], 1, 3, "zone", {"az": 5}, managers)
+        """A forced cluster has only its survivor. The plan shrinks with it, in place of a refill."""
+        names = [self.names[leader]] if self.forced else self.names
+        managers = tuple(ReportedManager(name, "", "", True) for name in names)
+        report = Report(time.time(), "swarm", self.names[leader], 1, 3, "zone", {"az": len(names)}, managers)
         CoordinationTable(self.aws, "shop").write_report(report)
 
     def force(self, number):
