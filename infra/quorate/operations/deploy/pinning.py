@@ -139,7 +139,7 @@ class _Planner:
         copies = find_copies(service, self.nodes, inventories)
         if instance := first_home(task_instance(tasks, self.nodes), copies, inventories):
             self._pin(service, instance)
-        elif copies:
+        elif copies and service.replicas:  # A stopped service may have had several replicas.
             constraint = Pin(LABEL_INSTANCE, copies[0]).constraint
             message = (
                 f"{name} has a copy of its data on each of {', '.join(copies)}. Delete the stale ones, or "

@@ -14,7 +14,7 @@ from quorate.operations.deploy.stack_specs import Objects, StackSpecs
 from quorate.operations.deploy.validation import find_problems, label_warnings, network_warnings
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.occupancy import read_service
-from quorate.swarm.state.pins import with_pin
+from quorate.swarm.state.pins import with_pin_as_in
 from quorate.swarm.state.services import Raw
 
 
@@ -52,10 +52,12 @@ def prepare(
         *data_warnings((spec for _, spec in sorted(specs.services.items())), recommend_pins=pins is None),
         *label_warnings(specs),
     ]
-    pins = pins or StackPins()
-    pinned = {name: with_pin(spec, pins.pins.get(name)) for name, spec in specs.services.items()}
-    specs = replace(specs, services=pinned)
-    wanted, live = specs.services, engine.objects("service")
+    pins, live = pins or StackPins(), engine.objects("service")
+    wanted = {
+        name: with_pin_as_in(spec, pins.pins.get(name), live[name]["Spec"] if name in live else {})
+        for name, spec in specs.services.items()
+    }
+    specs = replace(specs, services=wanted)
     removed = {
         name: live.pop(name)["ID"] for name in current.keys() - wanted.keys() if prune and name in live
     }

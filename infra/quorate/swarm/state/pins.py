@@ -75,6 +75,14 @@ def with_respelled_pin(spec: Raw, pin: Pin) -> Raw:
     return {**spec, "TaskTemplate": {**template, "Placement": placement}}
 
 
+def with_pin_as_in(spec: Raw, pin: Pin | None, live: Raw) -> Raw:
+    """Like `with_pin`, but spell the pin as `live` does, so that an unchanged placement stays identical."""
+    pinned = with_pin(spec, pin)
+    if pin is None or pin_of(live) != pin or pin.constraint in constraints_of(live):
+        return pinned
+    return with_respelled_pin(pinned, pin)
+
+
 def has_pin(spec: Raw, pin: Pin | None) -> bool:
     """Return whether `with_pin` would change nothing but the order and spelling of the constraints."""
 

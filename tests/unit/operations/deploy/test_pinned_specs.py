@@ -1,0 +1,57 @@
+"""The specs and problems of a prepared deployment include its pins."""
+
+import pytest
+
+from quorate.operations.deploy.prepare import prepare
+from quorate.operations.deploy.stack_specs import StackSpecs
+from quorate.swarm.state.pins import pin_of, with_respelled_pin
+
+from ...agent.steward.pins.pinned_swarm import PinnedSwarm, pinned_swarm, spec_of
+from .test_pinning import PIN, plan
+
+
+def prepared(swarm, spec):
+    live = {name: {"ID": name, "Spec": one.spec} for name, one in swarm.listed.items()}
+    swarm.objects, swarm.validate_service = lambda _kind: dict(live), lambda _spec: None
+    return prepare(
+        swarm,
+        stack="shop",
+        specs=StackSpecs({"db": spec}),
+        current={},
+        changes=(),
+        existing={"network": {}, "config": {}, "secret": {}},
+        prune=False,
+        pools=lambda _now: (),
+        pins=plan(swarm, spec),
+    )
+
+
+def test_the_pin_is_written_with_the_spec():
+    found = prepared(pinned_swarm(), spec_of(version="2"))
+    assert (pin_of(found.specs.services["db"]), found.preview.pins) == (PIN, {"db": "i-w1"})
+
+
+def test_a_lost_home_is_the_only_placement_problem():
+    swarm = pinned_swarm()
+    swarm.terminate("w1")
+    swarm.start("")
+    assert [one.code for one in prepared(swarm, spec_of()).preview.placement_problems] == [
+        "pin-instance-gone"
+    ]
+
+
+def test_an_unchanged_pin_keeps_the_spelling_that_the_steward_gave_it():
+    """With renewed registry credentials, any difference in the placement restarts the task."""
+    swarm = pinned_swarm()
+    swarm.deploy(with_respelled_pin(swarm.listed["db"].spec, PIN), on="w1")
+    assert prepared(swarm, spec_of()).specs.services["db"] == swarm.listed["db"].spec
+
+
+@pytest.mark.parametrize("labels", [{}, {"quorate.volumes.replicated": "true"}])
+def test_the_copies_of_a_stopped_multi_replica_service_are_not_called_stale(labels):
+    swarm = PinnedSwarm()
+    swarm.deploy(spec_of(replicas=0, labels=labels))
+    for worker in ("w1", "w2", "w3"):
+        swarm.store_copy(worker)
+    found = plan(swarm, spec_of(replicas=0, labels=labels))
+    assert (found.pins, found.problems) == ({}, [])
