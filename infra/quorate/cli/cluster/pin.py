@@ -21,7 +21,11 @@ def parser() -> Parser:
     parser = common.new_parser("pin", pin, DESCRIPTION, EXAMPLES)
     parser.add_argument("service", metavar="SERVICE", help="Service name")
     parser.add_argument("node", metavar="NODE", help="Hostname, instance ID, slot or node ID")
-    parser.add_argument("--force", action="store_true", help="Allow a node that has reported no copy")
+    parser.add_argument(
+        "--force",
+        action="store_true",
+        help="Allow a node that has reported no copy, or that the service's constraints exclude",
+    )
     common.add_timeout(parser, "Time to wait for the task to start")
     common.add_check(parser)
     return parser

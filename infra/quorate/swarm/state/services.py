@@ -98,6 +98,8 @@ class SwarmService:
     former_image: str = ""
     disposable: bool = False
     """Whether pool patterns mark all of its local data as disposable."""
+    former_spec: Raw = field(default_factory=dict, compare=False, repr=False)
+    """The spec that a rollback would restore, or an empty one."""
 
     @property
     def name(self) -> str:
@@ -192,6 +194,7 @@ def read_service(raw: Raw) -> SwarmService:
         update=status.get("State", ""),
         update_says=status.get("Message", ""),
         former_image=image_of((raw.get("PreviousSpec") or {}).get("TaskTemplate") or {}),
+        former_spec=raw.get("PreviousSpec") or {},
     )
 
 

@@ -60,6 +60,11 @@ def is_available(view: ClusterView, instance: str) -> bool:
     return any(node.ready and node.availability == "active" for node in view.nodes_labelled.get(instance, ()))
 
 
+def is_usable(view: ClusterView, instance: str) -> bool:
+    """Return whether a task can start on the instance's data. Swarm notices a termination only later."""
+    return is_available(view, instance) and not is_gone(view, instance)
+
+
 def _is_leaving(view: ClusterView, instance: str) -> bool:
     one = view.assignment_of.get(instance)
     return is_gone(view, instance) or (one is not None and (one.listed.terminating or one.listed.retained))
@@ -102,7 +107,9 @@ def _as_requested(view: ClusterView, home: Home) -> Home:
     place = _requested_place(view, home.service)
     if place is not None and (place != home.place or home.released):
         return Home(home.service, place, home.mounts)
-    return replace(home, released=True) if _accepted(view, UNPIN, home.service) == home.place else home
+    # The node may have returned since the request was accepted.
+    abandoned = _accepted(view, UNPIN, home.service) == home.place and not is_usable(view, home.place)
+    return replace(home, released=True) if abandoned else home
 
 
 def _with_consent(view: ClusterView, home: Home) -> Home:

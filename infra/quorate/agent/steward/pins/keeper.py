@@ -18,7 +18,7 @@ from quorate.agent.steward.failures import describe_error
 from quorate.agent.steward.pins.home_rules import is_available, is_gone, next_home
 from quorate.agent.steward.pins.local_data import unpinned, why_not_pinnable
 from quorate.agent.steward.pins.warnings import stopped_services
-from quorate.agent.steward.pins.write_rules import may_run_again, reason_to_wait
+from quorate.agent.steward.pins.write_rules import may_run_again, reason_to_wait, rollback_undoes_pin
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.labels import LABEL_INSTANCE, LABEL_PIN
 from quorate.contract.reports import ReportedWarning
@@ -166,6 +166,8 @@ class PinKeeper:
         self._unsettled |= pinnable and pin is None and live.replicas == 1
         if not has_pin(live.spec, pin):
             self._write_pin(view, live, tasks, pin)
+        elif rollback_undoes_pin(live) and not live.touched:
+            self.engine.update_service(live, live.spec)
         elif pin is not None:
             self._retry_pending(view, live, tasks, pin)
 

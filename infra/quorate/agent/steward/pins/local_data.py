@@ -57,7 +57,10 @@ def why_not_pinnable(service: SwarmService) -> str:
 
 def has_finished(service: SwarmService, tasks: Sequence[ServiceTask]) -> bool:
     """Return whether Swarm has stopped restarting the service's task. An update could start it again."""
-    return bool(service.replicas and tasks) and not any(one.wanted in {"ready", "running"} for one in tasks)
+    # A task's desired state changes only shortly after it has completed.
+    final = () if service.restart_condition == "any" else ("complete",)
+    live = any(one.wanted in {"ready", "running"} and one.state not in final for one in tasks)
+    return bool(service.replicas and tasks) and not live
 
 
 def task_instance(tasks: Iterable[ServiceTask], nodes: Iterable[Node]) -> str | None:
@@ -95,5 +98,6 @@ def first_home(
     has then only just started, away from its data.
     """
     inventory = inventories.get(running_on or "")
-    may_have_data = running_on is not None and (inventory is None or inventory.from_specs)
+    incomplete = inventory is None or inventory.from_specs or inventory.truncated
+    may_have_data = running_on is not None and incomplete
     return copies[0] if len(copies) == 1 and not may_have_data else running_on

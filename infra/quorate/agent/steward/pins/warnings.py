@@ -21,14 +21,18 @@ def stopped_services(view: ClusterView, state: PinState) -> Iterator[ReportedWar
             continue
         instance, nodes = pin.value, view.nodes_labelled.get(pin.value, [])
         stopped, unpin = f"{name} is stopped: it is pinned to {instance}", f"`quorate cluster unpin {name}`"
+        member, running = view.assignment_of.get(instance), any(task.stays and task.node for task in tasks)
         if is_gone(view, instance):
             message = f"{stopped}, which is gone with its data. To start it with empty volumes, run {unpin}"
             yield ReportedWarning("pin-instance-gone", name, message)
+        elif member and member.pool and member.listed.terminating and not running:
+            message = f"{stopped}, which is terminating. To start it with empty volumes, run {unpin}"
+            yield ReportedWarning("pin-node-unavailable", name, message)
         elif not any(node.ready for node in nodes):
             message = f"{stopped}, which is down. It starts when that node returns, or empty after {unpin}"
             yield ReportedWarning("pin-node-unavailable", name, message)
         elif not is_available(view, instance):
-            if not any(task.stays and task.node for task in tasks):
+            if not running:
                 message = f"{stopped}, which takes no tasks. Run `quorate cluster undrain {instance}`"
                 yield ReportedWarning("pin-node-unavailable", name, message)
         elif not any(may_run_on(unpinned([service], view.plan, ())[0], node) for node in nodes):

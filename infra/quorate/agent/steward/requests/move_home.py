@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from quorate.agent.steward.data.gate import PENDING_SECONDS
 from quorate.agent.steward.data.specs import may_run_on
-from quorate.agent.steward.pins.home_rules import is_available, is_gone
+from quorate.agent.steward.pins.home_rules import is_available, is_gone, is_usable
 from quorate.agent.steward.pins.local_data import (
     find_copies,
     named_mounts,
@@ -74,8 +74,6 @@ def _check_pin(
         raise Refused("node", host, "it is not a running instance of this cluster", "Choose another node")
     if home and not home.released and home.place == instance:
         return HomeChange(instance, False, f"{name} is already pinned to {host}")
-    if service and not may_run_on(service, node):
-        raise Refused("node", host, f"the constraints of {name} exclude it", "Change them first")
     if instance not in known.fresh:
         draft.refresh_inventories.add(instance)
         draft.look_within(PENDING_SECONDS)
@@ -89,13 +87,18 @@ def _check_pin(
         reason, next_step = f"it has no copy of {missing}", "Copy the data there first, or pass --force"
         raise RequestRefused(ReasonCode.HOLDS_DATA, "node", host, reason, next_step)
     kept = f". Nothing is copied from {home.place}, or deleted" if home else ""
+    if service and not may_run_on(service, node):
+        if not request.force:
+            next_step = "Pass --force to stop the service until you deploy constraints that allow this node"
+            raise Refused("node", host, f"the constraints of {name} exclude it", next_step)
+        return HomeChange(instance, True, f"{name} stops until its constraints allow {host}{kept}")
     return HomeChange(instance, True, f"{name} restarts on {host}, with the data that is there{kept}")
 
 
 def _check_unpin(view: ClusterView, name: str, home: Home | None, service: SwarmService | None) -> HomeChange:
     if home is None or home.released:
         return HomeChange(home.place if home else "", False, f"{name} is not pinned")
-    if is_available(view, home.place) and not is_gone(view, home.place):
+    if is_usable(view, home.place):
         reason = f"its data is available on {home.place}"
         next_step = f"To abandon that data, run `quorate cluster pin {name} NODE --force`"
         raise RequestRefused(ReasonCode.HOLDS_DATA, "service", name, reason, next_step)
@@ -115,14 +118,24 @@ def awaited_step(view: ClusterView, request: Request, instance: str) -> tuple[bo
         return False, "the pins are unknown"
     home, service, tasks = state.homes.get(name), state.services.get(name), state.tasks.get(name, ())
     pinned_to = home.place if home and not home.released else None
-    if (pinned_to == instance) != (request.kind == PIN):
+    returned = request.kind != PIN and is_usable(view, instance)
+    if (pinned_to == instance) != (request.kind == PIN) and not returned:
         return False, "waiting for the change to be stored"
     if service is None or not service.replicas or may_run_again(service, tasks):
         return True, "none is due to run"
-    if pinned_to and not is_available(view, pinned_to):
-        return True, f"it starts when {pinned_to} is active"
+    if pinned_to and (condition := _start_condition(view, service, pinned_to)):
+        return True, f"it starts when {condition}"
     running = task_instance([task for task in tasks if task.state == "running"], view.snapshot.nodes)
     if pinned_to and running == pinned_to and has_pin(service.spec, Pin(LABEL_INSTANCE, pinned_to)):
         return True, f"it is running on {pinned_to}"
     errors = [task.error for task in tasks if task.error and task.wanted != "shutdown"]
     return False, "waiting for it to start" + (f": {errors[0]}" if errors else "")
+
+
+def _start_condition(view: ClusterView, service: SwarmService, instance: str) -> str:
+    """Return what an operator must change before the task can start there, or an empty string."""
+    if not is_available(view, instance):
+        return f"{instance} is active"
+    (own,) = unpinned([service], view.plan, ())
+    allowed = any(may_run_on(own, node) for node in view.nodes_labelled[instance])
+    return "" if allowed else f"its constraints allow {instance}"

@@ -51,8 +51,8 @@ class PinnedSwarm:
     def deploy(self, spec, on=None, **task):
         """Store a spec as any client would. With `on`, replace the task with one on that worker."""
         name = spec["Name"]
-        version = self.listed[name].version + 1 if name in self.listed else 1
-        self.listed[name], self.event = SwarmService(name, version, deepcopy(spec)), True
+        old, self.event = self.listed.get(name, SwarmService(name, 0)), True
+        self.listed[name] = SwarmService(name, old.version + 1, deepcopy(spec), former_spec=old.spec)
         if on is not None:
             self.start(on, name, **task)
 
