@@ -10,7 +10,7 @@ from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 from unittest.mock import patch
 
-from quorate.agent import dissolve_without_leader
+from quorate.agent import dissolve_without_leader, forced_engine
 from quorate.agent.backup import leader_watch
 from quorate.agent.join import __main__ as join_main
 from quorate.agent.join import boot, init_claim, joining, launch_hook
@@ -291,6 +291,7 @@ def installed(world: World) -> ExitStack:
         stack.enter_context(patch.multiple(module, **names))
 
     try:
+        use(forced_engine, running_engine=lambda _: None)  # The model's engines have no PID file.
         use(
             join_main,
             Aws=aws,
