@@ -5,10 +5,10 @@ from contextlib import contextmanager
 from functools import partial
 from itertools import pairwise
 
-from ...lab.write_stream import MAX_GAP_SECONDS
 from .conftest import nodes, wait_for, whole
 from .test_swarm import leader
 
+MAX_GAP_SECONDS = 30
 OVERRIDE = "/run/systemd/system/quorate-watchdog.service.d"
 
 
