@@ -44,7 +44,7 @@ class FollowedService:
     """An autoscaled service and its scaling history.
 
     `count` is the last chosen replica count. It is None before the first decision, and after an update whose
-    outcome is unknown. `since` is when the scaler first saw the service.
+    outcome is unknown. `since` is when the scaler first saw the service, until it sets a count itself.
     """
 
     service: SwarmService
@@ -192,7 +192,7 @@ class ServiceScaler:
                 reason = f"another client changed the count from {last} to {found}; {reason}"
             self.log.decided(f"service {service.name}", f"{found} -> {decision.replicas} replicas: {reason}")
             one.count = found = decision.replicas
-            one.history = decision.history
+            one.history, one.since = decision.history, -math.inf
         if not alone:
             self._look_at = min(self._look_at, decision.again_at)
         self._note(service.id, note)

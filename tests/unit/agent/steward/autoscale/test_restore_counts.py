@@ -89,3 +89,10 @@ def test_an_invalid_label_is_removed_without_changing_the_count(monkeypatch, val
     swarm.run(10)
     swarm.change({**swarm.services["web"].spec, "Labels": {LABEL_REDUCED: value}})
     assert swarm.run(SOON) == 10 and not swarm.services["web"].labels
+
+
+def test_a_count_that_the_scaler_has_just_chosen_is_not_raised_by_another_client(monkeypatch):
+    swarm = PlayedSwarm(monkeypatch, service(replicas=1, min="2"))
+    assert swarm.run(2) == 2
+    swarm.change(replicas=3)
+    assert swarm.run(5) == 2
