@@ -18,7 +18,10 @@ def journal(shell):
 
 @contextmanager
 def follower_removed(swarm, survivor):
-    """Kill a follower while the leader's send buffer is full, and delay its successor during the block."""
+    """Kill a follower while the leader's send buffer is full, and delay its successor during the block.
+
+    The successor is not awaited: `leader` waits for three managers at the start of each test.
+    """
     shell, autoscaling = survivor.qemu.console, swarm.client("autoscaling")
     victim = next(vm for vm in swarm.managers() if vm is not survivor)
     launch = {"AutoScalingGroupName": victim.view.group, "ScalingProcesses": ["Launch"]}
@@ -35,7 +38,6 @@ def follower_removed(swarm, survivor):
     yield victim
     shell.run(f"iptables -D {drop}")
     autoscaling.resume_processes(**launch)
-    wait_for(partial(whole, survivor), "the successor")
 
 
 def test_writes_continue_when_a_silent_manager_is_removed(swarm):
