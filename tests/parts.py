@@ -12,6 +12,7 @@ import sys
 # `image-NAME` runs `make test-image-NAME`. Any other part runs the tests marked `part("NAME")`.
 PARTS = {
     "account": "access, deploys, registries and existing VPCs under real policies",
+    "aging": "service states, jobs, full disks and networks, and a cluster after 100 deployments",
     "autoscaling": "services and pools under load",
     "autoscaling-outages": "autoscaling during leader and zone failures",
     "backup": "backups under writes and faults, and recovery from a lost quorum",
