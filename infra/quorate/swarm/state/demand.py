@@ -2,18 +2,16 @@
 
 from __future__ import annotations
 
-import re
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from datetime import datetime
 from sys import intern
 
 from quorate.contract.pool_scaling import PoolHold
 from quorate.contract.requests import Request
 from quorate.placement import Occupancy, Task
 from quorate.swarm.state.occupancy import Raw, read_occupancy
-from quorate.swarm.state.services import ALIVE, SwarmService, read_service
+from quorate.swarm.state.services import ALIVE, SwarmService, read_service, unix_time
 
 
 @dataclass(frozen=True)
@@ -123,8 +121,7 @@ def read_pending(tasks: Iterable[Raw]) -> tuple[PendingTask, ...]:
         PendingTask(
             id=task["ID"],
             service=task["ServiceID"],
-            # Truncate Docker's nanoseconds to Python's microseconds.
-            since=datetime.fromisoformat(re.sub(r"(\.\d{6})\d+", r"\1", task["CreatedAt"])).timestamp(),
+            since=unix_time(task["CreatedAt"]),
             error=task["Status"].get("Err", ""),
             bound=bool(task.get("NodeID")),
         )

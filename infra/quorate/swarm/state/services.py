@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import json
+import re
 from collections import Counter
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
+from datetime import datetime
 from enum import StrEnum
 from typing import Any
 
@@ -24,6 +26,7 @@ ALIVE = frozenset({"assigned", "accepted", "preparing", "ready", "starting", "ru
 """The states of a task that is assigned to a node and has not exited."""
 UPDATING = frozenset({"updating", "rollback_started"})
 HALTED = frozenset({"paused", "rollback_paused"})
+DEFAULT_RESTART_DELAY_SECONDS = 5.0
 START_FIRST, STOP_FIRST = "start-first", "stop-first"
 _RECORD_TYPES = {
     "nodes": list,
@@ -41,6 +44,8 @@ class ServiceTask:
     """A task, with its desired state (`wanted`) and current state (`state`).
 
     `template` is the service's `TaskTemplate` at the time the task was created.
+    `created`, `changed`: the Unix times of its creation and of its last state change.
+    `iteration`: the run of a job that it belongs to.
     """
 
     id: str
@@ -51,6 +56,9 @@ class ServiceTask:
     wanted: str = "running"
     error: str = ""
     template: Raw = field(default_factory=dict, compare=False, repr=False)
+    created: float = field(default=0.0, compare=False)
+    changed: float = field(default=0.0, compare=False)
+    iteration: int = 0
 
     @property
     def alive(self) -> bool:
@@ -100,6 +108,8 @@ class SwarmService:
     """Whether pool patterns mark all of its local data as disposable."""
     former_spec: Raw = field(default_factory=dict, compare=False, repr=False)
     """The spec that a rollback would restore, or an empty one."""
+    iteration: int = 0
+    """The current run of a job."""
 
     @property
     def name(self) -> str:
@@ -127,6 +137,11 @@ class SwarmService:
         return any(mode.endswith("Job") for mode in self.spec.get("Mode") or {})
 
     @property
+    def is_global(self) -> bool:
+        """Whether it has one task on each eligible node, as a service or as a job."""
+        return any(mode.startswith("Global") for mode in self.spec.get("Mode") or {})
+
+    @property
     def replicas(self) -> int | None:
         """The desired task count, or None if the service is not replicated."""
         replicated = (self.spec.get("Mode") or {}).get("Replicated")
@@ -135,6 +150,12 @@ class SwarmService:
     @property
     def restart_condition(self) -> str:
         return str((self.template.get("RestartPolicy") or {}).get("Condition") or "any")
+
+    @property
+    def restart_delay(self) -> float:
+        """The seconds between a task's exit and the start of its successor."""
+        delay = (self.template.get("RestartPolicy") or {}).get("Delay")
+        return DEFAULT_RESTART_DELAY_SECONDS if delay is None else int(delay) / 1e9
 
     @property
     def limits_restarts(self) -> bool:
@@ -195,6 +216,7 @@ def read_service(raw: Raw) -> SwarmService:
         update_says=status.get("Message", ""),
         former_image=image_of((raw.get("PreviousSpec") or {}).get("TaskTemplate") or {}),
         former_spec=raw.get("PreviousSpec") or {},
+        iteration=_iteration(raw.get("JobStatus") or {}),
     )
 
 
@@ -210,7 +232,20 @@ def read_task(raw: Raw) -> ServiceTask:
         wanted=raw.get("DesiredState", ""),
         error=status.get("Err", ""),
         template=raw.get("Spec") or {},
+        created=unix_time(raw.get("CreatedAt")),
+        changed=unix_time(status.get("Timestamp")),
+        iteration=_iteration(raw),
     )
+
+
+def _iteration(raw: Raw) -> int:
+    return int((raw.get("JobIteration") or {}).get("Index", 0))
+
+
+def unix_time(timestamp: str | None) -> float:
+    """Convert one of the engine's timestamps, or return 0 if it is missing."""
+    # Truncate Docker's nanoseconds to Python's microseconds.
+    return datetime.fromisoformat(re.sub(r"(\.\d{6})\d+", r"\1", timestamp)).timestamp() if timestamp else 0.0
 
 
 def image_of(template: Raw) -> str:

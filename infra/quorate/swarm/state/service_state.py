@@ -1,0 +1,254 @@
+"""The one definition of a service's state, derived from its spec and its tasks.
+
+Swarm reports no such state. It keeps a few tasks for each slot, which is a replica or, in the global modes, a
+node. This module classifies each slot, and the service takes the phase of its worst slot. It performs no I/O.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, replace
+from enum import StrEnum
+
+from quorate.swarm.state.services import ServiceTask, SwarmService
+from quorate.swarm.state.stacks import container_settings
+
+PERIODIC_SECONDS = 60.0
+"""The shortest restart delay that makes an exit with code 0 a scheduled run instead of a crash."""
+CRASH_LOOP_FAILURES = 3
+RECOVERY_SECONDS = 600.0
+"""How long a task must run before earlier failures in its slot are forgotten, as in Kubernetes."""
+EVICTED = "assigned node no longer meets constraints"
+"""The error of a task that Swarm rejected because its node changed."""
+
+
+class Phase(StrEnum):
+    """The state of a service or slot, from worst to best."""
+
+    CRASH_LOOPING = "crash-looping"
+    """A slot has failed repeatedly, although its task may be running now. Applies only to services."""
+    FAILED = "failed"
+    """The task ended without success, and Swarm has not restarted it."""
+    FAILING = "failing"
+    """The last task failed, and its successor is not running yet."""
+    UNSCHEDULABLE = "unschedulable"
+    STARTING = "starting"
+    RUNNING = "running"
+    WAITING = "waiting"
+    """The last task exited with code 0, and the next one runs after a long restart delay."""
+    FINISHED = "finished"
+    """The task exited with code 0, and Swarm does not restart it."""
+    IDLE = "idle"
+    """The service has no replicas, or no eligible node. Applies only to services."""
+
+    @property
+    def healthy(self) -> bool:
+        return self in {Phase.RUNNING, Phase.WAITING, Phase.FINISHED, Phase.IDLE}
+
+
+@dataclass(frozen=True)
+class Slot:
+    """A replica, or one node of a global service. `name` is its number or node ID.
+
+    `task`: the task that determines the phase.
+    `failures`: its failed tasks of the current spec, oldest first, since the last successful run.
+    `last_exit`: the newest task that exited or was rejected.
+    """
+
+    name: str
+    phase: Phase
+    task: ServiceTask
+    failures: tuple[ServiceTask, ...] = ()
+    last_exit: ServiceTask | None = None
+
+    @property
+    def ended(self) -> bool:
+        """Whether its work is over, for now or for good. Replacing its task would run the work again."""
+        return self.phase in {Phase.WAITING, Phase.FINISHED, Phase.FAILED}
+
+
+@dataclass(frozen=True)
+class ServiceState:
+    """A service's phase, with the `cause` and the `task` that shows it unless the service is healthy.
+
+    `desired`: the number of slots that should be healthy.
+    `last_run`, `next_run`: the Unix times of the last exit and of the next scheduled start.
+    """
+
+    phase: Phase
+    cause: str
+    task: ServiceTask | None
+    slots: tuple[Slot, ...]
+    desired: int
+    last_run: float | None
+    next_run: float | None
+    reruns_on_update: bool
+    """Whether a write to the spec could run work again that has ended. Any write restarts a job."""
+
+    @property
+    def healthy(self) -> bool:
+        return self.phase.healthy
+
+    @property
+    def ready(self) -> int:
+        """The number of healthy slots."""
+        return sum(slot.phase.healthy for slot in self.slots)
+
+    def count(self, *phases: Phase) -> int:
+        """Count the slots in these phases."""
+        return sum(slot.phase in phases for slot in self.slots)
+
+
+def service_state(
+    service: SwarmService, tasks: Iterable[ServiceTask], now: float | None = None
+) -> ServiceState:
+    """Return the state of a service.
+
+    `tasks` must include the service's finished tasks, and may include other services' tasks. `now` is the
+    Unix time. It is needed only to recognize a crash loop, which ends when its failures are no longer recent.
+    """
+    by_slot: dict[str, list[ServiceTask]] = defaultdict(list)
+    for task in sorted((task for task in tasks if task.service == service.id), key=lambda task: task.created):
+        if task.wanted != "remove" and task.iteration == service.iteration:
+            by_slot[slot_name(service, task)].append(task)
+    slots = tuple(filter(None, (_slot(service, name, history) for name, history in by_slot.items())))
+    desired = _desired(service, slots)
+    exits = [slot.last_exit.changed for slot in slots if slot.last_exit]
+    waiting = [slot.task.created + service.restart_delay for slot in slots if slot.phase is Phase.WAITING]
+    state = ServiceState(
+        phase=Phase.IDLE,
+        cause="",
+        task=None,
+        slots=slots,
+        desired=desired,
+        last_run=max(exits, default=None),
+        next_run=min(waiting, default=None),
+        reruns_on_update=service.is_job or any(slot.ended for slot in slots),
+    )
+    for slot in slots:
+        if now is not None and (count := _recent_failures(service, slot, now)) >= CRASH_LOOP_FAILURES:
+            last = slot.failures[-1]
+            cause = f"{count} consecutive tasks have failed, the last with: {task_error(last)}"
+            return replace(state, phase=Phase.CRASH_LOOPING, cause=cause, task=last)
+    worst = min(slots, key=lambda slot: list(Phase).index(slot.phase), default=None)
+    if worst and not worst.phase.healthy:
+        shown = worst.failures[-1] if worst.phase is Phase.FAILING else worst.task
+        return replace(state, phase=worst.phase, cause=_cause(service, worst.phase, shown), task=shown)
+    # A job runs only some of its slots at a time.
+    if len(slots) < desired and not (service.is_job and state.count(Phase.RUNNING)):
+        return replace(state, phase=Phase.STARTING, cause="Swarm has not created all of its tasks yet")
+    return replace(state, phase=worst.phase) if worst else state
+
+
+def slot_name(service: SwarmService, task: ServiceTask) -> str:
+    """Return the task's slot number or, in the global modes, its node ID."""
+    return task.node if service.is_global else str(task.slot)
+
+
+def is_periodic(service: SwarmService) -> bool:
+    """Return whether the restart policy makes the service run on a schedule if it exits with code 0."""
+    return (
+        not service.is_job
+        and service.restart_condition == "any"
+        and service.restart_delay >= PERIODIC_SECONDS
+    )
+
+
+def is_outdated(service: SwarmService, task: ServiceTask) -> bool:
+    """Return whether the task belongs to an earlier spec, or to an earlier run of a job."""
+    return task.iteration != service.iteration or (
+        container_settings(task.template) != container_settings(service.template)
+    )
+
+
+def has_succeeded(service: SwarmService, task: ServiceTask) -> bool:
+    """Return whether the task exited with code 0, and its service is meant to."""
+    return task.state == "complete" and (
+        service.is_job or service.restart_condition != "any" or is_periodic(service)
+    )
+
+
+def has_failed(service: SwarmService, task: ServiceTask) -> bool:
+    """Return whether the task could not start, or exited when it should not have."""
+    if task.state == "complete":
+        return not has_succeeded(service, task)
+    return task.state in {"failed", "rejected"} and task.error != EVICTED
+
+
+def task_error(task: ServiceTask) -> str:
+    """Return why a task failed or is pending, on one line."""
+    fallback = "the process exited with code 0" if task.state == "complete" else f"the task is {task.state}"
+    return " ".join(task.error.split())[:500] or fallback
+
+
+def _slot(service: SwarmService, name: str, history: Sequence[ServiceTask]) -> Slot | None:
+    """Classify a slot from its tasks, oldest first. Return None for a node that the service has left."""
+    exits = [task for task in history if has_succeeded(service, task) or has_failed(service, task)]
+    failures: list[ServiceTask] = []
+    for task in exits:
+        if has_succeeded(service, task):
+            failures.clear()
+        elif not is_outdated(service, task):
+            failures.append(task)
+    # The desired state of a job's task is `complete` from the start.
+    wanted = [task for task in history if task.wanted in {"ready", "running", "complete"}]
+    # A task on a down node stays in the running state, so the desired state matters too.
+    running = [task for task in wanted if task.state == "running"]
+    task = (running or wanted or history)[-1]
+    if running:
+        phase = Phase.RUNNING
+    elif has_succeeded(service, task):
+        # Swarm creates the successor only shortly after the exit.
+        phase = Phase.WAITING if wanted and is_periodic(service) else Phase.FINISHED
+    elif wanted:
+        phase = _phase_before_running(service, task, history, failures)
+    elif service.is_global and not (has_failed(service, task) and _may_give_up(service)):
+        return None
+    else:
+        phase = Phase.FAILED if _may_give_up(service) else Phase.STARTING
+    return Slot(name, phase, task, tuple(failures), exits[-1] if exits else None)
+
+
+def _phase_before_running(
+    service: SwarmService, task: ServiceTask, history: Sequence[ServiceTask], failures: Sequence[ServiceTask]
+) -> Phase:
+    # A task that waited on a node that has since left never ran, so it does not count as a predecessor.
+    earlier = [other for other in history if other is not task and other.state != "orphaned"]
+    previous = earlier[-1] if earlier else None
+    if failures and failures[-1] in (task, previous):
+        return Phase.UNSCHEDULABLE if task.state == "pending" and task.error else Phase.FAILING
+    if task.wanted == "ready" and is_periodic(service) and (not previous or previous.state == "complete"):
+        return Phase.WAITING
+    return Phase.UNSCHEDULABLE if task.state == "pending" and task.error else Phase.STARTING
+
+
+def _may_give_up(service: SwarmService) -> bool:
+    policy = service.template.get("RestartPolicy") or {}
+    return service.restart_condition == "none" or bool(policy.get("MaxAttempts"))
+
+
+def _desired(service: SwarmService, slots: Sequence[Slot]) -> int:
+    if service.is_global:
+        return len(slots)
+    if (job := (service.spec.get("Mode") or {}).get("ReplicatedJob")) is not None:
+        return int(job.get("TotalCompletions", job.get("MaxConcurrent", 1)))
+    return service.replicas or 0
+
+
+def _recent_failures(service: SwarmService, slot: Slot, now: float) -> int:
+    """Count the slot's failures, going back until a task ran long enough to count as recovered."""
+    count, later = 0, now
+    for task in reversed(slot.failures if slot.phase is not Phase.FAILED else ()):
+        if later - task.changed > RECOVERY_SECONDS + service.restart_delay:
+            break
+        count, later = count + 1, task.changed
+    return count
+
+
+def _cause(service: SwarmService, phase: Phase, task: ServiceTask) -> str:
+    if phase is Phase.FAILED:
+        return f"{task_error(task)}, and the restart policy allows no further attempts"
+    if phase is Phase.STARTING and task.wanted == "ready" and service.restart_delay >= PERIODIC_SECONDS:
+        return f"a task is waiting for its restart delay of {service.restart_delay:g} s"
+    return task_error(task)

@@ -1,0 +1,124 @@
+"""The state of a service, from task histories as SwarmKit writes them."""
+
+import pytest
+
+from quorate.swarm.state.service_state import EVICTED, RECOVERY_SECONDS, Phase, service_state
+from quorate.swarm.state.services import ServiceTask, SwarmService, read_task
+
+REPLICATED, GLOBAL = {"Replicated": {"Replicas": 1}}, {"Global": {}}
+JOB, GLOBAL_JOB = {"ReplicatedJob": {"TotalCompletions": 1}}, {"GlobalJob": {}}
+HOURLY, NEVER, ON_FAILURE = {"Delay": 3600 * 10**9}, {"Condition": "none"}, {"Condition": "on-failure"}
+EXIT_1 = "task: non-zero exit (1)"
+
+
+def make_service(mode=REPLICATED, policy=None, **fields):
+    template = {"ContainerSpec": {"Image": "app:2"}, "RestartPolicy": policy or {}}
+    return SwarmService("s", 1, {"Name": "app", "Mode": mode, "TaskTemplate": template}, **fields)
+
+
+def history(service, text, step=45, **fields):
+    """Build one slot's tasks, oldest first, from `state/desired state` pairs."""
+    tasks = []
+    for index, pair in enumerate(text.split()):
+        state, _, wanted = pair.partition("/")
+        error = {"failed": EXIT_1, "rejected": "No such image", "pending": "no suitable node"}.get(state, "")
+        values = {"node": "n1", "slot": 1, "error": error, "template": service.template} | fields
+        times = {"created": index * step, "changed": (index + 1) * step}
+        tasks.append(
+            ServiceTask(f"t{index}", "s", state=state, wanted=wanted or "shutdown", **values, **times)
+        )
+    return tasks
+
+
+@pytest.mark.parametrize(
+    ("mode", "policy", "tasks", "phase", "reruns"),
+    [
+        (REPLICATED, None, "", Phase.STARTING, False),
+        (REPLICATED, None, "preparing/running", Phase.STARTING, False),
+        (REPLICATED, None, "pending/running", Phase.UNSCHEDULABLE, False),
+        (REPLICATED, None, "failed running/running", Phase.RUNNING, False),
+        (REPLICATED, None, "running/running rejected ready/ready", Phase.RUNNING, False),
+        (REPLICATED, None, "failed ready/ready", Phase.FAILING, False),
+        (REPLICATED, None, "rejected/ready", Phase.FAILING, False),
+        (REPLICATED, None, "complete ready/ready", Phase.FAILING, False),
+        (REPLICATED, None, "running/shutdown ready/ready", Phase.STARTING, False),
+        (REPLICATED, None, "failed failed failed running/running", Phase.CRASH_LOOPING, False),
+        (REPLICATED, {"Delay": 59 * 10**9}, "complete " * 3 + "ready/ready", Phase.CRASH_LOOPING, False),
+        (REPLICATED, {"Delay": 60 * 10**9}, "complete " * 3 + "ready/ready", Phase.WAITING, True),
+        (REPLICATED, HOURLY, "complete/running", Phase.WAITING, True),
+        (REPLICATED, HOURLY, "ready/ready", Phase.WAITING, True),
+        (REPLICATED, HOURLY, "complete orphaned/ready", Phase.WAITING, True),
+        (REPLICATED, HOURLY, "complete orphaned ready/ready", Phase.WAITING, True),
+        (REPLICATED, HOURLY, "complete running/running", Phase.RUNNING, False),
+        (REPLICATED, HOURLY, "complete failed ready/ready", Phase.FAILING, False),
+        (REPLICATED, HOURLY, "failed failed failed complete ready/ready", Phase.WAITING, True),
+        (REPLICATED, HOURLY, "running/shutdown ready/ready", Phase.STARTING, False),
+        (REPLICATED, ON_FAILURE, "failed complete", Phase.FINISHED, True),
+        (REPLICATED, ON_FAILURE, "complete/running", Phase.FINISHED, True),
+        (REPLICATED, ON_FAILURE, "complete running/running", Phase.RUNNING, False),
+        (REPLICATED, NEVER, "complete", Phase.FINISHED, True),
+        (REPLICATED, NEVER, "complete failed", Phase.FAILED, True),
+        (REPLICATED, NEVER, "shutdown", Phase.FAILED, True),
+        (REPLICATED, {"MaxAttempts": 2}, "failed failed failed", Phase.FAILED, True),
+        ({"Replicated": {"Replicas": 0}}, NEVER, "complete/remove", Phase.IDLE, False),
+        (GLOBAL, None, "", Phase.IDLE, False),
+        (GLOBAL, None, "failed shutdown", Phase.IDLE, False),
+        (GLOBAL, None, "rejected preparing/ready", Phase.FAILING, False),
+        (GLOBAL, NEVER, "complete", Phase.FINISHED, True),
+        (GLOBAL, NEVER, "failed", Phase.FAILED, True),
+        (GLOBAL, HOURLY, "complete ready/ready", Phase.WAITING, True),
+        (JOB, None, "running/complete", Phase.RUNNING, True),
+        (JOB, HOURLY, "complete/complete", Phase.FINISHED, True),
+        (JOB, NEVER, "failed", Phase.FAILED, True),
+        (GLOBAL_JOB, None, "failed ready/ready", Phase.FAILING, True),
+        (GLOBAL_JOB, None, "complete/complete", Phase.FINISHED, True),
+    ],
+)
+def test_a_task_history_determines_the_phase(mode, policy, tasks, phase, reruns):
+    service = make_service(mode, policy)
+    state = service_state(service, reversed(history(service, tasks)), now=200)
+    assert (state.phase, state.reruns_on_update) == (phase, reruns)
+    assert bool(state.cause) != state.healthy
+
+
+def test_a_crash_loop_lasts_until_a_task_has_run_for_ten_minutes():
+    service = make_service()
+    tasks = history(service, "failed failed failed running/running", step=500)
+    state = service_state(service, tasks, now=1500 + RECOVERY_SECONDS)
+    assert state.cause == f"3 consecutive tasks have failed, the last with: {EXIT_1}"
+    assert (state.task.id, state.ready) == ("t2", 1)
+    assert service_state(service, tasks, now=1501 + RECOVERY_SECONDS).phase is Phase.RUNNING
+
+
+@pytest.mark.parametrize(
+    "fields", [{"step": 700}, {"error": EVICTED}, {"template": {"ContainerSpec": {"Image": "app:1"}}}]
+)
+def test_rare_failures_evictions_and_earlier_specs_are_no_crash_loop(fields):
+    service = make_service()
+    tasks = history(service, "rejected rejected rejected running/running", **fields)
+    assert service_state(service, tasks, now=tasks[-1].created).phase is Phase.RUNNING
+
+
+def test_a_periodic_service_has_a_last_and_a_next_run():
+    service = make_service(policy=HOURLY)
+    state = service_state(service, history(service, "complete ready/ready"))
+    assert (state.last_run, state.next_run) == (45, 3645)
+
+
+def test_the_worst_slot_determines_the_phase_and_one_ended_slot_forbids_updates():
+    service = make_service({"Replicated": {"Replicas": 2}}, ON_FAILURE)
+    state = service_state(service, history(service, "complete") + history(service, "pending/running", slot=2))
+    assert (state.phase, state.cause) == (Phase.UNSCHEDULABLE, "no suitable node")
+    assert (state.ready, state.desired, state.reruns_on_update) == (1, 2, True)
+
+
+def test_only_the_current_run_of_a_job_counts():
+    service = make_service(JOB, iteration=7)
+    assert service_state(service, history(service, "complete/complete", iteration=6)).phase is Phase.STARTING
+    assert service_state(service, history(service, "complete/complete", iteration=7)).phase is Phase.FINISHED
+
+
+def test_task_times_are_read_with_nanoseconds():
+    status = {"Timestamp": "1970-01-01T00:00:02.500000789Z"}
+    task = read_task({"ID": "t", "CreatedAt": "1970-01-01T00:00:01Z", "Status": status})
+    assert (task.created, task.changed) == (1, 2.5)
