@@ -11,11 +11,9 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
 
-from quorate.swarm.state.services import ServiceTask, SwarmService
+from quorate.swarm.state.services import PERIODIC_SECONDS, ServiceTask, SwarmService
 from quorate.swarm.state.stacks import container_settings
 
-PERIODIC_SECONDS = 60.0
-"""The shortest restart delay that makes an exit with code 0 a scheduled run instead of a crash."""
 CRASH_LOOP_FAILURES = 3
 RECOVERY_SECONDS = 600.0
 """How long a task must run before earlier failures in its slot are forgotten, as in Kubernetes."""

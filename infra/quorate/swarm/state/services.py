@@ -27,6 +27,8 @@ ALIVE = frozenset({"assigned", "accepted", "preparing", "ready", "starting", "ru
 UPDATING = frozenset({"updating", "rollback_started"})
 HALTED = frozenset({"paused", "rollback_paused"})
 DEFAULT_RESTART_DELAY_SECONDS = 5.0
+PERIODIC_SECONDS = 60.0
+"""The shortest restart delay that makes an exit with code 0 a scheduled run instead of a crash."""
 START_FIRST, STOP_FIRST = "start-first", "stop-first"
 _RECORD_TYPES = {
     "nodes": list,
@@ -63,6 +65,16 @@ class ServiceTask:
     @property
     def alive(self) -> bool:
         return self.state in ALIVE
+
+    @property
+    def occupies(self) -> bool:
+        """Whether a drain has to move or stop the task: it is live, and not waiting out a long restart delay.
+
+        Swarm leaves such a waiting task on a drained node, and replaces it when the delay has passed.
+        """
+        return self.alive and not (
+            self.wanted == "ready" and _restart_delay(self.template) >= PERIODIC_SECONDS
+        )
 
     @property
     def stays(self) -> bool:
@@ -154,8 +166,7 @@ class SwarmService:
     @property
     def restart_delay(self) -> float:
         """The seconds between a task's exit and the start of its successor."""
-        delay = (self.template.get("RestartPolicy") or {}).get("Delay")
-        return DEFAULT_RESTART_DELAY_SECONDS if delay is None else int(delay) / 1e9
+        return _restart_delay(self.template)
 
     @property
     def limits_restarts(self) -> bool:
@@ -236,6 +247,11 @@ def read_task(raw: Raw) -> ServiceTask:
         changed=unix_time(status.get("Timestamp")),
         iteration=_iteration(raw),
     )
+
+
+def _restart_delay(template: Raw) -> float:
+    delay = (template.get("RestartPolicy") or {}).get("Delay")
+    return DEFAULT_RESTART_DELAY_SECONDS if delay is None else int(delay) / 1e9
 
 
 def _iteration(raw: Raw) -> int:

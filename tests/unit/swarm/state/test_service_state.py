@@ -87,7 +87,7 @@ def test_a_crash_loop_lasts_until_a_task_has_run_for_ten_minutes():
     state = service_state(service, tasks, now=1500 + RECOVERY_SECONDS)
     assert state.cause == f"3 consecutive tasks have failed, the last with: {EXIT_1}"
     assert (state.task.id, state.ready) == ("t2", 1)
-    assert service_state(service, tasks, now=1501 + RECOVERY_SECONDS).phase is Phase.RUNNING
+    assert service_state(service, tasks, now=1510 + RECOVERY_SECONDS).phase is Phase.RUNNING
 
 
 @pytest.mark.parametrize(

@@ -22,6 +22,7 @@ from quorate.swarm.state.reduced_count import intended_count
 from quorate.swarm.state.services import SwarmService
 
 BELOW_COUNT = "service-below-count"
+CRASH_LOOP = "service-crash-loop"
 INVALID_LABEL = "invalid-label"
 VALIDATED_PREFIXES = (LABEL_DRAIN_RULE, LABEL_SCALE, f"{LABEL_PREFIX}volume")
 """Label families that have their own validation. data/warnings.py reports the volume labels."""
