@@ -9,11 +9,11 @@ import shutil
 import signal
 import subprocess
 import threading
-import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
 
 from quorate.errors import Failed
+from quorate.operations.waiting import polls
 
 PREFIX = re.compile(r"^(==> |--> |\s)*([\w-]+\.[\w-]+:)?")
 """The prefix of Packer's output lines: an arrow and the build name."""
@@ -151,14 +151,12 @@ def _killed_in_the_end(process: subprocess.Popen[str]) -> Iterator[None]:
 
 def _kill_group(process: subprocess.Popen[str]) -> None:
     """Kill the program's process group and wait for it to exit."""
-    deadline = time.monotonic() + KILLED_WITHIN
     # macOS returns EPERM for a group that contains only zombies.
     with contextlib.suppress(ProcessLookupError, PermissionError):
         # A killed process keeps its files open until its memory is freed, which is slow for a VM.
-        while time.monotonic() < deadline:
+        for _ in polls(0.01, KILLED_WITHIN):
             os.killpg(process.pid, signal.SIGKILL)
             process.poll()
-            time.sleep(0.01)
     process.wait()
 
 

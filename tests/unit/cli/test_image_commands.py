@@ -11,6 +11,7 @@ from moto import mock_aws
 
 from quorate.cli import image, init
 from quorate.errors import Failed, UsageError
+from quorate.operations import waiting
 from quorate.operations.image import amis, build
 from quorate.operations.image.packer import Packer
 
@@ -89,7 +90,7 @@ def test_publish_waits_for_ssm_to_validate_the_image(monkeypatch):
     put, pending = region._ssm.put_parameter, []
     monkeypatch.setattr(amis.ImageRegion, "of", lambda _: region)
     monkeypatch.setattr(region._ssm, "put_parameter", lambda **request: pending.append(request))
-    monkeypatch.setattr(amis, "time", mock.Mock(monotonic=lambda: 0, sleep=lambda _: put(**pending.pop())))
+    monkeypatch.setattr(waiting, "time", mock.Mock(monotonic=lambda: 0, sleep=lambda _: put(**pending.pop())))
     built = register()
     image.run(["publish"])
     assert boots() == built

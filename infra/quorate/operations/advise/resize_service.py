@@ -6,13 +6,13 @@ this command is killed, the steward restores the service's update settings when 
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
 
 from quorate.errors import Failed
 from quorate.operations.advise.service_advice import ServiceAdvice
 from quorate.operations.deploy.leader_calls import LeaderCalls
+from quorate.operations.waiting import polls
 from quorate.placement import Occupancy, with_services
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.retry import Deadline
@@ -150,10 +150,9 @@ class ServiceResize:
             return
         self.say(service.name, f"{failure}; rolling back to the previous size")
         deadline = Deadline(BACK_SECONDS)
-        while (former := self.leader.ask(lambda engine: _turn_back(engine, service))) is None:
-            if deadline.passed:
+        for _ in polls(LOOK_SECONDS, deadline.left):
+            if (former := self.leader.ask(lambda engine: _turn_back(engine, service))) is not None:
                 break
-            time.sleep(LOOK_SECONDS)
         back = former is not None and self._follow(service, former, deadline) is None
         state = (
             "It was rolled back to its previous size"
@@ -179,7 +178,7 @@ class ServiceResize:
             return service, tasks, over or service.former_resources is None
 
         said = ""
-        while True:
+        for _ in polls(LOOK_SECONDS, deadline.left):
             service, tasks, over = self.leader.ask(step)
             if not same_resources(service.resources, resources) or service.update.startswith("rollback"):
                 raise Failed(
@@ -195,9 +194,7 @@ class ServiceResize:
             errors = "".join(f" ({error:.200})" for error in sorted({one.error for one in new} - {""})[:1])
             if service.update in HALTED:
                 return f"a new task failed{errors}"
-            if deadline.passed:
-                return f"{progress} after {self.seconds:g} s{errors}"
-            time.sleep(LOOK_SECONDS)
+        return f"{progress} after {self.seconds:g} s{errors}"
 
 
 def _look(engine: Engine, named: SwarmService) -> tuple[SwarmService, list[ServiceTask]]:

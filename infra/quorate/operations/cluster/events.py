@@ -9,6 +9,7 @@ from quorate.contract.events import EVENTS_PREFIX, Event, EventKind, read_histor
 from quorate.contract.pool_rolls import abandonment_event, is_abandoned
 from quorate.errors import Unknown
 from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.waiting import polls
 
 FOLLOW_SECONDS = 3.0
 
@@ -37,12 +38,12 @@ class EventHistory(RequestTable):
     def follow(self, since: float, warn: Callable[[str], None]) -> Iterator[Event]:
         """Yield each event once, even if it is stored late. Only a failure of the first read is raised."""
         seen: set[str] = set()
-        events = self.events(since, warn)
-        while True:
-            yield from (event for event in events if event.id not in seen)
-            seen.update(event.id for event in events)
-            time.sleep(FOLLOW_SECONDS)
+        for number, _ in enumerate(polls(FOLLOW_SECONDS)):
             try:
                 events = self.events(since, warn)
             except Unknown as error:
+                if number == 0:
+                    raise
                 warn(f"{error}; retrying")
+            yield from (event for event in events if event.id not in seen)
+            seen.update(event.id for event in events)

@@ -10,6 +10,7 @@ from quorate.contract.forecasts import DrainForecast
 from quorate.contract.requests import DONE, ProgressEvent, Request, StewardAnswer
 from quorate.errors import Failed, Unknown
 from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.waiting import polls
 from quorate.timestamps import format_timestamp
 
 TAKEN_SECONDS = 45.0  # time for a steward to accept a request: an election plus one poll
@@ -73,33 +74,28 @@ def follow(table: RequestTable, request: Request, show: Callable[[ProgressEvent]
     Raises Unknown if no steward accepts the request.
     """
     shown: list[ProgressEvent] = []
-    began = time.monotonic()
-    while True:
+    for elapsed in polls(TABLE_SECONDS):
         answer = table.answer()
         if answer is None or answer.request != request.id:
-            if time.monotonic() - began > TAKEN_SECONDS:
+            if elapsed >= TAKEN_SECONDS:
                 table.withdraw(request)
                 raise Unknown(
                     f"no steward accepted the request within {TAKEN_SECONDS:.0f} s, so it was withdrawn. "
                     f"{NO_STEWARD}"
                 )
-        else:
-            for event in answer.events:
-                if event not in shown:
-                    shown.append(event)
-                    show(event)
-            if answer.finished:
-                return answer
-            if (
-                answer.until
-                and time.time() > answer.until + OVERDUE_SECONDS
-                and time.monotonic() - began > TAKEN_SECONDS
-            ):
-                raise Unknown(
-                    f"{request.subject} has timed out, but the leader has not closed it. It remains active "
-                    "until a leader with a current agent closes it. Check `quorate cluster status`"
-                )
-        time.sleep(TABLE_SECONDS)
+            continue
+        for event in answer.events:
+            if event not in shown:
+                shown.append(event)
+                show(event)
+        if answer.finished:
+            return answer
+        if answer.until and time.time() > answer.until + OVERDUE_SECONDS and elapsed > TAKEN_SECONDS:
+            break
+    raise Unknown(
+        f"{request.subject} has timed out, but the leader has not closed it. It remains active "
+        "until a leader with a current agent closes it. Check `quorate cluster status`"
+    )
 
 
 def forecast(table: RequestTable, request: Request) -> DrainForecast:
@@ -114,9 +110,8 @@ def forecast(table: RequestTable, request: Request) -> DrainForecast:
 
 
 def _await_forecast(table: RequestTable, request: Request) -> DrainForecast:
-    end = time.monotonic() + TAKEN_SECONDS
     table.post_check(request)
-    while time.monotonic() < end:
+    for _ in polls(TABLE_SECONDS, TAKEN_SECONDS):
         found = table.forecast()
         if found is not None and found.request == request.id:
             return found
@@ -124,7 +119,6 @@ def _await_forecast(table: RequestTable, request: Request) -> DrainForecast:
         if last is None or last.id != request.id:
             # Another client submitted a check concurrently, and is served first.
             table.post_check(request)
-        time.sleep(TABLE_SECONDS)
     raise Unknown(f"no steward responded to the check within {TAKEN_SECONDS:.0f} s. {NO_STEWARD}")
 
 

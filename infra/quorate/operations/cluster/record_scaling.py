@@ -10,6 +10,7 @@ from pathlib import Path
 
 from quorate.contract.scaling_reports import MOST_BYTES, ScalingReport, read_scaling_report
 from quorate.errors import Unknown, UsageError
+from quorate.swarm.retry import Backoff, Deadline
 
 LOOK_SECONDS = 5.0  # a third of the time between two reports, so that none is missed
 
@@ -27,7 +28,7 @@ class ScalingRecorder:
 
     def record(self, seconds: float) -> None:
         """Record reports. Raises Unknown if the first poll fails; later failures leave a gap."""
-        end, trouble = self.clock() + seconds, ""
+        deadline, trouble = Deadline(seconds, self.clock), ""
         last = self.read()
         self._begin()
         # The existing report may be stale.
@@ -35,8 +36,8 @@ class ScalingRecorder:
             self.say("waiting for a report: the leader writes one only while autoscaling is in use")
         else:
             self._add(last)
-        while (left := end - self.clock()) > 0:
-            self.sleep(min(left, LOOK_SECONDS))
+        rounds = Backoff(LOOK_SECONDS, LOOK_SECONDS, sleep=self.sleep, draw=max).rounds(deadline)
+        for _ in filter(None, rounds):  # Round 0 was the read above.
             try:
                 report, trouble = self.read(), ""
             except Unknown as error:

@@ -47,8 +47,8 @@ class LeaderCalls:
         """
         if not self.docker_host:
             self._connected()
-        deadline, pauses = None, PAUSES.pauses()
-        while True:
+        deadline = None
+        for _ in PAUSES.rounds():
             try:
                 return call(self._connected())
             except (Unknown, EngineRefused) as error:
@@ -58,13 +58,14 @@ class LeaderCalls:
                     deadline = Deadline(SUCCESSOR_SECONDS)
                     self._say(f"{error}; trying again")
                 if deadline.passed:
-                    raise Unknown(
-                        f"no leader has responded for {SUCCESSOR_SECONDS:g} s ({error}). Check the managers "
-                        "with `quorate cluster status`, then run the same command again to resume"
-                    ) from error
+                    last_error = error
+                    break
                 if OVERTAKEN not in str(error):
                     self.close()
-            PAUSES.sleep(next(pauses))
+        raise Unknown(
+            f"no leader has responded for {SUCCESSOR_SECONDS:g} s ({last_error}). Check the managers "
+            "with `quorate cluster status`, then run the same command again to resume"
+        ) from last_error
 
     def ask_once(self, call: Callable[[StackEngine], None]) -> None:
         """Make a final call if a connection is open, without reconnecting."""

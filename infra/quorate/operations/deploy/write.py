@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Mapping
 
 from quorate.errors import Failed
 from quorate.operations.deploy.stack_specs import container_of, with_container, with_references
+from quorate.operations.waiting import polls
 from quorate.swarm.docker.client import EngineRefused
 from quorate.swarm.docker.pending_tasks import remove_pending_tasks, restoring_count
 from quorate.swarm.docker.stack_client import PORT_IN_USE, StackEngine
-from quorate.swarm.retry import Deadline
 from quorate.swarm.state.services import HALTED, Raw, SwarmService
 from quorate.swarm.state.stacks import by_path
 
@@ -57,14 +56,14 @@ def write_service(
 
 
 def _write(engine: StackEngine, service: SwarmService | None, spec: Raw, login: str) -> list[str]:
-    deadline = Deadline(PORT_RELEASE_SECONDS)
-    while True:
+    for _ in polls(0.25, PORT_RELEASE_SECONDS):
         try:
             return engine.write_service(service, spec, login)
         except EngineRefused as error:
-            if PORT_IN_USE not in error.said or deadline.passed:
+            if PORT_IN_USE not in error.said:
                 raise
-        time.sleep(0.25)
+            refusal = error
+    raise refusal
 
 
 def in_live_order(spec: Raw, live: Raw) -> Raw:

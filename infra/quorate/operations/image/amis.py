@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import contextlib
-import time
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime
@@ -16,6 +15,7 @@ from quorate.contract.cluster_names import TAG_CLUSTER, ClusterNames
 from quorate.errors import Failed, Unknown
 from quorate.operations.aws_errors import describe_setup_error
 from quorate.operations.aws_session import default_session
+from quorate.operations.waiting import polls
 
 if TYPE_CHECKING:
     from mypy_boto3_ec2 import EC2Client
@@ -302,17 +302,14 @@ class ImageRegion:
                 Name=parameter, Value=image, Type="String", DataType="aws:ec2:image", Overwrite=True
             )
         # SSM validates an aws:ec2:image value asynchronously, and serves the old version until then.
-        deadline = time.monotonic() + VALIDATION_TIMEOUT_SECONDS
-        while True:
+        for _ in polls(POLL_SECONDS, VALIDATION_TIMEOUT_SECONDS):
             found = self._parameter(parameter)
             if found and found["Value"] == image and found["Version"] > was.version:
                 return int(found["Version"])
-            if time.monotonic() > deadline:
-                raise Unknown(
-                    f"timed out waiting for SSM to accept {image} for {parameter} in {self.name}. "
-                    "Check that the image is available, then publish again"
-                )
-            time.sleep(POLL_SECONDS)
+        raise Unknown(
+            f"timed out waiting for SSM to accept {image} for {parameter} in {self.name}. "
+            "Check that the image is available, then publish again"
+        )
 
 
 @contextlib.contextmanager

@@ -10,13 +10,13 @@ from __future__ import annotations
 
 import shlex
 import sys
-import time
 from collections.abc import Sequence
 from ipaddress import IPv4Address, IPv4Network
 
 from quorate.errors import Failed, QuorateError, Refused
 from quorate.operations.image.amis import ImageRegion
 from quorate.operations.image.downloads import download
+from quorate.operations.waiting import polls
 
 CHECK_IP = "https://checkip.amazonaws.com"
 """Returns the caller's public IP address. Current Packer versions use the same service."""
@@ -73,23 +73,19 @@ def require_tokens(region: ImageRegion, build: str) -> None:
 
     Raises Failed on timeout, and Unknown if EC2 does not respond.
     """
-    deadline = time.monotonic() + APPLIED_WITHIN
-    asked: set[str] = set()
-    while True:
+    requested: set[str] = set()
+    for _ in polls(PAUSE, APPLIED_WITHIN):
         instances = region.token_requirements(build)
         if instances and all(instances.values()):
             return
-        if time.monotonic() > deadline:
-            raise Failed(
-                f"EC2 in {region.name} did not confirm within {APPLIED_WITHIN:.0f} s that the instance of "
-                f"build {build} requires IMDSv2. Nothing was installed on it; run the build again"
-            )
-        if lax := {instance for instance, required in instances.items() if not required} - asked:
-            for instance in sorted(lax):
+        for instance in sorted(instances.keys() - requested):
+            if not instances[instance]:
                 region.require_tokens_of(instance)
-            asked |= lax
-        else:
-            time.sleep(PAUSE)
+                requested.add(instance)
+    raise Failed(
+        f"EC2 in {region.name} did not confirm within {APPLIED_WITHIN:.0f} s that the instance of "
+        f"build {build} requires IMDSv2. Nothing was installed on it; run the build again"
+    )
 
 
 def main(words: Sequence[str]) -> int:

@@ -9,13 +9,13 @@ from __future__ import annotations
 
 import contextlib
 import re
-import time
 from collections.abc import Callable, Iterable
 from functools import partial
 from pathlib import Path
 
 from quorate.errors import Unknown
 from quorate.operations.image.amis import ImageRegion
+from quorate.operations.waiting import polls
 
 DRAWN = re.compile(r"Creating AMI (\S+) from instance")
 GROUP = re.compile(r"Creating temporary security group for this instance: (packer_\S+)")
@@ -79,10 +79,10 @@ def _end_instances(build_region: ImageRegion, build: str, text: str, say: Say) -
                 )
             ],
         )
-    deadline = time.monotonic() + (LISTED_WITHIN if never_learnt else 0)
-    while not (ended := build_region.end_instances(build)) and time.monotonic() < deadline:
-        time.sleep(PAUSE)
-    return [f"instance {one}" for one in ended]
+    for _ in polls(PAUSE, LISTED_WITHIN if never_learnt else 0):
+        if terminated := build_region.end_instances(build):
+            break
+    return [f"instance {instance}" for instance in terminated]
 
 
 def _remove_images(region: ImageRegion, names: list[str]) -> list[str]:

@@ -21,6 +21,7 @@ from quorate.contract.reports import Report, ReportedManager, ReportedWarning
 from quorate.contract.requests import DONE, OPEN, Request, StewardAnswer
 from quorate.contract.round_trips import RoundTrips
 from quorate.errors import Failed, QuorateError, Unknown, UsageError
+from quorate.operations import waiting
 from quorate.operations.cluster import follow, run_playbook
 from quorate.operations.cluster.playbook_task import run_task
 from quorate.operations.cluster.request_table import RequestTable
@@ -111,8 +112,8 @@ def test_a_second_operator_follows_the_same_goal_and_is_refused_another(
     ):
         cluster("undrain", "w1")
     # The request finishes only once the second operator is waiting for it.
-    clock = SimpleNamespace(**vars(follow.time) | {"sleep": lambda _: table().write_answer(done(first))})
-    monkeypatch.setattr(follow, "time", clock)
+    clock = SimpleNamespace(**vars(waiting.time) | {"sleep": lambda _: table().write_answer(done(first))})
+    monkeypatch.setattr(waiting, "time", clock)
     assert cluster("drain", "w2", "w1") == 0
     assert "already requested by arn:first" in capsys.readouterr().err
 

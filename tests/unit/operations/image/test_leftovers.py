@@ -10,6 +10,7 @@ import boto3
 import pytest
 from moto import mock_aws
 
+from quorate.operations import waiting
 from quorate.operations.image import leftovers
 from quorate.operations.image.leftovers import remove_leftovers
 
@@ -75,7 +76,7 @@ def test_an_instance_that_ec2_lists_late_is_waited_for(
         looks.append(launch(ec2, OURS))
 
     monkeypatch.setattr(leftovers, "LISTED_WITHIN", 600.0)  # it ends before, however busy the machine is
-    monkeypatch.setattr(leftovers.time, "sleep", sleep)
+    monkeypatch.setattr(waiting.time, "sleep", sleep)
     clear(tmp_path / "log", BEGUN)
     assert len(looks) == 1 and states(ec2) == {looks[0]: "terminated"}
 
@@ -83,7 +84,7 @@ def test_an_instance_that_ec2_lists_late_is_waited_for(
 def test_nothing_is_waited_for_when_packer_knew_its_instance(
     ec2: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ):
-    monkeypatch.setattr(leftovers.time, "sleep", lambda _: pytest.fail("it waited"))
+    monkeypatch.setattr(waiting.time, "sleep", lambda _: pytest.fail("it waited"))
     assert clear(tmp_path / "log", BEGUN + "    amazon-ebs.node: Instance ID: i-0123\n") == []
     assert clear(tmp_path / "log", "") == []
 
@@ -105,7 +106,7 @@ def test_an_interrupt_gives_up_what_is_being_removed_and_names_it(
         raise KeyboardInterrupt
 
     monkeypatch.setattr(leftovers, "LISTED_WITHIN", 600.0)  # it ends before, however busy the machine is
-    monkeypatch.setattr(leftovers.time, "sleep", sleep)
+    monkeypatch.setattr(waiting.time, "sleep", sleep)
     ec2.create_key_pair(KeyName=KEY)
     said = clear(tmp_path / "log", BEGUN, all_of_it=False)
     assert any(f"quorate:build={OURS} in us-east-1 may still exist" in line for line in said)

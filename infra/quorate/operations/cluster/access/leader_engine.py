@@ -6,7 +6,6 @@ The leader's report may be a minute old, so it only determines which manager to 
 from __future__ import annotations
 
 import shutil
-import time
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 
@@ -15,6 +14,7 @@ from quorate.operations.cluster.access.engine_tunnel import EngineTunnel, engine
 from quorate.operations.cluster.access.find_nodes import managers_leader_first
 from quorate.operations.cluster.access.ssh import require_ssh
 from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.waiting import polls
 
 __all__ = ["EngineTunnel", "leader_engine", "require_docker"]
 
@@ -42,17 +42,15 @@ def leader_engine(table: RequestTable, patience: float = PATIENCE) -> Iterator[E
     respond, and Failed if a program or permission is missing.
     """
     require_ssh()
-    deadline = time.monotonic() + patience
     with ExitStack() as stack:
-        while isinstance(found := _try_managers(table, stack), str):
-            if time.monotonic() >= deadline:
-                raise Unknown(
-                    f"cluster {table.cluster}: could not reach a leader in {patience:.0f} s ({found}). "
-                    "`quorate cluster shell NODE` and `quorate cluster docker --node NODE` work without a "
-                    "leader"
-                )
-            time.sleep(PAUSE_SECONDS)
-        yield found
+        for _ in polls(PAUSE_SECONDS, patience):
+            if not isinstance(found := _try_managers(table, stack), str):
+                yield found
+                return
+    raise Unknown(
+        f"cluster {table.cluster}: could not reach a leader in {patience:.0f} s ({found}). "
+        "`quorate cluster shell NODE` and `quorate cluster docker --node NODE` work without a leader"
+    )
 
 
 def _try_managers(table: RequestTable, stack: ExitStack) -> EngineTunnel | str:

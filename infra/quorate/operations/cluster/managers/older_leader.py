@@ -7,7 +7,6 @@ change of engine. This only installs the current agent; the steward performs eve
 from __future__ import annotations
 
 import secrets
-import time
 from collections.abc import Mapping
 from dataclasses import replace
 
@@ -26,6 +25,7 @@ from quorate.operations.cluster.managers.slots import (
 from quorate.operations.cluster.pools.clearance import Clearance, terminate
 from quorate.operations.cluster.pools.termination import run_on_nodes
 from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.waiting import polls
 
 POLL_SECONDS = 2.0
 NOTE = (
@@ -82,19 +82,16 @@ def roll(table: RequestTable, request: Request, targets: Mapping[str, SlotGroup]
 
 
 def _await_successor(table: RequestTable, old: set[str], seconds: float) -> None:
-    deadline = time.monotonic() + seconds
-    while True:
+    for _ in polls(POLL_SECONDS, seconds):
         report = current_report(table)
         staying = (f"{one.name} is still a manager" for one in report.managers if one.name in old)
         if not (problem := next(staying, "") or manager_problems(table, report)):
             return
-        if time.monotonic() > deadline:
-            raise RequestFailed(
-                f"timed out after {seconds:.0f} s: {problem}. Check `quorate cluster status`. If the image "
-                "cannot join, run `quorate image roll-back`",
-                ReasonCode.TIMED_OUT,
-            )
-        time.sleep(POLL_SECONDS)
+    raise RequestFailed(
+        f"timed out after {seconds:.0f} s: {problem}. Check `quorate cluster status`. If the image "
+        "cannot join, run `quorate image roll-back`",
+        ReasonCode.TIMED_OUT,
+    )
 
 
 def _require_same_engine(table: RequestTable, request: Request, group: SlotGroup) -> None:

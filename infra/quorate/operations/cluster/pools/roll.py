@@ -46,6 +46,7 @@ from quorate.operations.cluster.pools.termination import (
 )
 from quorate.operations.cluster.pools.time_window import TimeWindow
 from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.waiting import polls
 
 
 @dataclass(frozen=True)
@@ -333,16 +334,16 @@ def _require_allowed(pool: PoolGroup, plan: DrainForecast) -> None:
 
 def _renew_warm(pool: PoolGroup, request: Request, say: Say) -> None:
     """Replace outdated warm pool instances, so that none of them becomes the canary."""
-    wanted, end, asked = pool.next_launch(), time.monotonic() + request.seconds, set[str]()
-    while behind := [one.id for one in pool.warm_instances() if one.launch != wanted]:
-        if time.monotonic() > end:
-            raise Failed(f"AWS has not replaced the outdated warm pool instances {', '.join(behind)}")
+    wanted, requested = pool.next_launch(), set[str]()
+    for _ in polls(LOOK_SECONDS, request.seconds):
+        if not (behind := [warm.id for warm in pool.warm_instances() if warm.launch != wanted]):
+            return
         for instance in behind:
-            if instance not in asked:
+            if instance not in requested:
                 pool.replace_warm(instance)
                 say(instance, "replacing this warm pool instance, which has an outdated image or template")
-        asked |= set(behind)
-        time.sleep(LOOK_SECONDS)
+        requested |= set(behind)
+    raise Failed(f"AWS has not replaced the outdated warm pool instances {', '.join(behind)}")
 
 
 def _start_next(pool: PoolGroup, size: int) -> frozenset[str]:
@@ -363,11 +364,7 @@ def _wait_for_window(pace: Pace, pool: PoolGroup, say: Say) -> None:
 
 def _require_steady(table: RequestTable, pool: PoolGroup, came: Sequence[str], seconds: float) -> None:
     """Wait for the bake time. Raises NotReady as soon as a new node becomes unschedulable."""
-    end = time.monotonic() + seconds
-    while True:
+    for _ in polls(LOOK_SECONDS, seconds):
         there, states = pool.size().staying, reported_nodes(table, pool)
         if lost := [one for one in came if one not in there or not states.get(one)]:
             raise NotReady(f"{', '.join(lost)} became unschedulable shortly after joining")
-        if time.monotonic() >= end:
-            return
-        time.sleep(LOOK_SECONDS)

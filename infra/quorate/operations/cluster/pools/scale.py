@@ -26,6 +26,7 @@ from quorate.operations.cluster.pools.clearance import Clearance, Exemption, res
 from quorate.operations.cluster.pools.group import PoolGroup
 from quorate.operations.cluster.pools.termination import ask_gate, cancel_launches, empty_and_end
 from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.waiting import polls
 from quorate.swarm.state.pool_size import PoolSize
 
 LOOK_SECONDS = 1.0  # poll interval; Auto Scaling throttles more frequent calls
@@ -85,20 +86,22 @@ def await_targets(
 
     The leader's report lists the instances to wait for. Without listeners there are none.
     """
-    asked, end = frozenset(instances), time.monotonic() + seconds
+    wanted = frozenset(instances)
     shown: dict[str, str] = {}
-    while waiting := {one: why for one, why in _recent_report(table, pool).awaited.items() if one in asked}:
+    for _ in polls(LOOK_SECONDS, seconds):
+        awaited = _recent_report(table, pool).awaited
+        if not (waiting := {instance: awaited[instance] for instance in awaited if instance in wanted}):
+            break
         for instance, reason in waiting.items():
             if shown.get(instance) != reason:
                 say(instance, f"is not a healthy target yet: {reason}")
         shown |= waiting
-        if time.monotonic() > end:
-            reasons = "; ".join(f"{instance}: {reason}" for instance, reason in waiting.items())
-            raise NotReady(
-                f"nodes of pool {pool.pool} are schedulable but are not healthy targets after {seconds:.0f} "
-                f"s ({reasons}). Run `quorate cluster ingress` for details"
-            )
-        time.sleep(LOOK_SECONDS)
+    else:
+        reasons = "; ".join(f"{instance}: {reason}" for instance, reason in waiting.items())
+        raise NotReady(
+            f"nodes of pool {pool.pool} are schedulable but are not healthy targets after {seconds:.0f} "
+            f"s ({reasons}). Run `quorate cluster ingress` for details"
+        )
     if shown and (gone := sorted(shown.keys() - pool.size().staying)):
         raise NotReady(f"{', '.join(gone)} terminated before passing the load balancer's health checks")
 
@@ -123,7 +126,7 @@ def scale_out(
             f"{other.subject} is in progress (started at {other.at}). Wait for it with "
             "`quorate cluster follow`"
         )
-    began, end = datetime.now(UTC), time.monotonic() + request.seconds
+    began = datetime.now(UTC)
     before = pool.size()
     old = before_asking or frozenset(reported_nodes(table, pool)) & before.staying
     if before.desired > size:
@@ -136,7 +139,7 @@ def scale_out(
     seen: set[str] = set()
     ended: dict[str, str] = {}
     failure = ""
-    while True:
+    for elapsed in polls(0, request.seconds):  # `_wait_for_news` sets the pace.
         found, states = pool.size(), reported_nodes(table, pool)
         if found.desired != size:
             raise Resized(f"another client has resized pool {pool.pool} to {found.desired} nodes")
@@ -154,7 +157,7 @@ def scale_out(
         if len(found.staying) < size and (reason := pool.launch_failure(began)) not in {"", failure}:
             failure = reason
             say(pool.pool, f"a launch failed: {reason}")
-        if time.monotonic() > end or len(ended) >= MOST_FAILED:
+        if elapsed >= request.seconds or len(ended) >= MOST_FAILED:
             break
         _wait_for_news(table, pool, states)
     late = sorted(new - arrived)
@@ -166,15 +169,15 @@ def scale_out(
     gated = {*shown, *states, *before.staying, *found.protected}
     reasons += _undo_scale_out(table, pool, request, late, gated)
     left = len(pool.size().staying)
-    spent = request.seconds - max(0.0, end - time.monotonic())
+    spent = min(elapsed, request.seconds)
     raise NotReady(f"pool {pool.pool} has {left} of {size} nodes after {spent:.0f} s: {'; '.join(reasons)}")
 
 
 def _wait_for_news(table: RequestTable, pool: PoolGroup, states: Mapping[str, bool]) -> None:
     """Wait up to LOOK_SECONDS for the leader to report a change in the pool's nodes."""
-    end = time.monotonic() + LOOK_SECONDS
-    while time.monotonic() < end and reported_nodes(table, pool) == states:
-        time.sleep(TABLE_SECONDS)
+    for _ in polls(TABLE_SECONDS, LOOK_SECONDS):
+        if reported_nodes(table, pool) != states:
+            return
 
 
 def _reason_given(table: RequestTable, instance: str) -> str:

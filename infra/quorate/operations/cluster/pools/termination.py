@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import secrets
-import time
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 
@@ -15,6 +14,7 @@ from quorate.operations.cluster.pools.clearance import Clearance, resize, termin
 from quorate.operations.cluster.pools.group import PoolGroup
 from quorate.operations.cluster.pools.older_leader import check_for_older_leader
 from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.waiting import polls
 
 RETRY_SECONDS = 2.0  # between two checks while a service is not healthy
 
@@ -146,8 +146,8 @@ def _await_clearance(
     gated: bool = True,
 ) -> DrainForecast:
     """Repeat the terminate check until services are healthy; raise Failed on a refusal or a timeout."""
-    deadline, shown = time.monotonic() + request.seconds, ""
-    while True:
+    shown = ""
+    for _ in polls(RETRY_SECONDS, request.seconds):
         found = ask_gate(table, pool, request, instances)
         waits = [task for name, task in found.starting.items() if plan and name not in plan.starting]
         if gated and found.code == ReasonCode.REPLICAS_UNHEALTHY:
@@ -156,10 +156,7 @@ def _await_clearance(
             raise RequestFailed(found.refused, found.code)
         if not waits:
             return found
-        reason = "; ".join(waits)
-        if time.monotonic() >= deadline:
-            raise RequestFailed(f"timed out after {request.seconds:.0f} s: {reason}", ReasonCode.TIMED_OUT)
-        if reason != shown:
+        if (reason := "; ".join(waits)) != shown:
             say(pool.pool, f"waiting: {reason}")
         shown = reason
-        time.sleep(RETRY_SECONDS)
+    raise RequestFailed(f"timed out after {request.seconds:.0f} s: {shown}", ReasonCode.TIMED_OUT)

@@ -14,6 +14,7 @@ from quorate.errors import Failed, QuorateError
 from quorate.operations.cluster import follow
 from quorate.operations.cluster.restore.check import RestoreOptions, require_workers
 from quorate.operations.cluster.restore.client import RestoreClient
+from quorate.operations.waiting import polls
 from quorate.swarm.backup.store import LATEST
 from quorate.swarm.retry import Backoff, Deadline
 
@@ -143,7 +144,7 @@ class RestoreFollower:
 
     def _await_swarm(self) -> RestoreProgress:
         phase, slow = None, Deadline(SLOW_WORKER_SECONDS)
-        while True:
+        for _ in polls(follow.TABLE_SECONDS):
             progress = self.client.progress()
             if progress is None or progress.request != self.request.id:
                 if self.request.is_expired(time.time()):
@@ -151,7 +152,7 @@ class RestoreFollower:
                         RestoreCode.TIMED_OUT,
                         f"the request expired before a manager claimed it. {_stall_advice(progress)}",
                     )
-                self._wait(
+                self._still_waiting(
                     "restore", "waiting for a new manager to claim the request", _stall_advice(progress)
                 )
                 continue
@@ -164,7 +165,8 @@ class RestoreFollower:
             text = PHASES[progress.phase]
             if progress.finished:
                 self.say(progress.owner, text)
-                return progress
+                finished = progress
+                break
             if progress.phase is not phase:
                 phase, slow = progress.phase, Deadline(SLOW_WORKER_SECONDS)
             if progress.message:
@@ -173,12 +175,13 @@ class RestoreFollower:
                 text += f": holding {', '.join(progress.waiting_for):.300} in place until they run steadily"
             elif progress.waiting_for and (slow.passed or self.deadline.passed):
                 text += f": waiting for {', '.join(progress.waiting_for)} (skip a worker with --give-up)"
-            self._wait(progress.owner, text, _stall_advice(progress))
+            self._still_waiting(progress.owner, text, _stall_advice(progress))
+        return finished
 
     def _await_managers(self) -> None:
-        while True:
+        for _ in polls(follow.TABLE_SECONDS):
             if (report := self._report()) is None or not report.planned:
-                self._wait("managers", "waiting for the leader's next report", CHECK_STATUS)
+                self._still_waiting("managers", "waiting for the leader's next report", CHECK_STATUS)
                 continue
             reachable, planned = sum(one.reachable for one in report.managers), sum(report.planned.values())
             text = f"{reachable} of {planned} managers are reachable"
@@ -187,7 +190,7 @@ class RestoreFollower:
             elif reachable >= planned:
                 self.say("managers", text)
                 return
-            self._wait("managers", text, CHECK_STATUS)
+            self._still_waiting("managers", text, CHECK_STATUS)
 
     def _await_new_workers(self, progress: RestoreProgress) -> None:
         """Give the workers that were launched during the outage time to join before the rebalance."""
@@ -227,8 +230,7 @@ class RestoreFollower:
             self._shown = subject, text
             self.say(subject, text)
 
-    def _wait(self, subject: str, text: str, advice: str) -> None:
+    def _still_waiting(self, subject: str, text: str, advice: str) -> None:
         self._show(subject, text)
         if self.deadline.passed:
             raise RestoreFailed(RestoreCode.TIMED_OUT, f"timed out: {text}. {advice}. {RESUME}")
-        time.sleep(follow.TABLE_SECONDS)

@@ -8,9 +8,10 @@ from quorate.contract.forecasts import read_forecast
 from quorate.contract.inventory import LocalMount, MountKind
 from quorate.contract.reports import Report, ReportedPool
 from quorate.contract.requests import Request, read_answer, read_request
+from quorate.operations import waiting
 from quorate.operations.cluster import follow
 from quorate.operations.cluster.pools import roll as roll_pool
-from quorate.operations.cluster.pools import roll_heartbeat, roll_record, termination
+from quorate.operations.cluster.pools import roll_heartbeat, roll_record
 from quorate.operations.cluster.pools import scale as scale_pool
 from quorate.operations.cluster.pools.group import Launch, PoolInstance
 from quorate.swarm.state.inventories import NodeInventory, Replicas
@@ -32,10 +33,12 @@ class World(Cluster):
         self.pool, self.table = Pool(self), Table(self)
         self.on_step = lambda: None
         clock = SimpleNamespace(sleep=self.step, monotonic=lambda: self.now, time=lambda: 1000 + self.now)
-        for module in (follow, roll_heartbeat, roll_pool, roll_record, scale_pool, termination):
+        for module in (follow, roll_heartbeat, roll_pool, roll_record, scale_pool, waiting):
             monkeypatch.setattr(module, "time", clock)
 
-    def step(self, _seconds):
+    def step(self, seconds):
+        if not seconds:
+            return
         assert self.now < 600, self.lines
         self.on_step()
         self.pool.launch()
