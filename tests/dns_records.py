@@ -16,15 +16,22 @@ def create_zone(aws, name, private=False):
 
 
 def change_record(aws, name, type_, *values, zone=None, action="UPSERT"):
-    record = {"Name": name, "Type": type_, "TTL": 60, "ResourceRecords": [{"Value": one} for one in values]}
+    record = {
+        "Name": name,
+        "Type": type_,
+        "TTL": 60,
+        "ResourceRecords": [{"Value": value} for value in values],
+    }
     batch = {"Changes": [{"Action": action, "ResourceRecordSet": record}]}
     aws("route53").change_resource_record_sets(HostedZoneId=zone or lab_zone(aws), ChangeBatch=batch)
 
 
 def records(aws, zone=None):
     """Return a zone's records by name, except those that every zone has."""
-    found = aws("route53").list_resource_record_sets(HostedZoneId=zone or lab_zone(aws))["ResourceRecordSets"]
-    return {one["Name"]: one for one in found if one["Type"] not in ("NS", "SOA")}
+    record_sets = aws("route53").list_resource_record_sets(HostedZoneId=zone or lab_zone(aws))[
+        "ResourceRecordSets"
+    ]
+    return {record["Name"]: record for record in record_sets if record["Type"] not in ("NS", "SOA")}
 
 
 def request_certificate(aws, domain):

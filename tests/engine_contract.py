@@ -35,11 +35,11 @@ def workers(engine):
 def running_service(swarm):
     service = swarm.deploy(2)
     swarm.wait(lambda: swarm.leader.demand().running.get(service) == 2)
-    return next(one for one in swarm.leader.services() if one.id == service)
+    return next(listed for listed in swarm.leader.services() if listed.id == service)
 
 
 class EngineContract:
-    def test_a_worker_refuses_every_list(self, swarm):
+    def test_a_worker_engine_refuses_every_swarm_list_request(self, swarm):
         worker = swarm.worker
         for call in (worker.swarm, worker.nodes, worker.services, worker.tasks, worker._summarize_tasks):
             assert status_of(call) == 503
@@ -60,7 +60,7 @@ class EngineContract:
         assert workers(engine)[0].labels == {**node.labels, "rack": "1"}
         assert status_of(engine.update_node, replace(node, id=UNKNOWN)) == 404
 
-    def test_the_snapshot_override_is_reversible_and_a_stale_one_is_refused(self, swarm):
+    def test_the_raft_snapshot_override_is_reversible_and_a_stale_write_is_refused(self, swarm):
         engine = swarm.leader
         *identity, before = engine.inspect_swarm()
         engine.update_swarm(before.with_forced_snapshots())
@@ -71,7 +71,7 @@ class EngineContract:
         *same_identity, after = engine.inspect_swarm()
         assert (same_identity, after.raw) == (identity, before.raw)
 
-    def test_a_voter_cannot_be_removed_and_removing_an_unknown_node_succeeds(self, swarm):
+    def test_removing_a_manager_fails_and_removing_an_unknown_node_succeeds(self, swarm):
         assert status_of(swarm.leader.remove_node, swarm.follower.membership().node_id) == 400
         swarm.leader.remove_node(UNKNOWN)
 
@@ -79,7 +79,7 @@ class EngineContract:
         engine, service = swarm.leader, running_service(swarm)
         assert not engine.services(label="marked")
         engine.update_service(service, {**service.spec, "Labels": {"marked": ""}})
-        assert [one.id for one in engine.services(label="marked")] == [service.id]
+        assert [listed.id for listed in engine.services(label="marked")] == [service.id]
         assert status_of(engine.update_service, service, service.spec) == 500
         swarm.remove(service.id)
         assert status_of(engine.update_service, service, service.spec) == 404
@@ -102,7 +102,9 @@ class EngineContract:
         swarm.power_off(node)
         (task,) = swarm.wait(lambda: engine.tasks(nodes=[node.id], services=[service], wanted="shutdown"))
         assert task.state == "running"
-        assert node.id not in {one.node for one in engine.occupancy().tasks if one.service == service}
+        assert node.id not in {
+            listed.node for listed in engine.occupancy().tasks if listed.service == service
+        }
         swarm.remove(service)
         swarm.wait(lambda: replace(task, wanted="remove") in engine.tasks(nodes=[node.id]))
         assert status_of(raw_tasks, engine, service=[service]) == 404

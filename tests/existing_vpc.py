@@ -1,4 +1,4 @@
-"""Somebody else's VPC, made with boto3, and all that EC2 says of it."""
+"""A VPC that Quorate does not own, created with boto3, and a snapshot of its state in EC2."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from typing import Any
 
 ZONES = ("use1-az1", "use1-az2", "use1-az4")
 ANYWHERE = "0.0.0.0/0"
-LISTS = (
+RESOURCE_KINDS = (
     *("vpcs", "subnets", "route_tables", "internet_gateways", "nat_gateways", "addresses", "vpc_endpoints"),
     *("security_groups", "security_group_rules", "network_interfaces", "network_acls", "flow_logs"),
     "dhcp_options",
@@ -15,7 +15,7 @@ LISTS = (
 
 
 class ForeignVpc:
-    """A VPC with a public and a private subnet in each zone; each private one has a table without routes."""
+    """A VPC with a public and a private subnet per zone. The private route tables start empty."""
 
     def __init__(self, ec2: Any, prefix: str = "10.40", zones: tuple[str, ...] = ZONES) -> None:
         self.ec2 = ec2
@@ -30,15 +30,15 @@ class ForeignVpc:
 
     @property
     def network(self) -> dict[str, Any]:
-        """The value of the key `network`."""
+        """The `network` configuration value that selects this VPC."""
         subnets = {
             zone: {"private": self.private[zone], "public": self.public[zone]} for zone in self.private
         }
         return {"vpcId": self.id, "subnets": subnets}
 
     def subnet(self, zone: str, block: str) -> str:
-        made = self.ec2.create_subnet(VpcId=self.id, CidrBlock=block, AvailabilityZoneId=zone)
-        return str(made["Subnet"]["SubnetId"])
+        response = self.ec2.create_subnet(VpcId=self.id, CidrBlock=block, AvailabilityZoneId=zone)
+        return str(response["Subnet"]["SubnetId"])
 
     def table(self, *subnets: str) -> str:
         table = self.ec2.create_route_table(VpcId=self.id)["RouteTable"]["RouteTableId"]
@@ -51,29 +51,29 @@ class ForeignVpc:
 
     def nat_gateway(self, zone: str) -> str:
         address = self.ec2.allocate_address(Domain="vpc")["AllocationId"]
-        made = self.ec2.create_nat_gateway(SubnetId=self.public[zone], AllocationId=address)
-        return str(made["NatGateway"]["NatGatewayId"])
+        response = self.ec2.create_nat_gateway(SubnetId=self.public[zone], AllocationId=address)
+        return str(response["NatGateway"]["NatGatewayId"])
 
     def with_nat_gateways(self) -> ForeignVpc:
         for zone, table in self.tables.items():
             self.route(table, NatGatewayId=self.nat_gateway(zone))
         return self
 
-    def endpoint(self, service: str, **given: Any) -> None:
-        """Makes a gateway endpoint for all private subnets, or an interface endpoint in each of them."""
-        usual: dict[str, Any] = {"VpcEndpointType": "Gateway", "RouteTableIds": list(self.tables.values())}
+    def endpoint(self, service: str, **overrides: Any) -> None:
+        """Create a gateway endpoint for all private subnets, or an interface endpoint in each of them."""
+        defaults: dict[str, Any] = {"VpcEndpointType": "Gateway", "RouteTableIds": list(self.tables.values())}
         if service not in ("s3", "dynamodb"):
             subnets = list(self.private.values())
-            usual = {"VpcEndpointType": "Interface", "SubnetIds": subnets, "PrivateDnsEnabled": True}
+            defaults = {"VpcEndpointType": "Interface", "SubnetIds": subnets, "PrivateDnsEnabled": True}
         name = f"com.amazonaws.us-east-1.{service}"
-        self.ec2.create_vpc_endpoint(VpcId=self.id, ServiceName=name, **usual | given)
+        self.ec2.create_vpc_endpoint(VpcId=self.id, ServiceName=name, **defaults | overrides)
 
     def description(self) -> dict[str, Any]:
-        """Returns everything of networks in the region, with every attribute and tag."""
-        found: dict[str, Any] = {}
-        for things in LISTS:
-            listed = getattr(self.ec2, f"describe_{things}")()[things.title().replace("_", "")]
-            found[things] = sorted(json.dumps(one, sort_keys=True, default=str) for one in listed)
+        """Return every network resource in the region, with all attributes and tags."""
+        snapshot: dict[str, Any] = {}
+        for kind in RESOURCE_KINDS:
+            listed = getattr(self.ec2, f"describe_{kind}")()[kind.title().replace("_", "")]
+            snapshot[kind] = sorted(json.dumps(resource, sort_keys=True, default=str) for resource in listed)
         for name in ("EnableDnsSupport", "EnableDnsHostnames"):
-            found[name] = self.ec2.describe_vpc_attribute(VpcId=self.id, Attribute=f"e{name[1:]}")[name]
-        return found
+            snapshot[name] = self.ec2.describe_vpc_attribute(VpcId=self.id, Attribute=f"e{name[1:]}")[name]
+        return snapshot

@@ -1,4 +1,4 @@
-"""Lets all AWS clients of a process share the methods of their service."""
+"""Caches botocore's generated API methods, so that all clients of a service in one process share them."""
 
 from __future__ import annotations
 
@@ -12,10 +12,10 @@ _methods: dict[tuple[str, str], dict[str, Any]] = {}
 
 
 def shared(creator: ClientCreator, model: ServiceModel) -> dict[str, Any]:
-    """Returns the methods of a service by name, made once: EC2 has 700, and each client makes them again.
+    """Return a service's methods by name. botocore would regenerate EC2's 700 methods for each client.
 
-    It stands in for `ClientCreator._create_methods`, whose result depends on the service's model alone. Each
-    caller gets a dictionary of its own, as boto3 adds methods to it.
+    This replaces `ClientCreator._create_methods`, whose result depends only on the service model. Each caller
+    gets a copy of the dictionary, because boto3 adds methods to it.
     """
     key = (model.service_name, model.api_version)
     if key not in _methods:

@@ -25,7 +25,7 @@ def lab():
 
 
 def quorate(*arguments, **environment):
-    done = subprocess.run(
+    result = subprocess.run(
         [sys.executable, "-m", "quorate", *arguments],
         cwd=ROOT,
         env={**os.environ, **environment},
@@ -34,8 +34,8 @@ def quorate(*arguments, **environment):
         timeout=PATIENCE,
         check=False,
     )
-    assert done.returncode == 0, done.stdout + done.stderr
-    return done.stdout
+    assert result.returncode == 0, result.stdout + result.stderr
+    return result.stdout
 
 
 def test_a_service_survives_a_drain_and_the_loss_of_the_leaders_zone(lab):

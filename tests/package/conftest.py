@@ -68,10 +68,10 @@ def installed(request):
 @pytest.fixture(autouse=True)
 def nothing_is_written_into_an_installation(request):
     used = [request.getfixturevalue(name) for name in INSTALLATIONS if name in request.fixturenames]
-    before = {one: one.snapshot() for one in used}
+    before = {installation: installation.snapshot() for installation in used}
     yield
-    for one in used:
-        assert one.snapshot() ^ before[one] == set()
+    for installation in used:
+        assert installation.snapshot() ^ before[installation] == set()
 
 
 def in_venv(home, requirement):

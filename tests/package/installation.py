@@ -15,9 +15,11 @@ SYSTEM_PYTHON = "/usr/bin/python3"
 
 def run(*argv, code=0, **options):
     """Run a program and assert its exit code, unless `code` is None."""
-    done = subprocess.run(argv, capture_output=True, text=True, check=False, umask=0o022, **options)
-    assert code in (None, done.returncode), f"{argv} exited {done.returncode}:\n{done.stdout}{done.stderr}"
-    return done
+    result = subprocess.run(argv, capture_output=True, text=True, check=False, umask=0o022, **options)
+    assert code in (None, result.returncode), (
+        f"{argv} exited {result.returncode}:\n{result.stdout}{result.stderr}"
+    )
+    return result
 
 
 def uv(*arguments, **variables):
@@ -56,11 +58,11 @@ class Installation:
 
     def snapshot(self):
         """Return every directory, and every file with its mode and time. Python's bytecode is excluded."""
-        found = set()
+        entries = set()
         for folder, children, files in os.walk(self.prefix):
             children[:] = [name for name in children if name != "__pycache__"]
-            found.add(folder)
+            entries.add(folder)
             for name in files:
                 status = Path(folder, name).lstat()
-                found.add(f"{folder}/{name} {status.st_mode:o} {status.st_mtime_ns}")
-        return found
+                entries.add(f"{folder}/{name} {status.st_mode:o} {status.st_mtime_ns}")
+        return entries

@@ -77,7 +77,9 @@ def ssm_agent_url(tmp_path):
 
 
 @pytest.mark.timeout(1200)
-def test_one_command_pins_builds_and_publishes(without_extras, home, instance, aws, ssm_agent_url):
+def test_one_command_pins_inputs_builds_an_ami_and_publishes_it(
+    without_extras, home, instance, aws, ssm_agent_url
+):
     ec2 = aws("ec2")
     backend = ec2_backends[DEFAULT_ACCOUNT_ID]["us-east-1"]
     add_public_images(backend)
@@ -136,6 +138,6 @@ def test_one_command_pins_builds_and_publishes(without_extras, home, instance, a
 
     run("chroot", instance.root, "/opt/quorate/bin/python", "-I", "-c", "import quorate.agent.steward.leader")
     assert os.access(instance.root / "usr/lib/quorate/set-hostname", os.X_OK)
-    bill = json.loads((project / ".images/ami-manager.sbom.cdx.json").read_text())
-    listed = {component["name"] for component in bill["components"]}
+    sbom = json.loads((project / ".images/ami-manager.sbom.cdx.json").read_text())
+    listed = {component["name"] for component in sbom["components"]}
     assert {"docker.io", "docker-cli", "amazon-ssm-agent", "botocore"} <= listed and "pydantic" not in listed

@@ -10,51 +10,51 @@ from .lab_project import lab_project
 from .tutorial import commands
 
 
-def test_the_aws_tutorial_deploys_with_commands_that_the_local_tutorial_runs():
+def test_the_aws_tutorials_deploy_commands_are_also_in_the_local_tutorial():
     local = commands("local", "Deploy a service") + commands("local", "Drain a node and lose a zone")
     assert set(commands("aws", "Deploy a service")) <= set(local)
 
 
-def test_a_new_project_forms_a_cluster_deploys_drains_and_leaves_nothing(installed, tmp_path):
+def test_the_local_tutorial_runs_from_start_to_end_and_cleans_up(installed, tmp_path):
     _init, _cd, doctor, up = commands("local", "Create the cluster")
     push, deploy, list_tasks = commands("local", "Deploy a service")
     status, drain, undrain, zone_down, lab_status, zone_up = commands("local", "Drain a node and lose a zone")
     (down,) = commands("local", "Remove the cluster")
-    with lab_project(installed, tmp_path) as mine:
-        generated = set(mine.root.iterdir())
-        state = mine.root / ".lab"
+    with lab_project(installed, tmp_path) as project:
+        generated = set(project.root.iterdir())
+        state = project.root / ".lab"
 
-        mine.run(doctor)
-        assert "mine-lab  healthy  5 managers 2-2-1, 3 workers" in mine.run(up)
-        assert mine.status()["tolerates"] == {"nodes": 2, "zones": 1}
-        assert "any one zone" in mine.quorate("layout live")
+        project.run(doctor)
+        assert "mine-lab  healthy  5 managers 2-2-1, 3 workers" in project.run(up)
+        assert project.status()["tolerates"] == {"nodes": 2, "zones": 1}
+        assert "any one zone" in project.quorate("layout live")
 
-        mine.run(push)
-        mine.run(deploy)
-        assert "hello_web.3" in mine.run(list_tasks)
-        before = nodes_of_running_tasks(mine)
+        project.run(push)
+        project.run(deploy)
+        assert "hello_web.3" in project.run(list_tasks)
+        before = nodes_of_running_tasks(project)
         assert len(before) == 3
 
         worker = before[0]
-        eventually(lambda: mine.run(status))
-        mine.run(drain.replace("NODE", worker))
-        after = nodes_of_running_tasks(mine)
+        eventually(lambda: project.run(status))
+        project.run(drain.replace("NODE", worker))
+        after = nodes_of_running_tasks(project)
         assert len(after) == 3
         assert worker not in after
-        assert docker(mine, "node inspect --format {{.Spec.Availability}} " + worker) == ["drain"]
-        mine.run(undrain.replace("NODE", worker))
-        assert docker(mine, "node inspect --format {{.Spec.Availability}} " + worker) == ["active"]
+        assert docker(project, "node inspect --format {{.Spec.Availability}} " + worker) == ["drain"]
+        project.run(undrain.replace("NODE", worker))
+        assert docker(project, "node inspect --format {{.Spec.Availability}} " + worker) == ["active"]
 
-        mine.run(zone_down)
-        eventually(lambda: mine.run(lab_status, code=1))
-        eventually(lambda: mine.status()["leader"])
-        mine.run(zone_up)
+        project.run(zone_down)
+        eventually(lambda: project.run(lab_status, code=1))
+        eventually(lambda: project.status()["leader"])
+        project.run(zone_up)
 
         assert sweep.find(Names.of(state))
-        mine.run(down)
+        project.run(down)
         assert not sweep.find(Names.of(state))
         assert {path.name for path in state.iterdir()} == {"lab", "lock", "log"}
-        assert set(mine.root.iterdir()) == generated | {state}
+        assert set(project.root.iterdir()) == generated | {state}
 
 
 def docker(project, arguments):

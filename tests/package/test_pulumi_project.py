@@ -16,20 +16,20 @@ from .tutorial import commands
 def test_pulumi_creates_and_destroys_the_generated_cluster(from_wheel, tmp_path):
     _init, _cd, login, _doctor, _build, up = commands("aws", "Create the cluster")
     select, show_destroy, destroy = commands("aws", "Remove the cluster")
-    with lab_project(from_wheel, tmp_path) as mine:
-        install_into_venv(mine.root / ".venv", "--requirements", mine.root / "requirements.txt")
-        mine.quorate("lab start")
-        lab = Lab(mine.root / ".lab")
-        stack_file = mine.root / "Pulumi.lab.yaml"
+    with lab_project(from_wheel, tmp_path) as project:
+        install_into_venv(project.root / ".venv", "--requirements", project.root / "requirements.txt")
+        project.quorate("lab start")
+        lab = Lab(project.root / ".lab")
+        stack_file = project.root / "Pulumi.lab.yaml"
         # Another lab on this machine may have the default port.
         stack_file.write_text(
             stack_file.read_text().replace(f"http://127.0.0.1:{DEFAULT_PORT}", lab.endpoint)
         )
-        environment = pulumi_environment(mine, tmp_path)
+        environment = pulumi_environment(project, tmp_path)
 
         def run(command):
             """Run a Pulumi command, with the lab's stack in place of the tutorial's."""
-            return mine.shell(f"{command.replace('trial', 'lab')} --non-interactive", env=environment)
+            return project.shell(f"{command.replace('trial', 'lab')} --non-interactive", env=environment)
 
         run(f'{login} "${{PULUMI_BACKEND_URL:?}}"')
         run("pulumi stack init lab")

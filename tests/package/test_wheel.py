@@ -36,7 +36,7 @@ def executable_bits(folder):
     return {path: bit for path, bit in bits.items() if not {"__pycache__", "_data"} & set(path.parts)}
 
 
-def test_the_wheel_claims_only_its_own_top_level_names(wheel):
+def test_the_wheel_installs_only_quorates_top_level_packages(wheel):
     with zipfile.ZipFile(wheel) as archive:
         names = {name.partition("/")[0] for name in archive.namelist()}
 
@@ -67,13 +67,13 @@ def test_the_planner_writes_its_html_page(without_extras, tmp_path):
     assert "<script" in page
 
 
-def test_the_lab_names_its_missing_extra(without_extras):
+def test_lab_up_without_the_lab_extra_names_the_extra_to_install(without_extras):
     (error,) = without_extras.run("quorate", "lab", "up", code=1).stderr.splitlines()
 
     assert "quorate-swarm[lab]" in error
 
 
-def test_the_lab_outside_a_project_points_to_init_and_creates_nothing(from_wheel, tmp_path):
+def test_lab_up_outside_a_project_suggests_init_and_creates_no_files(from_wheel, tmp_path):
     (error,) = from_wheel.run("quorate", "lab", "up", cwd=tmp_path, code=2).stderr.splitlines()
 
     assert "quorate init mine --lab" in error

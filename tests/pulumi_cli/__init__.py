@@ -1,9 +1,8 @@
 """The real Pulumi CLI for the tests: `scripts/setup pulumi` builds it from the Go module in this folder.
 
-go.mod, go.sum, tools.go   which version, with the checksums of all that it is made of
-pulumi-language-python     what the CLI starts for a program in Python; the official installer brings its own,
-                           which is used where it is on PATH
-language_host.py           the same, behind Pulumi's protocol
-pulumi-language-python-exec  the program's own process, which the host starts and interrupts
-command.py                 runs the CLI for a copy of a project, as an operator does
+go.mod, go.sum, tools.go      Pin the version and the checksums of its dependencies.
+pulumi-language-python        Starts the language host, unless Pulumi's official one is on PATH.
+language_host.py              The language host: implements Pulumi's language protocol.
+pulumi-language-python-exec   Runs the Pulumi program, in a process that the host starts and interrupts.
+command.py                    Runs the CLI on a copy of a project.
 """

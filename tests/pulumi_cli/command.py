@@ -23,20 +23,20 @@ from quorate_lab.aws_services import AWS_SERVICES
 ROOT = Path(__file__).parents[2]
 
 
-def set_up(*words: str) -> subprocess.CompletedProcess[str]:
-    return subprocess.run([ROOT / "scripts/setup", *words], capture_output=True, text=True, check=False)
+def set_up(*arguments: str) -> subprocess.CompletedProcess[str]:
+    return subprocess.run([ROOT / "scripts/setup", *arguments], capture_output=True, text=True, check=False)
 
 
 @cache
 def built_program() -> str:
-    """Builds the CLI where it is not there yet, and returns its folder."""
-    done = set_up("pulumi")
-    assert done.returncode == 0, done.stderr
-    return done.stdout.splitlines()[-1]
+    """Build the CLI if necessary, and return its directory."""
+    result = set_up("pulumi")
+    assert result.returncode == 0, result.stderr
+    return result.stdout.splitlines()[-1]
 
 
 def copy_project(source: Path, directory: Path) -> None:
-    """Copies what `up` may write to, and links what the program reads."""
+    """Copy the files that `up` may modify, and symlink the ones that the program only reads."""
     directory.mkdir()
     for name in ("Pulumi.yaml", "__main__.py", "Pulumi.lab.yaml"):
         if (source / name).exists():
@@ -50,7 +50,7 @@ class PulumiCli:
     """Runs `pulumi` for a copy of one project, with its own backend."""
 
     def __init__(self, source: Path, directory: Path, endpoint: str, nonce: str) -> None:
-        """Copies the project into a new directory and makes its stack, on the lab with this endpoint."""
+        """Copy the project to a new directory and create a stack that uses the lab at `endpoint`."""
         copy_project(source, directory)
         program = built_program()
         self.directory, self._program = directory, f"{program}/pulumi"
@@ -61,7 +61,7 @@ class PulumiCli:
                     str(ROOT / "scripts/lab-plugin"),
                     str(Path(sys.executable).parent),
                     os.environ["PATH"],
-                    # Where Pulumi's own language host is installed, it is found before this one.
+                    # Last, so that Pulumi's official language host takes precedence if it is installed.
                     str(ROOT / "tests/pulumi_cli"),
                 ]
             ),
@@ -90,46 +90,60 @@ class PulumiCli:
         self("stack", "init", "lab")
 
     def configure(self, values: dict[str, Any]) -> None:
-        """Writes these keys into the stack's file, as an editor does."""
+        """Set these keys in the stack's configuration file."""
         path = self.directory / "Pulumi.lab.yaml"
         stack = yaml.safe_load(path.read_text()) if path.exists() else {"config": {}}
         stack["config"] |= values
         path.write_text(yaml.safe_dump(stack))
 
-    def __call__(self, *words: str) -> str:
-        done = self._run([self._program, *words, "--non-interactive"])
-        assert done.returncode == 0, done.stdout + done.stderr
-        return done.stdout
+    def __call__(self, *arguments: str) -> str:
+        result = self._run([self._program, *arguments, "--non-interactive"])
+        assert result.returncode == 0, result.stdout + result.stderr
+        return result.stdout
 
-    def fails(self, *words: str, **environment: str) -> str:
-        """Runs the command, which must fail, and returns what it printed."""
-        done = self._run([self._program, *words, "--non-interactive"], **environment)
-        assert done.returncode != 0
-        return done.stdout + done.stderr
+    def fails(self, *arguments: str, **environment: str) -> str:
+        """Run a command that must fail, and return its output."""
+        result = self._run([self._program, *arguments, "--non-interactive"], **environment)
+        assert result.returncode != 0
+        return result.stdout + result.stderr
 
-    def diagnostics(self, verb: str) -> tuple[bool, list[tuple[str, str]]]:
-        """Runs preview, up or destroy; returns whether it failed, and each line shown with its severity."""
+    def diagnostics(self, subcommand: str) -> tuple[bool, list[tuple[str, str]]]:
+        """Run preview, up or destroy. Return whether it failed, and (severity, text) for each line."""
         log = self.directory / "events.jsonl"
-        sure = [] if verb == "preview" else ["--yes", "--skip-preview"]
-        words = [self._program, verb, "--stack", "lab", *sure, "--non-interactive", "--color", "never"]
+        confirm = [] if subcommand == "preview" else ["--yes", "--skip-preview"]
+        arguments = [
+            self._program,
+            subcommand,
+            "--stack",
+            "lab",
+            *confirm,
+            "--non-interactive",
+            "--color",
+            "never",
+        ]
         log.write_text("")
-        done = self._run([*words, "--event-log", str(log)], PULUMI_DEBUG_COMMANDS="true")
+        result = self._run([*arguments, "--event-log", str(log)], PULUMI_DEBUG_COMMANDS="true")
         events = [json.loads(line) for line in log.read_text().splitlines()]
-        assert events, done.stdout + done.stderr
-        said = [event["diagnosticEvent"] for event in events if "diagnosticEvent" in event]
-        shown = [one for one in said if one["severity"] != "debug"]
-        lines = [(one["severity"], line) for one in shown for line in one["message"].splitlines() if line]
-        return done.returncode != 0, lines
+        assert events, result.stdout + result.stderr
+        diagnostics = [event["diagnosticEvent"] for event in events if "diagnosticEvent" in event]
+        shown = [diagnostic for diagnostic in diagnostics if diagnostic["severity"] != "debug"]
+        lines = [
+            (diagnostic["severity"], line)
+            for diagnostic in shown
+            for line in diagnostic["message"].splitlines()
+            if line
+        ]
+        return result.returncode != 0, lines
 
     def run(self, commands: str) -> str:
-        """Runs commands as an operator would type them, and returns what they said."""
-        done = self._run(["bash", "-ec", commands])
-        assert done.returncode == 0, done.stdout + done.stderr
-        return done.stdout
+        """Run shell commands that must succeed, and return their standard output."""
+        result = self._run(["bash", "-ec", commands])
+        assert result.returncode == 0, result.stdout + result.stderr
+        return result.stdout
 
-    def _run(self, words: list[str], **environment: str) -> subprocess.CompletedProcess[str]:
+    def _run(self, arguments: list[str], **environment: str) -> subprocess.CompletedProcess[str]:
         return subprocess.run(
-            words,
+            arguments,
             cwd=self.directory,
             env=self._environment | environment,
             capture_output=True,
@@ -140,49 +154,49 @@ class PulumiCli:
 
     @contextmanager
     def begun_up(self) -> Iterator[subprocess.Popen[bytes]]:
-        """Starts an `up` in a session of its own, and waits for its end after the block."""
-        words = [self._program, "up", "--stack", "lab", "--yes", "--skip-preview", "--non-interactive"]
+        """Start `pulumi up` in a new process session, and wait for it to exit after the block."""
+        arguments = [self._program, "up", "--stack", "lab", "--yes", "--skip-preview", "--non-interactive"]
         quiet = {"stdout": subprocess.DEVNULL, "start_new_session": True}
-        with subprocess.Popen(words, cwd=self.directory, env=self._environment, **quiet) as up:
+        with subprocess.Popen(arguments, cwd=self.directory, env=self._environment, **quiet) as up:
             yield up
 
     def kill_up_after(self, count: int) -> None:
-        """Starts an `up` and kills it, its plugins too, once its state has so many resources."""
+        """Start `pulumi up`, and kill it and its plugins once the state has `count` resources."""
         checkpoint = self.directory / ".pulumi/stacks/quorate/lab.json"
         with self.begun_up() as up:
-            end = monotonic() + 240
+            deadline = monotonic() + 240
             while len(re.findall(r'"custom": ?true', checkpoint.read_text())) < count:
-                assert up.poll() is None and monotonic() < end
+                assert up.poll() is None and monotonic() < deadline
                 sleep(0.02)
             os.killpg(up.pid, signal.SIGKILL)
         for file in (self.directory / ".pulumi").rglob("*.attrs"):
             if not file.stat().st_size:
-                # The kill came while Pulumi wrote it, and docs/guides/pulumi.md says to delete it.
+                # Pulumi was killed while writing this file. docs/guides/pulumi.md says to delete it.
                 file.unlink()
         self("cancel", "--stack", "lab", "--yes")
 
     def adopt(self) -> str:
-        """Runs `scripts/stack adopt` and returns what it said."""
+        """Run `scripts/stack adopt` and return its output."""
         return self.run("scripts/stack adopt --yes")
 
     def up(self) -> None:
         self("up", "--stack", "lab", "--yes", "--skip-preview")
 
     def plan(self) -> dict[str, set[str]]:
-        """Previews with the CLI and counts the changes by action, each replacement once."""
+        """Run a preview and return the changed URNs by action. A replacement appears once."""
         steps = json.loads(self("preview", "--stack", "lab", "--json"))["steps"]
-        words = {each: each for each in ("create", "update", "delete", "replace")}
-        words["create-replacement"] = "replace"
-        found: dict[str, set[str]] = {}
+        arguments = {resource: resource for resource in ("create", "update", "delete", "replace")}
+        arguments["create-replacement"] = "replace"
+        changes: dict[str, set[str]] = {}
         for step in steps:
-            if step["op"] in words and not step["urn"].split("::")[2].startswith("pulumi:"):
-                found.setdefault(words[step["op"]], set()).add(step["urn"])
-        return found
+            if step["op"] in arguments and not step["urn"].split("::")[2].startswith("pulumi:"):
+                changes.setdefault(arguments[step["op"]], set()).add(step["urn"])
+        return changes
 
     def resources(self) -> dict[str, Any]:
         """The state's resources by URN."""
         deployment = json.loads(self("stack", "export", "--stack", "lab"))["deployment"]
-        return {each["urn"]: each for each in deployment["resources"] if each["custom"]}
+        return {resource["urn"]: resource for resource in deployment["resources"] if resource["custom"]}
 
     def outputs(self) -> dict[str, Any]:
         return json.loads(self("stack", "output", "--stack", "lab", "--json"))

@@ -1,7 +1,7 @@
-"""Serves Pulumi's language protocol: runs each program in a process of its own, as Pulumi's own host does.
+"""A Pulumi language host for Python. Like the official one, it runs each program in a separate process.
 
-The CLI starts it from PATH, reads the port from its first line, and has it run the program: once for a
-preview, and once for the update itself.
+The CLI finds it on PATH and reads the port from its first line of output. It then calls Run once for the
+preview and once for the update.
 """
 
 from __future__ import annotations
@@ -22,8 +22,8 @@ from pulumi.automation._server import LanguageServer
 from pulumi.runtime.proto import language_pb2, language_pb2_grpc
 
 PROGRAM = Path(__file__).with_name("pulumi-language-python-exec")
-REASON_SHOWN = 32
-"""The exit status of a program that has shown why it failed; any other is reported as an unhandled error."""
+EXIT_ERROR_REPORTED = 32
+"""The exit code of a program that has already reported its error. Other codes mean an unhandled error."""
 
 
 class Host(LanguageServer):
@@ -43,27 +43,27 @@ class Host(LanguageServer):
         return empty_pb2.Empty()
 
     def Run(self, request: Any, context: Any) -> Any:
-        words = [sys.executable, str(PROGRAM), self._engine]
-        with subprocess.Popen(words, stdin=subprocess.PIPE) as process:
-            # The CLI gives up the call once a resource has failed.
+        command = [sys.executable, str(PROGRAM), self._engine]
+        with subprocess.Popen(command, stdin=subprocess.PIPE) as process:
+            # The CLI cancels the call when a resource fails.
             context.add_callback(lambda: process.poll() is None and process.send_signal(signal.SIGINT))
             process.communicate(request.SerializeToString())
-        if process.returncode in (0, REASON_SHOWN):
-            return language_pb2.RunResponse(bail=process.returncode == REASON_SHOWN)
+        if process.returncode in (0, EXIT_ERROR_REPORTED):
+            return language_pb2.RunResponse(bail=process.returncode == EXIT_ERROR_REPORTED)
         return language_pb2.RunResponse(error=f"program exited with non-zero exit code: {process.returncode}")
 
 
-def leave_with(parent: int) -> None:
-    """Ends this process once the CLI that started it has ended, also by a kill."""
+def exit_with_parent(parent: int) -> None:
+    """Exit when the parent CLI process exits or is killed."""
     while os.getppid() == parent:
         time.sleep(1)
     os._exit(1)
 
 
 def main() -> None:
-    # The CLI interrupts it once all is done, and waits five seconds for its end.
+    # The CLI sends SIGINT when it has finished, and waits five seconds for this process to exit.
     signal.signal(signal.SIGINT, lambda *_: os._exit(0))
-    threading.Thread(target=leave_with, args=(os.getppid(),), daemon=True).start()
+    threading.Thread(target=exit_with_parent, args=(os.getppid(),), daemon=True).start()
     server = grpc.server(
         ThreadPoolExecutor(4),
         options=[("grpc.max_receive_message_length", -1), ("grpc.max_send_message_length", -1)],

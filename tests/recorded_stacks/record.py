@@ -15,8 +15,14 @@ from pathlib import Path
 
 def record(state, config):
     """Return the recording of a state document, with one resource per line in dependency order."""
-    resources = {one["urn"]: one for one in state["resources"] if not one["type"].startswith("pulumi:")}
-    graph = {urn: [one["parent"], *one["dependencies"]] for urn, one in sorted(resources.items())}
+    resources = {
+        resource["urn"]: resource
+        for resource in state["resources"]
+        if not resource["type"].startswith("pulumi:")
+    }
+    graph = {
+        urn: [resource["parent"], *resource["dependencies"]] for urn, resource in sorted(resources.items())
+    }
     order = [urn for urn in TopologicalSorter(graph).static_order() if urn in resources]
     index = {urn: number for number, urn in enumerate(order)}
     lines = []
