@@ -1,7 +1,7 @@
-"""The AWS calls that a piece of work makes, recorded, and made again in a bare loop.
+"""Records the AWS calls that some code makes, and replays them in a plain loop.
 
-Identifiers differ from one cloud to the next, so a replay maps each identifier of a recorded answer to
-the one in the answer that it gets, and uses those in the calls that follow.
+Resource IDs differ between clouds. A replay maps each ID in a recorded response to the ID in the new
+response, and substitutes it in later calls.
 """
 
 from __future__ import annotations
@@ -17,12 +17,12 @@ from botocore.exceptions import ClientError
 
 
 class Call(dict[str, Any]):
-    """service, operation, parameters, answer."""
+    """One recorded call, with the keys `service`, `operation`, `parameters` and `answer` (the response)."""
 
 
 @contextmanager
 def recorded() -> Iterator[list[Call]]:
-    """Collects every call that any botocore client of this process makes meanwhile."""
+    """Collect every call that a botocore client in this process makes during the block."""
     calls: list[Call] = []
     original = botocore.client.BaseClient._make_api_call
 
@@ -42,7 +42,7 @@ def recorded() -> Iterator[list[Call]]:
 
 
 def replay(calls: list[Call], endpoint: str, region: str) -> float:
-    """Seconds that the same calls take in a bare loop; like the program, it makes its clients first."""
+    """Replay the calls and return the seconds taken, including client creation as in the program."""
     start = time.perf_counter()
     session = boto3.session.Session(
         aws_access_key_id="bare", aws_secret_access_key="loop", region_name=region
@@ -50,41 +50,41 @@ def replay(calls: list[Call], endpoint: str, region: str) -> float:
     clients = {
         name: session.client(name, endpoint_url=endpoint) for name in {call["service"] for call in calls}
     }
-    named: dict[str, str] = {}
+    new_ids: dict[str, str] = {}
     for call in calls:
         try:
-            answer = clients[call["service"]]._make_api_call(
-                call["operation"], _renamed(call["parameters"], named)
+            response = clients[call["service"]]._make_api_call(
+                call["operation"], _substitute_ids(call["parameters"], new_ids)
             )
         except ClientError:
             if "answer" in call:
                 raise
             continue
         if "answer" in call:
-            _learn(call["answer"], answer, named)
+            _map_ids(call["answer"], response, new_ids)
     return time.perf_counter() - start
 
 
-def _learn(old: Any, new: Any, named: dict[str, str]) -> None:
+def _map_ids(old: Any, new: Any, new_ids: dict[str, str]) -> None:
     if isinstance(old, dict) and isinstance(new, dict):
         for key in old.keys() & new.keys() - {"ResponseMetadata"}:
-            _learn(old[key], new[key], named)
+            _map_ids(old[key], new[key], new_ids)
     elif isinstance(old, list) and isinstance(new, list):
-        for one, other in zip(old, new, strict=False):
-            _learn(one, other, named)
+        for old_item, new_item in zip(old, new, strict=False):
+            _map_ids(old_item, new_item, new_ids)
     elif isinstance(old, str) and isinstance(new, str) and old != new and len(old) > 8:
-        named[old] = new
+        new_ids[old] = new
 
 
-def _renamed(value: Any, named: dict[str, str]) -> Any:
+def _substitute_ids(value: Any, new_ids: dict[str, str]) -> Any:
     if isinstance(value, dict):
-        return {key: _renamed(item, named) for key, item in value.items()}
+        return {key: _substitute_ids(item, new_ids) for key, item in value.items()}
     if isinstance(value, list | tuple):
-        return [_renamed(item, named) for item in value]
+        return [_substitute_ids(item, new_ids) for item in value]
     if isinstance(value, str):
-        if value in named:
-            return named[value]
-        for old, new in named.items():
+        if value in new_ids:
+            return new_ids[value]
+        for old, new in new_ids.items():
             if old in value:
                 value = value.replace(old, new)
     return value

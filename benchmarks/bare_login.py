@@ -1,6 +1,7 @@
-"""Does by boto3, ssh and docker alone what `scripts/cluster docker -- node ls` does, and checks nothing.
+"""The baseline for `scripts/cluster docker -- node ls`: the same steps with boto3, ssh and docker only.
 
-It takes the report's word for who leads, where the command asks the engine.
+It validates nothing. It trusts the steward's report to name the leader, whereas the command checks with the
+engine.
 """
 
 import json
@@ -17,12 +18,14 @@ import boto3
 cluster = sys.argv[1]
 session = boto3.session.Session()
 filters = [{"Name": "tag:quorate:cluster", "Values": [cluster]}]
-found = session.client("ec2").describe_instances(Filters=filters)["Reservations"]
+reservations = session.client("ec2").describe_instances(Filters=filters)["Reservations"]
 item = session.client("dynamodb").get_item(
     TableName=cluster, Key={"id": {"S": "report"}}, ConsistentRead=True
 )
 address = json.loads(item["Item"]["document"]["S"])["leader"].removeprefix("ip-").replace("-", ".")
-(instance,) = [i["InstanceId"] for r in found for i in r["Instances"] if i["PrivateIpAddress"] == address]
+(instance,) = [
+    i["InstanceId"] for r in reservations for i in r["Instances"] if i["PrivateIpAddress"] == address
+]
 
 with tempfile.TemporaryDirectory() as folder, socket.socket(socket.AF_UNIX) as listener:
     subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", f"{folder}/key"], check=True)

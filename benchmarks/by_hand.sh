@@ -1,20 +1,21 @@
 #!/bin/bash
-# The same swarm by hand: five managers and three workers over three zones, formed with the plain
-# docker CLI, as an operator would: worker joins side by side, labels, one promotion at a time.
-# Prints one line of JSON with seconds: engines (start to every engine answering), formed (from
-# there to every manager reachable and every worker ready). With --hurt besides: replaced (one
-# manager's power cut, its removal, a new engine, its promotion) and leader (the power of the leader's
-# zone cut, until a survivor names a new leader). With --grow besides: one and three (so many workers
-# more, from their engines' start until they are ready).
-# Needs root, iproute2, docker.io. Everything it makes lies in its own namespaces and folder.
+# The baseline swarm: five managers and three workers in three zones, formed with the plain docker CLI.
+# Nodes join in parallel as workers and are labelled. Managers are then promoted one at a time.
+# Prints one line of JSON, with these durations in seconds:
+#   engines     from the start until every engine responds
+#   formed      from then until every manager is reachable and every worker is ready
+#   replaced    (--hurt) power off a manager, remove it, start a new engine and promote it
+#   leader      (--hurt) from powering off the leader's zone until a survivor reports a new leader
+#   one, three  (--grow) from starting that many additional workers until they are ready
+# Needs root, iproute2 and docker.io. It uses only its own namespaces and temporary directory.
 set -euo pipefail
 
-hurt=${1:-}
+mode=${1:-}
 here=$(cd "$(dirname "$0")" && pwd)
 work=$(mktemp -d /tmp/by-hand.XXXX)
 tag=qb$$
 hosts='m1 m2 m3 m4 m5 w1 w2 w3'
-case $hurt in --hurt) spare=m6 ;; --grow) spare='w4 w5 w6 w7' ;; *) spare= ;; esac
+case $mode in --hurt) spare=m6 ;; --grow) spare='w4 w5 w6 w7' ;; *) spare= ;; esac
 declare -A zone=([m1]=a [m2]=a [m3]=b [m4]=b [m5]=c [m6]=a [w1]=a [w2]=b [w3]=c [w4]=a [w5]=a [w6]=b [w7]=c)
 number=10
 declare -A address
@@ -22,7 +23,7 @@ declare -A address
 now() { date +%s.%N; }
 since() { awk -v a="$1" -v b="$(now)" 'BEGIN{printf "%.3f", b-a}'; }
 on() { local host=$1; shift; docker -H "unix://$work/$host/run/docker.sock" "$@"; }
-change() { # Swarm refuses a change of a node that it has changed itself meanwhile
+change() { # Retry: Swarm rejects a node update that races with one of its own.
     for _ in $(seq 100); do on m1 "$@" >/dev/null 2>&1 && return; sleep 0.02; done
     echo "by_hand: \`docker $*\` failed a hundred times" >&2
     return 1
@@ -78,7 +79,7 @@ engine() {
     disown
 }
 
-answers() { # about one engine in fifty hangs waiting for its containerd: start that one again
+wait_for_engine() { # About one engine in fifty hangs waiting for containerd, and is restarted.
     for attempt in 1 2 3; do
         for _ in $(seq 200); do
             on "$1" version >/dev/null 2>&1 && return
@@ -92,7 +93,7 @@ answers() { # about one engine in fifty hangs waiting for its containerd: start 
 
 id_of() { on m1 node ls --filter "name=$1" --format '{{.ID}} {{.Status}}' | awk '$2=="Ready"{print $1}'; }
 
-promote() { # and wait until it is reachable
+promote() { # Promote a node and wait until it is reachable.
     local id
     id=$(id_of "$1")
     change node promote "$id"
@@ -108,7 +109,7 @@ join() {
 network
 start=$(now)
 for host in $hosts; do engine "$host"; done
-for host in $hosts; do answers "$host"; done
+for host in $hosts; do wait_for_engine "$host"; done
 engines=$(since "$start")
 
 start=$(now)
@@ -122,18 +123,18 @@ for host in m2 m3 m4 m5; do promote "$host"; done
 until [ "$(on m1 node ls --format '{{.Status}}' | grep -c Ready)" = 8 ]; do sleep 0.05; done
 formed=$(since "$start")
 
-cut() { # first the cables, so that nobody says goodbye
+power_off() { # Disconnect first, so that peers see no connection close.
     for host in "$@"; do echo "link set v$host down"; done | ip -n "$tag-net" -force -batch -
     for host in "$@"; do kill -9 "$(cat "$work/$host/pid")"; done
 }
 
 replaced=null leader=null
-if [ "$hurt" = --hurt ]; then
+if [ "$mode" = --hurt ]; then
     gone=$(id_of m2)
     start=$(now)
-    cut m2
+    power_off m2
     engine m6
-    answers m6
+    wait_for_engine m6
     join m6
     change node demote "$gone"
     until on m1 node rm --force "$gone" >/dev/null 2>&1; do sleep 0.05; done
@@ -142,22 +143,22 @@ if [ "$hurt" = --hurt ]; then
     replaced=$(since "$start")
 
     start=$(now)
-    cut m1 m6
+    power_off m1 m6
     PYTHONPATH=$here/../infra:$here/../lab "$here/../.venv/bin/python" "$here/new_leader.py" \
         --lost "${address[m1]}" "${address[m6]}" --ask "$work"/m{3,4,5}/run/docker.sock
     leader=$(since "$start")
 fi
 
-grow() { # until all of these workers are ready
+grow() { # Add these workers and wait until all are ready.
     local host
     for host in "$@"; do engine "$host"; done
-    for host in "$@"; do answers "$host"; done
+    for host in "$@"; do wait_for_engine "$host"; done
     for host in "$@"; do join "$host"; done
     for host in "$@"; do until [ -n "$(id_of "$host")" ]; do sleep 0.05; done; done
 }
 
 one=null three=null
-if [ "$hurt" = --grow ]; then
+if [ "$mode" = --grow ]; then
     start=$(now)
     grow w4
     one=$(since "$start")

@@ -1,4 +1,4 @@
-"""The lab's cloud alone, in a process of its own: prints its endpoint and nonce, ends with its input."""
+"""Runs the lab's cloud in a separate process. Prints its endpoint and nonce, and exits at end of input."""
 
 from __future__ import annotations
 

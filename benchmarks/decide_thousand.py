@@ -1,4 +1,4 @@
-"""One decision of the steward over a swarm of a thousand nodes, against a bound of 50 ms.
+"""Times one steward decision for a swarm of 1,000 nodes, against a target of 50 ms.
 
 PYTHONPATH=infra .venv/bin/python benchmarks/decide_thousand.py
 """
@@ -20,10 +20,10 @@ SPREAD = (2, 2, 1)
 
 
 def swarm(nodes: int = NODES) -> Snapshot:
-    """A whole cluster of five managers and workers, in which some worker of every kind of trouble stands.
+    """Return a cluster of five managers and many workers, with nodes in every state that needs an action.
 
-    Every tenth worker is new and without labels, every fiftieth is down and terminated, every seventieth
-    waits for its end, and one manager is down and terminated.
+    Every 10th worker is new and unlabelled, every 50th is down and terminated, and every 70th is waiting in
+    its termination hook. One manager is down and terminated.
     """
     slots = tuple(
         PlannedSlot(f"manager-{zone}-{n}", zone, f"q-manager-{zone}-{n}")
@@ -40,26 +40,26 @@ def swarm(nodes: int = NODES) -> Snapshot:
         zone = slot.zone if slot else ZONES[number % 3]
         instance, address = f"i-{number:04}", f"10.0.{number // 200}.{number % 200 + 4}"
         dead = number == 4 or (slot is None and number % 50 == 0)
-        leaves = slot is None and number % 70 == 1
+        terminating = slot is None and number % 70 == 1
         new = slot is None and number % 10 == 3
-        home = {"quorate.slot": slot.name} if slot else {"quorate.pool": "general", "tier": "general"}
+        group_labels = {"quorate.slot": slot.name} if slot else {"quorate.pool": "general", "tier": "general"}
         labels = {
             "quorate.instance": instance,
             "quorate.zone": zone,
             "quorate.role": "manager" if slot else "worker",
             **({"quorate.schedulable": "false"} if slot else {}),
-            **home,
+            **group_labels,
         }
-        reach = ("unreachable" if dead else "reachable") if slot else None
+        reachability = ("unreachable" if dead else "reachable") if slot else None
         listed.append(
             Node(
                 id=f"n-{number:04}",
                 address=address,
                 role="manager" if slot else "worker",
                 state="down" if dead else "ready",
-                availability="drain" if slot or new or leaves else "active",
+                availability="drain" if slot or new or terminating else "active",
                 labels={} if new else labels,
-                reachability=reach,
+                reachability=reachability,
                 leader=number == 0,
             )
         )
@@ -67,9 +67,9 @@ def swarm(nodes: int = NODES) -> Snapshot:
             instance, "terminated" if dead else "running", None if dead else address, zone
         )
         if not dead:
-            state = "Terminating:Wait" if leaves else "InService"
+            state = "Terminating:Wait" if terminating else "InService"
             groups[slot.group if slot else pool.group].append(GroupInstance(instance, state, zone=zone))
-        if leaves:
+        if terminating:
             tasks[f"n-{number:04}"] = 2
     return Snapshot(
         now=0.0,
@@ -88,7 +88,7 @@ def swarm(nodes: int = NODES) -> Snapshot:
             token_parameter="/q/worker-token",
             token_key="key",
         ),
-        groups={name: Group(name, max(1, len(there)), tuple(there)) for name, there in groups.items()},
+        groups={name: Group(name, max(1, len(members)), tuple(members)) for name, members in groups.items()},
         zones=zones,
         instances_at={},
         tasks=tasks,
@@ -99,7 +99,7 @@ def swarm(nodes: int = NODES) -> Snapshot:
 
 
 def one_decision(snapshot: Snapshot) -> float:
-    """Seconds of one decide."""
+    """Return the duration of one `decide` call in seconds."""
     start = time.perf_counter()
     decision = decide(snapshot, Memory())
     end = time.perf_counter()
@@ -108,7 +108,7 @@ def one_decision(snapshot: Snapshot) -> float:
 
 
 def figures() -> list[Figure]:
-    """One figure: each decide beside the 50 ms that it may take, so that the ratio may be 1 at most."""
+    """Compare each decision with its 50 ms budget, so the target ratio is at most 1."""
     snapshot = swarm()
     times = tuple(one_decision(snapshot) for _ in range(RUNS))
     return [Figure(f"Membership decision, {NODES} nodes / {1000 * BOUND:.0f} ms", times, (BOUND,) * RUNS, 1)]
@@ -116,11 +116,11 @@ def figures() -> list[Figure]:
 
 def main() -> int:
     print(HEAD)
-    found = figures()
-    for figure in found:
+    results = figures()
+    for figure in results:
         print(figure.row())
         print(f"median {1000 * sorted(figure.ours)[RUNS // 2]:.1f} ms", file=sys.stderr)
-    return 0 if all(figure.ratio <= figure.bound for figure in found) else 1
+    return 0 if all(figure.ratio <= figure.bound for figure in results) else 1
 
 
 if __name__ == "__main__":

@@ -45,7 +45,7 @@ def measure(lab: Lab, file: Path, runs: int) -> Figure:
         "deploy": {"endpoint_mode": "dnsrr"},
     }
     file.write_text(json.dumps({"version": "3.9", "services": {f"app{n}": service for n in range(10)}}))
-    host = next(str(one.docker_host) for one in lab.hosts() if one.role == "manager")
+    host = next(str(candidate.docker_host) for candidate in lab.hosts() if candidate.role == "manager")
     environment = {**os.environ, **lab.environment()}
     engine, numbers = StackEngine(host, 30), count()
 
@@ -64,7 +64,7 @@ def measure(lab: Lab, file: Path, runs: int) -> Figure:
         def converged() -> bool:
             time.sleep(0.15)  # With the pause in `until`, this is the command's polling interval.
             progress = convergence.look(engine.stack(stack), time.monotonic())
-            return all(one.state == "converged" for one in progress)
+            return all(entry.state == "converged" for entry in progress)
 
         until(converged)
 
@@ -72,8 +72,8 @@ def measure(lab: Lab, file: Path, runs: int) -> Figure:
         stack, start = f"bench{next(numbers)}", time.perf_counter()
         deploy(stack)
         elapsed = time.perf_counter() - start
-        for one in engine.stack(stack).services:
-            engine.remove_service(one.id)
+        for deployed in engine.stack(stack).services:
+            engine.remove_service(deployed.id)
         until(lambda: not any(task.alive for task in engine.tasks()))
         return elapsed
 

@@ -1,6 +1,6 @@
-"""Measures drains beside Swarm's own, and `scripts/cluster status` beside a bare script with the same calls.
+"""Compares drains with Docker's drain, and `scripts/cluster status` with a script that makes the same calls.
 
-One lab with one manager and three workers. Before each drain all tasks are brought onto one worker.
+The lab has one manager and three workers. Before each drain, all tasks are moved to one worker.
 """
 
 from __future__ import annotations
@@ -51,54 +51,58 @@ list(ec2.get_paginator("describe_instances").paginate(InstanceIds=ids))
 
 
 def figures() -> list[Figure]:
-    return [_forecast(), *_of_a_lab()]
+    return [_forecast(), *_lab_figures()]
 
 
 def _forecast() -> Figure:
-    """The pre-check of a drain in a swarm of a thousand nodes, with the loss of each zone besides."""
+    """Time the drain pre-check in a swarm of 1,000 nodes, including the forecast for each zone outage."""
     zones, nodes, services, tasks = 3, 1000, 500, 20_000
     listed = tuple(
         NodeInfo(f"n{n}", zone=f"z{n % zones}", labels={"quorate.zone": f"z{n % zones}"})
         for n in range(nodes)
     )
-    wanted = tuple(Service(f"s{n}", f"web{n}", tasks // services) for n in range(services))
+    specs = tuple(Service(f"s{n}", f"web{n}", tasks // services) for n in range(services))
     placed = tuple(Task(f"s{n % services}", f"n{n % nodes}") for n in range(tasks))
     spec = {"Mode": {"Replicated": {"Replicas": tasks // services}}}
     workload = Workload(
-        tuple(SwarmService(one.id, 1, {**spec, "Name": one.name}) for one in wanted),
-        tuple(ServiceTask(f"t{n}", one.service, one.node, n) for n, one in enumerate(placed)),
+        tuple(SwarmService(service.id, 1, {**spec, "Name": service.name}) for service in specs),
+        tuple(ServiceTask(f"t{n}", task.service, task.node, n) for n, task in enumerate(placed)),
     )
     start = time.perf_counter()
-    now, leaving = Occupancy(listed, wanted, placed), frozenset({"n1", "n2"})
+    now, leaving = Occupancy(listed, specs, placed), frozenset({"n1", "n2"})
     forecast_services(workload, now, leaving)
     unplaced_services(now, leaving)
-    taken = time.perf_counter() - start
-    return Figure(f"Drain check, {nodes} nodes and {tasks} tasks / 1 s", (taken,), (1.0,), 1)
+    accept_delays = time.perf_counter() - start
+    return Figure(f"Drain check, {nodes} nodes and {tasks} tasks / 1 s", (accept_delays,), (1.0,), 1)
 
 
-def _of_a_lab() -> Iterator[Figure]:
+def _lab_figures() -> Iterator[Figure]:
     with tempfile.TemporaryDirectory(prefix="qd-") as folder:
         lab = Lab(folder)
         try:
             lab.up(CONFIG)
             use_aws_of(lab)
             swarm = Swarm(lab)
-            taken: list[float] = []
+            accept_delays: list[float] = []
             for services in (1, 5):
-                pairs = [(swarm.drain(services, taken), swarm.plain_drain(services)) for _ in range(ROUNDS)]
+                pairs = [
+                    (swarm.drain(services, accept_delays), swarm.plain_drain(services)) for _ in range(ROUNDS)
+                ]
                 name = f"Drain {TASKS} tasks of {services} service{'s' * (services > 1)} / plain Docker drain"
                 yield Figure(name, *zip(*pairs, strict=True), 1.3)
-            yield Figure("Time until a request is accepted / 2 s", tuple(taken), (2.0,) * len(taken), 1)
+            yield Figure(
+                "Time until a request is accepted / 2 s", tuple(accept_delays), (2.0,) * len(accept_delays), 1
+            )
             yield _status()
         finally:
             lab.down()
 
 
 def _status() -> Figure:
-    def run(*words: str | Path) -> Callable[[], float]:
+    def run(*argv: str | Path) -> Callable[[], float]:
         def timed() -> float:
             start = time.perf_counter()
-            subprocess.run(words, check=True, stdout=subprocess.DEVNULL)
+            subprocess.run(argv, check=True, stdout=subprocess.DEVNULL)
             return time.perf_counter() - start
 
         return timed
@@ -110,7 +114,7 @@ def _status() -> Figure:
 
 
 class Swarm:
-    """The lab's swarm, whose first worker is drained again and again."""
+    """The lab's swarm, whose first worker is drained repeatedly."""
 
     def __init__(self, lab: Lab) -> None:
         self._swarm = LabSwarm(lab)
@@ -118,23 +122,23 @@ class Swarm:
         self._node, *self._others = sorted(node.id for node in self._swarm.engine.nodes() if not node.member)
         self._table = RequestTable(CLUSTER, None)
 
-    def drain(self, services: int, taken: list[float]) -> float:
-        """Returns the seconds from the moment at which a request is taken until the node is empty.
+    def drain(self, services: int, accept_delays: list[float]) -> float:
+        """Return the seconds from the steward accepting a drain request until the node is empty.
 
-        Adds to `taken` those from its writing until then.
+        Appends the seconds from posting the request until its acceptance to `accept_delays`.
         """
         with self._crowded(services):
             request = Request(secrets.token_hex(8), "drain", (self._node,))
             written = time.perf_counter()
             assert self._table.post(request, self._table.request())
-            until(lambda: (answer := self._table.answer()) is not None and answer.request == request.id)
-            began = time.perf_counter()
-            taken.append(began - written)
-            until(lambda: (answer := self._table.answer()) is not None and answer.finished)
-            return time.perf_counter() - began
+            until(lambda: (response := self._table.answer()) is not None and response.request == request.id)
+            accepted = time.perf_counter()
+            accept_delays.append(accepted - written)
+            until(lambda: (response := self._table.answer()) is not None and response.finished)
+            return time.perf_counter() - accepted
 
     def plain_drain(self, services: int) -> float:
-        """Returns the seconds from Swarm's own drain until as many tasks run elsewhere."""
+        """Return the seconds from a plain Docker drain until all tasks run on other nodes."""
         with self._crowded(services):
             start = time.perf_counter()
             self._swarm.set_availability("drain", [self._node])
@@ -142,13 +146,13 @@ class Swarm:
             return time.perf_counter() - start
 
     @contextmanager
-    def _crowded(self, services: int) -> Iterator[None]:
-        """Runs all tasks on the one node; afterwards removes them and gives the node back."""
+    def _all_tasks_on_one_node(self, services: int) -> Iterator[None]:
+        """Run all tasks on the first worker. Afterwards, remove them and make the worker active again."""
         self._swarm.set_availability("pause", self._others)
         names = [f"web{number}" for number in range(services)]
         for name in names:
-            words = f"service create --detach --no-resolve-image --name {name} --replicas {TASKS // services}"
-            self._swarm.docker(*words.split(), "--stop-grace-period", "1s", self._image, "sleep", "1d")
+            argv = f"service create --detach --no-resolve-image --name {name} --replicas {TASKS // services}"
+            self._swarm.docker(*argv.split(), "--stop-grace-period", "1s", self._image, "sleep", "1d")
         until(lambda: self._swarm.running([self._node]) == TASKS)
         self._swarm.set_availability("active", self._others)
         try:

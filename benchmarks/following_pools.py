@@ -1,7 +1,7 @@
-"""Measures pools with `autoscale`: one decision among 1,000 nodes, a day's machine hours, and on real engines
-the time from a pending task until its node is asked for.
+"""Benchmarks pool autoscaling: decision time, instance hours, and the delay before scale-out.
 
-The first two run the leader's code on the played swarm of the tests, on a virtual clock.
+The first two run the leader's code against the tests' simulated swarm, on a virtual clock. The third uses
+real engines.
 """
 
 from __future__ import annotations
@@ -29,11 +29,11 @@ from autoscale.test_any_load import thousand_nodes
 RUNS = 5
 SEED, DAY_MINUTES, NODE_CPUS = 21, 24 * 60, 4
 SERVICES = {"shop": (0.5, 60, 14), "search": (1.0, 14, 15), "pictures": (0.25, 40, 20), "batch": (1.0, 10, 3)}
-"""By name: the cores that a task reserves, the replicas at its peak, and the hour of that peak."""
+"""For each service: the cores reserved per task, the peak replica count, and the hour of the peak."""
 
 
 def decisions() -> list[Figure]:
-    """Whole decisions of the steward, every other rule included: at rest, and with tasks pending."""
+    """Time complete steward decisions, including all other rules, both when idle and with pending tasks."""
     cluster = thousand_nodes(SEED)
 
     def timed(name: str) -> Figure:
@@ -41,9 +41,9 @@ def decisions() -> list[Figure]:
         demand = replace(cluster.demand(), leading_seconds=600)
         snapshot, memory, times = replace(snapshot, demand=demand, utc=snapshot.utc + 6), cluster.memory, []
         for _ in range(RUNS):
-            began = time.process_time()
+            start = time.process_time()
             decide(snapshot, memory)
-            times.append(time.process_time() - began)
+            times.append(time.process_time() - start)
         return Figure(
             f"Autoscaling decision, 1,000 nodes and 20,000 tasks, {name} / 1 s", tuple(times), (1,) * RUNS, 1
         )
@@ -56,18 +56,18 @@ def decisions() -> list[Figure]:
 
 
 def seeded_day() -> list[dict[str, int]]:
-    """Returns the replicas of each minute: a daily wave, noise, a few bursts, and the five-minute window."""
-    draw = random.Random(SEED)
-    bursts = [
-        (draw.choice(list(SERVICES)), draw.randrange(DAY_MINUTES), draw.randint(10, 40)) for _ in range(6)
-    ]
+    """Return replica counts per minute: a daily wave with noise and bursts, as a five-minute maximum."""
+    rng = random.Random(SEED)
+    bursts = [(rng.choice(list(SERVICES)), rng.randrange(DAY_MINUTES), rng.randint(10, 40)) for _ in range(6)]
     wanted = []
     for minute in range(DAY_MINUTES):
         counts = {}
         for name, (_, peak, hour) in SERVICES.items():
             wave = 0.625 + 0.375 * math.cos(2 * math.pi * (minute / 60 - hour) / 24)
-            burst = any(one == name and begin <= minute < begin + lasts for one, begin, lasts in bursts)
-            counts[name] = math.ceil(peak * wave * draw.gauss(1, 0.04) * (1.6 if burst else 1))
+            burst = any(
+                service == name and begin <= minute < begin + duration for service, begin, duration in bursts
+            )
+            counts[name] = math.ceil(peak * wave * rng.gauss(1, 0.04) * (1.6 if burst else 1))
         wanted.append(counts)
     return [
         {name: max(counts[name] for counts in wanted[max(0, minute - 4) : minute + 1]) for name in SERVICES}
@@ -76,13 +76,13 @@ def seeded_day() -> list[dict[str, int]]:
 
 
 def fewest_nodes(replicas: Mapping[str, int]) -> int:
-    """Returns the nodes in level zones whose cores hold all reservations with the fullest zone lost."""
+    """Return the fewest nodes, balanced over zones, that fit all reservations without the largest zone."""
     full = math.ceil(sum(SERVICES[name][0] * count for name, count in replicas.items()) / NODE_CPUS)
     return next(count for count in range(full, 3 * full + 1) if count - math.ceil(count / len(ZONES)) >= full)
 
 
 def day() -> list[Figure]:
-    """Machine hours beside those of somebody who knows the load, packs perfectly, and pays for each boot."""
+    """Compare instance hours with an ideal scaler that knows the load, packs perfectly and pays for boots."""
     minutes = seeded_day()
     fewest = [count for replicas in minutes for count in [fewest_nodes(replicas)] * 60]
     paid = sum(max(fewest[second : second + BOOT_SECONDS + 1]) for second in range(len(fewest)))
@@ -101,9 +101,9 @@ def day() -> list[Figure]:
 
 
 def purchases() -> list[Figure]:
-    """From the command that makes a task pending until AWS shows the greater desired capacity."""
+    """Time from the command that makes a task pending until the group's desired capacity increases."""
     pool = {"name": "general", "min": 1, "max": 4, "instanceTypes": ["t3.small"], "autoscale": True}
-    taken = []
+    delays = []
     with tempfile.TemporaryDirectory(prefix="qf-") as folder:
         lab = Lab(folder)
         try:
@@ -114,21 +114,21 @@ def purchases() -> list[Figure]:
 
             def desired() -> int:
                 time.sleep(0.1)
-                answer = groups.describe_auto_scaling_groups(
+                response = groups.describe_auto_scaling_groups(
                     AutoScalingGroupNames=[f"{CLUSTER}-worker-general"]
                 )
-                return int(answer["AutoScalingGroups"][0]["DesiredCapacity"])
+                return int(response["AutoScalingGroups"][0]["DesiredCapacity"])
 
             create = ("service", "create", "--detach", "--name=wide", "--replicas-max-per-node=1")
             swarm.docker(*create, lab.image(), "sleep", "3600")
-            time.sleep(60)  # in which a new leader buys nothing
+            time.sleep(60)  # A new leader does not scale out during this time.
             for count in (2, 3, 4):
-                began = time.monotonic()
+                start = time.monotonic()
                 swarm.docker("service", "scale", "--detach", f"wide={count}")
                 until(lambda count=count: desired() == count)
-                taken.append(time.monotonic() - began)
+                delays.append(time.monotonic() - start)
                 until(lambda count=count: swarm.running(()) == count)
-                time.sleep(4 + count)  # the leader is idle again, and somewhere between two looks
+                time.sleep(4 + count)  # Let the leader become idle, and vary the offset between two polls.
         finally:
             lab.down()
-    return [Figure("Pending task to scale-out request / 10 s", tuple(taken), (10.0,) * len(taken), 1)]
+    return [Figure("Pending task to scale-out request / 10 s", tuple(delays), (10.0,) * len(delays), 1)]

@@ -1,6 +1,6 @@
-"""Measures how fast a cluster heals, beside a plain swarm of the same engines, and what its steward costs.
+"""Compares a cluster's recovery times with plain Swarm's, and measures the steward's idle CPU usage.
 
-One lab is hurt again and again, in turn with a swarm formed by hand, whose engines are hurt alike.
+Each round injects the same failures into a scripted swarm (by_hand.sh) and into the lab.
 """
 
 from __future__ import annotations
@@ -26,9 +26,9 @@ from quorate_lab.lab import Lab
 BY_HAND = Path(__file__).with_name("by_hand.sh")
 ROUNDS = 7
 IDLE_SECONDS = 120
-PAUSE_SECONDS = 30  # in which the last of what a start or an outage brings is done
-LOG_SECONDS = 5  # in which a new manager gets raft's log
-PATIENCE = 240.0
+PAUSE_SECONDS = 30  # Lets the work that follows a start or an outage finish.
+LOG_SECONDS = 5  # Lets a new manager receive the Raft log.
+TIMEOUT_SECONDS = 240.0
 
 
 def figures() -> list[Figure]:
@@ -41,11 +41,11 @@ def figures() -> list[Figure]:
             idle = _idle(lab)
             for _ in range(ROUNDS):
                 by_hand = subprocess.run([BY_HAND, "--hurt"], check=True, stdout=subprocess.PIPE)
-                made = json.loads(by_hand.stdout)
-                replacements.append((_replacement(lab), made["replaced"]))
+                baseline = json.loads(by_hand.stdout)
+                replacements.append((_replacement(lab), baseline["replaced"]))
                 # A manager that loses power before it has the Raft log never votes again.
                 time.sleep(LOG_SECONDS)
-                leaders.append((_new_leader(lab), made["leader"]))
+                leaders.append((_new_leader(lab), baseline["leader"]))
         finally:
             lab.down()
     return [
@@ -60,7 +60,7 @@ def figures() -> list[Figure]:
 
 
 def _new_leader(lab: Lab) -> float:
-    """Seconds; the zone has power again and all is whole on return."""
+    """Return the seconds from the leader's zone outage to a new leader, then restore the cluster."""
     leader = _leader(lab)
     zone = leader.zone
     lost = {host.address for host in lab.hosts() if host.zone == zone}
@@ -70,12 +70,12 @@ def _new_leader(lab: Lab) -> float:
     wait_for_leader(engines, lost)
     seconds = time.perf_counter() - start
     lab.switches.zone_up(zone)
-    lab.wait_healthy(PATIENCE)
+    lab.wait_healthy(TIMEOUT_SECONDS)
     return seconds
 
 
 def _replacement(lab: Lab) -> float:
-    """Seconds from the end of a follower's instance to its successor's reachability."""
+    """Return the seconds from terminating a follower until its replacement is a reachable manager."""
     leader = _leader(lab)
     engine = Engine(str(leader.docker_host))
     victim = next(host for host in _managers(lab) if host.instance_id != leader.instance_id)
@@ -84,37 +84,37 @@ def _replacement(lab: Lab) -> float:
     lab.aws.client("ec2").terminate_instances(InstanceIds=[victim.instance_id])
 
     def promoted(node: Node) -> bool:
-        mine = node.labels.get("quorate.slot") == slot and node.instance != victim.instance_id
-        return mine and node.reachable
+        is_replacement = node.labels.get("quorate.slot") == slot and node.instance != victim.instance_id
+        return is_replacement and node.reachable
 
     _until(lambda: any(map(promoted, engine.nodes())))
     seconds = time.perf_counter() - start
-    lab.wait_healthy(PATIENCE)
+    lab.wait_healthy(TIMEOUT_SECONDS)
     return seconds
 
 
 def _idle(lab: Lab) -> Figure:
-    """CPU time of the leader's steward beside the time that passes; its AWS calls are in the name."""
+    """Compare the leader's steward CPU time with elapsed time. The figure's name gives its AWS call rate."""
     time.sleep(PAUSE_SECONDS)
     leader = _leader(lab)
     before, calls = _cpu_seconds(leader), _calls(lab, leader)
     start = time.perf_counter()
     time.sleep(IDLE_SECONDS)
-    used, passed = _cpu_seconds(leader) - before, time.perf_counter() - start
-    minute = 60 * (_calls(lab, leader) - calls) / passed
-    name = f"Steward CPU on an idle leader ({minute:.0f} AWS calls per minute) / one core"
-    return Figure(name, (used,), (passed,), 0.005)
+    used, elapsed = _cpu_seconds(leader) - before, time.perf_counter() - start
+    per_minute = 60 * (_calls(lab, leader) - calls) / elapsed
+    name = f"Steward CPU on an idle leader ({per_minute:.0f} AWS calls per minute) / one core"
+    return Figure(name, (used,), (elapsed,), 0.005)
 
 
 def _cpu_seconds(host: HostState) -> float:
-    """User and system time so far of the host's steward (proc(5), /proc/pid/stat, fields 14 and 15)."""
+    """Return the steward's user and system CPU time (fields 14 and 15 of /proc/PID/stat)."""
     assert host.pid is not None
     children = Path(f"/proc/{host.pid}/task/{host.pid}/children").read_text().split()
-    home = Path(f"/proc/{children[0]}/ns/pid").readlink()
+    namespace = Path(f"/proc/{children[0]}/ns/pid").readlink()
     ticks = 0
     for folder in Path("/proc").glob("[0-9]*"):
         try:
-            inside = (folder / "ns/pid").readlink() == home
+            inside = (folder / "ns/pid").readlink() == namespace
             if inside and b"quorate.agent.steward" in (folder / "cmdline").read_bytes():
                 fields = (folder / "stat").read_text().rpartition(")")[2].split()
                 ticks += int(fields[11]) + int(fields[12])
@@ -125,9 +125,9 @@ def _cpu_seconds(host: HostState) -> float:
 
 
 def _calls(lab: Lab, host: HostState) -> int:
-    with urllib.request.urlopen(f"{lab.endpoint}/quorate-lab/calls", timeout=10) as answer:
-        counted = json.loads(answer.read())["calls"]
-    return sum(one["count"] for one in counted if one["principal"].endswith(f"/{host.instance_id}"))
+    with urllib.request.urlopen(f"{lab.endpoint}/quorate-lab/calls", timeout=10) as response:
+        counted = json.loads(response.read())["calls"]
+    return sum(entry["count"] for entry in counted if entry["principal"].endswith(f"/{host.instance_id}"))
 
 
 def _managers(lab: Lab) -> list[HostState]:
@@ -140,13 +140,13 @@ def _leader(lab: Lab) -> HostState:
     return next(host for host in managers if host.address == address)
 
 
-def _until(done: Callable[[], bool]) -> None:
-    end = time.monotonic() + PATIENCE
-    while time.monotonic() < end:
+def _until(condition: Callable[[], bool]) -> None:
+    deadline = time.monotonic() + TIMEOUT_SECONDS
+    while time.monotonic() < deadline:
         try:
-            if done():
+            if condition():
                 return
         except QuorateError as error:
             print(error, file=sys.stderr)
         time.sleep(0.05)
-    raise AssertionError(f"timed out after {PATIENCE:.0f} s")
+    raise AssertionError(f"timed out after {TIMEOUT_SECONDS:.0f} s")

@@ -47,7 +47,7 @@ def figures() -> list[Figure]:
         (alarm,) = cloudwatch.describe_alarms(AlarmNames=["quorate-lab-no-leader"])["MetricAlarms"]
         assert alarm["StateValue"] == "OK", "the leader did not publish"
     name = f"Idle leader's agent CPU time per minute, with monitoring and backups / {BASELINE}"
-    return [Figure(name, tuple(one[0] for one in rounds), tuple(one[1] for one in rounds), 1)]
+    return [Figure(name, tuple(result[0] for result in rounds), tuple(result[1] for result in rounds), 1)]
 
 
 def _cluster(stack: ExitStack, sources: Path, config: dict[str, str]) -> Lab:
@@ -65,15 +65,15 @@ def _leader_processes(lab: Lab) -> dict[str, int]:
     leader = lab.status().leader
     assert leader is not None
     netns = namespaces.RUN_NETNS / lab.names.netns(lab.host(leader.hostname).instance_id)
-    found = {}
+    processes = {}
     for folder in Path("/proc").glob("[0-9]*"):
         with suppress(OSError):
             if (folder / "ns/net").samefile(netns):
                 unit = re.match(rb"[^\0]+\0-m\0quorate\.agent\.([\w.]+)", (folder / "cmdline").read_bytes())
                 if unit and unit[1] != b"time_peers":
-                    found[unit[1].decode()] = int(folder.name)
-    assert {"steward", "sampler"} <= found.keys(), found
-    return found
+                    processes[unit[1].decode()] = int(folder.name)
+    assert {"steward", "sampler"} <= processes.keys(), processes
+    return processes
 
 
 def _round(leaders: list[dict[str, int]]) -> list[float]:

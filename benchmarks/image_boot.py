@@ -37,7 +37,7 @@ ExecStart=/usr/bin/docker swarm join --token {token} {address}:2377
 
 @dataclass(frozen=True)
 class Seconds:
-    """Since the kernel's first instruction: when it handed over, and when each stage was there."""
+    """Seconds from kernel start until userspace started, and until each later stage was reached."""
 
     kernel: float
     network: float
@@ -46,7 +46,7 @@ class Seconds:
 
 
 def bare_files(token: str, address: str) -> Mapping[str, str]:
-    """Below /run: join is out of the way, a bare one in its place."""
+    """Return files for /run that disable quorate-join and run a plain `docker swarm join` instead."""
     return {
         "systemd/system/bare-join.service": BARE.format(token=token, address=address),
         "systemd/system/multi-user.target.d/bare.conf": "[Unit]\nWants=bare-join.service\n",
@@ -60,13 +60,13 @@ def bare_files(token: str, address: str) -> Mapping[str, str]:
 
 
 def measure(qemu: Qemu, unit: str) -> Seconds:
-    """Waits until the unit is done and reads systemd's own clock."""
+    """Wait until the unit is active, and return the stage times that systemd recorded."""
     shell = qemu.console
     image_site.wait_for(lambda: shell.attempt(f"systemctl is-active {unit}", 600)[0] == 0, unit)
-    kernel = at(shell.run("systemctl show -p UserspaceTimestampMonotonic --value"))
+    kernel = to_seconds(shell.run("systemctl show -p UserspaceTimestampMonotonic --value"))
 
     def since(name: str) -> float:
-        return at(shell.run(f"systemctl show -p ActiveEnterTimestampMonotonic --value {name}"))
+        return to_seconds(shell.run(f"systemctl show -p ActiveEnterTimestampMonotonic --value {name}"))
 
     return Seconds(kernel, since("network-online.target"), since("docker.service"), since(unit))
 
@@ -75,12 +75,12 @@ def seconds_of(rows: Sequence[Seconds], stage: str) -> tuple[float, ...]:
     return tuple(getattr(row, stage) for row in rows)
 
 
-def at(microseconds: str) -> float:
+def to_seconds(microseconds: str) -> float:
     return int(microseconds.strip()) / 1e6
 
 
 def bytes_of(flows: Mapping[Flow, int], founder: Vm) -> tuple[int, int, int]:
-    """Counts bytes by partner: AWS and metadata service, the swarm and the network's own, anybody else."""
+    """Count bytes by peer: AWS and the metadata service, Swarm and network services, and all others."""
     others = strangers(flows, {founder.plug.address})
     for flow, count in others.items():
         print(f"unexpected traffic: {flow}, {count} bytes")
@@ -90,7 +90,7 @@ def bytes_of(flows: Mapping[Flow, int], founder: Vm) -> tuple[int, int, int]:
 
 
 def main() -> None:
-    """Prints a row for each stage and one of bytes."""
+    """Print a row for each boot stage, and a row of network traffic."""
     with ExitStack() as stack:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
         stock = image_build.stock_disk(BuildPaths(), folder)
@@ -106,34 +106,34 @@ def main() -> None:
             "stock": (stock, bare, "bare-join.service"),
         }
 
-        def boot(who: str) -> Seconds:
-            disk, files, unit = boots[who]
+        def boot(variant: str) -> Seconds:
+            disk, files, unit = boots[variant]
             second.qemu.power_off()
             (second.qemu.folder / "disk.qcow2").unlink(missing_ok=True)
             site.fleet.reboot(second, files=files, **disk)
             row = measure(second.qemu, unit)
-            print(f"{who:<5}", *(f"{stage} {getattr(row, stage):.1f} s " for stage in STAGES), flush=True)
+            print(f"{variant:<5}", *(f"{stage} {getattr(row, stage):.1f} s " for stage in STAGES), flush=True)
             return row
 
-        boot("own")  # not counted: the first boot fills this machine's caches for the others
-        rows: dict[str, list[Seconds]] = {who: [] for who in boots}
+        boot("own")  # Not counted: the first boot warms this machine's caches.
+        rows: dict[str, list[Seconds]] = {variant: [] for variant in boots}
         counted: list[tuple[int, int, int]] = []
         for number in range(ROUNDS):
-            for who in sorted(boots, reverse=bool(number % 2)):
+            for variant in sorted(boots, reverse=bool(number % 2)):
                 before = Counter(second.traffic.flows())
-                rows[who].append(boot(who))
-                if who == "own":
+                rows[variant].append(boot(variant))
+                if variant == "own":
                     counted.append(bytes_of(second.traffic.flows() - before, first))
         if second.traffic.missed:
             raise RuntimeError(f"{second.traffic.missed} frames were not counted")
     figures = [
         Figure(
-            f"{stage} / {who}",
+            f"{stage} / {variant}",
             seconds_of(rows["own"], stage),
-            seconds_of(rows[who], stage),
+            seconds_of(rows[variant], stage),
             bound if stage == "ready" else None,
         )
-        for who, bound in BOUNDS.items()
+        for variant, bound in BOUNDS.items()
         for stage in STAGES
     ]
     print(HEAD, *(figure.row() for figure in figures), sep="\n")

@@ -1,4 +1,4 @@
-"""Size and build time of a node's disk against the same base with docker installed by hand over ssh."""
+"""Compares a node disk's size and build time with the same base disk plus Docker installed over SSH."""
 
 from __future__ import annotations
 
@@ -26,12 +26,12 @@ BY_HAND = (
 
 
 def by_hand(paths: BuildPaths, folder: Path) -> tuple[int, float]:
-    """Bytes of the compressed disk, and seconds from switching on to having it."""
+    """Build the baseline disk. Return its compressed size in bytes and the seconds since power-on."""
     base = base_disk(paths, print)
-    disk, done = folder / "hand.qcow2", base.folder / "with-docker.new"
+    disk, compressed = folder / "hand.qcow2", base.folder / "with-docker.new"
     output_of(["qemu-img", "create", "-q", "-f", "qcow2", "-F", "qcow2", "-b", base.image, disk])
-    began = time.monotonic()
-    words = [
+    start = time.monotonic()
+    argv = [
         "nice",
         "-n",
         "15",
@@ -43,16 +43,16 @@ def by_hand(paths: BuildPaths, folder: Path) -> tuple[int, float]:
         "-smp",
         "2",
     ]
-    words += ["-m", "1536", "-display", "none", "-kernel", str(base.kernel), "-initrd", str(base.initrd)]
+    argv += ["-m", "1536", "-display", "none", "-kernel", str(base.kernel), "-initrd", str(base.initrd)]
     console = folder / "console.log"
-    words += ["-vga", "none", "-serial", f"file:{console}"]
-    words += [
+    argv += ["-vga", "none", "-serial", f"file:{console}"]
+    argv += [
         "-append",
         f"root=/dev/vda rw console=ttyS0 net.ifnames=0 no_timer_check {EMULATED_KERNEL} {REBOOT_ON_PANIC}",
         "-netdev",
         f"user,id=n,hostfwd=tcp:127.0.0.1:{PORT}-:22",
     ]
-    words += [
+    argv += [
         "-device",
         "virtio-net-pci,netdev=n",
         "-drive",
@@ -60,7 +60,7 @@ def by_hand(paths: BuildPaths, folder: Path) -> tuple[int, float]:
     ]
     ssh = ["ssh", "-q", "-i", str(base.key), "-p", str(PORT), "-o", "StrictHostKeyChecking=no"]
     ssh += ["-o", "UserKnownHostsFile=/dev/null", "-o", "ConnectTimeout=5", f"{USER}@127.0.0.1"]
-    with subprocess.Popen(words) as vm:
+    with subprocess.Popen(argv) as vm:
         try:
             deadline = Deadline(BOOT_SECONDS)
             while subprocess.run([*ssh, "true"], check=False).returncode != 0:
@@ -73,8 +73,8 @@ def by_hand(paths: BuildPaths, folder: Path) -> tuple[int, float]:
             vm.wait(timeout=180)
         finally:
             vm.kill()
-    output_of(["qemu-img", "convert", "-c", "-O", "qcow2", disk, done])
-    return done.replace(base.folder / STOCK).stat().st_size, time.monotonic() - began
+    output_of(["qemu-img", "convert", "-c", "-O", "qcow2", disk, compressed])
+    return compressed.replace(base.folder / STOCK).stat().st_size, time.monotonic() - start
 
 
 def stock_disk(paths: BuildPaths, folder: Path) -> dict[str, Path]:
@@ -86,19 +86,19 @@ def stock_disk(paths: BuildPaths, folder: Path) -> dict[str, Path]:
     return {"disk": base.folder / STOCK, "kernel": base.kernel, "initrd": base.initrd}
 
 
-def by_the_build(paths: BuildPaths) -> tuple[int, float]:
-    """The same of a manager's disk by `scripts/build-image disk manager`."""
-    began = time.monotonic()
+def by_quorate(paths: BuildPaths) -> tuple[int, float]:
+    """Build a manager disk as `scripts/build-image disk manager` does. Return its bytes and seconds."""
+    start = time.monotonic()
     disk = build_disk(Workshop(paths, Packer(), print), "manager")
-    return disk.image.stat().st_size, time.monotonic() - began
+    return disk.image.stat().st_size, time.monotonic() - start
 
 
 def main() -> None:
-    """Prints both and their ratios."""
+    """Print the size and build time of both disks, and their ratios."""
     paths = BuildPaths()
     with tempfile.TemporaryDirectory() as folder:
         hand_bytes, hand_seconds = by_hand(paths, Path(folder))
-    own_bytes, own_seconds = by_the_build(paths)
+    own_bytes, own_seconds = by_quorate(paths)
     size, seconds = own_bytes / hand_bytes, own_seconds / hand_seconds
     print(f"size   {own_bytes / 2**20:.0f} MiB, baseline {hand_bytes / 2**20:.0f} MiB: {size:.2f}")
     print(f"time   {own_seconds:.0f} s, baseline {hand_seconds:.0f} s: {seconds:.2f}")

@@ -1,4 +1,4 @@
-"""`make bench-image`: the figures of the node images."""
+"""`make bench-image`: benchmarks the build and boot of the node images."""
 
 from __future__ import annotations
 

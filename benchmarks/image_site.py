@@ -20,7 +20,7 @@ from quorate_lab.pulumi_engine import Run
 from quorate_lab.vms.fleet import Fleet, Vm
 from quorate_lab.vms.qemu import VmSpec
 
-PATIENCE = 1500.0
+TIMEOUT_SECONDS = 1500.0
 
 REPOSITORY = Path(__file__).resolve().parent.parent
 
@@ -35,7 +35,7 @@ class Site:
 
 @contextmanager
 def managers(folder: Path, count: int) -> Iterator[Site]:
-    """So many managers are laid out; only the first VM is switched on and stays so."""
+    """Provision `count` managers, and power off every VM except the first."""
     disk = BuildPaths().disk("manager")
     accelerator = os.environ.get("QUORATE_VM_ACCELERATOR", "tcg")
     boot = VmSpec(disk.image, disk.kernel, disk.initrd, processors=2, accelerator=accelerator)
@@ -53,8 +53,8 @@ def managers(folder: Path, count: int) -> Iterator[Site]:
             raise
 
 
-def _say_ready(cloud: Cloud, vm: Vm) -> None:
-    """For one that is off: its group would give it up and boot another beside what is measured."""
+def _complete_launch_hook(cloud: Cloud, vm: Vm) -> None:
+    """Complete a powered-off VM's launch hook, so that no replacement boots during the measurement."""
     OperatorClients(cloud.endpoint).client("autoscaling").complete_lifecycle_action(
         LifecycleHookName=LAUNCH_HOOK,
         AutoScalingGroupName=vm.view.group,
@@ -64,29 +64,29 @@ def _say_ready(cloud: Cloud, vm: Vm) -> None:
 
 
 def founder_and_other(site: Site) -> tuple[Vm, Vm]:
-    """The founder, whose steward is kept from promoting anybody, and one that is off; the swarm is there."""
+    """Wait for the swarm and stop its steward. Return the first manager and a powered-off VM."""
     first, *others = site.fleet.vms().values()
     shell = first.qemu.console
 
-    def founded() -> bool:
+    def swarm_exists() -> bool:
         try:
             return shell.attempt("docker node ls -q", 300)[0] == 0
-        except Failed:  # it has no shell yet
+        except Failed:  # The VM has no shell yet.
             return False
 
-    wait_for(founded, "a swarm")
-    # the other one begins anew, its disk thrown away, again and again: never as a member whose vote counts
+    wait_for(swarm_exists, "a swarm")
+    # The second VM is repeatedly reset to a fresh disk, so it must never be promoted to a voter.
     shell.run("systemctl mask --runtime --now quorate-steward", 300)
     # Not earlier: a node refuses to create the swarm while other managers are in service.
     for vm in others:
-        _say_ready(site.cloud, vm)
+        _complete_launch_hook(site.cloud, vm)
     return first, others[0]
 
 
-def wait_for(done: Callable[[], Any], what: str, seconds: float = PATIENCE) -> Any:
+def wait_for(condition: Callable[[], Any], what: str, seconds: float = TIMEOUT_SECONDS) -> Any:
     deadline = time.monotonic() + seconds
-    while not (answer := done()):
+    while not (result := condition()):
         if time.monotonic() > deadline:
             raise TimeoutError(f"{what}: timed out after {seconds:.0f} s")
         time.sleep(1)
-    return answer
+    return result

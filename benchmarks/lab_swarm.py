@@ -1,4 +1,4 @@
-"""The swarm of a lab as the figures of drains and pools need it: its CLI, its tasks, and patience."""
+"""Helpers for benchmarks on a lab's swarm: run Docker commands, count tasks and wait for conditions."""
 
 from __future__ import annotations
 
@@ -14,36 +14,36 @@ CLUSTER = "quorate-lab"
 
 
 def use_aws_of(lab: Lab) -> None:
-    """Has boto3 in this process ask the lab's AWS."""
+    """Point boto3 in this process at the lab's AWS endpoint."""
     os.environ.update({name: value for name, value in lab.environment().items() if name[:4] == "AWS_"})
-    os.environ["AWS_DEFAULT_REGION"] = os.environ["AWS_REGION"]  # the one that boto3 heeds
+    os.environ["AWS_DEFAULT_REGION"] = os.environ["AWS_REGION"]  # boto3 reads this variable.
 
 
 class LabSwarm:
-    """Asks and changes the swarm through its first manager."""
+    """Queries and changes the swarm through its first manager."""
 
     def __init__(self, lab: Lab) -> None:
         self._host = next(str(host.docker_host) for host in lab.hosts() if host.role == "manager")
         self.engine = Engine(self._host)
 
     def running(self, nodes: Iterable[str]) -> int:
-        """Counts the tasks that run on these nodes."""
+        """Count the running tasks on these nodes."""
         return sum(task.state == "running" for task in self.engine.tasks(nodes=nodes))
 
     def set_availability(self, availability: str, nodes: Iterable[str]) -> None:
         for node in nodes:
             self.docker("node", "update", "--availability", availability, node)
 
-    def docker(self, *words: str) -> None:
-        """Runs a docker command until it succeeds."""
-        command = ["docker", "-H", self._host, *words]
-        # Swarm refuses a change of a node that the steward has changed meanwhile.
+    def docker(self, *arguments: str) -> None:
+        """Run a docker command, retrying until it succeeds."""
+        command = ["docker", "-H", self._host, *arguments]
+        # Swarm rejects a node update if the steward has updated the node concurrently.
         until(lambda: subprocess.run(command, stdout=subprocess.DEVNULL, check=False).returncode == 0)
 
 
-def until(done: Callable[[], bool]) -> None:
-    """Waits until something is so; fails after four minutes."""
-    end = time.monotonic() + 240
-    while not done():
-        assert time.monotonic() < end, "timed out after 240 s"
+def until(condition: Callable[[], bool]) -> None:
+    """Wait until a condition is true. Fail after four minutes."""
+    deadline = time.monotonic() + 240
+    while not condition():
+        assert time.monotonic() < deadline, "timed out after 240 s"
         time.sleep(0.05)

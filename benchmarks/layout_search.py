@@ -1,4 +1,4 @@
-"""The planner's searches: beside quoracle answering the same question, and against one second each.
+"""Compares the planner's searches with quoracle on the same problem, and with a one-second budget.
 
 PYTHONPATH=infra .venv/bin/python benchmarks/layout_search.py
 """
@@ -20,11 +20,11 @@ from quorate.layout import Zone, plan, tolerance
 from quorate.layout.moves import plan_move
 
 SAMPLE = 100
-"""quoracle answers for every SAMPLE-th layout; its time is taken times SAMPLE."""
+"""quoracle evaluates only every SAMPLE-th layout, and its time is multiplied by SAMPLE."""
 
 
 def spreads() -> Iterator[tuple[int, ...]]:
-    """Every layout of 1 to 9 managers over 1 to 6 zones that differ."""
+    """Yield every layout of 1 to 9 managers over 1 to 6 distinct zones."""
     for zones in range(1, 7):
         for counts in product(range(10), repeat=zones):
             if 1 <= sum(counts) <= 9:
@@ -32,7 +32,7 @@ def spreads() -> Iterator[tuple[int, ...]]:
 
 
 def all_plans() -> float:
-    """The best layouts, of all there are, of every N <= 9 over Z <= 6 zones with outages of their own."""
+    """Time exhaustive plans for up to 9 managers in up to 6 zones with different outage probabilities."""
     start = time.perf_counter()
     for zones in range(1, 7):
         named = [Zone(f"z{zone}", 0.0001 * (zone + 1)) for zone in range(zones)]
@@ -42,21 +42,21 @@ def all_plans() -> float:
 
 
 def resilience(spread: Sequence[int]) -> int:
-    """Zones that may be lost, by quoracle: a read quorum is a set of zones that holds a majority."""
+    """Return how many zones may fail, according to quoracle. A quorum is a set of zones with a majority."""
     nodes = [Node(f"z{zone}") for zone in range(len(spread))]
-    ways = [
+    quorums = [
         reduce(mul, [nodes[zone] for zone in chosen])
         for size in range(1, len(spread) + 1)
         for chosen in combinations(range(len(spread)), size)
         if 2 * sum(spread[zone] for zone in chosen) > sum(spread)
-        # only the smallest such sets: the larger ones say nothing more and cost quoracle more
+        # Only minimal quorums: larger ones add no information and slow quoracle down.
         and all(2 * sum(spread[z] for z in chosen if z != left) <= sum(spread) for left in chosen)
     ]
-    return int(QuorumSystem(reads=reduce(add, ways)).read_resilience())
+    return int(QuorumSystem(reads=reduce(add, quorums)).read_resilience())
 
 
 def all_tolerances() -> float:
-    """The very number that quoracle gives, for as many layouts."""
+    """Time Quorate's computation of the same fault tolerance for every layout."""
     start = time.perf_counter()
     for spread in spreads():
         tolerance(spread)
@@ -77,7 +77,7 @@ def layouts_of_51() -> float:
 
 
 def large_plans(managers: int, zones: int, limit: float) -> Figure:
-    """The best ten over zones that all differ."""
+    """Time the search for the ten best layouts over zones with different outage probabilities."""
     named = [Zone(f"z{zone}", 0.0001 * (zone + 1)) for zone in range(zones)]
 
     def best() -> float:
@@ -85,16 +85,16 @@ def large_plans(managers: int, zones: int, limit: float) -> Figure:
         assert plan(managers, named, top=10).floor is None
         return time.process_time() - start
 
-    what = f"Top ten layouts, {managers} managers in {zones} distinct zones / 1 CPU second"
-    return paired(what, limit, best, one_second, 5)
+    name = f"Top ten layouts, {managers} managers in {zones} distinct zones / 1 CPU second"
+    return paired(name, limit, best, one_second, 5)
 
 
 def move_of_fifteen() -> float:
-    """The slowest of 50 moves of 15 managers over 6 zones, a third of them replacing everybody."""
-    chance = random.Random(15)
+    """Time the slowest of 50 moves of 15 managers over 6 zones. A third of them replace every manager."""
+    rng = random.Random(15)
     times = []
     for number in range(50):
-        ends = [[chance.randrange(6) for _ in range(15)] for _ in range(2)]
+        ends = [[rng.randrange(6) for _ in range(15)] for _ in range(2)]
         first, last = (tuple(zones.count(zone) for zone in range(6)) for zones in ends)
         start = time.process_time()
         plan_move(first, last, replaced=() if number % 3 else range(6))
@@ -103,13 +103,13 @@ def move_of_fifteen() -> float:
 
 
 def moves(**options: object) -> Callable[[], float]:
-    """The slowest of some moves between random layouts of up to 9 managers, 5 zones; the same each run."""
+    """Return a timer for the slowest of 20 seeded random moves, with up to 9 managers in 5 zones."""
 
     def slowest() -> float:
-        chance = random.Random(9)
+        rng = random.Random(9)
         times = []
         for _ in range(20):
-            start_layout, end_layout = (_random_layout(chance) for _ in range(2))
+            start_layout, end_layout = (_random_layout(rng) for _ in range(2))
             start = time.process_time()
             plan_move(start_layout, end_layout, max_managers=9, **options)  # type: ignore[arg-type]
             times.append(time.process_time() - start)
@@ -118,8 +118,8 @@ def moves(**options: object) -> Callable[[], float]:
     return slowest
 
 
-def _random_layout(chance: random.Random) -> tuple[int, ...]:
-    zones = [chance.randrange(5) for _ in range(chance.choice((5, 7, 9)))]
+def _random_layout(rng: random.Random) -> tuple[int, ...]:
+    zones = [rng.randrange(5) for _ in range(rng.choice((5, 7, 9)))]
     return tuple(zones.count(zone) for zone in range(5))
 
 

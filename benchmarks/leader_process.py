@@ -101,9 +101,9 @@ def main() -> None:
     steward = new_leader(sys.argv[1], int(sys.argv[2]), Path(sys.argv[3]))
     idle = peak_megabytes()
     for line in sys.stdin:
-        began = time.process_time()
+        start = time.process_time()
         {"whole": whole_pass, "membership": membership_pass}[line.strip()](steward)
-        cpu, peak = time.process_time() - began, peak_megabytes()
+        cpu, peak = time.process_time() - start, peak_megabytes()
         print(json.dumps({"cpu": cpu, "peak": peak, "added": peak - idle}), flush=True)
 
 

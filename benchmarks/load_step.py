@@ -1,7 +1,7 @@
-"""Measures the time from a step in a service's load until the leader asks for more replicas.
+"""Measures the time from a load increase on a service until the leader raises its replica count.
 
-One lab with one manager and one worker. Five services get their step three seconds apart, so that the steps
-fall into every part of the fifteen seconds between two samples.
+The lab has one manager and one worker. The load rises on five services, three seconds apart, to cover the
+whole 15-second sampling interval.
 """
 
 from __future__ import annotations
@@ -29,11 +29,11 @@ def figures() -> list[Figure]:
         lab = Lab(folder)
         try:
             lab.up(CONFIG)
-            taken = _steps(lab)
+            delays = _steps(lab)
         finally:
             lab.down()
     name = "Load increase to service scale-out, slowest of five / 35 s"
-    return [Figure(name, (max(taken),), (BOUND_SECONDS,), 1)]
+    return [Figure(name, (max(delays),), (BOUND_SECONDS,), 1)]
 
 
 def _steps(lab: Lab) -> list[float]:
@@ -42,23 +42,25 @@ def _steps(lab: Lab) -> list[float]:
     for name in NAMES:
         swarm.docker("service", "create", "--detach", f"--name={name}", *LABELS, image, "sleep", "3600")
     until(lambda: sum(task.state == "running" for task in swarm.engine.tasks()) == len(NAMES))
-    time.sleep(30)  # their start period, and a sample of their rest
-    listed = ["docker", "-H", worker, "ps", "--format", "{{.Names}}"]
-    containers = sorted(subprocess.run(listed, check=True, capture_output=True, text=True).stdout.split())
-    began = time.monotonic()
+    time.sleep(30)  # Wait for their start period and one idle sample.
+    list_command = ["docker", "-H", worker, "ps", "--format", "{{.Names}}"]
+    containers = sorted(
+        subprocess.run(list_command, check=True, capture_output=True, text=True).stdout.split()
+    )
+    start = time.monotonic()
     stepped: dict[str, float] = {}
-    taken: dict[str, float] = {}
+    delays: dict[str, float] = {}
 
-    def look() -> bool:
-        if len(stepped) < len(NAMES) and time.monotonic() >= began + APART_SECONDS * len(stepped):
+    def poll() -> bool:
+        if len(stepped) < len(NAMES) and time.monotonic() >= start + APART_SECONDS * len(stepped):
             container = containers[len(stepped)]
             stepped[container.partition(".")[0]] = time.monotonic()
             busy = ["exec", "--detach", container, "sh", "-c", "while true; do true; done"]
             subprocess.run(["docker", "-H", worker, *busy], check=True)
         for service in swarm.engine.services():
             if service.replicas != 1:
-                taken.setdefault(service.name, time.monotonic() - stepped[service.name])
-        return len(taken) == len(NAMES)
+                delays.setdefault(service.name, time.monotonic() - stepped[service.name])
+        return len(delays) == len(NAMES)
 
-    until(look)
-    return list(taken.values())
+    until(poll)
+    return list(delays.values())

@@ -1,4 +1,4 @@
-"""Measures a docker command at the leader's engine, from the operator's machine, beside the bare steps."""
+"""Compares `quorate cluster docker` with the same steps scripted directly (bare_login.py)."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def figures() -> list[Figure]:
         try:
             lab.up({"quorate:managers": "3", "quorate:workers": "[]"})
             environment = {**os.environ, **lab.environment()}
-            # the bare script needs the leader's first report
+            # The baseline script needs the leader's first report.
             until(
                 lambda: not subprocess.run(BARE, env=environment, capture_output=True, check=False).returncode
             )

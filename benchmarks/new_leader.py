@@ -1,4 +1,4 @@
-"""Waits until an engine names a leader that is not among the lost; the same look for whoever is timed.
+"""Waits until an engine reports a leader that is not a lost manager. Quorate and its baseline both use it.
 
 PYTHONPATH=infra .venv/bin/python benchmarks/new_leader.py --lost 10.0.0.4 --ask /run/docker.sock
 """
@@ -13,34 +13,34 @@ from collections.abc import Sequence
 from quorate.errors import Unknown
 from quorate.swarm.docker.local_socket import ask
 
-ANSWER = 1.0
-"""Seconds for one answer: an engine without a leader takes long to say so."""
+REQUEST_TIMEOUT_SECONDS = 1.0
+"""The request timeout in seconds. An engine without a leader is slow to return an error."""
 
 
 def wait_for_leader(docker_hosts: Sequence[str], lost: set[str], seconds: float = 120.0) -> str:
-    """The new leader's address; AssertionError when time is up."""
-    found: list[str] = []
-    end = time.monotonic() + seconds
+    """Return the new leader's address. Raise AssertionError on timeout."""
+    leaders: list[str] = []
+    deadline = time.monotonic() + seconds
 
-    def look(docker_host: str) -> None:
-        while not found and time.monotonic() < end:
+    def poll(docker_host: str) -> None:
+        while not leaders and time.monotonic() < deadline:
             leader = _leader(docker_host)
             if leader and leader not in lost:
-                found.append(leader)
+                leaders.append(leader)
             time.sleep(0.05)
 
-    threads = [threading.Thread(target=look, args=(host,)) for host in docker_hosts]
+    threads = [threading.Thread(target=poll, args=(host,)) for host in docker_hosts]
     for thread in threads:
         thread.start()
     for thread in threads:
         thread.join()
-    assert found, f"no new leader after {seconds:.0f} s"
-    return found[0]
+    assert leaders, f"no new leader after {seconds:.0f} s"
+    return leaders[0]
 
 
 def _leader(docker_host: str) -> str:
     try:
-        _, nodes = ask(docker_host, "/nodes", timeout=ANSWER)
+        _, nodes = ask(docker_host, "/nodes", timeout=REQUEST_TIMEOUT_SECONDS)
     except Unknown:
         return ""
     members = [node.get("ManagerStatus") or {} for node in nodes] if isinstance(nodes, list) else []

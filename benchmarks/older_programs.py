@@ -1,4 +1,4 @@
-"""Programs and agents of older commits, out of the repository's history."""
+"""Extracts the Pulumi programs and agents of earlier commits from the git history."""
 
 from __future__ import annotations
 
@@ -13,18 +13,18 @@ IMPORTS = re.compile(r"^( *(?:from|import)) quorate\b", re.MULTILINE)
 
 
 def sources_of(commit: str, folder: Path) -> Path:
-    """Writes project and product of a commit into a folder, and returns it."""
+    """Extract a commit's Pulumi project and product source into a folder, and return the folder."""
     folder.mkdir(parents=True, exist_ok=True)
-    words = ["git", "-C", ROOT, "archive", commit, "infra", "Pulumi.yaml", "Pulumi.lab.yaml"]
-    taken = subprocess.run(words, capture_output=True, check=False)
-    assert taken.returncode == 0, f"this needs the whole history (git fetch --unshallow): {taken.stderr!r}"
-    with tarfile.open(fileobj=io.BytesIO(taken.stdout)) as archive:
+    command = ["git", "-C", ROOT, "archive", commit, "infra", "Pulumi.yaml", "Pulumi.lab.yaml"]
+    result = subprocess.run(command, capture_output=True, check=False)
+    assert result.returncode == 0, f"this needs the whole history (git fetch --unshallow): {result.stderr!r}"
+    with tarfile.open(fileobj=io.BytesIO(result.stdout)) as archive:
         archive.extractall(folder)
     return folder
 
 
 def program_of(commit: str, folder: Path) -> Path:
-    """Returns the project of an older program: its package has another name, as one process runs all."""
+    """Extract a commit's project and rename its package, so that one process can run both versions."""
     sources_of(commit, folder)
     package = f"quorate_{commit}"
     (folder / "infra/quorate").rename(folder / "infra" / package)

@@ -1,4 +1,4 @@
-"""Two ways to do one thing, timed in turn (A B A B …), so that a noisy machine disturbs both alike."""
+"""Times two implementations alternately (A B A B …), so that machine noise affects both equally."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True)
 class Figure:
-    """One ratio: ours to the other way's, each in `unit`; `bound` is asked of the median, if any is."""
+    """Quorate's measurements and a baseline's, in `unit`. `bound` is the target for their median ratio."""
 
     name: str
     ours: tuple[float, ...]
@@ -17,7 +17,7 @@ class Figure:
     bound: float | None
     unit: str = "s"
     at_least: bool = False
-    """Whether more is better, so that the bound is a lower one."""
+    """Whether higher is better, which makes `bound` a minimum."""
 
     @property
     def ratios(self) -> tuple[float, ...]:
@@ -29,22 +29,24 @@ class Figure:
 
     def row(self) -> str:
         """A line of the table in docs/reference/benchmarks.md."""
-        verdict = ""
+        target = ""
         if self.bound is not None:
             met = self.ratio >= self.bound if self.at_least else self.ratio <= self.bound
-            verdict = f"{'at least ' if self.at_least else ''}{self.bound:g}{'' if met else ', **missed**'}"
-        spread = f"{shown(min(self.ratios))}-{shown(max(self.ratios))}"
+            target = f"{'at least ' if self.at_least else ''}{self.bound:g}{'' if met else ', **missed**'}"
+        spread = f"{format_ratio(min(self.ratios))}-{format_ratio(max(self.ratios))}"
         digits = 3 if self.unit == "s" else 0
-        ours, other = (f"{statistics.median(one):.{digits}f} {self.unit}" for one in (self.ours, self.other))
+        ours, other = (
+            f"{statistics.median(values):.{digits}f} {self.unit}" for values in (self.ours, self.other)
+        )
         return (
             f"| {self.name} | {ours} | {other} "
-            f"| {shown(self.ratio)} ({spread}, n={len(self.ours)}) "
-            f"| {verdict} |"
+            f"| {format_ratio(self.ratio)} ({spread}, n={len(self.ours)}) "
+            f"| {target} |"
         )
 
 
-def shown(ratio: float) -> str:
-    """Two digits after the point, or two that are not zero."""
+def format_ratio(ratio: float) -> str:
+    """Format a ratio with two decimals, or with two significant digits below 0.1."""
     return f"{ratio:.2f}" if ratio >= 0.1 else f"{ratio:.2g}"
 
 
@@ -54,8 +56,7 @@ HEAD = "| Measurement / baseline | Quorate | Baseline | Ratio (range) | Target |
 def paired(
     name: str, bound: float, ours: Callable[[], float], other: Callable[[], float], runs: int
 ) -> Figure:
-    """`runs` pairs of seconds, each from one call of `ours` and one of `other`, after one pair not counted
-    when there are many."""
+    """Call `ours` and `other` alternately `runs` times. Ten or more runs start with a warm-up pair."""
     if runs >= 10:
         ours(), other()
     times = [(ours(), other()) for _ in range(runs)]

@@ -1,6 +1,6 @@
-"""Measures pools that grow, shrink, lose a spot instance and get another image, beside the bare steps.
+"""Compares pool scale-out, scale-in, Spot interruption and rolls with the same steps scripted directly.
 
-One lab with one manager. Twenty tasks run on its workers all the time.
+The lab has one manager. Twenty tasks run on its workers throughout.
 """
 
 from __future__ import annotations
@@ -38,15 +38,15 @@ def figures() -> list[Figure]:
             pool = LabPool(lab)
             for _ in range(ROUNDS):
                 by_hand = subprocess.run([BY_HAND, "--grow"], check=True, stdout=subprocess.PIPE)
-                made = json.loads(by_hand.stdout)
-                grown.append((pool.grow(6), made["three"]))
+                baseline = json.loads(by_hand.stdout)
+                grown.append((pool.grow(6), baseline["three"]))
                 shrunk.append((pool.shrink(3), pool.plain_drain_of_three()))
                 noticed.append(pool.interrupt())
             pool.grow(6)
             drained = sum(pool.plain_drain([node]) for node in pool.workers())
             image = {"quorate:workerImage": "ami-0900d0900d0900d09"}
             lab.deploy({**ONE_MANAGER, "quorate:workers": json.dumps([POOL, SPOT]), **image})
-            rolled = (pool.roll(), 6 * made["one"] + drained)
+            rolled = (pool.roll(), 6 * baseline["one"] + drained)
         finally:
             lab.down()
     bare = "scripted start and join of three engines"
@@ -75,12 +75,12 @@ class LabPool:
         self._swarm = LabSwarm(lab)
         self._table = RequestTable(CLUSTER, None)
         self._pool = PoolGroup(CLUSTER, self._table.session, "general")
-        words = f"service create --detach --no-resolve-image --name web --replicas {TASKS}"
-        self._swarm.docker(*words.split(), "--stop-grace-period", "1s", lab.image(), "sleep", "1d")
+        command = f"service create --detach --no-resolve-image --name web --replicas {TASKS}"
+        self._swarm.docker(*command.split(), "--stop-grace-period", "1s", lab.image(), "sleep", "1d")
         until(lambda: self._swarm.running(self._nodes()) == TASKS)
 
     def workers(self, pool: str = "general") -> list[str]:
-        """Returns the ids of the pool's nodes that take tasks."""
+        """Return the IDs of the pool's ready, active nodes."""
         return [
             node.id
             for node in self._swarm.engine.nodes()
@@ -94,7 +94,7 @@ class LabPool:
         return time.perf_counter() - start
 
     def shrink(self, size: int) -> float:
-        """Returns the seconds until the pool has this size, with all tasks on the nodes that go."""
+        """Return the seconds to scale in to `size`, with all tasks starting on the nodes to be removed."""
         instances = {node.id: node.labels["quorate.instance"] for node in self._swarm.engine.nodes()}
         staying = self.workers()[:size]
         self._crowd(self.workers()[size:])
@@ -106,13 +106,13 @@ class LabPool:
         return seconds
 
     def _protect(self, instances: list[str], *, protected: bool) -> None:
-        """Has the group keep these instances, whatever size it gets, or not any more."""
+        """Turn scale-in protection on or off for these instances."""
         self._lab.aws.client("autoscaling").set_instance_protection(
             AutoScalingGroupName=self._pool.name, InstanceIds=instances, ProtectedFromScaleIn=protected
         )
 
     def plain_drain_of_three(self) -> float:
-        """Grows the pool to six again, and returns the seconds of Swarm's own drain of three full nodes."""
+        """Scale out to six nodes, and time a plain Docker drain of three nodes that run all tasks."""
         self.grow(6)
         three = self.workers()[:3]
         self._crowd(three)
@@ -121,7 +121,7 @@ class LabPool:
         return seconds
 
     def plain_drain(self, nodes: list[str]) -> float:
-        """Returns the seconds from Swarm's own drain until all tasks run elsewhere; gives the nodes back."""
+        """Time a plain Docker drain until all tasks run elsewhere, then make the nodes active again."""
         elsewhere = [node for node in self._nodes() if node not in nodes]
         start = time.perf_counter()
         self._swarm.set_availability("drain", nodes)
@@ -131,7 +131,7 @@ class LabPool:
         return seconds
 
     def interrupt(self) -> float:
-        """Returns the seconds from a spot instance's interruption until a task of it runs elsewhere."""
+        """Return the seconds from a Spot interruption until one of the instance's tasks runs elsewhere."""
         (spot,) = self.workers("spot")
         self._crowd([spot])
         others = [node for node in self._nodes() if node != spot]
@@ -147,10 +147,10 @@ class LabPool:
 
     def roll(self) -> float:
         start = time.perf_counter()
-        done = roll_pool(
+        result = roll_pool(
             self._table, self._pool, Pace(bake_seconds=0), self._request("roll"), lambda about, text: None
         )
-        assert len(done.went) == 6
+        assert len(result.went) == 6
         return time.perf_counter() - start
 
     def _request(self, kind: str) -> Request:
@@ -160,7 +160,7 @@ class LabPool:
         return [*self.workers(), *self.workers("spot")]
 
     def _crowd(self, nodes: list[str]) -> None:
-        """Has every task run on these nodes."""
+        """Move every task to these nodes."""
         others = [node for node in self._nodes() if node not in nodes]
         self._swarm.set_availability("drain", others)
         until(lambda: self._swarm.running(nodes) == TASKS)

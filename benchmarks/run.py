@@ -48,47 +48,47 @@ HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent
 PYTHON = ROOT / ".venv/bin/python"
 BEFORE_GUARD = "fec899e"
-"""The last commit whose program declares its resources without a look at the stack as it stands."""
+"""The last commit whose program declares its resources without first inspecting the deployed stack."""
 
 
-def seconds(*words: str | Path) -> float:
-    """A whole process."""
+def seconds(*argv: str | Path) -> float:
+    """Return the seconds that a command takes, including process startup."""
     start = time.perf_counter()
-    subprocess.run(words, check=True, stdout=subprocess.DEVNULL)
+    subprocess.run(argv, check=True, stdout=subprocess.DEVNULL)
     return time.perf_counter() - start
 
 
 def planner() -> list[Figure]:
-    def pass_alone() -> float:
+    def empty_python() -> float:
         return seconds(PYTHON, "-c", "pass")
 
-    def ours(*words: str) -> Callable[[], float]:
-        return lambda: seconds(ROOT / "scripts/quorum-layout", *words)
+    def ours(*argv: str) -> Callable[[], float]:
+        return lambda: seconds(ROOT / "scripts/quorum-layout", *argv)
 
     check = ours("check", "2,2,1")
     plan = ours("plan", "--managers", "5", "--zones", "3")
     return [
-        paired("`quorum-layout check 2,2,1` / `python -c pass`", 3, check, pass_alone, 25),
-        paired("`quorum-layout plan`, 5 managers in 3 zones / `python -c pass`", 4, plan, pass_alone, 25),
+        paired("`quorum-layout check 2,2,1` / `python -c pass`", 3, check, empty_python, 25),
+        paired("`quorum-layout plan`, 5 managers in 3 zones / `python -c pass`", 4, plan, empty_python, 25),
     ]
 
 
 @contextmanager
 def cloud() -> Iterator[dict[str, str]]:
-    """A new cloud without hosts: its endpoint and nonce."""
-    words = [PYTHON, HERE / "cloud.py"]
-    with subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
+    """Start a new lab cloud without hosts, and yield its endpoint and nonce."""
+    argv = [PYTHON, HERE / "cloud.py"]
+    with subprocess.Popen(argv, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
         assert process.stdout is not None
         yield json.loads(process.stdout.readline())
         process.communicate()
 
 
 def program() -> list[Figure]:
-    """The whole program on an empty cloud, imports done, beside its calls in a loop on another one."""
+    """Compare the program on an empty cloud, excluding imports, with a replay of its calls on another."""
     for module in PROGRAM_MODULES:
         importlib.import_module(module)
 
-    def laid_out() -> float:
+    def provision() -> float:
         with cloud() as aws, tempfile.TemporaryDirectory() as folder:
             run = Run(ROOT, "lab", state_path=Path(folder) / "state.json", **aws)
             start = time.perf_counter()
@@ -96,18 +96,18 @@ def program() -> list[Figure]:
             return time.perf_counter() - start
 
     with recorded() as calls:
-        laid_out()
+        provision()
 
     def bare() -> float:
         with cloud() as aws:
             return replay(calls, aws["endpoint"], "us-east-1")
 
     name = f"Pulumi program / replay of its {len(calls)} AWS calls"
-    return [paired(name, 1.5, laid_out, bare, 5), _preflight_calls(), _preview_without_changes()]
+    return [paired(name, 1.5, provision, bare, 5), _preflight_calls(), _preview_without_changes()]
 
 
 def _preflight_calls() -> Figure:
-    """Counts the calls of a first preview of the lab's stack, but for zones, caller and the table's items."""
+    """Count the AWS calls of a first preview, except those for zones, caller identity and table items."""
     with cloud() as aws, tempfile.TemporaryDirectory() as folder, recorded() as calls:
         Run(ROOT, "lab", state_path=Path(folder) / "state.json", **aws).preview()
     others = {"DescribeAvailabilityZones", "GetCallerIdentity", "GetItem"}
@@ -118,7 +118,7 @@ def _preflight_calls() -> Figure:
 
 
 def _preview_without_changes() -> Figure:
-    """Previews a living stack, beside the program that did not look at one before it declared anything."""
+    """Compare the preview of a deployed stack with the same preview before change guards existed."""
 
     def previewing(project: Path, folder: Path, aws: dict[str, str]) -> Callable[[], float]:
         run = Run(project, "lab", state_path=folder / "state.json", **aws)
@@ -131,15 +131,17 @@ def _preview_without_changes() -> Figure:
 
         return preview
 
-    with cloud() as one, cloud() as other, tempfile.TemporaryDirectory() as folder:
-        before = previewing(program_of(BEFORE_GUARD, Path(folder) / "before"), Path(folder) / "before", one)
-        now = previewing(ROOT, Path(folder), other)
+    with cloud() as old_cloud, cloud() as new_cloud, tempfile.TemporaryDirectory() as folder:
+        before = previewing(
+            program_of(BEFORE_GUARD, Path(folder) / "before"), Path(folder) / "before", old_cloud
+        )
+        now = previewing(ROOT, Path(folder), new_cloud)
         name = "`preview` without changes / the program before it had change guards"
         return paired(name, 1.2, now, before, 15)
 
 
 class Milestones:
-    """Progress that remembers when each step ended."""
+    """A progress listener that records when each step finished."""
 
     def __init__(self) -> None:
         self.began = time.perf_counter()
@@ -160,11 +162,11 @@ class Milestones:
 
 
 def swarm() -> list[Figure]:
-    """Whole starts, and their part from engines to a whole cluster, beside the same swarm by hand."""
+    """Compare `lab up`, in full and from running engines onwards, with a scripted swarm."""
     formed: list[float] = []
-    whole: list[float] = []
+    total: list[float] = []
     by_hand_formed: list[float] = []
-    by_hand_whole: list[float] = []
+    by_hand_total: list[float] = []
     for _ in range(5):
         with tempfile.TemporaryDirectory(prefix="ql-") as folder:
             lab = Lab(folder)
@@ -175,10 +177,10 @@ def swarm() -> list[Figure]:
             finally:
                 lab.down()
         formed.append(end - steps.ended["engines"])
-        whole.append(end - steps.began)
-        made = json.loads(subprocess.run([HERE / "by_hand.sh"], check=True, capture_output=True).stdout)
-        by_hand_formed.append(made["formed"])
-        by_hand_whole.append(made["engines"] + made["formed"])
+        total.append(end - steps.began)
+        baseline = json.loads(subprocess.run([HERE / "by_hand.sh"], check=True, capture_output=True).stdout)
+        by_hand_formed.append(baseline["formed"])
+        by_hand_total.append(baseline["engines"] + baseline["formed"])
     return [
         Figure(
             "Running engines to healthy cluster / scripted Docker commands",
@@ -188,8 +190,8 @@ def swarm() -> list[Figure]:
         ),
         Figure(
             "`make up` / scripted Docker commands, including engine startup",
-            tuple(whole),
-            tuple(by_hand_whole),
+            tuple(total),
+            tuple(by_hand_total),
             4,
         ),
     ]

@@ -1,4 +1,4 @@
-"""Measures the processor time of a node's sampler at twenty tasks, beside the time that passes."""
+"""Compares the CPU time of a node's sampler with elapsed time, at twenty tasks."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ ONE_NODE = {
     "quorate:workers": "[]",
     "quorate:managersSchedulable": "true",
 }
-SERVES = "echo jobs 7 >/var/www/metrics; exec httpd -f -p 9100 -h /var/www"
+SERVE_METRICS = "echo jobs 7 >/var/www/metrics; exec httpd -f -p 9100 -h /var/www"
 METRIC = {"quorate.scale.metric": "http://:9100/metrics jobs value 5"}
 
 
@@ -33,7 +33,7 @@ def figures() -> list[Figure]:
             lab.up(ONE_NODE)
             swarm = LabSwarm(lab)
             options = ["-d", "--name=web", f"--replicas={TASKS}", "--limit-cpu=0.5"]
-            swarm.docker("service", "create", *options, lab.image(), "sh", "-c", SERVES)
+            swarm.docker("service", "create", *options, lab.image(), "sh", "-c", SERVE_METRICS)
             until(lambda: swarm.running(()) == TASKS)
             name = f"Sampler CPU time, {TASKS} tasks / elapsed time"
             return [
@@ -49,31 +49,33 @@ def figures() -> list[Figure]:
 
 
 def _rounds(lab: Lab, swarm: LabSwarm, labels: dict[str, str]) -> tuple[tuple[float, ...], tuple[float, ...]]:
-    """Asks as a leader does; returns the sampler's seconds and the clock's from each question to the next."""
+    """Poll the sampler as a leader does. Return its CPU seconds and the elapsed seconds for each round."""
     netns = lab.names.netns(lab.hosts()[0].instance_id)
-    services = [replace(one, spec={**one.spec, "Labels": labels}) for one in swarm.engine.services()]
+    services = [
+        replace(service, spec={**service.spec, "Labels": labels}) for service in swarm.engine.services()
+    ]
     seen = swarm.engine.nodes(), services, swarm.engine.tasks()
     clock = (~_sampler(lab) << 3) | 2  # the CPU clock of another process, as clock_getcpuclockid(3) makes it
-    used, passed = [], []
+    used, elapsed = [], []
     for _ in range(1 + ROUNDS):
         before = time.clock_gettime(clock), time.monotonic()
-        found = namespaces.inside(netns, lambda: collect_round(*seen))
-        assert len(found.samples) == TASKS and not found.troubles, found.troubles
+        collected = namespaces.inside(netns, lambda: collect_round(*seen))
+        assert len(collected.samples) == TASKS and not collected.troubles, collected.troubles
         time.sleep(SAMPLE_SECONDS)
         used.append(time.clock_gettime(clock) - before[0])
-        passed.append(time.monotonic() - before[1])
+        elapsed.append(time.monotonic() - before[1])
     # The first round inspects the containers.
-    return tuple(used[1:]), tuple(passed[1:])
+    return tuple(used[1:]), tuple(elapsed[1:])
 
 
 def _sampler(lab: Lab) -> int:
-    """Returns the id of the sampler's process, without the one that waits for it."""
+    """Return the sampler's process ID, not that of the parent that waits for it."""
     for folder in Path("/proc").glob("[0-9]*"):
         try:
-            ours = lab.names.lab_id.encode() in (folder / "environ").read_bytes()
-            named = b"quorate.agent.sampler" in (folder / "cmdline").read_bytes()
+            in_this_lab = lab.names.lab_id.encode() in (folder / "environ").read_bytes()
+            is_sampler = b"quorate.agent.sampler" in (folder / "cmdline").read_bytes()
         except OSError:
             continue
-        if ours and named and not namespaces.children(int(folder.name)):
+        if in_this_lab and is_sampler and not namespaces.children(int(folder.name)):
             return int(folder.name)
     raise AssertionError("the host has no sampler")

@@ -1,4 +1,4 @@
-"""CPU and memory of one whole leader pass (fetch, parse, decide), against an earlier release.
+"""Compares the CPU and memory of a full leader pass (fetch, parse, decide) with an earlier release.
 
 make bench ONLY=steward-pass
 """
@@ -77,7 +77,7 @@ def leader(source: Path, docker: str, nodes: int) -> Iterator[Callable[[str], di
             yield run
 
 
-def whole_pass(baseline: Path, nodes: int) -> list[Figure]:
+def full_pass(baseline: Path, nodes: int) -> list[Figure]:
     tasks = TASKS_PER_NODE * nodes
     with (
         engine(nodes, tasks) as docker,
@@ -86,8 +86,8 @@ def whole_pass(baseline: Path, nodes: int) -> list[Figure]:
     ):
         costs = [(new("whole"), old("whole")) for _ in range(RUNS)]
 
-    def figure(what: str, key: str, bound: float | None, unit: str) -> Figure:
-        name = f"Full steward pass, {nodes:,} nodes, {tasks:,} tasks: {what} / {BASELINE}"
+    def figure(metric: str, key: str, bound: float | None, unit: str) -> Figure:
+        name = f"Full steward pass, {nodes:,} nodes, {tasks:,} tasks: {metric} / {BASELINE}"
         return Figure(name, tuple(a[key] for a, _ in costs), tuple(b[key] for _, b in costs), bound, unit)
 
     return [
@@ -113,4 +113,4 @@ def membership_pass(nodes: int) -> Figure:
 def figures() -> list[Figure]:
     with tempfile.TemporaryDirectory() as folder:
         baseline = sources_of(BASELINE, Path(folder))
-        return [*whole_pass(baseline, 100), *whole_pass(baseline, 1000), membership_pass(1000)]
+        return [*full_pass(baseline, 100), *full_pass(baseline, 1000), membership_pass(1000)]

@@ -122,7 +122,9 @@ def engine_responses(nodes: int, tasks: int) -> dict[str, bytes]:
         "services": services,
         "tasks": [task(number, services[number // REPLICAS], nodes) for number in range(tasks)],
     }
-    return {path: json.dumps(one, separators=(",", ":")).encode() for path, one in documents.items()}
+    return {
+        path: json.dumps(document, separators=(",", ":")).encode() for path, document in documents.items()
+    }
 
 
 def group(name: str, numbers: range) -> Raw:

@@ -1,4 +1,4 @@
-"""Times writes through 1, 3, 5 and 7 real managers, beside what `layout/latency.py` says of their network."""
+"""Compares write latency on 1, 3, 5 and 7 real managers with the prediction of `layout/latency.py`."""
 
 from __future__ import annotations
 
@@ -25,27 +25,27 @@ print(statistics.median(handshake_milliseconds(sys.argv[1]) for _ in range(25)))
 
 
 def figures() -> list[Figure]:
-    """All four clusters stand at once and are written to in turn; each is compared with the lone manager."""
+    """Run all four clusters at once, write to them in turn, and compare each with the single manager."""
     with ExitStack() as stack:
         clusters = {count: _cluster(stack, count) for count in SPREADS}
         seconds: dict[int, list[float]] = {count: [] for count in SPREADS}
         for _ in range(ROUNDS):
             for count, (leader, _) in clusters.items():
                 seconds[count].append(_write(leader))
-    found = []
+    results = []
     for count, (_, round_trip) in list(clusters.items())[1:]:
-        said = worst(commit_latency(SPREADS[count], [[round_trip] * 3] * 3))
-        more = 1000 * (statistics.median(seconds[count]) - statistics.median(seconds[1]))
+        predicted = worst(commit_latency(SPREADS[count], [[round_trip] * 3] * 3))
+        extra = 1000 * (statistics.median(seconds[count]) - statistics.median(seconds[1]))
         name = (
-            f"Write latency with {count} managers / one manager: {more:+.2f} ms, {said:.2f} ms predicted "
-            "from round trips"
+            f"Write latency with {count} managers / one manager: {extra:+.2f} ms, {predicted:.2f} ms "
+            "predicted from round trips"
         )
-        found.append(Figure(name, tuple(seconds[count]), tuple(seconds[1]), None))
-    return found
+        results.append(Figure(name, tuple(seconds[count]), tuple(seconds[1]), None))
+    return results
 
 
 def _cluster(stack: ExitStack, count: int) -> tuple[docker.APIClient, float]:
-    """Returns the leader's engine of a new cluster, and the milliseconds of a round trip in it."""
+    """Create a cluster. Return a client for its leader and its round-trip time in milliseconds."""
     lab = Lab(stack.enter_context(tempfile.TemporaryDirectory(prefix="qw-")))
     stack.callback(lab.down)
     status = lab.up({"quorate:managers": str(count), "quorate:survive": "none", "quorate:workers": "[]"})
@@ -60,11 +60,11 @@ def _cluster(stack: ExitStack, count: int) -> tuple[docker.APIClient, float]:
 
 
 def _write(leader: docker.APIClient) -> float:
-    """Returns the median seconds in which the leader commits a small config."""
+    """Return the median seconds that the leader takes to commit a small config."""
     times = []
     for _ in range(WRITES):
         start = time.perf_counter()
-        made = leader.create_config("timed", b"x")
+        config = leader.create_config("timed", b"x")
         times.append(time.perf_counter() - start)
-        leader.remove_config(made["ID"])
+        leader.remove_config(config["ID"])
     return statistics.median(times)

@@ -1,7 +1,7 @@
-"""Measures for how long requests from outside fail after a zone's power cut.
+"""Measures how long external requests fail after a zone loses power.
 
-One lab with a manager and a worker in each of three zones, and a task of the example `web` on each worker.
-Every zone is lost in turn, and so the leader's too, under 100 requests a second.
+The lab has a manager and a worker in each of three zones, and a task of the `web` example on each worker.
+Each zone, including the leader's, fails in turn under 100 requests per second.
 """
 
 from __future__ import annotations
@@ -46,7 +46,7 @@ def figures() -> list[Figure]:
 
 
 def _lose(site: Any, zone: str) -> tuple[float, int, int]:
-    """Returns the seconds from the cut to the last failed request, and how many failed and were sent."""
+    """Power off a zone. Return the seconds until the last failure, and the failed and total requests."""
     with site.load(path="/who") as load:
         cut_at = time.time()
         site.lab.switches.zone_down(zone)
@@ -61,7 +61,7 @@ def _lose(site: Any, zone: str) -> tuple[float, int, int]:
 
 
 def _spread(site: Any) -> None:
-    """Gives each worker a task again: Swarm brings none back to a node that returns."""
+    """Put one task on each worker again. Swarm does not move tasks back to a node that returns."""
     swarm = LabSwarm(site.lab)
     for replicas in (1, 3):
         swarm.docker("service", "scale", "--detach", f"web_web={replicas}")
