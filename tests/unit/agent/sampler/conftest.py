@@ -1,4 +1,4 @@
-"""Gives each test a played node with the real sampler."""
+"""Provides a fake node that runs the real sampler."""
 
 from __future__ import annotations
 
@@ -16,8 +16,8 @@ from .played_node import PlayedNode
 
 
 @pytest.fixture(autouse=True)
-def _patience(monkeypatch: pytest.MonkeyPatch) -> None:
-    """A busy machine is no slow engine, task or node."""
+def _long_timeouts(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Raise the timeouts, so that a busy test machine does not look like a slow engine, task or node."""
     monkeypatch.setattr(take_samples, "LOOK_SECONDS", 60.0)
     monkeypatch.setattr(take_samples, "METRIC_SECONDS", 60.0)
     monkeypatch.setattr(collect_samples, "ANSWER_SECONDS", 60.0)

@@ -1,4 +1,4 @@
-"""A node for the real sampler: an engine's socket, /proc and control groups in a folder, and a clock."""
+"""A fake node for the real sampler: an engine socket, /proc and cgroups in a directory, and a clock."""
 
 from __future__ import annotations
 
@@ -33,12 +33,12 @@ def serving(server: socketserver.BaseServer) -> Iterator[Any]:
             server.shutdown()
 
 
-def handler(answer: Callable[[str], tuple[int, bytes]]) -> type[BaseHTTPRequestHandler]:
-    """Returns a handler that answers each path with the status and body that `answer` gives."""
+def handler(respond: Callable[[str], tuple[int, bytes]]) -> type[BaseHTTPRequestHandler]:
+    """Return a handler that responds to each path with the status and body from `respond`."""
 
     class Handler(BaseHTTPRequestHandler):
         def do_GET(self) -> None:
-            status, body = answer(self.path)
+            status, body = respond(self.path)
             self.send_response_only(status)
             self.end_headers()
             self.wfile.write(body)
@@ -50,7 +50,7 @@ def handler(answer: Callable[[str], tuple[int, bytes]]) -> type[BaseHTTPRequestH
 
 
 class PlayedNode:
-    """Time passes by `work` alone. `asked`: the paths that the engine was asked for."""
+    """Only `work` advances the clock. `asked` records the paths requested from the engine."""
 
     def __init__(self, root: Path, stack: ExitStack, address: tuple[str, int] = ("127.0.0.1", 0)) -> None:
         self.root, self.now, self.engine_fails = root, 1000.0, False
@@ -70,7 +70,7 @@ class PlayedNode:
         self.port = self.server.server_address[1]
 
     def start(self, task: str, service: str = "web", networks: Any = None, **limits: int) -> None:
-        """Starts a task's container, whose id is `c-` and the task's."""
+        """Start a task's container, with the ID `c-<task>`."""
         key, pid, labels = f"c-{task}", 100 + len(self.containers), {"task.id": task, "service.name": service}
         labels["service.id"] = f"id-{service}"
         self.containers[key] = {
@@ -96,7 +96,7 @@ class PlayedNode:
         self._write(f"{group}/memory.events", f"oom 0\noom_kill {now['kills']}\n")
 
     def work(self, seconds: float, **cores: float) -> None:
-        """Lets time pass, in which each named task uses so many cores."""
+        """Advance the clock while each named task uses the given number of cores."""
         self.now += seconds
         for task, load in cores.items():
             self.use(task, cpu=load * seconds)
@@ -114,8 +114,8 @@ class PlayedNode:
         (self.root / path).parent.mkdir(parents=True, exist_ok=True)
         (self.root / path).write_text(text)
 
-    def _answer(self, asked: str) -> tuple[int, bytes]:
-        path, _, query = asked.partition("?")
+    def _answer(self, url: str) -> tuple[int, bytes]:
+        path, _, query = url.partition("?")
         with self.engine_held:
             self.asked.append(path)
         found: Any
@@ -124,13 +124,17 @@ class PlayedNode:
         if path == "/containers/json":
             running = "exited" not in json.loads(parse_qs(query)["filters"][0])
             found = [
-                {"Id": key} for key, one in self.containers.items() if one["State"]["Running"] == running
+                {"Id": key}
+                for key, container in self.containers.items()
+                if container["State"]["Running"] == running
             ]
         elif path == "/info":
-            found = {"Swarm": {"RemoteManagers": [{"Addr": f"{one}:2377"} for one in self.managers]}}
+            found = {"Swarm": {"RemoteManagers": [{"Addr": f"{address}:2377"} for address in self.managers]}}
         elif path == "/networks/docker_gwbridge":
             found = {
-                "Containers": {f"c-{k}": {"IPv4Address": f"{one}/21"} for k, one in self.gateway.items()}
+                "Containers": {
+                    f"c-{k}": {"IPv4Address": f"{address}/21"} for k, address in self.gateway.items()
+                }
             }
         else:
             found = self.containers[path.split("/")[2]]

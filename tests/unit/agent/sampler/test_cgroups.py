@@ -1,7 +1,7 @@
-"""Control groups are found by a container's process, and read as the engine reads them.
+"""Cgroups are found from a container's process, and read as the engine reads them.
 
-`recorded/` has the files of one task each, as `tail -v -n+1` prints them: of version 1 from a host of the
-lab, and of version 2 from a VM of the node image.
+Each file in `recorded/` holds one task's files as `tail -v -n+1` prints them: cgroup v1 from a lab host, and
+cgroup v2 from a VM of the node image.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ COUNTERS = {
 
 
 def unpack(name: str, root: Path) -> tuple[int, str]:
-    """Writes a recorded tree; returns the container's process and id."""
+    """Write a recorded tree, and return the container's PID and ID."""
     text = (Path(__file__).parent / f"recorded/{name}.txt").read_text()
     for path, content in re.findall(r"==> /(\S+) <==\n(.*?\n)(?:\n|\Z)", text, re.DOTALL):
         (root / path).parent.mkdir(parents=True, exist_ok=True)
@@ -42,12 +42,12 @@ def read(pid: int, container: str, root: Path) -> CgroupCounters | None:
 
 
 @pytest.mark.parametrize("name", COUNTERS)
-def test_a_recorded_task_has_its_counters(name: str, tmp_path: Path) -> None:
+def test_counters_are_read_from_recorded_cgroup_files(name: str, tmp_path: Path) -> None:
     assert read(*unpack(name, tmp_path), tmp_path) == COUNTERS[name]
 
 
 @pytest.mark.parametrize("name", COUNTERS)
-def test_file_cache_that_the_kernel_would_drop_is_no_memory_in_use(name: str, tmp_path: Path) -> None:
+def test_inactive_file_cache_does_not_count_as_used_memory(name: str, tmp_path: Path) -> None:
     found = unpack(name, tmp_path)
     (stat,) = tmp_path.rglob("memory.stat")
     edit(stat, r"inactive_file (\d+)", lambda old: f"inactive_file {int(old[1]) + 4096}")
@@ -56,7 +56,7 @@ def test_file_cache_that_the_kernel_would_drop_is_no_memory_in_use(name: str, tm
 
 
 @pytest.mark.parametrize("name", COUNTERS)
-def test_a_task_whose_init_has_moved_further_down_is_measured_whole(name: str, tmp_path: Path) -> None:
+def test_a_task_whose_init_is_in_a_child_cgroup_is_measured_in_full(name: str, tmp_path: Path) -> None:
     pid, container = unpack(name, tmp_path)
     edit(tmp_path / f"proc/{pid}/cgroup", r"(?<=.)$", "/init.scope")
 
@@ -64,7 +64,7 @@ def test_a_task_whose_init_has_moved_further_down_is_measured_whole(name: str, t
 
 
 @pytest.mark.parametrize("name", COUNTERS)
-def test_a_process_that_has_ended_or_is_another_one_has_no_counters(name: str, tmp_path: Path) -> None:
+def test_an_exited_or_reused_pid_has_no_cgroup_counters(name: str, tmp_path: Path) -> None:
     pid, container = unpack(name, tmp_path)
     found = find_cgroup(pid, container, tmp_path)
 
@@ -74,11 +74,11 @@ def test_a_process_that_has_ended_or_is_another_one_has_no_counters(name: str, t
     assert found and found.read() is None
 
 
-def test_two_controllers_in_one_mount_of_a_part_of_their_hierarchy_are_found(tmp_path: Path) -> None:
-    """Most machines mount cpu and cpuacct together, and a container shows its own part alone."""
+def test_co_mounted_controllers_with_a_subtree_as_mount_root_are_found(tmp_path: Path) -> None:
+    """Most machines mount cpu and cpuacct together, and a container sees only its own subtree."""
     pid, container = unpack("lab-v1", tmp_path)
     groups = tmp_path / "sys/fs/cgroup"
-    (part,) = [one.name for one in (groups / "cpu").iterdir()]
+    (part,) = [path.name for path in (groups / "cpu").iterdir()]
     for controller in ("cpu", "cpuacct"):
         shutil.copytree(groups / controller / part, groups / "both", dirs_exist_ok=True)
         shutil.rmtree(groups / controller)

@@ -1,4 +1,4 @@
-"""The leader collects the samples of its nodes, and believes each about its own tasks alone."""
+"""The leader collects samples from its nodes, and trusts each node only about its own tasks."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ def busy(node: PlayedNode) -> PlayedNode:
     return node
 
 
-def beside_one_that_says(text: str, node: PlayedNode, stack: ExitStack) -> SampleRound:
+def collect_with_fake_node(text: str, node: PlayedNode, stack: ExitStack) -> SampleRound:
     liar = socketserver.TCPServer((TWO.address, node.port), handler(lambda _: (200, text.encode())))
     stack.enter_context(serving(liar))
     return collect_round([ONE, TWO], [WEB], TASKS, port=node.port)
@@ -54,7 +54,7 @@ def complete(collector: SampleCollector, *nodes: Node) -> None:
         time.sleep(0.005)
 
 
-def test_the_label_metric_reaches_the_node_and_its_value_the_leader(
+def test_the_metric_label_is_sent_to_the_node_and_its_value_returned_to_the_leader(
     busy: PlayedNode, stack: ExitStack
 ) -> None:
     own = socketserver.TCPServer(
@@ -68,19 +68,21 @@ def test_the_label_metric_reaches_the_node_and_its_value_the_leader(
     assert (found.samples["a"].cpu, found.samples["a"].metric, found.troubles) == (0.5, 12, ())
 
 
-def test_a_node_that_lies_about_the_tasks_of_another_is_not_heard(busy: PlayedNode, stack: ExitStack) -> None:
+def test_samples_that_a_node_reports_for_tasks_of_another_node_are_ignored(
+    busy: PlayedNode, stack: ExitStack
+) -> None:
     text = "".join(
         f'quorate_task_cpu_cores{{service="web",task="{task}"}} 0.9\n' for task in ("a", "b", "new")
     )
 
-    found = beside_one_that_says(text, busy, stack)
+    found = collect_with_fake_node(text, busy, stack)
 
     assert {task: sample.cpu for task, sample in found.samples.items()} == {"a": 0.5, "b": 0.9}
 
 
 @given(st.lists(st.tuples(st.floats(), st.floats(), st.floats()), min_size=1, max_size=30))
 @example([(0.0, 1e18, 60.0)] * 10 + [(0.0, 0.0, 60.0)] * 20)
-def test_whatever_a_node_says_its_service_stays_between_min_and_max(said: list[tuple[float, ...]]) -> None:
+def test_no_reported_sample_moves_a_service_outside_min_and_max(said: list[tuple[float, ...]]) -> None:
     labels = {"min": "2", "max": "9", "cpu": "70%", "metric": "http://:1/ n value 1e-9", "down-window": "30s"}
     rule, count, history = read_rule(labels), 4, ScaleHistory()
     for number, values in enumerate(said):
@@ -98,31 +100,33 @@ def test_whatever_a_node_says_its_service_stays_between_min_and_max(said: list[t
 
 
 @pytest.mark.parametrize("value", ["NaN", "+Inf", "-1", "1.1"])
-def test_an_absurd_value_is_left_out_and_said(busy: PlayedNode, stack: ExitStack, value: str) -> None:
+def test_an_out_of_range_sample_is_dropped_and_reported(
+    busy: PlayedNode, stack: ExitStack, value: str
+) -> None:
     text = f'quorate_task_cpu_cores{{task="b"}} {value}\nquorate_task_memory_bytes{{task="b"}} 1000\n'
 
-    found = beside_one_that_says(text, busy, stack)
+    found = collect_with_fake_node(text, busy, stack)
 
     assert found.samples["b"] == TaskSample(memory=1000)
     assert found.troubles == (f"service web on two: ignoring out-of-range cpu sample {float(value):g}",)
 
 
-def test_a_node_s_reason_reaches_nobody_s_terminal_as_it_is(busy: PlayedNode, stack: ExitStack) -> None:
+def test_an_error_message_from_a_node_is_sanitized_and_truncated(busy: PlayedNode, stack: ExitStack) -> None:
     text = f'quorate_task_metric_error{{task="b",reason="\x1b[2J\\n{"x" * 999}"}} 1\n'
 
-    (trouble,) = beside_one_that_says(text, busy, stack).troubles
+    (trouble,) = collect_with_fake_node(text, busy, stack).troubles
 
     assert trouble.isprintable() and len(trouble) < 200
 
 
-def test_a_node_without_a_sampler_is_named_and_the_others_count(busy: PlayedNode) -> None:
+def test_a_node_without_a_sampler_is_reported_and_other_samples_are_kept(busy: PlayedNode) -> None:
     found = collect_round([ONE, TWO], [WEB], TASKS, port=busy.port)
 
     assert list(found.samples) == ["a"]
     assert found.troubles == (f"cannot read samples from two on port {busy.port}: connection refused",)
 
 
-def test_a_late_node_holds_up_no_step(busy: PlayedNode, stack: ExitStack) -> None:
+def test_a_slow_node_does_not_block_the_sample_collector(busy: PlayedNode, stack: ExitStack) -> None:
     late = stack.enter_context(socket.create_server((TWO.address, busy.port)))
     collector = SampleCollector(port=busy.port)
 
@@ -134,7 +138,7 @@ def test_a_late_node_holds_up_no_step(busy: PlayedNode, stack: ExitStack) -> Non
     assert list(collector.latest()) == ["a"]
 
 
-def test_rounds_are_fifteen_seconds_apart_and_old_samples_are_none(busy: PlayedNode) -> None:
+def test_samples_are_collected_every_fifteen_seconds_and_old_ones_expire(busy: PlayedNode) -> None:
     collector = SampleCollector(port=busy.port, clock=lambda: busy.now)
     assert not any(thread.name == "samples" for thread in threading.enumerate())
     complete(collector, ONE)

@@ -1,4 +1,4 @@
-"""A node stores a day of each service's use in a file of bounded size."""
+"""A node stores one day of usage per service in a file of bounded size."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def stored(file: Path) -> list[dict[str, Any]]:
     return [json.loads(line) for line in file.read_text().splitlines()]
 
 
-def test_a_period_has_maximum_and_95th_percentile_of_all_of_a_service_s_tasks(tmp_path: Path) -> None:
+def test_a_period_stores_the_mean_p95_and_maximum_over_all_tasks_of_a_service(tmp_path: Path) -> None:
     history = HistoryFile(tmp_path / "history", QUIET)
     for number in range(1, 101):
         history.add(
@@ -41,61 +41,61 @@ def test_a_period_has_maximum_and_95th_percentile_of_all_of_a_service_s_tasks(tm
     ]
 
 
-def live(history: HistoryFile, periods: range, services: int = 1) -> None:
+def record_periods(history: HistoryFile, periods: range, services: int = 1) -> None:
     for period in periods:
         for number in range(services):
             history.add(NOON + 300 * period, task(f"service-{number}"), TaskSample(0.5, 1000), 15)
         history.store(NOON + 300 * (period + 1))
 
 
-def test_a_day_is_stored_and_older_periods_go(tmp_path: Path) -> None:
+def test_one_day_of_history_is_kept_and_older_periods_are_dropped(tmp_path: Path) -> None:
     history = HistoryFile(tmp_path / "history", QUIET)
 
-    live(history, range(400))
+    record_periods(history, range(400))
 
-    starts = [(one["start"] - NOON) // 300 for one in stored(tmp_path / "history")]
+    starts = [(period["start"] - NOON) // 300 for period in stored(tmp_path / "history")]
     assert starts == list(range(starts[0], 400)) and 288 <= len(starts) <= 288 + 13
 
 
-def test_the_file_never_grows_beyond_its_size_and_has_the_newest_periods(tmp_path: Path) -> None:
+def test_the_history_file_keeps_the_newest_periods_within_its_size_limit(tmp_path: Path) -> None:
     history = HistoryFile(tmp_path / "history", QUIET, most_bytes=20_000)
 
     for period in range(30):
-        live(history, range(period, period + 1), services=20)
+        record_periods(history, range(period, period + 1), services=20)
         assert (tmp_path / "history").stat().st_size <= 20_000
 
-    assert [one["start"] for one in stored(tmp_path / "history")][-80:] == sorted(
+    assert [period["start"] for period in stored(tmp_path / "history")][-80:] == sorted(
         [NOON + 300 * period for period in range(26, 30)] * 20
     )
 
 
-def test_a_restart_loses_nothing_and_half_a_line_spoils_no_other(tmp_path: Path) -> None:
+def test_history_survives_a_restart_and_a_partially_written_line(tmp_path: Path) -> None:
     first = HistoryFile(tmp_path / "history", QUIET)
     first.add(NOON, task(), TaskSample(0.5, 1000), 15)
     first.store(NOON + 1, everything=True)
     with (tmp_path / "history").open("a") as file:
         file.write('{"start":1800000300,"serv')
 
-    live(HistoryFile(tmp_path / "history", QUIET), range(2, 4))
+    record_periods(HistoryFile(tmp_path / "history", QUIET), range(2, 4))
 
-    assert [one["start"] - NOON for one in stored(tmp_path / "history")] == [0, 600, 900]
+    assert [period["start"] - NOON for period in stored(tmp_path / "history")] == [0, 600, 900]
 
 
-def test_an_answer_has_the_asked_hours_and_services_with_the_present_period(tmp_path: Path) -> None:
+def test_history_is_filtered_by_time_and_service_and_includes_the_current_period(tmp_path: Path) -> None:
     history = HistoryFile(tmp_path / "history", QUIET)
-    live(history, range(4), services=2)
+    record_periods(history, range(4), services=2)
     history.add(NOON + 1200, task("service-1"), TaskSample(0.5, 1000), 15)
 
     found = [json.loads(line) for line in history.lines(NOON + 700, ["service-1"])]
 
-    assert [(one["start"] - NOON, one["service"]) for one in found] == [
+    assert [(period["start"] - NOON, period["service"]) for period in found] == [
         (n, "service-1") for n in (600, 900, 1200)
     ]
 
 
-def test_a_disk_that_takes_nothing_is_said_once_and_ends_nothing(tmp_path: Path, capfd: Any) -> None:
+def test_a_failed_history_write_is_logged_once_and_sampling_continues(tmp_path: Path, capfd: Any) -> None:
     (tmp_path / "history.new").mkdir()
 
-    live(HistoryFile(tmp_path / "history", Journal("sampler")), range(3))
+    record_periods(HistoryFile(tmp_path / "history", Journal("sampler")), range(3))
 
     assert capfd.readouterr().err.count("cannot write the usage history") == 1

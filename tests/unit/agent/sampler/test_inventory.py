@@ -72,7 +72,7 @@ def test_named_volumes_used_anonymous_volumes_and_writable_binds_are_data(host):
     }
 
 
-def test_nothing_else_is_data(host):
+def test_read_only_binds_sockets_tmpfs_and_remote_volumes_are_not_data(host):
     os.mkfifo(host.node.root / "pipe")
     host.run("web", bind("/srv", writable=False), bind("/var/run/docker.sock"), bind("/e"), bind("/pipe"))
     host.run("web", host.volume("efs", type="nfs"), host.volume("ram", type="tmpfs"), {"Type": "tmpfs"})
@@ -80,7 +80,7 @@ def test_nothing_else_is_data(host):
     assert host.inventory() == {}
 
 
-def test_mounts_are_remembered_after_stack_rm_and_a_restart_until_they_are_deleted(host):
+def test_mounts_are_remembered_across_stack_rm_and_restart_until_deleted(host):
     host.run("db", host.volume("rows"), bind("/srv"))
     before = host.inventory()
     host.containers.clear()

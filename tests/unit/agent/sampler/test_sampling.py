@@ -1,4 +1,4 @@
-"""A node says how much each of its tasks uses, to those who may ask."""
+"""A node reports the resource usage of its tasks to authorized clients."""
 
 from __future__ import annotations
 
@@ -35,9 +35,9 @@ def get(node: PlayedNode, path: str, source: str = "127.0.0.1") -> tuple[int, by
         connection.close()
 
 
-def asked(node: PlayedNode, **metrics: OwnMetric) -> dict[str, TaskSample]:
-    question = SampleQuestion(metrics={f"id-{service}": metric for service, metric in metrics.items()})
-    return {one.container.task: one.sample for one in node.sampler.answer(question)}
+def query_samples(node: PlayedNode, **metrics: OwnMetric) -> dict[str, TaskSample]:
+    query = SampleQuestion(metrics={f"id-{service}": metric for service, metric in metrics.items()})
+    return {result.container.task: result.sample for result in node.sampler.answer(query)}
 
 
 def history(node: PlayedNode) -> list[dict[str, Any]]:
@@ -45,12 +45,12 @@ def history(node: PlayedNode) -> list[dict[str, Any]]:
 
 
 def exposing(stack: ExitStack, page: bytes, status: int = 200) -> int:
-    """Starts a task's own server at 127.0.0.7, and returns its port."""
+    """Start a task's metrics server at 127.0.0.7, and return its port."""
     server = socketserver.TCPServer(("127.0.0.7", 0), handler(lambda _: (status, page)))
     return stack.enter_context(serving(server)).server_address[1]
 
 
-def test_the_text_has_each_task_s_cores_memory_and_throttling(node: PlayedNode) -> None:
+def test_the_metrics_page_has_cpu_memory_and_throttling_for_each_task(node: PlayedNode) -> None:
     node.start("a")
     node.sampler.tick()
     node.work(15, a=0.4)
@@ -69,39 +69,39 @@ def test_the_text_has_each_task_s_cores_memory_and_throttling(node: PlayedNode) 
     } <= set(text.decode().splitlines())
 
 
-def test_a_leader_s_first_question_gets_the_load_up_to_that_moment(node: PlayedNode) -> None:
+def test_the_first_query_from_a_leader_gets_the_load_up_to_that_moment(node: PlayedNode) -> None:
     node.start("a")
     node.sampler.tick()
     node.work(15, a=0.1)
     node.sampler.tick()
     node.work(10, a=0.9)
 
-    assert asked(node)["a"].cpu == pytest.approx(0.9)
+    assert query_samples(node)["a"].cpu == pytest.approx(0.9)
 
 
-def test_a_question_just_after_a_reading_gets_no_rate_of_a_moment(node: PlayedNode) -> None:
+def test_a_query_just_after_a_reading_averages_over_the_previous_interval_too(node: PlayedNode) -> None:
     node.start("a")
     node.sampler.tick()
     node.work(15, a=0.2)
     node.sampler.tick()
     node.work(1, a=1.0)
 
-    assert asked(node)["a"].cpu == pytest.approx(4 / 16)
+    assert query_samples(node)["a"].cpu == pytest.approx(4 / 16)
 
 
-def test_a_task_s_first_reading_has_its_memory_and_no_rate(node: PlayedNode) -> None:
+def test_the_first_reading_of_a_task_has_memory_but_no_cpu_rate(node: PlayedNode) -> None:
     node.start("a")
     node.use("a", cpu=3, memory=MIB)
 
-    sample = asked(node)["a"]
+    sample = query_samples(node)["a"]
 
     assert (sample.cpu, sample.memory) == (None, MIB)
 
 
-def test_while_a_leader_asks_a_node_makes_no_readings_of_its_own_and_inspects_once(node: PlayedNode) -> None:
+def test_a_polled_sampler_takes_no_extra_readings_and_inspects_each_task_once(node: PlayedNode) -> None:
     node.start("a")
     for _ in range(4):
-        asked(node)
+        query_samples(node)
         node.work(16)
         node.sampler.tick()
 
@@ -109,38 +109,38 @@ def test_while_a_leader_asks_a_node_makes_no_readings_of_its_own_and_inspects_on
     assert node.asked.count("/containers/c-a/json") == 1
 
 
-def test_known_tasks_are_measured_while_the_engine_fails_and_ended_ones_are_not(node: PlayedNode) -> None:
+def test_running_tasks_are_still_sampled_while_the_engine_returns_errors(node: PlayedNode) -> None:
     node.start("a")
     node.start("b")
-    asked(node)
+    query_samples(node)
     node.engine_fails = True
     node.kill("b", for_memory=False)
     node.work(15, a=0.5)
 
-    assert {task: sample.cpu for task, sample in asked(node).items()} == {"a": 0.5}
+    assert {task: sample.cpu for task, sample in query_samples(node).items()} == {"a": 0.5}
 
 
-def test_an_engine_that_is_late_holds_up_no_sample_and_its_answer_still_counts(
+def test_a_slow_engine_delays_no_sample_and_its_late_response_is_still_used(
     node: PlayedNode, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     node.start("a")
-    asked(node)
+    query_samples(node)
     node.start("b")
     monkeypatch.setattr("quorate.agent.sampler.take_samples.LOOK_SECONDS", 0.0)
 
     with node.engine_held:
         node.work(15, a=0.5)
-        assert {task: sample.cpu for task, sample in asked(node).items()} == {"a": 0.5}
+        assert {task: sample.cpu for task, sample in query_samples(node).items()} == {"a": 0.5}
 
-    while "b" not in asked(node):
+    while "b" not in query_samples(node):
         node.work(15)
         time.sleep(0.01)
 
 
-# A service's own metric
+# Custom service metrics
 
 
-def test_a_gauge_is_read_at_the_task_s_gateway_address_and_its_series_are_added(
+def test_a_gauge_is_read_at_the_task_gateway_address_and_its_series_are_summed(
     node: PlayedNode, stack: ExitStack
 ) -> None:
     page = b'# HELP queue x\nqueue{name="a} 9"} 3 1700000000\nqueue { name="b", } 4e0\nqueue_age 100\n'
@@ -149,19 +149,24 @@ def test_a_gauge_is_read_at_the_task_s_gateway_address_and_its_series_are_added(
     node.start("b", "other")
     node.gateway = {"a": "127.0.0.7", "b": "127.0.0.7"}
 
-    assert {task: one.metric for task, one in asked(node, web=metric).items()} == {"a": 7, "b": None}
+    assert {task: sample.metric for task, sample in query_samples(node, web=metric).items()} == {
+        "a": 7,
+        "b": None,
+    }
 
 
-def test_a_task_without_an_overlay_is_asked_on_its_bridge(node: PlayedNode, stack: ExitStack) -> None:
+def test_a_task_without_an_overlay_network_is_scraped_at_its_bridge_address(
+    node: PlayedNode, stack: ExitStack
+) -> None:
     node.start("a", networks={"bridge": {"IPAddress": "127.0.0.7"}})
 
-    assert asked(node, web=OwnMetric(exposing(stack, b"n 5"), "/", "n", "value"))["a"].metric == 5
+    assert query_samples(node, web=OwnMetric(exposing(stack, b"n 5"), "/", "n", "value"))["a"].metric == 5
 
 
 @pytest.mark.parametrize(
     ("before", "after", "rate"), [(100, 850, 50), (5000, 150, 10)], ids=["grows", "reset"]
 )
-def test_a_counter_becomes_a_rate_for_each_second(before: float, after: float, rate: float) -> None:
+def test_a_counter_is_converted_to_a_rate_per_second(before: float, after: float, rate: float) -> None:
     metric, counters = OwnMetric(80, "/", "n", "rate"), CgroupCounters(0, 0, 0, 0, 0)
     first = TaskReading(0, counters, MetricReading(metric, 1, before))
     other = TaskReading(5, counters, MetricReading(OwnMetric(80, "/", "other", "rate"), 5, 1))
@@ -182,18 +187,18 @@ def test_rates_are_computed_per_series_before_they_are_summed(node, monkeypatch,
     monkeypatch.setattr(fetch, lambda *_: [FetchedPage(pages.pop(0), node.now)])
     metric = OwnMetric(80, "/", "n", "rate")
     node.start("a", networks={"bridge": {"IPAddress": "127.0.0.7"}})
-    asked(node, web=metric)
+    query_samples(node, web=metric)
     node.work(15)
 
-    assert asked(node, web=metric)["a"].metric == rate
+    assert query_samples(node, web=metric)["a"].metric == rate
 
 
-def test_the_last_leader_s_metrics_are_read_for_the_next_one_and_not_for_ever(
+def test_custom_metrics_are_scraped_for_a_limited_time_after_the_last_query(
     node: PlayedNode, stack: ExitStack
 ) -> None:
     node.start("a")
     node.gateway = {"a": "127.0.0.7"}
-    asked(node, web=OwnMetric(exposing(stack, b"n 5"), "/", "n", "value"))
+    query_samples(node, web=OwnMetric(exposing(stack, b"n 5"), "/", "n", "value"))
     found = []
     for _ in range(2):
         node.work(200)
@@ -213,30 +218,32 @@ def test_the_last_leader_s_metrics_are_read_for_the_next_one_and_not_for_ever(
         (b"n 1", 200, None, "the task has no address on docker_gwbridge"),
     ],
 )
-def test_a_metric_that_cannot_be_read_has_its_reason_and_costs_no_other_sample(
+def test_an_unreadable_metric_reports_its_reason_and_other_samples_are_kept(
     node: PlayedNode, stack: ExitStack, *, page: bytes, status: int, address: str | None, reason: str
 ) -> None:
     node.start("a")
     node.gateway = {"a": address} if address else {}
-    question = SampleQuestion(metrics={"id-web": OwnMetric(exposing(stack, page, status), "/", "n", "value")})
+    query = SampleQuestion(metrics={"id-web": OwnMetric(exposing(stack, page, status), "/", "n", "value")})
 
-    text = get(node, question.path)[1].decode()
+    text = get(node, query.path)[1].decode()
 
     assert f'quorate_task_metric_error{{service="web",task="a",reason="{reason}"}} 1' in text
     assert "quorate_task_metric{" not in text and "quorate_task_memory_bytes{" in text
 
 
-# Who may ask
+# Authorization
 
 
-def test_whoever_is_no_manager_reads_the_last_samples_and_nothing_else(node: PlayedNode) -> None:
+def test_a_client_that_is_not_a_manager_can_read_only_the_latest_samples(node: PlayedNode) -> None:
     paths = ["/metrics", "/metrics?metric=id-web+80+/admin+n+value", "/history", "/"]
 
     assert [get(node, path, source="127.0.0.9")[0] for path in paths] == [200, 403, 403, 404]
     assert [get(node, path)[0] for path in paths] == [200, 200, 200, 404]
 
 
-def test_a_new_manager_is_answered_soon(node: PlayedNode, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_new_manager_is_authorized_once_the_manager_list_is_refreshed(
+    node: PlayedNode, monkeypatch: pytest.MonkeyPatch
+) -> None:
     assert get(node, "/history", source="127.0.0.9")[0] == 403
     node.managers.append("127.0.0.9")
     monkeypatch.setattr("quorate.agent.sampler.sample_server.STRANGER_SECONDS", 0.0)
@@ -254,21 +261,21 @@ def test_a_new_manager_is_answered_soon(node: PlayedNode, monkeypatch: pytest.Mo
         "metric=x+80+/+n+sum",
     ],
 )
-def test_a_question_that_is_none_is_refused(node: PlayedNode, query: str) -> None:
+def test_a_malformed_sample_query_is_rejected(node: PlayedNode, query: str) -> None:
     assert get(node, f"/metrics?{query}")[0] == 400
 
 
-def test_the_sampler_imports_no_client_of_aws_or_docker() -> None:
+def test_the_sampler_imports_neither_botocore_nor_docker() -> None:
     script = "import sys, quorate.agent.sampler.__main__; print({'botocore', 'docker'} & sys.modules.keys())"
     sources = {"PYTHONPATH": str(Path(quorate.__file__).parents[1])}
 
     assert subprocess.check_output([sys.executable, "-c", script], env=sources, text=True) == "set()\n"
 
 
-# Kills for memory
+# OOM kills
 
 
-def test_each_kill_for_memory_is_counted_once_however_short_the_task_lived(node: PlayedNode) -> None:
+def test_each_oom_kill_is_counted_once_even_for_a_short_lived_task(node: PlayedNode) -> None:
     for task in ("seen", "brief", "stopped", "earlier"):
         node.start(task, task, Memory=64 * MIB)
     node.kill("brief", for_memory=True)
@@ -282,5 +289,5 @@ def test_each_kill_for_memory_is_counted_once_however_short_the_task_lived(node:
         node.sampler.tick()
     node.history.store(time.time(), everything=True)
 
-    found = [(one["service"], one["oom_kills"], one["memory_limit"]) for one in history(node)]
+    found = [(period["service"], period["oom_kills"], period["memory_limit"]) for period in history(node)]
     assert sorted(found) == [("brief", 1, 64 * MIB), ("seen", 1, 64 * MIB)]

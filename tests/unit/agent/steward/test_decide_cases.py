@@ -1,9 +1,9 @@
-"""`decide` against the stories in cases/: each look stands there beside the decision that is expected of it.
+"""Run `decide` on the scenarios in cases/, which list each poll with its expected decision.
 
-A case begins with a whole cluster, changed as `begin` says. Each look changes it further by what is `seen`;
-`actions` and `notes` (each as `subject: code`) must match exactly. `says` has the names, values and causes
-that the notes' text must contain. `about` explains the case.
-The leader has led for a minute before the first look, unless it `leads_anew`.
+A case starts from a healthy cluster with the changes in `begin`. Each poll in `looks` applies the changes in
+`seen`; `actions` and `notes` (each as `subject: code`) must match exactly. `says` lists the names, values and
+causes that the notes must contain. `about` explains the case. The leader has led for a minute before the
+first poll, unless `leads_anew` is set.
 """
 
 from __future__ import annotations
@@ -27,54 +27,58 @@ CASES = sorted((Path(__file__).parents[1] / "cases").glob("*.json"))
 
 
 @pytest.mark.parametrize("path", CASES, ids=lambda path: path.stem)
-def test_each_look_of_a_story_gets_the_decision_that_is_expected(path: Path) -> None:
+def test_each_poll_of_a_case_file_produces_the_expected_decision(path: Path) -> None:
     case = json.loads(path.read_text())
     scene = changed(whole(case.get("layout", [2, 2, 1]), case.get("workers", 2)), case.get("begin", {}))
-    story = [f"{path.stem}: {case['about']}", "", *in_words("begin", case.get("begin", {}))]
+    transcript = [f"{path.stem}: {case['about']}", "", *describe_change("begin", case.get("begin", {}))]
     memory = Memory() if case.get("leads_anew") else Memory(leading_since={f"n-{scene.me}": -60.0})
-    for look in case["looks"]:
-        scene = changed(scene, {"at": look["at"], **look.get("seen", {})})
+    for poll in case["looks"]:
+        scene = changed(scene, {"at": poll["at"], **poll.get("seen", {})})
         decision = decide(snapshot_of(scene), memory)
         memory = decision.memory
         explained = [
-            one for one in decision.actions if isinstance(one, Explained) and not isinstance(one, Drain)
+            action
+            for action in decision.actions
+            if isinstance(action, Explained) and not isinstance(action, Drain)
         ]
-        assert {one.code for one in (*decision.notes, *explained)} <= set(MembershipCode), decision
-        story += [f"{look['at']} s after the first look", *in_words("seen", look.get("seen", {}))]
-        if not is_expected(look, decision):
-            parts = [f"… {part} …" for part in look.get("says", [])]
-            story += listed("expected", look["actions"], [*look.get("notes", []), *parts])
-            story += listed("decided", *made(decision))
-            pytest.fail("\n".join(story), pytrace=False)
-        story += listed("decided as expected", *made(decision))
+        assert {item.code for item in (*decision.notes, *explained)} <= set(MembershipCode), decision
+        transcript += [f"{poll['at']} s after the first look", *describe_change("seen", poll.get("seen", {}))]
+        if not is_expected(poll, decision):
+            parts = [f"… {part} …" for part in poll.get("says", [])]
+            transcript += decision_lines("expected", poll["actions"], [*poll.get("notes", []), *parts])
+            transcript += decision_lines("decided", *describe_decision(decision))
+            pytest.fail("\n".join(transcript), pytrace=False)
+        transcript += decision_lines("decided as expected", *describe_decision(decision))
 
 
-def is_expected(look: Mapping[str, Any], decision: Decision) -> bool:
+def is_expected(poll: Mapping[str, Any], decision: Decision) -> bool:
     """Return whether the decision has the expected actions, reason codes and text."""
-    actions, notes = made(decision)
+    actions, notes = describe_decision(decision)
     return (
-        actions == look["actions"]
-        and [f"{note.about}: {note.code}" for note in decision.notes] == look.get("notes", [])
-        and all(part in " | ".join(notes) for part in look.get("says", []))
+        actions == poll["actions"]
+        and [f"{note.about}: {note.code}" for note in decision.notes] == poll.get("notes", [])
+        and all(part in " | ".join(notes) for part in poll.get("says", []))
     )
 
 
-def made(decision: Decision) -> tuple[list[str], list[str]]:
+def describe_decision(decision: Decision) -> tuple[list[str], list[str]]:
     notes = [f"{note.about}: {note.code} ({note.text})" for note in decision.notes]
     return [words(action) for action in decision.actions], notes
 
 
-def listed(title: str, actions: list[str], notes: list[str]) -> Iterator[str]:
-    """Yield the lines of a story for one decision."""
+def decision_lines(title: str, actions: list[str], notes: list[str]) -> Iterator[str]:
+    """Yield the transcript lines for one decision."""
     yield f"  {title}: {', '.join(actions) or 'to do nothing'}"
     yield from (f"      saying: {note}" for note in notes)
 
 
-def in_words(title: str, change: Mapping[str, Any]) -> Iterator[str]:
-    """Yield the lines of a story for what has changed in the world."""
+def describe_change(title: str, change: Mapping[str, Any]) -> Iterator[str]:
+    """Yield the transcript lines for a change to the cluster."""
     for name, fields in change.get("hosts", {}).items():
-        words_of = "gone" if fields is None else ", ".join(f"{key} {value}" for key, value in fields.items())
-        yield f"  {title}: {name}: {words_of}"
+        description = (
+            "gone" if fields is None else ", ".join(f"{key} {value}" for key, value in fields.items())
+        )
+        yield f"  {title}: {name}: {description}"
     yield from (f"  {title}: {key} {value}" for key, value in change.items() if key != "hosts")
 
 

@@ -1,4 +1,4 @@
-"""An idle cluster makes few calls: an account pays for each that CloudTrail records, month after month."""
+"""An idle cluster makes few AWS calls, because each one that CloudTrail records costs money."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ EVENTS_OF = {"get_parameter": 2}  # the parameter, and its decryption by KMS
 
 
 def calls_of_an_idle_hour(*, spot: bool = False) -> Counter[str]:
-    """Returns how often each operation was called in an hour in which nothing happened."""
+    """Return how often each operation was called during an idle hour."""
     world = World((2, 2, 1), workers=3, spot=spot)
     calls: Counter[str] = Counter()
     issued = world.witness.issued
@@ -38,7 +38,7 @@ def calls_of_an_idle_hour(*, spot: bool = False) -> Counter[str]:
     return calls
 
 
-def test_an_idle_cluster_makes_at_most_twelve_management_events_and_forty_table_calls_a_minute() -> None:
+def test_an_idle_cluster_makes_at_most_12_api_and_40_table_calls_a_minute() -> None:
     calls = calls_of_an_idle_hour()
     management = {
         name: count * EVENTS_OF.get(name, 1) for name, count in calls.items() if name not in DATA_EVENTS
@@ -49,7 +49,7 @@ def test_an_idle_cluster_makes_at_most_twelve_management_events_and_forty_table_
     assert table["put_item"] <= 2 * MINUTES, "while all is well only the report is written, after its proof"
 
 
-def test_where_there_are_spot_instances_their_requests_are_looked_at_every_five_seconds() -> None:
-    asked = "describe_spot_instance_requests"
-    assert calls_of_an_idle_hour()[asked] == 0
-    assert 11 * MINUTES <= calls_of_an_idle_hour(spot=True)[asked] <= 12 * MINUTES
+def test_spot_requests_are_polled_every_five_seconds_only_with_spot_instances() -> None:
+    operation = "describe_spot_instance_requests"
+    assert calls_of_an_idle_hour()[operation] == 0
+    assert 11 * MINUTES <= calls_of_an_idle_hour(spot=True)[operation] <= 12 * MINUTES

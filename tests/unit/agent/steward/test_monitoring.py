@@ -166,7 +166,7 @@ def test_a_follower_reports_no_leader_but_not_an_election_or_a_pending_promotion
     assert not published(node, after=60)
 
 
-def test_nothing_is_published_without_the_key(node):
+def test_nothing_is_published_unless_monitoring_is_enabled(node):
     latest = observed(monitoring=False)
     node.monitor.leads(latest)
     assert not published(node) and not node.aws.mock_calls

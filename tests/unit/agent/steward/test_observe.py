@@ -1,4 +1,4 @@
-"""A look asks AWS once for all zones while all is well, and sees the same as zone by zone."""
+"""A poll of a healthy cluster makes one EC2 call, with the same result as one call per zone."""
 
 from __future__ import annotations
 
@@ -31,10 +31,10 @@ READY = {"state": {"S": "READY"}, "cluster_id": {"S": "c"}, "addresses": {"L": [
 
 
 @dataclass
-class Answers(Aws):
-    """The model's cloud, with a list of all calls.
+class RecordingAws(Aws):
+    """The model's cloud, with a record of all calls.
 
-    `silent`: zones about which EC2 gives no answer. `failing`: operations that AWS does not answer.
+    `silent`: zones for which EC2 does not respond. `failing`: operations for which AWS does not respond.
     """
 
     world: World
@@ -47,10 +47,12 @@ class Answers(Aws):
         if operation in self.failing:
             raise Unknown(f"{service} {operation}: AWS did not answer")
         if operation == "describe_instances":
-            asked = set(arguments.get("InstanceIds") or arguments["Filters"][0]["Values"])
-            there = self.world.cloud.instances.values()
+            requested = set(arguments.get("InstanceIds") or arguments["Filters"][0]["Values"])
+            instances = self.world.cloud.instances.values()
             if any(
-                one.zone in self.silent and {one.id, one.address} & asked for one in there if one.id != ME
+                instance.zone in self.silent and {instance.id, instance.address} & requested
+                for instance in instances
+                if instance.id != ME
             ):
                 raise Unknown("ec2 describe_instances: AWS did not answer")
         try:
@@ -58,18 +60,18 @@ class Answers(Aws):
         except Refusal as refusal:
             raise Unknown(f"{refusal.code}: {refusal.message}") from refusal
 
-    def questions(self) -> int:
-        """Return how often EC2 was asked since this was last asked."""
-        asked = sum(operation == "describe_instances" for operation, _ in self.calls)
+    def count_ec2_calls(self) -> int:
+        """Return the number of `describe_instances` calls since the last count."""
+        count = sum(operation == "describe_instances" for operation, _ in self.calls)
         self.calls.clear()
-        return asked
+        return count
 
 
 ME = "i-01"
 
 
-class Whole:
-    """A whole cluster of five managers and two workers, and an observer on one of them."""
+class HealthyCluster:
+    """A healthy cluster of five managers and two workers, with an observer on one manager."""
 
     def __init__(self) -> None:
         self.world = World(workers=2)
@@ -79,21 +81,21 @@ class Whole:
             group.desired = 2 if group.role == "worker" else 1
         while cloud.tick(0.0):
             pass
-        for one in cloud.instances.values():
-            one.lifecycle = "InService"
+        for instance in cloud.instances.values():
+            instance.lifecycle = "InService"
         cloud.table["claim"] = {"id": {"S": "claim"}, **READY}
-        self.nodes = {one.id: self._node(one.id) for one in cloud.instances.values()}
-        self.aws = Answers(self.world)
+        self.nodes = {instance.id: self._node(instance.id) for instance in cloud.instances.values()}
+        self.aws = RecordingAws(self.world)
         self.now = 0.0
         self.observer = self.new_observer()
 
     def _node(self, instance: str) -> Node:
-        one = self.world.cloud.instances[instance]
-        group = self.world.cloud.groups[one.group]
+        machine = self.world.cloud.instances[instance]
+        group = self.world.cloud.groups[machine.group]
         role, kind = group.role, "slot" if group.role == "manager" else "pool"
-        labels = {"quorate.instance": one.id, "quorate.zone": one.zone, "quorate.role": role}
+        labels = {"quorate.instance": machine.id, "quorate.zone": machine.zone, "quorate.role": role}
         labels[f"quorate.{kind}"] = group.assignment
-        return Node(f"n-{one.id}", one.address, role=role, labels=labels, name=one.id)
+        return Node(f"n-{machine.id}", machine.address, role=role, labels=labels, name=machine.id)
 
     def new_observer(self) -> Observer:
         engine: Any = SimpleNamespace(
@@ -112,8 +114,8 @@ class Whole:
     def look(self) -> Snapshot:
         return self.observer.look("n-i-01")
 
-    def look_by_zone(self) -> Snapshot:
-        """Look as a steward does that has not had an answer for every zone."""
+    def poll_by_zone(self) -> Snapshot:
+        """Poll as a steward does after a zone has failed to respond."""
         observer = self.new_observer()
         observer._zones_answered = False
         return observer.look("n-i-01")
@@ -127,101 +129,105 @@ USER_DATA = b"""{"schema": 1, "cluster": "q", "role": "manager", "region": "r", 
 
 
 @pytest.fixture
-def whole() -> Whole:
-    return Whole()
+def cluster() -> HealthyCluster:
+    return HealthyCluster()
 
 
-def test_while_all_is_well_one_question_shows_what_three_would(whole: Whole) -> None:
-    once = whole.look()
-    assert whole.aws.questions() == 1
-    assert once == whole.look_by_zone()
-    assert whole.aws.questions() == 3
-    assert {zone: len(there) for zone, there in once.zones.items()} == dict(
+def test_a_healthy_cluster_needs_one_ec2_call_instead_of_one_per_zone(cluster: HealthyCluster) -> None:
+    once = cluster.look()
+    assert cluster.aws.count_ec2_calls() == 1
+    assert once == cluster.poll_by_zone()
+    assert cluster.aws.count_ec2_calls() == 3
+    assert {zone: len(instances) for zone, instances in once.zones.items()} == dict(
         zip(ZONES, (3, 3, 1), strict=True)
     )
 
 
 @pytest.mark.parametrize("zone", ZONES)
-def test_a_zone_without_an_answer_is_unknown_alone_and_the_same_look_still_sees_the_others(
-    whole: Whole, zone: str
+def test_an_unresponsive_zone_is_unknown_while_the_same_poll_sees_the_others(
+    cluster: HealthyCluster, zone: str
 ) -> None:
-    before = whole.look()
-    whole.aws.questions()
-    whole.aws.silent = {zone}
-    after = whole.look()
-    assert whole.aws.questions() == 1 + 3
-    assert after == whole.look_by_zone()
-    assert after.zones == {name: there for name, there in before.zones.items() if name != zone}
-    assert [trouble.split(":")[0] for trouble in whole.observer.troubles] == [f"zone {zone}"]
-    # while it stays so the one question is not asked in vain
-    whole.aws.questions()
-    whole.look()
-    assert whole.aws.questions() == 3
-    whole.aws.silent = set()
-    assert whole.look() == before
-    whole.aws.questions()
-    assert whole.look() == before
-    assert whole.aws.questions() == 1
+    before = cluster.look()
+    cluster.aws.count_ec2_calls()
+    cluster.aws.silent = {zone}
+    after = cluster.look()
+    assert cluster.aws.count_ec2_calls() == 1 + 3
+    assert after == cluster.poll_by_zone()
+    assert after.zones == {name: instances for name, instances in before.zones.items() if name != zone}
+    assert [trouble.split(":")[0] for trouble in cluster.observer.troubles] == [f"zone {zone}"]
+    # While the zone stays unresponsive, the combined call is skipped.
+    cluster.aws.count_ec2_calls()
+    cluster.look()
+    assert cluster.aws.count_ec2_calls() == 3
+    cluster.aws.silent = set()
+    assert cluster.look() == before
+    cluster.aws.count_ec2_calls()
+    assert cluster.look() == before
+    assert cluster.aws.count_ec2_calls() == 1
 
 
-def test_a_request_is_news_until_the_next_look_also_while_auto_scaling_does_not_answer(whole: Whole) -> None:
-    """The leader looks again at once for what is news: it would look without a pause."""
-    whole.look()
+def test_a_poll_marks_a_request_as_seen_even_if_auto_scaling_fails(cluster: HealthyCluster) -> None:
+    """The leader polls at once for an unseen request, so it would otherwise poll in a busy loop."""
+    cluster.look()
     request = Request("r1", "drain", nodes=("i-02",)).to_json()
-    whole.world.cloud.table[REQUEST_ITEM] = {"id": {"S": REQUEST_ITEM}, "document": {"S": request}}
-    assert whole.observer.asked()
-    whole.aws.failing = {"describe_auto_scaling_groups"}
-    assert whole.look().groups is None
-    assert not whole.observer.asked()
+    cluster.world.cloud.table[REQUEST_ITEM] = {"id": {"S": REQUEST_ITEM}, "document": {"S": request}}
+    assert cluster.observer.asked()
+    cluster.aws.failing = {"describe_auto_scaling_groups"}
+    assert cluster.look().groups is None
+    assert not cluster.observer.asked()
 
 
-def fall_silent(whole: Whole) -> None:
-    whole.nodes["i-02"] = replace(whole.nodes["i-02"], state="down")
+def go_down(cluster: HealthyCluster) -> None:
+    cluster.nodes["i-02"] = replace(cluster.nodes["i-02"], state="down")
 
 
-def begin_to_end(whole: Whole) -> None:
-    whole.world.cloud.begin_end("i-02", 0.0)
+def start_terminating(cluster: HealthyCluster) -> None:
+    cluster.world.cloud.begin_end("i-02", 0.0)
 
 
-def leave_the_list(whole: Whole) -> None:
-    del whole.nodes["i-02"]
+def leave_the_swarm(cluster: HealthyCluster) -> None:
+    del cluster.nodes["i-02"]
 
 
-def be_terminated(whole: Whole) -> None:
-    whole.world.cloud.instances["i-02"].state = "terminated"
+def be_terminated(cluster: HealthyCluster) -> None:
+    cluster.world.cloud.instances["i-02"].state = "terminated"
 
 
-def vanish(whole: Whole) -> None:
-    whole.world.cloud.instances["i-02"].visible = False
+def vanish(cluster: HealthyCluster) -> None:
+    cluster.world.cloud.instances["i-02"].visible = False
 
 
-def be_unhealthy(whole: Whole) -> None:
-    whole.world.cloud.instances["i-02"].healthy = False
+def be_unhealthy(cluster: HealthyCluster) -> None:
+    cluster.world.cloud.instances["i-02"].healthy = False
 
 
-BEFORE_EC2_IS_ASKED = (fall_silent, begin_to_end, leave_the_list, be_unhealthy)
-IN_ITS_ANSWER = (be_terminated, vanish)
+KNOWN_BEFORE_EC2_CALL = (go_down, start_terminating, leave_the_swarm, be_unhealthy)
+KNOWN_FROM_EC2_RESPONSE = (be_terminated, vanish)
 
 
-@pytest.mark.parametrize("change", [*BEFORE_EC2_IS_ASKED, *IN_ITS_ANSWER])
-def test_as_soon_as_anything_is_not_well_each_zone_is_asked(
-    whole: Whole, change: Callable[[Whole], None]
+@pytest.mark.parametrize("change", [*KNOWN_BEFORE_EC2_CALL, *KNOWN_FROM_EC2_RESPONSE])
+def test_any_unhealthy_node_or_instance_makes_the_poll_query_each_zone(
+    cluster: HealthyCluster, change: Callable[[HealthyCluster], None]
 ) -> None:
-    change(whole)
-    seen = whole.look()
+    change(cluster)
+    snapshot = cluster.look()
     repeated = 2 if change is vanish else 0  # without the ID that EC2 does not know
-    assert whole.aws.questions() == (3 if change in BEFORE_EC2_IS_ASKED else 1 + 3) + repeated
-    assert seen == whole.look_by_zone()
-    assert set(seen.zones) == set(ZONES)
+    assert cluster.aws.count_ec2_calls() == (3 if change in KNOWN_BEFORE_EC2_CALL else 1 + 3) + repeated
+    assert snapshot == cluster.poll_by_zone()
+    assert set(snapshot.zones) == set(ZONES)
 
 
-def test_one_consistent_read_of_the_table_serves_each_look_and_shows_what_changed_since(whole: Whole) -> None:
-    seen = whole.look()
-    assert seen.claim == Claim("READY", cluster_id="c") and seen.claim_known and seen.dissolve is None
-    reads = [arguments for operation, arguments in whole.aws.calls if "item" in operation]
-    (asked,) = (one["RequestItems"]["q"] for one in reads)
-    assert asked["ConsistentRead"] is True
-    assert {key["id"]["S"] for key in asked["Keys"]} == {
+def test_each_poll_reads_all_table_items_in_one_consistent_read(cluster: HealthyCluster) -> None:
+    snapshot = cluster.look()
+    assert (
+        snapshot.claim == Claim("READY", cluster_id="c")
+        and snapshot.claim_known
+        and snapshot.dissolve is None
+    )
+    reads = [arguments for operation, arguments in cluster.aws.calls if "item" in operation]
+    (read_request,) = (read["RequestItems"]["q"] for read in reads)
+    assert read_request["ConsistentRead"] is True
+    assert {key["id"]["S"] for key in read_request["Keys"]} == {
         "plan",
         "claim",
         "dissolve",
@@ -230,138 +236,148 @@ def test_one_consistent_read_of_the_table_serves_each_look_and_shows_what_change
         "request#check",
         "answer#check",
     }
-    del whole.world.cloud.table["claim"]
-    whole.world.cloud.table["dissolve"] = {"id": {"S": "dissolve"}, "cluster_id": {"S": "c"}}
-    seen = whole.look()
-    assert seen.claim is None and seen.claim_known and seen.dissolve == "c"
+    del cluster.world.cloud.table["claim"]
+    cluster.world.cloud.table["dissolve"] = {"id": {"S": "dissolve"}, "cluster_id": {"S": "c"}}
+    snapshot = cluster.look()
+    assert snapshot.claim is None and snapshot.claim_known and snapshot.dissolve == "c"
 
 
-def test_an_item_that_cannot_be_read_leaves_the_others_known(whole: Whole) -> None:
-    whole.world.cloud.table["claim"] = {"id": {"S": "claim"}, "state": {"S": "ready"}}
-    seen = whole.look()
-    assert seen.plan is not None and seen.groups is not None
-    assert not seen.claim_known
-    assert [trouble.split(":")[0] for trouble in whole.observer.troubles] == ["claim"]
+def test_an_unreadable_table_item_does_not_affect_the_others(cluster: HealthyCluster) -> None:
+    cluster.world.cloud.table["claim"] = {"id": {"S": "claim"}, "state": {"S": "ready"}}
+    snapshot = cluster.look()
+    assert snapshot.plan is not None and snapshot.groups is not None
+    assert not snapshot.claim_known
+    assert [trouble.split(":")[0] for trouble in cluster.observer.troubles] == ["claim"]
 
 
-def test_a_lost_table_and_a_lost_plan_are_named_with_the_command_that_brings_them_back(
-    whole: Whole, monkeypatch: pytest.MonkeyPatch
+def test_a_missing_table_or_plan_is_reported_with_the_command_that_recreates_it(
+    cluster: HealthyCluster, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    del whole.world.cloud.table["plan"]
-    assert whole.look().plan is None
-    assert whole.observer.troubles == [
+    del cluster.world.cloud.table["plan"]
+    assert cluster.look().plan is None
+    assert cluster.observer.troubles == [
         "plan: not found in the table: run `pulumi up --refresh` to recreate it"
     ]
 
     def refuse(*_: object) -> None:
         raise Absent("dynamodb batch_get_item: AWS said ResourceNotFoundException")
 
-    monkeypatch.setattr(whole.aws, "get_items", refuse)
-    assert whole.look().plan is None
-    assert whole.observer.troubles == [
+    monkeypatch.setattr(cluster.aws, "get_items", refuse)
+    assert cluster.look().plan is None
+    assert cluster.observer.troubles == [
         "table: table q does not exist: run `pulumi up --refresh` to recreate it"
     ]
 
 
-def test_a_node_that_joined_after_the_nodes_were_read_is_seen_at_the_same_look(whole: Whole) -> None:
-    """Its instance may be in service by then, and would else be named as one without a node."""
-    late = whole.nodes.pop("i-07")
-    reads = iter([tuple(whole.nodes.values()), (*whole.nodes.values(), late)])
-    whole.observer.engine.nodes = lambda: next(reads)  # type: ignore[method-assign]
-    assert late in whole.look().nodes
+def test_a_node_that_joins_during_a_poll_is_seen_in_that_poll(cluster: HealthyCluster) -> None:
+    """Its instance may already be in service, and would otherwise be reported as having no node."""
+    late = cluster.nodes.pop("i-07")
+    reads = iter([tuple(cluster.nodes.values()), (*cluster.nodes.values(), late)])
+    cluster.observer.engine.nodes = lambda: next(reads)  # type: ignore[method-assign]
+    assert late in cluster.look().nodes
 
 
-def test_a_terminated_instance_is_found_though_its_node_has_lost_its_labels(whole: Whole) -> None:
-    whole.nodes["i-02"] = replace(whole.nodes["i-02"], labels={}, state="down")
-    whole.world.cloud.terminate("i-02", 0.0)
-    seen = whole.look()
-    assert seen.plan is not None and seen.groups is not None
-    view = ClusterView(seen, seen.plan, seen.groups)
-    assert [node.id for node in seen.nodes if view.gone(node)] == ["n-i-02"]
+def test_a_terminated_instance_is_found_though_its_node_has_lost_its_labels(cluster: HealthyCluster) -> None:
+    cluster.nodes["i-02"] = replace(cluster.nodes["i-02"], labels={}, state="down")
+    cluster.world.cloud.terminate("i-02", 0.0)
+    snapshot = cluster.look()
+    assert snapshot.plan is not None and snapshot.groups is not None
+    view = ClusterView(snapshot, snapshot.plan, snapshot.groups)
+    assert [node.id for node in snapshot.nodes if view.gone(node)] == ["n-i-02"]
 
 
-def test_only_addresses_of_this_vpc_are_asked_for(whole: Whole) -> None:
-    whole.nodes["stranger"] = Node("n-x", "10.0.0.99", state="down")
-    assert whole.look().instances_at == {"10.0.0.99": frozenset()}
-    (asked,) = (
+def test_instance_lookups_by_address_are_limited_to_the_cluster_vpc(cluster: HealthyCluster) -> None:
+    cluster.nodes["stranger"] = Node("n-x", "10.0.0.99", state="down")
+    assert cluster.look().instances_at == {"10.0.0.99": frozenset()}
+    (filters,) = (
         arguments["Filters"]
-        for operation, arguments in whole.aws.calls
+        for operation, arguments in cluster.aws.calls
         if operation == "describe_instances" and "Filters" in arguments
     )
-    assert asked[1] == {"Name": "vpc-id", "Values": ["vpc-1"]}
+    assert filters[1] == {"Name": "vpc-id", "Values": ["vpc-1"]}
 
 
-def test_a_leader_that_no_group_lists_is_told_from_an_answer_with_nothing_in_it(whole: Whole) -> None:
-    whole.world.cloud.instances[ME].lifecycle = None
-    there = whole.look().groups
-    assert there is not None and whole.observer.troubles == []
-    del whole.world.cloud.groups[next(iter(there))]
-    assert whole.look().groups is None and whole.observer.unlisted
-    for one in whole.world.cloud.instances.values():
-        one.lifecycle = None
-    assert whole.look().groups is None and not whole.observer.unlisted
+def test_a_leader_outside_every_group_is_distinguished_from_an_empty_response(
+    cluster: HealthyCluster,
+) -> None:
+    cluster.world.cloud.instances[ME].lifecycle = None
+    groups = cluster.look().groups
+    assert groups is not None and cluster.observer.troubles == []
+    del cluster.world.cloud.groups[next(iter(groups))]
+    assert cluster.look().groups is None and cluster.observer.unlisted
+    for instance in cluster.world.cloud.instances.values():
+        instance.lifecycle = None
+    assert cluster.look().groups is None and not cluster.observer.unlisted
 
 
-def test_only_running_spot_instances_of_zones_that_answer_are_asked_about(whole: Whole) -> None:
-    """Given two workers on spot capacity, each in a zone of its own."""
-    whole.look()
-    assert "describe_spot_instance_requests" not in dict(whole.aws.calls)
-    whole.world.spot = True
-    whole.world._write_plan((2, 2, 1))
-    workers = {one.id: one for one in whole.world.cloud.instances.values() if "worker" in one.group}
+def test_spot_requests_are_read_only_for_running_instances_in_responsive_zones(
+    cluster: HealthyCluster,
+) -> None:
+    """The two spot workers are in different zones."""
+    cluster.look()
+    assert "describe_spot_instance_requests" not in dict(cluster.aws.calls)
+    cluster.world.spot = True
+    cluster.world._write_plan((2, 2, 1))
+    workers = {
+        instance.id: instance
+        for instance in cluster.world.cloud.instances.values()
+        if "worker" in instance.group
+    }
     first, second = workers
-    whole.world.cloud.interrupt(second, "instance-terminated-no-capacity", 0.0)
-    assert whole.look().interrupted == {second}
-    whole.aws.silent = {workers[first].zone}
-    whole.aws.calls.clear()
-    assert whole.look().interrupted == {second}
-    asked = dict(whole.aws.calls)["describe_spot_instance_requests"]
-    assert asked["Filters"] == [{"Name": "instance-id", "Values": [second]}]
+    cluster.world.cloud.interrupt(second, "instance-terminated-no-capacity", 0.0)
+    assert cluster.look().interrupted == {second}
+    cluster.aws.silent = {workers[first].zone}
+    cluster.aws.calls.clear()
+    assert cluster.look().interrupted == {second}
+    arguments = dict(cluster.aws.calls)["describe_spot_instance_requests"]
+    assert arguments["Filters"] == [{"Name": "instance-id", "Values": [second]}]
 
 
-def test_tasks_of_an_interrupted_instance_are_read_also_while_ec2_does_not_answer(
-    whole: Whole, monkeypatch: pytest.MonkeyPatch
+def test_tasks_of_an_interrupted_instance_are_read_even_if_ec2_fails(
+    cluster: HealthyCluster, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Without them its node would seem to be empty, and would be drained with all that runs there."""
+    """Otherwise the node would look empty, and be drained with all its tasks still running."""
 
     def refuse(*_: object) -> None:
         raise Unknown("ec2 describe_spot_instance_requests: AWS did not answer")
 
-    asked: list[list[str]] = []
-    whole.observer.engine.tasks = lambda nodes: asked.append(nodes) or []  # type: ignore[method-assign]
-    whole.world.spot = True
-    whole.world._write_plan((2, 2, 1))
-    worker = next(one.id for one in whole.world.cloud.instances.values() if "worker" in one.group)
-    whole.world.cloud.interrupt(worker, "marked-for-termination", 0.0)
-    assert whole.look().interrupted == {worker}
-    monkeypatch.setattr(whole.aws, "interrupted", refuse)
-    assert whole.look().interrupted is None
-    assert asked == [[f"n-{worker}"]] * 2
+    queried: list[list[str]] = []
+    cluster.observer.engine.tasks = lambda nodes: queried.append(nodes) or []  # type: ignore[method-assign]
+    cluster.world.spot = True
+    cluster.world._write_plan((2, 2, 1))
+    worker = next(
+        instance.id for instance in cluster.world.cloud.instances.values() if "worker" in instance.group
+    )
+    cluster.world.cloud.interrupt(worker, "marked-for-termination", 0.0)
+    assert cluster.look().interrupted == {worker}
+    monkeypatch.setattr(cluster.aws, "interrupted", refuse)
+    assert cluster.look().interrupted is None
+    assert queried == [[f"n-{worker}"]] * 2
 
 
-def test_spot_requests_without_an_answer_are_unknown_and_the_look_goes_on(
-    whole: Whole, monkeypatch: pytest.MonkeyPatch
+def test_a_failed_spot_request_read_is_reported_and_the_poll_continues(
+    cluster: HealthyCluster, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def refuse(*_: object) -> None:
         raise Unknown("ec2 describe_spot_instance_requests: AWS did not answer")
 
-    whole.world.spot = True
-    whole.world._write_plan((2, 2, 1))
-    monkeypatch.setattr(whole.aws, "interrupted", refuse)
-    seen = whole.look()
-    assert seen.interrupted is None and seen.groups is not None
-    assert [trouble.split(":")[0] for trouble in whole.observer.troubles] == ["spot requests"]
+    cluster.world.spot = True
+    cluster.world._write_plan((2, 2, 1))
+    monkeypatch.setattr(cluster.aws, "interrupted", refuse)
+    snapshot = cluster.look()
+    assert snapshot.interrupted is None and snapshot.groups is not None
+    assert [trouble.split(":")[0] for trouble in cluster.observer.troubles] == ["spot requests"]
 
 
-def test_aws_responses_are_reused_only_while_tasks_move_and_nodes_do_not_change(whole):
+def test_aws_responses_are_reused_only_while_tasks_move_and_nodes_do_not_change(cluster):
     def reuse(polls=2):
         for _ in range(polls):
-            whole.look()
-        return whole.aws.reuse_seconds
+            cluster.look()
+        return cluster.aws.reuse_seconds
 
     assert reuse() == 0
-    whole.observer.engine.services = lambda **_: [SimpleNamespace(id="web", labels={LABEL_MOVING: "{}"})]
-    whole.observer.engine.tasks = lambda **_: []
+    cluster.observer.engine.services = lambda **_: [SimpleNamespace(id="web", labels={LABEL_MOVING: "{}"})]
+    cluster.observer.engine.tasks = lambda **_: []
     assert reuse() == 2
-    whole.nodes["i-07"] = replace(whole.nodes["i-07"], state="down")
+    cluster.nodes["i-07"] = replace(cluster.nodes["i-07"], state="down")
     assert reuse(1) == reuse() == 0

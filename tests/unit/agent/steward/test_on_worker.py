@@ -1,4 +1,4 @@
-"""A worker that boots from the managers' image has a steward's unit, which is started whenever it ends."""
+"""A worker that boots from the manager image has a steward unit, which systemd restarts on exit."""
 
 from __future__ import annotations
 
@@ -20,11 +20,11 @@ sys.exit(steward.main())
 """
 
 
-def test_the_steward_of_a_worker_says_so_once_and_stays_until_it_is_stopped() -> None:
-    words = [sys.executable, "-c", PROGRAM, ROOT / "tests/contract/reader_1/user_data_worker.json"]
+def test_the_steward_on_a_worker_logs_that_it_is_unused_and_idles_until_stopped() -> None:
+    command = [sys.executable, "-c", PROGRAM, ROOT / "tests/contract/reader_1/user_data_worker.json"]
     environment = {**os.environ, "PYTHONPATH": str(ROOT / "infra")}
     with subprocess.Popen(
-        words, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
+        command, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
     ) as steward:
         try:
             assert steward.stdout is not None

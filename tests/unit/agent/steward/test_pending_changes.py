@@ -1,4 +1,4 @@
-"""Between two passes the leader waits for pending changes, and not for members that fell silent."""
+"""Between passes, the leader waits for pending membership changes, but not for unreachable members."""
 
 from __future__ import annotations
 
@@ -15,13 +15,13 @@ def node(
     )  # fmt: skip
 
 
-def test_a_member_that_falls_silent_while_swarm_still_calls_it_ready_is_not_waited_for() -> None:
+def test_an_unreachable_member_that_is_still_ready_is_not_a_pending_change() -> None:
     pending = PendingChanges()
     assert not pending.update([node("n1"), node("n2")])
     assert not pending.update([node("n1"), node("n2", reachability="unreachable")])
 
 
-def test_a_promoted_node_is_waited_for_until_it_was_reachable_and_not_again_afterwards() -> None:
+def test_a_promotion_is_pending_only_until_the_node_is_first_reachable() -> None:
     pending = PendingChanges()
     assert pending.update([node("n1"), node("n2", reachability=None)])
     assert pending.update([node("n1"), node("n2", reachability="unreachable")])
@@ -29,19 +29,19 @@ def test_a_promoted_node_is_waited_for_until_it_was_reachable_and_not_again_afte
     assert not pending.update([node("n1"), node("n2", reachability="unreachable")])
 
 
-def test_a_promotion_so_quick_that_it_was_never_seen_under_way_is_waited_for_too() -> None:
+def test_an_expected_promotion_is_pending_even_if_no_poll_saw_it_start() -> None:
     pending = PendingChanges()
     pending.expect(["n2"])
     assert pending.update([node("n1"), node("n2", reachability="unreachable")])
 
 
-def test_a_new_member_that_goes_down_is_waited_for_no_longer() -> None:
+def test_a_promotion_is_no_longer_pending_once_the_node_goes_down() -> None:
     pending = PendingChanges()
     pending.expect(["n2"])
     assert not pending.update([node("n1"), node("n2", reachability="unreachable", state="down")])
 
 
-def test_a_demotion_is_waited_for_until_it_is_done() -> None:
+def test_a_demotion_is_pending_until_the_node_leaves_raft() -> None:
     pending = PendingChanges()
     assert pending.update([node("n1"), node("n2", role="worker")])
     assert not pending.update([node("n1"), node("n2", role="worker", reachability=None)])

@@ -1,7 +1,7 @@
-"""Pools on a virtual clock: groups as Auto Scaling has them, a played swarm, and the leader's own code.
+"""Simulated Auto Scaling groups and swarm on a virtual clock, driven by the real leader code.
 
-`decide`, the applier and the pools' gateway run as they are; this class stands in for engine, AWS and table.
-It refuses what AWS refuses, and fails the test where a call does harm.
+`decide`, the applier and the pool scaler run unmodified; `PlayedPools` fakes the engine, AWS and the table.
+It rejects what AWS rejects, and fails the test on any harmful call.
 """
 
 from __future__ import annotations
@@ -98,7 +98,7 @@ class Machine:
 
 
 class PlayedPools:
-    """`calls`: each call that sized a group, as (time, pool, desired capacity or the instance that ends)."""
+    """`calls` records each resize as (time, pool, desired capacity or terminated instance)."""
 
     def __init__(self, *fleets: Fleet, seed: int = 1) -> None:
         self.fleets = {fleet.name: fleet for fleet in fleets or (Fleet(),)}
@@ -125,16 +125,16 @@ class PlayedPools:
         self.elect()
         self.run(1)
 
-    # What tests do and see
+    # Test controls and queries
 
     def elect(self) -> None:
-        """Begins the term of a new leader, which remembers nothing."""
-        me: Any = self
+        """Start the term of a new leader with no remembered state."""
+        fake: Any = self
         journal, clock = Journal("steward", quiet=True), lambda: self.now
         self.log, self.memory = DecisionLog(journal), Memory()
-        self.scaler = PoolScaler(me, me, me, self.log, clock)
-        self.collector = InventoryCollector(me, me, journal, clock, self._fetch, lambda work: work())
-        self._applier = Applier(me, me, me, me, journal, Leadership(me, me, journal), clock)
+        self.scaler = PoolScaler(fake, fake, fake, self.log, clock)
+        self.collector = InventoryCollector(fake, fake, journal, clock, self._fetch, lambda work: work())
+        self._applier = Applier(fake, fake, fake, fake, journal, Leadership(fake, fake, journal), clock)
         self._next_look = self._next_wake = self.now
 
     def run(self, seconds: float, each_second: Callable[[], object] = lambda: None) -> None:
@@ -149,17 +149,17 @@ class PlayedPools:
             self.machine_seconds += len(self.machines) - len(ZONES)
             self.now += 1
 
-    def until(self, holds: Callable[[], object], seconds: float = 3600) -> float:
-        """Runs until something holds, and returns the seconds that it took."""
+    def until(self, condition: Callable[[], object], seconds: float = 3600) -> float:
+        """Run until the condition is true, and return the elapsed seconds."""
         began = self.now
-        while not holds():
+        while not condition():
             assert self.now - began < seconds, (self.calls, self.scaler.reported, self.scaler.notes)
             self.run(1)
         return self.now - began
 
     def staying(self, pool: str = "web") -> list[Machine]:
-        there = (one for one in self.machines.values() if one.group == self.fleets[pool].group)
-        return [one for one in there if one.lifecycle != "Terminating:Wait"]
+        members = (machine for machine in self.machines.values() if machine.group == self.fleets[pool].group)
+        return [machine for machine in members if machine.lifecycle != "Terminating:Wait"]
 
     def workers(self, availability: str = "active") -> list[Member]:
         return [n for n in self.swarm.nodes.values() if not n.manager and n.availability == availability]
@@ -168,9 +168,9 @@ class PlayedPools:
         return {name: fleet.desired for name, fleet in self.fleets.items()}
 
     def said(self) -> str:
-        """Returns all that the scaling report would say now, a line each."""
-        reasons = (one.reason for one in self.scaler.reported)
-        return "\n".join((*(one.text for one in self.log.decisions), *reasons, *self.scaler.notes))
+        """Return the current scaling report, one entry per line."""
+        reasons = (pool.reason for pool in self.scaler.reported)
+        return "\n".join((*(decision.text for decision in self.log.decisions), *reasons, *self.scaler.notes))
 
     def silence(self, nodes: Iterable[Member], *, ready: bool = False) -> None:
         for node in nodes:
@@ -178,16 +178,16 @@ class PlayedPools:
         self.swarm.changed = self._news = True
 
     def lose_zone(self, zone: str) -> None:
-        """Its instances still say `running`, and launches go elsewhere."""
+        """Fail a zone. Its instances still report `running`, and launches go to other zones."""
         self.zones_down.add(zone)
         self.silence(node for node in self.swarm.nodes.values() if self.machines[node.id].zone == zone)
 
     # Auto Scaling
 
     def _next_zone(self, fleet: Fleet) -> str:
-        there = Counter(one.zone for one in self.staying(fleet.name))
-        # Which of several emptiest zones AWS takes is not known: here it is another than the leader guesses.
-        return min(sorted(set(fleet.zones) - self.zones_down, reverse=True), key=there.__getitem__)
+        counts = Counter(machine.zone for machine in self.staying(fleet.name))
+        # AWS does not document how it breaks a tie between zones, so differ from the leader's guess.
+        return min(sorted(set(fleet.zones) - self.zones_down, reverse=True), key=counts.__getitem__)
 
     def _launch(self, group: str, zone: str, fault: str = "") -> Machine:
         number = next(self._numbers)
@@ -205,11 +205,11 @@ class PlayedPools:
     def _auto_scale(self) -> None:
         for fleet in self.fleets.values():
             staying = self.staying(fleet.name)
-            for one in (one for one in staying if one.lifecycle == "Pending:Wait"):
-                if one.fault != "no join" and self.now - one.launched >= BOOT_SECONDS:
-                    self._join(one, fleet)
-                elif self.now - one.launched >= 3 * BOOT_SECONDS:
-                    one.lifecycle = "Terminating:Wait"
+            for machine in (machine for machine in staying if machine.lifecycle == "Pending:Wait"):
+                if machine.fault != "no join" and self.now - machine.launched >= BOOT_SECONDS:
+                    self._join(machine, fleet)
+                elif self.now - machine.launched >= 3 * BOOT_SECONDS:
+                    machine.lifecycle = "Terminating:Wait"
             for _ in range(fleet.desired - len(staying)):
                 if fleet.fault == "no capacity" or set(fleet.zones) <= self.zones_down:
                     fleet.failed_at = EPOCH + self.now
@@ -218,18 +218,22 @@ class PlayedPools:
 
     def groups(self) -> dict[str, Group]:
         def listed(group: str) -> tuple[GroupInstance, ...]:
-            there = (one for one in self.machines.values() if one.group == group)
-            return tuple(GroupInstance(m.id, m.lifecycle, zone=m.zone, protected=m.protected) for m in there)
+            members = (machine for machine in self.machines.values() if machine.group == group)
+            return tuple(
+                GroupInstance(m.id, m.lifecycle, zone=m.zone, protected=m.protected) for m in members
+            )
 
         groups = [Group(name, 1, listed(name)) for name in (f"q-manager-{zone}-1" for zone in ZONES)]
-        for one in self.fleets.values():
-            group = Group(one.group, one.desired, listed(one.group), largest=one.most, smallest=one.least)
-            stopped = "by a user" if "Launch" in one.suspended else None
+        for fleet in self.fleets.values():
+            group = Group(
+                fleet.group, fleet.desired, listed(fleet.group), largest=fleet.most, smallest=fleet.least
+            )
+            stopped = "by a user" if "Launch" in fleet.suspended else None
             groups.append(
                 replace(
                     group,
-                    suspended=one.suspended | {"AZRebalance"},
-                    zones=one.zones,
+                    suspended=fleet.suspended | {"AZRebalance"},
+                    zones=fleet.zones,
                     launches_nothing=stopped,
                 )
             )
@@ -239,13 +243,13 @@ class PlayedPools:
 
     def snapshot(self) -> Snapshot:
         zones: dict[Any, dict[str, Instance]] = {zone: {} for zone in ZONES}
-        for one in self.machines.values():
-            # The steward labels a node by the address that EC2 gives.
-            address = None if one.fault == "no label" else one.address
-            zones[one.zone][one.id] = Instance(one.id, "running", address, one.zone)
+        for machine in self.machines.values():
+            # The steward matches a node to its instance by the EC2 address.
+            address = None if machine.fault == "no label" else machine.address
+            zones[machine.zone][machine.id] = Instance(machine.id, "running", address, machine.zone)
         leader = next(node.id for node in self.swarm.nodes.values() if node.manager and node.ready)
         nodes = tuple(
-            replace(read_node(one.raw()), leader=one.id == leader) for one in self.swarm.nodes.values()
+            replace(read_node(node.raw()), leader=node.id == leader) for node in self.swarm.nodes.values()
         )
         return Snapshot(
             now=self.now,
@@ -270,8 +274,8 @@ class PlayedPools:
             survive="zone",
             zones=ZONES,
             slots=tuple(PlannedSlot(f"manager-{zone}-1", zone, f"q-manager-{zone}-1") for zone in ZONES),
-            pools=tuple(PlannedPool(one.name, one.group, one.labels) for one in self.fleets.values()),
-            autoscaled=tuple(one.planned() for one in self.fleets.values() if one.autoscale),
+            pools=tuple(PlannedPool(fleet.name, fleet.group, fleet.labels) for fleet in self.fleets.values()),
+            autoscaled=tuple(fleet.planned() for fleet in self.fleets.values() if fleet.autoscale),
             pool_volumes=tuple(PoolVolumes(f.name, f.disposable, f.replicated) for f in self.fleets.values()),
             drain_seconds=120,
             listeners=(LISTENER,) if self.passes_check else (),
@@ -282,18 +286,20 @@ class PlayedPools:
         )
 
     def _ingress(self) -> IngressState:
-        """Returns the nodes with the label as targets; the others have been deregistered."""
+        """Return the labelled nodes as targets; the others have been deregistered."""
         if (passes := self.passes_check) is None:
             return IngressState()
-        there = (node for node in self.swarm.nodes.values() if "quorate.ingress" in node.labels)
-        return IngressState({"targets": {one.id: "healthy" if passes(one) else "unhealthy" for one in there}})
+        labelled = (node for node in self.swarm.nodes.values() if "quorate.ingress" in node.labels)
+        return IngressState(
+            {"targets": {node.id: "healthy" if passes(node) else "unhealthy" for node in labelled}}
+        )
 
     def _workload(self) -> Workload:
-        """Returns every service while any is concerned, which is more than the observer reads."""
+        """Return all services if any is affected, which is more than the observer reads."""
         marked = any("quorate.unneeded" in node.labels for node in self.swarm.nodes.values())
         moving = any("quorate.moving" in app.spec["Labels"] for app in self.swarm.apps.values())
-        ending = any(one.lifecycle == "Terminating:Wait" for one in self.machines.values())
-        apps = self.swarm.apps.values() if marked or moving or ending or self.requests.open else ()
+        terminating = any(machine.lifecycle == "Terminating:Wait" for machine in self.machines.values())
+        apps = self.swarm.apps.values() if marked or moving or terminating or self.requests.open else ()
         tasks = (read_task(task.raw()) for app in apps for task in app.tasks)
         return Workload(tuple(read_service(app.raw()) for app in apps), tuple(tasks))
 
@@ -303,7 +309,7 @@ class PlayedPools:
         self._applier.apply(self._last, decision)
         self.scaler.record(decision, self._applier.applied)
         self.collector.step(self._last, decision.refresh_inventories, 1)
-        self.warnings = "\n".join(one.message for one in decision.warnings)
+        self.warnings = "\n".join(warning.message for warning in decision.warnings)
         assert "skipped" not in self.warnings, self.warnings
         self.memory = decision.memory
         self._next_look, self._next_wake = self.now + decision.look_again, self.now + WAKE_SECONDS
@@ -346,7 +352,7 @@ class PlayedPools:
     def demand(self) -> Demand:
         apps = self.swarm.apps.values()
         tasks = [task.raw() for app in apps for task in app.tasks]
-        return read_demand([one.raw() for one in self.swarm.nodes.values()], [a.raw() for a in apps], tasks)
+        return read_demand([node.raw() for node in self.swarm.nodes.values()], [a.raw() for a in apps], tasks)
 
     def pending_tasks(self) -> tuple[PendingTask, ...]:
         return read_pending(t.raw() for app in self.swarm.apps.values() for t in app.tasks if t.node is None)
@@ -383,7 +389,7 @@ class PlayedPools:
     # AWS and the table, as the leader calls them
 
     def set_desired(self, group: str, desired: int) -> None:
-        (fleet,) = (one for one in self.fleets.values() if one.group == group)
+        (fleet,) = (fleet for fleet in self.fleets.values() if fleet.group == group)
         assert fleet.least <= desired <= fleet.most
         assert desired >= len(self.staying(fleet.name)), "AWS would choose an instance that ends"
         fleet.desired = desired
@@ -391,7 +397,7 @@ class PlayedPools:
 
     def end_instance(self, instance: str, *, replaced: bool) -> None:
         machine, node = self.machines[instance], self.swarm.nodes.get(instance)
-        (fleet,) = (one for one in self.fleets.values() if one.group == machine.group)
+        (fleet,) = (fleet for fleet in self.fleets.values() if fleet.group == machine.group)
         assert machine.lifecycle != "Terminating:Wait" and not machine.protected
         assert "Terminate" not in fleet.suspended and (replaced or fleet.desired > fleet.least)
         if node is not None:
@@ -402,7 +408,7 @@ class PlayedPools:
         self.calls.append((self.now, fleet.name, instance))
 
     def launch_failure(self, group: str, since: float) -> str:
-        (fleet,) = (one for one in self.fleets.values() if one.group == group)
+        (fleet,) = (fleet for fleet in self.fleets.values() if fleet.group == group)
         return "We currently do not have sufficient capacity" if fleet.failed_at >= since else ""
 
     def complete(self, hook: str, group: str, instance: str, result: str) -> None:

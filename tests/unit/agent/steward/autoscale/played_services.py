@@ -1,8 +1,8 @@
-"""Plays a swarm for the leader's scaling of services, second by second on a virtual clock.
+"""A simulated swarm for testing service autoscaling, one second at a time on a virtual clock.
 
-The real `ServiceScaler` and `SampleCollector` run against it. A task needs some seconds to start, the tasks
-that run share the demand up to their limit of one core, and a node answers with the mean since it was last
-asked. Each task has a node of its own.
+The real `ServiceScaler` and `SampleCollector` run against it. A task takes a few seconds to start, running
+tasks share the demand up to their limit of one core, and a node reports the mean since the last poll. Each
+task has its own node.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ LABELS = {"min": "1", "max": "30", "cpu": "60%"}
 
 
 def service(name: str = "web", replicas: int = 1, **labels: str) -> SwarmService:
-    """Returns a service with the usual labels and these; an empty one is left out."""
+    """Return a service with the default scale labels and these overrides. Empty values are omitted."""
     own = {f"quorate.scale.{key}": value for key, value in (LABELS | labels).items() if value}
     mode = {"Replicated": {"Replicas": replicas}}
     return SwarmService(
@@ -49,8 +49,8 @@ class PlayedTask:
     used: list[float] = field(default_factory=list)
 
 
-class AtOnce:
-    """A thread that has done its work when it is started."""
+class InlineThread:
+    """A fake thread that runs its target synchronously in `start`."""
 
     def __init__(self, target: Callable[[], None], **_: object) -> None:
         self.start = target
@@ -60,14 +60,15 @@ class AtOnce:
 
 
 class PlayedSwarm:
-    """`demand`: the cores that each service's clients ask for at a time. `writes`: time, service, count.
+    """A swarm that runs the real service scaler.
 
-    `room`: how many tasks of a service find a node. `says`: what a node answers in place of its CPU's use,
-    by its task's slot; None is no answer. `cut`: the engine commits nothing.
+    `demand`: the cores that each service needs at a given time. `writes`: (time, service, count) tuples.
+    `room`: how many tasks of a service can be scheduled. `says`: overrides a node's CPU sample, by task slot;
+    None means no response. `cut`: the engine cannot commit writes.
     """
 
     def __init__(self, monkeypatch: pytest.MonkeyPatch, *services: SwarmService) -> None:
-        self.services = {one.id: one for one in services}
+        self.services = {service.id: service for service in services}
         self.demand: Callable[[float], float] = lambda _: 0.0
         self.says: dict[int, str | None] = {}
         self.now, self.room, self.cut = 0.0, 1000, False
@@ -77,12 +78,12 @@ class PlayedSwarm:
         self._tasks: dict[tuple[str, int], PlayedTask] = {}
         self._stranded: set[str] = set()
         self._ids, self._event = count(), False
-        monkeypatch.setattr(collect_samples, "Thread", AtOnce)
+        monkeypatch.setattr(collect_samples, "Thread", InlineThread)
         monkeypatch.setattr(collect_samples, "fetch_pages", self._pages)
         self.elect()
 
     def elect(self) -> None:
-        """Has a new leader begin."""
+        """Start the term of a new leader."""
         journal: Any = Journal("test")
         journal.emit = lambda text, *_: self.said.append(text)
         engine: Any = SimpleNamespace(
@@ -93,14 +94,14 @@ class PlayedSwarm:
         self.scaler = ServiceScaler(engine, events, collector, log, lambda: self.now)
 
     def run(self, seconds: int, demand: float | None = None) -> int:
-        """Lets time pass, under this steady demand if one is given; returns the replicas of `web` then."""
+        """Advance the clock, with a constant demand if given, and return the replica count of `web`."""
         if demand is not None:
             self.demand = lambda _: demand
         for _ in range(seconds):
             self.now += 1
-            for one in self.services.values():
-                self._serve(one)
-            self.scaler.step([one.node for one in self._tasks.values()])
+            for service in self.services.values():
+                self._serve(service)
+            self.scaler.step([task.node for task in self._tasks.values()])
         return self.replicas
 
     @property
@@ -112,7 +113,7 @@ class PlayedSwarm:
         return self.scaler.reported[0].reason
 
     def change(self, spec: Any = None, *, replicas: int | None = None, update: str = "") -> None:
-        """Writes `web` as somebody else would."""
+        """Update `web` as another client would."""
         web = self.services["web"]
         spec = dict(spec or web.spec) | (
             {} if replicas is None else {"Mode": {"Replicated": {"Replicas": replicas}}}
@@ -120,38 +121,38 @@ class PlayedSwarm:
         self.services["web"] = replace(web, spec=spec, version=web.version + 1, update=update)
         self._updated(self.services["web"])
 
-    def _updated(self, one: SwarmService) -> None:
+    def _updated(self, service: SwarmService) -> None:
         """Remove surplus tasks, unassigned ones first. Like Swarm, never schedule those that remain."""
-        own = [it.task for (name, slot), it in self._tasks.items() if name == one.id and slot > 0]
-        for task in sorted(own, key=lambda task: (not task.node, task.slot))[one.replicas :]:
+        own = [played.task for (name, slot), played in self._tasks.items() if name == service.id and slot > 0]
+        for task in sorted(own, key=lambda task: (not task.node, task.slot))[service.replicas :]:
             if not task.node:
-                del self._tasks[one.id, task.slot]
+                del self._tasks[service.id, task.slot]
         self._stranded |= {task.id for task in own if not task.node}
         self._event = True
 
     def start_beside(self, slot: int) -> None:
-        """Gives a slot of `web` a second task, until `end` takes the slot below zero away."""
+        """Add a second task to a slot of `web`. Remove it by passing the negated slot to `end`."""
         self._tasks["web", -slot] = self._new_task(self.services["web"], slot)
 
     def end(self, slots: Iterable[int]) -> None:
-        """Ends these tasks of `web`; Swarm starts others."""
+        """Stop these tasks of `web`; Swarm starts replacements."""
         for slot in slots:
             del self._tasks["web", slot]
 
-    def _new_task(self, one: SwarmService, slot: int) -> PlayedTask:
+    def _new_task(self, service: SwarmService, slot: int) -> PlayedTask:
         name = f"t{next(self._ids)}"
         return PlayedTask(
-            ServiceTask(name, one.id, name, slot, "starting", template=one.template),
+            ServiceTask(name, service.id, name, slot, "starting", template=service.template),
             Node(name, name),
             self.now,
         )
 
-    def _serve(self, one: SwarmService) -> None:
-        slots = range(1, (one.replicas or 0) + 1)
-        for key in [key for key in self._tasks if key[0] == one.id and key[1] > len(slots)]:
+    def _serve(self, service: SwarmService) -> None:
+        slots = range(1, (service.replicas or 0) + 1)
+        for key in [key for key in self._tasks if key[0] == service.id and key[1] > len(slots)]:
             del self._tasks[key]
         for slot in slots:
-            played = self._tasks.get((one.id, slot)) or self._new_task(one, slot)
+            played = self._tasks.get((service.id, slot)) or self._new_task(service, slot)
             if slot > self.room or played.task.id in self._stranded:
                 task = replace(played.task, state="pending", node="", error="no suitable node")
                 played = PlayedTask(task, played.node, self.now)
@@ -159,8 +160,8 @@ class PlayedSwarm:
                 played.task = replace(played.task, state="starting", node=played.node.id, error="")
             elif played.task.state != "running" and self.now - played.born >= START_SECONDS:
                 played = PlayedTask(replace(played.task, state="running"), played.node, self.now)
-            self._tasks[one.id, slot] = played
-        running = [it for slot in slots if (it := self._tasks[one.id, slot]).task.state == "running"]
+            self._tasks[service.id, slot] = played
+        running = [it for slot in slots if (it := self._tasks[service.id, slot]).task.state == "running"]
         share = min(1.0, self.demand(self.now) / max(1, len(running)))
         for played in running:
             played.used.append(share)
@@ -175,22 +176,25 @@ class PlayedSwarm:
 
     def _list_tasks(self, services: Iterable[str], wanted: str) -> list[ServiceTask]:
         self.calls.append("tasks")
-        return [one.task for one in self._tasks.values() if one.task.service in services]
+        return [played.task for played in self._tasks.values() if played.task.service in services]
 
-    def _update(self, one: SwarmService, spec: dict[str, Any]) -> None:
+    def _update(self, service: SwarmService, spec: dict[str, Any]) -> None:
         if self.cut:
             raise Unknown("service update: the engine did not answer")
-        if one.version != self.services[one.id].version:
+        if service.version != self.services[service.id].version:
             raise EngineRefused("service update", 500, "update out of sequence")
-        before, after = (counted_spec(it, 0) for it in (self.services[one.id], replace(one, spec=spec)))
+        before, after = (
+            counted_spec(candidate, 0)
+            for candidate in (self.services[service.id], replace(service, spec=spec))
+        )
         assert before == after, "nothing but the count and its label is written"
-        self.services[one.id] = replace(one, spec=spec, version=one.version + 1, update="")
-        self.writes.append((self.now, one.id, spec["Mode"]["Replicated"]["Replicas"]))
-        self._updated(self.services[one.id])
+        self.services[service.id] = replace(service, spec=spec, version=service.version + 1, update="")
+        self.writes.append((self.now, service.id, spec["Mode"]["Replicated"]["Replicas"]))
+        self._updated(self.services[service.id])
 
     def _pages(self, addresses: Sequence[Any], *_: object) -> list[SimpleNamespace]:
         self.calls.append("samples")
-        on_node = {one.node.id: one for one in self._tasks.values()}
+        on_node = {played.node.id: played for played in self._tasks.values()}
         return [self._page(on_node[address.host]) for address in addresses]
 
     def _page(self, played: PlayedTask) -> SimpleNamespace:
@@ -198,6 +202,6 @@ class PlayedSwarm:
         cpu = self.says.get(played.task.slot, str(sum(used) / len(used)))
         series = {"cpu_cores": cpu, "age_seconds": self.now - played.born}
         text = "".join(
-            f'quorate_task_{name}{{task="{played.task.id}"}} {it}\n' for name, it in series.items()
+            f'quorate_task_{name}{{task="{played.task.id}"}} {value}\n' for name, value in series.items()
         )
         return SimpleNamespace(body=text.encode(), trouble="timed out" if cpu is None else "")

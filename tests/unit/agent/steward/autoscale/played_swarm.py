@@ -1,7 +1,7 @@
-"""A swarm with reservations for tests of pools. Its scheduler shares no code with `quorate.placement`.
+"""A swarm with reservations for pool tests. Its scheduler shares no code with `quorate.placement`.
 
-Services take their turns in a drawn order, as Swarm's is not defined. A task runs as soon as it has a node.
-One whose node no longer meets the constraints gets a successor, and ends once that one runs.
+Services are scheduled in random order, because Swarm's order is undefined. A task runs as soon as it has a
+node. If its node no longer meets the constraints, it stops once its replacement is running.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ GIB = 2**30
 
 @dataclass
 class Member:
-    """A node; it has the name of its instance. `cpus` in cores, `memory` in GiB."""
+    """A node, named after its instance. `cpus` is in cores and `memory` in GiB."""
 
     id: str
     address: str
@@ -82,7 +82,7 @@ class Replica:
 
 @dataclass(eq=False)
 class App:
-    """A service; `refused` stands for a filter of Swarm's that placement does not know."""
+    """A service. `refused` simulates a Swarm scheduling filter that `quorate.placement` does not model."""
 
     name: str
     spec: dict[str, Any]
@@ -101,19 +101,19 @@ class App:
     def suits(self, node: Member) -> bool:
         for constraint in self.spec["TaskTemplate"]["Placement"].get("Constraints") or ():
             key, value = constraint.replace("!=", "==").split("==")
-            there = node.id if key == "node.id" else node.labels.get(key.removeprefix("node.labels."))
-            if (there == value) == ("!=" in constraint):
+            actual = node.id if key == "node.id" else node.labels.get(key.removeprefix("node.labels."))
+            if (actual == value) == ("!=" in constraint):
                 return False
         return True
 
     def fits(self, node: Member) -> bool:
         cpus, memory = self.reserved
-        alone = "EndpointSpec" in self.spec or "Global" in self.spec["Mode"]
-        most = 1 if alone else self.spec["TaskTemplate"]["Placement"]["MaxReplicas"]
+        one_per_node = "EndpointSpec" in self.spec or "Global" in self.spec["Mode"]
+        limit = 1 if one_per_node else self.spec["TaskTemplate"]["Placement"]["MaxReplicas"]
         return (
             node.used_cpus + cpus <= node.cpus + 1e-9
             and node.used_memory + memory <= node.memory + 1e-9
-            and not (most and sum(task.app is self for task in node.tasks) >= most)
+            and not (limit and sum(task.app is self for task in node.tasks) >= limit)
         )
 
 
@@ -122,7 +122,7 @@ def reservations(cpus: float, memory: float) -> dict[str, Any]:
 
 
 class PlayedSwarm:
-    """`stopped`: tasks of replicated services that a drain has ended before their successors ran."""
+    """`stopped` counts replicated tasks that a drain stopped before their replacements were running."""
 
     def __init__(self, seed: int) -> None:
         self.nodes: dict[str, Member] = {}
@@ -145,7 +145,7 @@ class PlayedSwarm:
         labels: dict[str, str] | None = None,
         mounts: tuple[dict[str, Any], ...] = (),
     ) -> App:
-        """Creates a service, a global one without `replicas`, or gives one another spec."""
+        """Create or update a service. It is global if `replicas` is None."""
         placement = {"Constraints": [constraint] if constraint else [], "MaxReplicas": most_a_node}
         spec = {
             "Name": name,
@@ -170,7 +170,7 @@ class PlayedSwarm:
         return Counter(name for name, app in self.apps.items() for task in app.tasks if task.node is None)
 
     def schedule(self, utc: float) -> None:
-        """Brings every service as near to its spec as the nodes allow."""
+        """Reconcile every service with its spec, as far as the nodes allow."""
         if not self.changed:
             return
         self.changed = False
@@ -213,24 +213,24 @@ class PlayedSwarm:
             for node in self._open(app):
                 self._run(start(0), node)
             return
-        for task in [one for one in app.tasks if one.replaces and not outdated(one.replaces)]:
+        for task in [task for task in app.tasks if task.replaces and not outdated(task.replaces)]:
             self.end(task)
         wanted, slots = app.spec["Mode"]["Replicated"]["Replicas"], {task.slot for task in app.tasks}
         if len(slots) > wanted:
-            # Those go first that do not run, and then those of the nodes that have most.
+            # Remove pending tasks first, then tasks on the nodes that have the most.
             seen: Counter[str] = Counter()
             rank = {}
             for task in self._random.sample(app.tasks, len(app.tasks)):
                 seen[task.node.id if task.node else ""] += 1
                 rank[task.slot] = seen[task.node.id] if task.node else 10**9
             surplus = set(sorted(rank, key=rank.__getitem__)[wanted:])
-            for task in [one for one in app.tasks if one.slot in surplus]:
+            for task in [task for task in app.tasks if task.slot in surplus]:
                 self.end(task)
         free = (slot for slot in count(1) if slot not in slots)
         for _ in range(wanted - len(slots)):
             start(next(free))
         replaced = {task.replaces for task in app.tasks}
-        for task in [one for one in app.tasks if outdated(one) and one not in replaced]:
+        for task in [task for task in app.tasks if outdated(task) and task not in replaced]:
             start(task.slot, task)
 
     def _place(self, app: App) -> None:

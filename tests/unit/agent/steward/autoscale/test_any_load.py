@@ -1,4 +1,4 @@
-"""After any load nothing is pending that a pool could cure, and a load that stays moves no node."""
+"""After any load, no task that a pool could host stays pending, and a steady load causes no churn."""
 
 from __future__ import annotations
 
@@ -31,13 +31,15 @@ def two_pools(small: int, big: int, most: int, **headrooms: Any) -> tuple[Fleet,
     )
 
 
-def curable(cluster: PlayedPools) -> list[str]:
-    """Returns the pending services that a further node would take, by the played swarm's own filters."""
+def schedulable_on_new_node(cluster: PlayedPools) -> list[str]:
+    """Return the pending services that would fit on a new node, according to the simulated scheduler."""
     found = []
     for name in cluster.swarm.pending():
         app = cluster.swarm.apps[name]
         for fleet in cluster.fleets.values():
-            sizes = [sum(one.zone == zone for one in cluster.staying(fleet.name)) for zone in fleet.zones]
+            sizes = [
+                sum(machine.zone == zone for machine in cluster.staying(fleet.name)) for zone in fleet.zones
+            ]
             # Auto Scaling fills the emptier zones first, so a zone's next node may be several nodes away.
             for zone, size in zip(fleet.zones, sizes, strict=True):
                 needed = sum(max(0, size + 1 - other) for other in sizes)
@@ -59,7 +61,7 @@ def curable(cluster: PlayedPools) -> list[str]:
     headrooms=st.fixed_dictionaries({"headroom": st.booleans(), "zone_headroom": st.booleans()}),
     seed=st.integers(0, 99),
 )
-def test_after_any_load_nothing_curable_is_pending_no_task_was_stopped_and_the_pools_come_to_rest(
+def test_pools_fit_any_load_and_stabilize_without_stopping_a_task(
     services: list[dict[str, Any]],
     loads: list[tuple[list[int], int]],
     most: int,
@@ -74,10 +76,12 @@ def test_after_any_load_nothing_curable_is_pending_no_task_was_stopped_and_the_p
             cluster.swarm.scale(name, replicas)
         cluster.run(seconds)
     cluster.run(60 + 5 * BOOT_SECONDS)
-    assert not curable(cluster)
-    bought = [call for call in cluster.calls if isinstance(call[2], int)]
+    assert not schedulable_on_new_node(cluster)
+    scale_outs = [call for call in cluster.calls if isinstance(call[2], int)]
     cluster.run(1300)
-    assert [call for call in cluster.calls if isinstance(call[2], int)] == bought, "it buys what it gave back"
+    assert [call for call in cluster.calls if isinstance(call[2], int)] == scale_outs, (
+        "it buys what it gave back"
+    )
     assert cluster.swarm.stopped == 0
 
 
@@ -123,7 +127,7 @@ def test_the_leader_never_terminates_an_instance_with_data_or_protection(autosca
 
 
 def thousand_nodes(seed: int) -> PlayedPools:
-    """Returns 1,000 workers with 20,000 tasks of 200 services, under a leader that may act."""
+    """Return 1,000 workers with 20,000 tasks of 200 services, under a leader past its warm-up."""
     draw = random.Random(seed)
     cluster = PlayedPools(*two_pools(900, 100, 2000, headroom=True, zone_headroom=True), seed=seed)
     for number in range(200):
@@ -141,7 +145,7 @@ def thousand_nodes(seed: int) -> PlayedPools:
 
 @pytest.mark.part("autoscaling")
 @pytest.mark.parametrize("seed", [1, 2])
-def test_among_a_thousand_nodes_nothing_curable_stays_pending_after_a_drawn_load(seed: int) -> None:
+def test_a_thousand_nodes_scale_out_until_every_schedulable_task_runs(seed: int) -> None:
     cluster, draw = thousand_nodes(seed), random.Random(seed)
     assert sum(len(node.tasks) for node in cluster.workers()) == 20_000
     for name in draw.sample(sorted(cluster.swarm.apps), 60):

@@ -11,7 +11,7 @@ def idle(nodes=4, **fleet):
     return PlayedPools(Fleet(desired=nodes, zones=("a",), unneeded=20, **fleet))
 
 
-def test_a_global_service_keeps_its_volumes():
+def test_scale_in_keeps_nodes_with_volumes_of_a_global_service():
     cluster = idle()
     cluster.swarm.deploy("db", None, mounts=VOLUME)
     cluster.run(200)
@@ -21,7 +21,7 @@ def test_a_global_service_keeps_its_volumes():
 
 @pytest.mark.parametrize("sampler", ["", "HTTP status 404"], ids=["inventory", "older agent"])
 @pytest.mark.parametrize("removed", [False, True], ids=["scaled to 0", "removed"])
-def test_a_volume_outlives_its_tasks(sampler, removed):
+def test_scale_in_keeps_a_node_whose_volume_has_outlived_its_tasks(sampler, removed):
     cluster = idle()
     for node in cluster.workers():
         node.sampler = sampler
@@ -46,7 +46,7 @@ def test_a_volume_created_during_the_drain_cancels_it():
 
 
 @pytest.mark.parametrize("trouble", ["connection refused", "timed out", "HTTP status 503"])
-def test_a_node_whose_sampler_fails_is_not_taken_for_empty(trouble):
+def test_a_node_whose_sampler_fails_is_not_treated_as_empty(trouble):
     cluster = idle()
     cluster.run(10)
     node = cluster.workers()[0]
@@ -81,7 +81,7 @@ def test_a_read_only_bind_mount_does_not_keep_nodes():
     ids=["label", "pool"],
 )
 @pytest.mark.slow
-def test_replicas_go_one_at_a_time_and_two_copies_remain(labels, patterns):
+def test_nodes_with_replicated_data_are_removed_one_at_a_time_down_to_two(labels, patterns):
     cluster = idle(20, replicated=patterns)  # enough nodes for two drains at once
     cluster.swarm.deploy("db", None, mounts=VOLUME, labels=labels)
     cluster.run(5)

@@ -1,4 +1,4 @@
-"""Pools even out after a zone outage: successor first, and never at the cost of data."""
+"""Pools rebalance after a zone outage: the successor joins first, and no data is deleted."""
 
 from collections import Counter
 from dataclasses import replace
@@ -23,10 +23,10 @@ def after_outage(**fleet):
 
 
 def zones(cluster):
-    return "".join(sorted(one.zone for one in cluster.staying()))
+    return "".join(sorted(machine.zone for machine in cluster.staying()))
 
 
-def assert_at_rest(cluster):
+def assert_stable(cluster):
     assert cluster.sizes() == {"web": 6} and len(cluster.workers()) == 6
     assert not [node for node in cluster.workers() if "quorate.unneeded" in node.labels]
     assert cluster.swarm.stopped == 0 and not cluster.deleted
@@ -37,7 +37,7 @@ def test_each_successor_is_ready_before_a_node_is_drained(autoscale):
     cluster = after_outage(autoscale=autoscale)
     cluster.run(600, lambda: len(cluster.workers()) >= 6 or pytest.fail("capacity fell"))
     assert zones(cluster) == "aabbcc" and len(cluster.calls) == 4
-    assert_at_rest(cluster)
+    assert_stable(cluster)
 
 
 def test_a_pool_at_its_maximum_drains_first_if_its_tasks_fit():
@@ -48,16 +48,16 @@ def test_a_pool_at_its_maximum_drains_first_if_its_tasks_fit():
     cluster.swarm.scale("shop", 6)
     cluster.run(700)
     assert zones(cluster) == "aabbcc"
-    assert_at_rest(cluster)
+    assert_stable(cluster)
 
 
-def test_nodes_with_data_or_protection_stay_and_status_says_why():
+def test_nodes_with_data_or_protection_are_not_moved_and_status_explains_why():
     cluster = after_outage()
-    for one in cluster.staying():
-        if one.zone == "a":
-            cluster.swarm.nodes[one.id].volumes["db"] = ""
+    for machine in cluster.staying():
+        if machine.zone == "a":
+            cluster.swarm.nodes[machine.id].volumes["db"] = ""
         else:
-            one.protected = True
+            machine.protected = True
     cluster.run(300)
     assert (
         not cluster.calls
@@ -66,7 +66,7 @@ def test_nodes_with_data_or_protection_stay_and_status_says_why():
 
 
 @pytest.mark.parametrize("moment", ["launch", "pause", "drain"])
-def test_a_new_leader_finishes_the_move(moment):
+def test_a_new_leader_finishes_a_zone_rebalance(moment):
     cluster = after_outage()
     cluster.until(lambda: cluster.calls)
     (node,) = (node for node in cluster.workers() if "quorate.unneeded" in node.labels)
@@ -74,11 +74,11 @@ def test_a_new_leader_finishes_the_move(moment):
     cluster.elect()
     cluster.run(600)
     assert zones(cluster) == "aabbcc"
-    assert_at_rest(cluster)
+    assert_stable(cluster)
 
 
 @pytest.mark.parametrize("trouble", ["data", "stuck drain"])
-def test_a_move_that_fails_restores_the_size(trouble):
+def test_a_failed_zone_rebalance_restores_the_pool_size(trouble):
     cluster = after_outage()
     cluster.until(lambda: cluster.calls)
     (node,) = (node for node in cluster.workers() if "quorate.unneeded" in node.labels)
@@ -88,17 +88,17 @@ def test_a_move_that_fails_restores_the_size(trouble):
         cluster.swarm.apps["shop"].refused = True
     cluster.run(500)
     assert node in cluster.workers() and node.id in cluster.warnings
-    assert_at_rest(cluster)
+    assert_stable(cluster)
 
 
 @pytest.mark.parametrize("fault", ["no capacity", "no join"])
-def test_a_successor_that_never_arrives_costs_no_node(fault):
+def test_no_node_is_removed_if_its_successor_never_joins(fault):
     cluster = after_outage(fault=fault)
     before = cluster.workers()
     cluster.until(lambda: len(cluster.calls) == 2)
     cluster.run(100)
     assert cluster.workers() == before and "no successor joined" in cluster.warnings
-    assert_at_rest(cluster)
+    assert_stable(cluster)
 
 
 def test_moves_back_off_while_auto_scaling_avoids_the_empty_zone():
@@ -106,7 +106,7 @@ def test_moves_back_off_while_auto_scaling_avoids_the_empty_zone():
     cluster.zones_down.add("c")
     cluster.run(1800)
     assert Counter(call[2] for call in cluster.calls)[7] == 2 and "emptiest zone" in cluster.warnings
-    assert_at_rest(cluster)
+    assert_stable(cluster)
 
 
 @pytest.mark.parametrize("down", [False, True])
@@ -118,10 +118,10 @@ def test_nodes_leave_a_zone_that_was_removed_from_the_pool(down):
     cluster.fleets["web"].zones = ("a", "b")
     cluster.run(600)
     assert zones(cluster) == "aaabbb"
-    assert_at_rest(cluster)
+    assert_stable(cluster)
 
 
-def test_nothing_moves_during_the_outage_or_a_roll():
+def test_zones_are_not_rebalanced_during_an_outage_or_a_roll():
     outage, roll = after_outage(), after_outage()
     outage.lose_zone("c")
     roll.roll = Request("r", "roll", ("web",))
@@ -141,12 +141,12 @@ def test_a_size_set_by_an_operator_during_a_move_is_kept():
 def test_a_down_node_in_a_removed_zone_stays_if_an_operator_drained_it():
     cluster = PlayedPools(Fleet(desired=6, autoscale=False))
     cluster.run(5)
-    drained = next(one for one in cluster.staying() if one.zone == "c")
+    drained = next(machine for machine in cluster.staying() if machine.zone == "c")
     cluster.swarm.nodes[drained.id].availability = "drain"
     cluster.lose_zone("c")
     cluster.fleets["web"].zones = ("a", "b")
     cluster.run(100)
-    assert [one for one in cluster.staying() if one.zone == "c"] == [drained]
+    assert [machine for machine in cluster.staying() if machine.zone == "c"] == [drained]
     assert f"quorate cluster undrain {drained.id}" in cluster.warnings
 
 
@@ -159,7 +159,7 @@ def check_roll(cluster):
     return check_termination(view, request, Draft(cluster.now, cluster.memory))
 
 
-def test_a_roll_is_refused_while_a_move_has_raised_the_size():
+def test_a_roll_is_refused_while_a_zone_rebalance_has_raised_the_pool_size():
     cluster = after_outage()
     assert not check_roll(cluster).refused
     cluster.until(lambda: cluster.calls)

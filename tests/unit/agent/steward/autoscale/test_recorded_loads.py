@@ -1,4 +1,4 @@
-"""Loads of five shapes, through the leader's own code and through a replay: the count never oscillates."""
+"""The replica count never oscillates under typical load shapes, in the leader or in a replay."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from .played_services import LABELS, PlayedSwarm, service
 
 SECONDS = 2400
 SHAPES: dict[str, tuple[Callable[[float], float], int]] = {
-    # The cores that are asked for at a time, and how often that changes its direction or jumps.
+    # The demand in cores at a given time, and how often it jumps or changes direction.
     "step": (lambda at: 6.0 if 300 <= at < 1500 else 0.5, 2),
     "ramp": (lambda at: 0.5 + 8 * at / SECONDS, 1),
     "spike": (lambda at: 9.0 if 300 <= at < 320 else 1.0, 2),
@@ -29,14 +29,14 @@ SHAPES: dict[str, tuple[Callable[[float], float], int]] = {
 }
 
 
-def turns(counts: Sequence[int]) -> int:
-    """Counts how often a sequence goes up after it went down, or down after it went up."""
+def reversals(counts: Sequence[int]) -> int:
+    """Count how often a sequence changes direction."""
     ups = [later > count for count, later in pairwise(counts) if later != count]
-    return sum(one != other for one, other in pairwise(ups))
+    return sum(previous != other for previous, other in pairwise(ups))
 
 
 def follow(monkeypatch: pytest.MonkeyPatch, shape: str, noise: float = 0.0) -> list[int]:
-    """Returns the replicas of each second; the demand of each quarter of a minute is off by up to `noise`."""
+    """Return the replica count for each second. The demand deviates by up to `noise` every 15 seconds."""
     swarm = PlayedSwarm(monkeypatch, service(replicas=2, min="2", max="14"))
     swarm.demand = lambda at: SHAPES[shape][0](at) * random.Random(at // 15).uniform(1 - noise, 1 + noise)
     return [swarm.run(1) for _ in range(SECONDS)]
@@ -44,15 +44,15 @@ def follow(monkeypatch: pytest.MonkeyPatch, shape: str, noise: float = 0.0) -> l
 
 @pytest.mark.parametrize("noise", [0.0, 0.08])
 @pytest.mark.parametrize("shape", SHAPES)
-def test_the_count_follows_the_load_and_turns_no_more_often_than_that(
+def test_the_replica_count_reverses_direction_no_more_often_than_the_load(
     monkeypatch: pytest.MonkeyPatch, shape: str, noise: float
 ) -> None:
     load, changes = SHAPES[shape]
     counts = follow(monkeypatch, shape, noise)
-    assert turns(counts) <= changes
+    assert reversals(counts) <= changes
     assert 2 <= min(counts) < max(counts) <= 14
-    short = [at for at, count in enumerate(counts) if min(load(at), 14 * 0.6) > count * 0.6 * 1.25]
-    assert len(short) <= 0.1 * SECONDS, "it has too few replicas only while it catches up"
+    underprovisioned = [at for at, count in enumerate(counts) if min(load(at), 14 * 0.6) > count * 0.6 * 1.25]
+    assert len(underprovisioned) <= 0.1 * SECONDS, "it has too few replicas only while it catches up"
     for at in range(360, SECONDS, 30):
         highest = max(map(load, range(at - 360, at + 1)))
         assert counts[at] <= max(2, math.ceil(highest / 0.6 * 1.25)), (
@@ -60,7 +60,7 @@ def test_the_count_follows_the_load_and_turns_no_more_often_than_that(
         )
 
 
-def test_a_load_that_swings_faster_than_the_window_never_loses_a_replica(
+def test_a_load_that_oscillates_faster_than_the_window_causes_no_scale_in(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     counts = follow(monkeypatch, "fast sawtooth")
@@ -68,7 +68,7 @@ def test_a_load_that_swings_faster_than_the_window_never_loses_a_replica(
 
 
 @pytest.mark.parametrize("second", range(15))
-def test_replicas_are_asked_for_within_two_samples_of_a_step(
+def test_a_service_scales_out_within_two_samples_of_a_load_step(
     monkeypatch: pytest.MonkeyPatch, second: int
 ) -> None:
     swarm = PlayedSwarm(monkeypatch, service(replicas=4))
@@ -83,22 +83,23 @@ def test_replicas_are_asked_for_within_two_samples_of_a_step(
     targets=st.dictionaries(st.sampled_from(["cpu", "memory", "metric"]), st.integers(10, 150), min_size=1),
     window=st.integers(30, 900),
 )
-def test_a_replay_under_any_labels_keeps_its_bounds_and_turns_at_most_twice_for_a_change_of_load(
+def test_a_replay_respects_min_and_max_and_reverses_at_most_twice_per_load_change(
     shape: str, least: int, more: int, targets: dict[str, int], window: int
 ) -> None:
     load, changes = SHAPES[shape]
     labels = {
-        key: f"{it}%" if key != "metric" else f"http://:1/ n rate {it / 100}" for key, it in targets.items()
+        key: f"{target}%" if key != "metric" else f"http://:1/ n rate {target / 100}"
+        for key, target in targets.items()
     }
     rule = read_rule({**labels, "min": str(least), "max": str(least + more), "down-window": str(window)})
     points = tuple(LoadPoint(at, dict.fromkeys(targets, load(at))) for at in range(0, SECONDS, 15))
     counts = [step.replicas for step in replay_service(RecordedService("web", points), rule).steps]
     assert len(counts) == len(points)
     assert least <= min(counts) <= max(counts) <= least + more
-    assert turns(counts) <= 2 * changes
+    assert reversals(counts) <= 2 * changes
 
 
-def test_a_replay_of_what_the_leader_reported_comes_to_the_same_counts(
+def test_replaying_the_reported_load_reproduces_the_leaders_replica_counts(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     swarm = PlayedSwarm(monkeypatch, service(replicas=2))

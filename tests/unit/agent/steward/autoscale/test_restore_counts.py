@@ -55,7 +55,7 @@ def test_a_new_leader_keeps_the_count_that_a_redeploy_restores(monkeypatch, labe
     assert swarm.run(120) == 10, swarm.said
 
 
-def test_a_count_that_a_user_has_set_since_is_kept(monkeypatch):
+def test_a_count_that_a_user_sets_after_an_interrupted_redeploy_is_kept(monkeypatch):
     swarm = crowded(monkeypatch, **FIXED)
     reduce(swarm)
     swarm.change(replicas=6)
@@ -91,7 +91,7 @@ def test_an_invalid_label_is_removed_without_changing_the_count(monkeypatch, val
     assert swarm.run(SOON) == 10 and not swarm.services["web"].labels
 
 
-def test_a_count_that_the_scaler_has_just_chosen_is_not_raised_by_another_client(monkeypatch):
+def test_another_client_cannot_raise_a_count_that_the_scaler_just_chose(monkeypatch):
     swarm = PlayedSwarm(monkeypatch, service(replicas=1, min="2"))
     assert swarm.run(2) == 2
     swarm.change(replicas=3)

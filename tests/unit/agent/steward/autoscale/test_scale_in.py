@@ -1,4 +1,4 @@
-"""Nodes that are not needed are emptied and ended, and no task or zone pays for it."""
+"""Unneeded nodes are drained and terminated without disrupting tasks or zone balance."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from .played_pools import EPOCH, Fleet, PlayedPools
 
 
 def half_empty(*fleets: Fleet, tasks: int = 4) -> PlayedPools:
-    """Returns a cluster whose leader has just become old enough; six nodes have room for twelve tasks."""
+    """Return a cluster whose leader has just finished its warm-up. Its six nodes fit twelve tasks."""
     cluster = PlayedPools(*fleets or (Fleet(desired=6),))
     cluster.swarm.deploy("shop", tasks, cpus=1)
     cluster.run(60)
@@ -34,23 +34,23 @@ def in_mid_drain(availability: str = "pause") -> PlayedPools:
     return cluster
 
 
-def as_before(cluster: PlayedPools, nodes: int = 6) -> bool:
-    """Says whether every node takes tasks, and nothing of a drain is left anywhere."""
+def is_unchanged(cluster: PlayedPools, nodes: int = 6) -> bool:
+    """Return whether every node is active and no trace of a drain remains."""
     moving = [app for app in cluster.swarm.apps.values() if "quorate.moving" in app.spec["Labels"]]
     return len(cluster.workers()) == nodes and not (marked(cluster) or moving or cluster.calls)
 
 
-def test_after_ten_minutes_nodes_go_until_one_more_would_leave_a_zones_loss_uncovered() -> None:
+def test_scale_in_starts_after_ten_minutes_and_keeps_capacity_for_a_zone_loss() -> None:
     cluster = half_empty()
     cluster.run(590)
-    assert as_before(cluster) and "3 nodes unneeded, the first for 5" in cluster.said()
+    assert is_unchanged(cluster) and "3 nodes unneeded, the first for 5" in cluster.said()
 
-    def level() -> None:
-        zones = Counter(dict.fromkeys("abc", 0)) + Counter(one.zone for one in cluster.staying())
+    def assert_balanced() -> None:
+        zones = Counter(dict.fromkeys("abc", 0)) + Counter(machine.zone for machine in cluster.staying())
         assert max(zones.values()) - min(zones[zone] for zone in "abc") <= 1
         assert not cluster.swarm.pending() or marked(cluster)
 
-    cluster.run(700, level)
+    cluster.run(700, assert_balanced)
     assert cluster.sizes() == {"web": 3} and cluster.swarm.stopped == 0
     assert (
         "with one node fewer, losing " in cluster.said() and "tasks of shop unschedulable" in cluster.said()
@@ -61,8 +61,8 @@ def test_after_ten_minutes_nodes_go_until_one_more_would_leave_a_zones_loss_unco
     assert not cluster.swarm.pending()
 
 
-def test_a_node_that_is_unneeded_only_together_with_later_ones_does_not_end_before_them() -> None:
-    """Two of eight nodes may go. Without the first alone, the loss of zone c would leave a task pending."""
+def test_scale_in_removes_nodes_in_an_order_that_always_tolerates_a_zone_loss() -> None:
+    """Two of eight nodes are unneeded. With only the first removed, losing zone c leaves a task pending."""
     cluster = PlayedPools(Fleet(zone_headroom=True), seed=88)
     cluster.swarm.deploy("s0", 3, cpus=1, most_a_node=1)
     cluster.swarm.deploy("s1", 3, cpus=0.5)
@@ -72,9 +72,9 @@ def test_a_node_that_is_unneeded_only_together_with_later_ones_does_not_end_befo
     assert cluster.sizes() == {"web": 6} and not marked(cluster) and cluster.swarm.stopped == 0
 
 
-def test_osparc_5827_a_node_is_drained_and_off_the_swarms_list_before_its_instance_ends() -> None:
+def test_osparc_5827_a_node_is_drained_and_removed_before_its_instance_terminates() -> None:
     cluster = half_empty()
-    cluster.swarm.deploy("logs", None)  # even a node that is idle holds addresses of overlay networks
+    cluster.swarm.deploy("logs", None)  # even an idle node holds overlay network addresses
     states: dict[str, list[str]] = {node.id: [] for node in cluster.workers()}
 
     def watch() -> None:
@@ -113,34 +113,34 @@ def protect_all(cluster: PlayedPools) -> None:
     ],
     ids=["min", "suspended", "protected", "held"],
 )
-def test_nomad_911_no_node_is_drained_that_its_group_would_not_let_go(
+def test_nomad_911_a_node_is_not_drained_if_its_group_cannot_terminate_it(
     forbid: Callable[[PlayedPools], None], words: str
 ) -> None:
     cluster = half_empty(Fleet(desired=6, unneeded=30))
     forbid(cluster)
-    cluster.run(90, lambda: as_before(cluster) or pytest.fail("a drain has begun"))
+    cluster.run(90, lambda: is_unchanged(cluster) or pytest.fail("a drain has begun"))
     assert words in cluster.said()
 
     late = in_mid_drain()
     forbid(late)
-    late.until(lambda: as_before(late), 30)
+    late.until(lambda: is_unchanged(late), 30)
 
 
-def test_nomad_672_a_node_that_drains_for_ever_stops_neither_buying_nor_giving_back() -> None:
+def test_nomad_672_a_stuck_drain_blocks_neither_scale_out_nor_scale_in() -> None:
     cluster = PlayedPools(Fleet("batch", 1, autoscale=False), Fleet(desired=6, unneeded=10))
     held = {"quorate.drain": "hold"}
     cluster.swarm.deploy("job", 1, constraint="node.labels.quorate.pool==batch", labels=held)
     cluster.swarm.deploy("shop", 4, cpus=1, constraint="node.labels.quorate.pool==web")
     cluster.run(5)
-    (ending,) = cluster.staying("batch")
-    ending.lifecycle = "Terminating:Wait"
+    (terminating,) = cluster.staying("batch")
+    terminating.lifecycle = "Terminating:Wait"
     cluster.until(lambda: cluster.sizes()["web"] == 3, 100)
     cluster.swarm.scale("shop", 8)
     cluster.until(lambda: cluster.sizes()["web"] == 4, 15)
-    assert cluster.swarm.nodes[ending.id].availability == "pause", "it was draining all the time"
+    assert cluster.swarm.nodes[terminating.id].availability == "pause", "it was draining all the time"
 
 
-def test_nomad_272_giving_back_does_not_delay_buying_nor_does_a_purchase_delay_another_pool() -> None:
+def test_nomad_272_scale_in_and_scale_out_do_not_delay_each_other() -> None:
     cluster = PlayedPools(Fleet("gpu", 0, labels={"gpu": "yes"}, price=3), Fleet(desired=6))
     cluster.swarm.deploy("shop", 4, cpus=1, constraint="node.labels.gpu!=yes")
     cluster.run(630)
@@ -150,7 +150,7 @@ def test_nomad_272_giving_back_does_not_delay_buying_nor_does_a_purchase_delay_a
     assert cluster.until(lambda: cluster.sizes()["web"] == 4) <= 10
 
 
-def test_a_moment_of_need_begins_the_ten_minutes_anew() -> None:
+def test_a_brief_load_spike_restarts_the_scale_in_timer() -> None:
     cluster = half_empty()
     cluster.run(500)
     cluster.swarm.scale("shop", 8)
@@ -160,33 +160,33 @@ def test_a_moment_of_need_begins_the_ten_minutes_anew() -> None:
 
 
 @pytest.mark.parametrize("availability", ["pause", "drain"])
-def test_a_node_that_is_needed_again_in_mid_drain_comes_back_and_none_is_bought(availability: str) -> None:
+def test_a_draining_node_that_is_needed_again_is_reactivated_instead_of_replaced(availability: str) -> None:
     cluster = in_mid_drain(availability)
     cluster.swarm.scale("shop", 12)
     cluster.run(30)
-    assert as_before(cluster) and not cluster.swarm.pending()
+    assert is_unchanged(cluster) and not cluster.swarm.pending()
     assert "cancelled the removal" in cluster.said() and "it is needed again" in cluster.said()
 
 
 @pytest.mark.parametrize("availability", ["pause", "drain"])
-def test_a_new_leader_gives_its_tasks_back_to_a_node_that_the_killed_one_was_emptying(
+def test_a_new_leader_cancels_the_scale_in_drain_of_its_predecessor(
     availability: str,
 ) -> None:
     cluster = in_mid_drain(availability)
     cluster.elect()
     cluster.run(20)
-    assert as_before(cluster)
+    assert is_unchanged(cluster)
     assert cluster.until(lambda: cluster.calls) >= 40 + 90 and cluster.swarm.stopped == 0
 
 
-def test_a_leader_that_is_cut_off_ends_no_instance() -> None:
+def test_a_partitioned_leader_terminates_no_instance() -> None:
     cluster = in_mid_drain("drain")
     cluster.cut_off = True
     cluster.run(60)
     assert not cluster.calls
 
 
-def test_an_instance_is_ended_once_although_aws_shows_it_in_service_for_a_while() -> None:
+def test_an_instance_is_terminated_once_although_aws_still_lists_it_in_service() -> None:
     cluster = in_mid_drain("drain")
     cluster.stale_groups = cluster.groups()
     cluster.until(lambda: cluster.calls)
@@ -236,15 +236,17 @@ def silence_three(cluster: PlayedPools) -> None:
     ],
     ids=["zone", "silent"],
 )
-def test_giving_back_halts_and_says_why(trouble: Callable[[PlayedPools], None], words: str) -> None:
+def test_scale_in_pauses_during_an_outage_and_reports_the_reason(
+    trouble: Callable[[PlayedPools], None], words: str
+) -> None:
     cluster = half_empty(Fleet(desired=8, unneeded=60), tasks=2)
     cluster.run(30)
     trouble(cluster)
     cluster.run(200)
-    assert as_before(cluster, 8) and f"scale-in is paused: {words}" in cluster.scaler.notes
+    assert is_unchanged(cluster, 8) and f"scale-in is paused: {words}" in cluster.scaler.notes
 
 
-def test_a_node_that_an_operator_drains_in_the_same_moment_stays_drained_and_is_not_ended() -> None:
+def test_scale_in_leaves_a_node_alone_once_an_operator_drains_it() -> None:
     cluster = in_mid_drain()
     (node,) = marked(cluster)
     cluster.requests = Requests(Request("r", "drain", (node,)))
@@ -252,7 +254,7 @@ def test_a_node_that_an_operator_drains_in_the_same_moment_stays_drained_and_is_
     assert cluster.swarm.nodes[node].availability == "drain" and node not in marked(cluster)
 
 
-def test_a_node_stays_whose_task_would_stop_for_a_moment_and_the_report_names_the_service() -> None:
+def test_scale_in_keeps_a_node_whose_drain_causes_downtime_and_names_the_service() -> None:
     cluster = PlayedPools(Fleet(desired=4, zones=("a",)))
     cluster.swarm.deploy("mail", 1, order="stop-first")
     cluster.run(750)
@@ -260,24 +262,24 @@ def test_a_node_stays_whose_task_would_stop_for_a_moment_and_the_report_names_th
     assert "1 node cannot be drained without downtime: mail, because it has one replica" in cluster.said()
 
 
-def test_a_deploy_is_waited_for_and_costs_no_further_ten_minutes() -> None:
+def test_scale_in_waits_for_a_deploy_without_restarting_its_timer() -> None:
     cluster = half_empty(tasks=6)
     cluster.swarm.apps["shop"].update = "updating"
     cluster.run(700)
-    assert as_before(cluster)
+    assert is_unchanged(cluster)
     cluster.swarm.apps["shop"].update = "completed"
     cluster.until(lambda: cluster.calls, 40)
 
 
-def test_a_drain_whose_tasks_do_not_arrive_is_called_off_and_stops_none() -> None:
+def test_scale_in_is_cancelled_without_downtime_if_moved_tasks_do_not_start() -> None:
     cluster = half_empty(Fleet(desired=6, unneeded=30), tasks=6)
     cluster.swarm.apps["shop"].refused = True
     cluster.until(lambda: marked(cluster))
-    cluster.until(lambda: as_before(cluster), 140)
+    cluster.until(lambda: is_unchanged(cluster), 140)
     assert cluster.swarm.stopped == 0 and ": timed out after 120 s" in cluster.said()
 
 
-def test_the_dearest_pool_gives_back_first_and_a_pool_without_autoscale_never() -> None:
+def test_the_costliest_pool_scales_in_first_and_a_fixed_pool_never_does() -> None:
     one_zone = Fleet(zones=("a",))
     fleets = (
         replace(one_zone, name="dear", price=0.3),
@@ -289,14 +291,14 @@ def test_the_dearest_pool_gives_back_first_and_a_pool_without_autoscale_never() 
     assert cluster.sizes() == {"dear": 0, "web": 1, "fixed": 2}
 
 
-def test_a_node_takes_tasks_again_when_autoscale_is_switched_off_in_mid_drain() -> None:
+def test_disabling_autoscale_during_a_drain_reactivates_the_node() -> None:
     cluster = in_mid_drain("drain")
     cluster.fleets["web"].autoscale = False
-    cluster.until(lambda: as_before(cluster), 10)
+    cluster.until(lambda: is_unchanged(cluster), 10)
     assert not cluster.scaler.reported
 
 
-def test_behind_a_load_balancer_a_node_serves_out_the_delay_and_the_only_healthy_target_stays() -> None:
+def test_scale_in_waits_for_deregistration_and_keeps_the_last_healthy_target() -> None:
     cluster = PlayedPools(Fleet(zones=("a",), unneeded=30))
     first, second = cluster.workers()
     cluster.passes_check = lambda node: node is first
@@ -307,14 +309,14 @@ def test_behind_a_load_balancer_a_node_serves_out_the_delay_and_the_only_healthy
     assert "listener http, because it has no other healthy target" in cluster.said()
 
 
-def test_a_service_leaves_many_nodes_one_after_the_other_and_none_of_its_tasks_is_stopped() -> None:
+def test_scale_in_moves_a_service_off_many_nodes_in_turn_without_downtime() -> None:
     cluster = PlayedPools(Fleet(desired=9, zones=("a",), unneeded=30))
     cluster.swarm.deploy("shop", 9)
     assert cluster.until(lambda: cluster.sizes() == {"web": 1}) < 150
     assert cluster.swarm.stopped == 0 and "cancelled the removal" not in cluster.said()
 
 
-def test_a_node_is_not_drained_by_force_where_deploys_undo_every_move() -> None:
+def test_scale_in_does_not_force_a_drain_when_deploys_keep_reverting_its_moves() -> None:
     cluster = half_empty(Fleet(desired=6, unneeded=30), tasks=6)
     cluster.run(60, lambda: cluster.swarm.deploy("shop", 6, cpus=1))
     assert cluster.swarm.stopped == 0 and not cluster.calls

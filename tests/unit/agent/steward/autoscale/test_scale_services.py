@@ -1,4 +1,4 @@
-"""The leader writes a service's count when it may, whatever befalls leader, nodes and service meanwhile."""
+"""The leader scales services safely through leader changes, node failures and concurrent updates."""
 
 from __future__ import annotations
 
@@ -20,17 +20,17 @@ from .played_services import TEMPLATE, PlayedSwarm, service
 
 @pytest.fixture
 def swarm(monkeypatch: pytest.MonkeyPatch) -> PlayedSwarm:
-    """Six replicas that have been on their target for a while."""
+    """Return six replicas whose load has been on target for a full window."""
     swarm = PlayedSwarm(monkeypatch, service(replicas=6))
     assert swarm.run(400, demand=3.6) == 6
     return swarm
 
 
-def with_spec(one: SwarmService, **keys: Any) -> SwarmService:
-    return replace(one, spec={**one.spec, **keys})
+def with_spec(service: SwarmService, **keys: Any) -> SwarmService:
+    return replace(service, spec={**service.spec, **keys})
 
 
-def test_a_decision_is_one_line_with_its_numbers(swarm: PlayedSwarm) -> None:
+def test_a_scaling_decision_is_logged_in_one_line_with_its_numbers(swarm: PlayedSwarm) -> None:
     swarm.run(6)  # to the end of a sample
     assert swarm.run(20, demand=5.4) == 9
     assert swarm.said == ["scale service web: 6 -> 9 replicas: cpu is 90% (target 60%) on 6 tasks: needs 9"]
@@ -40,7 +40,7 @@ def test_a_decision_is_one_line_with_its_numbers(swarm: PlayedSwarm) -> None:
     assert web.reason == "cpu is 60% (target 60%) on 9 tasks: within 10%"
 
 
-def test_without_scale_labels_the_services_are_listed_once_a_minute_and_no_node_is_asked(
+def test_without_scale_labels_services_are_listed_once_a_minute_and_not_sampled(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     swarm = PlayedSwarm(monkeypatch, service(min="", max="", cpu=""))
@@ -48,7 +48,7 @@ def test_without_scale_labels_the_services_are_listed_once_a_minute_and_no_node_
     assert (swarm.calls, swarm.scaler.reported, swarm.scaler.notes) == (["services"] * 10, (), ())
 
 
-def test_a_service_that_loses_its_labels_keeps_its_count_and_leaves_the_report(swarm: PlayedSwarm) -> None:
+def test_a_service_without_scale_labels_keeps_its_count_and_is_no_longer_reported(swarm: PlayedSwarm) -> None:
     swarm.change(service(min="", max="", cpu="").spec, replicas=3)
     assert swarm.run(60, demand=9) == 3
     assert (swarm.scaler.reported, swarm.scaler.notes) == ((), ())
@@ -70,7 +70,7 @@ ON_CONTAINERS = {**TEMPLATE, "ContainerSpec": {"Labels": {"quorate.scale.max": "
         ),
     ],
 )
-def test_a_wrong_label_is_said_once_changes_nothing_and_holds_up_no_other_service(
+def test_an_invalid_scale_label_is_logged_once_and_skips_only_its_own_service(
     monkeypatch: pytest.MonkeyPatch, wrong: SwarmService, said: str
 ) -> None:
     swarm = PlayedSwarm(monkeypatch, wrong, service("api"))
@@ -86,7 +86,9 @@ def test_a_wrong_label_is_said_once_changes_nothing_and_holds_up_no_other_servic
 @pytest.mark.parametrize(
     "state", ["updating", "paused", "rollback_started", "rollback_paused", "rollback_completed"]
 )
-def test_a_service_is_left_alone_for_as_long_as_its_update_is(swarm: PlayedSwarm, state: str) -> None:
+def test_a_service_is_not_scaled_while_its_update_or_rollback_is_active(
+    swarm: PlayedSwarm, state: str
+) -> None:
     swarm.change(update=state)
     assert swarm.run(120, demand=5.4) == 6
     assert swarm.reason.startswith("autoscaling is paused because ") and swarm.reason.endswith("needs 9")
@@ -94,7 +96,7 @@ def test_a_service_is_left_alone_for_as_long_as_its_update_is(swarm: PlayedSwarm
     assert swarm.run(2) == 9
 
 
-def test_an_update_that_swarm_has_not_named_yet_keeps_the_spec_that_it_would_roll_back_to(
+def test_scaling_waits_for_an_update_that_has_no_update_status_yet(
     swarm: PlayedSwarm,
 ) -> None:
     newer = {**TEMPLATE, "ContainerSpec": {"Image": "web:2"}}
@@ -110,7 +112,7 @@ def test_an_update_that_swarm_has_not_named_yet_keeps_the_spec_that_it_would_rol
         (replacing_spec, "renew registry credentials"),
     ],
 )
-def test_a_service_is_left_alone_while_another_part_of_the_steward_has_it_in_hand(
+def test_a_service_is_not_scaled_during_a_drain_rebalance_or_login_renewal(
     swarm: PlayedSwarm, take: Callable[[SwarmService], Any], said: str
 ) -> None:
     swarm.change(take(swarm.services["web"]))
@@ -120,7 +122,7 @@ def test_a_service_is_left_alone_while_another_part_of_the_steward_has_it_in_han
     assert swarm.run(2) > 6
 
 
-def test_the_replica_that_a_level_adds_is_no_decision_to_restore(swarm: PlayedSwarm) -> None:
+def test_the_scaler_does_not_restore_the_temporary_replica_of_a_rebalance(swarm: PlayedSwarm) -> None:
     swarm.change(widened_spec(swarm.services["web"]))
     swarm.elect()
     swarm.run(10)
@@ -128,7 +130,7 @@ def test_the_replica_that_a_level_adds_is_no_decision_to_restore(swarm: PlayedSw
     assert swarm.run(60) == 6 and swarm.writes == []
 
 
-def test_a_service_is_left_alone_while_a_slot_has_two_tasks(swarm: PlayedSwarm) -> None:
+def test_a_service_is_not_scaled_while_a_slot_has_two_tasks(swarm: PlayedSwarm) -> None:
     swarm.start_beside(1)
     assert swarm.run(60, demand=5.4) == 6 and "a task is being replaced" in swarm.reason
     swarm.end([-1])
@@ -136,9 +138,7 @@ def test_a_service_is_left_alone_while_a_slot_has_two_tasks(swarm: PlayedSwarm) 
 
 
 @pytest.mark.parametrize("deployed", [0, 2, 20])
-def test_the_count_that_a_deploy_resets_is_restored_at_the_next_look(
-    swarm: PlayedSwarm, deployed: int
-) -> None:
+def test_a_count_that_a_deploy_resets_is_restored_at_the_next_poll(swarm: PlayedSwarm, deployed: int) -> None:
     swarm.change(replicas=deployed)
     assert swarm.run(1) == 6
     assert (
@@ -147,7 +147,7 @@ def test_the_count_that_a_deploy_resets_is_restored_at_the_next_look(
     assert swarm.run(400) == 6 and len(swarm.writes) == 1
 
 
-def test_a_deploy_in_mid_scale_is_waited_for_and_the_scaling_goes_on_from_its_last_decision(
+def test_scaling_pauses_during_a_deploy_and_resumes_from_its_last_decision(
     swarm: PlayedSwarm,
 ) -> None:
     while swarm.run(1, demand=12) == 6:
@@ -165,23 +165,23 @@ def test_a_deploy_that_lowers_max_is_not_undone(swarm: PlayedSwarm) -> None:
     assert swarm.run(1) == 4 and swarm.said[-1].endswith("max is 4")
 
 
-def test_a_write_never_goes_over_one_that_came_after_the_look(swarm: PlayedSwarm) -> None:
+def test_the_scaler_never_overwrites_an_update_made_after_its_poll(swarm: PlayedSwarm) -> None:
     swarm.demand = lambda _: 6.0
     while not (swarm.scaler.collector.busy and swarm.now > 415):
         swarm.run(1)
     before = len(swarm.writes)
-    swarm.services["web"] = replace(service(replicas=3, max="3"), version=99)  # its event is still to come
+    swarm.services["web"] = replace(service(replicas=3, max="3"), version=99)  # its event is yet to arrive
     assert swarm.run(60) == 3 and len(swarm.writes) == before
 
 
-def test_a_new_leader_goes_down_only_after_one_full_window(swarm: PlayedSwarm) -> None:
+def test_a_new_leader_scales_a_service_in_only_after_a_full_window(swarm: PlayedSwarm) -> None:
     assert swarm.run(280, demand=0.5) == 6
     swarm.elect()
     assert swarm.run(299) == 6
     assert swarm.run(17) == 1
 
 
-def test_a_new_leader_goes_up_at_once(swarm: PlayedSwarm) -> None:
+def test_a_new_leader_scales_a_service_out_immediately(swarm: PlayedSwarm) -> None:
     swarm.run(6)
     swarm.cut = True
     swarm.run(60, demand=5.4)
@@ -191,7 +191,7 @@ def test_a_new_leader_goes_up_at_once(swarm: PlayedSwarm) -> None:
     assert swarm.replicas == 9
 
 
-def test_a_leader_that_is_cut_off_records_no_decision_and_undoes_none_of_its_successor(
+def test_a_partitioned_leader_records_no_decision_and_reverts_no_later_count(
     swarm: PlayedSwarm,
 ) -> None:
     swarm.cut = True
@@ -202,16 +202,16 @@ def test_a_leader_that_is_cut_off_records_no_decision_and_undoes_none_of_its_suc
     assert swarm.run(60) == 10 and swarm.scaler.notes == ()
 
 
-def test_no_sample_at_all_changes_nothing_and_is_said(swarm: PlayedSwarm) -> None:
+def test_a_service_without_samples_keeps_its_count_and_is_reported(swarm: PlayedSwarm) -> None:
     swarm.says = dict.fromkeys(range(1, 7))
     assert swarm.run(900, demand=0) == 6
     note = "service web: cannot scale on cpu because no task has a sample"
     assert note in swarm.scaler.notes and swarm.said == [note]
-    assert any("timed out" in one for one in swarm.scaler.notes)
+    assert any("timed out" in note for note in swarm.scaler.notes)
 
 
 @pytest.mark.parametrize("answer", [None, "NaN", "+Inf", "-1", "1e300", "2.5", "many"])
-def test_a_node_whose_sample_is_late_or_absurd_neither_raises_the_count_nor_lets_it_fall_far(
+def test_missing_or_invalid_samples_prevent_scale_out_and_limit_scale_in(
     swarm: PlayedSwarm, answer: str | None
 ) -> None:
     swarm.says = {1: answer, 2: answer}
@@ -220,7 +220,7 @@ def test_a_node_whose_sample_is_late_or_absurd_neither_raises_the_count_nor_lets
     assert "2 without a sample assumed on target" in swarm.reason
 
 
-def test_a_node_that_lies_moves_the_count_within_min_and_max_alone(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_false_samples_cannot_move_the_count_outside_min_and_max(monkeypatch: pytest.MonkeyPatch) -> None:
     reserved = {**TEMPLATE, "Resources": {"Reservations": {"NanoCPUs": 10**8}}}
     swarm = PlayedSwarm(monkeypatch, with_spec(service(replicas=2, min="2", max="12"), TaskTemplate=reserved))
     swarm.says = {1: "2000"}
@@ -230,16 +230,16 @@ def test_a_node_that_lies_moves_the_count_within_min_and_max_alone(monkeypatch: 
     assert [count for _, _, count in swarm.writes] == [4, 8, 12, 2]
 
 
-def test_a_zone_lost_under_load_takes_no_replica_away_and_asks_for_none_twice(swarm: PlayedSwarm) -> None:
+def test_losing_a_zone_under_load_does_not_change_the_replica_count(swarm: PlayedSwarm) -> None:
     swarm.says = {5: None, 6: None}
     swarm.run(20)
-    swarm.room = 4  # Swarm has given the nodes up, and the others are full
+    swarm.room = 4  # Swarm has marked the nodes down, and the others are full
     assert swarm.run(600) == 6
     swarm.room, swarm.says = 1000, {}
     assert swarm.run(600) == 6 and swarm.writes == []
 
 
-def test_tasks_that_find_no_node_do_not_drive_the_count_to_max_and_go_when_the_load_does(
+def test_pending_tasks_do_not_drive_the_count_to_max_and_go_when_load_drops(
     swarm: PlayedSwarm,
 ) -> None:
     swarm.room = 6
@@ -258,14 +258,14 @@ def test_pending_tasks_start_although_the_count_changed_while_they_waited(swarm,
     assert [task.state for task in swarm.scaler.engine.tasks(["web"], "running")] == ["running"] * count
 
 
-def test_many_services_are_written_in_turns(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_updates_to_many_services_are_spread_over_several_steps(monkeypatch: pytest.MonkeyPatch) -> None:
     others = [service(f"api{n}", min="2") for n in range(2 * MOST_WRITES)]
     swarm = PlayedSwarm(monkeypatch, service(min="2"), *others)
     assert swarm.run(3) == 2
     assert [at for at, _, _ in swarm.writes] == [1] * MOST_WRITES + [2] * MOST_WRITES + [3]
 
 
-def test_load_is_a_share_of_the_limit_else_of_the_reservation_and_counts_after_the_start_period() -> None:
+def test_load_is_relative_to_limit_or_reservation_and_ignores_the_start_period() -> None:
     template = {
         "ContainerSpec": {"Healthcheck": {"StartPeriod": 60 * 10**9}},
         "Resources": {
@@ -284,10 +284,10 @@ def test_load_is_a_share_of_the_limit_else_of_the_reservation_and_counts_after_t
 def test_an_unexpected_error_skips_only_its_own_service(monkeypatch, step):
     original = getattr(scale_services, step)
 
-    def crash_on_one(one, *arguments):
-        if one.name == "odd":
+    def crash_on_one(service, *arguments):
+        if service.name == "odd":
             raise KeyError("secret")
-        return original(one, *arguments)
+        return original(service, *arguments)
 
     monkeypatch.setattr(scale_services, step, crash_on_one)
     swarm = PlayedSwarm(monkeypatch, service(replicas=6), service("odd"))

@@ -102,18 +102,18 @@ def test_a_termination_needs_a_fresh_inventory_without_data(action):
     ],
     ids=["scale-out", "worker", "failed launch", "retained", "terminated", "forgotten", "teardown"],
 )
-def test_an_exemption_applies_even_to_an_instance_with_data(action, change):
+def test_an_exempt_termination_is_cleared_even_for_an_instance_with_data(action, change):
     assert cleared(action, snapshot(**change))
 
 
 @pytest.mark.parametrize("change", [{"unknown_zones": ["b"]}, {"deleting": ["manager-b-1"]}], ids=str)
-def test_neither_a_failed_zone_nor_a_removed_slot_exempts_a_manager(change):
+def test_neither_a_failed_zone_nor_a_removed_slot_exempts_a_manager_from_clearance(change):
     assert not cleared(actions.CompleteHook(SLOT, "i-b1"), snapshot(hosts={"b1": WAITING}, **change))
 
 
-def test_marking_a_protected_manager_is_not_exempt():
+def test_marking_a_protected_manager_unhealthy_is_not_exempt_from_clearance():
     found = snapshot(NodeInventory(), retaining=["manager-b-1"])
-    protected = tuple(replace(one, protected=True) for one in found.groups[SLOT].instances)
+    protected = tuple(replace(instance, protected=True) for instance in found.groups[SLOT].instances)
     groups = found.groups | {SLOT: replace(found.groups[SLOT], instances=protected)}
     assert not cleared(actions.MarkUnhealthy("i-b1"), replace(found, groups=groups))
 
@@ -137,7 +137,7 @@ def test_a_former_manager_with_data_is_not_drained(inventory, drained, begun):
     assert (actions.Drain("n-b1") in decide(found, Memory()).actions) == drained
 
 
-def test_a_manager_that_responds_is_not_exempt_when_ec2_omits_it():
+def test_a_responsive_manager_needs_clearance_even_if_ec2_omits_it():
     found = snapshot(hosts={"b1": WAITING | DEMOTED | {"ec2": None}})
     assert not cleared(actions.CompleteHook(SLOT, "i-b1"), found)
 
@@ -146,7 +146,7 @@ def test_a_manager_that_responds_is_not_exempt_when_ec2_omits_it():
     ("schedulable", "last", "released"),
     [(False, NodeInventory(), True), (True, NodeInventory(), False), (False, NodeInventory((ROWS,)), False)],
 )
-def test_a_failed_sampler_keeps_only_a_manager_that_ran_tasks(schedulable, last, released):
+def test_a_failed_sampler_blocks_termination_only_of_a_manager_that_ran_tasks(schedulable, last, released):
     found = snapshot(last, schedulable=schedulable, hosts={"b1": WAITING | DEMOTED})
     found = replace(found, inventories=replace(found.inventories, errors={"i-b1": "timed out"}))
     assert cleared(actions.CompleteHook(SLOT, "i-b1"), found) == released
@@ -175,7 +175,10 @@ def test_two_departing_managers_with_replicas_do_not_wait_for_each_other():
     found = snapshot(replica, hosts={"b1": demoted, "c1": demoted})
     nodes, replicas = found.inventories.nodes | {"i-c1": replica}, {"db": Replicas(2, ("n-b1", "n-c1"))}
     found = replace(found, inventories=replace(found.inventories, nodes=nodes, replicas=replicas))
-    assert [cleared(actions.CompleteHook(SLOT, one), found) for one in ("i-b1", "i-c1")] == [True, False]
+    assert [cleared(actions.CompleteHook(SLOT, instance), found) for instance in ("i-b1", "i-c1")] == [
+        True,
+        False,
+    ]
 
 
 @pytest.mark.parametrize(("manager", "allowed"), [(RETAINED, True), (WAITING, False)])

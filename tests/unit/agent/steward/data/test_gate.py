@@ -56,7 +56,7 @@ def fail(*_, **__):
     ("consent", "reason"),
     [(None, "holds volume a, volume b"), (["a", "*"], "holds volume b"), (["a", "b"], ""), ([], "")],
 )
-def test_only_consent_lets_data_go(cluster, node, consent, reason):
+def test_a_node_with_data_can_be_terminated_only_with_consent(cluster, node, consent, reason):
     assert check(cluster, node).allowed
     node.volumes = {"a": "", "b": ""}
     verdict = check(cluster, node, delete_volumes=consent)
@@ -81,7 +81,7 @@ def test_unknown_volumes_need_consent_to_everything(cluster, node):
 
 
 @pytest.mark.parametrize("response", ["HTTP status 404", "connection refused"])
-def test_an_older_agent_is_judged_by_service_specs_and_the_verdict_says_so(cluster, node, response):
+def test_an_older_agent_is_checked_against_service_specs_and_the_verdict_notes_it(cluster, node, response):
     node.sampler, cluster.stored = response, {}
     cluster.elect()
     cluster.swarm.deploy("db", 0, mounts=VOLUME, constraint=f"node.id!={node.id}")
@@ -100,7 +100,7 @@ def test_a_new_leader_knows_the_last_inventory_of_unresponsive_nodes(cluster, no
     assert check(cluster, empty).allowed
 
 
-def test_a_task_that_started_after_the_last_inventory_counts(cluster, node):
+def test_the_volume_of_a_task_started_after_the_last_inventory_counts_as_data(cluster, node):
     cluster.swarm.deploy("db", None, mounts=VOLUME)
     cluster.swarm.schedule(cluster.now)
     node.ready = False
@@ -117,7 +117,7 @@ def test_an_unreadable_store_is_not_overwritten_and_does_not_count_as_empty(clus
     assert check(cluster, node).allowed
 
 
-def test_a_dead_stateless_worker_can_go_while_services_cannot_be_read(cluster, node):
+def test_a_dead_stateless_worker_may_terminate_while_services_cannot_be_read(cluster, node):
     cluster.services = fail
     cluster.silence([node])
     cluster.elect()
@@ -141,7 +141,7 @@ def test_a_leader_with_very_slow_passes_still_gets_a_verdict(cluster, node):
     assert one_pass(cluster, node).allowed
 
 
-def test_replicas_go_one_at_a_time_and_only_while_the_service_is_healthy(cluster, node):
+def test_nodes_with_replicas_terminate_one_at_a_time_while_the_service_is_healthy(cluster, node):
     other = cluster.workers()[1]
     cluster.swarm.deploy("db", 3, most_a_node=1, mounts=VOLUME, labels=REPLICATED)
     cluster.run(45)
@@ -161,7 +161,7 @@ def test_a_global_service_with_a_dead_member_is_not_healthy(cluster, node):
 
 
 @pytest.mark.parametrize("replicas", [1, 0])
-def test_a_replicated_mark_means_nothing_without_a_second_replica(cluster, node, replicas):
+def test_a_replicated_mark_is_ignored_without_a_second_replica(cluster, node, replicas):
     node.volumes["rows"] = "db"
     cluster.swarm.deploy("db", replicas, mounts=VOLUME, labels=REPLICATED)
     assert check(cluster, node).outcome is Outcome.DATA
@@ -175,12 +175,12 @@ def test_one_service_cannot_mark_the_volume_of_another_as_disposable(cluster, no
 
 @pytest.mark.parametrize("consent", [None, []])
 @pytest.mark.parametrize("state", [{"availability": "drain"}, {"ready": False}])
-def test_scale_prefers_nodes_without_data_even_to_drained_and_down_ones(cluster, node, consent, state):
+def test_scale_in_prefers_nodes_without_data_even_to_drained_and_down_nodes(cluster, node, consent, state):
     workers = cluster.workers()
     node.volumes["rows"] = "db"
     cluster.run(45)
     vars(node).update(state)
-    verdicts = {one.id: check(cluster, one, delete_volumes=consent) for one in workers}
+    verdicts = {worker.id: check(cluster, worker, delete_volumes=consent) for worker in workers}
     snapshot = replace(cluster.snapshot(), occupancy=cluster.demand().occupancy)
     chosen = choose_instances(snapshot, Request("r", "scale-in", tuple(verdicts), count=2), verdicts)
     assert set(chosen) == verdicts.keys() - {node.id}

@@ -60,7 +60,9 @@ def test_a_mark_does_not_cover_a_volume_that_the_service_no_longer_mounts(labels
         ("cache-*", "cache-v2", LocalMount(MountKind.VOLUME, "cache-v1", ("app",)), True),
     ],
 )
-def test_true_covers_current_mounts_and_a_name_covers_former_ones(mark, value, source, mount, covered):
+def test_a_mark_of_true_covers_current_mounts_and_a_pattern_covers_former_ones(
+    mark, value, source, mount, covered
+):
     specs = ServiceSpecs([service(source, {f"quorate.volumes.{mark}": value})], ())
     assert getattr(specs.classify([mount]), mark if covered else "data") == (mount,)
 

@@ -51,7 +51,7 @@ def test_any_document_is_parsed_or_raises_value_error(text):
         assert all(isinstance(mount, LocalMount) for mount in read_inventory(text))
     for document in (text, base64.b64encode(zlib.compress(text.encode())).decode()):
         with suppress(ValueError):
-            assert all(isinstance(one, NodeInventory) for one in decode(document).values())
+            assert all(isinstance(inventory, NodeInventory) for inventory in decode(document).values())
 
 
 @given(st.dictionaries(st.sampled_from(list(MARKS)), st.text() | st.text("/*?[]!-,a ")))

@@ -52,7 +52,7 @@ def test_a_stuck_replacement_is_named_and_discarded_without_losing_a_task(cancel
 
 
 @pytest.mark.parametrize("polls", [0, 1, 2])
-def test_an_unknown_workload_is_not_an_empty_node_and_the_drain_still_ends(polls):
+def test_a_drain_times_out_instead_of_treating_an_unknown_workload_as_empty(polls):
     cluster = Cluster(1)
     cluster.ask("drain", "w1", seconds=5, at="1970-01-01T00:16:40Z")
     for _ in range(polls):
@@ -134,7 +134,7 @@ def test_only_mounts_that_store_data_need_an_interruption(mount, labels, fate):
     assert fate_on_drain(SwarmService("s", 1, service.spec))[0] == fate
 
 
-def test_the_check_and_the_drain_say_that_a_moved_task_starts_with_an_empty_volume():
+def test_the_check_and_the_drain_warn_that_a_moved_task_gets_an_empty_volume():
     cluster = Cluster(1)
     add_service(cluster, ContainerSpec={"Mounts": [VOLUME]})
     warning = "A moved task of db starts with an empty volume: the data in volume pgdata"
@@ -163,7 +163,7 @@ def test_a_move_that_an_older_agent_recorded_is_restored():
     assert restored_spec(replace(WEB, spec=spec))["UpdateConfig"] == OWN
 
 
-def test_a_hurried_move_does_not_let_a_users_update_replace_all_tasks_at_once():
+def test_an_urgent_move_does_not_let_a_user_update_replace_all_tasks_at_once():
     assert moved_spec(WEB, ["n"], 3, at_once=True)["UpdateConfig"]["Parallelism"] == 3
 
 

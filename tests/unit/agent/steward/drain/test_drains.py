@@ -1,4 +1,4 @@
-"""Drains, look by look, on a small Swarm with the traps of a real one: no service runs fewer for them."""
+"""Drains never reduce a service's running tasks, on a simulated swarm with Swarm's known pitfalls."""
 
 from __future__ import annotations
 
@@ -44,14 +44,14 @@ UPDATES = (
 
 
 class Cluster:
-    """One manager's decisions on four workers that run services."""
+    """A leader and four workers that run services."""
 
     def __init__(self, seed: int) -> None:
         self.scene = whole((1, 1, 1), WORKERS)
         self.swarm = Scheduler({f"n-w{number}": "active" for number in range(1, WORKERS + 1)}, seed)
         for number, update in enumerate(UPDATES):
             self.swarm.create(f"web{number}", self.swarm.random.randint(2, 9), update)
-        self.wanted = {one.id: deepcopy(one.spec) for one in self.swarm.services.values()}
+        self.wanted = {service.id: deepcopy(service.spec) for service in self.swarm.services.values()}
         self.labels: dict[str, dict[str, str]] = {}
         self.memory, self.now = Memory(), 0.0
         self.request: Request | None = None
@@ -86,7 +86,7 @@ class Cluster:
         )
 
     def look(self) -> None:
-        """Decide once and carry it out, while the swarm goes on."""
+        """Run one pass of the leader, then advance the swarm by one tick."""
         snapshot = self.snapshot()
         decision = decide(snapshot, self.memory)
         self.memory = decision.memory
@@ -126,25 +126,27 @@ class Cluster:
         self.swarm.tick()
 
     def short(self) -> list[str]:
-        """List the services that run fewer tasks than people want of them."""
+        """Return the services that run fewer tasks than the user specified."""
         wanted = {name: spec["Mode"]["Replicated"]["Replicas"] for name, spec in self.wanted.items()}
-        return [one.id for one in self.swarm.services.values() if one.running() < wanted[one.id]]
+        return [
+            service.id for service in self.swarm.services.values() if service.running() < wanted[service.id]
+        ]
 
     def finish(self, seconds: float = 200.0) -> StewardAnswer:
-        """Look until the request is answered for good and nothing of it is left; no service may be short."""
+        """Run passes until the request finishes and all specs are restored. No service may lose a task."""
         end = self.now + seconds
         while self.now < end:
             self.look()
             assert not self.short(), f"at {self.now} s: {self.answer}"
             finished = self.answer is not None and self.request and self.answer.request == self.request.id
-            specs = {one.id: one.spec for one in self.swarm.services.values()}
+            specs = {service.id: service.spec for service in self.swarm.services.values()}
             if finished and self.answer and self.answer.finished and specs == self.wanted:
                 return self.answer
         pytest.fail(f"not finished after {seconds} s: {self.answer}")
 
 
 @pytest.mark.parametrize("seed", range(20))
-def test_drained_nodes_are_empty_and_no_service_ever_ran_fewer_tasks(seed: int) -> None:
+def test_a_drain_empties_its_nodes_without_reducing_running_tasks(seed: int) -> None:
     cluster = Cluster(seed)
     leaving = [f"w{number}" for number in cluster.swarm.random.sample(range(1, WORKERS + 1), 1 + seed % 2)]
     cluster.ask("drain", *leaving)
@@ -156,7 +158,7 @@ def test_drained_nodes_are_empty_and_no_service_ever_ran_fewer_tasks(seed: int) 
 
 
 @pytest.mark.parametrize("seed", range(20))
-def test_a_new_leader_goes_on_with_the_drain_that_it_finds(seed: int) -> None:
+def test_a_new_leader_resumes_a_drain_in_progress(seed: int) -> None:
     cluster = Cluster(seed)
     cluster.ask("drain", "w1")
     for _ in range(3 + seed):
@@ -169,7 +171,7 @@ def test_a_new_leader_goes_on_with_the_drain_that_it_finds(seed: int) -> None:
 
 
 @pytest.mark.parametrize("looks", range(0, 16, 2))
-def test_a_cancelled_drain_gives_back_what_is_not_drained_yet(looks: int) -> None:
+def test_a_cancelled_drain_reactivates_nodes_that_are_not_yet_drained(looks: int) -> None:
     cluster = Cluster(looks)
     cluster.ask("drain", "w1", "w2")
     for _ in range(1 + looks):
@@ -182,7 +184,7 @@ def test_a_cancelled_drain_gives_back_what_is_not_drained_yet(looks: int) -> Non
     assert "pause" not in cluster.swarm.available.values()
 
 
-def test_a_drain_that_takes_too_long_fails_and_gives_the_nodes_back() -> None:
+def test_a_drain_that_times_out_fails_and_reactivates_its_nodes() -> None:
     cluster = Cluster(1)
     held = cluster.swarm.services["s-web0"]
     held.spec["Labels"] = {"quorate.drain": "hold"}
@@ -195,7 +197,7 @@ def test_a_drain_that_takes_too_long_fails_and_gives_the_nodes_back() -> None:
     assert set(cluster.swarm.available.values()) == {"active"}
 
 
-def test_a_drain_whose_new_task_fails_stops_there_and_gives_the_node_back() -> None:
+def test_a_drain_whose_replacement_task_fails_stops_and_reactivates_the_node() -> None:
     cluster = Cluster(1)
     service = cluster.swarm.services["s-web3"]  # which moves two tasks at a time
     service.tasks = [replace(task, node="n-w1") for task in service.tasks]
@@ -211,12 +213,12 @@ def test_a_drain_whose_new_task_fails_stops_there_and_gives_the_node_back() -> N
     assert service.spec == cluster.wanted["s-web3"]
 
 
-def test_while_the_table_does_not_answer_a_paused_node_stays_paused() -> None:
+def test_a_paused_node_stays_paused_while_the_table_is_unavailable() -> None:
     cluster = Cluster(3)
     cluster.ask("drain", "w1")
     cluster.look()
-    blind = replace(cluster.snapshot(), requests=None)
-    assert decide(blind, cluster.memory).actions == ()
+    without_table = replace(cluster.snapshot(), requests=None)
+    assert decide(without_table, cluster.memory).actions == ()
 
 
 @pytest.mark.parametrize(
@@ -229,7 +231,7 @@ def test_while_the_table_does_not_answer_a_paused_node_stays_paused() -> None:
         ("undrain", ("a1",), "managers run tasks only if managersSchedulable is set"),
     ],
 )
-def test_what_cannot_be_done_is_refused_with_its_reason_and_nothing_changes(
+def test_an_invalid_request_is_refused_with_a_reason_and_changes_nothing(
     kind: str, nodes: tuple[str, ...], reason: str
 ) -> None:
     cluster = Cluster(1)
@@ -240,14 +242,14 @@ def test_what_cannot_be_done_is_refused_with_its_reason_and_nothing_changes(
 
 
 def forecast(cluster: Cluster, *nodes: str, **more: object) -> DrainForecast:
-    """Returns what the steward says of a drain; it must do nothing else."""
+    """Return the steward's forecast for a drain, and assert that it takes no other action."""
     cluster.check = Request("a check", "drain", nodes, **more)  # type: ignore[arg-type]
     (action,) = decide(cluster.snapshot(), cluster.memory).actions
     assert isinstance(action, WriteForecast)
     return action.forecast
 
 
-def test_a_check_names_the_fate_of_every_service_on_the_nodes() -> None:
+def test_a_drain_check_reports_the_outcome_for_every_service_on_the_nodes() -> None:
     cluster = Cluster(2)
     for name, change in {
         "web0": {"Labels": {"quorate.drain": "hold"}},
@@ -259,7 +261,7 @@ def test_a_check_names_the_fate_of_every_service_on_the_nodes() -> None:
         service.tasks = service.tasks[:1]
         service.tasks[0].node = "n-w1"
     found = forecast(cluster, "w1")
-    assert {one.service: (one.tasks, one.fate) for one in found.services} == {
+    assert {service.service: (service.tasks, service.fate) for service in found.services} == {
         "web0": (1, "waits"),
         "web1": (1, "interrupted"),
         "web2": (1, "nowhere"),
@@ -271,40 +273,42 @@ def test_a_check_names_the_fate_of_every_service_on_the_nodes() -> None:
 
 
 @pytest.mark.parametrize(("template", "fate"), [("{{.Task.Slot}}", "interrupted"), ("{{.Task.ID}}", "moves")])
-def test_a_task_that_is_named_by_its_slot_cannot_run_twice_and_one_that_knows_its_id_can(
+def test_a_slot_template_prevents_start_first_but_a_task_id_template_does_not(
     template: str, fate: str
 ) -> None:
     cluster = Cluster(2)
     service = cluster.swarm.services["s-web0"]
     service.spec["TaskTemplate"]["ContainerSpec"]["Env"] = [f"NAME={template}"]
     service.tasks[0].node = "n-w1"
-    assert {one.service: one.fate for one in forecast(cluster, "w1").services}["web0"] == fate
+    assert {service.service: service.fate for service in forecast(cluster, "w1").services}["web0"] == fate
 
 
-def test_an_answer_says_whether_anything_had_to_be_changed() -> None:
+def test_drain_and_undrain_results_report_whether_anything_changed() -> None:
     cluster = Cluster(6)
     for kind, changed_anything in (("undrain", False), ("drain", True), ("drain", False), ("undrain", True)):
         cluster.check = Request("a check", kind, ("w1",))
-        (foreseen,) = decide(cluster.snapshot(), cluster.memory).actions
-        assert isinstance(foreseen, WriteForecast)
-        assert foreseen.forecast.changes == (("w1",) if changed_anything else ())
+        (action,) = decide(cluster.snapshot(), cluster.memory).actions
+        assert isinstance(action, WriteForecast)
+        assert action.forecast.changes == (("w1",) if changed_anything else ())
         cluster.check = None
         cluster.ask(kind, "w1")
         assert cluster.finish().changed is changed_anything
 
 
-def test_a_check_is_answered_while_a_drain_is_under_way() -> None:
+def test_a_drain_check_is_served_while_another_drain_is_in_progress() -> None:
     cluster = Cluster(4)
     cluster.ask("drain", "w1")
     cluster.look()
     cluster.check = Request("a check", "drain", ("w2",))
     answers = [
-        one for one in decide(cluster.snapshot(), cluster.memory).actions if isinstance(one, WriteForecast)
+        action
+        for action in decide(cluster.snapshot(), cluster.memory).actions
+        if isinstance(action, WriteForecast)
     ]
     assert [answer.forecast.request for answer in answers] == ["a check"]
 
 
-def test_a_service_that_fits_nowhere_else_stops_with_its_node_only_by_force() -> None:
+def test_draining_a_service_that_fits_on_no_other_node_requires_force() -> None:
     cluster = Cluster(5)
     pinned = cluster.swarm.services["s-web0"]
     pinned.spec["TaskTemplate"] = {"Placement": {"Constraints": ["node.id==n-w1"]}}
@@ -321,7 +325,7 @@ def test_a_service_that_fits_nowhere_else_stops_with_its_node_only_by_force() ->
 
 
 def crowded(seed: int) -> Cluster:
-    """Returns a cluster whose services all stood aside while two of its workers were drained."""
+    """Return a cluster whose tasks all run on two workers, after the other two were drained and undrained."""
     cluster = Cluster(seed)
     for node in ("n-w1", "n-w2"):
         cluster.swarm.write_node(node, "drain")
@@ -333,8 +337,8 @@ def crowded(seed: int) -> Cluster:
 
 
 def unevenness(cluster: Cluster) -> int:
-    """Returns the largest difference between two workers' tasks of one service."""
-    loads = [Counter(task.node for task in one.tasks) for one in cluster.swarm.services.values()]
+    """Return the largest difference in one service's task count between two workers."""
+    loads = [Counter(task.node for task in service.tasks) for service in cluster.swarm.services.values()]
     return max(
         max(load[node] for node in cluster.swarm.available)
         - min(load[node] for node in cluster.swarm.available)
@@ -343,7 +347,7 @@ def unevenness(cluster: Cluster) -> int:
 
 
 @pytest.mark.parametrize("seed", range(10))
-def test_a_level_spreads_every_service_and_none_ever_ran_fewer_tasks(seed: int) -> None:
+def test_a_rebalance_spreads_every_service_without_reducing_running_tasks(seed: int) -> None:
     cluster = crowded(seed)
     before = unevenness(cluster)
     cluster.ask("level", seconds=1000.0)
@@ -353,7 +357,7 @@ def test_a_level_spreads_every_service_and_none_ever_ran_fewer_tasks(seed: int) 
 
 
 @pytest.mark.parametrize("looks", range(1, 20, 3))
-def test_a_cancelled_level_leaves_no_replica_too_many_also_with_a_new_leader(looks: int) -> None:
+def test_a_new_leader_removes_the_extra_replica_of_a_cancelled_rebalance(looks: int) -> None:
     cluster = crowded(looks)
     cluster.ask("level")
     for _ in range(looks):
@@ -363,10 +367,10 @@ def test_a_cancelled_level_leaves_no_replica_too_many_also_with_a_new_leader(loo
     cluster.finish()
 
 
-def test_a_count_that_somebody_else_sets_during_a_level_is_kept() -> None:
+def test_a_count_that_another_client_sets_during_a_rebalance_is_kept() -> None:
     cluster = crowded(3)
     cluster.ask("level")
-    web = max(cluster.swarm.services.values(), key=lambda one: one.replicas)
+    web = max(cluster.swarm.services.values(), key=lambda service: service.replicas)
     while "quorate.moving" not in web.spec["Labels"]:
         cluster.look()
     for spec in (web.spec, cluster.wanted[web.id]):
@@ -378,13 +382,15 @@ def test_a_count_that_somebody_else_sets_during_a_level_is_kept() -> None:
     assert web.spec == cluster.wanted[web.id]
 
 
-def test_a_check_of_a_level_says_how_many_tasks_would_move() -> None:
+def test_a_rebalance_check_reports_how_many_tasks_would_move() -> None:
     cluster = crowded(4)
     cluster.check = Request("a check", "level", services=("web0",))
     (action,) = decide(cluster.snapshot(), cluster.memory).actions
     assert isinstance(action, WriteForecast)
     tasks = cluster.swarm.services["s-web0"].replicas
-    assert [(one.service, one.tasks) for one in action.forecast.services] == [("web0", tasks // 2)]
+    assert [(service.service, service.tasks) for service in action.forecast.services] == [
+        ("web0", tasks // 2)
+    ]
 
 
 MUTANTS = {
@@ -396,10 +402,10 @@ MUTANTS = {
 
 
 @pytest.mark.parametrize("mutant", MUTANTS)
-def test_these_tests_catch_a_steward_that(mutant: str) -> None:
-    """A law of drains that no mutant breaks would be none: a service runs fewer, or is not given back."""
+def test_the_drain_invariants_catch_each_mutated_steward(mutant: str) -> None:
+    """Each mutation must make a service lose a task or keep a modified spec."""
 
-    def holds(seed: int) -> bool:
+    def passes(seed: int) -> bool:
         cluster = Cluster(seed)
         cluster.ask("drain", "w1", "w2")
         try:
@@ -411,16 +417,16 @@ def test_these_tests_catch_a_steward_that(mutant: str) -> None:
         except (AssertionError, pytest.fail.Exception):
             return False
 
-    assert all(holds(seed) for seed in range(1, 9))
+    assert all(passes(seed) for seed in range(1, 9))
     with patch.object(*MUTANTS[mutant]):
-        assert not all(holds(seed) for seed in range(1, 9))
+        assert not all(passes(seed) for seed in range(1, 9))
 
 
-# Instances that AWS ends
+# Instances that AWS terminates
 
 
 def leave(cluster: Cluster, *names: str, seconds: float = 105.0, **state: object) -> None:
-    """Look for as long as these workers run tasks; no service may run fewer meanwhile."""
+    """Run passes until these workers are empty. No service may lose a task meanwhile."""
     cluster.instances |= {name: dict(state) for name in names}
     end = cluster.now + seconds
     while any(cluster.swarm.tasks_on(f"n-{name}") for name in names):
@@ -430,7 +436,7 @@ def leave(cluster: Cluster, *names: str, seconds: float = 105.0, **state: object
 
 
 def hold(cluster: Cluster, name: str) -> None:
-    """Have a service with a task on this worker say that a drain waits for it."""
+    """Put a task on this worker whose service is labelled `quorate.drain=hold`."""
     held = cluster.swarm.services["s-web0"]
     held.spec["Labels"] = {"quorate.drain": "hold"}
     held.tasks[0].node = f"n-{name}"
@@ -438,10 +444,8 @@ def hold(cluster: Cluster, name: str) -> None:
 
 @pytest.mark.parametrize("seed", range(10))
 @pytest.mark.parametrize("lifecycle", ["InService", "Terminating", "Terminating:Wait"])
-def test_an_interrupted_spot_instance_is_empty_in_time_and_no_service_ran_fewer_tasks(
-    seed: int, lifecycle: str
-) -> None:
-    """Given services of many tasks, which would take longer one after the other."""
+def test_an_interrupted_spot_instance_is_drained_in_time_without_downtime(seed: int, lifecycle: str) -> None:
+    """The service is so large that moving its tasks one at a time would take too long."""
     cluster = Cluster(seed)
     cluster.scene = replace(cluster.scene, spot=True)
     cluster.swarm.create("large", 200, {"Parallelism": 1, "Order": "stop-first"})
@@ -449,14 +453,14 @@ def test_an_interrupted_spot_instance_is_empty_in_time_and_no_service_ran_fewer_
     leave(cluster, "w2", seconds=20.0, interrupted=True, lifecycle=lifecycle)
 
 
-def test_the_time_of_a_drain_that_somebody_ended_by_hand_is_not_taken_for_an_interruptions() -> None:
+def test_a_stale_drain_deadline_label_is_ignored_on_a_spot_interruption() -> None:
     cluster = Cluster(5)
     cluster.scene = replace(cluster.scene, spot=True)
     cluster.labels["n-w2"] = {"quorate.drain-until": "5"}
     leave(cluster, "w2", seconds=20.0, interrupted=True)
 
 
-def test_what_cannot_move_stops_last_and_before_ec2_takes_the_instance() -> None:
+def test_held_tasks_stop_last_but_before_the_spot_interruption_deadline() -> None:
     cluster = Cluster(6)
     cluster.scene = replace(cluster.scene, spot=True)
     hold(cluster, "w1")
@@ -464,7 +468,12 @@ def test_what_cannot_move_stops_last_and_before_ec2_takes_the_instance() -> None
     while cluster.now < 109.0:
         cluster.look()
         assert not cluster.short()
-    left = {one.id for one in cluster.swarm.services.values() for task in one.tasks if task.node == "n-w1"}
+    left = {
+        service.id
+        for service in cluster.swarm.services.values()
+        for task in service.tasks
+        if task.node == "n-w1"
+    }
     assert left == {"s-web0"}, "the others have moved"
     while cluster.now < 112.0:
         cluster.look()
@@ -472,7 +481,7 @@ def test_what_cannot_move_stops_last_and_before_ec2_takes_the_instance() -> None
     assert cluster.swarm.tasks_on("n-w1") == 0
 
 
-def test_a_new_leader_goes_on_with_the_time_that_ec2_has_left() -> None:
+def test_a_new_leader_keeps_the_original_spot_interruption_deadline() -> None:
     cluster = Cluster(7)
     cluster.scene = replace(cluster.scene, spot=True)
     hold(cluster, "w1")
@@ -480,7 +489,7 @@ def test_a_new_leader_goes_on_with_the_time_that_ec2_has_left() -> None:
     while cluster.now < 112.0:
         if cluster.now in {40.0, 80.0}:
             cluster.memory = Memory()
-            # the new one does not get an answer at first
+            # The new leader cannot read spot requests at first.
             cluster.scene = replace(cluster.scene, spot_known=False)
         elif cluster.now in {45.0, 85.0}:
             cluster.scene = replace(cluster.scene, spot_known=True)
@@ -490,20 +499,20 @@ def test_a_new_leader_goes_on_with_the_time_that_ec2_has_left() -> None:
 
 
 @pytest.mark.parametrize("seed", range(10))
-def test_workers_that_leave_together_give_their_tasks_to_those_that_stay(seed: int) -> None:
+def test_tasks_of_workers_that_terminate_together_move_only_to_remaining_workers(seed: int) -> None:
     cluster = Cluster(seed)
     before = {task.id for service in cluster.swarm.services.values() for task in service.tasks}
-    there = cluster.swarm.tasks_on("n-w1") + cluster.swarm.tasks_on("n-w3")
+    to_move = cluster.swarm.tasks_on("n-w1") + cluster.swarm.tasks_on("n-w3")
     leave(cluster, "w1", "w3", lifecycle="Terminating:Wait")
     after = {task.id for service in cluster.swarm.services.values() for task in service.tasks}
-    assert len(after - before) == there and max(int(task[1:]) for task in after) == len(before) + there
+    assert len(after - before) == to_move and max(int(task[1:]) for task in after) == len(before) + to_move
     while len(cluster.ended) < 2:
         cluster.look()
         assert not cluster.short()
     assert sorted(cluster.ended) == ["i-w1", "i-w3"]
 
 
-def test_the_stack_says_for_how_long_an_instance_may_give_its_tasks_away() -> None:
+def test_a_terminating_instance_is_force_drained_after_the_configured_timeout() -> None:
     cluster = Cluster(8)
     cluster.scene = replace(cluster.scene, drain_seconds=60)
     hold(cluster, "w1")
@@ -517,7 +526,7 @@ def test_the_stack_says_for_how_long_an_instance_may_give_its_tasks_away() -> No
 
 
 @pytest.mark.parametrize("seed", range(10))
-def test_an_interruption_amid_a_level_leaves_every_service_its_count(seed: int) -> None:
+def test_a_spot_interruption_during_a_rebalance_preserves_every_replica_count(seed: int) -> None:
     cluster = crowded(seed)
     cluster.scene = replace(cluster.scene, spot=True)
     cluster.ask("level", seconds=1000.0)

@@ -1,4 +1,4 @@
-"""The pre-check of a drain says which volumes stay behind, and in which zone."""
+"""The drain check reports which volumes stay behind, and in which zone."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def volume(name: str, driver: str = "", **options: str) -> dict[str, Any]:
 
 
 def forecast(*mounts: dict[str, Any], drained: str = "a", only_on: str = "") -> ServiceForecast:
-    """Returns the fate of a service with a task on each of the nodes a and b."""
+    """Return the drain forecast for a service with one task on each of the nodes a and b."""
     spec = {
         "Name": "db",
         "Mode": {"Replicated": {"Replicas": 2}},
@@ -68,12 +68,12 @@ def test_a_volume_that_cannot_follow_its_task_is_named_with_its_zone(
         {"Type": "tmpfs", "Target": "/tmp"},
     ],
 )
-def test_a_task_whose_volume_is_shared_moves_without_a_word(mount: dict[str, Any]) -> None:
+def test_a_task_with_a_shared_volume_moves_without_a_warning(mount: dict[str, Any]) -> None:
     found = forecast(mount)
     assert (found.fate, found.reason) == (Leaving.MOVES, "")
 
 
-def test_every_volume_that_stays_is_named_with_the_zones_of_the_nodes_that_are_left() -> None:
+def test_each_volume_left_behind_is_named_with_the_zones_of_the_drained_nodes() -> None:
     mounts = volume("files", "local", type="nfs"), volume("data"), volume(""), volume("log")
     assert forecast(*mounts, drained="ab").reason.endswith(
         "(volume data is in zones use1-az1 and use1-az2, volume log is in zones use1-az1 and use1-az2)"
@@ -81,7 +81,7 @@ def test_every_volume_that_stays_is_named_with_the_zones_of_the_nodes_that_are_l
     assert forecast(*mounts, drained="bc").reason.endswith("volume log is in zone use1-az2)")
 
 
-def test_the_zone_is_named_for_a_service_that_fits_nowhere_else_too() -> None:
+def test_the_volume_zone_is_also_named_for_a_service_that_fits_on_no_other_node() -> None:
     found = forecast(volume("data"), only_on="a")
     assert found.fate == Leaving.NOWHERE
     assert found.reason.endswith("(volume data is in zone use1-az1)")

@@ -17,7 +17,7 @@ AFTER_DEREGISTRATION_SECONDS = 120
 
 @dataclass
 class Target:
-    """`since`: when it came into its state; `agreed_at`: when its last check was as that state says."""
+    """`since`: when it entered its state. `agreed_at`: when a health check last confirmed that state."""
 
     state: str
     since: float
@@ -26,7 +26,7 @@ class Target:
 
 @dataclass
 class Balancer:
-    """One target group. `sends_until`: by instance, until when new connections go there."""
+    """One target group. `sends_until`: by instance, the time until which it receives new connections."""
 
     delay: int
     now: float = 0.0
@@ -82,7 +82,7 @@ class Balancer:
         return self.targets[instance].state if instance in self.targets else None
 
     def receivers(self) -> set[str]:
-        """Returns the instances that get new connections now."""
+        """Return the instances that currently receive new connections."""
         lingering = {instance for instance, until in self.sends_until.items() if self.now < until}
         return lingering | {
             instance for instance, target in self.targets.items() if target.state == "healthy"

@@ -1,7 +1,7 @@
-"""A cluster behind a load balancer: the steward's own reading, deciding and applying, second by second.
+"""A cluster behind a load balancer that runs the real steward code, one second at a time.
 
-The witness knows nothing of labels or steps: a connection is lost when the load balancer sends it to a node
-on which nothing listens, or to no node at all.
+The check for lost connections is independent of labels and drain steps: a connection is lost if the load
+balancer has no target, or sends it to a node on which nothing listens.
 """
 
 from __future__ import annotations
@@ -60,8 +60,8 @@ GLOBAL = (
 class ServedCluster:
     """Workers w1, w2, … that run `web`, a proxy and the health service, and are healthy targets.
 
-    `own_health`: checks ask the proxy itself. `replicas`: the proxy is replicated, not global. `managers`:
-    these are targets too.
+    `own_health`: health checks go to the proxy itself. `replicas`: the proxy is replicated, not global.
+    `managers`: managers are also targets.
     """
 
     def __init__(
@@ -105,7 +105,7 @@ class ServedCluster:
         self.done: list[tuple[float, str]] = []
         self.troubles: list[str] = []
 
-    # People and AWS
+    # Actions of operators and AWS
 
     def ask(self, kind: str, *nodes: str, **more: Any) -> None:
         assert self.requests is not None
@@ -128,19 +128,19 @@ class ServedCluster:
         self.scene = changed(self.scene, {"hosts": {name: fields}})
 
     def terminate(self, name: str) -> None:
-        """Auto Scaling deregisters the instance, and opens its hook when that is over."""
+        """Auto Scaling deregisters the instance, and starts its termination hook after the delay."""
         self.set_host(name, lifecycle="Terminating")
         self.balancer.deregister(f"i-{name}")
 
     def launch(self, name: str, lifecycle: str = "InService") -> None:
-        """An instance has joined, drained and without labels, and its group registers it."""
+        """Add an instance that has joined, drained and unlabelled, and that its group has registered."""
         self.set_host(name, assignment="general", zone="a", lifecycle=lifecycle)
         self.labels[f"n-{name}"], self.swarm.available[f"n-{name}"] = {}, "drain"
         self.balancer.register_target("", f"i-{name}")
         self.due = 0.0
 
     def set_availability(self, node: str, availability: str) -> None:
-        """Swarm's part in a write to a node: only on an active one does a task end that fits no more."""
+        """Apply a node update as Swarm does: only an active node stops tasks that violate constraints."""
         self.swarm.write_node(node, availability)
         labelled = self.labels[node].get("quorate.ingress") == "in"
         if availability == "drain":
@@ -162,7 +162,7 @@ class ServedCluster:
             if line.lifecycle == "Terminating" and line.instance not in self.balancer.targets:
                 self.set_host(name, lifecycle="Terminating:Wait")
         receivers = self.balancer.receivers()
-        self.lost += [f"{self.now} s: at {one}" for one in receivers if not self.listens(one)]
+        self.lost += [f"{self.now} s: at {instance}" for instance in receivers if not self.listens(instance)]
         self.lost += [] if receivers else [f"{self.now} s: no target"]
         self.lost += [f"{self.now} s: web is short"] if self.swarm.services["s-web"].running() < 5 else []
 
@@ -170,10 +170,10 @@ class ServedCluster:
         for _ in range(seconds):
             self.step()
 
-    def until(self, holds: Callable[[], object], seconds: float = 1200) -> float:
-        """Lets time pass until something holds, and returns how long that took."""
+    def until(self, condition: Callable[[], object], seconds: float = 1200) -> float:
+        """Run until the condition is true, and return the elapsed seconds."""
         began = self.now
-        while not holds():
+        while not condition():
             assert self.now - began < seconds, (self.requests, self.decision.notes, self.done[-5:])
             self.step()
         return self.now - began
@@ -183,9 +183,9 @@ class ServedCluster:
         assert self.requests is not None and self.requests.answer is not None
         return self.requests.answer
 
-    def when(self, words: str) -> float:
-        """Returns when the steward first did something whose line in the journal has these words."""
-        return next(at for at, line in self.done if words in line)
+    def when(self, text: str) -> float:
+        """Return the time of the steward's first journal line that contains this text."""
+        return next(at for at, line in self.done if text in line)
 
     def listens(self, instance: str) -> bool:
         node = f"n-{instance.removeprefix('i-')}"
@@ -240,7 +240,7 @@ class ServedCluster:
     def _make_pass(self) -> None:
         snapshot = self.snapshot()
         self.decision = decide(snapshot, self.memory)
-        # A pass costs more than all the rest, and most of them would only find that a target still drains.
+        # Passes dominate the run time, and most would only find that a target is still draining.
         pause = max(self.decision.look_again, 0.0 if self.decision.actions else WAITING_SECONDS)
         self.memory, self.due = self.decision.memory, self.now + pause
         engine = SimpleNamespace(

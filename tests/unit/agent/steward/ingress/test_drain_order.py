@@ -1,4 +1,4 @@
-"""However a node is drained, it has left the load balancer before: no connection arrives at a closed port."""
+"""A node leaves the load balancer before it is drained, so no connection reaches a closed port."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def awaited(cluster: ServedCluster) -> dict[str, str]:
 # An operator's drain
 
 
-def test_the_label_goes_first_then_the_target_and_the_node_is_drained_when_the_delay_is_over() -> None:
+def test_a_drain_removes_the_label_then_deregisters_then_waits_for_the_delay() -> None:
     cluster = ServedCluster()
     cluster.ask("drain", "w1")
     cluster.until(lambda: cluster.balancer.state("i-w1") != "healthy")
@@ -58,7 +58,7 @@ def test_the_label_goes_first_then_the_target_and_the_node_is_drained_when_the_d
 
 
 @pytest.mark.parametrize("kind", KINDS)
-def test_each_worker_is_drained_and_brought_back_in_turn_and_no_connection_is_lost(kind: str) -> None:
+def test_draining_and_undraining_each_worker_in_turn_loses_no_connection(kind: str) -> None:
     cluster = ServedCluster(**KINDS[kind])
     for name in ("w1", "w2", "w3"):
         cluster.ask("drain", name)
@@ -71,19 +71,17 @@ def test_each_worker_is_drained_and_brought_back_in_turn_and_no_connection_is_lo
     assert (cluster.lost, cluster.troubles) == ([], [])
 
 
-def test_with_a_health_check_of_the_operators_own_it_is_deregistration_alone_and_the_steward_says_so() -> (
-    None
-):
+def test_with_a_custom_health_check_a_drain_warns_that_it_only_deregisters() -> None:
     cluster = ServedCluster(own_health=True)
-    (foreseen,) = cluster.check("drain", "w1").notes
+    (note,) = cluster.check("drain", "w1").notes
     cluster.ask("drain", "w1")
-    said = [event.text for event in cluster.finish().events]
-    words = "listener http has a custom health check, so only deregistration stops traffic"
-    assert words in foreseen and any(words in text for text in said)
+    messages = [event.text for event in cluster.finish().events]
+    expected = "listener http has a custom health check, so only deregistration stops traffic"
+    assert expected in note and any(expected in text for text in messages)
     assert cluster.when("deregister i-w1") - cluster.when("remove the label") <= 3
 
 
-def test_a_health_service_that_does_not_stop_holds_up_the_deregistration_for_less_than_a_minute() -> None:
+def test_a_health_service_that_keeps_running_delays_deregistration_under_a_minute() -> None:
     cluster = ServedCluster()
     cluster.set_availability("n-w1", "pause")
     cluster.ask("drain", "w1")
@@ -92,14 +90,14 @@ def test_a_health_service_that_does_not_stop_holds_up_the_deregistration_for_les
     assert cluster.lost == []
 
 
-def test_the_delay_does_not_count_against_the_operators_time() -> None:
+def test_the_deregistration_delay_does_not_count_against_the_drain_timeout() -> None:
     cluster = ServedCluster(delay=600)
     cluster.ask("drain", "w1", seconds=30.0)
     assert (cluster.finish().state, cluster.lost) == ("done", [])
 
 
 @pytest.mark.parametrize("seconds", [1, 2, 5, 15, 100, 185])
-def test_a_cancelled_drain_leaves_nothing_behind_also_under_another_leader(seconds: int) -> None:
+def test_a_new_leader_restores_the_label_and_target_of_a_cancelled_drain(seconds: int) -> None:
     cluster = ServedCluster()
     labels = dict(cluster.labels["n-w1"])
     cluster.ask("drain", "w1")
@@ -111,7 +109,7 @@ def test_a_cancelled_drain_leaves_nothing_behind_also_under_another_leader(secon
     assert (cluster.labels["n-w1"], cluster.balancer.state("i-w1"), cluster.lost) == (labels, "healthy", [])
 
 
-def test_a_drain_goes_on_in_order_though_every_pass_is_a_new_leaders() -> None:
+def test_a_drain_loses_no_connection_even_if_the_leader_changes_every_pass() -> None:
     cluster = ServedCluster()
     cluster.ask("drain", "w1", "w2")
     while cluster.requests and cluster.requests.open:
@@ -121,7 +119,7 @@ def test_a_drain_goes_on_in_order_though_every_pass_is_a_new_leaders() -> None:
 
 
 @pytest.mark.parametrize("seconds", [0, 1, 20])
-def test_no_node_is_drained_or_brought_back_while_aws_is_silent_about_targets(seconds: int) -> None:
+def test_no_node_is_drained_or_restored_while_target_health_is_unknown(seconds: int) -> None:
     cluster = ServedCluster()
     cluster.ask("drain", "w1")
     cluster.run(seconds)
@@ -133,7 +131,7 @@ def test_no_node_is_drained_or_brought_back_while_aws_is_silent_about_targets(se
     assert (cluster.finish().state, cluster.lost) == ("done", [])
 
 
-def test_while_the_table_does_not_answer_a_node_that_has_left_stays_out() -> None:
+def test_a_node_stays_out_of_the_load_balancer_while_the_table_is_unavailable() -> None:
     cluster = ServedCluster()
     cluster.ask("drain", "w1")
     cluster.step()
@@ -142,7 +140,7 @@ def test_while_the_table_does_not_answer_a_node_that_has_left_stays_out() -> Non
     assert "quorate.ingress" not in cluster.labels["n-w1"]
 
 
-def test_a_target_group_that_somebody_has_deleted_holds_up_no_drain() -> None:
+def test_a_deleted_target_group_does_not_block_a_drain() -> None:
     cluster = ServedCluster()
     cluster.balancer.exists = False
     cluster.ask("drain", "w1")
@@ -171,7 +169,7 @@ def test_an_old_target_stays_until_the_new_one_is_healthy() -> None:
     assert (cluster.finish().state, cluster.lost) == ("done", [])
 
 
-def test_an_undrain_whose_node_does_not_become_healthy_fails_and_says_why() -> None:
+def test_an_undrain_fails_with_a_reason_if_the_target_stays_unhealthy() -> None:
     cluster = ServedCluster()
     cluster.set_availability("n-w1", "drain")
     cluster.run(200)
@@ -184,12 +182,14 @@ def test_an_undrain_whose_node_does_not_become_healthy_fails_and_says_why() -> N
     )
 
 
-# Instances that AWS ends
+# Instances that AWS terminates
 
 
 @pytest.mark.parametrize("drain_seconds", [60, 900])
 @pytest.mark.parametrize("kind", KINDS)
-def test_a_node_that_auto_scaling_ends_serves_until_its_target_is_gone(kind: str, drain_seconds: int) -> None:
+def test_a_terminating_node_keeps_serving_until_its_target_is_deregistered(
+    kind: str, drain_seconds: int
+) -> None:
     cluster = ServedCluster(**KINDS[kind], drain_seconds=drain_seconds)
     name = serving_worker(cluster)
     cluster.terminate(name)
@@ -201,7 +201,7 @@ def test_a_node_that_auto_scaling_ends_serves_until_its_target_is_gone(kind: str
     assert cluster.lost == [] and not any(line.startswith("register") for _, line in cluster.done)
 
 
-def test_a_node_that_aws_ends_waits_for_no_other_target() -> None:
+def test_a_terminating_node_does_not_wait_for_another_healthy_target() -> None:
     cluster = ServedCluster(workers=1)
     cluster.launch("w2")
     cluster.run(20)
@@ -210,7 +210,7 @@ def test_a_node_that_aws_ends_waits_for_no_other_target() -> None:
 
 
 @pytest.mark.parametrize("replicas", [0, 3])
-def test_an_interrupted_spot_node_gets_no_connection_and_is_empty_within_its_two_minutes(
+def test_an_interrupted_spot_node_is_deregistered_and_drained_within_two_minutes(
     replicas: int,
 ) -> None:
     cluster = ServedCluster(4 if replicas else 3, replicas=replicas, spot=True)
@@ -232,7 +232,7 @@ def test_an_interrupted_spot_node_gets_no_connection_and_is_empty_within_its_two
 # Managers that are targets
 
 
-def test_a_leader_that_is_a_target_drains_itself_in_order() -> None:
+def test_a_leader_that_is_a_target_drains_itself_without_losing_connections() -> None:
     cluster = ServedCluster(0, managers=True)
     for kind in ("drain", "undrain"):
         cluster.ask(kind, "a1")
@@ -240,7 +240,7 @@ def test_a_leader_that_is_a_target_drains_itself_in_order() -> None:
     assert (cluster.lost, states(cluster)) == ([], {"healthy"})
 
 
-def test_a_manager_that_aws_ends_leaves_the_load_balancer_while_it_keeps_its_vote() -> None:
+def test_a_terminating_manager_leaves_the_load_balancer_while_it_is_still_a_voter() -> None:
     cluster = ServedCluster(0, managers=True)
     cluster.terminate("b1")
     cluster.run(300)
@@ -248,7 +248,7 @@ def test_a_manager_that_aws_ends_leaves_the_load_balancer_while_it_keeps_its_vot
     assert (cluster.swarm.available["n-b1"], cluster.lost) == ("pause", [])
 
 
-def test_managers_that_are_to_take_no_tasks_any_more_are_drained_when_their_targets_are_gone() -> None:
+def test_managers_made_unschedulable_are_drained_after_their_targets_deregister() -> None:
     cluster = ServedCluster(managers=True)
     cluster.scene = replace(cluster.scene, schedulable=False)
     cluster.listener = replace(cluster.listener, groups=(POOL,))
@@ -257,10 +257,10 @@ def test_managers_that_are_to_take_no_tasks_any_more_are_drained_when_their_targ
     assert [line for line in cluster.lost if "web is short" not in line] == []
 
 
-# The place follows from the label
+# Target registration follows the ingress label
 
 
-def test_a_new_node_gets_its_label_when_its_proxy_runs_and_is_reported_until_it_is_healthy() -> None:
+def test_a_new_node_is_labelled_once_its_proxy_runs_and_awaited_until_healthy() -> None:
     cluster = ServedCluster()
     cluster.launch("w4")
     cluster.until(lambda: "quorate.ingress" in cluster.labels["n-w4"], 15)
@@ -270,7 +270,7 @@ def test_a_new_node_gets_its_label_when_its_proxy_runs_and_is_reported_until_it_
     assert (cluster.now, states(cluster)) == (180, {"healthy"}), "nobody has deregistered it meanwhile"
 
 
-def test_a_node_between_its_launch_hook_and_its_service_is_not_taken_for_one_that_goes() -> None:
+def test_a_node_in_pending_proceed_is_not_treated_as_terminating() -> None:
     cluster = ServedCluster()
     cluster.launch("w4", "Pending:Wait")
     cluster.run(20)
@@ -279,7 +279,7 @@ def test_a_node_between_its_launch_hook_and_its_service_is_not_taken_for_one_tha
     assert cluster.labels["n-w4"]["quorate.ingress"] == "in" and "i-w4" in awaited(cluster)
 
 
-def test_nobody_waits_for_a_new_target_where_nothing_is_deployed_or_only_some_nodes_serve() -> None:
+def test_targets_are_not_awaited_if_no_proxy_or_only_a_replicated_proxy_runs() -> None:
     empty = ServedCluster()
     empty.broken = {"i-w1", "i-w2", "i-w3", "i-w4"}
     empty.run(20)
@@ -291,7 +291,7 @@ def test_nobody_waits_for_a_new_target_where_nothing_is_deployed_or_only_some_no
     assert "unhealthy.draining" in states(some) and awaited(some) == {}
 
 
-def test_targets_follow_what_people_do_by_hand_and_a_strangers_is_left_alone() -> None:
+def test_targets_are_reconciled_after_manual_changes_and_foreign_targets_are_kept() -> None:
     cluster = ServedCluster()
     cluster.balancer.register_target("", "i-stranger")
     cluster.set_availability("n-w1", "drain")
@@ -304,7 +304,7 @@ def test_targets_follow_what_people_do_by_hand_and_a_strangers_is_left_alone() -
     cluster.until(lambda: cluster.balancer.state("i-w1") == "healthy", 220)
 
 
-def test_a_node_that_is_down_keeps_its_place_for_its_return() -> None:
+def test_a_down_node_stays_registered_as_a_target() -> None:
     cluster = ServedCluster()
     cluster.set_host("w2", state="down")
     cluster.broken = {"i-w2"}
@@ -312,7 +312,7 @@ def test_a_node_that_is_down_keeps_its_place_for_its_return() -> None:
     assert cluster.done == []
 
 
-def test_the_steward_says_which_ports_are_published_and_which_nodes_are_to_be_targets() -> None:
+def test_the_ports_check_reports_published_ports_and_expected_targets() -> None:
     cluster = ServedCluster()
     cluster.set_availability("n-w2", "drain")
     cluster.run(3)
@@ -321,15 +321,15 @@ def test_the_steward_says_which_ports_are_published_and_which_nodes_are_to_be_ta
     assert [(one.service, one.port) for one in found.published] == [("proxy", 80), ("health", 8404)]
 
 
-def test_while_all_is_well_the_steward_does_nothing_and_looks_no_sooner() -> None:
+def test_healthy_targets_cause_no_action_and_no_extra_polling() -> None:
     cluster = ServedCluster()
     cluster.run(60)
     assert (cluster.done, cluster.decision.look_again) == ([], 15.0)
 
 
-def test_without_listeners_neither_aws_nor_the_engine_is_asked() -> None:
-    nobody: Any = None
-    found = read_ingress(nobody, nobody, plan_of(whole()), (), requests=Requests(), complain=nobody)
+def test_without_listeners_neither_aws_nor_the_engine_is_queried() -> None:
+    unused: Any = None
+    found = read_ingress(unused, unused, plan_of(whole()), (), requests=Requests(), complain=unused)
     assert found == IngressState()
 
 
@@ -341,7 +341,7 @@ MUTANTS = {
 
 
 @pytest.mark.parametrize("mutant", MUTANTS)
-def test_the_witness_catches_a_steward_that(mutant: str) -> None:
+def test_each_mutated_steward_loses_a_connection_during_a_drain(mutant: str) -> None:
     cluster = ServedCluster(**KINDS["replicated proxy"])
     name = serving_worker(cluster)
     cluster.ask("drain", name)
@@ -350,7 +350,7 @@ def test_the_witness_catches_a_steward_that(mutant: str) -> None:
     assert cluster.lost[0].endswith(f"at i-{name}")
 
 
-def test_without_the_health_answer_a_spot_node_would_lose_connections() -> None:
+def test_a_spot_node_loses_connections_unless_it_fails_its_health_check_first() -> None:
     cluster = ServedCluster(spot=True)
     cluster.set_host("w1", interrupted=True)
     with patch.object(TargetsView, "awaits_failed_check", lambda *_: False):

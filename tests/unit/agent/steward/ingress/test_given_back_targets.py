@@ -1,4 +1,4 @@
-"""A node that the leader gives back leaves the load balancer in the same order as one that is drained."""
+"""A node removed by scale-in leaves the load balancer in the same order as a drained node."""
 
 from __future__ import annotations
 
@@ -31,24 +31,23 @@ class ServedPools(PlayedPools):
         return replace(found, plan=replace(plan, drain_seconds=60), ingress=IngressState(targets))
 
     def serve(self) -> None:
-        listening = {one.id: one for one in self.swarm.nodes.values() if one.availability != "drain"}
+        listening = {node.id: node for node in self.swarm.nodes.values() if node.availability != "drain"}
         self.balancer.tick(
-            self.now, lambda one: one in listening and "quorate.ingress" in listening[one].labels
+            self.now,
+            lambda instance: instance in listening and "quorate.ingress" in listening[instance].labels,
         )
-        self.lost += [(self.now, one) for one in self.balancer.receivers() - listening.keys()]
+        self.lost += [(self.now, instance) for instance in self.balancer.receivers() - listening.keys()]
 
 
-def test_unneeded_nodes_end_without_a_lost_connection_though_the_delay_is_longer_than_a_drain_may_be() -> (
-    None
-):
+def test_scale_in_loses_no_connection_if_deregistration_exceeds_the_drain_timeout() -> None:
     cluster = ServedPools(Fleet(desired=5), delay=180)
     cluster.swarm.deploy("shop", 4, cpus=1)
     cluster.run(1200, cluster.serve)
     assert cluster.sizes() == {"web": 3} and cluster.lost == []
-    assert cluster.balancer.target_states("") == {one.id: "healthy" for one in cluster.staying()}
+    assert cluster.balancer.target_states("") == {machine.id: "healthy" for machine in cluster.staying()}
 
 
-def test_a_node_that_is_needed_again_in_its_delay_becomes_a_healthy_target_again() -> None:
+def test_a_node_needed_again_during_deregistration_becomes_a_healthy_target() -> None:
     cluster = ServedPools(Fleet(desired=4), delay=180)
     cluster.swarm.deploy("shop", 4, cpus=1)
     while "draining" not in cluster.balancer.target_states("").values():

@@ -1,4 +1,4 @@
-"""A leader without AWS asks the other managers, and gives up the lead only if AWS answers one of them."""
+"""A leader without AWS access queries the other managers, and steps down only if one has access."""
 
 from __future__ import annotations
 
@@ -16,23 +16,23 @@ from quorate.swarm.state.snapshot import Node, Snapshot
 
 from ...scenes import changed, snapshot_of, whole
 
-BEGINNING = datetime(2026, 5, 1, 12, 0, tzinfo=UTC)
+START = datetime(2026, 5, 1, 12, 0, tzinfo=UTC)
 BLIND: dict[str, Any] = {"plan_known": False}
 ZONES: dict[str, Any] = {"unknown_zones": ["a", "b", "c"]}
 QUESTION, ANSWER, HANDED = "quorate.aws-question", "quorate.aws-answer", "quorate.handed-over"
 
 
 @dataclass
-class Story:
-    """A leader's looks one after the other; its labels are written as the swarm would write them."""
+class Scenario:
+    """A sequence of leader polls. Label actions are applied as the swarm would apply them."""
 
     layout: tuple[int, ...] = (2, 2, 1)
     at: float = 0.0
     silence: Silence | None = None
     labels: dict[str, dict[str, str]] = field(default_factory=dict)
-    asked: int = 0
+    polls: int = 0
 
-    def look(
+    def poll(
         self,
         change: Mapping[str, Any] = BLIND,
         *,
@@ -41,15 +41,15 @@ class Story:
         decided: tuple[Action, ...] = (),
     ) -> Decision:
         self.at += after
-        self.asked += 1
-        seen = snapshot_of(changed(whole(self.layout), {**change, "at": self.at}))
+        self.polls += 1
+        snapshot = snapshot_of(changed(whole(self.layout), {**change, "at": self.at}))
         decision, self.silence = consider_handover(
-            replace(seen, nodes=tuple(map(self._labelled, seen.nodes))),
+            replace(snapshot, nodes=tuple(map(self._labelled, snapshot.nodes))),
             Decision(actions=decided),
             self.silence,
             unlisted=unlisted,
-            now=BEGINNING + timedelta(seconds=self.at),
-            nonce=f"nonce{self.asked}",
+            now=START + timedelta(seconds=self.at),
+            nonce=f"nonce{self.polls}",
         )
         for action in decision.actions:
             if isinstance(action, Label):
@@ -66,15 +66,15 @@ class Story:
         self.label(node, **{ANSWER: self.labels[node][QUESTION]})
 
 
-def said(decision: Decision) -> str:
+def note_text(decision: Decision) -> str:
     (note,) = decision.notes
     return note.text
 
 
-def after_three_minutes(**more: Any) -> Story:
-    story = Story(**more)
-    assert story.look() == Decision()
-    return story
+def after_three_minutes(**more: Any) -> Scenario:
+    scenario = Scenario(**more)
+    assert scenario.poll() == Decision()
+    return scenario
 
 
 @pytest.mark.parametrize(
@@ -82,112 +82,112 @@ def after_three_minutes(**more: Any) -> Story:
     [BLIND, {"groups_known": False}, ZONES],
     ids=["no plan", "no complete groups", "no answer of ec2"],
 )
-def test_without_a_usable_look_for_three_minutes_the_other_managers_are_asked_once(
+def test_after_three_minutes_without_aws_the_leader_queries_other_managers_once(
     blind: dict[str, Any],
 ) -> None:
-    story = Story()
+    scenario = Scenario()
     for _ in range(90):
-        assert story.look(blind) == Decision()
-    first = story.look(blind)
+        assert scenario.poll(blind) == Decision()
+    first = scenario.poll(blind)
     assert {a.node for a in first.actions if isinstance(a, Label)} == {"n-a2", "n-b1", "n-b2", "n-c1"}
-    assert len({value for labels in story.labels.values() for value in labels.values()}) == 1
-    assert "no usable response from AWS for 180 s" in said(first)
+    assert len({value for labels in scenario.labels.values() for value in labels.values()}) == 1
+    assert "no usable response from AWS for 180 s" in note_text(first)
     for _ in range(900):
-        later = story.look(blind)
+        later = scenario.poll(blind)
         assert later.actions == () and later.notes == first.notes, "nothing is written, nothing said anew"
 
 
-def test_one_usable_look_begins_the_three_minutes_anew() -> None:
-    story = after_three_minutes()
-    story.look(after=170)
-    assert story.look({}) == Decision()
-    assert story.look(after=100) == story.look(after=170) == Decision()
-    assert story.look(after=20).actions
+def test_one_successful_poll_restarts_the_handover_timer() -> None:
+    scenario = after_three_minutes()
+    scenario.poll(after=170)
+    assert scenario.poll({}) == Decision()
+    assert scenario.poll(after=100) == scenario.poll(after=170) == Decision()
+    assert scenario.poll(after=20).actions
 
 
-def test_a_zone_that_does_not_answer_is_no_reason_to_hand_over() -> None:
-    story = Story()
+def test_an_unresponsive_zone_does_not_trigger_a_handover() -> None:
+    scenario = Scenario()
     for _ in range(10):
-        assert story.look({"unknown_zones": ["b", "c"]}, after=100) == Decision()
+        assert scenario.poll({"unknown_zones": ["b", "c"]}, after=100) == Decision()
 
 
-def test_the_leader_gives_up_the_lead_once_another_manager_has_an_answer() -> None:
-    story = after_three_minutes()
-    story.look(after=180)
-    assert not [a for a in story.look().actions if isinstance(a, HandOver)]
-    story.answer("n-b2")
-    assert story.look().actions == (), "AWS may answer here as well by now: one more look shows it"
-    decision = story.look(decided=(PublishToken(),))
+def test_the_leader_steps_down_once_another_manager_reports_aws_access() -> None:
+    scenario = after_three_minutes()
+    scenario.poll(after=180)
+    assert not [a for a in scenario.poll().actions if isinstance(a, HandOver)]
+    scenario.answer("n-b2")
+    assert scenario.poll().actions == (), "AWS may answer here as well by now: one more look shows it"
+    decision = scenario.poll(decided=(PublishToken(),))
     assert decision.actions == (HandOver("n-a1", "2026-05-01T12:03:08Z"),)
-    assert "node n-b2 can reach AWS" in said(decision)
+    assert "node n-b2 can reach AWS" in note_text(decision)
 
 
-def test_an_outage_that_ends_for_the_leader_right_after_the_others_moves_nobody() -> None:
-    story = after_three_minutes()
-    story.look(after=180)
-    story.answer("n-b2")
-    assert story.look().actions == story.look({}).actions == ()
-    assert story.silence is None
+def test_no_handover_happens_if_the_leader_regains_aws_just_after_the_others() -> None:
+    scenario = after_three_minutes()
+    scenario.poll(after=180)
+    scenario.answer("n-b2")
+    assert scenario.poll().actions == scenario.poll({}).actions == ()
+    assert scenario.silence is None
 
 
-def test_an_answer_to_an_earlier_question_is_none() -> None:
-    story = after_three_minutes()
+def test_a_reply_to_an_earlier_handover_query_is_ignored() -> None:
+    scenario = after_three_minutes()
     for node in ("n-a2", "n-b1"):
-        story.label(node, **{QUESTION: "old", ANSWER: "old"})
-    assert {type(a) for a in story.look(after=180).actions} == {Label}
-    assert story.look().actions == ()
+        scenario.label(node, **{QUESTION: "old", ANSWER: "old"})
+    assert {type(a) for a in scenario.poll(after=180).actions} == {Label}
+    assert scenario.poll().actions == ()
 
 
-def test_an_answer_of_a_manager_that_is_gone_is_none() -> None:
-    story = after_three_minutes()
-    story.look(after=180)
-    story.answer("n-c1")
-    silent = BLIND | {"hosts": {"c1": {"reach": "unreachable", "state": "down"}}}
-    assert story.look(silent).actions == story.look(silent).actions == ()
+def test_a_handover_reply_from_an_unreachable_manager_is_ignored() -> None:
+    scenario = after_three_minutes()
+    scenario.poll(after=180)
+    scenario.answer("n-c1")
+    unreachable = BLIND | {"hosts": {"c1": {"reach": "unreachable", "state": "down"}}}
+    assert scenario.poll(unreachable).actions == scenario.poll(unreachable).actions == ()
 
 
-def test_a_steward_that_was_restarted_asks_no_second_question() -> None:
-    story = after_three_minutes()
-    story.look(after=180)
-    written = {node: dict(labels) for node, labels in story.labels.items()}
-    story.silence = None
-    story.look()
-    assert story.look(after=200).actions == ()
-    assert story.labels == written
-    story.answer("n-b1")
-    story.look()
-    assert isinstance(story.look().actions[0], HandOver)
+def test_a_restarted_steward_does_not_repeat_the_handover_query() -> None:
+    scenario = after_three_minutes()
+    scenario.poll(after=180)
+    written = {node: dict(labels) for node, labels in scenario.labels.items()}
+    scenario.silence = None
+    scenario.poll()
+    assert scenario.poll(after=200).actions == ()
+    assert scenario.labels == written
+    scenario.answer("n-b1")
+    scenario.poll()
+    assert isinstance(scenario.poll().actions[0], HandOver)
 
 
-def test_a_manager_that_comes_back_is_asked_the_same_question() -> None:
-    story = after_three_minutes()
-    story.look(BLIND | {"hosts": {"c1": {"reach": "unreachable", "state": "down"}}}, after=180)
-    assert "n-c1" not in story.labels
-    (label,) = story.look().actions
+def test_a_returning_manager_receives_the_same_handover_query() -> None:
+    scenario = after_three_minutes()
+    scenario.poll(BLIND | {"hosts": {"c1": {"reach": "unreachable", "state": "down"}}}, after=180)
+    assert "n-c1" not in scenario.labels
+    (label,) = scenario.poll().actions
     assert isinstance(label, Label) and label.node == "n-c1"
-    assert label.labels == story.labels["n-a2"]
+    assert label.labels == scenario.labels["n-a2"]
 
 
-KEPT: dict[str, tuple[dict[str, Any], str]] = {
+TOO_FEW_MANAGERS: dict[str, tuple[dict[str, Any], str]] = {
     "two managers": ({"layout": (1, 1)}, "a handover requires 3 managers, but the cluster has 2"),
     "a lone manager": ({"layout": (1,)}, "a handover requires 3 managers, but the cluster has 1"),
 }
 
 
-@pytest.mark.parametrize("few", KEPT)
-def test_fewer_than_three_managers_ask_nobody_and_keep_the_lead(few: str) -> None:
-    more, reason = KEPT[few]
-    story = after_three_minutes(**more)
-    decision = story.look(after=180)
-    assert decision.actions == () and reason in said(decision)
+@pytest.mark.parametrize("few", TOO_FEW_MANAGERS)
+def test_no_handover_is_attempted_with_fewer_than_three_managers(few: str) -> None:
+    options, reason = TOO_FEW_MANAGERS[few]
+    scenario = after_three_minutes(**options)
+    decision = scenario.poll(after=180)
+    assert decision.actions == () and reason in note_text(decision)
 
 
-def test_a_leader_that_the_quorum_needs_keeps_the_lead_until_others_are_back() -> None:
-    story = after_three_minutes()
+def test_a_leader_needed_for_quorum_delays_the_handover_until_others_return() -> None:
+    scenario = after_three_minutes()
     down = {"reach": "unreachable", "state": "down"}
-    decision = story.look(BLIND | {"hosts": {"b1": down, "b2": down}}, after=180)
-    assert decision.actions == () and "2 of 4 remaining members are reachable" in said(decision)
-    assert story.look().actions
+    decision = scenario.poll(BLIND | {"hosts": {"b1": down, "b2": down}}, after=180)
+    assert decision.actions == () and "2 of 4 remaining members are reachable" in note_text(decision)
+    assert scenario.poll().actions
 
 
 @pytest.mark.parametrize(
@@ -195,50 +195,52 @@ def test_a_leader_that_the_quorum_needs_keeps_the_lead_until_others_are_back() -
     [(BLIND | {"hosts": {"w1": {"role": "manager"}}}, ()), (ZONES, (Promote("n-w1"),))],
     ids=["of an earlier look", "of this look"],
 )
-def test_another_change_of_membership_comes_first(
+def test_a_handover_waits_for_another_membership_change(
     change: dict[str, Any], decided: tuple[Action, ...]
 ) -> None:
-    story = after_three_minutes()
-    story.look(after=180)
-    story.answer("n-b1")
-    decision = story.look(change, decided=decided)
-    assert decision.actions == decided and "another membership change" in said(decision)
-    # its answer is old when the change is done: the managers are asked anew
-    assert {type(action) for action in story.look().actions} == {Label}
+    scenario = after_three_minutes()
+    scenario.poll(after=180)
+    scenario.answer("n-b1")
+    decision = scenario.poll(change, decided=decided)
+    assert decision.actions == decided and "another membership change" in note_text(decision)
+    # The reply is stale once the change is done, so the managers are queried again.
+    assert {type(action) for action in scenario.poll().actions} == {Label}
 
 
-def test_the_swarm_itself_remembers_a_hand_over_for_half_an_hour() -> None:
-    story = after_three_minutes()
-    story.label("n-c1", **{HANDED: "2026-05-01T12:01:00Z"})
-    decision = story.look(after=180)
+def test_a_node_label_prevents_a_second_handover_for_thirty_minutes() -> None:
+    scenario = after_three_minutes()
+    scenario.label("n-c1", **{HANDED: "2026-05-01T12:01:00Z"})
+    decision = scenario.poll(after=180)
     assert decision.actions == ()
-    assert "node n-c1 stepped down at 2026-05-01T12:01:00Z; handovers must be 30 minutes" in said(decision)
-    story.look(after=1600)
-    assert story.look(after=100).actions
+    assert "node n-c1 stepped down at 2026-05-01T12:01:00Z; handovers must be 30 minutes" in note_text(
+        decision
+    )
+    scenario.poll(after=1600)
+    assert scenario.poll(after=100).actions
 
 
-def test_a_time_that_somebody_has_edited_is_named() -> None:
-    story = after_three_minutes()
-    story.label("n-c1", **{HANDED: "yesterday"})
-    decision = story.look(after=180)
+def test_an_invalid_handover_timestamp_is_reported() -> None:
+    scenario = after_three_minutes()
+    scenario.label("n-c1", **{HANDED: "yesterday"})
+    decision = scenario.poll(after=180)
     assert decision.actions == ()
-    assert "invalid timestamp 'yesterday' in label quorate.handed-over of node n-c1: remove it" in said(
+    assert "invalid timestamp 'yesterday' in label quorate.handed-over of node n-c1: remove it" in note_text(
         decision
     )
 
 
-def test_a_leader_that_is_in_no_group_says_what_it_is_and_hands_over_all_the_same() -> None:
-    story = after_three_minutes()
+def test_a_leader_outside_every_group_reports_it_and_still_hands_over() -> None:
+    scenario = after_three_minutes()
     groups = {"groups_known": False}
-    decision = story.look(groups, after=180, unlisted=True)
-    assert "leader i-a1 is not in any planned group: attach it or terminate it" in said(decision)
-    story.answer("n-a2")
-    story.look(groups, unlisted=True)
-    assert isinstance(story.look(groups, unlisted=True).actions[0], HandOver)
+    decision = scenario.poll(groups, after=180, unlisted=True)
+    assert "leader i-a1 is not in any planned group: attach it or terminate it" in note_text(decision)
+    scenario.answer("n-a2")
+    scenario.poll(groups, unlisted=True)
+    assert isinstance(scenario.poll(groups, unlisted=True).actions[0], HandOver)
 
 
-def test_a_look_says_nothing_about_a_leader_that_aws_answers() -> None:
-    seen: Snapshot = snapshot_of(whole())
+def test_the_handover_rule_does_nothing_while_the_leader_has_aws_access() -> None:
+    snapshot: Snapshot = snapshot_of(whole())
     decided = Decision(actions=(PublishToken(),))
-    same = consider_handover(seen, decided, Silence(-900.0, "x"), unlisted=False, now=BEGINNING, nonce="y")
+    same = consider_handover(snapshot, decided, Silence(-900.0, "x"), unlisted=False, now=START, nonce="y")
     assert same == (decided, None)

@@ -36,8 +36,10 @@ class Fleet:
             self.scene = replace(self.scene, at=self.scene.at + 50)
             decision = decide(self._snapshot(), self.memory)
             self.memory = decision.memory
-            marked += [one.instance[2:] for one in decision.actions if isinstance(one, MarkUnhealthy)]
-        self.warnings = {one.code: one.message for one in decision.warnings}
+            marked += [
+                action.instance[2:] for action in decision.actions if isinstance(action, MarkUnhealthy)
+            ]
+        self.warnings = {warning.code: warning.message for warning in decision.warnings}
         assert "skipped" not in self.warnings
         return sorted(set(marked))
 
@@ -46,7 +48,9 @@ class Fleet:
         if found.groups is None:
             return found
         for name, group in found.groups.items():
-            listed = tuple(replace(one, protected=one.id in self.protected) for one in group.instances)
+            listed = tuple(
+                replace(instance, protected=instance.id in self.protected) for instance in group.instances
+            )
             found.groups[name] = replace(group, instances=listed)
         pools = (*found.plan.pools, PlannedPool("batch", "q-batch", {"tier": "batch"}))
         inventories = replace(found.inventories, nodes={**found.inventories.nodes, **self.inventories})
@@ -62,12 +66,12 @@ def test_one_dead_worker_in_a_small_pool_is_replaced(workers):
     assert Fleet(workers).replaced_after(w1=DOWN) == ["w1"]
 
 
-def test_own_marks_count_while_the_group_listing_is_stale():
+def test_earlier_unhealthy_marks_count_while_the_group_listing_is_stale():
     assert Fleet(12, batch=["w2"]).replaced_after(**down(2)) == ["w1"]
     assert Fleet(0).replaced_after(a2=HUNG, b2=HUNG) in (["a2"], ["b2"])
 
 
-def test_a_mark_that_had_no_effect_is_repeated():
+def test_an_unhealthy_mark_that_had_no_effect_is_repeated():
     fleet = Fleet(3)
     assert [name for _ in range(5) for name in fleet.replaced_after(**down(2))] == ["w1"] * 5
 
@@ -90,7 +94,7 @@ def test_a_worker_that_recovers_is_not_a_successor():
     assert fleet.replaced_after(w1=None, w2={"state": "ready"}) == []
 
 
-def test_neither_a_failed_poll_nor_a_lower_capacity_releases_the_brake():
+def test_neither_a_failed_poll_nor_a_lower_capacity_resumes_replacements():
     fleet = Fleet(4)
     fleet.replaced_after(**down(4))
     fleet.scene = replace(fleet.scene, groups_known=False)
@@ -101,7 +105,7 @@ def test_neither_a_failed_poll_nor_a_lower_capacity_releases_the_brake():
 
 @pytest.mark.parametrize("new_leader", [False, True])
 @pytest.mark.parametrize(("workers", "replaced"), [(10, ["w2"]), (9, []), (2, [])])
-def test_other_pools_stop_only_above_the_share(workers, replaced, new_leader):
+def test_other_pools_stop_replacing_only_above_the_unresponsive_worker_limit(workers, replaced, new_leader):
     fleet = Fleet(workers, batch=["w2"])
     assert fleet.replaced_after(**down(2)) == ["w1"]
     fleet.memory = Memory() if new_leader else fleet.memory
@@ -110,7 +114,7 @@ def test_other_pools_stop_only_above_the_share(workers, replaced, new_leader):
         assert f"2 of {workers} workers are unresponsive, the limit is 20%" in str(fleet.warnings)
 
 
-def test_a_lost_zone_does_not_count_towards_the_share():
+def test_a_lost_zone_does_not_count_towards_the_unresponsive_worker_limit():
     fleet = Fleet(15, batch=["w2"])
     zone = {f"w{number}": DOWN for number in range(3, 16, 3)}
     assert fleet.replaced_after(c1=HUNG, **zone, **down(2)) == ["w1"]
@@ -124,7 +128,7 @@ def test_a_pool_that_was_already_short_still_gets_one_replacement():
     assert fleet.replaced_after(**down(2)) == ["w1"]
 
 
-def test_the_brake_does_not_delay_a_manager():
+def test_paused_worker_replacements_do_not_delay_a_manager_replacement():
     fleet = Fleet(4)
     fleet.replaced_after(**down(4))
     assert fleet.replaced_after(w1=None, b2=HUNG) == ["b2"]
@@ -134,7 +138,7 @@ def test_the_brake_does_not_delay_a_manager():
     ("cause", "remedy"),
     [("pgdata", "Reboot"), ("protected", "set-instance-protection"), ("drained", "cluster undrain i-w1")],
 )
-def test_a_spared_node_is_named_with_its_remedy_and_blocks_no_other(cause, remedy):
+def test_a_node_that_cannot_be_replaced_is_reported_and_blocks_no_other(cause, remedy):
     fleet = Fleet(3)
     if cause == "pgdata":
         fleet.inventories["i-w1"] = NodeInventory(data=(LocalMount(MountKind.VOLUME, cause),))

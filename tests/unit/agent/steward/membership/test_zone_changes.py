@@ -1,6 +1,6 @@
-"""`decide` while managers move to other slots: one comes, one goes, and the goal holds on the way.
+"""`decide` moves managers to other slots one at a time, and keeps the survival goal throughout.
 
-The moves are played out look by look. What holds is counted here by hand, without layout's own arithmetic.
+The moves are simulated poll by poll. Quorum is computed here, independently of `quorate.layout`.
 """
 
 from __future__ import annotations
@@ -43,28 +43,28 @@ def over(layout: Sequence[int], first: int) -> tuple[int, ...]:
 
 
 class Move:
-    """A whole cluster whose plan has just changed. `newcomers` join one after the other, in their order.
+    """A healthy cluster whose plan has just changed. `newcomers` join one at a time, in order.
 
-    An engine joins at the first published address, and looks for raft there alone when it is promoted: the
-    `stranded` found no member there.
+    An engine joins through the first published address, and contacts only that address for Raft when it is
+    promoted. `stranded` lists the nodes that found no member there.
     """
 
     def __init__(self, old: tuple[int, ...], new: tuple[int, ...], seed: int) -> None:
-        begin = whole(old, workers=0)
+        initial = whole(old, workers=0)
         planned = {
             f"manager-{zone}-{n}" for zone, count in zip(ZONES, new, strict=True) for n in range(1, count + 1)
         }
-        held = {line.assignment for line in begin.hosts.values()}
+        held = {line.assignment for line in initial.hosts.values()}
         leaving = {
             line.name: replace(line, lifecycle="Terminating:Wait", tasks=0)
-            for line in begin.hosts.values()
+            for line in initial.hosts.values()
             if line.assignment not in planned
         }
-        leader = random.Random(seed).choice(list(begin.hosts))
+        leader = random.Random(seed).choice(list(initial.hosts))
         self.scene = replace(
-            begin,
+            initial,
             layout=new,
-            hosts={**begin.hosts, **leaving},
+            hosts={**initial.hosts, **leaving},
             desired={line.assignment: 0 for line in leaving.values()},
             me=leader,
             leader=leader,
@@ -83,22 +83,22 @@ class Move:
         self.scene = replace(self.scene, hosts={**self.scene.hosts, line.name: replace(line, **fields)})  # type: ignore[arg-type]
 
     def arrive(self) -> None:
-        """Have the next newcomer join the swarm, drained and without labels."""
+        """Join the next new instance to the swarm, drained and unlabelled."""
         _, zone, number = self.newcomers.pop(0).split("-")
         line = host(f"{zone}{number}", f"manager-{zone}-{number}", zone, lifecycle="InService", labels={})
         self.scene = replace(self.scene, hosts={**self.scene.hosts, line.name: line})
         self.joined_at[line.name] = self.published[0]
 
-    def look(self) -> Decision:
+    def poll(self) -> Decision:
         self.scene = replace(self.scene, at=self.scene.at + 2.0)
         decision = decide(snapshot_of(self.scene), self.memory)
         self.memory = decision.memory
         self.published = self._addresses()  # the scene's table has them all, unless others are published
         for action in decision.actions:
-            self.carry_out(action)
+            self.apply(action)
         return decision
 
-    def carry_out(self, action: Action) -> None:
+    def apply(self, action: Action) -> None:
         by_node = {line.node_id: line for line in self.scene.hosts.values()}
         match action:
             case Label(node, labels, _):
@@ -139,34 +139,36 @@ class Move:
 
 @pytest.mark.parametrize("new", LAYOUTS, ids=str)
 @pytest.mark.parametrize("old", LAYOUTS, ids=str)
-def test_one_manager_comes_and_one_goes_until_the_plan_is_met(
+def test_managers_are_replaced_one_at_a_time_until_the_layout_matches_the_plan(
     old: tuple[int, ...], new: tuple[int, ...]
 ) -> None:
-    """Whichever zones are exchanged, in whichever order the new managers arrive."""
+    """This holds for any change of zones, and any order in which the new managers join."""
     for first in range(max(len(old), len(new)) + 1):
         move = Move(over(old, 0), over(new, first), seed=first)
         while move.layout != over(new, first):
             if move.newcomers:
                 move.arrive()
-            move.look()
-            seen = f"from zone {first}, {move.scene.at:.0f} s: {sorted(line.name for line in move.members)}"
-            assert min(sum(old), sum(new)) <= len(move.members) <= max(sum(old), sum(new)) + 1, seen
-            assert move.survives_any_zone() or sum(old) != sum(new), seen
-            assert move.scene.at < 300, seen
+            move.poll()
+            context = (
+                f"from zone {first}, {move.scene.at:.0f} s: {sorted(line.name for line in move.members)}"
+            )
+            assert min(sum(old), sum(new)) <= len(move.members) <= max(sum(old), sum(new)) + 1, context
+            assert move.survives_any_zone() or sum(old) != sum(new), context
+            assert move.scene.at < 300, context
         assert move.stranded == []
 
 
 @pytest.mark.parametrize("old", LAYOUTS, ids=str)
-def test_the_old_managers_stay_while_no_new_zone_gives_an_instance(old: tuple[int, ...]) -> None:
-    """The steward says why, for how long that can last, and the way back."""
+def test_old_managers_stay_while_the_new_zones_launch_no_instance(old: tuple[int, ...]) -> None:
+    """The steward reports the reason, the time limit and how to roll back."""
     move = Move(over(old, 0), over(old, 5), 0)
     for _ in range(200):
-        decision = move.look()
+        decision = move.poll()
     assert len(move.members) == sum(old)
-    said = " ".join(note.text for note in decision.notes)
-    assert "manager-f-1" in said
-    assert "The termination hook expires in 25 h, and then the instance is terminated" in said
-    assert "restore the previous zones in the stack configuration" in said
+    notes = " ".join(note.text for note in decision.notes)
+    assert "manager-f-1" in notes
+    assert "The termination hook expires in 25 h, and then the instance is terminated" in notes
+    assert "restore the previous zones in the stack configuration" in notes
 
 
 @st.composite
@@ -187,23 +189,23 @@ def safe_layouts(draw: st.DrawFn) -> tuple[int, ...]:
     seed=st.integers(0, 99),
     boots=st.lists(st.integers(0, 5), max_size=14),
 )
-def test_what_the_program_lets_through_unasked_survives_any_zone_at_every_moment(
+def test_a_zone_change_allowed_without_consent_always_survives_a_zone_loss(
     old: tuple[int, ...], new: tuple[int, ...], seed: int, boots: list[int]
 ) -> None:
-    """Boots take as long as they like, and those after the last number never come."""
+    """Boots take any number of polls. Instances beyond the end of `boots` never join."""
     if exposed_layout(old, new, "zone") is not None:
         return
     move = Move(old, new, seed)
-    for looks in [*boots, 20]:
-        for _ in range(looks):
-            move.look()
+    for polls in [*boots, 20]:
+        for _ in range(polls):
+            move.poll()
             assert move.survives_any_zone(), [line.name for line in move.members]
         if move.newcomers:
             move.arrive()
 
 
 @pytest.mark.parametrize(("old", "new"), [((1, 1, 1), (2, 2, 1)), ((2, 2, 1), (1, 1, 1))], ids=str)
-def test_what_it_does_not_let_through_unasked_has_such_a_moment(
+def test_a_zone_change_that_needs_consent_passes_through_an_unsafe_layout(
     old: tuple[int, ...], new: tuple[int, ...]
 ) -> None:
     assert exposed_layout(over(old, 0), over(new, 0), "zone") == (2, 1, 1)
@@ -211,6 +213,6 @@ def test_what_it_does_not_let_through_unasked_has_such_a_moment(
     while move.layout != over(new, 0):
         if move.newcomers:
             move.arrive()
-        move.look()
+        move.poll()
         safe = safe and move.survives_any_zone()
     assert not safe

@@ -63,7 +63,7 @@ class PinnedSwarm:
             "template": self.listed[service].template,
         } | fields
         task = ServiceTask(f"t{self.now}{worker}", service, worker and f"n-{worker}", 1, **fields)
-        self.all_tasks = [*(one for one in self.all_tasks if one.service != service), task]
+        self.all_tasks = [*(other for other in self.all_tasks if other.service != service), task]
 
     def remove(self, service="db"):
         del self.listed[service]
@@ -96,11 +96,11 @@ class PinnedSwarm:
         tasks = self.tasks(services=self.listed)
         replicas = {
             name: Replicas(
-                one.replicas or 1,
+                service.replicas or 1,
                 tuple(task.node for task in tasks if task.service == name and task.state == "running"),
-                one.replicas is None,
+                service.replicas is None,
             )
-            for name, one in self.listed.items()
+            for name, service in self.listed.items()
         }
         inventories = {key: self.copies.get(key, empty) for key, empty in found.inventories.nodes.items()}
         return replace(
@@ -128,9 +128,9 @@ class PinnedSwarm:
                     self.forecast, self.requests = forecast, replace(self.requests, check=None)
                 case Drain(node):
                     self.change(node.removeprefix("n-"), availability="drain")
-                    for task in [one for one in self.all_tasks if one.node == node]:
+                    for task in [task for task in self.all_tasks if task.node == node]:
                         self.start("", task.service)
-        warnings = {one.code: one.message for one in (*decision.warnings, *self.keeper.warnings)}
+        warnings = {warning.code: warning.message for warning in (*decision.warnings, *self.keeper.warnings)}
         assert "skipped" not in warnings
         assert all(len(message) <= 300 for message in warnings.values())
         return warnings
@@ -140,7 +140,7 @@ class PinnedSwarm:
         return pin and pin.value.removeprefix("i-")
 
     def homes(self):
-        return {name: one.place for name, one in HomeStore(self, "quorate.instance").load().items()}
+        return {name: home.place for name, home in HomeStore(self, "quorate.instance").load().items()}
 
     # The engine and its events
 
@@ -162,17 +162,19 @@ class PinnedSwarm:
         return Occupancy(
             tuple(
                 NodeInfo(
-                    one.id,
-                    one.hostname,
-                    zone=one.labels["quorate.zone"],
-                    ready=one.ready,
-                    active=one.availability == "active",
-                    labels=one.labels,
+                    node.id,
+                    node.hostname,
+                    zone=node.labels["quorate.zone"],
+                    ready=node.ready,
+                    active=node.availability == "active",
+                    labels=node.labels,
                 )
-                for one in self.nodes()
+                for node in self.nodes()
             ),
-            tuple(read_service({"ID": one.id, "Spec": one.spec}) for one in self.listed.values()),
-            tuple(Task(one.service, one.node) for one in self.tasks(self.listed) if one.stays and one.node),
+            tuple(read_service({"ID": service.id, "Spec": service.spec}) for service in self.listed.values()),
+            tuple(
+                Task(task.service, task.node) for task in self.tasks(self.listed) if task.stays and task.node
+            ),
         )
 
     def update_service(self, service, spec):
@@ -183,7 +185,7 @@ class PinnedSwarm:
 
     def configs(self, label, value):
         self.calls += 1
-        return [one for one in self.stored.values() if one.labels.get(label) == value]
+        return [config for config in self.stored.values() if config.labels.get(label) == value]
 
     def create_config(self, name, labels, data):
         assert data and len(name) <= 64

@@ -25,7 +25,7 @@ DB = {"services": ("db",)}
     ],
     ids=["worker", "manager"],
 )
-def test_consent_for_another_instance_releases_nothing(requests):
+def test_consent_for_another_instance_releases_no_pin(requests):
     swarm = pinned_swarm()
     swarm.requests = requests
     swarm.keeper.step(swarm.snapshot())
@@ -46,7 +46,7 @@ def test_unpin_releases_only_the_service_that_it_names():
     assert (swarm.pinned_to(), swarm.pinned_to("files")) == (None, "w1")
 
 
-def test_a_request_that_is_cancelled_before_it_takes_effect_moves_nothing():
+def test_a_pin_request_cancelled_before_it_takes_effect_moves_nothing():
     swarm = pinned_swarm()
     request = Request("r", "pin", ("w2",), cancel=True, **DB)
     swarm.requests = Requests(request, StewardAnswer("r", nodes=("i-w2",)))
@@ -84,7 +84,7 @@ def test_an_incomplete_inventory_does_not_move_a_running_service_to_an_old_copy(
     assert swarm.pinned_to() == "w2"
 
 
-def test_unpin_ends_if_the_task_restarts_on_its_returning_node():
+def test_unpin_finishes_if_the_task_restarts_on_its_returning_node():
     swarm = pinned_swarm()
     swarm.change("w1", state="down")
     swarm.start("")
@@ -115,7 +115,7 @@ def test_status_does_not_promise_the_return_of_a_terminating_node(state):
     assert "terminating" in warning.message and warning.message.endswith("`quorate cluster unpin db`")
 
 
-def test_a_task_that_has_just_completed_elsewhere_is_not_run_again_at_home():
+def test_a_task_that_just_completed_elsewhere_is_not_rerun_on_its_pinned_node():
     swarm = pinned_swarm()
     swarm.deploy(spec_of(RestartPolicy={"Condition": "on-failure"}), on="w2", state="complete")
     swarm.run_pass()
@@ -125,7 +125,7 @@ def test_a_task_that_has_just_completed_elsewhere_is_not_run_again_at_home():
 @pytest.mark.parametrize(
     ("pinned", "on"), [(True, ""), (False, "w2")], ids=["service-update", "stack-deploy"]
 )
-def test_a_start_first_update_does_not_wait_for_the_task_that_it_keeps_running(pinned, on):
+def test_a_pin_is_restored_without_waiting_for_the_old_task_of_a_start_first_update(pinned, on):
     swarm = pinned_swarm()
     (old,), live = swarm.all_tasks, swarm.listed["db"]
     kept = {"labels": live.labels, "Placement": live.template["Placement"]} if pinned else {}

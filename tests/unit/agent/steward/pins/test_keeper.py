@@ -35,7 +35,7 @@ ON_FAILURE = {"Condition": "on-failure"}
         ({"RestartPolicy": {"Condition": "none"}}, None),
     ],
 )
-def test_only_a_single_long_running_task_with_lasting_local_data_is_pinned(settings, expected):
+def test_only_a_single_long_running_task_with_persistent_local_data_is_pinned(settings, expected):
     swarm = PinnedSwarm()
     swarm.deploy(spec_of(**settings), on="w2")
     for _ in range(3):
@@ -51,7 +51,7 @@ def test_data_that_its_pool_marks_as_disposable_is_not_pinned():
     assert swarm.pinned_to() is None
 
 
-def test_without_the_key_nothing_is_read_and_the_warning_recommends_it():
+def test_without_pin_volumes_nothing_is_read_and_a_warning_recommends_it():
     swarm = PinnedSwarm(pin_volumes=False)
     swarm.deploy(spec_of(), on="w1")
     swarm.store_copy("w1")
@@ -60,14 +60,14 @@ def test_without_the_key_nothing_is_read_and_the_warning_recommends_it():
     assert "pinVolumes" not in pinned_swarm().run_pass()["local-data"]
 
 
-def test_turning_the_key_off_forgets_the_homes_and_moves_no_task():
+def test_disabling_pin_volumes_deletes_the_homes_and_moves_no_task():
     swarm = pinned_swarm()
     swarm.plan["pin_volumes"] = False
     swarm.run_pass()
     assert (swarm.homes(), swarm.updates) == ({}, [])
 
 
-def test_an_idle_keeper_polls_twice_a_minute():
+def test_an_idle_pin_keeper_polls_twice_a_minute():
     swarm = pinned_swarm()
     swarm.calls = 0
     for _ in range(30):
@@ -112,7 +112,7 @@ def test_the_pin_is_not_restored_while_the_previous_task_still_uses_the_data():
     assert swarm.pinned_to() == "w1"
 
 
-def test_an_update_that_runs_on_the_data_keeps_its_rollback_spec_until_it_ends():
+def test_pinning_waits_for_an_update_that_already_runs_on_the_node_with_the_data():
     swarm = pinned_swarm()
     swarm.deploy(spec_of(version="2"), on="w1")
     swarm.listed["db"] = replace(swarm.listed["db"], update="updating")
@@ -136,7 +136,7 @@ def test_a_service_that_has_finished_is_never_updated(state):
 @pytest.mark.parametrize(
     ("copies", "expected"), [(["w1"], "w1"), (["w1", "w2"], "w2"), (["w1", "w3"], "w2"), ([], "w2")]
 )
-def test_a_first_home_is_the_task_s_node_unless_the_only_copy_is_elsewhere(copies, expected):
+def test_a_first_pin_uses_the_task_node_unless_the_only_copy_is_elsewhere(copies, expected):
     swarm = PinnedSwarm()
     for worker in copies:
         swarm.store_copy(worker)
@@ -145,7 +145,7 @@ def test_a_first_home_is_the_task_s_node_unless_the_only_copy_is_elsewhere(copie
     assert swarm.pinned_to() == expected
 
 
-def test_another_service_s_bind_mount_does_not_decide_the_home():
+def test_a_bind_mount_of_another_service_does_not_decide_the_pinned_node():
     swarm = PinnedSwarm()
     swarm.store_copy("w1", "/srv/files", ("other",), MountKind.BIND)
     swarm.deploy(spec_of(mounts=[BIND]), on="w2")
@@ -219,7 +219,7 @@ def test_a_task_that_stays_pending_after_its_node_returns_is_replaced_once():
     assert swarm.listed["db"].template["Placement"] != placement
 
 
-def test_a_damaged_home_is_reported_and_not_replaced():
+def test_a_corrupt_pin_record_is_reported_and_not_replaced():
     swarm = pinned_swarm()
     (config,) = swarm.stored.values()
     swarm.label_config(config, {"quorate.home.record": "{"})

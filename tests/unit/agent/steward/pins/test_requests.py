@@ -15,7 +15,7 @@ DB = {"services": ("db",)}
 RETURN = "service update --constraint-add node.labels.quorate.instance==i-w1 db`"
 
 
-def test_a_drain_needs_interrupt_and_ends_with_the_service_stopped():
+def test_draining_a_pinned_service_requires_interrupt_and_stops_the_service():
     swarm = pinned_swarm()
     forecast = swarm.check("drain", "w1")
     assert (forecast.code, forecast.services[0].fate, forecast.unplaced) == ("needs-interrupt", "pinned", {})
@@ -80,7 +80,7 @@ def test_a_replaced_manager_keeps_its_pin_until_it_is_drained():
 
 
 @pytest.mark.parametrize(("consent", "constraints"), [((), 0), (None, 1)])
-def test_a_check_that_deletes_the_data_looks_for_capacity_without_the_pin(consent, constraints):
+def test_a_check_that_deletes_the_data_ignores_the_pin_when_it_plans_capacity(consent, constraints):
     swarm = pinned_swarm()
     swarm.requests = Requests(check=Request("c", "scale-in", ("i-w1",), delete_volumes=consent))
     snapshot = swarm.snapshot()
@@ -141,7 +141,7 @@ def test_a_request_that_would_abandon_data_or_cannot_work_is_refused(words, serv
     assert swarm.updates == []
 
 
-def test_pin_is_refused_without_the_key():
+def test_pin_is_refused_unless_pin_volumes_is_enabled():
     assert "pinVolumes" in PinnedSwarm(pin_volumes=False).submit("pin", "w1", **DB).reason
 
 
@@ -153,24 +153,24 @@ def moved_swarm(**settings):
     return swarm
 
 
-def test_without_the_key_status_undrain_and_rebalance_name_data_left_behind():
+def test_status_undrain_and_rebalance_report_data_left_behind_without_pinning():
     swarm = moved_swarm()
     message = swarm.run_pass()["data-left-behind"]
     assert "volume rows behind on w1" in message and message.endswith(RETURN)
-    for words in (["undrain", "w1"], ["level"]):
-        assert swarm.check(*words).notes == (message,)
-        assert [event.text for event in swarm.submit(*words).events] == [message]
+    for arguments in (["undrain", "w1"], ["level"]):
+        assert swarm.check(*arguments).notes == (message,)
+        assert [event.text for event in swarm.submit(*arguments).events] == [message]
     assert swarm.submit("undrain", "w2").events == ()
 
 
-def test_a_request_uses_the_tasks_that_run_now_rather_than_those_of_the_last_inventory():
+def test_a_request_uses_current_tasks_instead_of_those_in_the_last_inventory():
     swarm = moved_swarm()
     snapshot = swarm.snapshot
     swarm.snapshot = lambda: replace(found := snapshot(), inventories=replace(found.inventories, replicas={}))
     assert swarm.check("undrain", "w1").notes[0].endswith(RETURN)
 
 
-def test_a_global_or_stopped_service_has_left_nothing_behind():
+def test_a_global_or_stopped_service_is_not_reported_as_leaving_data_behind():
     assert "data-left-behind" not in moved_swarm(mode={"Global": {}}).run_pass()
     stopped = moved_swarm()
     stopped.start("")

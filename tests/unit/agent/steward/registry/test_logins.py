@@ -1,4 +1,4 @@
-"""The leader gives services a login to ECR when it is due, and never so that a running task would stop."""
+"""The leader renews the ECR logins of services when they are due, without stopping a running task."""
 
 from __future__ import annotations
 
@@ -57,8 +57,8 @@ PENDING = task(3, node="", state="pending")
 
 
 @dataclass
-class Site:
-    """Plays engine, events, AWS and clock for one leader; `writes` has each service with its password."""
+class FakeCluster:
+    """Fakes the engine, events, AWS and clock for one leader. `writes` holds (service, password) pairs."""
 
     listed: list[SwarmService]
     running: list[ServiceTask] = field(default_factory=lambda: [task(1), task(2)])
@@ -69,19 +69,17 @@ class Site:
     writes: list[tuple[str, str | None]] = field(default_factory=list)
 
     def __post_init__(self) -> None:
-        self.event, stand_in = False, self
-        self.logins = LoginRenewal(
-            stand_in, stand_in, stand_in, Journal("test", quiet=True), ECR, lambda: self.now
-        )
+        self.event, fake = False, self
+        self.logins = LoginRenewal(fake, fake, fake, Journal("test", quiet=True), ECR, lambda: self.now)
 
     def at(self, seconds: float, *, event: bool = False) -> list[tuple[str, str | None]]:
-        """Lets the leader work at this time; returns what it wrote."""
+        """Run the renewal at this time, and return its writes."""
         self.now, self.event, self.writes = seconds, event, []
         self.logins.renew()
         return self.writes
 
     @property
-    def says(self) -> str:
+    def notes_text(self) -> str:
         return " ".join(note.text for note in self.logins.notes)
 
     def wait(self, _seconds: float) -> bool:
@@ -93,7 +91,7 @@ class Site:
         return deepcopy(self.listed)
 
     def tasks(self, services: list[str]) -> list[ServiceTask]:
-        return [one for one in self.running if one.service in services]
+        return [task for task in self.running if task.service in services]
 
     def registry_login(self, registry: str) -> RegistryLogin:
         self.calls.append("ecr")
@@ -101,62 +99,66 @@ class Site:
             raise Unknown("AWS did not answer")
         return RegistryLogin(registry, "AWS", f"of {self.now:.0f}", 12 * HOUR)
 
-    def update_service(self, one: SwarmService, spec: Any, login: RegistryLogin | None) -> None:
-        if one.id == self.refused:
+    def update_service(self, updated: SwarmService, spec: Any, login: RegistryLogin | None) -> None:
+        if updated.id == self.refused:
             raise EngineRefused("service update", 500, "update out of sequence")
-        self.writes.append((one.id, login and login.password))
-        self.listed = [replace(it, spec=spec, update="") if it.id == one.id else it for it in self.listed]
+        self.writes.append((updated.id, login and login.password))
+        self.listed = [
+            replace(listed, spec=spec, update="") if listed.id == updated.id else listed
+            for listed in self.listed
+        ]
 
 
-def test_without_a_registry_in_the_plan_nobody_is_asked_anything() -> None:
-    site = Site([service()])
-    site.logins.registry = ""
-    assert site.at(0, event=True) == [] and site.calls == []
+def test_login_renewal_makes_no_calls_without_a_registry_in_the_plan() -> None:
+    cluster = FakeCluster([service()])
+    cluster.logins.registry = ""
+    assert cluster.at(0, event=True) == [] and cluster.calls == []
 
 
-def test_ecr_is_not_asked_while_no_image_lies_there() -> None:
-    site = Site([service(image="nginx"), service("like", f"{ECR}.example.com/app")])
-    assert site.at(0) == [] and "ecr" not in site.calls
+def test_ecr_is_not_called_while_no_service_uses_an_ecr_image() -> None:
+    cluster = FakeCluster([service(image="nginx"), service("like", f"{ECR}.example.com/app")])
+    assert cluster.at(0) == [] and "ecr" not in cluster.calls
 
 
-def test_a_service_gets_a_login_when_it_appears_and_every_six_hours_and_its_spec_stays() -> None:
-    site = Site([])
-    site.at(0)
-    site.listed = [service()]
+def test_a_login_is_added_to_a_new_service_and_renewed_every_six_hours() -> None:
+    cluster = FakeCluster([])
+    cluster.at(0)
+    cluster.listed = [service()]
 
-    assert site.at(2) == [] and site.calls.count("services") == 1
-    assert site.at(4, event=True) == [("web", "of 4")]
-    assert site.at(6 * HOUR, event=True) == []
-    assert site.at(6 * HOUR + 4) == [("web", "of 21604")]
-    assert site.listed == [service()]
+    assert cluster.at(2) == [] and cluster.calls.count("services") == 1
+    assert cluster.at(4, event=True) == [("web", "of 4")]
+    assert cluster.at(6 * HOUR, event=True) == []
+    assert cluster.at(6 * HOUR + 4) == [("web", "of 21604")]
+    assert cluster.listed == [service()]
 
 
-def test_a_new_image_gets_a_login_once_its_update_is_over() -> None:
-    site = Site([service(image=f"{ECR}/app:0")], [task(1, OLD)])
-    site.at(0)
+def test_a_new_image_gets_a_login_once_its_update_finishes() -> None:
+    cluster = FakeCluster([service(image=f"{ECR}/app:0")], [task(1, OLD)])
+    cluster.at(0)
     for second, state in enumerate(("", "updating", "paused"), start=1):
-        site.listed = [service(update=state, former_image=f"{ECR}/app:0")]
+        cluster.listed = [service(update=state, former_image=f"{ECR}/app:0")]
         assert (
-            site.at(second, event=True) == [] and "cannot renew ECR credentials for service web" in site.says
+            cluster.at(second, event=True) == []
+            and "cannot renew ECR credentials for service web" in cluster.notes_text
         )
 
-    site.listed, site.running = [service(update="completed")], [task(1)]
-    assert site.at(5, event=True) == [("web", "of 5")] and not site.says
+    cluster.listed, cluster.running = [service(update="completed")], [task(1)]
+    assert cluster.at(5, event=True) == [("web", "of 5")] and not cluster.notes_text
 
 
 def test_a_failed_update_of_a_single_replica_can_still_be_rolled_back() -> None:
-    site = Site([service(image=f"{ECR}/app:0")], [])
-    site.at(0)
-    site.listed = [service(update="paused", former_image=f"{ECR}/app:0")]
-    site.running = [task(1, state="failed", wanted="shutdown")]
-    assert site.at(HOUR) == [] and "roll it back" in site.says
+    cluster = FakeCluster([service(image=f"{ECR}/app:0")], [])
+    cluster.at(0)
+    cluster.listed = [service(update="paused", former_image=f"{ECR}/app:0")]
+    cluster.running = [task(1, state="failed", wanted="shutdown")]
+    assert cluster.at(HOUR) == [] and "roll it back" in cluster.notes_text
 
 
-def test_a_rollback_is_followed_by_a_login_as_it_brings_back_an_older_one() -> None:
-    site = Site([service()])
-    site.at(0)
-    site.listed = [service(update="rollback_completed")]
-    assert site.at(100, event=True) == [] and site.at(130) == [("web", "of 130")]
+def test_a_login_is_renewed_after_a_rollback_because_it_restores_an_older_one() -> None:
+    cluster = FakeCluster([service()])
+    cluster.at(0)
+    cluster.listed = [service(update="rollback_completed")]
+    assert cluster.at(100, event=True) == [] and cluster.at(130) == [("web", "of 130")]
 
 
 REJECTED = task(2, state="rejected", wanted="shutdown")
@@ -177,11 +179,11 @@ SINGLE = {"Replicated": {"Replicas": 1}}
         (service(mode=SINGLE), [task(1, MOVED)], "would restart them"),
     ],
 )
-def test_a_service_is_left_alone_where_a_write_could_stop_a_task(
+def test_a_login_is_not_renewed_if_the_update_could_stop_a_task(
     one: SwarmService, tasks: list[ServiceTask], reason: str
 ) -> None:
-    site = Site([one], tasks)
-    assert site.at(0) == [] and reason in site.says and "ecr" not in site.calls
+    cluster = FakeCluster([one], tasks)
+    assert cluster.at(0) == [] and reason in cluster.notes_text and "ecr" not in cluster.calls
 
 
 @pytest.mark.parametrize(
@@ -194,28 +196,28 @@ def test_a_service_is_left_alone_where_a_write_could_stop_a_task(
     ],
     ids=["global", "a task fits nowhere", "come to ECR without a login", "a task cannot pull"],
 )
-def test_a_service_that_would_never_be_at_rest_gets_its_login(one: SwarmService, tasks: Any) -> None:
-    site = Site([one], tasks)
-    assert site.at(0) == [("web", "of 0")] and site.listed[0].spec == one.spec
+def test_a_service_that_can_never_converge_still_gets_its_login(one: SwarmService, tasks: Any) -> None:
+    cluster = FakeCluster([one], tasks)
+    assert cluster.at(0) == [("web", "of 0")] and cluster.listed[0].spec == one.spec
 
 
-def test_tasks_that_a_drain_has_moved_are_replaced_start_first_and_then_the_settings_come_back() -> None:
-    site = Site([service()], [task(1, MOVED), task(2, MOVED)])
+def test_a_renewal_replaces_moved_tasks_start_first_and_restores_update_settings() -> None:
+    cluster = FakeCluster([service()], [task(1, MOVED), task(2, MOVED)])
 
-    assert site.at(0) == [("web", "of 0")]
-    update = site.listed[0].spec["UpdateConfig"]
+    assert cluster.at(0) == [("web", "of 0")]
+    update = cluster.listed[0].spec["UpdateConfig"]
     assert (update["Order"], update["FailureAction"]) == ("start-first", "pause")
-    # between two replacements, and after one that failed, the service's own order would stop a task first
-    site.running = [task(1), task(2, MOVED)]
+    # Between two replacements, or after a failed one, the service's own order would stop a task first.
+    cluster.running = [task(1), task(2, MOVED)]
     for second, state in ((5, "updating"), (10, "paused")):
-        site.listed = [replace(site.listed[0], update=state)]
-        assert site.at(second) == []
-    site.running = [task(1), task(2)]
-    assert site.at(15) == [("web", None)] and site.listed == [service()]
+        cluster.listed = [replace(cluster.listed[0], update=state)]
+        assert cluster.at(second) == []
+    cluster.running = [task(1), task(2)]
+    assert cluster.at(15) == [("web", None)] and cluster.listed == [service()]
 
 
 @pytest.mark.parametrize(("registry", "restored"), [(ECR, False), ("", True)])
-def test_a_pass_ends_such_a_replacement_only_once_ecr_is_switched_off(registry: str, restored: bool) -> None:
+def test_a_pass_aborts_a_login_replacement_only_if_ecr_is_disabled(registry: str, restored: bool) -> None:
     replacing = replace(service(), spec=replacing_spec(service()))
     found = snapshot_of(whole((1, 1, 1), 1))
     plan, workload = replace(found.plan, ecr_registry=registry), Workload((replacing,), (task(1, MOVED),))
@@ -225,20 +227,20 @@ def test_a_pass_ends_such_a_replacement_only_once_ecr_is_switched_off(registry: 
     assert (RestoreService("web") in decision.actions) == restored
 
 
-def test_without_an_answer_of_ecr_nothing_is_written_and_it_is_asked_again_later() -> None:
-    site = Site([service()], aws_answers=False)
-    assert site.at(0) == [] and "AWS did not answer" in site.says
-    site.aws_answers = True
-    assert site.at(2, event=True) == [] and site.at(10) == [("web", "of 10")] and not site.says
+def test_a_failed_ecr_call_writes_nothing_and_is_retried_later() -> None:
+    cluster = FakeCluster([service()], aws_answers=False)
+    assert cluster.at(0) == [] and "AWS did not answer" in cluster.notes_text
+    cluster.aws_answers = True
+    assert cluster.at(2, event=True) == [] and cluster.at(10) == [("web", "of 10")] and not cluster.notes_text
 
 
-def test_many_services_share_a_token_and_one_that_is_refused_holds_up_no_other() -> None:
-    site = Site([service(f"s{number}") for number in range(MOST_WRITES + 5)], refused="s0")
-    assert len(site.at(0)) == MOST_WRITES - 1 and site.calls.count("ecr") == 1
-    assert len(site.at(0)) == 5 and "cannot renew ECR credentials for service s0" in site.says
+def test_services_share_one_ecr_token_and_a_rejected_update_blocks_no_other() -> None:
+    cluster = FakeCluster([service(f"s{number}") for number in range(MOST_WRITES + 5)], refused="s0")
+    assert len(cluster.at(0)) == MOST_WRITES - 1 and cluster.calls.count("ecr") == 1
+    assert len(cluster.at(0)) == 5 and "cannot renew ECR credentials for service s0" in cluster.notes_text
 
 
-def test_a_token_goes_into_the_engines_header_and_into_no_text_about_it() -> None:
+def test_an_ecr_token_appears_in_the_auth_header_but_not_in_the_repr() -> None:
     ends = datetime.fromtimestamp(1000 + 12 * HOUR, UTC)
     data = {"authorizationToken": base64.b64encode(b"AWS:hunter:2???").decode(), "expiresAt": ends}
 
@@ -250,7 +252,7 @@ def test_a_token_goes_into_the_engines_header_and_into_no_text_about_it() -> Non
 
 
 @pytest.mark.parametrize("data", [[], [{}], [{"authorizationToken": "bm8gY29sb24="}]])
-def test_an_answer_without_a_whole_token_is_unknown(data: Any) -> None:
+def test_an_incomplete_ecr_token_response_raises_unknown(data: Any) -> None:
     with pytest.raises(Unknown, match="incomplete response"):
         read_login(ECR, {"authorizationData": data}, now=0)
 
@@ -258,5 +260,5 @@ def test_an_answer_without_a_whole_token_is_unknown(data: Any) -> None:
 def test_a_renewal_never_reruns_a_one_shot_service_that_has_finished() -> None:
     once = service(mode={"Replicated": {"Replicas": 1}})
     once.spec["TaskTemplate"]["RestartPolicy"] = {"Condition": "on-failure"}
-    site = Site([once], [task(1, state="complete", wanted="shutdown")])
-    assert site.at(0) == [] and "has finished" in site.says
+    cluster = FakeCluster([once], [task(1, state="complete", wanted="shutdown")])
+    assert cluster.at(0) == [] and "has finished" in cluster.notes_text

@@ -18,7 +18,7 @@ from ...scenes import changed, snapshot_of, whole
 from .test_report import Ledger
 
 HEALTHY = snapshot_of(whole())
-BLIND = snapshot_of(changed(whole(), {"plan_known": False, "groups_known": False}))
+WITHOUT_AWS = snapshot_of(changed(whole(), {"plan_known": False, "groups_known": False}))
 ALARMS = alarms_of(
     Settings.model_validate({"zones": ["use1-az1", "use1-az2", "use1-az4"], "image": "ami-12345678"})
 )
@@ -33,22 +33,24 @@ class Leader:
     def alarms(self, snapshot):
         """Run a pass two minutes later, and return the alarms that its metrics breach."""
         self.now += 120
-        it = self.reporter
-        it.report(snapshot, Decision(), ())
+        reporter = self.reporter
+        reporter.report(snapshot, Decision(), ())
         values = health_metrics(
-            LeaderPass(snapshot, HEALTHY.plan, it.services_below_count, it.writable, it.reports)
+            LeaderPass(
+                snapshot, HEALTHY.plan, reporter.services_below_count, reporter.writable, reporter.reports
+            )
         )
-        found = ((one, values[one.metric]) for one in ALARMS if one.metric in values)
+        found = ((alarm, values[alarm.metric]) for alarm in ALARMS if alarm.metric in values)
         return {
-            one.name
-            for one, value in found
-            if (value < one.threshold if one.below else value > one.threshold)
+            alarm.name
+            for alarm, value in found
+            if (value < alarm.threshold if alarm.below else value > alarm.threshold)
         }
 
 
 @pytest.mark.parametrize(
     "snapshot",
-    [BLIND, replace(HEALTHY, groups=None, zones={}), replace(HEALTHY, zones={})],
+    [WITHOUT_AWS, replace(HEALTHY, groups=None, zones={}), replace(HEALTHY, zones={})],
     ids=["table", "groups", "instances"],
 )
 def test_a_leader_that_cannot_read_aws_raises_an_alarm_until_it_can(snapshot):
@@ -63,7 +65,7 @@ def test_a_leader_that_cannot_write_to_the_table_raises_the_alarm():
     assert leader.alarms(HEALTHY) == {"no-aws-access"}
 
 
-def test_one_unresponsive_zone_does_not_raise_it():
+def test_one_unresponsive_zone_does_not_raise_the_aws_access_alarm():
     assert Leader().alarms(snapshot_of(changed(whole(), {"unknown_zones": ["c"]}))) == set()
 
 
@@ -71,11 +73,11 @@ def test_services_are_counted_without_the_plan():
     leader = Leader()
     web = SwarmService("web", 1, {"Mode": {"Replicated": {"Replicas": 2}}})
     leader.ledger.demand = Mock(return_value=replace(leader.ledger.demand(), services=(web,)))
-    assert leader.alarms(BLIND) == {"no-aws-access", "services-below-count"}
+    assert leader.alarms(WITHOUT_AWS) == {"no-aws-access", "services-below-count"}
 
 
 def test_a_frozen_swarm_is_detected_without_the_plan():
     leader = Leader()
     leader.ledger.prove_leadership = Mock(side_effect=[Unknown("timed out"), None])
-    assert leader.alarms(BLIND) == {"no-aws-access", "no-leader"}
-    assert leader.alarms(BLIND) == {"no-aws-access"}
+    assert leader.alarms(WITHOUT_AWS) == {"no-aws-access", "no-leader"}
+    assert leader.alarms(WITHOUT_AWS) == {"no-aws-access"}

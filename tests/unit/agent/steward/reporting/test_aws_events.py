@@ -72,7 +72,7 @@ def test_a_suspended_launch_process_is_recorded(leader):
     assert [reason for _, reason, _ in run(leader, 60, launches_nothing="by AWS")] == ["launch-suspended"]
 
 
-def test_a_failed_read_is_repeated(leader):
+def test_a_failed_read_of_scaling_activities_is_retried(leader):
     leader.aws.launch_failure.side_effect = [Unknown("throttled"), "no capacity"]
     assert run(leader, 30) == [(POOL, "launch-failed", "no capacity")]
 
@@ -81,7 +81,9 @@ def test_the_leader_records_an_abandoned_roll_once(leader):
     roll = Request("r", "roll", ("general",), renewed=START)
     leader.aws.get_items.return_value = {ROLL_ITEM: {"document": {"S": roll.to_json()}}}
     assert run(leader, ABANDONED_SECONDS - 10, "InService") == []
-    assert [one[:2] for one in run(leader, 3 * ROLL_SECONDS, "InService")] == [("general", "roll-abandoned")]
+    assert [event[:2] for event in run(leader, 3 * ROLL_SECONDS, "InService")] == [
+        ("general", "roll-abandoned")
+    ]
 
 
 @pytest.mark.parametrize(("silence", "blocks"), [(ABANDONED_SECONDS - 1, True), (ABANDONED_SECONDS, False)])

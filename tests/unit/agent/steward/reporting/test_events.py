@@ -61,7 +61,7 @@ def test_scaling_is_recorded_once(journal):
     assert recorded(journal) == ["scale pool web autoscale", "resize web capacity-changed"]
 
 
-def test_an_error_is_only_logged(journal, capsys):
+def test_a_failure_to_record_an_event_is_only_logged(journal, capsys):
     journal.on_event.side_effect = KeyError
     ActionEvents(journal).record(SNAPSHOT, [actions.Drain("n1")])
     assert "KeyError" in capsys.readouterr().err

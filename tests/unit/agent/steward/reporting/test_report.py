@@ -1,4 +1,4 @@
-"""The leader's report for operators: whoever waits for a new node reads of it there."""
+"""The leader's report, which operator commands poll while they wait for a new node."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ...scenes import changed, snapshot_of, whole
 
 
 class Ledger:
-    """Leads without a swarm, and keeps the reports that are written."""
+    """A fake leadership, engine and table that records the reports written to it."""
 
     epoch = 1
 
@@ -34,7 +34,7 @@ class Ledger:
         self.reports.append(report)
 
 
-def test_a_change_that_comes_too_soon_after_a_report_is_written_as_soon_as_the_next_one_may_be() -> None:
+def test_a_change_just_after_a_report_is_written_when_the_rate_limit_allows() -> None:
     now, ledger = 100.0, Ledger()
     leadership: Any = ledger
     reporter = Reporter(leadership, Journal("steward"), clock=lambda: now)

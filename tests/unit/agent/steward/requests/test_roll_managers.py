@@ -30,8 +30,10 @@ def actions(roll, unconfirmed=(), leading_seconds=60.0):
     ],
     ids=["all proved", "only the target is unproved", "another voter is unproved", "new leader"],
 )
-def test_a_step_neither_begins_nor_terminates_before_the_voters_proof(options, proceeds):
-    (write,) = (one for one in actions(RollProgress(("i-b1",)), **options) if isinstance(one, WriteAnswer))
+def test_a_manager_roll_waits_until_the_other_voters_prove_they_hold_the_log(options, proceeds):
+    (write,) = (
+        action for action in actions(RollProgress(("i-b1",)), **options) if isinstance(action, WriteAnswer)
+    )
     assert (write.answer.roll.current == "i-b1") == proceeds
     current = RollProgress(current="i-b1", slot="manager-b-1")
     assert (ReplaceManager("i-b1") in actions(current, **options)) == proceeds

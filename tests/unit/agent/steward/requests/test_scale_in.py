@@ -1,4 +1,4 @@
-"""Which instances may end when a pool is to be smaller, as the steward answers the check."""
+"""Which instances the steward's scale-in check chooses for termination."""
 
 from __future__ import annotations
 
@@ -19,14 +19,14 @@ def chosen(cluster: Cluster, count: int, *instances: str, **allowed: bool) -> Dr
     return action.forecast
 
 
-def test_instances_without_a_node_and_those_whose_node_is_down_end_first_and_are_not_drained() -> None:
+def test_instances_with_a_missing_or_down_node_are_chosen_first_and_not_drained() -> None:
     cluster = Cluster(1)
     cluster.instances["w3"] = {"state": "down"}
     found = chosen(cluster, 2, *INSTANCES, "i-new")
     assert (dict(found.chosen), found.refused) == ({"i-w3": "", "i-new": ""}, "")
 
 
-def test_a_node_whose_tasks_fit_nowhere_else_stays_and_the_service_is_named_where_it_has_to_go() -> None:
+def test_scale_in_avoids_a_node_whose_tasks_fit_nowhere_else_or_names_the_service() -> None:
     cluster = Cluster(2)
     pinned = cluster.swarm.services["s-web0"]
     pinned.spec["TaskTemplate"] = {"Placement": {"Constraints": ["node.id==n-w1"]}}
@@ -35,7 +35,7 @@ def test_a_node_whose_tasks_fit_nowhere_else_stays_and_the_service_is_named_wher
     assert found.code == "no-capacity" and "web0" in found.refused and "4 nodes" in found.refused
 
 
-def test_a_service_that_would_stop_for_a_moment_is_named_unless_that_is_allowed() -> None:
+def test_scale_in_that_interrupts_a_service_is_refused_without_interrupt() -> None:
     cluster = Cluster(3)
     single = cluster.swarm.services["s-web1"]
     single.spec["Mode"] = {"Replicated": {"Replicas": 1}}
