@@ -1,7 +1,7 @@
-"""Scenes for `decide`: a small world in which a host is one line, expanded into the snapshot of a look.
+"""Scenes for `decide`: a compact description of a cluster, expanded into the snapshot of one poll.
 
-A host has an instance in a group, and usually a node; every field may be set per look. Hosts are named
-by zone and number ("a1"), their instance "i-a1", their node "n-a1", their address by zone and number.
+A host has an instance in a group, and usually a node; any field can change between polls. Hosts are named by
+zone and number ("a1"), with the instance "i-a1", the node "n-a1" and an address derived from both.
 """
 
 from __future__ import annotations
@@ -38,7 +38,8 @@ ZONES = "abcdefghij"
 class HostLine:
     """An instance and its node.
 
-    `assignment`: its slot or pool; `lifecycle` None: no group lists it; `ec2` None: EC2 does not describe it.
+    `assignment` is its slot or pool. `lifecycle` is None if no group lists it, and `ec2` is None if EC2 does
+    not describe it.
     """
 
     name: str
@@ -53,11 +54,11 @@ class HostLine:
     role: str = "worker"
     reach: str | None = None
     availability: str = "active"
-    labels: Mapping[str, str] | None = None  # None: the right ones
-    labels_lost: bool = False  # it had some, and has the name that came with them
+    labels: Mapping[str, str] | None = None  # None: the correct labels
+    labels_lost: bool = False  # its labels were deleted, but the node name set with them remains
     tasks: int | None = None
-    interrupted: bool = False  # EC2 takes its spot capacity back
-    version: int = 0  # the length of Raft's log when its node was last written to
+    interrupted: bool = False  # EC2 is reclaiming its spot capacity
+    version: int = 0  # the Raft index of the last write to its node
     engine: str = ""
 
     @property
@@ -75,7 +76,7 @@ class HostLine:
 
 @dataclass(frozen=True)
 class Scene:
-    """The world at one look, `at` seconds by the monotonic clock. `me` and `leader` are names of hosts."""
+    """The cluster at one poll, `at` seconds on the monotonic clock. `me` and `leader` are host names."""
 
     layout: tuple[int, ...] = (2, 2, 1)
     survive: str = "zone"
@@ -93,19 +94,19 @@ class Scene:
     retaining: tuple[str, ...] = ()
     launching_nothing: Mapping[str, str] = field(default_factory=dict)
     without_groups: tuple[str, ...] = ()
-    claim: Mapping[str, Any] | None = None  # None: READY with the right addresses
+    claim: Mapping[str, Any] | None = None  # None: READY with the correct addresses
     claim_known: bool = True
     token_published: bool | None = True
     dissolve: str | None = None
-    powered: tuple[str, ...] = ()  # hosts that answer in silent zones
-    unconfirmed: tuple[str, ...] = ()  # hosts whose voter has not answered the leader yet
+    powered: tuple[str, ...] = ()  # hosts that still respond in unresponsive zones
+    unconfirmed: tuple[str, ...] = ()  # voters that have not passed the leader's probe yet
     spot: bool = False  # pool "general" runs on spot capacity
     spot_known: bool = True
     drain_seconds: int = 900
 
 
 def whole(layout: Sequence[int] = (2, 2, 1), workers: int = 2) -> Scene:
-    """Return a whole cluster: a labelled, drained manager in each slot, and workers in pool "general"."""
+    """Return a healthy cluster: a labelled, drained manager per slot, and workers in pool "general"."""
     hosts: dict[str, HostLine] = {}
     for zone, count in zip(ZONES, layout, strict=False):
         for number in range(1, count + 1):
@@ -119,7 +120,7 @@ def whole(layout: Sequence[int] = (2, 2, 1), workers: int = 2) -> Scene:
 
 
 def host(name: str, assignment: str, zone: str, **fields: Any) -> HostLine:
-    """Return one host; a manager is drained unless said otherwise."""
+    """Return one host. Managers are drained by default."""
     digits = int("".join(c for c in name if c.isdigit()) or "0")
     number = digits + (100 if name.startswith("w") else 0) + (10 if name.endswith("x") else 0)
     defaults: dict[str, Any] = {"availability": "drain"} if assignment.startswith("manager-") else {}
@@ -130,7 +131,7 @@ def host(name: str, assignment: str, zone: str, **fields: Any) -> HostLine:
 
 
 def changed(scene: Scene, change: Mapping[str, Any]) -> Scene:
-    """Return the scene with fields replaced; under "hosts" hosts are changed, added, or taken away (None)."""
+    """Return the scene with fields replaced. "hosts" changes, adds or (with None) removes hosts."""
     hosts = dict(scene.hosts)
     for name, fields in change.get("hosts", {}).items():
         if fields is None:
@@ -239,13 +240,13 @@ def _groups(scene: Scene) -> dict[str, Group]:
             if line.assignment == assignment and line.lifecycle is not None
         )
         if assignment not in scene.without_groups:
-            closes = assignment in scene.deleting
+            deleting = assignment in scene.deleting
             groups[name] = Group(
                 name,
                 scene.desired.get(assignment, 1),
                 listed,
-                closes,
-                largest=0 if closes else 5,
+                deleting,
+                largest=0 if deleting else 5,
                 retains=assignment in scene.retaining,
                 launches_nothing=scene.launching_nothing.get(assignment),
             )
@@ -258,10 +259,10 @@ def _zones(scene: Scene) -> dict[str, dict[str, Instance]]:
     for line in scene.hosts.values():
         if line.zone in scene.unknown_zones:
             continue
-        there = zones.setdefault(line.zone, {})
+        instances = zones.setdefault(line.zone, {})
         if line.ec2 is not None:
             address = line.address if line.ec2 not in {"terminated", "shutting-down"} else None
-            there[line.instance] = Instance(line.instance, line.ec2, address, line.zone)
+            instances[line.instance] = Instance(line.instance, line.ec2, address, line.zone)
     return zones
 
 
@@ -280,36 +281,36 @@ def _claim(scene: Scene, nodes: tuple[Node, ...]) -> Claim | None:
     if scene.claim is not None:
         fields = {**scene.claim, "addresses": tuple(scene.claim.get("addresses", ()))}
         return Claim(**fields) if scene.claim else None
-    ups = tuple(sorted(f"{n.address}:2377" for n in nodes if n.role == "manager" and n.reachable))
-    return Claim("READY", cluster_id="cluster", addresses=ups)
+    addresses = tuple(sorted(f"{n.address}:2377" for n in nodes if n.role == "manager" and n.reachable))
+    return Claim("READY", cluster_id="cluster", addresses=addresses)
 
 
 def words(action: Action) -> str:
-    """Return an action as a case file writes it."""
+    """Format an action as it appears in case files."""
     match action:
         case Label(node, labels, availability):
             place = f"{labels.get('quorate.slot') or labels.get('quorate.pool')} {labels['quorate.zone']}"
-            said = f"label {node} {place}{f' {availability}' if availability else ''}"
+            text = f"label {node} {place}{f' {availability}' if availability else ''}"
         case Promote(node) | Demote(node) | Drain(node) | Remove(node):
-            said = f"{type(action).__name__.lower()} {node}"
+            text = f"{type(action).__name__.lower()} {node}"
         case HandOver(node, at):
-            said = f"hand over {node} at {at}"
+            text = f"hand over {node} at {at}"
         case PublishAddresses(addresses):
-            said = f"addresses {' '.join(a.removesuffix(':2377') for a in addresses)}"
+            text = f"addresses {' '.join(a.removesuffix(':2377') for a in addresses)}"
         case PublishToken():
-            said = "token"
+            text = "token"
         case CompleteHook(group, instance):
-            said = f"complete {group} {instance}"
+            text = f"complete {group} {instance}"
         case CompleteLaunch(group, instance):
-            said = f"launched {group} {instance}"
+            text = f"launched {group} {instance}"
         case AbandonLaunch(group, instance):
-            said = f"abandon {group} {instance}"
+            text = f"abandon {group} {instance}"
         case Heartbeat(group, instance):
-            said = f"heartbeat {group} {instance}"
+            text = f"heartbeat {group} {instance}"
         case MarkUnhealthy(instance):
-            said = f"unhealthy {instance}"
+            text = f"unhealthy {instance}"
         case EndRetained(instance):
-            said = f"end {instance}"
+            text = f"end {instance}"
         case _:
             assert_never(action)
-    return said
+    return text

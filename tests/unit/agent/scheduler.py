@@ -1,13 +1,13 @@
-"""A small Swarm that runs services, for tests of drains: its updates, its traps, and a witness that counts.
+"""A small Swarm simulator for drain tests, with rolling updates and their pitfalls.
 
-It follows what engines were seen to do (SwarmKit's orchestrators), not what the steward expects:
+It follows the observed behaviour of SwarmKit's orchestrators, not the steward's expectations:
 
-- a new task goes to an active node that meets the constraints, and takes a while to run;
-- an update replaces the tasks whose node does not meet the constraints any more, so many at a time;
-- any write to a service while a slot has two tasks ends the old one at once, unless only that one fits;
-- a write to an active node ends the tasks there that no longer fit;
-- a drained node's tasks end at once, and others are started elsewhere if the restart policy allows it;
-- of too many tasks those go first that do not run, and then those on the node with the most.
+- a new task goes to an active node that meets the constraints, and takes a while to start;
+- an update replaces, in batches, the tasks whose node no longer meets the constraints;
+- any service update while a slot has two tasks stops the old one at once, unless only that one fits;
+- an update of an active node stops the tasks on it that no longer fit;
+- a drained node's tasks stop at once, and are restarted elsewhere if the restart policy allows it;
+- scale-in first removes tasks that are not running, then tasks on the node that has the most.
 """
 
 from __future__ import annotations
@@ -24,12 +24,12 @@ from quorate.swarm.state.occupancy import read_service
 from quorate.swarm.state.services import ServiceTask, SwarmService, Workload
 
 NEVER = 10_000
-"""Looks until a task runs that ends again and again."""
+"""The start delay, in ticks, of a task that never becomes healthy."""
 
 
 @dataclass
 class Running:
-    """A task; it runs once `starts_in` looks have passed."""
+    """A task, which is running once `starts_in` ticks have passed."""
 
     id: str
     slot: int
@@ -44,7 +44,7 @@ class Running:
 
 @dataclass
 class Deployed:
-    """A service as it is stored, and its tasks; `moving` has the slots whose turn has come in its update."""
+    """A stored service and its tasks."""
 
     id: str
     spec: dict[str, Any]
@@ -52,7 +52,7 @@ class Deployed:
     tasks: list[Running] = field(default_factory=list)
     updating: bool = False
     crashes: bool = False
-    """Whether a new task ends as soon as it runs: Swarm has ended the old one by then, and stops there."""
+    """Whether a new task exits as soon as it runs. Swarm has stopped the old one by then, and pauses."""
     halted: bool = False
     hangs: bool = False
     """Whether new tasks never finish starting."""
@@ -69,7 +69,7 @@ class Deployed:
 
     @property
     def update(self) -> str:
-        """The state of its last update, in Swarm's word."""
+        """The Swarm state of its last update."""
         if self.halted:
             return "paused"
         return "updating" if self.updating else "completed"
@@ -85,7 +85,7 @@ class Deployed:
 
 
 class Scheduler:
-    """Places the tasks of services on nodes; `available` is each node's availability by its id."""
+    """Places tasks on nodes. `available` maps each node ID to its availability."""
 
     def __init__(self, available: Mapping[str, str], seed: int) -> None:
         self.available = dict(available)
@@ -93,7 +93,7 @@ class Scheduler:
         self.random = random.Random(seed)
         self._ids = count(1)
 
-    # What clients do
+    # Client operations
 
     def create(self, name: str, replicas: int, update: dict[str, Any] | None = None) -> None:
         spec: dict[str, Any] = {
@@ -112,30 +112,30 @@ class Scheduler:
             task.starts_in = 0
 
     def write_service(self, service_id: str, version: int, spec: dict[str, Any]) -> bool:
-        """Stores a spec unless another version is there; returns whether it did."""
+        """Store a spec if the version matches, and return whether it did."""
         service = self.services[service_id]
         if service.version != version:
             return False
         service.spec, service.version, service.updating = spec, version + 1, True
         for slot in service.slots():
-            there = service.in_slot(slot)
-            if len(there) > 1:
-                keeps_old = service.fits(there[0].node) and not service.fits(there[1].node)
-                service.tasks.remove(there[keeps_old])  # the trap: the new one may not even run
+            tasks = service.in_slot(slot)
+            if len(tasks) > 1:
+                keeps_old = service.fits(tasks[0].node) and not service.fits(tasks[1].node)
+                service.tasks.remove(tasks[keeps_old])  # the pitfall: the new task may not be running
         service.halted = False
         return True
 
     def write_node(self, node: str, availability: str) -> None:
         for service in self.services.values():
-            ends = availability == "drain" or (availability == "active" and not service.fits(node))
-            if ends:
+            stops = availability == "drain" or (availability == "active" and not service.fits(node))
+            if stops:
                 policy = service.spec["TaskTemplate"].get("RestartPolicy", {})
                 if policy.get("Condition") == "none" or policy.get("MaxAttempts"):
                     service.lost += sum(task.node == node for task in service.tasks)
                 service.tasks = [task for task in service.tasks if task.node != node]
         self.available[node] = availability
 
-    # What time does
+    # Orchestration
 
     def tick(self) -> None:
         for service in self.services.values():
@@ -149,19 +149,19 @@ class Scheduler:
                 self._start(service, next(free))
 
     def _surplus(self, service: Deployed) -> Running:
-        """Returns the task that goes when there are too many: of the node with the most; else by chance."""
+        """Return the task that scale-in removes: from the node with the most tasks, with random ties."""
         load = Counter(task.node for task in service.tasks)
         return max(service.tasks, key=lambda task: (not task.runs, load[task.node], self.random.random()))
 
     def _replace(self, service: Deployed) -> None:
-        """Takes the next steps of an update; the slots of one batch are replaced side by side."""
+        """Advance an update. The slots of one batch are replaced in parallel."""
         update = service.spec.get("UpdateConfig") or {}
         for slot in service.slots():
-            there = service.in_slot(slot)
-            if len(there) > 1 and there[-1].runs:
-                service.tasks.remove(there[0])
+            tasks = service.in_slot(slot)
+            if len(tasks) > 1 and tasks[-1].runs:
+                service.tasks.remove(tasks[0])
                 if service.crashes:
-                    there[-1].starts_in, service.halted = NEVER, True
+                    tasks[-1].starts_in, service.halted = NEVER, True
         if service.halted:
             return
         dirty = [task for task in service.tasks if not service.fits(task.node)]
@@ -181,30 +181,37 @@ class Scheduler:
         free = [node for node, state in self.available.items() if state == "active" and service.fits(node)]
         platforms = (service.spec["TaskTemplate"].get("Placement") or {}).get("Platforms")
         if free and (not platforms or any(platform["OS"] == "linux" for platform in platforms)):
-            node = min(free, key=lambda one: (load[one], self.random.random()))
+            node = min(free, key=lambda candidate: (load[candidate], self.random.random()))
             starts_in = NEVER if service.hangs else self.random.randint(1, 4)
             service.tasks.append(Running(f"t{next(self._ids)}", slot, node, starts_in))
 
-    # What is seen
+    # Queries
 
     def workload(self) -> Workload:
-        """Returns what the engine lists."""
+        """Return the services and tasks as the engine lists them."""
         return Workload(
-            tuple(SwarmService(one.id, one.version, one.spec, one.update) for one in self.services.values()),
             tuple(
-                ServiceTask(task.id, one.id, task.node, task.slot, "running" if task.runs else "starting")
-                for one in self.services.values()
-                for task in one.tasks
+                SwarmService(service.id, service.version, service.spec, service.update)
+                for service in self.services.values()
+            ),
+            tuple(
+                ServiceTask(task.id, service.id, task.node, task.slot, "running" if task.runs else "starting")
+                for service in self.services.values()
+                for task in service.tasks
             ),
         )
 
     def occupancy(self) -> Occupancy:
-        """Returns the same, with every node that takes tasks."""
+        """Return the services, tasks and nodes as input for placement."""
         return Occupancy(
             tuple(NodeInfo(node, active=state == "active") for node, state in self.available.items()),
-            tuple(read_service({"ID": one.id, "Spec": one.spec}) for one in self.services.values()),
-            tuple(Task(one.id, task.node) for one in self.services.values() for task in one.tasks),
+            tuple(
+                read_service({"ID": service.id, "Spec": service.spec}) for service in self.services.values()
+            ),
+            tuple(
+                Task(service.id, task.node) for service in self.services.values() for task in service.tasks
+            ),
         )
 
     def tasks_on(self, node: str) -> int:
-        return sum(task.node == node for one in self.services.values() for task in one.tasks)
+        return sum(task.node == node for service in self.services.values() for task in service.tasks)

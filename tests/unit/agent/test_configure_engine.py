@@ -1,4 +1,4 @@
-"""The engine gets what user-data sets before its first start, and nothing where user-data sets nothing."""
+"""User data configures the engine before its first start, and unset keys change nothing."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def node(tmp_path: Path) -> Environment:
 
 @pytest.fixture
 def boot(node: Environment, service: Service, monkeypatch: pytest.MonkeyPatch) -> Boot:
-    """Configures the node by user-data with these keys; returns all files of /etc/docker."""
+    """Configure the node from user data with these keys, and return all files in /etc/docker."""
     monkeypatch.setitem(FACTS, RANGES, "10.20.0.0/16\n100.64.0.0/16")
 
     def run(**keys: Any) -> dict[str, str]:
@@ -57,12 +57,12 @@ def boot(node: Environment, service: Service, monkeypatch: pytest.MonkeyPatch) -
     return run
 
 
-def test_without_these_keys_the_images_files_stay_to_the_byte(boot: Boot, node: Environment) -> None:
+def test_engine_files_are_unchanged_if_user_data_has_no_engine_keys(boot: Boot, node: Environment) -> None:
     assert boot() == {"daemon.json": (ROOTFS / "engine/etc/docker/daemon.json").read_text()}
     assert node.engine_record.exists()
 
 
-def test_a_mirror_is_added_to_the_images_settings_and_its_authority_counts_for_it_alone(boot: Boot) -> None:
+def test_a_registry_mirror_is_added_and_its_ca_is_trusted_only_for_the_mirror(boot: Boot) -> None:
     files = boot(registry_mirror="https://hub.example.com:8443", registry_ca="PEM\n")
 
     assert json.loads(files.pop("daemon.json")) == IMAGE | {
@@ -79,7 +79,7 @@ def test_a_mirror_is_added_to_the_images_settings_and_its_authority_counts_for_i
         ({"engine_log_driver": "journald", "engine_log_options": '{"tag": "t"}'}, "journald", {"tag": "t"}),
     ],
 )
-def test_the_images_log_options_stay_with_its_driver_alone_also_when_it_runs_twice(
+def test_default_log_options_apply_only_to_the_default_driver_on_every_boot(
     boot: Boot, keys: dict[str, str], driver: str, options: dict[str, str]
 ) -> None:
     first = boot(**keys)
@@ -88,7 +88,7 @@ def test_the_images_log_options_stay_with_its_driver_alone_also_when_it_runs_twi
     assert boot(**keys) == first
 
 
-def test_a_proxy_is_not_in_daemon_json_and_leaves_out_metadata_and_every_range_of_the_vpc(boot: Boot) -> None:
+def test_a_proxy_goes_into_proxy_env_and_excludes_metadata_and_all_vpc_ranges(boot: Boot) -> None:
     files = boot(engine_proxy="http://proxy.example.com:3128", engine_no_proxy=".amazonaws.com")
 
     assert json.loads(files["daemon.json"]) == IMAGE
@@ -99,12 +99,14 @@ def test_a_proxy_is_not_in_daemon_json_and_leaves_out_metadata_and_every_range_o
     ]
 
 
-def test_user_data_that_cannot_be_used_changes_nothing(boot: Boot, node: Environment) -> None:
+def test_invalid_user_data_leaves_the_engine_configuration_unchanged(boot: Boot, node: Environment) -> None:
     assert json.loads(boot(role="leader", engine_log_driver="journald")["daemon.json"]) == IMAGE
     assert not node.engine_record.exists()
 
 
-def test_no_node_joins_whose_engine_has_started_without_its_settings(boot: Boot, node: Environment) -> None:
+def test_a_node_does_not_join_if_its_engine_started_without_its_configuration(
+    boot: Boot, node: Environment
+) -> None:
     user_data = read_user_data(json.dumps(WORKER | {"engine_log_driver": "local"}).encode())
     with pytest.raises(Failed, match="journalctl -u quorate-configure-engine"):
         join_main._require_configured_engine(user_data, node)
@@ -114,7 +116,7 @@ def test_no_node_joins_whose_engine_has_started_without_its_settings(boot: Boot,
     join_main._require_configured_engine(user_data, node)
 
 
-def test_the_images_units_name_the_files_that_it_writes() -> None:
+def test_the_systemd_units_refer_to_the_files_that_configure_engine_writes() -> None:
     node = Environment("", "", Path(), Path("/var/lib/quorate"), Path())
     own = (ROOTFS / "agent/usr/lib/systemd/system/quorate-configure-engine.service").read_text().splitlines()
     engine = (ROOTFS / "engine/etc/systemd/system/docker.service.d/10-quorate.conf").read_text().splitlines()
@@ -123,7 +125,7 @@ def test_the_images_units_name_the_files_that_it_writes() -> None:
     assert f"EnvironmentFile=-{node.engine_files / configure_engine.PROXY_FILE}" in engine
 
 
-def test_the_engine_does_not_wait_for_the_import_of_an_sdk() -> None:
+def test_configure_engine_imports_neither_botocore_nor_docker() -> None:
     script = "import sys, quorate.agent.configure_engine; print({'botocore', 'docker'} & sys.modules.keys())"
     variables = os.environ | {"PYTHONPATH": str(ROOT / "infra")}
     assert subprocess.check_output([sys.executable, "-c", script], env=variables, text=True) == "set()\n"

@@ -1,4 +1,4 @@
-"""No agent stops because it cannot write what is for people alone: its journal and the status file."""
+"""An agent keeps running if it cannot write its journal or its status file."""
 
 from __future__ import annotations
 
@@ -22,27 +22,25 @@ def replace_by_file(run: Path) -> None:
     run.write_text("")
 
 
-def take_its_place(run: Path) -> None:
+def replace_by_directory(run: Path) -> None:
     (run / STATUS_FILE).unlink()
     (run / STATUS_FILE / "inside").mkdir(parents=True)
 
 
 def fill(run: Path) -> None:
-    """/dev/full answers each write with "No space left on device"."""
+    """/dev/full fails every write with "No space left on device"."""
     (run / "steward.new").symlink_to("/dev/full")
 
 
 BROKEN: dict[str, Callable[[Path], None]] = {
     "a file in the directory's place": replace_by_file,
-    "a directory in the file's place": take_its_place,
+    "a directory in the file's place": replace_by_directory,
     "a full disk": fill,
 }
 
 
 @pytest.mark.parametrize("how", BROKEN)
-def test_a_status_file_that_cannot_be_written_is_named_once_and_written_when_it_can_be(
-    how: str, tmp_path: Path
-) -> None:
+def test_a_failed_status_file_write_is_logged_once_and_retried(how: str, tmp_path: Path) -> None:
     run, journal = tmp_path / "run", Lines("steward")
     status_file = StatusFile(run, journal)
     status_file.follows("n1", "has a leader")
@@ -58,7 +56,7 @@ def test_a_status_file_that_cannot_be_written_is_named_once_and_written_when_it_
     assert len(journal.lines) == 1
 
 
-def test_a_directory_that_was_removed_is_made_again(tmp_path: Path) -> None:
+def test_a_deleted_status_directory_is_recreated(tmp_path: Path) -> None:
     status_file = StatusFile(tmp_path / "run", Lines("steward"))
     status_file.follows("n1", None)
     shutil.rmtree(tmp_path / "run")
@@ -66,7 +64,7 @@ def test_a_directory_that_was_removed_is_made_again(tmp_path: Path) -> None:
     assert '"n2"' in (tmp_path / "run" / STATUS_FILE).read_text()
 
 
-SPEAKER = """
+LOGGING_PROGRAM = """
 import os, sys
 from quorate.agent.journal import Journal
 journal = Journal("steward")
@@ -77,30 +75,30 @@ os.write(int(sys.argv[1]), b"went on")
 
 
 @pytest.mark.parametrize("reader", ["gone", "hanging", "full disk", "closed"])
-def test_a_journal_that_takes_no_lines_does_not_stop_an_agent(reader: str) -> None:
-    """Given a reader of stderr that has ended, or that reads nothing any more, or no stderr at all."""
-    out, into = os.pipe()
-    seen, told = os.pipe()
-    stderr = os.open("/dev/full", os.O_WRONLY) if reader == "full disk" else into
-    words = [sys.executable, "-c", SPEAKER, str(told)]
+def test_an_agent_keeps_running_if_its_stderr_is_blocked_or_closed(reader: str) -> None:
+    """The reader of stderr has exited or stopped reading, its disk is full, or there is no stderr."""
+    stderr_read, stderr_write = os.pipe()
+    result_read, result_write = os.pipe()
+    stderr = os.open("/dev/full", os.O_WRONLY) if reader == "full disk" else stderr_write
+    command = [sys.executable, "-c", LOGGING_PROGRAM, str(result_write)]
     if reader == "closed":
-        words = ["sh", "-c", 'exec "$@" 2>&-', "sh", *words]
+        command = ["sh", "-c", 'exec "$@" 2>&-', "sh", *command]
     if reader == "gone":
-        os.close(out)
+        os.close(stderr_read)
     environment = {**os.environ, "PYTHONPATH": str(Path(__file__).resolve().parents[3] / "infra")}
     try:
-        done = subprocess.run(
-            words, stderr=stderr, env=environment, pass_fds=(told,), timeout=60, check=False
+        result = subprocess.run(
+            command, stderr=stderr, env=environment, pass_fds=(result_write,), timeout=60, check=False
         )
-        os.close(told)
-        assert os.read(seen, 100) == b"went on"
-        assert done.returncode == 0
+        os.close(result_write)
+        assert os.read(result_read, 100) == b"went on"
+        assert result.returncode == 0
     finally:
-        for fd in {into, seen, stderr} | (set() if reader == "gone" else {out}):
+        for fd in {stderr_write, result_read, stderr} | (set() if reader == "gone" else {stderr_read}):
             os.close(fd)
 
 
-def test_a_journal_that_is_read_gets_every_line(capfd: pytest.CaptureFixture[str]) -> None:
+def test_a_working_journal_receives_every_line_except_repeats(capfd: pytest.CaptureFixture[str]) -> None:
     journal = Journal("steward")
     journal.say("one")
     journal.say_once("topic", "two")

@@ -1,4 +1,4 @@
-"""An agent says once which keys of user-data and plan it ignores, and goes on."""
+"""An agent logs once which user data and plan keys it ignores, and continues."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ IGNORED = "ignored keys that this image does not support: 'log_driver'"
 
 
 class NewerUserData:
-    """The metadata service of a manager whose user-data has a key more; it answers nothing else."""
+    """A metadata service whose manager user data has an extra key. It serves nothing else."""
 
     endpoint = "http://127.0.0.1:9"
 
@@ -39,7 +39,7 @@ class NewerUserData:
 
 
 @pytest.mark.parametrize("agent", [join, steward])
-def test_an_agent_names_the_keys_of_user_data_that_it_ignores(
+def test_an_agent_logs_the_user_data_keys_that_it_ignores(
     agent: Any, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setattr(agent, "Metadata", NewerUserData)
@@ -48,10 +48,10 @@ def test_an_agent_names_the_keys_of_user_data_that_it_ignores(
     assert len(lines) == 2 and lines[0].endswith(f"user-data: {IGNORED}")
 
 
-def test_a_steward_names_the_keys_of_the_plan_that_it_ignores_and_follows_it() -> None:
+def test_a_steward_logs_unknown_plan_keys_and_still_uses_the_plan() -> None:
     user_data = read_user_data((WRITTEN / "user_data_manager.json").read_bytes())
     document = json.dumps(json.loads((WRITTEN / "plan.json").read_text()) | {"log_driver": "journald"})
-    nobody: Any = SimpleNamespace()
-    observer = Observer(user_data, InstanceIdentity("i-1", "10.0.0.1"), nobody, nobody, nobody, nobody)
+    unused: Any = SimpleNamespace()
+    observer = Observer(user_data, InstanceIdentity("i-1", "10.0.0.1"), unused, unused, unused, unused)
     assert observer._read_plan(TableItems({"plan": {"document": {"S": document}}})) == read_plan(document)
     assert observer.troubles == [f"plan: {IGNORED}"]

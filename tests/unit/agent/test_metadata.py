@@ -1,4 +1,4 @@
-"""The metadata service: version 2 only, a session first, and patience with a service that is not well yet."""
+"""The IMDSv2 client gets a session token first, and retries while the service is unavailable."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ FACTS = {
 
 
 class Service(ThreadingHTTPServer):
-    """Answers with its facts; `script` is a row of statuses given first, whatever is asked."""
+    """Serves `FACTS`. `script` lists status codes to return first, for any path."""
 
     script: list[int]
     sessions: int
@@ -34,17 +34,17 @@ class Handler(BaseHTTPRequestHandler):
 
     def do_PUT(self) -> None:
         self.server.sessions += 1
-        self._say(200, f"session-{self.server.sessions}")
+        self._respond(200, f"session-{self.server.sessions}")
 
     def do_GET(self) -> None:
         if self.server.script:
-            self._say(self.server.script.pop(0), "")
+            self._respond(self.server.script.pop(0), "")
         elif self.headers.get("X-aws-ec2-metadata-token") != f"session-{self.server.sessions}":
-            self._say(401, "")
+            self._respond(401, "")
         else:
-            self._say(200 if self.path in FACTS else 404, FACTS.get(self.path, ""))
+            self._respond(200 if self.path in FACTS else 404, FACTS.get(self.path, ""))
 
-    def _say(self, status: int, body: str) -> None:
+    def _respond(self, status: int, body: str) -> None:
         self.send_response(status)
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
@@ -69,7 +69,7 @@ def client(service: Service) -> Metadata:
     return Metadata(f"http://127.0.0.1:{service.server_address[1]}")
 
 
-def test_one_session_serves_every_question(service: Service) -> None:
+def test_one_metadata_session_is_reused_for_all_requests(service: Service) -> None:
     metadata = client(service)
     identity = metadata.identity(Deadline(5))
     assert (identity.instance, identity.address) == ("i-1", "10.20.0.4")
@@ -78,29 +78,31 @@ def test_one_session_serves_every_question(service: Service) -> None:
     assert service.sessions == 1
 
 
-def test_a_session_that_has_run_out_is_renewed(service: Service) -> None:
+def test_an_expired_metadata_session_is_renewed(service: Service) -> None:
     metadata = client(service)
     assert metadata.get("user-data") == b"{}"
     service.sessions += 1
     assert metadata.get("user-data") == b"{}"
 
 
-def test_a_path_that_is_not_there_is_none(service: Service) -> None:
+def test_a_missing_metadata_path_returns_none(service: Service) -> None:
     assert client(service).get("meta-data/tags") is None
 
 
-@pytest.mark.parametrize("ill", [[500, 503], [404, 404], [401, 401, 401]])
-def test_a_service_that_is_not_well_is_asked_again_until_it_answers(service: Service, ill: list[int]) -> None:
-    service.script = list(ill)
+@pytest.mark.parametrize("statuses", [[500, 503], [404, 404], [401, 401, 401]])
+def test_metadata_errors_are_retried_until_the_service_responds(
+    service: Service, statuses: list[int]
+) -> None:
+    service.script = list(statuses)
     assert client(service).wait_for("user-data", Deadline(10)) == b"{}"
 
 
-def test_a_service_that_never_gets_well_is_named_with_its_answer(service: Service) -> None:
+def test_a_persistent_metadata_error_is_reported_with_its_status_code(service: Service) -> None:
     service.script = [503] * 1000
     with pytest.raises(Failed, match="the service returned 503"):
         client(service).wait_for("user-data", Deadline(0.5))
 
 
-def test_a_service_that_is_not_there_is_unknown() -> None:
+def test_an_unreachable_metadata_service_raises_unknown() -> None:
     with pytest.raises(Unknown, match="no response"):
         Metadata("http://127.0.0.1:9").get("user-data")

@@ -1,4 +1,4 @@
-"""A manager times the others' ports; here those are sockets on loopback."""
+"""A manager measures the latency to the other managers' ports, here loopback sockets."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from quorate.agent.time_peers import handshake_milliseconds, measure
 
 @pytest.fixture
 def port() -> Iterator[str]:
-    """Gives the address of a port that accepts connections."""
+    """Yield the address of a port that accepts connections."""
     with socket.create_server(("127.0.0.1", 0), backlog=100) as server:
         yield f"127.0.0.1:{server.getsockname()[1]}"
 
@@ -24,13 +24,13 @@ def node(name: str, zone: str | None, address: str | None) -> dict[str, Any]:
     return {"ID": name, "Spec": {"Labels": {"quorate.zone": zone} if zone else None}, **member}
 
 
-def test_a_handshake_takes_some_time_and_no_more_than_the_call_around_it(port: str) -> None:
+def test_the_measured_handshake_time_is_positive_and_within_the_call_duration(port: str) -> None:
     before = time.monotonic()
     milliseconds = handshake_milliseconds(port)
     assert 0 < milliseconds <= (time.monotonic() - before) * 1000
 
 
-def test_only_zones_of_other_members_that_answer_have_a_time(port: str) -> None:
+def test_latency_is_reported_only_for_zones_of_other_responsive_managers(port: str) -> None:
     with socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))
         nodes = [
@@ -45,6 +45,6 @@ def test_only_zones_of_other_members_that_answer_have_a_time(port: str) -> None:
     assert (measured.zone, list(measured.milliseconds)) == ("a", ["b"])
 
 
-def test_a_lone_manager_and_a_node_that_is_no_member_report_nothing(port: str) -> None:
+def test_a_lone_manager_and_a_non_member_report_no_latency(port: str) -> None:
     assert measure("own", [node("own", "a", port)]) is None
     assert measure("own", [node("own", "a", None), node("peer", "b", port)]) is None

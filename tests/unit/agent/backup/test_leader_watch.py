@@ -40,13 +40,13 @@ def manager(tmp_path, monkeypatch):
         ([info("locked"), NO_LEADER], False),
     ],
 )
-def test_a_rebooted_manager_is_offered_if_it_lacks_only_a_leader(manager, responses, offered):
+def test_a_rebooted_manager_without_a_leader_is_offered_for_recovery(manager, responses, offered):
     manager.ask.side_effect = responses
     assert not RestoreWait(manager, manager.hook)()
     assert manager.survivor.poll.called == offered
 
 
-def test_join_continues_if_the_role_cannot_report(manager):
+def test_join_continues_if_the_recovery_report_is_denied(manager):
     manager.ask.return_value = NO_LEADER
     manager.survivor.poll.side_effect = Unknown("AccessDenied")
     assert not RestoreWait(manager, manager.hook)()

@@ -63,7 +63,7 @@ def test_a_request_made_during_a_backup_gets_a_backup_of_its_own():
     assert [leader.attempts_after(3), leader.attempts_after(3)] == [2, 2]
 
 
-def test_a_failure_is_reported_and_retried_and_supersedes_nothing():
+def test_a_failed_backup_is_reported_and_retried_and_supersedes_nothing():
     leader = Leader()
     leader.attempts_after(0)
     leader.take.side_effect = BackupError(BackupReason.UPLOAD, "S3 failed")
@@ -101,5 +101,7 @@ OLD, NEW = SwarmObject("web", 5, "old"), SwarmObject("web", 20, "new")
 )
 def test_only_changes_made_during_the_copy_may_differ(before, copy, after, matches):
     other = {"db": SwarmObject("db", 10, "db")}
-    listings = [{"services": other | ({"web": one} if one else {})} for one in (before, copy, after)]
+    listings = [
+        {"services": other | ({"web": version} if version else {})} for version in (before, copy, after)
+    ]
     assert (not list(differences(*listings))) == matches

@@ -1,4 +1,4 @@
-"""Join answers its launch hook whatever goes wrong, and never gives up an instance that may be a member."""
+"""Join resolves its launch hook after any error, and never abandons an instance that may be a member."""
 
 from __future__ import annotations
 
@@ -22,16 +22,16 @@ from quorate.swarm.state.snapshot import Claim
 from .test_init_claim import MANAGER
 
 OURS = Claim("READY", cluster_id="ours", addresses=("10.0.0.2:2377",))
-NOWHERE = Environment("", "", Path(), Path("/nonexistent"), Path("/nonexistent"))
+NO_FILES = Environment("", "", Path(), Path("/nonexistent"), Path("/nonexistent"))
 
 
-def unanswered() -> None:
+def aws_timeout() -> None:
     raise Unknown("AWS did not answer")
 
 
 @dataclass
 class FailingJoin:
-    """Runs join on a node on which `error` comes up; notes the answers to its launch hook and its journal."""
+    """Runs a join that raises `error`, and records its launch hook results and journal lines."""
 
     error: Exception = field(default_factory=lambda: ValueError("unexpected"))
     swarm: str | None = None
@@ -48,7 +48,7 @@ class FailingJoin:
             complete=lambda: self.answers.append("CONTINUE"),
             abandon=lambda reason: self.answers.append(f"ABANDON: {reason}"),
         )
-        stand_ins: dict[str, Any] = {
+        fakes: dict[str, Any] = {
             "LaunchHook": lambda *_, **__: hook,
             "answers": lambda docker: True,
             "read_certificate": lambda path: certificate,
@@ -57,8 +57,8 @@ class FailingJoin:
                 read_claim=self.claim, write_node_report=self.reports.__setitem__
             ),
         }
-        for name, stand_in in stand_ins.items():
-            monkeypatch.setattr(join_main, name, stand_in)
+        for name, fake in fakes.items():
+            monkeypatch.setattr(join_main, name, fake)
         monkeypatch.setattr(join_main.Boot, "become_member", self._fail)
         journal = Journal("join")
         monkeypatch.setattr(journal, "emit", lambda text, *_: self.lines.append(text))
@@ -68,7 +68,7 @@ class FailingJoin:
             must_terminate=lambda: False,
             node_report_item=lambda: "report#i-1",
         )
-        return join_main._boot(NOWHERE, journal, metadata, MANAGER)
+        return join_main._boot(NO_FILES, journal, metadata, MANAGER)
 
     def _fail(self) -> None:
         raise self.error
@@ -82,13 +82,13 @@ class FailingJoin:
         (RecursionError("deep"), NOT_KNOWN, "RecursionError"),
     ],
 )
-def test_the_hook_is_abandoned_on_any_error_and_the_journal_has_one_line_about_it(
+def test_any_join_error_abandons_the_launch_hook_and_logs_one_line(
     error: Exception, code: int, words: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     join = FailingJoin(error)
     assert join.run(monkeypatch) == code
-    (answer,), (line,) = join.answers, join.lines
-    assert answer.startswith("ABANDON: ") and words in answer
+    (result,), (line,) = join.answers, join.lines
+    assert result.startswith("ABANDON: ") and words in result
     assert line.startswith("failed: ") and words in line
     assert words in join.reports["report#i-1"].failure
 
@@ -99,11 +99,11 @@ def test_the_hook_is_abandoned_on_any_error_and_the_journal_has_one_line_about_i
         FailingJoin(swarm="ours", state="active"),
         FailingJoin(swarm="ours", state="pending"),
         FailingJoin(swarm="ours", state="active", claim=lambda: None),
-        FailingJoin(swarm="ours", state="active", claim=unanswered),
+        FailingJoin(swarm="ours", state="active", claim=aws_timeout),
     ],
     ids=["member", "member without a leader", "claim lost", "claim unknown"],
 )
-def test_an_instance_that_may_be_a_member_is_not_given_up(
+def test_an_instance_that_may_be_a_member_is_not_abandoned(
     join: FailingJoin, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     assert join.run(monkeypatch) == NOT_KNOWN
@@ -111,7 +111,7 @@ def test_an_instance_that_may_be_a_member_is_not_given_up(
     assert "not abandoned because this node may be a member" in join.lines[-1]
 
 
-def test_a_node_that_is_left_in_another_swarm_is_given_up(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_node_left_in_another_swarm_is_abandoned(monkeypatch: pytest.MonkeyPatch) -> None:
     join = FailingJoin(Failed("joined swarm theirs"), swarm="theirs", state="active")
     assert join.run(monkeypatch) == 1
     assert join.answers == ["ABANDON: joined swarm theirs"]

@@ -1,4 +1,4 @@
-"""The cluster's id is read from the node's certificate; `cryptography` is the witness."""
+"""The cluster ID is read from the node's certificate. `cryptography` generates the test certificates."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def issue(subject: list[tuple[x509.ObjectIdentifier, str]], *, serial: int = 7) 
     """Return a certificate as SwarmKit's CA issues it: the issuer is CN=swarm-ca, without an organisation."""
     key = ec.generate_private_key(ec.SECP256R1())
     now = datetime.datetime(2026, 1, 1, tzinfo=datetime.UTC)
-    made = (
+    certificate = (
         x509.CertificateBuilder()
         .issuer_name(x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, "swarm-ca")]))
         .subject_name(x509.Name([x509.NameAttribute(oid, value) for oid, value in subject]))
@@ -34,7 +34,7 @@ def issue(subject: list[tuple[x509.ObjectIdentifier, str]], *, serial: int = 7) 
         .not_valid_after(now + datetime.timedelta(days=90))
         .sign(key, hashes.SHA256())
     )
-    return made.public_bytes(serialization.Encoding.PEM).decode()
+    return certificate.public_bytes(serialization.Encoding.PEM).decode()
 
 
 def swarm_subject(cluster: str, role: str) -> list[tuple[x509.ObjectIdentifier, str]]:
@@ -59,7 +59,7 @@ def test_organisation_and_unit_are_read_from_the_first_certificate(
     assert read_certificate(path) == NodeCertificate(cluster, "swarm-worker", NODE)
 
 
-def test_without_a_file_there_was_no_membership(tmp_path: Path) -> None:
+def test_a_missing_certificate_file_means_no_previous_membership(tmp_path: Path) -> None:
     assert read_certificate(tmp_path / "none.crt") is None
 
 
@@ -73,7 +73,7 @@ def test_without_a_file_there_was_no_membership(tmp_path: Path) -> None:
         issue([(NameOID.COMMON_NAME, "a node without an organisation")]),
     ],
 )
-def test_what_is_no_node_certificate_is_said_in_one_line(tmp_path: Path, text: str) -> None:
+def test_an_invalid_node_certificate_gives_a_clear_error(tmp_path: Path, text: str) -> None:
     path = tmp_path / "swarm-node.crt"
     path.write_text(text)
     with pytest.raises(Failed, match="invalid node certificate"):
@@ -82,9 +82,9 @@ def test_what_is_no_node_certificate_is_said_in_one_line(tmp_path: Path, text: s
 
 @given(cut=st.integers(0, 400))
 @settings(suppress_health_check=[HealthCheck.function_scoped_fixture])
-def test_a_certificate_cut_short_is_refused_without_a_traceback(tmp_path: Path, cut: int) -> None:
+def test_a_truncated_certificate_is_rejected_without_a_traceback(tmp_path: Path, cut: int) -> None:
     path = tmp_path / "swarm-node.crt"
-    whole = issue(swarm_subject("cluster", "swarm-manager"))
-    path.write_text(whole[:cut] + "\n-----END CERTIFICATE-----\n")
+    complete = issue(swarm_subject("cluster", "swarm-manager"))
+    path.write_text(complete[:cut] + "\n-----END CERTIFICATE-----\n")
     with contextlib.suppress(Failed):
         assert read_certificate(path) == NodeCertificate("cluster", "swarm-manager")

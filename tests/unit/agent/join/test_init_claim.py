@@ -1,7 +1,7 @@
-"""Exactly one init: managers that boot, are killed at any call, start again, end, with clocks an hour off.
+"""The swarm is initialized exactly once, despite kills, restarts, terminations and an hour of clock skew.
 
-The real steps of a boot run against a store, engines and an EC2 in memory. Each manager acts on a claim that
-it may have read long ago; every call outside may be its last, before or after it took effect.
+The real boot steps run against an in-memory table, engines and EC2. Each manager may act on a stale claim,
+and may be killed just before or after any external call takes effect.
 """
 
 from __future__ import annotations
@@ -57,7 +57,7 @@ class Fuse:
 
 @dataclass
 class Cloud:
-    """The state that managers share: the item, the token, the instances, and the swarms that ever were."""
+    """The state that managers share: the claim, the token, the instances, and every swarm ever created."""
 
     claim: Claim | None = None
     token: str = "none yet"
@@ -70,7 +70,7 @@ class Cloud:
 
 @dataclass
 class Node:
-    """One manager: its engine's swarm outlives a kill of its join."""
+    """One manager. Its engine's swarm survives a kill of its join process."""
 
     name: str
     cloud: Cloud
@@ -140,8 +140,8 @@ class Node:
 
     def replace_claim(self, nonce: str, claim: Claim) -> bool:
         def effect() -> bool:
-            now = self.cloud.claim
-            if now is None or now.ready or now.nonce != nonce:
+            stored = self.cloud.claim
+            if stored is None or stored.ready or stored.nonce != nonce:
                 return False
             self.cloud.claim = claim
             if claim.ready:
@@ -170,8 +170,10 @@ class Node:
     def instances(self, asker: str, ids: list[str]) -> dict[str, Instance]:
         def effect() -> dict[str, Instance]:
             return {
-                one: Instance(one, "terminated" if one in self.cloud.ended else "running", None, "z")
-                for one in (asker, *ids)
+                instance: Instance(
+                    instance, "terminated" if instance in self.cloud.ended else "running", None, "z"
+                )
+                for instance in (asker, *ids)
             }
 
         return cast("dict[str, Instance]", self._aws(effect))
@@ -225,15 +227,15 @@ class Managers(RuleBasedStateMachine):
         node.boot = Boot(context, hook=cast(Any, _Hook()), clock=lambda: self.now)
 
     @rule(name=st.sampled_from(NAMES), kill=KILLS, after=st.booleans())
-    def one_acts(self, name: str, kill: int | None, after: bool) -> None:
+    def manager_steps(self, name: str, kill: int | None, after: bool) -> None:
         self._act(self.cloud.nodes[name], self.cloud.claim, kill, after)
 
     @rule(name=st.sampled_from(NAMES), kill=KILLS, after=st.booleans(), ago=st.integers(1, 4))
-    def one_acts_on_what_it_read_long_ago(self, name: str, kill: int | None, after: bool, ago: int) -> None:
+    def manager_steps_on_a_stale_claim(self, name: str, kill: int | None, after: bool, ago: int) -> None:
         self._act(self.cloud.nodes[name], self.read[-ago:][0], kill, after)
 
     @rule(name=st.sampled_from(NAMES))
-    def one_acts_without_aws(self, name: str) -> None:
+    def manager_steps_without_aws(self, name: str) -> None:
         self.cloud.answers = False
         self._act(self.cloud.nodes[name], self.cloud.claim)
         self.cloud.answers = True
@@ -257,24 +259,24 @@ class Managers(RuleBasedStateMachine):
 
     @precondition(lambda self: len(self.cloud.ended) < 2)
     @rule(name=st.sampled_from(NAMES))
-    def an_instance_ends(self, name: str) -> None:
+    def instance_terminates(self, name: str) -> None:
         self.cloud.ended.add(name)
 
     @precondition(lambda self: self.cloud.claim is not None and len(self.cloud.ended) < 2)
     @rule()
-    def the_owner_of_the_claim_ends(self) -> None:
+    def claim_owner_terminates(self) -> None:
         claim = self.cloud.claim
         if claim is not None and not claim.ready:
             self.cloud.ended.add(claim.owner)
 
     @precondition(lambda self: self.cloud.claim is not None and self.cloud.claim.ready)
     @rule()
-    def somebody_deletes_the_claim(self) -> None:
+    def claim_is_deleted(self) -> None:
         self.lost, self.cloud.claim = self.cloud.claim, None
 
     @precondition(lambda self: self.cloud.claim is None and self.lost is not None)
     @rule()
-    def the_leader_writes_a_lost_claim_again(self) -> None:
+    def leader_restores_the_claim(self) -> None:
         self.cloud.claim = self.lost
 
     @rule(seconds=st.sampled_from([CLAIM_SECONDS / 2, CLAIM_SECONDS + 1]))
@@ -282,7 +284,7 @@ class Managers(RuleBasedStateMachine):
         self.now += seconds
 
     @invariant()
-    def one_swarm_at_most_was_ever_published(self) -> None:
+    def at_most_one_swarm_is_published(self) -> None:
         if hasattr(self, "cloud"):
             assert len(self.cloud.published) <= 1
 
@@ -293,7 +295,7 @@ class Managers(RuleBasedStateMachine):
             assert members <= self.cloud.published
 
     @invariant()
-    def a_second_swarm_is_made_only_after_its_maker_is_gone(self) -> None:
+    def at_most_one_swarm_has_a_running_manager(self) -> None:
         if hasattr(self, "cloud"):
             alive = {
                 node.swarm
@@ -303,7 +305,7 @@ class Managers(RuleBasedStateMachine):
             assert len(alive) <= 1
 
     def teardown(self) -> None:
-        """End every fault: whoever lives becomes a member, unless the swarm's only manager has ended."""
+        """Stop all faults: every running node must join, unless the only manager was terminated."""
         if not hasattr(self, "cloud"):
             return
         self.cloud.claim = self.cloud.claim or self.lost
@@ -311,11 +313,11 @@ class Managers(RuleBasedStateMachine):
             self.now += CLAIM_SECONDS
             for node in self.cloud.nodes.values():
                 self._act(node, self.cloud.claim)
-        living = [node for node in self.cloud.nodes.values() if node.name not in self.cloud.ended]
-        leads = [node for node in living if node.manages]
-        if living and (leads or not self.cloud.published):
-            assert all(node.member for node in living)
-            assert {node.swarm for node in living} == self.cloud.published
+        running = [node for node in self.cloud.nodes.values() if node.name not in self.cloud.ended]
+        leads = [node for node in running if node.manages]
+        if running and (leads or not self.cloud.published):
+            assert all(node.member for node in running)
+            assert {node.swarm for node in running} == self.cloud.published
 
 
 Managers.TestCase.settings = settings(max_examples=2 * settings().max_examples, stateful_step_count=25)

@@ -1,4 +1,4 @@
-"""The launch hook is answered until AWS has taken the answer, and an instance in service is left alone."""
+"""The launch hook is retried until AWS accepts the result, and an instance in service is left alone."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from quorate.swarm.state.snapshot import Group, GroupInstance
 
 @dataclass
 class AutoScaling:
-    """One instance, Pending until `waits_at` and taking answers from `answers_at` on, in seconds."""
+    """One instance that is Pending until `waits_at`, and accepts hook results from `answers_at` seconds."""
 
     waits_at: float = 0.0
     answers_at: float = 0.0
@@ -70,15 +70,15 @@ Hook = Callable[..., LaunchHook]
 
 @pytest.fixture
 def hook_of(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Hook:
-    """Gives the hook of a node that has just booted; the disk is the same at each boot."""
+    """Return a factory for the hook of a freshly booted node. The disk is the same at each boot."""
 
     def boot(aws: AutoScaling, **more: Any) -> LaunchHook:
         monkeypatch.setattr(launch_hook, "Backoff", partial(Backoff, sleep=aws.sleep))
         monkeypatch.setattr(launch_hook, "Deadline", partial(Deadline, clock=lambda: aws.now))
-        stand_in: Any = aws
+        fake: Any = aws
         record = ServiceRecord(tmp_path / "state/in-service")
         return LaunchHook(
-            stand_in, "launch", "group", "i-1", Journal("join", quiet=True),
+            fake, "launch", "group", "i-1", Journal("join", quiet=True),
             record, lambda: aws.ending, termination="termination", **more,
         )  # fmt: skip
 
@@ -95,7 +95,7 @@ def hook_of(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Hook:
     ],
     ids=["at once", "pending for long", "AWS silent for long"],
 )
-def test_a_member_s_hook_is_answered_until_aws_takes_it(
+def test_the_launch_hook_is_completed_repeatedly_until_aws_accepts_it(
     hook_of: Hook, aws: AutoScaling, manages: bool
 ) -> None:
     aws = AutoScaling(aws.waits_at, aws.answers_at, aws.silent_until)
@@ -103,18 +103,18 @@ def test_a_member_s_hook_is_answered_until_aws_takes_it(
     assert (aws.answers, aws.state) == (["launch CONTINUE"], "InService")
 
 
-def test_after_a_reboot_an_instance_in_service_asks_nobody(hook_of: Hook) -> None:
+def test_a_rebooted_instance_in_service_makes_no_launch_hook_calls(hook_of: Hook) -> None:
     aws = AutoScaling()
     hook_of(aws).complete()
-    asked = aws.asked
+    calls = aws.asked
     rebooted = hook_of(aws)
     assert rebooted.was_completed
     rebooted.complete()
     rebooted.abandon("it cannot join")
-    assert (aws.asked, aws.answers) == (asked, ["launch CONTINUE"])
+    assert (aws.asked, aws.answers) == (calls, ["launch CONTINUE"])
 
 
-def test_a_node_that_was_killed_before_aws_took_its_answer_gives_it_after_the_reboot(hook_of: Hook) -> None:
+def test_a_node_killed_before_completing_its_launch_hook_completes_it_on_reboot(hook_of: Hook) -> None:
     aws = AutoScaling(waits_at=10.0)
     assert not aws.complete("launch", "group", "i-1", "CONTINUE")
     assert not hook_of(aws).was_completed
@@ -122,26 +122,28 @@ def test_a_node_that_was_killed_before_aws_took_its_answer_gives_it_after_the_re
     assert aws.state == "InService"
 
 
-def test_an_answer_that_was_lost_is_no_reason_to_ask_for_ever(hook_of: Hook) -> None:
-    """Given an instance in service whose node does not know it: a manager sees it, a worker waits."""
-    for manages, most in ((True, 1.0), (False, 400.0)):
+def test_a_lost_launch_hook_response_does_not_cause_endless_retries(hook_of: Hook) -> None:
+    """The instance is in service without a local record: a manager reads its group, a worker times out."""
+    for manages, limit in ((True, 1.0), (False, 400.0)):
         aws = AutoScaling()
         assert aws.complete("launch", "group", "i-1", "CONTINUE")
         hook = hook_of(aws, lists_group=manages)
         hook.record.path.unlink(missing_ok=True)
         hook.complete()
-        assert aws.now <= most
+        assert aws.now <= limit
         assert hook.was_completed
 
 
-def test_a_disk_that_was_copied_says_nothing_about_the_new_instance(hook_of: Hook, tmp_path: Path) -> None:
+def test_an_in_service_record_on_a_copied_disk_is_ignored_by_the_new_instance(
+    hook_of: Hook, tmp_path: Path
+) -> None:
     ServiceRecord(tmp_path / "state/in-service").write("i-other")
     aws = AutoScaling()
     hook_of(aws).complete()
     assert aws.state == "InService"
 
 
-def test_an_instance_that_is_given_up_is_let_go_by_its_termination_hook_too(hook_of: Hook) -> None:
+def test_abandoning_a_launch_also_completes_the_termination_hook(hook_of: Hook) -> None:
     aws = AutoScaling(waits_at=20.0)
     hook_of(aws).abandon("no JSON")
     assert aws.answers == ["launch ABANDON", "termination CONTINUE"]
@@ -166,20 +168,20 @@ def test_a_node_with_data_leaves_its_termination_hook_to_the_steward(hook_of, tm
     assert ("termination CONTINUE" in aws.answers) == completed
 
 
-def test_a_disk_that_takes_no_record_keeps_nobody_out_of_service(hook_of: Hook, tmp_path: Path) -> None:
+def test_an_unwritable_disk_does_not_keep_an_instance_out_of_service(hook_of: Hook, tmp_path: Path) -> None:
     (tmp_path / "state").write_text("a file where the folder should be")
     aws = AutoScaling()
     hook_of(aws).complete()
     assert aws.state == "InService"
 
 
-def test_the_journal_says_once_an_hour_for_how_long_aws_holds_the_instance(hook_of: Hook) -> None:
+def test_the_time_left_on_the_launch_hook_is_logged_once_an_hour(hook_of: Hook) -> None:
     """100 timeouts of 600 s are 16.7 hours."""
     aws = AutoScaling()
     hook = hook_of(aws, clock=lambda: aws.now)
-    said: list[str] = []
-    hook.journal.emit = lambda text, *_: said.append(text)
+    lines: list[str] = []
+    hook.journal.emit = lambda text, *_: lines.append(text)
     for _ in range(2 * 60):
         aws.now += 60
         hook.heartbeat()
-    assert [line.split(" within ")[1] for line in said] == ["17 h", "16 h", "15 h"]
+    assert [line.split(" within ")[1] for line in lines] == ["17 h", "16 h", "15 h"]

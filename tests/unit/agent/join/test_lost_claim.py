@@ -1,4 +1,4 @@
-"""A table without a claim makes no second swarm: whatever else a swarm leaves keeps a founder waiting."""
+"""A missing claim never creates a second swarm: any other sign of a swarm makes a new manager wait."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ class Lines(Journal):
         self.lines.append(text)
 
 
-def unanswered(*_: Any) -> Any:
+def aws_timeout(*_: Any) -> Any:
     raise Unknown("AWS did not answer")
 
 
@@ -84,22 +84,22 @@ class Founder:
 
     def _create(self, claim: Claim) -> bool:
         self.made = True
-        return False  # another manager was quicker
+        return False  # another manager was faster
 
     def _beat(self) -> None:
         self.heartbeats += 1
 
 
-def said(boot: Boot) -> str:
+def journal_text(boot: Boot) -> str:
     journal: Any = boot.context.journal
     return "\n".join(journal.lines)
 
 
 @pytest.mark.parametrize("token", [lambda *_: "none yet", absent], ids=["as Pulumi made it", "absent"])
-def test_at_a_cluster_s_first_boot_a_manager_claims_the_init(token: Any) -> None:
-    there = Founder(token=token)
-    there.boot().step(None)
-    assert there.made and there.heartbeats == 0
+def test_a_manager_claims_the_swarm_init_on_the_first_boot_of_a_cluster(token: Any) -> None:
+    founder = Founder(token=token)
+    founder.boot().step(None)
+    assert founder.made and founder.heartbeats == 0
 
 
 @pytest.mark.parametrize(
@@ -108,37 +108,35 @@ def test_at_a_cluster_s_first_boot_a_manager_claims_the_init(token: Any) -> None
         (Founder(token=lambda *_: "SWMTKN-1-x"), "contains a worker token"),
         (Founder(epoch=lambda *_: 7), "epoch 7 has begun"),
         (Founder(other="InService"), "in service (i-2)"),
-        (Founder(token=unanswered), "AWS did not answer"),
-        (Founder(epoch=unanswered), "AWS did not answer"),
+        (Founder(token=aws_timeout), "AWS did not answer"),
+        (Founder(epoch=aws_timeout), "AWS did not answer"),
     ],
     ids=["token", "epoch", "another manager", "no answer about the token", "no answer about the epoch"],
 )
-def test_whatever_else_shows_a_swarm_keeps_a_manager_waiting_with_its_reason(
-    there: Founder, words: str
-) -> None:
+def test_any_sign_of_an_existing_swarm_makes_a_manager_wait_and_log_why(there: Founder, words: str) -> None:
     boot = there.boot()
     assert boot.step(None) is False
     assert not there.made
     assert there.heartbeats == 1
-    assert words in said(boot)
-    assert "write the item: id claim, state READY, cluster_id" in said(boot)
-    assert "SWMTKN" not in said(boot)
+    assert words in journal_text(boot)
+    assert "write the item: id claim, state READY, cluster_id" in journal_text(boot)
+    assert "SWMTKN" not in journal_text(boot)
 
 
-def test_a_swarm_that_was_made_in_this_moment_is_joined_without_a_word() -> None:
-    there = Founder(epoch=lambda *_: 1, claim=READY)
-    boot = there.boot()
+def test_a_claim_written_during_the_check_causes_no_warning_and_no_second_init() -> None:
+    founder = Founder(epoch=lambda *_: 1, claim=READY)
+    boot = founder.boot()
     assert boot.step(None) is False
-    assert said(boot) == "" and not there.made
+    assert journal_text(boot) == "" and not founder.made
 
 
-def test_a_member_that_reboots_without_a_claim_goes_on_so_that_its_steward_can_write_it() -> None:
-    there = Founder(swarm="ours", served=True)
-    boot = there.boot()
+def test_a_member_that_reboots_without_a_claim_resumes_so_it_can_restore_the_claim() -> None:
+    founder = Founder(swarm="ours", served=True)
+    boot = founder.boot()
     boot.become_member()
-    assert "has no claim" in said(boot) and "resumed membership in swarm ours" in said(boot)
+    assert "has no claim" in journal_text(boot) and "resumed membership in swarm ours" in journal_text(boot)
 
 
-def test_a_disk_of_another_cluster_is_no_membership() -> None:
+def test_a_disk_with_swarm_state_of_another_cluster_fails_the_join() -> None:
     with pytest.raises(Failed, match=r"member of swarm theirs.*names ours.*another cluster"):
         Founder(swarm="theirs", claim=READY).boot().become_member()

@@ -1,4 +1,4 @@
-"""A node that boots as a member waits, and says for what; it joins anew if the swarm has dropped it."""
+"""A rebooted member logs what it is waiting for, and rejoins if it was removed from the swarm."""
 
 from __future__ import annotations
 
@@ -32,19 +32,19 @@ HOUR = 3600.0
 
 
 class TimeIsUp(BaseException):
-    """Raised an hour after the boot: the node still waits."""
+    """Raised an hour after the boot if the node is still waiting."""
 
 
 @dataclass
 class Member(Journal):
-    """A node whose disk has a membership, with what its engine says; it is its own journal."""
+    """A node with swarm state on disk and a fake engine. It also serves as its own journal."""
 
     name: str = "join"
     role: str = "swarm-manager"
     engine: Membership = Membership("pending")  # noqa: RUF009 - frozen
     listed: Callable[[], bool] = lambda: True
     groups: tuple[GroupInstance, ...] = (GroupInstance("i-1", "InService"),)
-    silent_until: float = 0.0  # its engine answers from then on
+    silent_until: float = 0.0  # when its engine starts to respond
     now: float = 0.0
     lines: list[str] = field(default_factory=list)
     asked: set[str] = field(default_factory=set)
@@ -72,7 +72,7 @@ class Member(Journal):
         return self.listed()
 
     def boot(self, monkeypatch: pytest.MonkeyPatch) -> bool:
-        """Boots for an hour at most; returns whether the node has gone on to join anew."""
+        """Boot for at most an hour, and return whether the node started a new join."""
         monkeypatch.setattr(boot_module, "Backoff", partial(Backoff, sleep=self.sleep))
         monkeypatch.setattr(boot_module, "Deadline", partial(Deadline, clock=lambda: self.now))
         plan = replace(plan_of(whole()), slots=(SLOT,))
@@ -98,7 +98,7 @@ def unknown() -> bool:
 
 
 @pytest.mark.parametrize("role", ["swarm-worker", "swarm-manager"])
-def test_a_node_that_was_removed_from_the_swarm_says_so_and_joins_anew(
+def test_a_node_that_was_removed_from_the_swarm_logs_it_and_rejoins(
     role: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     member = Member(role=role, listed=lambda: False)
@@ -120,7 +120,7 @@ def test_a_node_that_was_removed_from_the_swarm_says_so_and_joins_anew(
     ],
     ids=["no leader", "worker, no leader", "still listed", "not in its slot", "locked", "unreadable log"],
 )
-def test_a_member_that_may_come_back_keeps_its_copy_of_the_cluster_and_says_what_it_lacks(
+def test_a_member_that_may_recover_keeps_its_swarm_state_and_logs_why_it_waits(
     member: Member, words: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     assert not member.boot(monkeypatch)
@@ -128,12 +128,12 @@ def test_a_member_that_may_come_back_keeps_its_copy_of_the_cluster_and_says_what
     assert any(words in line for line in member.lines), member.lines
 
 
-def test_a_worker_whose_engine_cannot_go_on_joins_anew(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_worker_whose_engine_is_in_the_error_state_rejoins(monkeypatch: pytest.MonkeyPatch) -> None:
     member = Member(role="swarm-worker", engine=Membership("error", error="x509"), listed=unknown)
     assert member.boot(monkeypatch) and member.left
 
 
-def test_a_member_waits_for_its_engine_longer_than_a_join_may_take(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_member_waits_for_its_engine_beyond_the_join_timeout(monkeypatch: pytest.MonkeyPatch) -> None:
     member = Member(engine=Membership("active"), silent_until=HOUR / 2)
     assert not member.boot(monkeypatch)
     assert member.lines[-1] == "resumed membership in swarm ours"

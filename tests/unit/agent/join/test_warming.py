@@ -1,4 +1,4 @@
-"""An instance of a warm pool starts once to pull images, and joins when it is started for its group."""
+"""A warm pool instance boots once to pull images, and joins when it is started for its group."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ WORKER = replace(read_user_data(WRITTEN.read_bytes()), warm="yes", warm_images="
 
 @dataclass
 class Instance:
-    """An instance of a pool that keeps some warm; notes what join does at each of its starts."""
+    """A warm pool instance that records what join does at each start."""
 
     disk: Path
     target: bytes | None = b"Warmed:Stopped"
@@ -35,14 +35,14 @@ class Instance:
             complete=lambda: self.done.append("in service"),
             complete_warming=lambda: self.done.append("stopped"),
         )
-        stand_ins: dict[str, Any] = {
+        fakes: dict[str, Any] = {
             "LaunchHook": lambda *_, **__: hook,
             "answers": lambda docker: True,
             "Engine": lambda _: SimpleNamespace(pull=self._pull),
             "CoordinationTable": lambda *_: None,
         }
-        for name, stand_in in stand_ins.items():
-            monkeypatch.setattr(join_main, name, stand_in)
+        for name, fake in fakes.items():
+            monkeypatch.setattr(join_main, name, fake)
         monkeypatch.setattr(join_main.Boot, "become_member", lambda _: self.done.append("joined"))
         monkeypatch.setattr(warming, "PULL_SECONDS", 0.0)
         metadata: Any = SimpleNamespace(
@@ -51,8 +51,8 @@ class Instance:
             identity=lambda _: SimpleNamespace(instance="i-1"),
             wait_for=self._target,
         )
-        where = Environment("", "", self.disk, self.disk, self.disk / "none")
-        return join_main._boot(where, Journal("join", quiet=True), metadata, WORKER)
+        environment = Environment("", "", self.disk, self.disk, self.disk / "none")
+        return join_main._boot(environment, Journal("join", quiet=True), metadata, WORKER)
 
     def _target(self, path: str, deadline: object) -> bytes:
         if self.target is None:
@@ -65,19 +65,19 @@ class Instance:
         self.done.append(image)
 
 
-def test_it_pulls_what_can_be_had_and_joins_at_its_second_start(
+def test_a_warm_instance_pulls_the_available_images_and_joins_at_its_second_start(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     instance = Instance(tmp_path)
     assert instance.start(monkeypatch) == 0
     assert instance.done == ["nginx:1.27", "stopped"]
-    # even if the metadata service still says what it said before
+    # It joins even if the metadata service still reports the warm state.
     assert instance.start(monkeypatch) == 0
     assert instance.done[2:] == ["joined", "in service"]
 
 
 @pytest.mark.parametrize("target", [b"InService", None])
-def test_an_instance_that_is_launched_into_the_group_or_may_be_joins_at_once(
+def test_an_instance_not_known_to_be_in_the_warm_pool_joins_immediately(
     target: bytes | None, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     instance = Instance(tmp_path, target)

@@ -14,7 +14,7 @@ from quorate.swarm.state.snapshot import Group, GroupInstance, Instance
 OUTAGE = Unknown("ec2 describe_instances: AWS returned Unavailable: The server is overloaded")
 
 
-class Site:
+class Restore:
     """A waiting manager and a surviving worker, which takes three polls to complete each phase."""
 
     def __init__(self, folder, monkeypatch):
@@ -36,7 +36,7 @@ class Site:
         context.metadata.must_terminate.return_value = False
         context.table.read_claim.return_value, context.table.read_plan().pools = None, ()
         context.aws = Mock(
-            groups_tagged=lambda _: {one.name: one for one in groups}, instances=self.instances
+            groups_tagged=lambda _: {group.name: group for group in groups}, instances=self.instances
         )
         context.items.worker_reports = self.worker_reports
         context.engine = Mock(release=lambda: "26.1.5", swarm=lambda: ("swarm", "token"))
@@ -55,10 +55,10 @@ class Site:
         monkeypatch.setattr(attempt, "RETRY_SECONDS", 0)
 
     def instances(self, asker, ids):
-        states = {one: self.states[one] for one in (asker, *ids)}
+        states = {instance: self.states[instance] for instance in (asker, *ids)}
         if None in states.values():
             raise OUTAGE
-        return {one: Instance(one, state, one) for one, state in states.items()}
+        return {instance: Instance(instance, state, instance) for instance, state in states.items()}
 
     def worker_reports(self, *_):
         phase = self.attempt.progress.phase
@@ -76,49 +76,49 @@ class Site:
 
 
 @pytest.fixture
-def site(tmp_path, monkeypatch):
-    return Site(tmp_path, monkeypatch)
+def restore(tmp_path, monkeypatch):
+    return Restore(tmp_path, monkeypatch)
 
 
-def test_the_swarm_starts_only_after_the_workers_have_stopped_their_tasks(site):
-    site.run()
-    assert site.done_at_start == [Phase.CONTACTING, Phase.STOPPING]
+def test_the_swarm_starts_only_after_the_workers_have_stopped_their_tasks(restore):
+    restore.run()
+    assert restore.done_at_start == [Phase.CONTACTING, Phase.STOPPING]
 
 
 @pytest.mark.parametrize(
     ("state", "listening"), [("stopped", ()), ("running", ()), ("terminated", ["i-worker:2377"])]
 )
-def test_an_old_manager_stops_the_restore_before_any_worker_is_contacted(site, state, listening):
-    site.states["i-old"], site.managers_listening = state, set(listening)
+def test_an_old_manager_stops_the_restore_before_any_worker_is_contacted(restore, state, listening):
+    restore.states["i-old"], restore.managers_listening = state, set(listening)
     with pytest.raises(RestoreFailed) as raised:
-        site.run()
-    assert (raised.value.code, site.polls, site.done_at_start) == ("managers-remain", 0, None)
+        restore.run()
+    assert (raised.value.code, restore.polls, restore.done_at_start) == ("managers-remain", 0, None)
 
 
-def test_placement_is_checked_after_the_tasks_are_steady_and_released(site):
-    site.hold.await_steady_tasks.side_effect = [False, True]
-    site.hold.check_placement.side_effect = lambda: site.hold.warnings.add("db moved")
-    site.run()
-    last = [name for name, *_ in site.hold.mock_calls][-4:]
+def test_placement_is_checked_after_the_tasks_are_steady_and_released(restore):
+    restore.hold.await_steady_tasks.side_effect = [False, True]
+    restore.hold.check_placement.side_effect = lambda: restore.hold.warnings.add("db moved")
+    restore.run()
+    last = [name for name, *_ in restore.hold.mock_calls][-4:]
     assert last == ["await_steady_tasks", "await_steady_tasks", "release_stateful_tasks", "check_placement"]
-    assert site.attempt.progress.warnings == ("db moved",)
+    assert restore.attempt.progress.warnings == ("db moved",)
 
 
 @pytest.mark.parametrize(("cluster", "consent"), [("shop", True), ("old", False)])
-def test_an_old_manager_in_a_failed_zone_stops_the_restore(site, cluster, consent):
-    site.states["i-old"], site.manifest.cluster = None, cluster
-    site.request = replace(site.request, source_is_down=consent)
+def test_an_old_manager_in_a_failed_zone_stops_the_restore(restore, cluster, consent):
+    restore.states["i-old"], restore.manifest.cluster = None, cluster
+    restore.request = replace(restore.request, source_is_down=consent)
     with pytest.raises(Unknown):
-        site.run()
-    assert site.done_at_start is None
+        restore.run()
+    assert restore.done_at_start is None
 
 
-def test_with_consent_only_another_stacks_managers_in_the_failed_zone_are_ignored(site):
-    site.manifest.cluster, site.request = "old", replace(site.request, source_is_down=True)
-    site.manifest.nodes += (ManifestNode("m", "i-other", "manager", "i-other"),)
-    site.states |= {"i-old": None, "i-other": "stopped"}
+def test_with_consent_only_another_stacks_managers_in_the_failed_zone_are_ignored(restore):
+    restore.manifest.cluster, restore.request = "old", replace(restore.request, source_is_down=True)
+    restore.manifest.nodes += (ManifestNode("m", "i-other", "manager", "i-other"),)
+    restore.states |= {"i-old": None, "i-other": "stopped"}
     with pytest.raises(RestoreFailed, match="i-other"):
-        site.run()
-    site.states["i-other"] = "terminated"
-    site.run()
-    assert site.done_at_start
+        restore.run()
+    restore.states["i-other"] = "terminated"
+    restore.run()
+    assert restore.done_at_start

@@ -55,7 +55,7 @@ def test_a_backup_never_replaces_another_swarm(other):
         (Survivors({}, {"i-1": "running"}, ()), "workers-remain"),
     ],
 )
-def test_a_source_that_is_known_to_run_cannot_be_declared_down(source, code):
+def test_source_is_down_is_refused_if_the_source_stack_is_known_to_be_running(source, code):
     client = Mock(claim=lambda: None, survivors=Mock(side_effect=[source]))
     client.plan().restore_from, client.store().manifest().nodes = "bucket", ()
 
@@ -97,14 +97,14 @@ def node(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("state", ["running", "stopped", "shutting-down", "terminated"])
-def test_only_a_terminated_owner_is_taken_over(node, state):
+def test_a_restore_is_taken_over_only_if_its_owner_is_terminated(node, state):
     node.items.progress.return_value = RestoreProgress("r", "a", "i-owner")
     node.aws.instances.return_value = {"i-owner": Instance("i-owner", state, None)}
     assert node.step()
     assert node.attempt.called == (state == "terminated")
 
 
-def test_an_unexpected_error_discards_the_swarm_before_it_releases_the_lock(node):
+def test_an_unexpected_restore_error_discards_the_swarm_before_releasing_the_lock(node):
     node.attempt().run.side_effect = KeyError("PASSWORD=hunter2")
     node.attempt().finish.side_effect = lambda *_: node.engine.leave_if_member.assert_called_once()
     node.step()
@@ -113,13 +113,13 @@ def test_an_unexpected_error_discards_the_swarm_before_it_releases_the_lock(node
     assert "hunter2" not in message
 
 
-def test_an_expired_request_is_ignored(node):
+def test_an_expired_restore_request_is_ignored(node):
     node.items.request.return_value = replace(node.items.request(), at=time.time() - CLAIM_SECONDS - 1)
     assert not node.step()
 
 
 @pytest.mark.parametrize("claimed", ["r", "withdrawn"])
-def test_an_expired_request_is_taken_over_only_if_it_was_claimed(node, claimed):
+def test_an_expired_restore_request_is_taken_over_only_if_it_was_claimed(node, claimed):
     node.items.request.return_value = RestoreRequest("r", time.time() - CLAIM_SECONDS - 1)
     node.items.progress.return_value = RestoreProgress(claimed, "a", "i-owner")
     node.aws.instances.return_value = {}
@@ -127,13 +127,13 @@ def test_an_expired_request_is_taken_over_only_if_it_was_claimed(node, claimed):
     assert node.attempt.called == (claimed == "r")
 
 
-def test_a_node_with_swarm_state_never_claims_a_request(node):
+def test_a_node_with_swarm_state_never_claims_a_restore_request(node):
     node.environment.certificate.touch()
     assert not node.step()
 
 
 @pytest.mark.parametrize("phase", Phase)
-def test_a_restarted_owner_discards_its_swarm_only_if_it_is_known_to_be_unfinished(node, tmp_path, phase):
+def test_a_restarted_owner_discards_its_swarm_only_if_the_restore_is_unfinished(node, tmp_path, phase):
     (tmp_path / "restoring").touch()
     node.items.progress.side_effect = [Unknown("no response"), RestoreProgress("r", "a", "i-me", phase)]
     with pytest.raises(Unknown):
@@ -150,7 +150,9 @@ def test_a_restarted_owner_discards_its_swarm_only_if_it_is_known_to_be_unfinish
         ("0500140A:0949 0400140A:C350 01", False),
     ],
 )
-def test_only_an_established_outgoing_connection_counts(tmp_path, monkeypatch, sockets, connected):
+def test_only_an_established_outgoing_connection_counts_as_connected_to_a_manager(
+    tmp_path, monkeypatch, sockets, connected
+):
     monkeypatch.setattr(rejoin, "CONNECTIONS", tmp_path / "tcp")
     rejoin.CONNECTIONS.write_text(f"   0: {sockets} 00000000:00000000 00:00000000\n")
     assert rejoin.is_connected() == connected

@@ -65,7 +65,7 @@ def test_a_task_that_fails_until_its_dependency_starts_never_leaves_its_node(swa
     assert len(runs) > 5
     assert set(runs) == {"b"}
     assert swarm.now >= 50 + STEADY_SECONDS
-    assert [one.spec for one in swarm.services()] == [spec("app", "uploads"), spec("cache")]
+    assert [service.spec for service in swarm.services()] == [spec("app", "uploads"), spec("cache")]
 
 
 @pytest.mark.parametrize("homes", ["cb", "cbc", "bbc"])

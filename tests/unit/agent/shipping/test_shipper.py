@@ -45,8 +45,8 @@ def table(account):
 
 @pytest.fixture
 def show(capsys):
-    def run(*words):
-        assert command.run(["--cluster=shop", f"--region={REGION}", *words]) == 0
+    def run(*arguments):
+        assert command.run(["--cluster=shop", f"--region={REGION}", *arguments]) == 0
         return capsys.readouterr()
 
     return run
@@ -57,7 +57,7 @@ def event(subject, kind="leader", age=0):
 
 
 def subjects(output):
-    return [one["subject"] for one in json.loads(output.out)["events"]]
+    return [entry["subject"] for entry in json.loads(output.out)["events"]]
 
 
 def test_lines_and_events_are_shipped_without_secrets(account, table, show):
@@ -80,13 +80,13 @@ def test_lines_and_events_are_shipped_without_secrets(account, table, show):
     assert "hunter2" not in first + output.out + output.err
 
 
-def test_a_worker_without_the_key_ships_nothing():
+def test_a_worker_without_an_agent_log_group_ships_nothing():
     journal = Journal("join")
     Shipper(journal, "").start(SimpleNamespace(region=REGION, manages=False, agent_log_group=UNSET), "i-1")
     assert (journal.on_line, journal.on_event) == (None, None)
 
 
-def test_each_kind_is_bounded_separately_and_since_filters(table, show):
+def test_event_history_is_bounded_per_kind_and_filtered_by_since(table, show):
     assert "pulumi up" in show().out
     table.append([event("old", age=7200), *(event(str(number), "scaling") for number in range(3000))])
 

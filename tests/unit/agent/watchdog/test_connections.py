@@ -83,12 +83,14 @@ def test_the_kernel_resets_only_the_stalled_connection_to_the_manager_port(manag
     ):
         fill(stalled)
         fill(unrelated)
-        queues = sorted(bool(one.queued_bytes) for one in connections.list_connections())
+        queues = sorted(bool(connection.queued_bytes) for connection in connections.list_connections())
 
         ConnectionGuard(0, Mock()).poll()
 
         assert queues == [False, True]
-        errors = [one.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR) for one in (stalled, idle, unrelated)]
+        errors = [
+            client.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR) for client in (stalled, idle, unrelated)
+        ]
         assert list(map(bool, errors)) == [True, False, False]
 
 
@@ -102,7 +104,7 @@ def test_the_kernel_reports_the_acknowledged_bytes(manager_port):
     assert connection.acknowledged_bytes > 1000
 
 
-def test_a_missing_ss_is_a_clear_error(monkeypatch, tmp_path):
+def test_a_missing_ss_command_gives_a_clear_error(monkeypatch, tmp_path):
     monkeypatch.setenv("PATH", str(tmp_path))
 
     with pytest.raises(Failed, match=r"cannot inspect connections.*'ss'"):

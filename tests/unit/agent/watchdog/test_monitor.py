@@ -179,7 +179,7 @@ def test_a_node_without_a_raft_log_is_never_dumped(manager):
         pytest.param(Unknown("timed out"), id="no response"),
     ],
 )
-def test_one_different_dump_discards_the_evidence(manager, other):
+def test_one_different_goroutine_dump_resets_freeze_detection(manager, other):
     manager.dump.side_effect = cycle([FROZEN] * 4 + [other])
 
     manager.run(600)
@@ -187,7 +187,7 @@ def test_one_different_dump_discards_the_evidence(manager, other):
     assert manager.steps == []
 
 
-def test_other_work_in_some_dumps_only_delays_the_remedies(manager):
+def test_disk_activity_in_some_dumps_only_delays_the_disconnect_and_restart(manager):
     manager.dump.side_effect = cycle([FROZEN, FROZEN + SNAPSHOT_WRITER])
 
     manager.run(200)
@@ -195,7 +195,7 @@ def test_other_work_in_some_dumps_only_delays_the_remedies(manager):
     assert manager.steps == [(110, "close"), (150, "restart")]
 
 
-def test_evidence_against_one_process_never_stops_the_one_that_a_restore_started(manager):
+def test_dumps_of_an_old_engine_process_never_cause_a_restart_of_its_successor(manager):
     manager.run(105)
     manager.start_engine()
 
