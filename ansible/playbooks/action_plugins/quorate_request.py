@@ -15,35 +15,12 @@ from ansible.utils.display import Display
 try:
     from quorate.cli.command import printable
     from quorate.operations.cluster.playbook_task import run_task
-    from quorate.operations.cluster.run_playbook import CALLER_PID, task_options
+    from quorate.operations.cluster.run_playbook import CALLER_PID, declared_options, task_options
 except ModuleNotFoundError as error:
     raise AnsibleError(
         f"this Ansible cannot import {error.name}. Use the one in Quorate's Python environment. "
         "In a checkout, run `scripts/setup ansible` and try again"
     ) from None
-
-OPTIONS = {
-    "kind": {"required": True},
-    "nodes": {"type": "list", "elements": "str", "default": []},
-    "services": {"type": "list", "elements": "str", "default": []},
-    "cluster": {},
-    "region": {},
-    "seconds": {"type": "float", "default": 900},
-    "interrupt": {"type": "bool", "default": False},
-    "force": {"type": "bool", "default": False},
-    "pool": {"default": ""},
-    "size": {"type": "int", "default": 0},
-    "accept_exposure": {"type": "bool", "default": False},
-    "hold_seconds": {"type": "float"},
-    "surge": {"type": "int", "default": 0},
-    "bake_seconds": {"type": "float", "default": 60},
-    "most": {"type": "int", "default": 0},
-    "resume": {"type": "bool", "default": False},
-    "window": {"default": ""},
-    "only": {"type": "list", "elements": "str", "default": []},
-    "delete_volumes": {"type": "list", "elements": "str", "default": []},
-    "delete_all_volumes": {"type": "bool", "default": False},
-}
 
 
 class ActionModule(ActionBase):
@@ -53,7 +30,7 @@ class ActionModule(ActionBase):
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         result = super().run(tmp, task_vars)
-        _, options = self.validate_argument_spec(OPTIONS)
+        _, options = self.validate_argument_spec(declared_options())
         threading.Thread(target=_exit_when_orphaned, args=[os.getppid()], daemon=True).start()
         return {**result, **run_task(**task_options(options), check=self._task.check_mode, say=_display)}
 

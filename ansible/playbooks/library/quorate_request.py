@@ -1,4 +1,5 @@
-# This file is for ansible-doc. The implementation is the action plugin of the same name.
+# The one declaration of the task's options. ansible-doc shows it, the action plugin of the same name
+# validates against it, and `quorate cluster` passes on each of its arguments that matches an option.
 DOCUMENTATION = """
 module: quorate_request
 short_description: Run an operation on a Quorate cluster and wait for it

@@ -43,3 +43,16 @@ def refused(error: QuorateError) -> pulumi.RunError:
 def asks(call: Any, stored: Any, known: Any) -> Any:
     """Use `quorate_lab.cloud.judge.needs.access_requests`."""
     return import_module("quorate_lab.cloud.judge.needs").access_requests(call, stored, known)
+
+
+def replacement_variables(arguments: Any) -> dict[str, Any]:
+    """`quorate.cli.cluster.playbook.execute` finds these variables itself."""
+    from quorate.cli.cluster.playbook import volume_consent
+
+    return {
+        "bake_seconds": arguments.bake_time,
+        "resume": arguments.resume,
+        "interrupt": arguments.interrupt,
+        "force": getattr(arguments, "force", False),
+        **volume_consent(arguments),
+    }

@@ -8,6 +8,7 @@ Module paths may be old ones. A renamed method or field needs an alias in its cl
 """
 
 MOVED_NAMES: dict[str, dict[str, str]] = {
+    "quorate.cli.cluster.roll": {"replacement_variables": "quorate.compat.deprecated"},
     "quorate.agent.ending": {"let_go": ":release_hook"},
     "quorate.agent.join.certificate": {"Issued": ":NodeCertificate"},
     "quorate.agent.join.claim": {

@@ -35,6 +35,4 @@ def run(argv: Sequence[str]) -> int:
 
 
 def drain(arguments: argparse.Namespace) -> int:
-    return playbook.execute(
-        "drain", arguments, nodes=arguments.nodes, interrupt=arguments.interrupt, force=arguments.force
-    )
+    return playbook.execute("drain", arguments)

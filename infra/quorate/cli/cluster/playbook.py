@@ -20,6 +20,8 @@ from quorate.cli.options import invalid_value
 from quorate.errors import HOLDS
 
 DRAIN_TIMEOUT = "Drain timeout. Tasks that have not moved stay on the node"
+_ARGUMENTS = {"seconds": "timeout", "bake_seconds": "bake_time", "most": "max", "hold_seconds": "hold"}
+"""The task options whose command-line argument has another name."""
 
 
 def add_options(parser: Parser, timeout: str = DRAIN_TIMEOUT) -> None:
@@ -69,16 +71,20 @@ def volume_consent(arguments: argparse.Namespace) -> dict[str, Any]:
 def execute(name: str, arguments: argparse.Namespace, *, resume_hint: str = "", **variables: Any) -> int:
     """Run a playbook, print its result and return the exit code.
 
+    The playbook gets each argument that is an option of its task, and `variables`, which take precedence.
     `resume_hint` is the message after Ctrl-C for an operation that stops with this process.
     """
-    from quorate.operations.cluster.run_playbook import run_playbook
+    from quorate.operations.cluster.run_playbook import declared_options, run_playbook
 
     cluster, region = common.target(arguments)
     _prompt_for_mfa(region)
+    names = declared_options().keys() - {"delete_volumes"}
+    given = {option: getattr(arguments, _ARGUMENTS.get(option, option), None) for option in names}
+    options = {option: value for option, value in given.items() if value is not None}
     try:
         result, error = run_playbook(
             name,
-            {**variables, "cluster": cluster, "region": region or "", "seconds": arguments.timeout},
+            options | volume_consent(arguments) | variables | {"cluster": cluster, "region": region or ""},
             check=arguments.check,
             verbose=arguments.verbose,
             say=lambda line: print(line, file=sys.stderr, flush=True),

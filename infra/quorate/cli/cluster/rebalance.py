@@ -33,4 +33,4 @@ def run(argv: Sequence[str]) -> int:
 
 
 def rebalance(arguments: argparse.Namespace) -> int:
-    return playbook.execute("rebalance", arguments, services=arguments.services)
+    return playbook.execute("rebalance", arguments)

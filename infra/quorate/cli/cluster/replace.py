@@ -6,7 +6,7 @@ import argparse
 from collections.abc import Sequence
 
 from quorate.cli.cluster import common, playbook
-from quorate.cli.cluster.roll import add_replacement_options, replacement_variables
+from quorate.cli.cluster.roll import add_replacement_options
 from quorate.cli.command import Parser
 
 DESCRIPTION = """\
@@ -35,6 +35,4 @@ def run(argv: Sequence[str]) -> int:
 
 
 def replace(arguments: argparse.Namespace) -> int:
-    return playbook.execute(
-        "replace", arguments, resume_hint=RESUME_HINT, node=arguments.node, **replacement_variables(arguments)
-    )
+    return playbook.execute("replace", arguments, resume_hint=RESUME_HINT, node=arguments.node)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import argparse
 from collections.abc import Sequence
-from typing import Any
 
 from quorate.cli.cluster import common, playbook
 from quorate.cli.command import (
@@ -80,17 +79,6 @@ def add_replacement_options(parser: Parser) -> None:
     playbook.add_delete_volumes(parser)
 
 
-def replacement_variables(arguments: argparse.Namespace) -> dict[str, Any]:
-    """Return the playbook variables for the options of `add_replacement_options`."""
-    return {
-        "bake_seconds": arguments.bake_time,
-        "resume": arguments.resume,
-        "interrupt": arguments.interrupt,
-        "force": getattr(arguments, "force", False),
-        **playbook.volume_consent(arguments),
-    }
-
-
 def run(argv: Sequence[str]) -> int:
     return roll(parser().parse_args(argv))
 
@@ -105,15 +93,5 @@ def roll(arguments: argparse.Namespace) -> int:
         for name in POOL_OPTIONS:
             if getattr(arguments, name) != parser().get_default(name):
                 raise UsageError(f"--{name.replace('_', '-')} applies only to pools. Omit it with --managers")
-        return playbook.execute("roll-managers", arguments, **replacement_variables(arguments))
-    return playbook.execute(
-        "roll",
-        arguments,
-        resume_hint=RESUME_HINT,
-        pool=arguments.pool,
-        only=arguments.only,
-        surge=arguments.surge,
-        most=arguments.max,
-        window=arguments.window,
-        **replacement_variables(arguments),
-    )
+        return playbook.execute("roll-managers", arguments)
+    return playbook.execute("roll", arguments, resume_hint=RESUME_HINT)

@@ -53,18 +53,8 @@ def run(argv: Sequence[str]) -> int:
 
 def scale(arguments: argparse.Namespace) -> int:
     pool, size = arguments.size
-    return playbook.execute(
-        "scale",
-        arguments,
-        resume_hint="Run the same command again to continue",
-        pool=pool,
-        size=size,
-        level=arguments.level,
-        interrupt=arguments.interrupt,
-        accept_exposure=arguments.accept_exposure,
-        **({} if arguments.hold is None else {"hold_seconds": arguments.hold}),
-        **playbook.volume_consent(arguments),
-    )
+    hint = "Run the same command again to continue"
+    return playbook.execute("scale", arguments, resume_hint=hint, pool=pool, size=size, level=arguments.level)
 
 
 def _pool_size(text: str) -> tuple[str, int]:

@@ -29,4 +29,4 @@ def run(argv: Sequence[str]) -> int:
 
 
 def undrain(arguments: argparse.Namespace) -> int:
-    return playbook.execute("undrain", arguments, nodes=arguments.nodes)
+    return playbook.execute("undrain", arguments)

@@ -6,7 +6,7 @@ import argparse
 from collections.abc import Sequence
 
 from quorate.cli.cluster import common, playbook
-from quorate.cli.cluster.roll import add_replacement_options, replacement_variables
+from quorate.cli.cluster.roll import add_replacement_options
 from quorate.cli.command import Parser
 
 DESCRIPTION = """\
@@ -34,4 +34,4 @@ def run(argv: Sequence[str]) -> int:
 
 
 def upgrade(arguments: argparse.Namespace) -> int:
-    return playbook.execute("upgrade", arguments, resume_hint=RESUME_HINT, **replacement_variables(arguments))
+    return playbook.execute("upgrade", arguments, resume_hint=RESUME_HINT)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 import re
+import runpy
 import shlex
 import shutil
 import sys
@@ -129,6 +130,12 @@ def run_playbook(
         except KeyboardInterrupt:
             raise KeyboardInterrupt("" if run.answered else UNANSWERED) from None
     return run.result, run.error(f"{name}.yml", code)
+
+
+def declared_options() -> dict[str, dict[str, Any]]:
+    """Return the options of `quorate_request` from its documentation, as an Ansible argument spec."""
+    module = runpy.run_path(str(resource_path(f"ansible/playbooks/library/{TASK_ACTION}.py")))
+    return dict(yaml.safe_load(module["DOCUMENTATION"])["options"])
 
 
 def task_options(options: Mapping[str, Any]) -> dict[str, Any]:
