@@ -1,7 +1,7 @@
 # Each target sets up what it needs and may be repeated or interrupted at any moment.
 SHELL := /bin/bash
 .SHELLFLAGS := -o pipefail -c
-.PHONY: image test-image test-image-disk test-image-swarm test-image-build test-image-worker test-image-boots test-image-mesh test-image-mesh-stack test-image-storage test-image-one-node test-image-restore test-image-observability bench-image up down soak test test-all test-unit test-lab test-pulumi test-package engines lint format bench lock docs reference venv system help
+.PHONY: image bench-image up down soak test test-all test-unit test-lab test-pulumi test-package engines lint format bench lock docs reference venv system help
 .DEFAULT_GOAL := help
 # Containers often set this, which makes every Python process recompile all its modules.
 unexport PYTHONDONTWRITEBYTECODE
@@ -74,49 +74,27 @@ lock: venv       ## regenerate the hash locks from pyproject.toml
 image: venv      ## build node disks for local VMs in .images
 	@scripts/setup image && scripts/build-image disk
 
-test-image: venv ## test the disks, their builds, and a swarm of three VMs
-	@scripts/setup image && { [ -e .images/manager/disk.qcow2 ] && [ -e .images/worker/disk.qcow2 ] || scripts/build-image disk; } \
-	&& PYTHONPATH=infra:lab .venv-image/bin/python -m pytest tests/image/contents --confcutdir tests/image -q && $(python) -m pytest tests/image/build tests/image/vms -q --timeout 3600
+# test-image and each test-image-NAME run one row of this table; tests/parts.py describes them.
+# A row has up to three steps: build disks, inspect their contents, and run tests that use them.
+needs = { [ -e .images/$(1)/disk.qcow2 ] || scripts/build-image disk $(1); }
+inspect = PYTHONPATH=infra:lab .venv-image/bin/python -m pytest tests/image/contents --confcutdir tests/image -q
+vm_tests = $(pytest) --timeout 3600
+workload = $(call needs,manager) && $(vm_tests) tests/image/workloads/test_$(subst -,_,$(1)).py
 
-test-image-disk: venv ## rebuild and inspect the manager disk
-	@scripts/setup image && scripts/build-image disk manager \
-	&& PYTHONPATH=infra:lab .venv-image/bin/python -m pytest tests/image/contents --confcutdir tests/image -q -k '[manager]'
+image = $(call needs,manager) && $(call needs,worker) && $(inspect) && $(vm_tests) tests/image/build tests/image/vms
+image-disk = scripts/build-image disk manager && $(inspect) -k '[manager]'
+image-worker = scripts/build-image disk worker && $(inspect) -k '[worker]'
+image-build = $(vm_tests) tests/image/build
+image-swarm = $(call needs,manager) && $(vm_tests) tests/image/vms/test_swarm.py tests/image/vms/test_watchdog.py
+image-boots = $(call needs,manager) && $(vm_tests) tests/image/vms/test_boot_faults.py
+workloads := mesh mesh-stack storage one-node restore observability
+$(foreach name,$(workloads),$(eval image-$(name) = $$(call workload,$(name))))
 
-test-image-swarm: venv ## form a swarm of three VMs, and test the watchdog in it
-	@scripts/setup image && { [ -e .images/manager/disk.qcow2 ] || scripts/build-image disk manager; } \
-	&& $(python) -m pytest tests/image/vms/test_swarm.py tests/image/vms/test_watchdog.py -q --timeout 3600
-
-test-image-build: venv ## test interrupted and failed builds, and the Ansible roles
-	@scripts/setup image && $(python) -m pytest tests/image/build -q --timeout 3600
-
-test-image-worker: venv ## rebuild and inspect the worker disk
-	@scripts/setup image && scripts/build-image disk worker \
-	&& PYTHONPATH=infra:lab .venv-image/bin/python -m pytest tests/image/contents --confcutdir tests/image -q -k '[worker]'
-
-test-image-boots: venv ## boot VMs under faults
-	@scripts/setup image && { [ -e .images/manager/disk.qcow2 ] || scripts/build-image disk manager; } \
-	&& $(python) -m pytest tests/image/vms/test_boot_faults.py -q --timeout 3600
-
-workloads = scripts/setup vms && { [ -e .images/manager/disk.qcow2 ] || scripts/build-image disk manager; } \
-	&& $(python) -m pytest -q --timeout 3600
-
-test-image-mesh: venv ## in VMs of the manager's disk: the routing mesh, a virtual IP, an encrypted overlay
-	@$(workloads) tests/image/workloads/test_mesh.py
-
-test-image-mesh-stack: venv ## in VMs: the ingress stack through the mesh, with the PROXY protocol
-	@$(workloads) tests/image/workloads/test_mesh_stack.py
-
-test-image-storage: venv ## in VMs: a volume on NFS through a drain
-	@$(workloads) tests/image/workloads/test_storage.py
-
-test-image-one-node: venv ## in a VM: autoscaling, and WordPress behind a virtual IP
-	@$(workloads) tests/image/workloads/test_one_node.py
-
-test-image-restore: venv ## in VMs: backup and restore, with the routing mesh
-	@$(workloads) tests/image/workloads/test_restore.py
-
-test-image-observability: venv ## in a VM: metrics, logs and events
-	@$(workloads) tests/image/workloads/test_observability.py
+image_tests := test-image $(addprefix test-image-,disk worker build swarm boots $(workloads))
+.PHONY: $(image_tests)
+test-image:      ## test the disks, their builds, and a swarm of three VMs; test-image-NAME runs one part
+$(image_tests): test-%: venv
+	@scripts/setup $(if $(filter $(addprefix image-,$(workloads)),$*),vms,image) && $($*)
 
 bench-image: venv  ## measure boot time, image size and build time
 	@scripts/setup image && PYTHONPATH=infra:lab $(python) benchmarks/image_run.py

@@ -32,7 +32,10 @@ def test_an_unknown_part_runs_nothing_and_lists_the_choices(capfd):
 
 
 def test_every_image_target_of_the_makefile_is_a_part():
-    targets = re.findall(r"^test-(image-[\w-]+):", (TESTS.parent / "Makefile").read_text(), re.MULTILINE)
+    rules = subprocess.run(
+        ["make", "-np", "help"], cwd=TESTS.parent, capture_output=True, text=True, check=True
+    )
+    targets = re.findall(r"^test-(image-[\w-]+):", rules.stdout, re.MULTILINE)
 
     assert set(targets) == {name for name in parts.PARTS if name.startswith("image-")}
 
