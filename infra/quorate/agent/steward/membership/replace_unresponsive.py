@@ -24,80 +24,110 @@ BRAKE_REMEDY = "Check the pool's Auto Scaling activity, and that workers reach t
 
 def replace_silent_instance(view: ClusterView, draft: Draft) -> None:
     """Mark at most one unresponsive instance unhealthy, and explain why each of the others stays."""
-    silent = {
-        one.id: (one, trouble)
-        for one in view.assignments
-        if one.running
-        and one.planned is not None
-        and one.listed.in_service
-        and one.listed.healthy
-        and not one.group.emptying
-        and (trouble := _silence(view, one)) is not None
-    }
-    since = draft.remember("silent_since", (_silence_key(view, one) for one, _ in silent.values()))
-    marked = {i: at for i, at in draft.before.marked_at.items() if draft.now - at < MARK_AGAIN_SECONDS}
-    # Group listings lag, so the steward's own marks count. A reachable manager that waits for its successor
-    # does not: it may be waiting for the very instance that is unresponsive. Nor does a termination that may
-    # never finish, because its zone has failed or the gate holds it.
-    held = held_managers(view, draft)
-    busy_roles = {
-        _role(one)
-        for one in view.assignments
-        if (not one.listed.healthy or one.listed.terminating or (one.id in marked and one.id in silent))
-        and not any(node.reachable for node in view.nodes_of(one))
-        and one.listed.zone in view.answering_zones
-        and one.id not in held
-    }
-    gate, brake = Gate(view, draft), ReplacementBrake(view, draft, silent, marked)
-    may_replace, timeout = draft.may_change_membership, draft.timers.unresponsive
-    pauses: set[str] = set()
-    for one, trouble in silent.values():
-        repeat = one.id in marked
-        if repeat and draft.now - marked[one.id] < RETRY_SECONDS:
-            continue
-        mark = MarkUnhealthy(one.id, code=Code.UNRESPONSIVE)
+    _Replacement(view, draft).decide()
+
+
+class _Replacement:
+    """One pass over the unresponsive instances."""
+
+    def __init__(self, view: ClusterView, draft: Draft) -> None:
+        self._view, self._draft = view, draft
+        self._silent = {
+            host.id: (host, trouble)
+            for host in view.assignments
+            if _should_respond(host) and (trouble := _silence(view, host)) is not None
+        }
+        keys = (_silence_key(view, host) for host, _ in self._silent.values())
+        self._since = draft.remember("silent_since", keys)
+        self._marked = {
+            key: at for key, at in draft.before.marked_at.items() if draft.now - at < MARK_AGAIN_SECONDS
+        }
+        self._busy_roles = _roles_being_replaced(view, draft, self._marked.keys() & self._silent.keys())
+        self._gate, self._brake = Gate(view, draft), ReplacementBrake(view, draft, self._silent, self._marked)
+        self._may_replace = draft.may_change_membership
+        self._pauses: set[str] = set()
+
+    def decide(self) -> None:
+        draft = self._draft
+        for host, trouble in self._silent.values():
+            if host.id not in self._marked or draft.now - self._marked[host.id] >= RETRY_SECONDS:
+                self._consider(host, trouble)
+        for reason in sorted(self._pauses):
+            draft.warn("replacement-paused", "workers", f"{reason}. {BRAKE_REMEDY}")
+        draft.record("marked_at", self._marked)
+
+    def _consider(self, host: Assignment, trouble: str) -> None:
+        """Leave the instance alone until its timeout, during a zone outage, and if it needs an operator."""
+        view, draft, gate = self._view, self._draft, self._gate
+        mark, timeout = MarkUnhealthy(host.id, code=Code.UNRESPONSIVE), draft.timers.unresponsive
         gated = not exemption(view, mark)
-        spared = (_gate_refusal(gate, one, marked) if gated else None) or _operator_drain(view, gate, one)
-        if draft.now - since[_silence_key(view, one)] < timeout:
+        spared = (_gate_refusal(gate, host, self._marked) if gated else None) or _operator_drain(
+            view, gate, host
+        )
+        text = f"{host.id} is running, but {trouble} after {timeout:.0f} s"
+        zone = host.ec2.zone if host.ec2 else "unknown"
+        if draft.now - self._since[_silence_key(view, host)] < timeout:
             outlook = f"not replaced: {spared}" if spared else f"it will be replaced after {timeout:.0f} s"
-            draft.waits(one.id, f"{one.id} is running, but {trouble}: {outlook}", Code.UNRESPONSIVE)
-            continue
-        text = f"{one.id} is running, but {trouble} after {timeout:.0f} s"
-        zone = one.ec2.zone if one.ec2 else "unknown"
-        if zone not in view.answering_zones and view.nodes_of(one):
+            draft.waits(host.id, f"{host.id} is running, but {trouble}: {outlook}", Code.UNRESPONSIVE)
+        elif zone not in view.answering_zones and view.nodes_of(host):
             # The node may return with its zone. An instance without a node is useless either way.
             draft.waits(
-                one.id,
+                host.id,
                 f"{text}, and no node in zone {zone} responds: assuming a zone outage "
                 f"and taking no action. If the zone is healthy, terminate the instance",
                 Code.ZONE_OUTAGE,
             )
         elif spared:
-            draft.refuses(one.id, f"{text}: not replaced: {spared}", Code.TERMINATION_BLOCKED)
-            draft.warn("node-not-replaced", one.id, f"unresponsive node is not replaced: {spared}")
-        elif not may_replace or (not repeat and _role(one) in busy_roles):
+            draft.refuses(host.id, f"{text}: not replaced: {spared}", Code.TERMINATION_BLOCKED)
+            draft.warn("node-not-replaced", host.id, f"unresponsive node is not replaced: {spared}")
+        else:
+            self._replace_if_safe(host, mark, text, gated=gated)
+
+    def _replace_if_safe(self, host: Assignment, mark: MarkUnhealthy, text: str, *, gated: bool) -> None:
+        view, draft, first = self._view, self._draft, host.id not in self._marked
+        if not self._may_replace or (first and _role(host) in self._busy_roles):
             # One manager and one worker at a time.
-            draft.waits(one.id, f"{text}: waiting until no other instance is being replaced", Code.QUEUED)
-        elif not repeat and _is_worker(view, one) and (reason := brake.reason_to_wait(one)):
-            draft.waits(one.id, f"{text}: {reason}", Code.REPLACEMENT_PAUSED)
-            pauses.add(reason)
-        elif reason := _reason_against_replacing(view, one):
+            draft.waits(host.id, f"{text}: waiting until no other instance is being replaced", Code.QUEUED)
+        elif first and _is_worker(view, host) and (reason := self._brake.reason_to_wait(host)):
+            draft.waits(host.id, f"{text}: {reason}", Code.REPLACEMENT_PAUSED)
+            self._pauses.add(reason)
+        elif reason := _reason_against_replacing(view, host):
             # It may still be alive, so the zone goal applies as well.
-            draft.refuses(one.id, f"{text}: not replaced: {reason}", Code.QUORUM_AT_RISK)
-        elif gated and not (verdict := gate.check(one.id, leaving=marked)).allowed:
-            draft.waits(one.id, f"{text}: {verdict}", Code.TERMINATION_BLOCKED)
+            draft.refuses(host.id, f"{text}: not replaced: {reason}", Code.QUORUM_AT_RISK)
+        elif gated and not (verdict := self._gate.check(host.id, leaving=self._marked)).allowed:
+            draft.waits(host.id, f"{text}: {verdict}", Code.TERMINATION_BLOCKED)
         else:
             draft.do(mark)
             draft.waits(
-                one.id, f"{text}: marking it unhealthy so that Auto Scaling replaces it", Code.UNRESPONSIVE
+                host.id, f"{text}: marking it unhealthy so that Auto Scaling replaces it", Code.UNRESPONSIVE
             )
-            marked[one.id] = draft.now
-            may_replace = False
-            if _is_worker(view, one):
-                brake.record_replacement(one)
-    for reason in sorted(pauses):
-        draft.warn("replacement-paused", "workers", f"{reason}. {BRAKE_REMEDY}")
-    draft.record("marked_at", marked)
+            self._marked[host.id] = draft.now
+            self._may_replace = False
+            if _is_worker(view, host):
+                self._brake.record_replacement(host)
+
+
+def _should_respond(host: Assignment) -> bool:
+    in_service = host.listed.in_service and host.listed.healthy and not host.group.emptying
+    return host.running and host.planned is not None and in_service
+
+
+def _roles_being_replaced(view: ClusterView, draft: Draft, marked: Collection[str]) -> set[str]:
+    """Return the roles that are already losing an instance.
+
+    Group listings lag, so the steward's own marks count. A reachable manager that waits for its successor
+    does not: it may be waiting for the very instance that is unresponsive. Nor does a termination that may
+    never finish, because its zone has failed or the gate holds it.
+    """
+    held = held_managers(view, draft)
+    return {
+        _role(host)
+        for host in view.assignments
+        if (not host.listed.healthy or host.listed.terminating or host.id in marked)
+        and not any(node.reachable for node in view.nodes_of(host))
+        and host.listed.zone in view.answering_zones
+        and host.id not in held
+    }
 
 
 def _role(one: Assignment) -> str:
