@@ -1,6 +1,7 @@
 """An offline simulation of the Swarm scheduler.
 
 inputs.py        node, service and task types
+addresses.py     counts the addresses of an overlay network
 compose.py       placement requirements from a Compose file
 filters.py       checks whether a node can run a task
 scheduler.py     selects a node for each task

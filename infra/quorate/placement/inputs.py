@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
+from quorate.placement.addresses import NetworkUse
+
 Port = tuple[str, int]
 """Protocol and port number."""
 
@@ -26,6 +28,8 @@ class NodeInfo:
     arch: str = "x86_64"
     labels: Mapping[str, str] = field(default_factory=dict)
     engine_labels: Mapping[str, str] = field(default_factory=dict)
+    generic_resources: Mapping[str, int] = field(default_factory=dict)
+    """The amount of each kind that the node offers. Simulations ignore these."""
 
 
 @dataclass(frozen=True)
@@ -35,6 +39,7 @@ class Service:
     `spread`: placement preference descriptors, such as node.labels.quorate.zone.
     `platforms`: (OS, architecture) pairs, in which an empty string matches anything.
     `max_per_node`: the replica limit per node, or 0 for no limit.
+    `memory_limit`: in bytes, or 0. It does not affect scheduling.
     """
 
     id: str
@@ -47,6 +52,7 @@ class Service:
     platforms: tuple[tuple[str, str], ...] = ()
     host_ports: frozenset[Port] = frozenset()
     max_per_node: int = 0
+    memory_limit: int = field(default=0, compare=False)
 
 
 @dataclass(frozen=True)
@@ -64,3 +70,5 @@ class Occupancy:
     nodes: tuple[NodeInfo, ...]
     services: tuple[Service, ...]
     tasks: tuple[Task, ...]
+    networks: tuple[NetworkUse, ...] = ()
+    """Empty unless the addresses were counted."""

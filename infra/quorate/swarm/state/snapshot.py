@@ -16,6 +16,7 @@ from quorate.swarm.state.demand import Demand
 from quorate.swarm.state.homes import PinState
 from quorate.swarm.state.ingress import IngressState
 from quorate.swarm.state.inventories import Inventories
+from quorate.swarm.state.networks import AddressCount
 from quorate.swarm.state.pool_size import PoolSize
 from quorate.swarm.state.services import Workload
 from quorate.swarm.state.swarm_spec import SwarmSpec
@@ -303,10 +304,16 @@ class Snapshot:
     """Read only while a manager roll waits for its backup, and None until that backup has finished."""
     pins: PinState | None = None
     """None without `pinVolumes`, and until the homes have been read."""
+    addresses: AddressCount | None = None
+    """The latest count, which may be from an earlier pass."""
 
     @property
     def own_node(self) -> Node | None:
         return next((node for node in self.nodes if node.id == self.node_id), None)
+
+    def lacks_ingress(self, node: Node) -> bool:
+        """Return whether the node is known to have no address on the ingress network."""
+        return self.addresses is not None and node.id in self.addresses.without_ingress
 
     def named(self, word: str) -> list[Node]:
         """Return the nodes that match a hostname, instance ID, slot or node ID."""

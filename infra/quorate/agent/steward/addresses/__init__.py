@@ -1,0 +1,1 @@
+"""Counts the addresses of overlay networks, and warns before they run out."""

@@ -1,0 +1,106 @@
+"""Check that the overlay networks have addresses for a stack's tasks and virtual IPs."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence, Set
+from dataclasses import dataclass, replace
+
+from quorate.contract.overlay_subnets import DEFAULT_PREFIX, usable_addresses
+from quorate.operations.deploy.stack_specs import Problem, StackSpecs
+from quorate.placement import Occupancy, with_services
+from quorate.placement.addresses import NetworkUse
+from quorate.swarm.state.networks import has_virtual_ip, is_attached, read_network
+from quorate.swarm.state.occupancy import read_service
+from quorate.swarm.state.services import START_FIRST, Raw, SwarmService
+
+
+@dataclass(frozen=True)
+class AddressCheck:
+    problems: tuple[Problem, ...] = ()
+    warnings: tuple[str, ...] = ()
+
+
+def check_addresses(
+    now: Occupancy, specs: StackSpecs, removed: Set[str], replaced: Set[str], new_nodes: int = 0
+) -> AddressCheck:
+    """Count the addresses after deploying `specs`, given the current count in `now.networks`.
+
+    `removed` and `replaced` name services, and `new_nodes` is the growth of the pools. A network is refused
+    only if the deployment adds to its shortage. Tasks that may exit can take turns with an address, so they
+    cause only a warning.
+    """
+    arriving = [read_service({"ID": name, "Spec": spec}) for name, spec in specs.services.items()]
+    after, _ = with_services(now, arriving, removed)
+    tasks = _planned_tasks(after, specs.services, new_nodes)
+    leaving = {service.id for service in now.services if service.name in {*removed, *specs.services}}
+    problems, warnings = [], []
+    for network in (*now.networks, *_new_networks(specs, now.networks)):
+        users = {name: spec for name, spec in specs.services.items() if is_attached(spec, network)}
+        if not users or not network.size:
+            continue
+        others = replace(
+            network,
+            tasks=tuple(task for task in network.tasks if task[0] not in leaving),
+            virtual_ips=(network.virtual_ips - leaving) | {n for n in users if has_virtual_ip(users[n])},
+            all_nodes=(*network.all_nodes, *(f"new {number}" for number in range(new_nodes))),
+        )
+        lasting = [name for name, spec in users.items() if not _may_exit(spec)]
+        certain = [task for name in lasting for task in tasks[name]]
+        brief = [task for name in users if name not in lasting for task in tasks[name]]
+        least = replace(others, tasks=(*others.tasks, *(certain or brief[:1])))
+        most = replace(others, tasks=(*others.tasks, *certain, *brief))
+        overlapping = [
+            name for name in lasting if name in replaced and tasks[name] and _overlaps(users[name])
+        ]
+        if least.free < 0 and least.needed > network.needed:
+            message = f"{least.title} is too small: {least.summary}. {least.remedy}"
+            problems.append(Problem("network-full", network.name, message))
+        elif overlapping and max(least.free, network.free) <= 0:
+            message = (
+                f"{least.title} has no address for the extra task of the start-first update of "
+                f"{overlapping[0]}: {least.summary}. Use the order stop-first. {least.remedy}"
+            )
+            problems.append(Problem("network-full", network.name, message))
+        elif most.nearly_full:
+            state = "nearly full" if most.free > 0 else "full"
+            warnings.append(f"{most.title} will be {state}: {most.summary}. {most.remedy}")
+    return AddressCheck(tuple(problems), tuple(warnings))
+
+
+def _planned_tasks(
+    after: Occupancy, specs: Mapping[str, Raw], new_nodes: int
+) -> dict[str, list[tuple[str, str]]]:
+    """Return, by service name, the service and node of each task that needs an address at the same time."""
+    names = {service.id: service.name for service in after.services if service.name in specs}
+    planned: dict[str, list[tuple[str, str]]] = defaultdict(list)
+    for task in after.tasks:
+        if task.service in names:
+            planned[names[task.service]].append((names[task.service], task.node))
+    for name, spec in specs.items():
+        service = SwarmService("", 0, spec)
+        count = service.replicas or 0
+        if service.is_job:
+            count = (spec["Mode"].get("ReplicatedJob") or {}).get("MaxConcurrent", 1)
+        # Tasks get their addresses before they are scheduled.
+        unplaced = range(count - len(planned[name]))
+        planned[name] += [(name, f"new {number % new_nodes}" if new_nodes else "") for number in unplaced]
+    return planned
+
+
+def _new_networks(specs: StackSpecs, existing: Sequence[NetworkUse]) -> Iterator[NetworkUse]:
+    for name in sorted(specs.objects["network"].keys() - {network.name for network in existing}):
+        network = read_network({**specs.objects["network"][name], "Id": name, "Scope": "swarm"})
+        if network and network.subnet:
+            yield network
+        elif network:
+            yield replace(network, subnet=f"a /{DEFAULT_PREFIX}", size=usable_addresses(DEFAULT_PREFIX))
+
+
+def _may_exit(spec: Raw) -> bool:
+    service = SwarmService("", 0, spec)
+    return service.is_job or service.restart_condition != "any"
+
+
+def _overlaps(spec: Raw) -> bool:
+    return bool((spec.get("UpdateConfig") or {}).get("Order") == START_FIRST)

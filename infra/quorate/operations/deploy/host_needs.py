@@ -1,0 +1,57 @@
+"""Find services whose tasks no node can start, because of a sysctl or a generic resource."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+
+from quorate.operations.deploy.stack_specs import Problem, container_of, referenced
+from quorate.placement import NodeInfo
+from quorate.swarm.state.services import Raw, SwarmService
+
+# The rules of `sysctl` in runc's libcontainer/configs/validate/validator.go.
+_NAMESPACED = re.compile(
+    r"kernel\.(msgmax|msgmnb|msgmni|sem|shmall|shmmax|shmmni|shm_rmid_forced|domainname)|fs\.mqueue\..*"
+)
+_POOL_SYSCTLS = "Remove it here. To set it on the nodes, use a pool's `sysctls` in the stack's configuration"
+
+
+def sysctl_problems(specs: Mapping[str, Raw]) -> Iterator[Problem]:
+    """Report the sysctls that runc refuses to set for a container."""
+    for name, spec in _with_tasks(specs):
+        for key in sorted(container_of(spec).get("Sysctls") or {}):
+            if reason := _sysctl_refusal(key, host_network="host" in referenced(spec, "network")):
+                yield Problem("invalid-sysctl", name, f"{name} cannot set the sysctl {key!r:.80}: {reason}")
+
+
+def resource_problems(specs: Mapping[str, Raw], nodes: Sequence[NodeInfo]) -> Iterator[Problem]:
+    """Report the reservations of generic resources, such as GPUs, that no node can satisfy."""
+    for name, spec in _with_tasks(specs):
+        reservations = SwarmService("", 0, spec).resources.get("Reservations") or {}
+        for resource in reservations.get("GenericResources") or ():
+            wanted = resource.get("DiscreteResourceSpec") or {}
+            kind, count = wanted.get("Kind", ""), wanted.get("Value", 0)
+            offered = max((node.generic_resources.get(kind, 0) for node in nodes), default=0)
+            if wanted and offered < count:
+                limit = f"more than {offered}" if offered else "it"
+                message = (
+                    f"{name} reserves {count} of the generic resource {kind!r:.60}, and no node offers "
+                    f"{limit}. Remove the reservation: Quorate's images do not support GPUs"
+                )
+                yield Problem("missing-resource", name, message)
+
+
+def _with_tasks(specs: Mapping[str, Raw]) -> list[tuple[str, Raw]]:
+    """Leave out services with zero replicas, which start no container."""
+    return [(name, spec) for name, spec in sorted(specs.items()) if SwarmService("", 0, spec).replicas != 0]
+
+
+def _sysctl_refusal(key: str, *, host_network: bool) -> str | None:
+    if re.match(r"[^.]*/", key):
+        # As in sysctl.d(5), a name may use slashes as separators.
+        key = key.translate(str.maketrans("./", "/."))
+    if key.startswith("net."):
+        return f"on the host network it would change the node. {_POOL_SYSCTLS}" if host_network else None
+    if key == "kernel.hostname":
+        return "it conflicts with the container's hostname. Set `hostname` instead"
+    return None if _NAMESPACED.fullmatch(key) else f"it applies to the whole node. {_POOL_SYSCTLS}"
