@@ -4,7 +4,9 @@ join/                        creates or joins the swarm and verifies the members
 steward/                     the controller: observe, decide, apply
 sampler/                     collects task metrics
 watchdog/                    keeps a manager's engine from freezing
-configure_engine.py          applies the registry mirror, log driver and proxy before Docker starts
+disk_guard/                  removes unused images when the disk is nearly full
+configure_engine.py          writes the engine's and the kernel's settings before Docker starts
+conntrack.py                 sizes and checks the connection tracking table
 dissolve_without_leader.py   tears down a cluster that has no leader
 engine_process.py            identifies and stops dockerd
 environment.py, timers.py    endpoints, paths and timeouts

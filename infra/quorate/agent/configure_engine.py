@@ -3,6 +3,9 @@
 `python -m quorate.agent.configure_engine` runs once per instance, so changed settings apply only to new
 instances. Without engine settings, the image's files are left unchanged. Docker waits for this program, so it
 imports no third-party packages.
+
+Kernel parameters are only written to a file. The image's quorate-sysctl.service applies it, so the agent can
+run on hosts that share a kernel, as in the lab.
 """
 
 from __future__ import annotations
@@ -16,9 +19,11 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
+from quorate.agent.conntrack import conntrack_entries
 from quorate.agent.environment import Environment, read_environment
 from quorate.agent.journal import Journal
 from quorate.agent.metadata import METADATA_SECONDS, Metadata
+from quorate.contract.sysctls import CONNTRACK_MAX
 from quorate.contract.user_data import UNSET, UserData, read_user_data
 from quorate.errors import QuorateError, UsageError
 from quorate.swarm.retry import Deadline
@@ -77,6 +82,14 @@ def _logging(user_data: UserData, daemon: Mapping[str, Any]) -> dict[str, Any]:
     return {}
 
 
+def sysctl_file(user_data: UserData, memory_bytes: int) -> str:
+    """Return the node's kernel parameters in the format of sysctl.d(5)."""
+    parameters = {CONNTRACK_MAX: conntrack_entries(memory_bytes), **user_data.kernel_parameters}
+    # The kernel does not resize the hash table when the limit changes. By default, both are equal.
+    parameters["net.netfilter.nf_conntrack_buckets"] = parameters[CONNTRACK_MAX]
+    return "".join(f"{name} = {value}\n" for name, value in parameters.items())
+
+
 def configure(environment: Environment, metadata: Metadata, journal: Journal) -> None:
     """Write the engine's files, then the completion marker. Safe to interrupt and repeat.
 
@@ -94,6 +107,8 @@ def configure(environment: Environment, metadata: Metadata, journal: Journal) ->
         for name, text in engine_files(user_data, daemon, vpc, environment.aws_endpoint).items():
             _write(environment.engine_files / name, text)
             journal.info("wrote engine configuration", path=environment.engine_files / name)
+    memory_bytes = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
+    _write(environment.sysctl_file, sysctl_file(user_data, memory_bytes))
     _write(environment.engine_record, "")
 
 

@@ -38,6 +38,11 @@ class Environment:
         return self.state / "engine-error"
 
     @property
+    def sysctl_file(self) -> Path:
+        """The kernel parameters that the image's quorate-sysctl.service applies at every boot."""
+        return self.state / "sysctl.conf"
+
+    @property
     def root_certificate(self) -> Path:
         """The swarm's CA certificate, which Docker stores next to the node certificate."""
         return self.certificate.with_name("swarm-root-ca.crt")

@@ -1,7 +1,7 @@
 """Report a node problem to operators through the cluster's table.
 
-`join` reports why it failed, because its logs are lost when AWS terminates the instance. The hourly disk
-guard runs `python -m quorate.agent.report_node TEXT` if the disk is still nearly full after pruning.
+`join` reports why it failed, because its logs are lost when AWS terminates the instance. The disk guard
+reports a disk or a connection tracking table that is nearly full.
 """
 
 from __future__ import annotations

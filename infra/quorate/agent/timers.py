@@ -24,6 +24,8 @@ class Timers:
     Longer than SwarmKit's send timeout of 2 s. With the poll interval, shorter than the 8 s after which
     SwarmKit closes a removed member's connection.
     """
+    image_grace: float = 30.0
+    """Until the disk guard may remove an image that was just pulled or used."""
 
 
 DEFAULT_TIMERS = Timers()

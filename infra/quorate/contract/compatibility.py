@@ -15,11 +15,11 @@ from dataclasses import asdict, dataclass, field, fields
 from typing import Any
 
 SCHEMA = 1
-READER = 3
+READER = 4
 """The reader version. Increase it when you add a key that older readers must not ignore.
 
 Version 2 applies the registry mirror, log driver and proxy from user data. Version 3 awaits a restore
-instead of initializing a swarm.
+instead of initializing a swarm. Version 4 applies a pool's kernel parameters.
 """
 
 OLDER_IMAGE = "this node image is older than the Pulumi program: build and publish a newer image"

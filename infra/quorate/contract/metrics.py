@@ -6,6 +6,8 @@ from enum import StrEnum
 
 DISK_PATH = "/disk"
 """The sampler's path for the percentage of the engine's disk that is in use."""
+MEMORY_PATH = "/memory"
+"""The sampler's path for the percentage of the node's memory that is in use."""
 
 
 class Metric(StrEnum):

@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from quorate.contract.compatibility import SCHEMA, Document, added_key, older_than, unknown_keys
+from quorate.contract.sysctls import parse_sysctls
 from quorate.errors import UsageError
 
 LIMIT = 16 * 1024  # EC2's limit, in bytes
@@ -39,7 +40,8 @@ class UserData(Document):
 
     `registry_*` and `engine_*` configure Docker. `registry_ca` is the mirror's CA in PEM format,
     `engine_log_options` is a JSON object, and `engine_no_proxy` is space-separated. Older images reject these
-    keys, because ignoring them would send pulls and logs to the wrong destination.
+    keys, because ignoring them would send pulls and logs to the wrong destination. They also reject
+    `sysctls`, the pool's kernel parameters, because tasks that need them would fail.
     """
 
     cluster: str
@@ -64,6 +66,7 @@ class UserData(Document):
     engine_no_proxy: str = added_key(UNSET, reader=2)
     agent_log_group: str = added_key(UNSET)
     container_log_group: str = added_key(UNSET)
+    sysctls: str = added_key(UNSET, reader=4)
 
     @property
     def manages(self) -> bool:
@@ -76,9 +79,14 @@ class UserData(Document):
 
     @property
     def sets_engine(self) -> bool:
-        """Whether any engine setting overrides the image's defaults."""
+        """Whether any engine or kernel setting overrides the image's defaults."""
         keys = (self.registry_mirror, self.engine_log_driver, self.engine_log_options, self.engine_proxy)
-        return any(value != UNSET for value in (*keys, self.container_log_group))
+        return any(value != UNSET for value in (*keys, self.container_log_group, self.sysctls))
+
+    @property
+    def kernel_parameters(self) -> dict[str, int]:
+        """The pool's `sysctls`."""
+        return {} if self.sysctls == UNSET else parse_sysctls(self.sysctls)
 
     @property
     def log_options(self) -> dict[str, str]:
@@ -145,6 +153,7 @@ def _checked(raw: dict[str, Any]) -> UserData:
     user_data = UserData(**values, ignored_keys=unknown_keys(raw, known))
     _check_meaning(user_data)
     _check_engine(user_data)
+    _check_sysctls(user_data)
     return user_data
 
 
@@ -185,6 +194,14 @@ def _check_engine(user_data: UserData) -> None:
             f"engine_log_options = {user_data.engine_log_options!r:.60}",
             ("expected an object with string values"),
         )
+
+
+def _check_sysctls(user_data: UserData) -> None:
+    if user_data.sysctls != UNSET:
+        try:
+            parse_sysctls(user_data.sysctls)
+        except ValueError as error:
+            raise _bad("sysctls", str(error)) from error
 
 
 def _bad(found: str, bound: str) -> UsageError:

@@ -118,6 +118,18 @@ def test_every_node_has_a_sampler_that_cannot_reach_the_instance_s_credentials(
     assert node.run("/opt/quorate/bin/python -B -c 'import quorate.agent.sampler.__main__'").rc == 0
 
 
+def test_every_node_has_the_disk_guard(node, root):
+    assert (root / "etc/systemd/system/timers.target.wants/quorate-disk-guard.timer").is_symlink()
+    assert node.file("/usr/lib/systemd/system/quorate-disk-guard.service").exists
+    assert node.run("/opt/quorate/bin/python -B -c 'import quorate.agent.disk_guard.__main__'").rc == 0
+
+
+def test_kernel_parameters_are_written_at_first_boot_and_applied_by_systemd(node, root):
+    assert "quorate-sysctl.service" in enabled(root)
+    assert node.file("/lib/systemd/systemd-sysctl").exists
+    assert not (root / "var/lib/quorate/sysctl.conf").exists()
+
+
 def test_the_agent_has_the_aws_models_that_it_uses(root: Path) -> None:
     models = root.glob("opt/quorate/lib/python3*/site-packages/botocore/data/*/*/service-2.json*")
     kept = {path.parents[1].name for path in models}

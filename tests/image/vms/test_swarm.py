@@ -158,36 +158,6 @@ def test_every_unit_of_ours_is_confined(swarm: Site) -> None:
         assert found and float(found[1]) <= limit, said
 
 
-def test_the_disk_guard_removes_unused_images_and_nothing_else_once_the_disk_is_filling_up(
-    swarm: Site, image: str
-) -> None:
-    # given an old image that nothing uses, one that a container uses, and a volume
-    shell = swarm.managers()[0].qemu.console
-    shell.run("docker volume create kept", 300)
-    shell.run(f"docker run -d --name user {image} sleep 100000", 300)
-    shell.run("printf 'FROM scratch\\nLABEL a=b\\n' | docker build -q -t old:lab -", 300)
-    guard = "sed 's/168h/0s/' /usr/lib/quorate/disk-guard >/run/guard"
-    shell.run(guard)
-    own = "/run/systemd/system/quorate-disk-guard.service.d"
-    lines = "ExecStart=\\nExecStart=/bin/sh /run/guard"
-    shell.run(f"mkdir -p {own} && printf '[Service]\\n{lines}\\n' >{own}/test.conf")
-    shell.run("systemctl daemon-reload")
-    # when there is room, then everything stays
-    shell.run("systemctl start quorate-disk-guard", 300)
-    assert "old:lab" in shell.run("docker images --format '{{.Repository}}:{{.Tag}}'")
-    # when there is little left, then only what nobody uses goes
-    free = int(shell.run("df --output=avail -B1 /var/lib/docker | tail -n 1"))
-    shell.run(f"fallocate -l {int(free * 0.9)} /var/filling")
-    try:
-        shell.run("systemctl start quorate-disk-guard", 300)
-        left = shell.run("docker images --format '{{.Repository}}:{{.Tag}}'").split()
-        assert image in left and "old:lab" not in left
-        assert shell.run("docker ps -q --filter name=user").strip()
-        assert shell.run("docker volume ls -q").split() == ["kept"]
-    finally:
-        shell.run("rm -f /var/filling; docker rm -f user; docker volume rm kept", 300)
-
-
 def test_a_container_cannot_ask_the_metadata_service_unless_it_has_the_hosts_network(
     swarm: Site, image: str
 ) -> None:

@@ -1,16 +1,21 @@
-"""Workloads for which one VM is enough: scaling by control groups v2, and WordPress by a virtual IP."""
+"""Tests that need only one VM: scaling with cgroup v2, a virtual IP, and the host's units."""
 
 from __future__ import annotations
 
+import json
 import secrets
+import shlex
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 
+from quorate.contract.sysctls import ALLOWED_SYSCTLS, CONNTRACK_MAX, format_sysctls
+
 from ...lab import engine_api
 from ...lab.docker_cli import docker
 from ...lab.example_stacks import deploy_stack
+from ..vms.conftest import PATIENCE
 from .vm_cluster import VmCluster, vm_cluster, wait
 
 PUBLISHED = """
@@ -21,6 +26,22 @@ services:
     deploy: {replicas: 1}
   dbcluster:
     healthcheck: {interval: 20s, timeout: 5m}
+"""
+WRITE_POOL_SYSCTLS = """
+from dataclasses import replace
+from quorate.agent.configure_engine import sysctl_file
+from quorate.agent.environment import read_environment
+from quorate.agent.metadata import Metadata
+from quorate.contract.user_data import read_user_data
+user_data = replace(read_user_data(Metadata(timeout=60).get("user-data")), sysctls={!r})
+read_environment().sysctl_file.write_text(sysctl_file(user_data, 0))
+"""
+OPEN_CONNECTIONS = """
+import socket
+server = socket.create_server(("127.0.0.1", 0))
+for _ in range(3000):
+    with socket.create_connection(server.getsockname()):
+        server.accept()[0].close()
 """
 
 
@@ -75,3 +96,69 @@ def test_wordpress_reaches_its_database_by_a_virtual_ip(cluster: VmCluster, tmp_
     (virtual,) = engine_api.ask(cluster.engine, "/services/wordpress_dbcluster")["Endpoint"]["VirtualIPs"]
     resolved = cluster.at_task(front, "exec", "getent", "hosts", "dbcluster").split()[0]
     assert resolved == virtual["Addr"].partition("/")[0]
+
+
+def sysctl(shell, name):
+    return int(shell.run(f"cat /proc/sys/{name.replace('.', '/')}"))
+
+
+def run_python(shell, program):
+    return shell.run(f"/opt/quorate/bin/python -c {shlex.quote(program)}", PATIENCE)
+
+
+def test_host_units_set_kernel_parameters_at_boot_and_accept_every_allowed_sysctl(cluster):
+    shell = cluster.manager.vm.qemu.console
+    memory_kib = int(shell.run("grep MemTotal /proc/meminfo").split()[1])
+    assert sysctl(shell, "vm.max_map_count") == 1048576
+    assert sysctl(shell, CONNTRACK_MAX) == pytest.approx(memory_kib / 8, rel=0.02)
+    assert sysctl(shell, "net.netfilter.nf_conntrack_buckets") == pytest.approx(memory_kib / 8, rel=0.02)
+
+    # A manager has no pool, so the test writes the file that a worker's first boot would.
+    shell.run("cp /var/lib/quorate/sysctl.conf /run/sysctl.conf")
+    before = {name: sysctl(shell, name) for name in ALLOWED_SYSCTLS}
+    wanted = {name: max(ALLOWED_SYSCTLS[name][0], value + 1) for name, value in before.items()}
+    run_python(shell, WRITE_POOL_SYSCTLS.format(format_sysctls(wanted)))
+    shell.run("systemctl restart quorate-sysctl; cp /run/sysctl.conf /var/lib/quorate/sysctl.conf")
+
+    assert {name: sysctl(shell, name) for name in wanted} == wanted, shell.run("journalctl -u quorate-sysctl")
+
+
+def test_host_units_measure_memory_from_inside_the_samplers_sandbox(cluster):
+    shell, url = cluster.manager.vm.qemu.console, f"http://{cluster.manager.address}:9377/memory"
+    fetch = f"import urllib.request; print(urllib.request.urlopen({url!r}).read().decode())"
+
+    assert 0 < int(wait(lambda: shell.attempt(f"python3 -c {shlex.quote(fetch)} 2>/dev/null")[1])) < 100
+
+
+def test_host_units_remove_unused_images_and_report_a_full_disk_and_conntrack_table(cluster):
+    shell = cluster.manager.vm.qemu.console
+    wait(lambda: shell.attempt("test -s /var/lib/quorate/disk-guard/last-use.json")[0] == 0)  # by the timer
+    shell.run("systemctl stop quorate-disk-guard.timer quorate-disk-guard.service")
+    for name in ("used", "unused"):
+        shell.run(f"echo {name} >/run/layer && tar -cC /run layer | docker import - {name}:1")
+    shell.run("docker create --volume kept:/data used:1 /layer")
+    list_images = "docker images --format '{{.Repository}}'"
+
+    shell.run("systemctl start quorate-disk-guard", PATIENCE)
+    assert "unused" in shell.run(list_images).split()
+
+    used, free = map(int, shell.run("df --output=used,avail -B1 /var/lib/docker | tail -n 1").split())
+    size = sysctl(shell, CONNTRACK_MAX)
+    shell.run("echo 7200 >/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_time_wait")
+    run_python(shell, OPEN_CONNECTIONS)
+    entries = sysctl(shell, "net.netfilter.nf_conntrack_count")
+    try:
+        shell.run(f"fallocate -l {free - (used + free) // 20} /var/filling")
+        shell.run(f"echo {entries * 100 // 88} >/proc/sys/net/netfilter/nf_conntrack_max")
+        shell.run("systemctl start quorate-disk-guard", PATIENCE)
+    finally:
+        shell.run(f"rm -f /var/filling; echo {size} >/proc/sys/net/netfilter/nf_conntrack_max")
+
+    journal = shell.run("journalctl -u quorate-disk-guard --no-pager -o cat")
+    assert "removed unused image unused:1" in journal
+    assert {"used", "unused"} & set(shell.run(list_images).split()) == {"used"}
+    assert "kept" in shell.run("docker volume ls -q").split()
+    complaints = json.loads(cluster.operator("status", "--json").stdout)["complaints"]
+    assert cluster.manager.vm.view.id in complaints, journal
+    failure = complaints[cluster.manager.vm.view.id]["failure"]
+    assert "no image can be removed" in failure and "its conntrack table is" in failure

@@ -20,6 +20,20 @@
     - quorate-join.service
     - quorate-rejoin.service
     - quorate-sampler.service
+    - quorate-sysctl.service
+
+- name: Create the directory for enabled timers
+  ansible.builtin.file:
+    path: /etc/systemd/system/timers.target.wants
+    state: directory
+    mode: "0755"
+
+- name: Enable the disk guard's timer
+  ansible.builtin.file:
+    src: /usr/lib/systemd/system/quorate-disk-guard.timer
+    dest: /etc/systemd/system/timers.target.wants/quorate-disk-guard.timer
+    state: link
+    force: true
 
 - name: Install Python
   ansible.builtin.apt:

@@ -62,7 +62,6 @@
     - { unit: systemd-timesyncd.service, wanted_by: sysinit.target }
     - { unit: nftables.service, wanted_by: sysinit.target }
     - { unit: quorate-grow-root.service, wanted_by: multi-user.target, folder: usr/lib/systemd/system }
-    - { unit: quorate-disk-guard.timer, wanted_by: timers.target, folder: usr/lib/systemd/system }
   loop_control:
     label: "{{ item.unit }}"
 

@@ -1,0 +1,73 @@
+"""The entry point of `python -m quorate.agent.disk_guard`, which makes one pass.
+
+It also checks the connection tracking table, because a node has a single report for all its problems.
+Exits with 0 if there is nothing to report, with 1 if there is, and with 3 if the state is unknown.
+"""
+
+from __future__ import annotations
+
+import sys
+import time
+from contextlib import suppress
+from pathlib import Path
+
+from quorate.agent.conntrack import conntrack_warning
+from quorate.agent.disk_guard.free_space import LIMIT_PERCENT, DiskGuard
+from quorate.agent.disk_guard.last_use import LastUse
+from quorate.agent.disk_guard.local_images import LocalImages
+from quorate.agent.disk_usage import disk_percent
+from quorate.agent.environment import Environment, read_environment
+from quorate.agent.journal import Journal
+from quorate.agent.metadata import Metadata
+from quorate.contract.user_data import read_user_data
+from quorate.errors import DOES_NOT_HOLD, HOLDS, NOT_KNOWN, QuorateError
+from quorate.swarm.retry import Deadline
+
+_METADATA_SECONDS = 30.0
+_REPORT_SECONDS = 600.0  # the minimum time between two reports
+
+
+def main() -> int:
+    environment, journal = read_environment(), Journal("disk-guard")
+    guard = DiskGuard(
+        LocalImages(environment.docker),
+        LastUse(environment.state / "disk-guard/last-use.json", journal),
+        lambda: _warm_images(environment),
+        environment.timers.image_grace,
+        journal,
+        disk_percent,
+    )
+    known = True
+    try:
+        disk = guard.run()
+    except QuorateError as error:
+        journal.warning(f"cannot check the images: {error}")
+        known, percent = False, disk_percent()
+        full = percent >= LIMIT_PERCENT
+        disk = f"its disk is {percent}% full, and its images cannot be checked: {error}" if full else ""
+    if problems := "; ".join(filter(None, (disk, conntrack_warning()))):
+        journal.warning(problems)
+        _report(problems, environment.run / "disk-guard-reported")
+    if not known:
+        return NOT_KNOWN
+    return DOES_NOT_HOLD if problems else HOLDS
+
+
+def _warm_images(environment: Environment) -> tuple[str, ...]:
+    body = Metadata(environment.metadata).wait_for("user-data", Deadline(_METADATA_SECONDS))
+    return read_user_data(body).images_to_pull
+
+
+def _report(problems: str, marker: Path) -> None:
+    with suppress(OSError):
+        if abs(time.time() - marker.stat().st_mtime) < _REPORT_SECONDS:
+            return
+    from quorate.agent import report_node  # noqa: PLC0415 - botocore is too slow to import every minute
+
+    report_node.main(problems)
+    with suppress(OSError):
+        marker.touch()
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,249 @@
+"""The disk guard removes the least recently used images, and nothing that a task or a user needs.
+
+tests/lab/hosts/test_disk_guard.py runs it against real engines.
+"""
+
+import json
+from urllib.parse import parse_qs, unquote, urlsplit
+
+import pytest
+
+from quorate.agent import report_node
+from quorate.agent.disk_guard import __main__ as entry_point
+from quorate.agent.disk_guard.free_space import DiskGuard
+from quorate.agent.disk_guard.last_use import LastUse
+from quorate.agent.disk_guard.local_images import LocalImages
+from quorate.agent.journal import Journal
+from quorate.errors import Unknown
+from quorate.timestamps import format_timestamp
+
+DAY = 86400
+
+
+class FakeNode(LocalImages):
+    """An engine's HTTP API and its disk. Each image takes 10% of the disk and each container 1%."""
+
+    def __init__(self, ledger):
+        self.ledger, self.now, self.other_data = ledger, 100.0 * DAY, 0
+        self.tags, self.containers, self.events, self.responses = {}, {}, [], {}
+        self.deletions, self.after_deletion, self.during_sleep = [], lambda: None, lambda: None
+
+    def add_images(self, *names):
+        self.tags |= {name: [f"{name}:1"] for name in names}
+
+    def add_container(self, name, image, state, *, task=True, volume="data", age=0):
+        self.containers[name] = {
+            "Id": name,
+            "ImageID": image,
+            "State": state,
+            "Created": self.now - age,
+            "FinishedAt": self.now - age,
+            "Labels": {"com.docker.swarm.task.id": name} if task else {},
+            "Mounts": [{"Type": "volume", "Name": volume}],
+        }
+
+    def pull(self, name):
+        self.add_images(name)
+        self.events.append({"Type": "image", "Actor": {"ID": f"{name}:1"}, "timeNano": self.now * 1e9})
+
+    def run_guard(self, *, full=False, warm=(), after=60):
+        """With `full`, other data takes 75% of the disk, so that a single image exceeds the limit."""
+        self.now += after
+        self.other_data = 75 if full else self.other_data
+        journal = Journal("disk-guard", quiet=True)
+        last_use = LastUse(self.ledger, journal)
+        return DiskGuard(
+            self, last_use, lambda: warm, 30, journal, self.usage, lambda: self.now, self.sleep
+        ).run()
+
+    def usage(self):
+        return self.other_data + 10 * len(self.tags) + len(self.containers)
+
+    def sleep(self, seconds):
+        self.now += seconds
+        self.during_sleep()
+
+    def _request(self, method, path):
+        url = urlsplit(path)
+        if (method, url.path) in self.responses:
+            return self.responses[method, url.path]
+        if url.path == "/events":
+            since = float(parse_qs(url.query)["since"][0]) * 1e9
+            return 200, "\n".join(json.dumps(e) for e in self.events if e["timeNano"] >= since).encode()
+        kind, name, *_ = unquote(url.path)[1:].split("/")
+        if method == "DELETE":
+            assert not url.query, "the guard must not force a removal or remove volumes"
+            status, body = self._delete_object(kind, name)
+            self.after_deletion()
+        else:
+            status, body = self._get(kind, name)
+        return status, json.dumps(body).encode()
+
+    def _image_named(self, name):
+        return next((image for image, tags in self.tags.items() if name in (image, *tags)), None)
+
+    def _get(self, kind, name):
+        if (kind, name) == ("images", "json"):
+            tags = self.tags.items()
+            return 200, [{"Id": i, "RepoTags": t, "RepoDigests": None, "Created": ord(i[0])} for i, t in tags]
+        if kind == "images":
+            return (200, {"Id": image}) if (image := self._image_named(name)) else (404, {})
+        if name == "json":
+            return 200, list(self.containers.values())
+        return 200, {"State": {"FinishedAt": format_timestamp(self.containers[name]["FinishedAt"])}}
+
+    def _delete_object(self, kind, name):
+        image = self._image_named(name)
+        if kind == "containers":
+            del self.containers[name]
+        elif len(self.tags[image]) > 1 and name != image:
+            self.tags[image].remove(name)
+        elif len(self.tags[image]) > 1 or any(c["ImageID"] == image for c in self.containers.values()):
+            return 409, {"message": "conflict"}
+        else:
+            del self.tags[image]
+        self.deletions.append(name)
+        return 200, []
+
+
+@pytest.fixture
+def node(tmp_path):
+    return FakeNode(tmp_path / "state/last-use.json")
+
+
+def test_nothing_is_removed_below_the_limit(node):
+    node.add_images(*"abcdefg")
+    node.other_data = 9
+
+    assert (node.run_guard(), node.run_guard(after=30 * DAY), node.deletions) == ("", "", [])
+
+
+def test_the_least_recently_used_images_are_removed_until_usage_is_below_the_limit(node):
+    node.add_images(*"abcde")  # in the order of their build
+    node.add_container("web", "a", "running")
+    node.run_guard()
+    node.run_guard()
+    node.containers.clear()
+    node.now += 10
+    node.pull("c")
+    node.other_data = 60
+
+    assert node.run_guard() == ""
+
+    assert node.deletions == ["b", "d", "e", "a"]
+    assert json.loads(node.ledger.read_text()).keys() <= {"a", "c"}
+
+
+@pytest.mark.parametrize(
+    "container",
+    [
+        {"state": "running"},
+        {"state": "paused"},
+        {"state": "created"},
+        {"state": "a-new-state"},
+        {"state": "exited", "task": False},
+        {"state": "exited", "volume": "0" * 64},
+    ],
+    ids=str,
+)
+def test_needed_images_and_user_data_are_kept_and_reported(node, container):
+    node.add_images("needed", "warm", "unused")
+    node.add_container("kept", "needed", age=30 * DAY, **container)
+
+    problem = node.run_guard(full=True, warm=["warm:1", "absent:1"])
+
+    assert node.deletions == ["unused"]
+    assert problem.startswith("its disk is 96% full, and no image can be removed (1 in warmImages, 1 used by")
+
+
+def test_a_finished_task_does_not_keep_its_image(node):
+    node.add_images("old")
+    node.tags["old"].append("mirror:1")
+    node.add_container("migration", "old", "exited")
+
+    assert node.run_guard(full=True) == ""
+    assert node.deletions == ["migration", "mirror:1", "old"]
+
+
+def test_finished_tasks_of_a_needed_image_are_removed_only_after_a_day(node):
+    node.add_images("app")
+    node.add_container("web", "app", "running")
+    node.add_container("old-job", "app", "exited", age=2 * DAY)
+    node.add_container("just-crashed", "app", "exited", age=3 * DAY)
+    node.containers["just-crashed"]["FinishedAt"] = node.now
+
+    assert "1 used by containers" in node.run_guard(full=True)
+    assert node.deletions == ["old-job"]
+
+
+def test_an_image_that_was_just_pulled_is_kept_until_its_task_starts(node):
+    node.pull("new")
+    node.during_sleep = lambda: node.add_container("web", "new", "created")
+
+    assert "1 used by containers" in node.run_guard(full=True, after=0)
+    assert node.deletions == []
+
+
+def test_an_image_that_is_pulled_again_during_a_pass_is_kept(node):
+    node.add_images("a", "b")
+    node.run_guard()
+    node.after_deletion = node.during_sleep = lambda: node.pull("b")
+
+    assert "(1 just used)" in node.run_guard(full=True)
+    assert node.deletions == ["a"]
+
+
+def test_an_image_that_the_engine_refuses_to_remove_is_skipped_and_reported(node):
+    node.add_images("a", "b")
+    node.responses["DELETE", "/images/a"] = 500, b'{"message": "device or resource busy"}'
+
+    assert "(1 refused by the engine)" in node.run_guard(full=True)
+    assert node.deletions == ["b"]
+
+
+@pytest.mark.parametrize("path", ["/images/json", "/containers/json", "/events", "/images/warm:1/json"])
+@pytest.mark.parametrize(
+    "response", [(500, b"[]"), (200, b"{}"), (200, b"null"), (200, b"[{}]"), (200, b"[")]
+)
+def test_an_unknown_response_changes_nothing(node, path, response):
+    node.add_images("warm", "unused")
+    node.run_guard()
+    ledger = node.ledger.read_text()
+    node.responses["GET", path] = response
+
+    with pytest.raises(Unknown):
+        node.run_guard(full=True, warm=["warm:1"])
+
+    assert (node.deletions, node.ledger.read_text()) == ([], ledger)
+
+
+@pytest.mark.parametrize("text", ["", "[]", '{"a": NaN}', '{"a": null}', '{"a": 1e15}', "\0\xff"])
+def test_a_damaged_record_or_a_time_in_the_future_does_not_stop_the_guard(node, text):
+    node.add_images("a")
+    node.ledger.parent.mkdir()
+    node.ledger.write_text(text)
+
+    assert (node.run_guard(full=True), node.deletions) == ("", ["a"])
+
+
+def test_the_guard_works_if_it_cannot_write_its_record(node):
+    node.add_images("a")
+    node.ledger.parent.touch()
+
+    assert (node.run_guard(full=True), node.deletions) == ("", ["a"])
+
+
+def test_a_full_disk_without_an_engine_and_a_full_conntrack_table_are_reported_once(tmp_path, monkeypatch):
+    reports = []
+    monkeypatch.setenv("QUORATE_DOCKER", f"unix://{tmp_path}/none.sock")
+    for name in ("QUORATE_RUN", "QUORATE_STATE"):
+        monkeypatch.setenv(name, str(tmp_path))
+    monkeypatch.setattr(entry_point, "disk_percent", lambda: 100)
+    monkeypatch.setattr(entry_point, "conntrack_warning", lambda: "its conntrack table is 90% full")
+    monkeypatch.setattr(report_node, "main", reports.append)
+
+    assert (entry_point.main(), entry_point.main()) == (3, 3)
+
+    (report,) = reports
+    assert report.startswith("its disk is 100% full, and its images cannot be checked")
+    assert report.endswith("; its conntrack table is 90% full")
