@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence, Set
+from collections.abc import Callable, Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass, replace
 
 from quorate.contract.overlay_subnets import DEFAULT_PREFIX, usable_addresses
+from quorate.errors import QuorateError
 from quorate.operations.deploy.stack_specs import Problem, StackSpecs
 from quorate.placement import Occupancy, with_services
 from quorate.placement.addresses import NetworkUse
@@ -22,20 +23,30 @@ class AddressCheck:
 
 
 def check_addresses(
-    now: Occupancy, specs: StackSpecs, removed: Set[str], replaced: Set[str], new_nodes: int = 0
+    count: Callable[[], Sequence[NetworkUse]],
+    now: Occupancy,
+    specs: StackSpecs,
+    *,
+    removed: Set[str],
+    replaced: Set[str],
+    new_nodes: int,
 ) -> AddressCheck:
-    """Count the addresses after deploying `specs`, given the current count in `now.networks`.
+    """Count the addresses after deploying `specs`. If `count` cannot read the current ones, only warn.
 
     `removed` and `replaced` name services, and `new_nodes` is the growth of the pools. A network is refused
     only if the deployment adds to its shortage. Tasks that may exit can take turns with an address, so they
     cause only a warning.
     """
+    try:
+        networks = count()
+    except QuorateError as error:
+        return AddressCheck(warnings=(f"network addresses are not counted: {error}",))
     arriving = [read_service({"ID": name, "Spec": spec}) for name, spec in specs.services.items()]
     after, _ = with_services(now, arriving, removed)
     tasks = _planned_tasks(after, specs.services, new_nodes)
     leaving = {service.id for service in now.services if service.name in {*removed, *specs.services}}
     problems, warnings = [], []
-    for network in (*now.networks, *_new_networks(specs, now.networks)):
+    for network in (*networks, *_new_networks(specs, networks)):
         users = {name: spec for name, spec in specs.services.items() if is_attached(spec, network)}
         if not users or not network.size:
             continue
