@@ -5,6 +5,7 @@ names.py       the table of moved and deprecated names
 aliases.py     resolves an old path or name through those tables
 deprecated.py  functions that Quorate no longer uses
 constants.py   constants that Quorate no longer uses
+table.py       the earlier readers and clients of the DynamoDB table
 *_cli.py       the earlier ways to register subcommands
 signatures.py  lets a function accept its earlier parameters too
 

@@ -7,6 +7,7 @@ from importlib import import_module
 from importlib.abc import Loader
 from importlib.machinery import ModuleSpec
 from importlib.util import find_spec
+from operator import attrgetter
 from types import CodeType, ModuleType
 
 from quorate.compat.modules import MOVED_MODULES
@@ -44,7 +45,7 @@ def find_attribute(module: str, name: str) -> object:
     for old, names in MOVED_NAMES.items():
         if name in names and current_path(old) == module:
             home, _, new_name = names[name].partition(":")
-            return getattr(import_module(home or module), new_name or name)
+            return attrgetter(new_name or name)(import_module(home or module))
     for old in MOVED_MODULES:
         parent, _, child = old.rpartition(".")
         if child == name and current_path(parent) == module:

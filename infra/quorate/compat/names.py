@@ -3,6 +3,7 @@
     "old": ":new"         renamed
     "old": "a.other"      moved
     "old": "a.other:new"  both
+    "old": ":New.method"  now a class method
 
 Module paths may be old ones. A renamed method or field needs an alias in its class instead.
 """
@@ -124,6 +125,38 @@ MOVED_NAMES: dict[str, dict[str, str]] = {
         "settled": "quorate.compat.deprecated",
         "refused": "quorate.compat.deprecated",
     },
+    "quorate.contract.backups": {
+        "T": "quorate.compat.table",
+        "read_backup_config": ":BackupConfig.from_json",
+        "read_backup_status": ":BackupStatus.from_json",
+    },
+    "quorate.contract.forecasts": {"read_forecast": ":DrainForecast.from_json"},
+    "quorate.contract.inventory": {"read_mount": "quorate.compat.table"},
+    "quorate.contract.listeners": {"read_listener": "quorate.compat.table"},
+    "quorate.contract.node_reports": {"read_node_report": ":NodeReport.from_json"},
+    "quorate.contract.pool_scaling": {
+        "read_autoscaled_pool": "quorate.compat.table",
+        "read_hold": ":PoolHold.from_json",
+    },
+    "quorate.contract.published_ports": {"read_swarm_ingress": "quorate.compat.table"},
+    "quorate.contract.recovery": {
+        "read_recover_request": ":RecoverRequest.from_json",
+        "read_survivor_report": ":SurvivorReport.from_json",
+    },
+    "quorate.contract.reports": {"read_report": ":Report.from_json"},
+    "quorate.contract.requests": {
+        "read_answer": ":StewardAnswer.from_json",
+        "read_document": "quorate.compat.table",
+        "read_request": ":Request.from_json",
+    },
+    "quorate.contract.restore": {
+        "read_restore_progress": ":RestoreProgress.from_json",
+        "read_restore_request": ":RestoreRequest.from_json",
+        "read_worker_report": ":WorkerReport.from_json",
+        "write_document": "quorate.compat.table",
+    },
+    "quorate.contract.round_trips": {"read_round_trips": ":RoundTrips.from_json"},
+    "quorate.contract.scaling_reports": {"read_scaling_report": ":ScalingReport.from_json"},
     "quorate.lab.cloud.control": {"Controlled": ":ControlledCloud"},
     "quorate.lab.cloud.denials": {"Denial": ":CallDenial", "Seen": ":CountedDenial"},
     "quorate.lab.cloud.ec2": {

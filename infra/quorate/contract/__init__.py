@@ -3,6 +3,7 @@
     user_data.py      the document that an instance reads at boot
     plan.py           the desired state that the steward reconciles
     compatibility.py  versioning rules for those two documents
+    codec.py          the decoder of the plan and every other table document
     items.py          IDs and attributes of the DynamoDB items
     requests.py       operator requests and the steward's responses
     forecasts.py      results of `--check`
@@ -15,6 +16,6 @@
 To pass a new configuration key to the nodes, change `settings/schema/cluster.py`, `user_data.py` or `plan.py`
 here, `components/compute/user_data.py`, and the agent module that uses it.
 
-Nodes can run older images than the program, so the meaning of a released field must never change. Do not
-import third-party packages here: imports add to every node's boot time.
+Nodes can run older images than the program, so the meaning of a released field must never change. Import no
+third-party package but msgspec here: imports add to every node's boot time.
 """

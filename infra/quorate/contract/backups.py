@@ -2,21 +2,18 @@
 
 from __future__ import annotations
 
-import json
 import re
-from collections.abc import Iterator, Mapping
-from contextlib import contextmanager
-from dataclasses import asdict, dataclass
+from collections.abc import Mapping
+from dataclasses import dataclass
 from datetime import UTC, datetime
 from enum import StrEnum
-from typing import Any, TypeVar
+from typing import Annotated
 
-from quorate.contract.numbers import finite
-from quorate.errors import Failed, Unknown
+from msgspec import Meta
 
-T = TypeVar("T")
+from quorate.contract.codec import SCHEMA, Record, parse_object
+from quorate.errors import Failed
 
-SCHEMA = 1
 BACKUP_REQUEST_ITEM = "request#backup"
 """Written by operators and the steward. Its document is a random request ID."""
 BACKUP_STATUS_ITEM = "report#backup"
@@ -32,6 +29,7 @@ SUPERSEDED_TAG = {"quorate:superseded": "true"}
 ALWAYS_KEPT = 3
 """The number of a swarm's newest backups that are never tagged as superseded."""
 LATEST_TIME = 2**37  # a Unix time that datetime can still represent
+_Time = Annotated[float, Meta(ge=0, lt=LATEST_TIME)]
 
 
 class BackupReason(StrEnum):
@@ -57,21 +55,15 @@ class BackupError(Failed):
 
 
 @dataclass(frozen=True)
-class BackupConfig:
+class BackupConfig(Record):
     """Where and how often a cluster is backed up."""
 
     bucket: str
     interval_seconds: int
     retention_days: int
 
-    def to_json(self) -> str:
-        return json.dumps({"schema": SCHEMA, **asdict(self)})
-
-    @classmethod
-    def from_dict(cls, raw: Mapping[str, Any]) -> BackupConfig:
-        return cls(
-            _get(raw, "bucket", str), _get(raw, "interval_seconds", int), _get(raw, "retention_days", int)
-        )
+    _name = BACKUP_CONFIG_ITEM
+    _remedy = "Run `pulumi up --refresh`"
 
 
 @dataclass(frozen=True)
@@ -85,7 +77,7 @@ class ManifestNode:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Manifest:
+class Manifest(Record):
     """Describes a verified archive. It contains no secrets, so operators may read it.
 
     `at` is the Unix time before the copy began. `node_id` and `instance` identify the manager that was
@@ -94,7 +86,7 @@ class Manifest:
     """
 
     id: str
-    at: float
+    at: _Time
     cluster: str
     region: str
     cluster_id: str
@@ -107,23 +99,21 @@ class Manifest:
     size: int
     sha256: str
 
-    def to_json(self) -> str:
-        return json.dumps({"schema": SCHEMA, **asdict(self)})
-
 
 @dataclass(frozen=True)
-class BackupStatus:
+class BackupStatus(Record):
     """The last stored backup, the last request served, and the failure of the latest attempt, if any."""
 
     last_id: str = ""
-    last_at: float = 0.0
+    last_at: _Time = 0.0
     request: str = ""
     failure: str = ""
     reason: str = ""
-    failed_at: float = 0.0
+    failed_at: _Time = 0.0
 
-    def to_json(self) -> str:
-        return json.dumps({"schema": SCHEMA, **asdict(self)})
+    _name = BACKUP_STATUS_ITEM
+    _remedy = "The next backup replaces it"
+    _required = ("last_id", "last_at", "request", "failure", "reason", "failed_at")
 
 
 def backup_id(at: float, cluster_id: str) -> str:
@@ -142,63 +132,16 @@ def manifest_key(backup: str) -> str:
 def read_manifest(document: str | bytes) -> Manifest:
     """Parse a manifest, ignoring unknown keys. Raises BackupError."""
     try:
-        with _parsed("manifest", document) as raw:
-            if _get(raw, "schema", int) != SCHEMA:
-                raise BackupError(
-                    BackupReason.NEWER_FORMAT,
-                    f"manifest: unsupported schema {raw['schema']}; this version reads schema {SCHEMA}. "
-                    "Upgrade Quorate and the node images",
-                )
-            texts = ("id", "cluster", "region", "cluster_id", "node_id", "instance", "engine_version")
-            return Manifest(
-                **{key: _get(raw, key, str) for key in texts},
-                at=_time(raw, "at"),
-                counts={kind: _get(raw["counts"], kind, int) for kind in _get(raw, "counts", dict)},
-                nodes=tuple(
-                    ManifestNode(*(_get(node, key, str) for key in ("id", "instance", "role", "address")))
-                    for node in _get(raw, "nodes", list)
-                ),
-                services=tuple(map(str, _get(raw, "services", list))),
-                size=_get(raw, "size", int),
-                sha256=_get(raw, "sha256", str),
-            )
-    except Unknown as error:
-        raise BackupError(BackupReason.DAMAGED, f"{error}. Choose another backup") from error
-
-
-def read_backup_config(document: str) -> BackupConfig:
-    """Parse the configuration item. Raises Unknown if it is malformed."""
-    with _parsed(BACKUP_CONFIG_ITEM, document) as raw:
-        return BackupConfig.from_dict(raw)
-
-
-def read_backup_status(document: str) -> BackupStatus:
-    """Parse the status item. Raises Unknown if it is malformed."""
-    with _parsed(BACKUP_STATUS_ITEM, document) as raw:
-        return BackupStatus(
-            **{key: _get(raw, key, str) for key in ("last_id", "request", "failure", "reason")},
-            last_at=_time(raw, "last_at"),
-            failed_at=_time(raw, "failed_at"),
-        )
-
-
-@contextmanager
-def _parsed(name: str, document: str | bytes) -> Iterator[Any]:
-    try:
-        yield json.loads(document, parse_float=finite, parse_constant=finite)
-    except (ValueError, TypeError, AttributeError, RecursionError) as error:
-        raise Unknown(f"{name}: invalid document: {error!s:.200}") from error
-
-
-def _get(raw: Mapping[str, Any], key: str, kind: type[T]) -> T:
-    value = raw.get(key)
-    if not isinstance(value, kind):
-        raise TypeError(f"{key!r} is missing or is not of type {kind.__name__}")
-    return value
-
-
-def _time(raw: Mapping[str, Any], key: str) -> float:
-    value = raw.get(key)
-    if not isinstance(value, int | float) or not 0 <= value < LATEST_TIME:
-        raise ValueError(f"{key!r} is missing or is not a Unix time")
-    return float(value)
+        raw = parse_object(document)
+        if type(schema := raw.get("schema")) is not int:
+            raise ValueError("`schema` is missing or is not an integer")
+        if schema == SCHEMA:
+            return Manifest.from_dict(raw)
+    except ValueError as error:
+        message = f"manifest: invalid document: {error!s:.200}. Choose another backup"
+        raise BackupError(BackupReason.DAMAGED, message) from error
+    raise BackupError(
+        BackupReason.NEWER_FORMAT,
+        f"manifest: unsupported schema {schema}; this version reads schema {SCHEMA}. "
+        "Upgrade Quorate and the node images",
+    )

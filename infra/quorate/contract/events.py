@@ -9,7 +9,11 @@ import json
 from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import StrEnum
+from typing import Annotated
 
+from msgspec import Meta
+
+from quorate.contract.codec import convert, parse_object, without_control_characters
 from quorate.errors import Unknown
 
 EVENTS_PREFIX = "report#events#"
@@ -36,7 +40,7 @@ class Event:
     """
 
     id: str
-    at: float
+    at: Annotated[float, Meta(ge=0, lt=MAX_TIMESTAMP)]
     kind: str
     action: str
     subject: str
@@ -57,18 +61,7 @@ def write_history(events: Sequence[Event]) -> str:
 
 def read_history(document: str) -> list[Event]:
     """Parse one item's events and remove control characters. Raises Unknown if it is malformed."""
-    texts = ("id", "kind", "action", "subject", "reason", "message")
     try:
-        events = [
-            Event(at=float(row["at"]), **{key: _printable(str(row[key])) for key in texts})
-            for row in json.loads(document)["events"]
-        ]
-    except (LookupError, TypeError, ValueError, OverflowError, RecursionError) as error:
-        raise Unknown(f"invalid event history ({error!r:.80})") from error
-    if not all(0 <= event.at < MAX_TIMESTAMP for event in events):
-        raise Unknown("invalid event history (timestamp out of range)")
-    return events
-
-
-def _printable(text: str) -> str:
-    return text if text.isprintable() else "".join(one if one.isprintable() else " " for one in text)
+        return convert(without_control_characters(parse_object(document).get("events")), list[Event])
+    except (ValueError, RecursionError) as error:
+        raise Unknown(f"invalid event history ({error!s:.80})") from error

@@ -8,13 +8,13 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping, Sequence
-from dataclasses import asdict, dataclass, field, replace
+from dataclasses import dataclass, field, replace
 from itertools import accumulate
-from typing import TypeVar
+from typing import Any, Self, TypeVar
 
-from quorate.contract.published_ports import SwarmIngress, read_swarm_ingress
-from quorate.contract.requests import MOST_CHARACTERS, PROTOCOL, SCHEMA, read_document
-from quorate.errors import Unknown
+from quorate.contract.codec import Record
+from quorate.contract.published_ports import SwarmIngress
+from quorate.contract.requests import MOST_CHARACTERS, PROTOCOL
 
 _T = TypeVar("_T")
 
@@ -35,7 +35,7 @@ class ServiceForecast:
 
 
 @dataclass(frozen=True)
-class DrainForecast:
+class DrainForecast(Record):
     """The result of a check.
 
     `refused` is the reason the request would be rejected, or empty. `changes` names the nodes or services
@@ -67,8 +67,13 @@ class DrainForecast:
     """The chosen instances whose nodes are currently schedulable."""
     protocol: int = PROTOCOL
 
-    def to_json(self) -> str:
-        return json.dumps({"schema": SCHEMA, **asdict(self)})
+    _name = "check result"
+    _remedy = "Run the check again to replace it"
+    _required = ("refused", "services", "unplaced", "left_out")
+
+    @classmethod
+    def from_dict(cls, raw: Mapping[str, Any]) -> Self:
+        return super().from_dict({"protocol": 1, **raw})
 
 
 def shortened(forecast: DrainForecast) -> DrainForecast:
@@ -97,33 +102,3 @@ def shortened(forecast: DrainForecast) -> DrainForecast:
 def _fitting(items: Sequence[_T]) -> list[_T]:
     sizes = accumulate(len(json.dumps(item)) for item in items)
     return [item for item, size in zip(items, sizes, strict=True) if size <= MOST_BYTES]
-
-
-def read_forecast(document: str) -> DrainForecast:
-    """Parse a forecast. Raises Unknown if it is malformed."""
-    raw = read_document(document, "check result")
-    try:
-        return DrainForecast(
-            request=str(raw["request"]),
-            refused=str(raw["refused"]),
-            services=tuple(
-                ServiceForecast(str(one["service"]), int(one["tasks"]), str(one["fate"]), str(one["reason"]))
-                for one in raw["services"]
-            ),
-            unplaced={str(zone): tuple(map(str, names)) for zone, names in raw["unplaced"].items()},
-            left_out=int(raw["left_out"]),
-            changes=tuple(map(str, raw.get("changes", ()))),
-            chosen={str(instance): str(node) for instance, node in raw.get("chosen", {}).items()},
-            notes=tuple(map(str, raw.get("notes", ()))),
-            ingress=read_swarm_ingress(raw["ingress"]) if raw.get("ingress") else None,
-            code=str(raw.get("code", "")),
-            volumes={str(one): tuple(map(str, names)) for one, names in raw.get("volumes", {}).items()},
-            replicated=tuple(map(str, raw.get("replicated", ()))),
-            starting={str(service): str(task) for service, task in raw.get("starting", {}).items()},
-            active=tuple(map(str, raw.get("active", ()))),
-            protocol=int(raw.get("protocol", 1)),
-        )
-    except (AttributeError, KeyError, OverflowError, TypeError, ValueError) as error:
-        raise Unknown(
-            f"check result: the table item cannot be read ({error}). Run the check again to replace it"
-        ) from error

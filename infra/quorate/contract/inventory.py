@@ -9,9 +9,9 @@ import json
 from collections.abc import Iterable
 from dataclasses import asdict, dataclass
 from enum import StrEnum
-from typing import Any
 
 from quorate._version import __version__
+from quorate.contract.codec import convert, parse_object
 
 INVENTORY_PATH = "/inventory"
 SCHEMA = 1
@@ -53,13 +53,9 @@ def write_inventory(mounts: Iterable[LocalMount]) -> str:
 
 def read_inventory(document: str | bytes) -> tuple[LocalMount, ...]:
     """Parse an inventory. Raises ValueError unless all of it is valid: a partial list would hide data."""
-    try:
-        raw = json.loads(document)
-    except RecursionError:
-        raise ValueError("invalid inventory: nested too deeply") from None
-    match raw:
+    match parse_object(document):
         case {"schema": schema, "mounts": list(mounts)} if schema == SCHEMA:
-            return merge_mounts(map(read_mount, mounts))
+            return merge_mounts(convert(mount, LocalMount, required=["services"]) for mount in mounts)
     raise ValueError(f"invalid inventory: expected schema {SCHEMA} and a list of mounts")
 
 
@@ -67,11 +63,3 @@ def read_agent_version(document: str | bytes) -> str:
     """Return the agent version in a valid inventory, or an empty string if it has none."""
     version = json.loads(document).get("agent")
     return version[:40] if isinstance(version, str) else ""
-
-
-def read_mount(raw: Any) -> LocalMount:
-    """Parse one entry of an inventory. Raises ValueError."""
-    match raw:
-        case {"kind": str(kind), "name": str(name), "services": list(services)}:
-            return LocalMount(MountKind(kind), name, tuple(map(str, services)))
-    raise ValueError(f"invalid inventory entry {raw!r:.80}")

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import Any
 
 DEREGISTRATION_SECONDS = 180
 """The default time for which a deregistering target keeps its connections."""
@@ -36,21 +34,3 @@ class PlannedListener:
     health_port: int
     health_path: str
     own_health: bool
-
-
-def read_listener(raw: Mapping[str, Any]) -> PlannedListener:
-    """Parse a listener from the plan. Raises KeyError, TypeError or ValueError if it is invalid."""
-    return PlannedListener(
-        name=raw["name"],
-        port=int(raw["port"]),
-        protocol=raw["protocol"],
-        target=int(raw["target"]),
-        target_group=raw["target_group"],
-        balancer=raw["balancer"],
-        groups=tuple(raw["groups"]),
-        sources=tuple(raw["sources"]),
-        client_address=raw["client_address"],
-        health_port=int(raw["health_port"]),
-        health_path=raw["health_path"],
-        own_health=bool(raw["own_health"]),
-    )

@@ -5,16 +5,15 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import Any
 
 from quorate.contract.backups import BackupConfig
 from quorate.contract.cluster_names import ClusterNames
+from quorate.contract.codec import convert, parse_object
 from quorate.contract.compatibility import SCHEMA, Document, added_key, older_than, unknown_keys
 from quorate.contract.hook_times import DRAIN_SECONDS
 from quorate.contract.items import DOCUMENT, ITEM_KEY, PLAN_ITEM
-from quorate.contract.listeners import DEREGISTRATION_SECONDS, PlannedListener, read_listener
-from quorate.contract.numbers import finite
-from quorate.contract.pool_scaling import AutoscaledPool, read_autoscaled_pool
+from quorate.contract.listeners import DEREGISTRATION_SECONDS, PlannedListener
+from quorate.contract.pool_scaling import AutoscaledPool
 from quorate.contract.zone_types import ZoneId
 from quorate.errors import Failed
 
@@ -121,7 +120,7 @@ def write_plan(plan: Plan) -> str:
 def read_plan(document: str) -> Plan:
     """Parse the plan. Raises Failed if it is malformed or requires a newer version."""
     try:
-        raw: dict[str, Any] = json.loads(document, parse_float=finite, parse_constant=finite)
+        raw = parse_object(document)
         if raw["schema"] != SCHEMA:
             raise Failed(
                 f"plan: unsupported schema {raw['schema']!r}; this steward reads schema {SCHEMA}. Update "
@@ -129,46 +128,9 @@ def read_plan(document: str) -> Plan:
             )
         if older := older_than(raw):
             raise Failed(f"plan: {older}")
-        return Plan(
-            cluster=raw["cluster"],
-            region=raw.get("region", ""),
-            survive=raw["survive"],
-            layout=tuple(raw.get("layout", ())),
-            zones=tuple(raw["zones"]),
-            managers_schedulable=bool(raw["managers_schedulable"]),
-            slots=tuple(PlannedSlot(s["name"], s["zone"], s["group"]) for s in raw["slots"]),
-            pools=tuple(PlannedPool(p["name"], p["group"], dict(p.get("labels", {}))) for p in raw["pools"]),
-            launch_hook=raw["launch_hook"],
-            termination_hook=raw["termination_hook"],
-            token_parameter=raw["token_parameter"],
-            token_key=raw["token_key"],
-            overlay_cidr=raw.get("overlay_cidr", ""),
-            drain_seconds=int(raw.get("drain_seconds", DRAIN_SECONDS)),
-            spot_pools=tuple(raw.get("spot_pools", ())),
-            ecr_registry=str(raw.get("ecr_registry", "")),
-            listeners=tuple(map(read_listener, raw.get("listeners", ()))),
-            deregistration_seconds=int(raw.get("deregistration_seconds", DEREGISTRATION_SECONDS)),
-            autoscaled=tuple(map(read_autoscaled_pool, raw.get("autoscaled", ()))),
-            pool_volumes=tuple(
-                PoolVolumes(one["pool"], _patterns(one, "disposable"), _patterns(one, "replicated"))
-                for one in raw.get("pool_volumes", ())
-            ),
-            pool_zones=tuple((str(pool), tuple(zones)) for pool, zones in raw.get("pool_zones", ())),
-            backup=BackupConfig.from_dict(raw["backup"]) if raw.get("backup") else None,
-            restore_from=str(raw.get("restore_from", "")),
-            monitoring=raw.get("monitoring") is True,
-            pin_volumes=raw.get("pin_volumes") is True,
-            ignored_keys=unknown_keys(raw, Plan.keys()),
-        )
-    except (ValueError, KeyError, TypeError, AttributeError, RecursionError) as error:
+        ignored = {"ignored_keys": unknown_keys(raw, Plan.keys())}
+        return convert(raw | ignored, Plan, required=["managers_schedulable"])
+    except (ValueError, KeyError) as error:
         raise Failed(
             f"plan: the table's item cannot be read ({type(error).__name__}: {error}). Run pulumi up again"
         ) from error
-
-
-def _patterns(raw: Mapping[str, Any], key: str) -> tuple[str, ...]:
-    patterns = raw.get(key, [])
-    # A string such as "cache*" would be split into characters, and "*" matches every volume.
-    if not isinstance(patterns, list) or not all(isinstance(pattern, str) for pattern in patterns):
-        raise TypeError(f"{key} must be a list of strings")
-    return tuple(patterns)

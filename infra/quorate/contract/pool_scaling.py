@@ -2,16 +2,15 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Mapping
-from dataclasses import asdict, dataclass
-from typing import Any
+from dataclasses import dataclass, replace
+from typing import Annotated, Any, Self
 
+from msgspec import Meta
+
+from quorate.contract.codec import Record
 from quorate.contract.items import HOLD_PREFIX
-from quorate.contract.numbers import finite
-from quorate.contract.requests import SCHEMA, read_document
 from quorate.contract.zone_types import ZoneId
-from quorate.errors import Unknown
 from quorate.timestamps import format_timestamp
 
 UNNEEDED_SECONDS = 600
@@ -39,8 +38,8 @@ class AutoscaledPool:
     name: str
     minimum: int
     maximum: int
-    zones: tuple[ZoneId, ...]
-    types: tuple[NodeType, ...]
+    zones: Annotated[tuple[ZoneId, ...], Meta(min_length=1)]
+    types: Annotated[tuple[NodeType, ...], Meta(min_length=1)]
     headroom: bool = False
     zone_headroom: bool = False
     unneeded_seconds: int = UNNEEDED_SECONDS
@@ -55,54 +54,26 @@ class AutoscaledPool:
         return NodeType(least.name, least.cpus, min(one.memory for one in self.types), least.price)
 
 
-def read_autoscaled_pool(raw: Mapping[str, Any]) -> AutoscaledPool:
-    """Parse an `autoscaled` entry. Raises KeyError, TypeError or ValueError if it is invalid."""
-    types = tuple(
-        NodeType(str(one["name"]), int(one["cpus"]), int(one["memory"]), finite(one["price"]))
-        for one in raw["types"]
-    )
-    if not types or not raw["zones"]:
-        raise ValueError(f"pool {raw['name']} has no instance type or no zone")
-    return AutoscaledPool(
-        name=str(raw["name"]),
-        minimum=int(raw["minimum"]),
-        maximum=int(raw["maximum"]),
-        zones=tuple(raw["zones"]),
-        types=types,
-        headroom=raw.get("headroom") is True,
-        zone_headroom=raw.get("zone_headroom") is True,
-        unneeded_seconds=int(raw.get("unneeded_seconds", UNNEEDED_SECONDS)),
-    )
-
-
 @dataclass(frozen=True)
-class PoolHold:
+class PoolHold(Record):
     """Pauses a pool's autoscaling until the Unix time `until`."""
 
     by: str
-    until: float
+    until: Annotated[float, Meta(ge=0, lt=1e11)]
+
+    _name = "hold"
 
     @property
     def end(self) -> str:
         """`until` as a UTC timestamp."""
         return format_timestamp(self.until)
 
-    def to_json(self) -> str:
-        return json.dumps({"schema": SCHEMA, **asdict(self)})
+    @classmethod
+    def from_dict(cls, raw: Mapping[str, Any]) -> Self:
+        hold = super().from_dict(raw)
+        return replace(hold, by=hold.by[:200])
 
 
 def hold_item(pool: str) -> str:
     """Return the ID of a pool's hold item."""
     return f"{HOLD_PREFIX}{pool}"
-
-
-def read_hold(document: str) -> PoolHold:
-    """Parse a hold. Raises Unknown if it is malformed."""
-    raw = read_document(document, "hold")
-    try:
-        hold = PoolHold(str(raw["by"])[:200], finite(raw["until"]))
-        if not 0 <= hold.until < 1e11:
-            raise ValueError(f"invalid timestamp {hold.until} in `until`")
-    except (KeyError, TypeError, ValueError) as error:
-        raise Unknown(f"hold: the table's item cannot be read ({error}). Delete it") from error
-    return hold

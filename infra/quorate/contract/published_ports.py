@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import Any
 
-from quorate.contract.listeners import PlannedListener, read_listener
+from quorate.contract.listeners import PlannedListener
 
 
 @dataclass(frozen=True)
@@ -50,23 +49,3 @@ class SwarmIngress:
 def node_protocol(listener: PlannedListener) -> str:
     """Return the protocol between a listener and the nodes. The load balancer terminates TLS."""
     return "udp" if listener.protocol == "udp" else "tcp"
-
-
-def read_swarm_ingress(raw: Mapping[str, Any]) -> SwarmIngress:
-    """Parse the steward's response. Raises KeyError, TypeError or ValueError if it is invalid."""
-    return SwarmIngress(
-        listeners=tuple(map(read_listener, raw["listeners"])),
-        published=tuple(
-            PublishedPort(
-                str(one["service"]),
-                str(one["protocol"]),
-                int(one["port"]),
-                one["mesh"] is True,
-                one["is_global"] is True,
-                one["needs_label"] is True,
-            )
-            for one in raw["published"]
-        ),
-        without_tasks=tuple(map(str, raw["without_tasks"])),
-        labelled={str(name): tuple(map(str, ids)) for name, ids in raw["labelled"].items()},
-    )

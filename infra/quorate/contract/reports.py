@@ -8,12 +8,11 @@ from __future__ import annotations
 import json
 from collections import Counter
 from collections.abc import Iterable, Mapping
-from dataclasses import asdict, dataclass, field
+from dataclasses import dataclass, field
 from typing import Any
 
-from quorate.contract.numbers import finite
-from quorate.contract.requests import MOST_CHARACTERS, SCHEMA, read_document
-from quorate.errors import Unknown
+from quorate.contract.codec import Record
+from quorate.contract.requests import MOST_CHARACTERS
 
 REPORT_SECONDS = 60.0
 """The report interval when nothing changes."""
@@ -82,7 +81,7 @@ class FragileServices:
 
 
 @dataclass(frozen=True)
-class Report:
+class Report(Record):
     """The cluster's state at the Unix time `at`, according to the leader's clock.
 
     `planned` is the number of managers by zone ID. `resting` has the unschedulable workers, and `awaited` the
@@ -113,6 +112,10 @@ class Report:
     note_codes: tuple[str, ...] = ()
     """The reason code of each of `notes`, or an empty string."""
 
+    _name = "report"
+    _remedy = "The leader replaces it within a minute"
+    _required = ("planned", "managers", "pools", "resting", "notes", "troubles", "fragile")
+
     @property
     def old_managers(self) -> tuple[str, ...]:
         """The names of the managers whose agent cannot change the engine version safely."""
@@ -128,9 +131,6 @@ class Report:
     def age(self, now: float) -> float:
         """Return the report's age in seconds at the Unix time `now`."""
         return max(0.0, now - self.at)
-
-    def to_json(self) -> str:
-        return json.dumps({"schema": SCHEMA, **asdict(self)})
 
 
 def shortened_texts(texts: Any) -> tuple[str, ...]:
@@ -159,61 +159,3 @@ def bounded_warnings(warnings: Iterable[ReportedWarning]) -> tuple[ReportedWarni
     if omitted := len(ranked) - len(kept):
         kept.append(ReportedWarning("warnings-omitted", "report", f"more warnings not shown: {omitted}"))
     return tuple(kept)
-
-
-def read_report(document: str) -> Report:
-    """Parse a report. Raises Unknown if it is malformed."""
-    raw = read_document(document, "report")
-    try:
-        fragile = raw["fragile"]
-        return Report(
-            at=finite(raw["at"]),
-            cluster_id=str(raw["cluster_id"]),
-            leader=str(raw["leader"]),
-            epoch=int(raw["epoch"]),
-            reader=int(raw["reader"]),
-            survive=str(raw["survive"]),
-            planned={str(zone): int(count) for zone, count in raw["planned"].items()},
-            managers=tuple(
-                ReportedManager(
-                    str(m["name"]),
-                    str(m["slot"]),
-                    str(m["zone"]),
-                    m["reachable"] is True,
-                    str(m.get("instance", "")),
-                )
-                for m in raw["managers"]
-            ),
-            pools=tuple(
-                ReportedPool(str(p["name"]), {str(node): takes is True for node, takes in p["nodes"].items()})
-                for p in raw["pools"]
-            ),
-            resting={str(node): str(reason) for node, reason in raw["resting"].items()},
-            notes=tuple(map(str, raw["notes"])),
-            troubles=tuple(map(str, raw["troubles"])),
-            fragile=FragileServices(
-                finite(fragile["at"]),
-                tuple(map(str, fragile["one_replica"])),
-                tuple(map(str, fragile["one_zone"])),
-            ),
-            awaited={str(instance): str(reason) for instance, reason in raw.get("awaited", {}).items()},
-            warnings=tuple(
-                ReportedWarning(str(w["code"]), str(w["subject"]), str(w["message"]))
-                for w in raw.get("warnings", ())
-            ),
-            agent=str(raw.get("agent", "")),
-            writable=None if raw.get("writable") is None else raw["writable"] is True,
-            versions=tuple(
-                ReportedVersions(
-                    str(v["engine"]),
-                    None if v["agent"] is None else str(v["agent"]),
-                    tuple(map(str, v["instances"])),
-                )
-                for v in raw.get("versions", ())
-            ),
-            note_codes=tuple(map(str, raw.get("note_codes", ()))),
-        )
-    except (AttributeError, KeyError, OverflowError, TypeError, ValueError) as error:
-        raise Unknown(
-            f"report: the table's item cannot be read ({error}). The leader replaces it within a minute"
-        ) from error

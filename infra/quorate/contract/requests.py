@@ -8,15 +8,14 @@ request can be submitted once the response's state is in FINISHED.
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from dataclasses import asdict, dataclass, field
 from enum import StrEnum
-from typing import Any
+from typing import Any, Self
 
-from quorate.contract.numbers import finite
-from quorate.errors import Refused, Unknown
+from quorate.contract.codec import SCHEMA, Record, convert
+from quorate.errors import Refused
 
-SCHEMA = 1
 PROTOCOL = 2
 """Written into requests and forecasts. A peer that omits it predates the termination gate."""
 REPLACE = "replace"
@@ -77,7 +76,7 @@ class RequestRefused(Refused):
 
 
 @dataclass(frozen=True)
-class Request:
+class Request(Record):
     """An operator's request. `nodes` are as typed, `seconds` is the timeout, and `at` is in UTC.
 
     `services` names the services to rebalance; empty means all. `interrupt` allows brief downtime for
@@ -109,6 +108,8 @@ class Request:
     renewed: float = 0.0
     """For a pool roll, the Unix time of its command's last heartbeat. Older commands send none."""
 
+    _name = "request"
+
     @property
     def command(self) -> str:
         """The name of the subcommand that posts this kind of request."""
@@ -126,6 +127,15 @@ class Request:
 
     def to_json(self) -> str:
         return json.dumps(asdict(self))
+
+    @classmethod
+    def from_dict(cls, raw: Mapping[str, Any]) -> Self:
+        """Read only the ID and the kind of a request with another schema, which is enough to refuse it."""
+        if (schema := raw.get("schema")) != SCHEMA:
+            return cls(str(raw.get("id")), str(raw.get("kind")), schema=convert(schema or 0, int))
+        # Only a list is consent: any other empty value would mean all volumes.
+        consent = names if isinstance(names := raw.get("delete_volumes"), list) else None
+        return super().from_dict({"protocol": 1, **raw, "delete_volumes": consent})
 
 
 @dataclass(frozen=True)
@@ -153,7 +163,7 @@ class RollProgress:
 
 
 @dataclass(frozen=True)
-class StewardAnswer:
+class StewardAnswer(Record):
     """The status of a request.
 
     `until` is the deadline as a Unix time, `reason` explains the outcome, and `nodes` are node IDs. `stops`
@@ -182,6 +192,9 @@ class StewardAnswer:
     """When a failed or cancelled request ends even if it is not fully rolled back, in seconds since 1970."""
     roll: RollProgress = RollProgress()
 
+    _name = "answer"
+    _required = ("state", "until", "nodes", "reason", "events", "epoch")
+
     @property
     def finished(self) -> bool:
         return self.state in FINISHED
@@ -196,95 +209,6 @@ class StewardAnswer:
         ]
         return (*self.events, *new)[-MOST_EVENTS:]
 
-    def to_json(self) -> str:
-        return json.dumps({"schema": SCHEMA, **asdict(self)})
-
-
-def read_request(document: str) -> Request:
-    """Parse a request, or only its ID and kind if the schema is newer. Raises Unknown if it is malformed."""
-    raw = read_document(document, "request")
-    try:
-        if raw.get("schema") != SCHEMA:
-            return Request(str(raw.get("id")), str(raw.get("kind")), schema=int(raw.get("schema") or 0))
-        return Request(
-            id=str(raw["id"]),
-            kind=str(raw["kind"]),
-            nodes=_texts(raw.get("nodes", ())),
-            by=str(raw.get("by", "")),
-            at=str(raw.get("at", "")),
-            seconds=finite(raw.get("seconds", Request.seconds)),
-            interrupt=raw.get("interrupt") is True,
-            force=raw.get("force") is True,
-            cancel=raw.get("cancel") is True,
-            services=_texts(raw.get("services", ())),
-            count=int(raw.get("count", 0)),
-            accept_exposure=raw.get("accept_exposure") is True,
-            delete_volumes=_consent(raw.get("delete_volumes")),
-            protocol=int(raw.get("protocol", 1)),
-            engine=str(raw.get("engine", "")),
-            renewed=finite(raw.get("renewed", 0.0)),
-        )
-    except (KeyError, OverflowError, TypeError, ValueError) as error:
-        raise Unknown(
-            f"request: the table's item cannot be read ({error}). Delete it and try again"
-        ) from error
-
-
-def read_answer(document: str) -> StewardAnswer:
-    """Parse a response. Raises Unknown if it is malformed."""
-    raw = read_document(document, "answer")
-    try:
-        return StewardAnswer(
-            request=str(raw["request"]),
-            state=str(raw["state"]),
-            until=finite(raw["until"]),
-            nodes=_texts(raw["nodes"]),
-            reason=str(raw["reason"]),
-            events=tuple(ProgressEvent(str(e["at"]), str(e["about"]), str(e["text"])) for e in raw["events"]),
-            epoch=int(raw["epoch"]),
-            stops=_texts(raw.get("stops", ())),
-            levelled={str(service): int(count) for service, count in raw.get("levelled", {}).items()},
-            changed=raw.get("changed", True) is True,
-            code=str(raw.get("code", "")),
-            counts={str(service): int(count) for service, count in raw.get("counts", {}).items()},
-            stuck=_texts(raw.get("stuck", ())),
-            rollback_until=finite(raw.get("rollback_until", 0.0)),
-            roll=_read_roll(raw.get("roll", {})),
-        )
-    except (AttributeError, KeyError, OverflowError, TypeError, ValueError) as error:
-        raise Unknown(
-            f"answer: the table's item cannot be read ({error}). Delete it and try again"
-        ) from error
-
-
-def read_document(document: str, name: str) -> dict[str, Any]:
-    """Parse an item's JSON object. Raises Unknown, naming the item, for any other content."""
-    try:
-        raw = json.loads(document)
-    except (ValueError, RecursionError):
-        raw = None
-    if not isinstance(raw, dict):
-        raise Unknown(f"{name}: the table's item is not a JSON object. Delete it and try again")
-    return raw
-
-
-def _read_roll(raw: Mapping[str, Any]) -> RollProgress:
-    return RollProgress(
-        queued=_texts(raw.get("queued", ())),
-        current=str(raw.get("current", "")),
-        slot=str(raw.get("slot", "")),
-        launched=_texts(raw.get("launched", ())),
-        replaced=_texts(raw.get("replaced", ())),
-        awaits_backup=raw.get("awaits_backup") is True,
-    )
-
-
-def _consent(names: object) -> tuple[str, ...] | None:
-    """Accept only a list as consent: any other empty value would mean all volumes."""
-    return _texts(names) if isinstance(names, list) else None
-
-
-def _texts(values: Sequence[Any]) -> tuple[str, ...]:
-    if isinstance(values, str):
-        raise TypeError(f"{values!r:.60} is not a list")
-    return tuple(str(one) for one in values)
+    @classmethod
+    def from_dict(cls, raw: Mapping[str, Any]) -> Self:
+        return super().from_dict({"changed": True, **raw})

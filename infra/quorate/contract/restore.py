@@ -6,16 +6,12 @@ write is conditional on its attempt ID.
 
 from __future__ import annotations
 
-import json
-from collections.abc import Iterator
-from contextlib import contextmanager
-from dataclasses import asdict, dataclass
+from dataclasses import dataclass
 from enum import StrEnum
 
 from quorate.contract.backups import BackupError, BackupReason
-from quorate.contract.numbers import finite
-from quorate.contract.requests import SCHEMA, read_document
-from quorate.errors import Failed, Unknown
+from quorate.contract.codec import Record
+from quorate.errors import Failed
 
 RESTORE_REQUEST_ITEM = "request#restore"
 """Written only with the recovery policy."""
@@ -72,8 +68,13 @@ class RestoreFailed(Failed):
         return cls(codes.get(error.reason, error.reason), str(error))
 
 
+class _RestoreRecord(Record):
+    _remedy = "Revert any manual edits to it"
+    _checks_schema = True
+
+
 @dataclass(frozen=True)
-class RestoreRequest:
+class RestoreRequest(_RestoreRecord):
     """A request made at the Unix time `at` by the principal `by`.
 
     `from_source` selects the bucket of the stack that this one replaces. `given_up` lists the worker
@@ -90,12 +91,15 @@ class RestoreRequest:
     epoch: int = 0
     source_is_down: bool = False
 
+    _name = RESTORE_REQUEST_ITEM
+    _required = ("by", "backup", "from_source", "given_up", "epoch")
+
     def is_expired(self, now: float) -> bool:
         return now - self.at > CLAIM_SECONDS
 
 
 @dataclass(frozen=True)
-class RestoreProgress:
+class RestoreProgress(_RestoreRecord):
     """One attempt of the instance `owner` at a request.
 
     `workers` are the instances that must rejoin at `address`, and `waiting_for` those that delay this phase,
@@ -116,13 +120,16 @@ class RestoreProgress:
     message: str = ""
     finished_at: float = 0.0
 
+    _name = RESTORE_PROGRESS_ITEM
+    _required = ("phase", "cluster_id", "address", "workers", "waiting_for", "warnings", "code", "message")
+
     @property
     def finished(self) -> bool:
         return self.phase in {Phase.DONE, Phase.FAILED}
 
 
 @dataclass(frozen=True)
-class WorkerReport:
+class WorkerReport(_RestoreRecord):
     """The last phase of an attempt that a worker completed.
 
     `tasks` names its tasks with local mounts before the restore, as `SERVICE.SLOT`. `node` is its node ID
@@ -134,67 +141,5 @@ class WorkerReport:
     tasks: tuple[str, ...] = ()
     node: str = ""
 
-
-def write_document(document: RestoreRequest | RestoreProgress | WorkerReport) -> str:
-    return json.dumps({"schema": SCHEMA, **asdict(document)})
-
-
-def read_restore_request(document: str) -> RestoreRequest:
-    """Parse a request. Raises Unknown if it is malformed."""
-    raw = read_document(document, RESTORE_REQUEST_ITEM)
-    with _parsing(RESTORE_REQUEST_ITEM, raw.get("schema")):
-        return RestoreRequest(
-            id=str(raw["id"]),
-            at=finite(raw["at"]),
-            by=str(raw["by"]),
-            backup=str(raw["backup"]),
-            from_source=raw["from_source"] is True,
-            given_up=_strings(raw["given_up"]),
-            epoch=int(raw["epoch"]),
-            source_is_down=raw.get("source_is_down") is True,
-        )
-
-
-def read_restore_progress(document: str) -> RestoreProgress:
-    """Parse the progress item. Raises Unknown if it is malformed."""
-    raw = read_document(document, RESTORE_PROGRESS_ITEM)
-    with _parsing(RESTORE_PROGRESS_ITEM, raw.get("schema")):
-        return RestoreProgress(
-            request=str(raw["request"]),
-            attempt=str(raw["attempt"]),
-            owner=str(raw["owner"]),
-            phase=Phase(raw["phase"]),
-            cluster_id=str(raw["cluster_id"]),
-            address=str(raw["address"]),
-            workers=_strings(raw["workers"]),
-            waiting_for=_strings(raw["waiting_for"]),
-            warnings=_strings(raw["warnings"]),
-            code=str(raw["code"]),
-            message=str(raw["message"]),
-            finished_at=finite(raw.get("finished_at", 0.0)),
-        )
-
-
-def read_worker_report(document: str) -> WorkerReport:
-    """Parse a worker's report. Raises Unknown if it is malformed."""
-    raw = read_document(document, "rejoin report")
-    with _parsing("rejoin report", raw.get("schema")):
-        return WorkerReport(
-            str(raw["attempt"]), Phase(raw["phase"]), _strings(raw["tasks"]), str(raw["node"])
-        )
-
-
-@contextmanager
-def _parsing(name: str, schema: object) -> Iterator[None]:
-    if schema != SCHEMA:
-        raise Unknown(f"{name}: unsupported schema {schema!r:.20}, expected {SCHEMA}. Upgrade Quorate")
-    try:
-        yield
-    except (KeyError, TypeError, ValueError, OverflowError) as error:
-        raise Unknown(f"{name}: invalid table item ({error!r:.80}). Revert any manual edits to it") from error
-
-
-def _strings(values: object) -> tuple[str, ...]:
-    if not isinstance(values, list):
-        raise TypeError("expected a list")
-    return tuple(map(str, values))
+    _name = "rejoin report"
+    _required = ("tasks", "node")

@@ -9,10 +9,12 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass, field, replace
-from typing import Any
+from typing import Annotated, Any, Self
 
-from quorate.contract.requests import MOST_CHARACTERS, SCHEMA, read_document
-from quorate.errors import Unknown
+from msgspec import Meta
+
+from quorate.contract.codec import SCHEMA, Record, without_control_characters
+from quorate.contract.requests import MOST_CHARACTERS
 
 SCALING_SECONDS = 15.0
 """The report interval when there are no new decisions."""
@@ -23,6 +25,10 @@ MOST_BYTES = 100_000
 MOST_DECISIONS = 100
 LAST_SECOND = 253_402_214_400
 """An upper limit on Unix times, so that they can be formatted in every time zone."""
+
+_Time = Annotated[float, Meta(ge=0, lt=LAST_SECOND)]
+_Amount = Annotated[float, Meta(ge=0, lt=1e40)]
+_Count = Annotated[int, Meta(ge=0)]
 
 
 @dataclass(frozen=True)
@@ -35,13 +41,13 @@ class ScaledService:
     """
 
     name: str
-    replicas: int
-    running: int
+    replicas: _Count
+    running: _Count
     reason: str
     labels: Mapping[str, str] = field(default_factory=dict)
-    load: Mapping[str, float] = field(default_factory=dict)
-    cpus: float = 0.0
-    memory: int = 0
+    load: Mapping[str, _Amount] = field(default_factory=dict)
+    cpus: _Amount = 0.0
+    memory: _Count = 0
 
 
 @dataclass(frozen=True)
@@ -53,26 +59,26 @@ class ScaledPool:
     """
 
     name: str
-    nodes: int
-    wanted: int
-    minimum: int
-    maximum: int
+    nodes: _Count
+    wanted: _Count
+    minimum: _Count
+    maximum: _Count
     reason: str
-    node_cpus: float = 0.0
-    node_memory: int = 0
+    node_cpus: _Amount = 0.0
+    node_memory: _Count = 0
 
 
 @dataclass(frozen=True)
 class ScalingDecision:
     """A scaling decision at the Unix time `at`. `about` is, for example, `service web` or `pool big`."""
 
-    at: float
+    at: _Time
     about: str
     text: str
 
 
 @dataclass(frozen=True)
-class ScalingReport:
+class ScalingReport(Record):
     """The autoscaling state at the Unix time `at`, according to the leader's clock.
 
     `decisions` are the most recent ones, oldest first. `notes` covers invalid labels, missing samples,
@@ -80,7 +86,7 @@ class ScalingReport:
     schedulable nodes.
     """
 
-    at: float
+    at: _Time
     leader: str = ""
     epoch: int = 0
     services: tuple[ScaledService, ...] = ()
@@ -88,7 +94,11 @@ class ScalingReport:
     decisions: tuple[ScalingDecision, ...] = ()
     notes: tuple[str, ...] = ()
     left_out: int = 0
-    nodes: int = 0
+    nodes: _Count = 0
+
+    _name = "report#scaling"
+    _remedy = f"The leader replaces it within {SCALING_SECONDS:.0f} s"
+    _required = ("leader", "epoch", "services", "pools", "decisions", "notes", "left_out", "nodes")
 
     @property
     def empty(self) -> bool:
@@ -97,6 +107,11 @@ class ScalingReport:
 
     def to_json(self) -> str:
         return _compact({"schema": SCHEMA, **asdict(self)})
+
+    @classmethod
+    def from_dict(cls, raw: Mapping[str, Any]) -> Self:
+        # The text may quote untrusted output from a service or worker.
+        return super().from_dict(without_control_characters(raw))
 
 
 def within_size(report: ScalingReport) -> ScalingReport:
@@ -124,69 +139,6 @@ def within_size(report: ScalingReport) -> ScalingReport:
     services = take(report.services, room)
     fitting = replace(report, services=services, pools=pools, decisions=decisions, notes=notes)
     return replace(fitting, left_out=report.left_out + _entries(report) - _entries(fitting))
-
-
-def read_scaling_report(document: str) -> ScalingReport:
-    """Parse a report and remove control characters. Raises Unknown if it is malformed."""
-    raw = read_document(document, "report#scaling")
-    try:
-        return ScalingReport(
-            at=_number(raw["at"], LAST_SECOND),
-            leader=_text(raw["leader"]),
-            epoch=int(raw["epoch"]),
-            services=tuple(map(_service, raw["services"])),
-            pools=tuple(map(_pool, raw["pools"])),
-            decisions=tuple(
-                ScalingDecision(_number(one["at"], LAST_SECOND), _text(one["about"]), _text(one["text"]))
-                for one in raw["decisions"]
-            ),
-            notes=tuple(map(_text, raw["notes"])),
-            left_out=int(raw["left_out"]),
-            nodes=int(_number(raw["nodes"])),
-        )
-    except (AttributeError, KeyError, TypeError, ValueError, OverflowError) as error:
-        raise Unknown(
-            f"report#scaling: the item cannot be read ({error}). The leader replaces it within "
-            f"{SCALING_SECONDS:.0f} s"
-        ) from error
-
-
-def _service(raw: Mapping[str, Any]) -> ScaledService:
-    return ScaledService(
-        name=_text(raw["name"]),
-        replicas=int(_number(raw["replicas"])),
-        running=int(_number(raw["running"])),
-        reason=_text(raw["reason"]),
-        labels={_text(key): _text(value) for key, value in raw["labels"].items()},
-        load={_text(signal): _number(load) for signal, load in raw["load"].items()},
-        cpus=_number(raw["cpus"]),
-        memory=int(_number(raw["memory"])),
-    )
-
-
-def _pool(raw: Mapping[str, Any]) -> ScaledPool:
-    return ScaledPool(
-        name=_text(raw["name"]),
-        nodes=int(_number(raw["nodes"])),
-        wanted=int(_number(raw["wanted"])),
-        minimum=int(_number(raw["minimum"])),
-        maximum=int(_number(raw["maximum"])),
-        reason=_text(raw["reason"]),
-        node_cpus=_number(raw["node_cpus"]),
-        node_memory=int(_number(raw["node_memory"])),
-    )
-
-
-def _number(raw: Any, most: float = 1e40) -> float:
-    number = float(raw)
-    if not 0 <= number < most:
-        raise ValueError(f"{raw!r:.40} is not a valid count, load or timestamp")
-    return number
-
-
-def _text(raw: Any) -> str:
-    # The text is shown in a terminal, and may quote untrusted output from a service or worker.
-    return "".join(one if one.isprintable() else " " for one in str(raw))
 
 
 def _entries(report: ScalingReport) -> int:

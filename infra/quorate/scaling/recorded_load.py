@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from quorate.contract.scaling_reports import LAST_SECOND, ScaledPool, ScaledService, read_scaling_report
+from quorate.contract.scaling_reports import LAST_SECOND, ScaledPool, ScaledService, ScalingReport
 from quorate.errors import Unknown, UsageError
 
 SERVICE_LABELS = ("service", "container_label_com_docker_swarm_service_name", "service_name", "job")
@@ -61,7 +61,7 @@ def read_recording(lines: Iterable[str]) -> Recording:
     skipped, newest = 0, -math.inf
     for line in filter(str.strip, lines):
         try:
-            report = read_scaling_report(line)
+            report = ScalingReport.from_json(line)
         except (Unknown, RecursionError):
             skipped += 1
             continue

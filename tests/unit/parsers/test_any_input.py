@@ -3,13 +3,16 @@
 import base64
 import json
 import math
+import re
 import zlib
 from collections.abc import Callable
 from contextlib import suppress
-from dataclasses import asdict
+from dataclasses import asdict, is_dataclass
 from datetime import UTC, datetime
+from importlib import import_module
 from pathlib import Path
-from typing import NamedTuple, get_type_hints
+from pkgutil import iter_modules
+from typing import NamedTuple
 
 import pytest
 from hypothesis import given, settings
@@ -22,20 +25,12 @@ from quorate.agent.steward.drain.move_tasks import drain_until
 from quorate.agent.steward.ingress.targets_view import left_at
 from quorate.agent.steward.membership.handover import _recent_handover
 from quorate.contract import labels
-from quorate.contract.backups import read_backup_config, read_backup_status, read_manifest
+from quorate.contract.backups import Manifest, read_manifest
+from quorate.contract.codec import Record
 from quorate.contract.events import Event, read_history
-from quorate.contract.forecasts import read_forecast
 from quorate.contract.inventory import LocalMount, read_inventory
-from quorate.contract.node_reports import read_node_report
-from quorate.contract.plan import read_plan
-from quorate.contract.pool_scaling import read_hold
-from quorate.contract.recovery import read_recover_request, read_survivor_report
-from quorate.contract.reports import read_report
-from quorate.contract.requests import read_answer, read_request
-from quorate.contract.restore import read_restore_progress, read_restore_request, read_worker_report
-from quorate.contract.round_trips import read_round_trips
+from quorate.contract.plan import Plan, read_plan
 from quorate.contract.samples import read_question
-from quorate.contract.scaling_reports import read_scaling_report
 from quorate.contract.usage_periods import UsagePeriod, read_period
 from quorate.errors import QuorateError, Unknown
 from quorate.scaling.recorded_load import read_range_query
@@ -64,13 +59,22 @@ def document(**fields):
     return json.dumps({"schema": 1, **fields}, default=asdict)
 
 
-def item(read):
+def item(read, kind):
     def parse(text):
         # A deadline or an age that is not finite would never expire.
         times = [value for name, value in vars(read(text)).items() if name in TIMES]
         assert all(math.isfinite(one) for one in times if isinstance(one, float))
 
-    return Parser(parse, document(**asdict(example_of(get_type_hints(read)["return"]))), (QuorateError,))
+    return Parser(parse, document(**asdict(example_of(kind))), (QuorateError,))
+
+
+def record_classes():
+    """Return every dataclass in `quorate.contract` that is stored as a document."""
+    modules = [
+        import_module(f"{contract.__name__}.{module.name}") for module in iter_modules(contract.__path__)
+    ]
+    classes = {value for module in modules for value in vars(module).values() if isinstance(value, type)}
+    return sorted((kind for kind in classes if issubclass(kind, Record) and is_dataclass(kind)), key=str)
 
 
 def service_with(key, value):
@@ -145,14 +149,10 @@ SERVICE_LABELS = {
     labels.LABEL_PIN: with_pin({}, Pin("a", "b"))["Labels"][labels.LABEL_PIN],
     labels.LABEL_MOVING: moved_spec(service_with("a", "b"), ["n"], 1)["Labels"][labels.LABEL_MOVING],
 }
-ITEM_READERS = (
-    *(read_plan, read_request, read_answer, read_forecast, read_hold),
-    *(read_report, read_scaling_report, read_node_report, read_round_trips),
-    *(read_manifest, read_backup_config, read_backup_status, read_recover_request, read_survivor_report),
-    *(read_restore_request, read_restore_progress, read_worker_report),
-)
 PARSERS = {
-    **{read.__name__: item(read) for read in ITEM_READERS},
+    **{kind.__name__: item(kind.from_json, kind) for kind in record_classes()},
+    "plan": item(read_plan, Plan),
+    "manifest": item(read_manifest, Manifest),
     "events": Parser(read_history, document(events=[example_of(Event)]), (Unknown,)),
     "claim": Parser(claim_expiry, "1700000000", (Unknown,)),
     "epoch": Parser(lambda text: _epoch_in({"number": {"N": text}}), "1", (Unknown,)),
@@ -215,7 +215,6 @@ def test_any_string_gives_a_value_or_a_clean_error(parser, data):
         parser.parse(text)
 
 
-def test_every_module_of_the_contract_that_reads_an_item_is_covered():
-    files = Path(contract.__path__[0]).rglob("*.py")
-    readers = {file for file in files if "= read_document(" in file.read_text()}
-    assert readers <= {Path(read.__code__.co_filename) for read in ITEM_READERS}
+def test_every_record_in_the_contract_is_covered():
+    sources = "".join(file.read_text() for file in Path(contract.__path__[0]).rglob("*.py"))
+    assert set(re.findall(r"(?m)^class ([A-Z]\w+)\(\w*Record\)", sources)) <= PARSERS.keys()

@@ -20,7 +20,6 @@ from quorate.contract.recovery import (
     RecoverRequest,
     SurvivorPhase,
     SurvivorReport,
-    read_recover_request,
     survivor_item,
 )
 from quorate.contract.user_data import UserData
@@ -56,7 +55,7 @@ class Survivor:
             return
         self.engine.release()  # Raises Unknown if the engine is down, and so could not be the survivor.
         stored = self.aws.get_item(self.table, RECOVER_ITEM)
-        request = read_recover_request(stored.get(DOCUMENT, {}).get("S", "")) if stored else None
+        request = RecoverRequest.from_json(stored.get(DOCUMENT, {}).get("S", "")) if stored else None
         term, index = max(last_entry(self.swarm / WAL), last_snapshot(self.swarm / SNAPSHOTS))
         report, last = SurvivorReport(time.time(), term, index), self._last
         if request is None or request.survivor != self.identity.instance:

@@ -138,14 +138,14 @@ def _prompt_for_mfa(region: str | None) -> None:
 
 def _print_result(result: Mapping[str, Any], document: Mapping[str, Any], *, as_json: bool) -> int:
     from quorate.cli.cluster.render.forecast import shown
-    from quorate.contract.forecasts import read_forecast
+    from quorate.contract.forecasts import DrainForecast
 
     code: int = result["exit_code"]
     if as_json:
         print(json.dumps({"schema": 1, **document}))
     else:
         outcome = result["msg"].split("\n") if code == HOLDS else []
-        forecast = shown(read_forecast(json.dumps(document))) if "forecast" in result else []
+        forecast = shown(DrainForecast.from_json(json.dumps(document))) if "forecast" in result else []
         for line in (*outcome, *forecast):
             print(printable(line), flush=True)
     if code != HOLDS:

@@ -16,8 +16,6 @@ from quorate.contract.backups import (
     BackupError,
     BackupStatus,
     Manifest,
-    read_backup_config,
-    read_backup_status,
 )
 from quorate.durations import format_duration
 from quorate.errors import Failed, Unknown
@@ -53,7 +51,7 @@ class BackupState:
 
 def backup_config(table: RequestTable) -> BackupConfig | None:
     """Return the cluster's backup configuration, or None if backups are off."""
-    return Documents(table).read(BACKUP_CONFIG_ITEM, read_backup_config)
+    return Documents(table).read(BACKUP_CONFIG_ITEM, BackupConfig.from_json)
 
 
 def require_backups(table: RequestTable) -> BackupConfig:
@@ -64,7 +62,7 @@ def require_backups(table: RequestTable) -> BackupConfig:
 
 def backup_state(table: RequestTable) -> BackupState:
     config = backup_config(table)
-    status = Documents(table).read(BACKUP_STATUS_ITEM, read_backup_status) if config else None
+    status = Documents(table).read(BACKUP_STATUS_ITEM, BackupStatus.from_json) if config else None
     return BackupState(config, status or BackupStatus())
 
 
@@ -75,7 +73,7 @@ def take_backup(table: RequestTable, timeout: float) -> BackupStatus:
     problem = NOT_RUNNING
     for _ in Backoff(most=2.0).rounds(Deadline(timeout)):
         try:
-            status = documents.read(BACKUP_STATUS_ITEM, read_backup_status)
+            status = documents.read(BACKUP_STATUS_ITEM, BackupStatus.from_json)
             # The backup for a later request also contains everything that this one would.
             latest = documents.read(BACKUP_REQUEST_ITEM, str)
         except Unknown as error:

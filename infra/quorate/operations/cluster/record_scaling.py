@@ -8,7 +8,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
-from quorate.contract.scaling_reports import MOST_BYTES, ScalingReport, read_scaling_report
+from quorate.contract.scaling_reports import MOST_BYTES, ScalingReport
 from quorate.errors import Unknown, UsageError
 from quorate.swarm.retry import Backoff, Deadline
 
@@ -56,7 +56,7 @@ class ScalingRecorder:
                 if file.tell() == 0:
                     return
                 file.seek(0)
-                read_scaling_report(file.readline(2 * MOST_BYTES).decode(errors="replace"))
+                ScalingReport.from_json(file.readline(2 * MOST_BYTES).decode(errors="replace"))
                 file.seek(-1, os.SEEK_END)
                 if file.read(1) != b"\n":
                     file.write(b"\n")

@@ -12,7 +12,7 @@ from botocore.config import Config
 from botocore.exceptions import BotoCoreError, ClientError
 
 from quorate.contract.cluster_names import ClusterNames
-from quorate.contract.forecasts import DrainForecast, read_forecast
+from quorate.contract.forecasts import DrainForecast
 from quorate.contract.items import (
     ANSWER_ITEM,
     CHECK_ITEM,
@@ -26,14 +26,14 @@ from quorate.contract.items import (
     ROLL_ITEM,
     SCALING_ITEM,
 )
-from quorate.contract.node_reports import NodeReport, node_report_item, read_node_report
+from quorate.contract.node_reports import NodeReport, node_report_item
 from quorate.contract.plan import Plan, read_plan
 from quorate.contract.pool_rolls import is_abandoned
-from quorate.contract.pool_scaling import PoolHold, hold_item, read_hold
-from quorate.contract.reports import Report, read_report
-from quorate.contract.requests import Request, StewardAnswer, read_answer, read_request
-from quorate.contract.round_trips import ROUND_TRIPS, RoundTrips, read_round_trips
-from quorate.contract.scaling_reports import ScalingReport, read_scaling_report
+from quorate.contract.pool_scaling import PoolHold, hold_item
+from quorate.contract.reports import Report
+from quorate.contract.requests import Request, StewardAnswer
+from quorate.contract.round_trips import ROUND_TRIPS, RoundTrips
+from quorate.contract.scaling_reports import ScalingReport
 from quorate.errors import Failed, Unknown
 from quorate.operations.aws_errors import describe_missing_cluster, describe_setup_error
 from quorate.operations.aws_session import new_session
@@ -67,11 +67,11 @@ class RequestTable:
 
     def request(self) -> Request | None:
         """Return the latest request."""
-        return self._read(REQUEST_ITEM, read_request)
+        return self._read(REQUEST_ITEM, Request.from_json)
 
     def answer(self) -> StewardAnswer | None:
         """Return the steward's latest response."""
-        return self._read(ANSWER_ITEM, read_answer)
+        return self._read(ANSWER_ITEM, StewardAnswer.from_json)
 
     def post(self, request: Request, after: Request | None) -> bool:
         """Write a request if `after` is still the latest one. Return whether it was written."""
@@ -85,11 +85,11 @@ class RequestTable:
 
     def check(self) -> Request | None:
         """Return the latest check."""
-        return self._read(CHECK_ITEM, read_request)
+        return self._read(CHECK_ITEM, Request.from_json)
 
     def forecast(self) -> DrainForecast | None:
         """Return the steward's latest forecast."""
-        return self._read(FORECAST_ITEM, read_forecast)
+        return self._read(FORECAST_ITEM, DrainForecast.from_json)
 
     def plan(self) -> Plan | None:
         """Return the plan that Pulumi wrote."""
@@ -97,7 +97,7 @@ class RequestTable:
 
     def report(self) -> Report | None:
         """Return the leader's latest status report."""
-        return self._read(REPORT_ITEM, read_report)
+        return self._read(REPORT_ITEM, Report.from_json)
 
     def read_item(self, name: str, parse: Callable[[str], T]) -> T | None:
         """Parse an item's document, or return None if the item does not exist."""
@@ -105,21 +105,21 @@ class RequestTable:
 
     def scaling_report(self) -> ScalingReport | None:
         """Return the leader's latest autoscaling report."""
-        return self._read(SCALING_ITEM, read_scaling_report)
+        return self._read(SCALING_ITEM, ScalingReport.from_json)
 
     def node_report(self, instance: str) -> NodeReport | None:
         """Return the failure that an instance reported, if any. The instance may no longer exist."""
         _, partition, _, _, account, *_ = self.caller().split(":")
         item = node_report_item(partition, str(self.session.region_name), account, instance)
-        return self._read(item, read_node_report)
+        return self._read(item, NodeReport.from_json)
 
     def node_reports(self, instances: Iterable[str]) -> dict[str, NodeReport]:
         """Return the problems that these instances have reported, if any."""
-        return self._of_instances(instances, DOCUMENT, read_node_report)
+        return self._of_instances(instances, DOCUMENT, NodeReport.from_json)
 
     def round_trips(self, instances: Iterable[str]) -> list[RoundTrips]:
         """Return the round trips that these managers have measured."""
-        return list(self._of_instances(instances, ROUND_TRIPS, read_round_trips).values())
+        return list(self._of_instances(instances, ROUND_TRIPS, RoundTrips.from_json).values())
 
     def _of_instances(
         self, instances: Iterable[str], attribute: str, read: Callable[[str], T]
@@ -154,7 +154,7 @@ class RequestTable:
 
     def roll(self) -> Request | None:
         """Return the active or interrupted roll. Its `count` is the pool's original size."""
-        return self._read(ROLL_ITEM, read_request)
+        return self._read(ROLL_ITEM, Request.from_json)
 
     def active_roll(self) -> Request | None:
         """Return the roll that blocks other work, which an abandoned one does not."""
@@ -175,7 +175,7 @@ class RequestTable:
 
     def hold(self, pool: str) -> PoolHold | None:
         """Return a pool's latest hold, which may have expired."""
-        return self._read(hold_item(pool), read_hold)
+        return self._read(hold_item(pool), PoolHold.from_json)
 
     def write_hold(self, pool: str, hold: PoolHold) -> None:
         """Write a pool's hold, replacing any previous one."""

@@ -5,12 +5,7 @@ from __future__ import annotations
 import secrets
 from dataclasses import dataclass
 
-from quorate.contract.backups import (
-    BACKUP_REQUEST_ITEM,
-    BACKUP_STATUS_ITEM,
-    BackupStatus,
-    read_backup_status,
-)
+from quorate.contract.backups import BACKUP_REQUEST_ITEM, BACKUP_STATUS_ITEM, BackupStatus
 from quorate.contract.items import DOCUMENT, ITEM_KEY
 from quorate.errors import Unknown
 from quorate.swarm.cloud.aws import Aws
@@ -47,7 +42,7 @@ class BackupRequests:
         items = self._aws.get_items(self._table, [BACKUP_REQUEST_ITEM, BACKUP_STATUS_ITEM])
         documents = {name: item.get(DOCUMENT, {}).get("S", "") for name, item in items.items()}
         try:
-            status = read_backup_status(documents.get(BACKUP_STATUS_ITEM, ""))
+            status = BackupStatus.from_json(documents.get(BACKUP_STATUS_ITEM, ""))
         except Unknown:
             status = BackupStatus()  # The next backup rewrites a missing or malformed item.
         return BackupProgress(documents.get(BACKUP_REQUEST_ITEM, ""), status)

@@ -12,7 +12,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Any, Protocol, TypeVar
 
-from quorate.contract.forecasts import DrainForecast, read_forecast, shortened
+from quorate.contract.forecasts import DrainForecast, shortened
 from quorate.contract.items import (
     ANSWER_ITEM,
     ASKED_ITEMS,
@@ -32,9 +32,9 @@ from quorate.contract.items import (
 )
 from quorate.contract.node_reports import EXPIRES, KEEP_SECONDS, NodeReport
 from quorate.contract.plan import Plan, read_plan
-from quorate.contract.pool_scaling import PoolHold, hold_item, read_hold
+from quorate.contract.pool_scaling import PoolHold, hold_item
 from quorate.contract.reports import Report
-from quorate.contract.requests import Request, StewardAnswer, read_answer, read_request
+from quorate.contract.requests import Request, StewardAnswer
 from quorate.contract.round_trips import ROUND_TRIPS, RoundTrips
 from quorate.contract.scaling_reports import ScalingReport
 from quorate.errors import Failed, Unknown
@@ -81,18 +81,21 @@ class TableItems:
 
     def requests(self) -> Requests:
         """Return the latest operator request, its response, and any unanswered check."""
-        request, check = self._read(REQUEST_ITEM, read_request), self._read(CHECK_ITEM, read_request)
-        answer = self._read(ANSWER_ITEM, read_answer)
-        forecast = self._read(FORECAST_ITEM, read_forecast)
+        request, check = (
+            self._read(REQUEST_ITEM, Request.from_json),
+            self._read(CHECK_ITEM, Request.from_json),
+        )
+        answer = self._read(ANSWER_ITEM, StewardAnswer.from_json)
+        forecast = self._read(FORECAST_ITEM, DrainForecast.from_json)
         answered = check is not None and forecast is not None and forecast.request == check.id
         return Requests(request, answer, None if answered else check, check.id if check else "")
 
     def holds(self, pools: Sequence[str]) -> dict[str, PoolHold]:
         """Return the autoscaling holds on these pools, by pool name."""
-        return {pool: hold for pool in pools if (hold := self._read(hold_item(pool), read_hold))}
+        return {pool: hold for pool in pools if (hold := self._read(hold_item(pool), PoolHold.from_json))}
 
     def roll(self) -> Request | None:
-        return self._read(ROLL_ITEM, read_request)
+        return self._read(ROLL_ITEM, Request.from_json)
 
     def _read(self, name: str, read: Callable[[str], T]) -> T | None:
         item = self.by_id.get(name)

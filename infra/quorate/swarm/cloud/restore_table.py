@@ -16,10 +16,6 @@ from quorate.contract.restore import (
     RestoreProgress,
     RestoreRequest,
     WorkerReport,
-    read_restore_progress,
-    read_restore_request,
-    read_worker_report,
-    write_document,
 )
 from quorate.errors import Unknown
 from quorate.swarm.cloud.aws import Aws
@@ -37,18 +33,18 @@ class RestoreTable:
 
     def request(self) -> RestoreRequest | None:
         document = self._document(RESTORE_REQUEST_ITEM)
-        return None if document is None else read_restore_request(document)
+        return None if document is None else RestoreRequest.from_json(document)
 
     def progress(self) -> RestoreProgress | None:
         document = self._document(RESTORE_PROGRESS_ITEM)
-        return None if document is None else read_restore_progress(document)
+        return None if document is None else RestoreProgress.from_json(document)
 
     def write_progress(self, progress: RestoreProgress, after: RestoreProgress | None) -> bool:
         """Write the progress unless another attempt has replaced `after`. Return whether it was written."""
         item = {
             ITEM_KEY: {"S": RESTORE_PROGRESS_ITEM},
             "attempt": {"S": progress.attempt},
-            DOCUMENT: {"S": write_document(progress)},
+            DOCUMENT: {"S": progress.to_json()},
         }
         # Accepting the new ID makes it safe to repeat a write whose response was lost.
         condition = "attribute_not_exists(id) OR #attempt = :old OR #attempt = :new"
@@ -63,7 +59,7 @@ class RestoreTable:
         item = {
             ITEM_KEY: {"S": f"{REJOIN_PREFIX}{own_arn}"},
             EXPIRES: {"N": str(int(time()) + KEEP_SECONDS)},
-            DOCUMENT: {"S": write_document(report)},
+            DOCUMENT: {"S": report.to_json()},
         }
         self.aws.put_item(self.table, item, None)
 
@@ -75,7 +71,7 @@ class RestoreTable:
             keys = [prefix + instance for instance in instances[start : start + BATCH_ITEMS]]
             for key, item in self.aws.get_items(self.table, keys).items():
                 with suppress(Unknown):
-                    reports[key.removeprefix(prefix)] = read_worker_report(
+                    reports[key.removeprefix(prefix)] = WorkerReport.from_json(
                         item.get(DOCUMENT, {}).get("S", "")
                     )
         return reports

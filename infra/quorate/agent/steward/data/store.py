@@ -7,9 +7,9 @@ import json
 import zlib
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass, replace
-from typing import Any
 
-from quorate.contract.inventory import SCHEMA, read_mount
+from quorate.contract.codec import convert, parse_object
+from quorate.contract.inventory import SCHEMA
 from quorate.contract.items import DOCUMENT, INVENTORY_ITEM, ITEM_KEY
 from quorate.errors import Unknown
 from quorate.swarm.cloud.aws import Aws
@@ -64,17 +64,14 @@ def encode(nodes: Mapping[str, NodeInventory]) -> str:
 def decode(document: str) -> dict[str, NodeInventory]:
     """Parse the result of `encode`. Raises ValueError."""
     try:
-        raw = json.loads(zlib.decompressobj().decompress(base64.b64decode(document), MAX_JSON_BYTES))
-        if raw["schema"] == SCHEMA:
-            return {instance: _read(one) for instance, one in raw["nodes"].items()}
-    except (zlib.error, ValueError, LookupError, TypeError, AttributeError, RecursionError) as error:
-        raise ValueError(f"invalid stored inventories ({type(error).__name__})") from error
-    raise ValueError(f"invalid stored inventories: expected schema {SCHEMA}")
-
-
-def _read(raw: Mapping[str, Any]) -> NodeInventory:
-    data, replicated, disposable = (tuple(map(read_mount, raw[key])) for key in LISTS)
-    return NodeInventory(data, replicated, disposable, bool(raw["from_specs"]), bool(raw["truncated"]))
+        raw = parse_object(zlib.decompressobj().decompress(base64.b64decode(document), MAX_JSON_BYTES))
+        if raw.get("schema") != SCHEMA:
+            raise ValueError(f"expected schema {SCHEMA}")
+        required = (*LISTS, "from_specs", "truncated")  # A default would hide data.
+        nodes = convert(raw.get("nodes"), dict[str, object])
+        return {instance: convert(node, NodeInventory, required) for instance, node in nodes.items()}
+    except (zlib.error, ValueError) as error:
+        raise ValueError(f"invalid stored inventories ({error!s:.80})") from error
 
 
 def _truncate(inventory: NodeInventory, limit: int) -> NodeInventory:

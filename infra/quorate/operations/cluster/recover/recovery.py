@@ -17,8 +17,6 @@ from quorate.contract.recovery import (
     RecoverRequest,
     SurvivorPhase,
     SurvivorReport,
-    read_recover_request,
-    read_survivor_report,
     survivor_item,
 )
 from quorate.contract.reports import OLD_SECONDS, Report
@@ -64,7 +62,7 @@ class Recovery:
 
     def observe(self) -> Outage:
         """Read the cluster's state. Raises Unknown."""
-        request = self._documents.read(RECOVER_ITEM, read_recover_request)
+        request = self._documents.read(RECOVER_ITEM, RecoverRequest.from_json)
         if (report := self._table.report()) is None or not report.managers:
             raise Unknown("no leader has ever reported the managers. Run `quorate cluster status`")
         self._earlier = self._earlier or report
@@ -172,7 +170,7 @@ class Recovery:
 
     def _survivor(self, instance: str) -> SurvivorReport | None:
         item = survivor_item(node_report_item(*self._location, instance))
-        return self._documents.read(item, read_survivor_report)
+        return self._documents.read(item, SurvivorReport.from_json)
 
     def _managers(self) -> dict[str, Instance]:
         """List by tag, which includes instances that were detached from their groups."""

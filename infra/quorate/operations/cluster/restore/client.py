@@ -19,9 +19,6 @@ from quorate.contract.restore import (
     RESTORE_REQUEST_ITEM,
     RestoreProgress,
     RestoreRequest,
-    read_restore_progress,
-    read_restore_request,
-    write_document,
 )
 from quorate.errors import Unknown
 from quorate.operations.cluster.request_table import CALLS, CONDITION_FAILED, RequestTable, asking
@@ -51,14 +48,14 @@ class RestoreClient(RequestTable):
 
     def restore_request(self) -> RestoreRequest | None:
         try:
-            return self._read(RESTORE_REQUEST_ITEM, read_restore_request)
+            return self._read(RESTORE_REQUEST_ITEM, RestoreRequest.from_json)
         except Unknown as error:
             if "AccessDenied" not in str(error):
                 raise
             raise Unknown(f"{error}. A restore requires the stack's `recoveryPolicy`") from error
 
     def progress(self) -> RestoreProgress | None:
-        return self._read(RESTORE_PROGRESS_ITEM, read_restore_progress)
+        return self._read(RESTORE_PROGRESS_ITEM, RestoreProgress.from_json)
 
     def post_restore(self, request: RestoreRequest, after: RestoreRequest | None) -> bool:
         """Write a request unless another one has replaced `after`. Return whether it was written."""
@@ -69,7 +66,7 @@ class RestoreClient(RequestTable):
                     Item={
                         ITEM_KEY: {"S": RESTORE_REQUEST_ITEM},
                         REQUEST_ID: {"S": request.id},
-                        DOCUMENT: {"S": write_document(request)},
+                        DOCUMENT: {"S": request.to_json()},
                     },
                     ConditionExpression="attribute_not_exists(id) OR #request = :last",
                     ExpressionAttributeNames={"#request": REQUEST_ID},
