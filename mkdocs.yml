@@ -38,6 +38,7 @@ nav:
       - guides/pulumi.md
   - Operations:
       - operations/maintenance.md
+      - operations/networks.md
       - operations/monitoring.md
       - operations/logs.md
       - operations/backup.md
