@@ -46,6 +46,7 @@ PARTS = {
     "safety": "data protection, isolated membership repair and the replacement limit",
     "silent-deaths": "forty silent deaths of managers under a stream of Raft writes",
     "upgrade": "manager replacement and engine upgrades of aged swarms",
+    "volumes": "durable volumes: PostgreSQL through faults, snapshots, restores and imports",
     "wordpress": "the WordPress and Galera example",
     "image-disk": "build and inspect a manager disk",
     "image-worker": "build and inspect a worker disk",
