@@ -1,4 +1,4 @@
-"""A new account for each test, and a stack on it that the lab's engine or the Pulumi CLI lays out."""
+"""A new account for each test, with a stack that the lab's engine or the Pulumi CLI provisions."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ READS = ("Describe", "Get", "List", "GET ")
 
 @dataclass(frozen=True)
 class Outcome:
-    """The end of a run: its errors and its warnings, a line each."""
+    """The errors and warnings of a run, one per line."""
 
     errors: list[str]
     warnings: list[str]
@@ -40,7 +40,7 @@ def session() -> Any:
 
 
 class Account:
-    """An account and the stack `lab` of the project on it. Keys are those of the stack, `region` is AWS's."""
+    """An account with the project's stack `lab`. Keyword arguments are stack keys, except AWS's `region`."""
 
     def __init__(self, cloud: Cloud, folder: Path, engine: str) -> None:
         self.cloud, self._folder = cloud, folder
@@ -63,30 +63,34 @@ class Account:
         )
 
     def writes(self) -> dict[str, int]:
-        """Counts the calls so far that could change something, as the cloud has seen them."""
+        """Count the mutating calls that the cloud has received so far."""
         calls = self.cloud.calls().items()
         return {name: count for (_, name), count in calls if not name.split(":")[1].startswith(READS)}
 
     def refused(self, **keys: Any) -> list[str]:
-        """Returns the lines with which `up` refuses these keys, having changed nothing."""
+        """Return the errors with which `up` refuses these keys, and assert that it changed nothing."""
         before = self.writes()
         outcome = self.run("up", **keys)
         assert self.writes() == before
         assert outcome.errors, outcome
         return outcome.errors
 
-    def warned(self, verb: str = "preview", **keys: Any) -> list[str]:
-        """Returns the warnings of a run that goes to its end."""
-        outcome = self.run(verb, **keys)
+    def warned(self, command: str = "preview", **keys: Any) -> list[str]:
+        """Return the warnings of a run that succeeds."""
+        outcome = self.run(command, **keys)
         assert outcome.errors == []
         return outcome.warnings
 
-    def run(self, verb: str, region: str = "us-east-1", **keys: Any) -> Outcome:
-        """Runs preview, up or destroy, with these keys in the place of those of Pulumi.lab.yaml."""
+    def run(self, command: str, region: str = "us-east-1", **keys: Any) -> Outcome:
+        """Run preview, up or destroy, with these keys overriding those of Pulumi.lab.yaml."""
         config = {"aws:region": region, **{f"quorate:{key}": value for key, value in keys.items()}}
-        return self._in_process(verb, config) if self._cli is None else self._by_cli(self._cli, verb, config)
+        return (
+            self._in_process(command, config)
+            if self._cli is None
+            else self._by_cli(self._cli, command, config)
+        )
 
-    def _in_process(self, verb: str, config: dict[str, Any]) -> Outcome:
+    def _in_process(self, command: str, config: dict[str, Any]) -> Outcome:
         events: list[Event] = []
         run = Run(
             ROOT,
@@ -99,28 +103,32 @@ class Account:
         )
         errors = []
         try:
-            getattr(run, verb)()
+            getattr(run, command)()
         except QuorateError as error:
             errors = str(error).splitlines()
         return Outcome(errors, [str(event.error) for event in events if event.action is Action.NOTE])
 
-    def _by_cli(self, cli: PulumiCli, verb: str, config: dict[str, Any]) -> Outcome:
+    def _by_cli(self, cli: PulumiCli, command: str, config: dict[str, Any]) -> Outcome:
         (cli.directory / "Pulumi.lab.yaml").write_text(self._stack_file)
         cli.configure(config)
-        failed, said = cli.diagnostics(verb)
-        assert not any("Traceback" in line or "unhandled" in line for _, line in said), said
+        failed, diagnostics = cli.diagnostics(command)
+        assert not any("Traceback" in line or "unhandled" in line for _, line in diagnostics), diagnostics
         errors = [
-            line for severity, line in said if severity == "error" and line != f"{verb_noun(verb)} failed"
+            line
+            for severity, line in diagnostics
+            if severity == "error" and line != f"{operation_name(command)} failed"
         ]
-        assert failed == bool(errors), said
+        assert failed == bool(errors), diagnostics
         # The CLI itself warns of each plugin that it has found on PATH.
-        warnings = [line for severity, line in said if severity == "warning" and "from $PATH" not in line]
+        warnings = [
+            line for severity, line in diagnostics if severity == "warning" and "from $PATH" not in line
+        ]
         return Outcome(errors, warnings)
 
 
-def verb_noun(verb: str) -> str:
-    """Returns the word by which the CLI says that a run has failed."""
-    return "preview" if verb == "preview" else "update"
+def operation_name(command: str) -> str:
+    """Return the noun that the CLI uses when it reports a failed run."""
+    return "preview" if command == "preview" else "update"
 
 
 @contextmanager

@@ -1,4 +1,4 @@
-"""Runs stacks against a lab's cloud, and counts with boto3 what is there."""
+"""Runs stacks against a lab's cloud, and counts the resulting resources with boto3."""
 
 from __future__ import annotations
 
@@ -39,13 +39,13 @@ class Stack:
         )
 
     def up(self, **config: str) -> dict[str, list[str]]:
-        """Runs the program and counts its changes by action."""
+        """Run the program and return the changed names by action."""
         run = self.run(**config)
         run.up()
         return actions(run)
 
     def preview(self, **config: str) -> dict[str, list[str]]:
-        """Previews the program and counts the changes to come by action."""
+        """Preview the program and return the names that would change, by action."""
         run = self.run(**config)
         run.preview()
         return actions(run)
@@ -63,15 +63,15 @@ class Stack:
 def actions(run: Run) -> dict[str, list[str]]:
     """Returns the names that a run changed, by action, without components."""
     found: dict[str, list[str]] = {}
-    for each in run.changes:
-        if each.custom and each.action is not Action.SAME:
-            found.setdefault(each.action.value, []).append(each.name)
+    for change in run.changes:
+        if change.custom and change.action is not Action.SAME:
+            found.setdefault(change.action.value, []).append(change.name)
     return {action: sorted(names) for action, names in found.items()}
 
 
 @pytest.fixture
 def stack(cloud: Cloud, tmp_path: Path) -> Callable[[str], Stack]:
-    """Returns a stack of one of the programs; it is destroyed at the end."""
+    """Return a function that creates a stack for one of the test programs."""
 
     def of(name: str) -> Stack:
         return Stack(PROGRAMS / name, tmp_path / f"{name}.json", cloud)
@@ -104,48 +104,52 @@ def inventory(boto: Callable[[str], Any]) -> Callable[[], dict[str, int]]:
 
     def count() -> dict[str, int]:
         ec2, iam, kms = boto("ec2"), boto("iam"), boto("kms")
-        own = {each["VpcId"] for each in ec2.describe_vpcs()["Vpcs"] if each["IsDefault"]}
+        own = {vpc["VpcId"] for vpc in ec2.describe_vpcs()["Vpcs"] if vpc["IsDefault"]}
 
         def ours(found: list[dict[str, Any]]) -> list[dict[str, Any]]:
-            return [each for each in found if each.get("VpcId") not in own]
+            return [resource for resource in found if resource.get("VpcId") not in own]
 
         tables = ours(ec2.describe_route_tables()["RouteTables"])
         groups = ours(ec2.describe_security_groups()["SecurityGroups"])
-        keys = [kms.describe_key(KeyId=each["KeyId"])["KeyMetadata"] for each in kms.list_keys()["Keys"]]
+        keys = [kms.describe_key(KeyId=key["KeyId"])["KeyMetadata"] for key in kms.list_keys()["Keys"]]
         listed = iam.list_roles()["Roles"]
-        roles = [each["RoleName"] for each in listed if not each["Path"].startswith("/aws-service-role/")]
+        roles = [role["RoleName"] for role in listed if not role["Path"].startswith("/aws-service-role/")]
         rules = ec2.describe_security_group_rules()["SecurityGroupRules"]
-        mine = {each["GroupId"] for each in groups if each["GroupName"] != "default"}
-        instances = [i for each in ec2.describe_instances()["Reservations"] for i in each["Instances"]]
+        mine = {group["GroupId"] for group in groups if group["GroupName"] != "default"}
+        instances = [
+            i for reservation in ec2.describe_instances()["Reservations"] for i in reservation["Instances"]
+        ]
         endpoints = ec2.describe_vpc_endpoints()["VpcEndpoints"]
         scaling = boto("autoscaling")
-        groups_of_nodes = scaling.describe_auto_scaling_groups()["AutoScalingGroups"]
+        node_groups = scaling.describe_auto_scaling_groups()["AutoScalingGroups"]
         elb = boto("elbv2")
-        balancers = [each["LoadBalancerArn"] for each in elb.describe_load_balancers()["LoadBalancers"]]
+        balancers = [
+            balancer["LoadBalancerArn"] for balancer in elb.describe_load_balancers()["LoadBalancers"]
+        ]
         found = {
-            "vpcs": [each for each in ec2.describe_vpcs()["Vpcs"] if not each["IsDefault"]],
+            "vpcs": [vpc for vpc in ec2.describe_vpcs()["Vpcs"] if not vpc["IsDefault"]],
             "subnets": ours(ec2.describe_subnets()["Subnets"]),
             "internet gateways": ec2.describe_internet_gateways()["InternetGateways"],
             "attachments": [
                 a
-                for each in ec2.describe_internet_gateways()["InternetGateways"]
-                for a in each["Attachments"]
+                for gateway in ec2.describe_internet_gateways()["InternetGateways"]
+                for a in gateway["Attachments"]
             ],
             "addresses": ec2.describe_addresses()["Addresses"],
             "nat gateways": [
                 g for g in ec2.describe_nat_gateways()["NatGateways"] if g["State"] != "deleted"
             ],
-            "route tables": [each for each in tables if not any(a["Main"] for a in each["Associations"])],
-            "routes": [r for each in tables for r in each["Routes"] if r["Origin"] == "CreateRoute"],
-            "associations": [a for each in tables for a in each["Associations"] if not a["Main"]],
-            "endpoints": [each for each in endpoints if each["State"] != "deleted"],
+            "route tables": [table for table in tables if not any(a["Main"] for a in table["Associations"])],
+            "routes": [r for table in tables for r in table["Routes"] if r["Origin"] == "CreateRoute"],
+            "associations": [a for table in tables for a in table["Associations"] if not a["Main"]],
+            "endpoints": [endpoint for endpoint in endpoints if endpoint["State"] != "deleted"],
             "security groups": mine,
-            "rules": [each for each in rules if each["GroupId"] in mine],
+            "rules": [rule for rule in rules if rule["GroupId"] in mine],
             "roles": roles,
             "role policies": [p for r in roles for p in iam.list_role_policies(RoleName=r)["PolicyNames"]],
             "profiles": iam.list_instance_profiles()["InstanceProfiles"],
             "profile roles": [
-                r for each in iam.list_instance_profiles()["InstanceProfiles"] for r in each["Roles"]
+                r for profile in iam.list_instance_profiles()["InstanceProfiles"] for r in profile["Roles"]
             ],
             "keys": [key for key in keys if key["KeyState"] == "Enabled"],
             "rotating keys": [
@@ -172,24 +176,28 @@ def inventory(boto: Callable[[str], Any]) -> Callable[[], dict[str, int]]:
             "parameters": boto("ssm").describe_parameters()["Parameters"],
             "placement groups": ec2.describe_placement_groups()["PlacementGroups"],
             "templates": ec2.describe_launch_templates()["LaunchTemplates"],
-            "groups": groups_of_nodes,
+            "groups": node_groups,
             "hooks": [
                 hook
-                for each in groups_of_nodes
+                for group in node_groups
                 for hook in scaling.describe_lifecycle_hooks(
-                    AutoScalingGroupName=each["AutoScalingGroupName"]
+                    AutoScalingGroupName=group["AutoScalingGroupName"]
                 )["LifecycleHooks"]
             ],
             "load balancers": balancers,
             "listeners": [
-                one for arn in balancers for one in elb.describe_listeners(LoadBalancerArn=arn)["Listeners"]
+                listener
+                for arn in balancers
+                for listener in elb.describe_listeners(LoadBalancerArn=arn)["Listeners"]
             ],
             "certificates": boto("acm").list_certificates()["CertificateSummaryList"],
             "dns records": records(boto),
             "target groups": elb.describe_target_groups()["TargetGroups"],
-            "attached target groups": [arn for each in groups_of_nodes for arn in each["TargetGroupARNs"]],
+            "attached target groups": [arn for group in node_groups for arn in group["TargetGroupARNs"]],
             "instances": [
-                each for each in instances if each["State"]["Name"] not in ("terminated", "shutting-down")
+                instance
+                for instance in instances
+                if instance["State"]["Name"] not in ("terminated", "shutting-down")
             ],
         }
         return {kind: len(things) for kind, things in found.items() if things}

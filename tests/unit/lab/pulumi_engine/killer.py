@@ -1,8 +1,8 @@
 """Runs a stack in processes of its own and kills them with SIGKILL at a chosen step.
 
-Reads lines of JSON {"do": "up" | "destroy", "state": path, "config": {...}, "kill": step or null} and answers
-each with {"killed": bool, "steps": how many there were, "error": one line or null}. A step lies before and
-after each AWS call and each write of the state.
+Reads lines of JSON {"do": "up" | "destroy", "state": path, "config": {...}, "kill": step or null} and replies
+to each with {"killed": bool, "steps": the number of steps, "error": one line or null}. There is a step before
+and after each AWS call and each write of the state.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ botocore.client.ClientCreator._create_methods = shared
 
 
 class Steps:
-    """Counts steps from all threads and ends the process at the chosen one."""
+    """Counts steps across all threads and kills the process at the chosen step."""
 
     def __init__(self, kill: int | None) -> None:
         self.kill = kill
@@ -50,32 +50,32 @@ class Steps:
 
         def stepping(*arguments: Any, **named: Any) -> Any:
             self()
-            answer = inner(*arguments, **named)
+            result = inner(*arguments, **named)
             self()
-            return answer
+            return result
 
         setattr(owner, name, stepping)
 
 
-def child(order: dict[str, Any], arguments: list[str], answer: int) -> None:
-    """Runs the stack, and writes the number of steps to `answer` if it is not killed."""
+def child(request: dict[str, Any], arguments: list[str], reply_fd: int) -> None:
+    """Run the stack, and write the number of steps to `reply_fd` unless the process is killed."""
     project, endpoint, nonce = arguments
-    steps = Steps(order["kill"])
+    steps = Steps(request["kill"])
     steps.around(botocore.endpoint.Endpoint, "make_request")
     steps.around(state_store, "_write")
-    state = Path(order["state"])
-    run = Run(Path(project), "lab", order["config"], state_path=state, endpoint=endpoint, nonce=nonce)
+    state = Path(request["state"])
+    run = Run(Path(project), "lab", request["config"], state_path=state, endpoint=endpoint, nonce=nonce)
     error = None
     try:
-        run.up() if order["do"] == "up" else run.destroy()
+        run.up() if request["do"] == "up" else run.destroy()
     except QuorateError as failed:
         error = str(failed)
-    os.write(answer, json.dumps({"killed": False, "steps": steps.taken, "error": error}).encode())
+    os.write(reply_fd, json.dumps({"killed": False, "steps": steps.taken, "error": error}).encode())
     os._exit(0)
 
 
 def warm(project: str, endpoint: str, nonce: str) -> None:
-    """Does once here what every child would do: reading the services' models and pulumi_aws's types."""
+    """Load the service models and pulumi_aws's types once, so that forked children need not."""
     aws = AwsClients(dict.fromkeys(AWS_SERVICES, endpoint), "us-east-1")
     for service in AWS_SERVICES:
         aws.client(service)
@@ -84,20 +84,20 @@ def warm(project: str, endpoint: str, nonce: str) -> None:
 
 
 def main() -> None:
-    """Serves orders until the input ends."""
+    """Serve requests until the input ends."""
     warm(*sys.argv[1:])
     for line in sys.stdin:
-        order = json.loads(line)
+        request = json.loads(line)
         reading, writing = os.pipe()
         pid = os.fork()
         if pid == 0:
             os.close(reading)
-            child(order, sys.argv[1:], writing)
+            child(request, sys.argv[1:], writing)
         os.close(writing)
-        with os.fdopen(reading) as answered:
-            answer = answered.read() or json.dumps({"killed": True, "steps": order["kill"], "error": None})
+        with os.fdopen(reading) as pipe:
+            reply = pipe.read() or json.dumps({"killed": True, "steps": request["kill"], "error": None})
         os.waitpid(pid, 0)
-        sys.stdout.write(answer + "\n")
+        sys.stdout.write(reply + "\n")
         sys.stdout.flush()
 
 

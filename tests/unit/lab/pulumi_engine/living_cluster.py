@@ -1,4 +1,4 @@
-"""Plays the nodes of a living cluster, as far as they write on AWS, with boto3."""
+"""Simulates the AWS writes of a running cluster's nodes with boto3."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import Any
 
 
 class LivingCluster:
-    """Writes what the nodes of a cluster write while it lives, with boto3."""
+    """Makes the AWS writes that the nodes of a running cluster make."""
 
     def __init__(self, boto: Callable[[str], Any]) -> None:
         self._boto = boto
@@ -17,7 +17,7 @@ class LivingCluster:
         self._plan = json.loads(item["document"]["S"])
 
     def write(self, time: int) -> None:
-        """Writes as the leader does: the token under the key of the plan, claim, epoch and desired counts."""
+        """Write what the leader writes: the token under the plan's key, claim, epoch and desired counts."""
         self._boto("ssm").put_parameter(
             Name=self._plan["token_parameter"],
             Value=f"token-{time}",
@@ -44,25 +44,25 @@ class LivingCluster:
                     self._complete_launch(group["AutoScalingGroupName"], instance["InstanceId"])
 
     def end(self) -> None:
-        """Has no instance wait for a node any more that could let it go."""
+        """Delete the lifecycle hooks, because no node exists to complete them."""
         delete_hooks(self._boto)
 
     def leave_removed_zones(self) -> None:
         """Replace instances outside their group's zones, as the steward does in place of AZRebalance."""
         for group in self._groups_of_desired_size():
-            for one in group["Instances"]:
-                removed = one["AvailabilityZone"] not in group["AvailabilityZones"]
-                if removed and one["LifecycleState"] == "InService":
+            for instance in group["Instances"]:
+                removed = instance["AvailabilityZone"] not in group["AvailabilityZones"]
+                if removed and instance["LifecycleState"] == "InService":
                     self._boto("autoscaling").terminate_instance_in_auto_scaling_group(
-                        InstanceId=one["InstanceId"], ShouldDecrementDesiredCapacity=False
+                        InstanceId=instance["InstanceId"], ShouldDecrementDesiredCapacity=False
                     )
 
     def _groups_of_desired_size(self) -> list[dict[str, Any]]:
-        """Waits for Auto Scaling, which may be about to end an instance whose launch is not complete."""
+        """Wait for Auto Scaling, which may be about to terminate an instance that is still launching."""
         while True:
             groups = self._boto("autoscaling").describe_auto_scaling_groups()["AutoScalingGroups"]
             if all(
-                sum(not each["LifecycleState"].startswith("Terminat") for each in group["Instances"])
+                sum(not instance["LifecycleState"].startswith("Terminat") for instance in group["Instances"])
                 == group["DesiredCapacity"]
                 for group in groups
             ):

@@ -1,4 +1,4 @@
-"""Calls the lab's AWS with the credentials of an instance, from inside of its VPC or from anywhere else."""
+"""Calls the lab's AWS with an instance's credentials, from inside or outside its VPC."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ SESSION = boto3.Session()
 
 
 class NodeCalls:
-    """Opens the cloud to hosts, and makes their calls."""
+    """Opens the cloud's host endpoint and makes calls as an instance."""
 
     def __init__(self, cloud: Cloud) -> None:
         self._cloud = cloud
@@ -27,7 +27,7 @@ class NodeCalls:
             self._inside = f"http://127.0.0.1:{listener.getsockname()[1]}"
 
     def waiting(self, group: str, count: int = 1) -> list[str]:
-        """Returns the instances of a group that wait for their launch hook, once there are so many."""
+        """Wait until `count` instances of a group are waiting for their launch hook, and return them."""
         deadline = time.monotonic() + 60
         while True:
             found = [
@@ -41,25 +41,25 @@ class NodeCalls:
             time.sleep(0.02)
 
     def denial(self, instance: str, name: str, *, inside: bool = True, **arguments: Any) -> str:
-        """Makes a call such as `ssm.get_parameter`; returns the words of its denial, if there is one."""
+        """Make a call such as `ssm.get_parameter`. Return the denial message, or "" if it is allowed."""
         service, operation = name.split(".")
         if (instance, service, inside) not in self._clients:
-            held = self._cloud.credentials(instance)
-            assert held is not None
+            credentials = self._cloud.credentials(instance)
+            assert credentials is not None
             self._clients[instance, service, inside] = SESSION.client(
                 service,
                 self._cloud.region,
                 endpoint_url=self._inside if inside else self._cloud.endpoint,
-                aws_access_key_id=held.access_key_id,
-                aws_secret_access_key=held.secret_access_key,
-                aws_session_token=held.token,
+                aws_access_key_id=credentials.access_key_id,
+                aws_secret_access_key=credentials.secret_access_key,
+                aws_session_token=credentials.token,
                 config=Config(retries={"total_max_attempts": 1}),
             )
         try:
             getattr(self._clients[instance, service, inside], operation)(**arguments)
         except ClientError as error:
             code = error.response["Error"]["Code"]
-            # An answer to a hook that nothing waits for has passed IAM.
+            # Completing a hook that has no pending action fails validation, which means that IAM allowed it.
             assert code in {*DENIED, "ValidationError"}, error
             return str(error.response["Error"]["Message"]) if code in DENIED else ""
         return ""

@@ -1,4 +1,4 @@
-"""Settings with which the program declares the types of resources that the lab's own stack has none of."""
+"""Settings that make the program declare the resource types that the default lab stack lacks."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ def managed_policy(boto: Callable[[str], Any], name: str, *actions: str) -> str:
 
 
 def with_every_type(boto: Callable[[str], Any]) -> dict[str, str]:
-    """Returns the settings as `Stack` takes them, after creating what they name."""
+    """Create the policies that the settings refer to, and return the settings in `Stack`'s format."""
     return {
         "quorate__backup": "true",
         "quorate__efs": "true",

@@ -1,4 +1,4 @@
-"""The creates of a killed `pulumi up` are found on AWS by their inputs, and go into the stack's state."""
+"""Resources whose creation a killed `pulumi up` left pending are found on AWS and added to the state."""
 
 from __future__ import annotations
 
@@ -22,23 +22,29 @@ ROOT = Path(__file__).resolve().parents[4]
 URN = "urn:pulumi:prod::quorate::quorate:components:Cluster$aws:ec2/vpc:Vpc::vpc"
 
 
-def test_everything_that_the_program_makes_is_found_by_its_inputs(
+def test_every_resource_that_the_program_creates_is_found_by_its_inputs(
     tmp_path: Path, cloud: Any, boto: Callable[[str], Any]
 ) -> None:
     stack = Stack(ROOT, tmp_path / "state.json", cloud)
     stack.up(**with_every_type(boto))
     session = boto3.Session("operator", "secret", region_name="us-east-1")
     created = CreatedResources(lambda service: session.client(service, endpoint_url=cloud.endpoint))
-    made = [one for one in json.loads(stack.state.read_text())["resources"] if one["custom"]]
+    resources = [
+        resource for resource in json.loads(stack.state.read_text())["resources"] if resource["custom"]
+    ]
     try:
-        assert {one["type"] for one in made} == created.types
-        for one in made:
-            expected = [] if one["type"] in BUCKET_SETTINGS else [one["id"]]
-            assert created.find(one["type"], one["inputs"]) == expected, one["urn"]
+        assert {resource["type"] for resource in resources} == created.types
+        for resource in resources:
+            expected = [] if resource["type"] in BUCKET_SETTINGS else [resource["id"]]
+            assert created.find(resource["type"], resource["inputs"]) == expected, resource["urn"]
     finally:
         LivingCluster(boto).end()
         stack.destroy()
-    assert all(created.find(one["type"], one["inputs"]) == [] for one in made if not one.get("retain"))
+    assert all(
+        created.find(resource["type"], resource["inputs"]) == []
+        for resource in resources
+        if not resource.get("retain")
+    )
 
 
 def state(*resources: dict[str, Any], pending: str = "creating") -> dict[str, Any]:
@@ -46,7 +52,7 @@ def state(*resources: dict[str, Any], pending: str = "creating") -> dict[str, An
     return {"version": 3, "deployment": {"resources": list(resources), "pending_operations": [operation]}}
 
 
-def test_a_create_that_aws_has_carried_out_becomes_a_resource() -> None:
+def test_a_pending_create_that_succeeded_on_aws_is_added_to_the_state() -> None:
     repaired = repair(state(), lambda type_, inputs: ["vpc-1"])
     (made,) = repaired.state["deployment"]["resources"]
     assert (made["urn"], made["id"], made["outputs"]["cidr"]) == (URN, "vpc-1", "10.0.0.0/16")
@@ -61,24 +67,24 @@ def test_an_adopted_parameter_stays_write_only():
     assert made["outputs"]["hasValueWo"] is True
 
 
-def test_a_create_that_aws_never_carried_out_is_forgotten() -> None:
+def test_a_pending_create_that_never_reached_aws_is_dropped() -> None:
     repaired = repair(state(), lambda type_, inputs: [])
     assert repaired.state["deployment"] == {"resources": [], "pending_operations": []}
     assert repaired.absent == (URN,)
 
 
-def test_the_successor_of_a_resource_that_was_being_replaced_leaves_the_former_one_to_be_deleted() -> None:
-    former = {"urn": URN, "type": "vpc", "id": "vpc-0"}
-    repaired = repair(state(former), lambda type_, inputs: ["vpc-0", "vpc-1"])
+def test_adopting_a_replacement_marks_the_old_resource_for_deletion() -> None:
+    old = {"urn": URN, "type": "vpc", "id": "vpc-0"}
+    repaired = repair(state(old), lambda type_, inputs: ["vpc-0", "vpc-1"])
     before, after = repaired.state["deployment"]["resources"]
-    assert before == {**former, "delete": True} and after["id"] == "vpc-1"
+    assert before == {**old, "delete": True} and after["id"] == "vpc-1"
 
 
-def test_one_of_several_is_not_guessed() -> None:
+def test_adoption_fails_if_several_resources_match() -> None:
     with pytest.raises(Failed, match="vpc-1, vpc-2"):
         repair(state(), lambda type_, inputs: ["vpc-1", "vpc-2"])
 
 
-def test_what_was_being_updated_or_deleted_is_left_to_a_refresh() -> None:
+def test_pending_updates_and_deletes_are_left_to_a_refresh() -> None:
     given = state(pending="updating")
     assert repair(given, lambda type_, inputs: ["vpc-1"]).state == given

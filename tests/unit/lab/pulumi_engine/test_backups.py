@@ -40,8 +40,8 @@ def s3_with(cloud, key, secret, token=None):
 
 
 def s3_of_node(cloud, group):
-    held = cloud.credentials(NodeCalls(cloud).waiting(group)[0])
-    return s3_with(cloud, held.access_key_id, held.secret_access_key, held.token)
+    credentials = cloud.credentials(NodeCalls(cloud).waiting(group)[0])
+    return s3_with(cloud, credentials.access_key_id, credentials.secret_access_key, credentials.token)
 
 
 def s3_of_user(cloud, boto, name, policy):
@@ -173,17 +173,17 @@ def test_another_backup_with_the_same_id_does_not_count_as_stored(shop):
 def test_retention_never_expires_the_last_good_backups(shop, boto):
     s3, ids = boto("s3"), [backup_id(hour * 3600, "aged") for hour in range(9)]
     good = [*ids[:5], ids[-1]]
-    for one in ids:
-        if one in good:
-            shop.store.upload(replace(shop.manifest, id=one), shop.archive)
-            shop.store.mark_superseded(one)
+    for backup in ids:
+        if backup in good:
+            shop.store.upload(replace(shop.manifest, id=backup), shop.archive)
+            shop.store.mark_superseded(backup)
         else:
-            s3.put_object(Bucket=shop.bucket, Key=archive_key(one), Body=b"no manifest followed")
+            s3.put_object(Bucket=shop.bucket, Key=archive_key(backup), Body=b"no manifest followed")
     others = set(shop.store.ids()) - set(ids)
 
     # Months pass without a backup, so S3 expires every object that a rule selects.
-    (rule,) = (one for one in settings_of(s3, shop.bucket)["lifecycle"] if "Days" in one["Expiration"])
-    for key in (one["Key"] for one in s3.list_objects_v2(Bucket=shop.bucket)["Contents"]):
+    (rule,) = (rule for rule in settings_of(s3, shop.bucket)["lifecycle"] if "Days" in rule["Expiration"])
+    for key in (stored["Key"] for stored in s3.list_objects_v2(Bucket=shop.bucket)["Contents"]):
         if rule["Filter"]["Tag"] in s3.get_object_tagging(Bucket=shop.bucket, Key=key)["TagSet"]:
             s3.delete_object(Bucket=shop.bucket, Key=key)
 

@@ -1,4 +1,4 @@
-"""Compares the Pulumi CLI over the plugin with the engine in process: plan, resources and outputs."""
+"""Compares the Pulumi CLI with the lab's in-process engine: plans, resources and outputs."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ pytestmark = [
 ROOT = Path(__file__).parents[4]
 PROGRAMS = Path(__file__).parent / "programs"
 RESOURCES = 97
-"""That the program makes with the lab's configuration."""
+"""The number of resources that the program creates with the lab's configuration."""
 
 
 @pytest.fixture
@@ -41,25 +41,25 @@ def cli(tmp_path: Path, cloud: Cloud, boto: Callable[[str], Any]) -> Iterator[Ca
     yield open_
     cloud.faults.clear()
     delete_hooks(boto)
-    for each in opened:
-        each("destroy", "--stack", "lab", "--yes", "--skip-preview")
+    for pulumi in opened:
+        pulumi("destroy", "--stack", "lab", "--yes", "--skip-preview")
 
 
 def plan_of(run: Any) -> dict[str, set[str]]:
     """Counts the changes of a run or preview of the lab's engine as the CLI does."""
     found: dict[str, set[str]] = {}
-    for each in run.changes:
-        if each.action.value != "same" and not each.type.startswith("pulumi:"):
-            found.setdefault(each.action.value, set()).add(each.urn)
+    for change in run.changes:
+        if change.action.value != "same" and not change.type.startswith("pulumi:"):
+            found.setdefault(change.action.value, set()).add(change.urn)
     return found
 
 
 def without_ids(resources: dict[str, Any], values: Any) -> Any:
     """Replaces every generated id by the URN of its resource."""
     text = json.dumps(values, sort_keys=True)
-    for urn, each in sorted(resources.items(), key=lambda item: -len(item[1].get("id", ""))):
-        if each.get("id") and each["id"] not in json.dumps(each["inputs"]):
-            text = text.replace(each["id"], f"<{urn}>")
+    for urn, resource in sorted(resources.items(), key=lambda item: -len(item[1].get("id", ""))):
+        if resource.get("id") and resource["id"] not in json.dumps(resource["inputs"]):
+            text = text.replace(resource["id"], f"<{urn}>")
     return json.loads(text)
 
 
@@ -71,18 +71,22 @@ def stored_inputs(resource: dict[str, Any]) -> dict[str, Any]:
 
 
 def without_instances(found: dict[str, int]) -> dict[str, int]:
-    """Leaves out instances, which come and go by themselves."""
+    """Omit instances, which Auto Scaling launches and terminates asynchronously."""
     return {kind: count for kind, count in found.items() if kind != "instances"}
 
 
-def test_cli_and_engine_plan_create_and_export_the_same(
+def test_cli_and_lab_engine_plan_create_and_export_the_same_resources(
     cli: Callable[[Path], PulumiCli], stack: Callable[[str], Any], inventory: Callable[[], dict[str, int]]
 ) -> None:
     ours = stack("everything")
     planned, changed = ours.run(), ours.run(everything__note="two")
     planned.preview()
     outputs = ours.run().up()
-    made = {each["urn"]: each for each in json.loads(ours.state.read_text())["resources"] if each["custom"]}
+    made = {
+        resource["urn"]: resource
+        for resource in json.loads(ours.state.read_text())["resources"]
+        if resource["custom"]
+    }
     count = inventory()
     changed.preview()
     ours.destroy()
@@ -91,11 +95,17 @@ def test_cli_and_engine_plan_create_and_export_the_same(
     assert pulumi.plan() == plan_of(planned)
     pulumi.up()
 
-    theirs = {urn: each for urn, each in pulumi.resources().items() if not each["type"].startswith("pulumi:")}
+    theirs = {
+        urn: resource
+        for urn, resource in pulumi.resources().items()
+        if not resource["type"].startswith("pulumi:")
+    }
     assert set(theirs) == set(made)
-    for urn, each in theirs.items():
-        assert without_ids(theirs, stored_inputs(each)) == without_ids(made, stored_inputs(made[urn])), urn
-        assert set(each["outputs"]) - {"id", "valueWo"} == set(made[urn]["outputs"]) - {"id"}, urn
+    for urn, resource in theirs.items():
+        assert without_ids(theirs, stored_inputs(resource)) == without_ids(made, stored_inputs(made[urn])), (
+            urn
+        )
+        assert set(resource["outputs"]) - {"id", "valueWo"} == set(made[urn]["outputs"]) - {"id"}, urn
     assert without_ids(theirs, pulumi.outputs()) == without_ids(made, outputs)
     assert without_instances(inventory()) == without_instances(count)
 
@@ -108,7 +118,7 @@ def test_cli_and_engine_plan_create_and_export_the_same(
     assert pulumi.plan() == plan_of(changed)
 
 
-def test_cli_and_engine_replace_the_same(
+def test_cli_and_lab_engine_replace_the_same_resources(
     cli: Callable[[Path], PulumiCli], stack: Callable[[str], Any], inventory: Callable[[], dict[str, int]]
 ) -> None:
     ours = stack("small")
@@ -129,7 +139,7 @@ def test_cli_and_engine_replace_the_same(
     assert inventory() == {}
 
 
-def test_cli_and_engine_plan_the_same_cluster(
+def test_cli_and_lab_engine_plan_the_same_cluster(
     cli: Callable[[Path], PulumiCli], cloud: Cloud, tmp_path: Path
 ) -> None:
     run = Run(ROOT, "lab", state_path=tmp_path / "ours.json", endpoint=cloud.endpoint, nonce=cloud.nonce)
@@ -137,7 +147,7 @@ def test_cli_and_engine_plan_the_same_cluster(
     assert cli(ROOT).plan() == plan_of(run)
 
 
-def test_an_up_of_the_cli_after_a_refresh_of_a_living_cluster_changes_nothing(
+def test_pulumi_up_after_refreshing_a_running_cluster_changes_nothing(
     cli: Callable[[Path], PulumiCli], boto: Callable[[str], Any]
 ) -> None:
     pulumi = cli(ROOT)
@@ -155,22 +165,22 @@ def test_an_up_of_the_cli_after_a_refresh_of_a_living_cluster_changes_nothing(
 def test_another_labs_nonce_stops_the_cli_before_anything_is_created(
     cli: Callable[[Path], PulumiCli], inventory: Callable[[], dict[str, int]]
 ) -> None:
-    said = cli(PROGRAMS / "small").fails(
+    output = cli(PROGRAMS / "small").fails(
         "up", "--stack", "lab", "--yes", "--skip-preview", QUORATE_LAB_NONCE="another"
     )
-    assert "nonce is not this lab's" in said
+    assert "nonce is not this lab's" in output
     # Pulumi's SDK may add a traceback of its own, as the CLI cancels the program; none is of the provider.
-    assert "quorate_lab/" not in said
+    assert "quorate_lab/" not in output
     assert inventory() == {}
 
 
-def test_a_resource_created_in_part_is_completed_by_the_clis_next_run(
+def test_the_next_cli_run_completes_a_partly_created_resource(
     cli: Callable[[Path], PulumiCli], cloud: Cloud, inventory: Callable[[], dict[str, int]]
 ) -> None:
     pulumi = cli(PROGRAMS / "small")
     cloud.faults.add(Fault(kind="error", action="ec2:AttachInternetGateway", times=1))
-    said = pulumi.fails("up", "--stack", "lab", "--yes", "--skip-preview")
-    assert "attach-internet-gateway" in said
+    output = pulumi.fails("up", "--stack", "lab", "--yes", "--skip-preview")
+    assert "attach-internet-gateway" in output
     assert inventory().get("attachments") is None
 
     pulumi.up()
@@ -179,13 +189,13 @@ def test_a_resource_created_in_part_is_completed_by_the_clis_next_run(
 
 
 @pytest.mark.parametrize("share", [tenth / 10 for tenth in range(10)])
-def test_a_stack_whose_up_was_killed_is_adopted_finished_and_destroyed(
+def test_a_stack_can_be_adopted_updated_and_destroyed_after_up_is_killed(
     cli: Callable[[Path], PulumiCli],
     boto: Callable[[str], Any],
     inventory: Callable[[], dict[str, int]],
     share: float,
 ) -> None:
-    """Kills it once so much of what it makes is there; Pulumi was then waiting for some more."""
+    """Kill `up` once `share` of the resources exist, while other creates are still pending."""
     pulumi = cli(ROOT)
     pulumi.kill_up_after(1 + int(share * RESOURCES))
     assert pulumi.adopt()
@@ -208,30 +218,30 @@ CHANGES: dict[str, Any] = {
     "egress": "endpoints",
     "zones[2]": "use1-az5",
 }
-"""Values that a living stack takes, each by its path in the configuration, beside all before it."""
+"""Changes that a deployed stack accepts, by configuration path. They are applied cumulatively."""
 
 
-def test_each_key_is_changed_by_an_up_that_replaces_no_group_and_a_refresh_confirms_all_of_it(
+def test_changing_each_key_replaces_nothing_and_a_refresh_finds_no_drift(
     cli: Callable[[Path], PulumiCli], boto: Callable[[str], Any], inventory: Callable[[], dict[str, int]]
 ) -> None:
-    """A destroy ends after all of it."""
+    """The stack can still be destroyed afterwards."""
     pulumi = cli(ROOT)
     pulumi.up()
     nodes = LivingCluster(boto)
     nodes.write(1)
-    # The cluster has no node that could report: nobody knows whether a manager that is to go is needed.
+    # No node exists to report, so it is unknown whether a manager can be removed safely.
     pulumi("config", "set", "--stack", "lab", "acceptExposure", "true")
     for key, value in CHANGES.items():
         if key == "zones[2]":
             pulumi("refresh", "--stack", "lab", "--yes", "--skip-preview")
             pulumi("up", "--stack", "lab", "--yes", "--skip-preview", "--expect-no-changes")
-            # Nobody lives there who could let the instances of a zone go.
+            # No node exists to complete the termination hooks in the removed zone.
             nodes.end()
             nodes.leave_removed_zones()
         pulumi("config", "set", "--stack", "lab", "--path", f"quorate:{key}", str(value).lower())
-        said = pulumi("up", "--stack", "lab", "--yes", "--skip-preview")
-        assert re.search(r"\d+ (created|updated|deleted)", said), key
-        assert "replaced" not in said, key
+        output = pulumi("up", "--stack", "lab", "--yes", "--skip-preview")
+        assert re.search(r"\d+ (created|updated|deleted)", output), key
+        assert "replaced" not in output, key
     pulumi("up", "--stack", "lab", "--yes", "--skip-preview", "--expect-no-changes")
     nodes.end()
     pulumi("destroy", "--stack", "lab", "--yes", "--skip-preview")
@@ -243,25 +253,25 @@ def test_refusals_are_one_line_without_a_traceback_and_create_nothing(
 ) -> None:
     pulumi = cli(ROOT)
     pulumi("config", "set", "--stack", "lab", "managers", "4")
-    said = pulumi.fails("up", "--stack", "lab", "--yes", "--skip-preview")
-    assert "quorate:managers = 4: must be odd" in said
-    assert "Traceback" not in said and "unhandled" not in said
+    output = pulumi.fails("up", "--stack", "lab", "--yes", "--skip-preview")
+    assert "quorate:managers = 4: must be odd" in output
+    assert "Traceback" not in output and "unhandled" not in output
     assert inventory() == {}
 
 
-def test_a_resource_that_fails_is_named_without_a_traceback_and_the_next_up_goes_on(
+def test_a_failed_resource_is_named_without_a_traceback_and_up_resumes(
     cli: Callable[[Path], PulumiCli], cloud: Cloud
 ) -> None:
     """Pulumi interrupts the program, which still declares resources at that moment."""
     pulumi = cli(ROOT)
     cloud.faults.add(Fault(kind="error", action="ec2:CreateSubnet", times=1))
-    said = pulumi.fails("up", "--stack", "lab", "--yes", "--skip-preview")
-    assert "ec2 create-subnet" in said
-    assert "Traceback" not in said and "unhandled" not in said
+    output = pulumi.fails("up", "--stack", "lab", "--yes", "--skip-preview")
+    assert "ec2 create-subnet" in output
+    assert "Traceback" not in output and "unhandled" not in output
     pulumi.up()
 
 
-def test_a_second_up_at_once_is_refused_and_the_first_one_ends(cli: Callable[[Path], PulumiCli]) -> None:
+def test_a_concurrent_up_is_refused_and_the_first_one_succeeds(cli: Callable[[Path], PulumiCli]) -> None:
     pulumi = cli(ROOT)
     with pulumi.begun_up() as first:
         while not list(pulumi.directory.glob(".pulumi/locks/**/*.json")):
@@ -273,7 +283,7 @@ def test_a_second_up_at_once_is_refused_and_the_first_one_ends(cli: Callable[[Pa
     assert first.returncode == 0
 
 
-def test_a_renamed_stack_has_its_cluster_named_and_then_no_change(
+def test_a_renamed_stack_has_no_changes_once_its_cluster_name_is_set(
     cli: Callable[[Path], PulumiCli], boto: Callable[[str], Any]
 ) -> None:
     pulumi = cli(ROOT)
@@ -287,18 +297,18 @@ def test_a_renamed_stack_has_its_cluster_named_and_then_no_change(
     pulumi("stack", "rename", "--stack", "other", "lab")
 
 
-def test_every_command_of_the_page_on_pulumi_does_what_it_says(
+def test_every_command_in_the_pulumi_guide_works_as_documented(
     cli: Callable[[Path], PulumiCli], boto: Callable[[str], Any], inventory: Callable[[], dict[str, int]]
 ) -> None:
-    """They are run in the order of the page, on a stack as the lab has it."""
+    """The commands run in the guide's order, on the lab's stack."""
     pulumi = cli(ROOT)
     written = (pulumi.directory / "Pulumi.lab.yaml").read_text()
     pulumi.up()
-    # which git would show as changed otherwise
+    # Otherwise git would show the file as modified.
     assert (pulumi.directory / "Pulumi.lab.yaml").read_text() == written
     blocks = re.findall(r"```sh\n(.*?)```", (ROOT / "docs/guides/pulumi.md").read_text(), re.DOTALL)
     assert len(blocks) == 9
     for commands in blocks:
-        delete_hooks(boto)  # nobody lives there who could let an instance go
+        delete_hooks(boto)  # no node exists to complete them
         pulumi.run(commands)
     assert inventory() == {}

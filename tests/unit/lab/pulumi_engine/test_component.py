@@ -47,13 +47,13 @@ class Project:
         self.cli.up()
         return self.cli.outputs()
 
-    def refusal(self, verb):
+    def refusal(self, command):
         if self.cli:
-            failed, lines = self.cli.diagnostics(verb)
+            failed, lines = self.cli.diagnostics(command)
             assert failed and "Traceback" not in str(lines), lines
             return str(lines)
         with pytest.raises(QuorateError) as error:
-            getattr(self.stack, verb)()
+            getattr(self.stack, command)()
         return str(error.value)
 
 
@@ -80,8 +80,8 @@ def test_a_cluster_can_be_added_or_removed_but_not_renamed(project):
     project.write(HEADER + 'Cluster("blue", **SMALL, vpc_cidr="10.30.0.0/16")')
     assert "must stay 10.20.0.0/16" in project.refusal("up")
     project.write(HEADER + 'Cluster("green", **SMALL)')
-    for verb in ("up", "preview"):
-        assert "green would replace blue" in project.refusal(verb)
+    for command in ("up", "preview"):
+        assert "green would replace blue" in project.refusal(command)
     project.write(HEADER + 'Cluster("green", **SMALL); Cluster("blue", **SMALL)')
     assert set(project.preview()) == {"create"}
     project.up()

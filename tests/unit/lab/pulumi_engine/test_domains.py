@@ -28,13 +28,14 @@ def up(account, *listeners):
 
 def certificates(account):
     return {
-        one["CertificateArn"]: one for one in account.aws("acm").list_certificates()["CertificateSummaryList"]
+        summary["CertificateArn"]: summary
+        for summary in account.aws("acm").list_certificates()["CertificateSummaryList"]
     }
 
 
 def aliases(account, zone=None):
     found = records(account.aws, zone)
-    return {name: one["AliasTarget"]["DNSName"] for name, one in found.items() if one["Type"] == "A"}
+    return {name: record["AliasTarget"]["DNSName"] for name, record in found.items() if record["Type"] == "A"}
 
 
 def tls_listener(account):
@@ -42,7 +43,7 @@ def tls_listener(account):
     elb = account.aws("elbv2")
     (balancer,) = elb.describe_load_balancers()["LoadBalancers"]
     listeners = elb.describe_listeners(LoadBalancerArn=balancer["LoadBalancerArn"])["Listeners"]
-    (listener,) = (one for one in listeners if one["Protocol"] == "TLS")
+    (listener,) = (listener for listener in listeners if listener["Protocol"] == "TLS")
     assert "TLS13" in listener["SslPolicy"]
     return f"{balancer['DNSName']}.", listener["ListenerArn"], listener["Certificates"][0]["CertificateArn"]
 
@@ -73,7 +74,7 @@ def test_listeners_share_a_domain_in_the_closest_public_zone(account):
 
 @LONG
 @pytest.mark.parametrize("account", ["in process", "by the CLI"], indirect=True)
-def test_changes_and_destroy_keep_the_validation_record_of_another_certificate(account):
+def test_changes_and_destroy_keep_another_certificates_validation_record(account):
     other = issued_certificate(account.aws, "app.example.com")
     shared = set(records(account.aws))
     up(account, HTTPS)

@@ -46,7 +46,7 @@ EVERYTHING = {
 
 
 def found(inventory: Callable[[], dict[str, int]]) -> dict[str, int]:
-    """Counts resources without instances and without routes, of which a gateway endpoint adds its own."""
+    """Count resources, except instances and routes: a gateway endpoint adds routes of its own."""
     return {kind: count for kind, count in inventory().items() if kind not in ("routes", "instances")}
 
 
@@ -74,7 +74,7 @@ def test_a_stack_is_previewed_created_left_unchanged_and_deleted_completely(
     assert json.loads(everything.state.read_text())["resources"] == []
 
 
-def test_a_change_updates_what_the_preview_said(
+def test_an_update_changes_exactly_the_resources_that_the_preview_listed(
     stack: Callable[[str], Any], boto: Callable[[str], Any]
 ) -> None:
     everything = stack("everything")
@@ -85,12 +85,12 @@ def test_a_change_updates_what_the_preview_said(
     assert everything.state.read_bytes() == before
     changed = everything.up(everything__note="two")
 
-    # The groups follow their templates' new versions, which a preview cannot know and names all the same.
+    # The groups use their templates' new versions. A preview cannot know those, but still lists the groups.
     assert changed == planned == {"update": ["manager-0", "manager-0", "manager-1", "manager-1", "plan"]}
     item = boto("dynamodb").get_item(TableName="everything-lab", Key={"id": {"S": "plan"}})["Item"]
     assert json.loads(item["document"]["S"])["note"] == "two"
     templates = boto("ec2").describe_launch_templates()["LaunchTemplates"]
-    assert {each["LatestVersionNumber"] for each in templates} == {2}
+    assert {template["LatestVersionNumber"] for template in templates} == {2}
 
     assert everything.up(everything__managers="1") == {
         "delete": ["manager-1", "manager-1"],
@@ -99,7 +99,7 @@ def test_a_change_updates_what_the_preview_said(
     everything.destroy()
 
 
-def test_no_secret_is_in_the_state_the_outputs_or_the_events_also_after_a_refresh(
+def test_no_secret_appears_in_state_outputs_or_events_even_after_a_refresh(
     stack: Callable[[str], Any], boto: Callable[[str], Any]
 ) -> None:
     everything = stack("everything")
@@ -114,11 +114,13 @@ def test_no_secret_is_in_the_state_the_outputs_or_the_events_also_after_a_refres
     everything.destroy()
 
 
-def test_the_outputs_are_those_of_the_cloud(stack: Callable[[str], Any], boto: Callable[[str], Any]) -> None:
+def test_stack_outputs_match_the_resources_in_the_cloud(
+    stack: Callable[[str], Any], boto: Callable[[str], Any]
+) -> None:
     everything = stack("everything")
     outputs = everything.run().up()
 
-    (vpc,) = [each for each in boto("ec2").describe_vpcs()["Vpcs"] if not each["IsDefault"]]
+    (vpc,) = [vpc for vpc in boto("ec2").describe_vpcs()["Vpcs"] if not vpc["IsDefault"]]
     assert outputs["vpc"] == vpc["VpcId"]
     assert outputs["table"] == "everything-lab"
     assert everything.run().outputs == outputs
@@ -133,16 +135,16 @@ def test_a_refresh_shows_drift_and_the_next_run_corrects_it(
     boto("autoscaling").update_auto_scaling_group(AutoScalingGroupName="everything-lab-manager-0", MaxSize=4)
     boto("dynamodb").delete_item(TableName="everything-lab", Key={"id": {"S": "plan"}})
 
-    drift = {(each.name, each.action.value, each.properties) for each in everything.run().refresh()}
+    drift = {(change.name, change.action.value, change.properties) for change in everything.run().refresh()}
     assert drift == {("manager-0", "update", ("maxSize",)), ("plan", "delete", ())}
 
     assert everything.up() == {"create": ["plan"], "update": ["manager-0"]}
     groups = boto("autoscaling").describe_auto_scaling_groups()["AutoScalingGroups"]
-    assert {each["MaxSize"] for each in groups if "manager" in each["AutoScalingGroupName"]} == {1}
+    assert {group["MaxSize"] for group in groups if "manager" in group["AutoScalingGroupName"]} == {1}
     everything.destroy()
 
 
-def test_ignored_properties_stay_as_others_set_them(
+def test_ignored_properties_keep_values_that_were_set_outside_pulumi(
     stack: Callable[[str], Any], boto: Callable[[str], Any]
 ) -> None:
     everything = stack("everything")

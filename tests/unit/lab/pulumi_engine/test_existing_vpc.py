@@ -1,4 +1,4 @@
-"""A stack in a VPC that exists: what preflight asks of it, and that nothing of it is ever changed."""
+"""A stack in an existing VPC: preflight checks the VPC, and the stack never modifies it."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from .living_cluster import delete_hooks
 
 ONE_ZONE = {"managers": 1, "survive": "none", "zones": ["use1-az1"]}
 OWN_WRITES = re.compile(r"ec2:\w*(SecurityGroup|LaunchTemplate)\w*")
-"""The calls of EC2 about things that belong to the stack, wherever it lives."""
+"""The EC2 calls that modify the stack's own resources, in any VPC."""
 
 
 @pytest.fixture(params=ENGINES)
@@ -40,7 +40,7 @@ def missing_endpoints(account: Account, **keys: Any) -> list[str]:
 @pytest.mark.parametrize(
     "egress", ["per-zone", pytest.param("endpoints", marks=pytest.mark.part("preflight"))]
 )
-def test_a_vpc_is_laid_out_into_and_after_the_destroy_is_found_exactly_as_before(
+def test_an_existing_vpc_is_unchanged_after_provisioning_and_destroy(
     account: Account, vpc: ForeignVpc, egress: str
 ) -> None:
     keys = {"network": vpc.network, "egress": egress, "managers": 3}
@@ -55,23 +55,24 @@ def test_a_vpc_is_laid_out_into_and_after_the_destroy_is_found_exactly_as_before
     assert account.warned("up", **keys) == []
 
     groups = account.aws("autoscaling").describe_auto_scaling_groups()["AutoScalingGroups"]
-    assert {one for group in groups for one in group["VPCZoneIdentifier"].split(",")} == {
+    assert {subnet for group in groups for subnet in group["VPCZoneIdentifier"].split(",")} == {
         *vpc.private.values()
     }
-    living = vpc.description()
-    # Nodes take addresses and interfaces, and have groups of their own.
+    deployed = vpc.description()
+    # Nodes use addresses and interfaces, and have their own security groups.
     grown = {"subnets", "network_interfaces", "security_groups", "security_group_rules"}
-    assert {name for name in before if living[name] != before[name]} <= grown
+    assert {name for name in before if deployed[name] != before[name]} <= grown
     for name in ("security_groups", "security_group_rules"):
-        assert set(before[name]) < set(living[name])
+        assert set(before[name]) < set(deployed[name])
     ours = [
-        json.loads(one) for one in set(living["security_group_rules"]) - set(before["security_group_rules"])
+        json.loads(rule)
+        for rule in set(deployed["security_group_rules"]) - set(before["security_group_rules"])
     ]
-    https = {one.get("CidrIpv4") or one["PrefixListId"] for one in ours if one.get("ToPort") == 443}
+    https = {rule.get("CidrIpv4") or rule["PrefixListId"] for rule in ours if rule.get("ToPort") == 443}
     lists = {
         route.get("DestinationPrefixListId")
-        for one in before["route_tables"]
-        for route in json.loads(one)["Routes"]
+        for table in before["route_tables"]
+        for route in json.loads(table)["Routes"]
     }
     assert https == (
         {"10.40.0.0/16", "100.64.0.0/16", *lists - {None}} if egress == "endpoints" else {"0.0.0.0/0"}
@@ -90,7 +91,7 @@ def test_a_vpc_is_laid_out_into_and_after_the_destroy_is_found_exactly_as_before
     assert [name for name in made if name.startswith("ec2:") and not OWN_WRITES.fullmatch(name)] == []
 
 
-def test_a_vpc_or_subnet_that_is_not_where_it_is_said_to_be_is_refused(
+def test_a_missing_vpc_or_a_subnet_in_the_wrong_zone_or_vpc_is_refused(
     account: Account, vpc: ForeignVpc
 ) -> None:
     (line,) = account.refused(network={**vpc.network, "vpcId": "vpc-00000000"})
@@ -107,7 +108,9 @@ def test_a_vpc_or_subnet_that_is_not_where_it_is_said_to_be_is_refused(
     assert f"is in use1-az4 of {other.id}" in foreign
 
 
-def test_every_block_of_the_vpc_is_judged_as_vpc_cidr_is(account: Account, vpc: ForeignVpc) -> None:
+def test_every_cidr_block_of_an_existing_vpc_is_validated_like_vpc_cidr(
+    account: Account, vpc: ForeignVpc
+) -> None:
     vpc.with_nat_gateways()
     for block in ("10.130.0.0/16", "172.17.0.0/20", "198.51.100.0/24"):
         vpc.ec2.associate_vpc_cidr_block(VpcId=vpc.id, CidrBlock=block)
@@ -119,41 +122,35 @@ def test_every_block_of_the_vpc_is_judged_as_vpc_cidr_is(account: Account, vpc: 
     assert "its block 198.51.100.0/24 must be within 10.0.0.0/8" in public
 
 
-def test_a_vpc_without_its_resolver_and_a_subnet_without_room_are_refused(
-    account: Account, vpc: ForeignVpc
-) -> None:
-    """The subnet has eleven addresses, as many as the lab's stack may have nodes, and one is taken."""
+def test_a_vpc_without_dns_support_and_a_full_subnet_are_refused(account: Account, vpc: ForeignVpc) -> None:
+    """The subnet has eleven addresses, the stack's maximum number of nodes, and one is in use."""
     small = vpc.private["use1-az1"] = vpc.subnet("use1-az1", "10.40.99.0/28")
     vpc.tables["use1-az1"] = vpc.table(small)
     vpc.with_nat_gateways()
     vpc.ec2.create_network_interface(SubnetId=small)
     vpc.ec2.modify_vpc_attribute(VpcId=vpc.id, EnableDnsSupport={"Value": False})
 
-    resolver, room = account.refused(network=vpc.network)
+    resolver, addresses = account.refused(network=vpc.network)
 
     assert "must have enableDnsSupport" in resolver
-    assert f"{small}: must have 11 addresses for nodes, but has 10; " in room
+    assert f"{small}: must have 11 addresses for nodes, but has 10; " in addresses
 
 
-def test_a_subnet_without_a_way_out_is_refused_with_what_its_route_leads_to(
-    account: Account, vpc: ForeignVpc
-) -> None:
+def test_a_subnet_without_egress_is_refused_and_its_route_is_named(account: Account, vpc: ForeignVpc) -> None:
     deleted = vpc.nat_gateway("use1-az4")
     vpc.route(vpc.tables["use1-az2"], GatewayId=vpc.internet)
     vpc.route(vpc.tables["use1-az4"], NatGatewayId=deleted)
     vpc.ec2.delete_nat_gateway(NatGatewayId=deleted)
 
-    none, internet, gone = account.refused(network=vpc.network)
+    none, internet, deleted_gateway = account.refused(network=vpc.network)
 
     assert f"{vpc.tables['use1-az1']} has no default route" in none
     assert f"routes to {vpc.internet}, but nodes have no public address" in internet
-    assert f"routes to {deleted}, which is deleted" in gone
+    assert f"routes to {deleted}, which is deleted" in deleted_gateway
 
 
-def test_one_nat_gateway_for_all_zones_is_refused_unless_egress_says_so(
-    account: Account, vpc: ForeignVpc
-) -> None:
-    """No subnet has a table of its own, and `network` does not name that of the gateway."""
+def test_a_shared_nat_gateway_is_refused_unless_egress_is_single(account: Account, vpc: ForeignVpc) -> None:
+    """The subnets use the main route table, and `network` does not list the gateway's subnet."""
     main = [{"Name": "vpc-id", "Values": [vpc.id]}, {"Name": "association.main", "Values": ["true"]}]
     (table,) = vpc.ec2.describe_route_tables(Filters=main)["RouteTables"]
     vpc.route(table["RouteTableId"], NatGatewayId=vpc.nat_gateway("use1-az1"))
@@ -167,14 +164,14 @@ def test_one_nat_gateway_for_all_zones_is_refused_unless_egress_says_so(
     assert account.warned(network=network, egress="single", survive="node") == []
 
 
-def test_a_transit_gateway_is_taken_for_a_way_out(account: Account, vpc: ForeignVpc) -> None:
+def test_a_transit_gateway_is_accepted_for_egress(account: Account, vpc: ForeignVpc) -> None:
     gateway = vpc.ec2.create_transit_gateway()["TransitGateway"]["TransitGatewayId"]
     vpc.route(vpc.tables["use1-az1"], TransitGatewayId=gateway)
 
     assert account.warned(**ONE_ZONE, network=vpc.network) == []
 
 
-def test_endpoints_have_to_be_there_under_aws_names_and_in_the_nodes_routes(
+def test_endpoints_need_private_dns_and_routes_from_every_node_subnet(
     account: Account, vpc: ForeignVpc
 ) -> None:
     keys = {"network": vpc.network, "egress": "endpoints"}
@@ -194,7 +191,7 @@ def test_endpoints_have_to_be_there_under_aws_names_and_in_the_nodes_routes(
     assert rule.startswith("quorate:egressRules[0] = tcp 443 to 10.40.0.0/16: must differ from every other")
 
 
-def test_parts_of_the_vpc_that_may_not_be_read_are_one_warning_and_its_blocks_are_needed(
+def test_unreadable_subnets_are_a_warning_but_an_unreadable_vpc_is_an_error(
     account: Account, vpc: ForeignVpc
 ) -> None:
     vpc.with_nat_gateways()
@@ -208,7 +205,7 @@ def test_parts_of_the_vpc_that_may_not_be_read_are_one_warning_and_its_blocks_ar
     assert line.startswith(f"could not read the VPC {vpc.id}: ") and "nothing was changed" in line
 
 
-def test_a_living_stack_changes_neither_from_a_vpc_that_exists_nor_within_it(
+def test_a_deployed_stack_cannot_change_its_existing_vpc_or_subnets(
     account: Account, vpc: ForeignVpc
 ) -> None:
     keys = {**ONE_ZONE, "workers": []}
@@ -219,12 +216,14 @@ def test_a_living_stack_changes_neither_from_a_vpc_that_exists_nor_within_it(
     assert line.startswith(f"quorate:network = (not set): must keep vpcId {vpc.id}; ")
     (line,) = account.refused(**keys, network={**vpc.network, "vpcId": "vpc-00000000"})
     assert f"must stay {vpc.id}; " in line
-    present, vpc.private["use1-az1"] = vpc.private["use1-az1"], vpc.subnet("use1-az1", "10.40.99.0/24")
+    original, vpc.private["use1-az1"] = vpc.private["use1-az1"], vpc.subnet("use1-az1", "10.40.99.0/24")
     (line,) = account.refused(**keys, network=vpc.network)
-    assert line.startswith("quorate:network.subnets.use1-az1.private = ") and f"must stay {present}; " in line
+    assert (
+        line.startswith("quorate:network.subnets.use1-az1.private = ") and f"must stay {original}; " in line
+    )
 
 
-def test_a_living_stack_does_not_change_to_a_vpc_that_exists_be_it_its_own(account: Account) -> None:
+def test_a_stack_cannot_switch_to_using_its_own_vpc_as_an_existing_vpc(account: Account) -> None:
     keys = {**ONE_ZONE, "workers": []}
     account.warned("up", **keys)
     named = [{"Name": "tag:Name", "Values": ["quorate-lab-private-use1-az1"]}]

@@ -45,14 +45,14 @@ def test_a_failure_of_aws_is_one_line_and_the_next_run_continues(
 
     made = stack.up()
     assert "a" in made.get("create", []) or made == {"adopt": ["a"]}
-    vpcs = [each for each in boto("ec2").describe_vpcs()["Vpcs"] if not each["IsDefault"]]
+    vpcs = [vpc for vpc in boto("ec2").describe_vpcs()["Vpcs"] if not vpc["IsDefault"]]
     subnets = [
-        each for each in boto("ec2").describe_subnets()["Subnets"] if each["VpcId"] == vpcs[0]["VpcId"]
+        subnet for subnet in boto("ec2").describe_subnets()["Subnets"] if subnet["VpcId"] == vpcs[0]["VpcId"]
     ]
     assert (len(vpcs), len(subnets)) == (1, 1)
 
 
-def test_a_create_without_an_answer_is_not_repeated(
+def test_a_partly_created_resource_is_adopted_instead_of_created_again(
     written: Callable[[str], Any], boto: Callable[[str], Any]
 ) -> None:
     stack = written('aws.ec2.Eip("ip")')
@@ -64,13 +64,13 @@ def test_a_create_without_an_answer_is_not_repeated(
 
     assert stack.preview() == {"adopt": ["net"]}
     assert stack.up() == {"adopt": ["net"]}
-    (vpc,) = [each for each in boto("ec2").describe_vpcs()["Vpcs"] if not each["IsDefault"]]
-    answer = boto("ec2").describe_vpc_attribute(VpcId=vpc["VpcId"], Attribute="enableDnsHostnames")
-    assert answer["EnableDnsHostnames"]["Value"] is True
+    (vpc,) = [vpc for vpc in boto("ec2").describe_vpcs()["Vpcs"] if not vpc["IsDefault"]]
+    response = boto("ec2").describe_vpc_attribute(VpcId=vpc["VpcId"], Attribute="enableDnsHostnames")
+    assert response["EnableDnsHostnames"]["Value"] is True
     assert stack.up() == {}
 
 
-def test_actions_running_beside_a_failure_are_still_recorded(
+def test_operations_that_run_concurrently_with_a_failure_are_recorded(
     written: Callable[[str], Any], inventory: Callable[[], dict[str, int]]
 ) -> None:
     many = "\n".join(f'aws.ec2.Eip("ip-{n}", domain="vpc")' for n in range(6))
@@ -96,7 +96,7 @@ def test_a_missing_cloud_is_reported_in_one_line_and_changes_nothing(written: Ca
     assert stack.state.read_bytes() == before
 
 
-def test_the_state_of_a_former_cloud_is_refused(written: Callable[[str], Any]) -> None:
+def test_the_state_of_a_cloud_that_no_longer_exists_is_refused(written: Callable[[str], Any]) -> None:
     stack = written(TWO)
     stack.up()
     text = stack.state.read_text()
@@ -117,7 +117,7 @@ def test_a_state_that_cannot_be_read_is_refused(written: Callable[[str], Any], t
 
 
 @pytest.mark.parametrize(
-    ("program", "said"),
+    ("program", "message"),
     [
         ("1 / 0", r"the program failed at __main__.py:3: ZeroDivisionError"),
         ("raise pulumi.RunError('not today')", "^not today$"),
@@ -135,18 +135,18 @@ def test_a_state_that_cannot_be_read_is_refused(written: Callable[[str], Any], t
         ('aws.Provider("other", region="us-east-1")', "aws:endpoints without"),
     ],
 )
-def test_a_program_that_cannot_run_says_why_in_one_line(
-    written: Callable[[str], Any], capfd: pytest.CaptureFixture[str], program: str, said: str
+def test_a_program_that_cannot_run_reports_the_cause_in_one_line(
+    written: Callable[[str], Any], capfd: pytest.CaptureFixture[str], program: str, message: str
 ) -> None:
     stack = written(program)
     for attempt in (stack.preview, stack.up):
-        with pytest.raises(QuorateError, match=said) as caught:
+        with pytest.raises(QuorateError, match=message) as caught:
             attempt()
         assert "hush" not in one_line(caught.value)
     assert "Traceback" not in capfd.readouterr().err
 
 
-def test_a_refused_call_is_reported_in_aws_words_and_leaves_no_pending_create(
+def test_a_rejected_create_reports_the_aws_error_and_is_not_left_pending(
     written: Callable[[str], Any], boto: Callable[[str], Any]
 ) -> None:
     boto("dynamodb").create_table(
@@ -160,7 +160,7 @@ def test_a_refused_call_is_reported_in_aws_words_and_leaves_no_pending_create(
         ' attributes=[{"name": "id", "type": "S"}])'
     )
     for _ in range(2):
-        # Also the second time: what another made is never adopted.
+        # The second attempt fails too: a resource that the stack did not create is never adopted.
         with pytest.raises(Failed, match="ResourceInUse"):
             stack.up()
     stack.destroy()
@@ -169,14 +169,16 @@ def test_a_refused_call_is_reported_in_aws_words_and_leaves_no_pending_create(
 
 
 class TestTwoRuns:
-    """Tests that two runs never work on one state, and that a dead one holds no lock."""
+    """Two runs never use one state concurrently, and a killed run holds no lock."""
 
-    def test_a_second_run_is_refused_with_the_first_ones_number(self, written: Callable[[str], Any]) -> None:
+    def test_a_second_run_is_refused_with_the_process_id_of_the_first(
+        self, written: Callable[[str], Any]
+    ) -> None:
         stack = written(TWO)
         stack.cloud.faults.add(Fault(kind="latency", action="ec2:CreateVpc", seconds=3, times=1))
         first = threading.Thread(target=stack.up)
         first.start()
-        while not any(each.stage == "begun" for each in stack.events):
+        while not any(event.stage == "begun" for event in stack.events):
             time.sleep(0.01)
         with pytest.raises(Refused, match=f"process {os.getpid()} holds the lock"):
             stack.run().up()
@@ -195,17 +197,17 @@ class TestTwoRuns:
         assert stack.up() == {"create": ["a", "net"]}
 
 
-def test_an_interrupt_lets_running_actions_end_and_the_next_run_continues(
+def test_an_interrupt_lets_running_operations_finish_and_the_next_run_resumes(
     written: Callable[[str], Any], inventory: Callable[[], dict[str, int]]
 ) -> None:
     stack = written(TWO)
     stack.cloud.faults.add(Fault(kind="latency", action="ec2:CreateVpc", seconds=2, times=1))
 
     def interrupt() -> None:
-        while not any(each.stage == "begun" for each in stack.events):
+        while not any(event.stage == "begun" for event in stack.events):
             time.sleep(0.01)
-        time.sleep(0.1)  # in which the main thread begins to wait
-        # Linux may give a signal to any thread, which wakes no other one.
+        time.sleep(0.1)  # lets the main thread start waiting
+        # Linux may deliver a signal to any thread, without waking the others.
         signal.pthread_kill(threading.get_ident(), signal.SIGINT)
 
     thread = threading.Thread(target=interrupt)
@@ -218,7 +220,7 @@ def test_an_interrupt_lets_running_actions_end_and_the_next_run_continues(
     assert stack.up() == {"create": ["a"]}
 
 
-def test_a_mistake_in_the_configuration_is_one_line(written: Callable[[str], Any]) -> None:
+def test_a_configuration_error_is_reported_in_one_line(written: Callable[[str], Any]) -> None:
     stack = written(TWO)
     (stack.project / "Pulumi.yaml").write_text("name: test\nruntime: python\n")
     with pytest.raises(UsageError, match="aws:region is not set"):

@@ -1,4 +1,4 @@
-"""The key `efs` on the lab's AWS, as boto3 finds it: made, left alone, moved with the zones, and deleted."""
+"""The `efs` key creates a file system, keeps it across zone changes, and deletes it when removed."""
 
 from __future__ import annotations
 
@@ -30,31 +30,31 @@ def file_systems(account: Account) -> list[dict[str, Any]]:
 def mount_targets(account: Account) -> dict[str, dict[str, Any]]:
     (files,) = file_systems(account)
     found = account.aws("efs").describe_mount_targets(FileSystemId=files["FileSystemId"])["MountTargets"]
-    return {one["AvailabilityZoneId"]: one for one in found}
+    return {target["AvailabilityZoneId"]: target for target in found}
 
 
 def groups(account: Account) -> dict[str, str]:
-    found = account.aws("ec2").describe_security_groups()["SecurityGroups"]
-    return {one["GroupName"]: one["GroupId"] for one in found}
+    security_groups = account.aws("ec2").describe_security_groups()["SecurityGroups"]
+    return {group["GroupName"]: group["GroupId"] for group in security_groups}
 
 
 def rules_about(account: Account, group: str) -> set[tuple[str, str, str, int, int, str]]:
-    """Returns every rule of the group or towards it: whose it is, direction, traffic, and the other end."""
+    """Return each rule of or referring to the group, as (owner, direction, protocol, ports, peer)."""
     rules = account.aws("ec2").describe_security_group_rules()["SecurityGroupRules"]
     return {
         (
-            one["GroupId"],
-            "out" if one["IsEgress"] else "in",
-            *(one.get(key) for key in ("IpProtocol", "FromPort", "ToPort")),
+            rule["GroupId"],
+            "out" if rule["IsEgress"] else "in",
+            *(rule.get(key) for key in ("IpProtocol", "FromPort", "ToPort")),
             other,
         )
-        for one in rules
-        for other in [one.get("ReferencedGroupInfo", {}).get("GroupId") or one.get("CidrIpv4")]
-        if group in {one["GroupId"], other}
+        for rule in rules
+        for other in [rule.get("ReferencedGroupInfo", {}).get("GroupId") or rule.get("CidrIpv4")]
+        if group in {rule["GroupId"], other}
     }
 
 
-def test_a_living_stack_gets_an_encrypted_file_system_that_follows_its_zones_and_goes_with_the_key(
+def test_the_efs_key_creates_moves_and_deletes_an_encrypted_file_system(
     account: Account,
 ) -> None:
     # given a stack without the key
@@ -63,7 +63,7 @@ def test_a_living_stack_gets_an_encrypted_file_system_that_follows_its_zones_and
     before, scaling = groups(account), account.aws("autoscaling")
     (slot,) = scaling.describe_auto_scaling_groups()["AutoScalingGroups"]
 
-    # when it gets the key, then its nodes stay, and they alone reach a mount target in each zone
+    # when the key is set, then the nodes are kept, and only they can reach each zone's mount target
     account.warned("up", **TWO_ZONES, efs=True)
     (files,) = file_systems(account)
     assert (files["Encrypted"], files["ThroughputMode"]) == (True, "elastic")
@@ -86,38 +86,38 @@ def test_a_living_stack_gets_an_encrypted_file_system_that_follows_its_zones_and
     (after,) = scaling.describe_auto_scaling_groups()["AutoScalingGroups"]
     assert (after["CreatedTime"], after["LaunchTemplate"]) == (slot["CreatedTime"], slot["LaunchTemplate"])
 
-    # and AWS lets neither the file system nor the subnet go from under a mount target
+    # and AWS refuses to delete the file system or the subnet while a mount target exists
     with pytest.raises(ClientError, match="FileSystemInUse"):
         account.aws("efs").delete_file_system(FileSystemId=files["FileSystemId"])
     with pytest.raises(ClientError, match="DependencyViolation"):
         account.aws("ec2").delete_subnet(SubnetId=targets["use1-az2"]["SubnetId"])
 
-    # when one zone takes the place of another, then the files stay
+    # when one zone replaces another, then the file system is kept
     moved = {**SMALL, "zones": ["use1-az1", "use1-az4"]}
     account.warned("up", **moved, efs=True)
-    assert [one["FileSystemId"] for one in file_systems(account)] == [files["FileSystemId"]]
+    assert [file_system["FileSystemId"] for file_system in file_systems(account)] == [files["FileSystemId"]]
     assert sorted(mount_targets(account)) == ["use1-az1", "use1-az4"]
     assert mount_targets(account)["use1-az1"] == targets["use1-az1"]
 
-    # when the key goes, then nothing of it is left
+    # when the key is removed, then all its resources are deleted
     account.warned("up", **moved)
     assert (file_systems(account), rules_about(account, own)) == ([], set())
     assert groups(account).keys() == before.keys()
 
 
-def test_the_files_of_a_protected_stack_do_not_go_with_the_key(account: Account) -> None:
+def test_removing_the_efs_key_from_a_protected_stack_is_refused(account: Account) -> None:
     account.warned("up", **TWO_ZONES, efs=True, protect=True)
     (files,) = file_systems(account)
 
     (line,) = account.refused(**TWO_ZONES, protect=True)
 
     assert f"efs = false: must stay true with protect; {files['FileSystemId']} would be deleted" in line
-    # One `up` that drops both as well: Pulumi would refuse it only after the mount targets.
+    # Removing both keys at once is refused too. Pulumi itself would fail only after deleting mount targets.
     assert account.refused(**TWO_ZONES) == [line]
     assert len(mount_targets(account)) == 2
 
 
-def test_a_vpc_that_exists_needs_host_names_and_is_left_without_a_mount_target(account: Account) -> None:
+def test_efs_in_an_existing_vpc_needs_dns_hostnames_and_is_cleaned_up(account: Account) -> None:
     vpc = ForeignVpc(account.aws("ec2"))
     vpc.with_nat_gateways()
     keys = {**SMALL, "egress": "per-zone", "network": vpc.network, "efs": True}
@@ -128,7 +128,7 @@ def test_a_vpc_that_exists_needs_host_names_and_is_left_without_a_mount_target(a
     vpc.ec2.modify_vpc_attribute(VpcId=vpc.id, EnableDnsHostnames={"Value": True})
     interfaces = vpc.description()["network_interfaces"]
     account.warned("up", **keys)
-    assert {zone: one["SubnetId"] for zone, one in mount_targets(account).items()} == vpc.private
+    assert {zone: target["SubnetId"] for zone, target in mount_targets(account).items()} == vpc.private
 
     delete_hooks(account.aws)
     account.warned("destroy")

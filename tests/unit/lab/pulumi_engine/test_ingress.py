@@ -1,4 +1,4 @@
-"""Listeners come, change and go on a stack that stands; boto3 says what AWS has after each `up`."""
+"""Listeners are added, changed and removed on a deployed stack, and checked with boto3 after each `up`."""
 
 from __future__ import annotations
 
@@ -33,10 +33,13 @@ def up(account: Account, **keys: Any) -> list[str]:
 
 
 def balancers(account: Account) -> dict[str, Any]:
-    return {one["Scheme"]: one for one in account.aws("elbv2").describe_load_balancers()["LoadBalancers"]}
+    return {
+        balancer["Scheme"]: balancer
+        for balancer in account.aws("elbv2").describe_load_balancers()["LoadBalancers"]
+    }
 
 
-def ways_in(account: Account) -> dict[str, tuple[int, list[str]]]:
+def listener_targets(account: Account) -> dict[str, tuple[int, list[str]]]:
     """Returns the port on the nodes and the groups of the registered targets, for each listener."""
     elb = account.aws("elbv2")
     group_of = {
@@ -50,7 +53,9 @@ def ways_in(account: Account) -> dict[str, tuple[int, list[str]]]:
             arn = listener["DefaultActions"][0]["TargetGroupArn"]
             (group,) = elb.describe_target_groups(TargetGroupArns=[arn])["TargetGroups"]
             targets = elb.describe_target_health(TargetGroupArn=arn)["TargetHealthDescriptions"]
-            staying = [one["Target"]["Id"] for one in targets if one["TargetHealth"]["State"] != "draining"]
+            staying = [
+                target["Target"]["Id"] for target in targets if target["TargetHealth"]["State"] != "draining"
+            ]
             name = f"{scheme} {listener['Protocol']} {listener['Port']}"
             found[name] = group["Port"], sorted(group_of[instance] for instance in staying)
     assert len(elb.describe_target_groups()["TargetGroups"]) == len(found), "a target group was left behind"
@@ -58,19 +63,21 @@ def ways_in(account: Account) -> dict[str, tuple[int, list[str]]]:
 
 
 def nodes(account: Account) -> Any:
-    """Returns what would show that a node was replaced, or will be by the next roll."""
+    """Return the instance IDs and template versions, which change if a node is replaced or outdated."""
     groups = account.aws("autoscaling").describe_auto_scaling_groups()["AutoScalingGroups"]
     templates = account.aws("ec2").describe_launch_templates()["LaunchTemplates"]
-    instances = sorted(one["InstanceId"] for group in groups for one in group["Instances"])
-    return instances, {one["LaunchTemplateId"]: one["LatestVersionNumber"] for one in templates}
+    instances = sorted(instance["InstanceId"] for group in groups for instance in group["Instances"])
+    return instances, {
+        template["LaunchTemplateId"]: template["LatestVersionNumber"] for template in templates
+    }
 
 
 def rules(account: Account) -> set[str]:
     found = account.aws("ec2").describe_security_group_rules()["SecurityGroupRules"]
-    return {one["SecurityGroupRuleId"] for one in found}
+    return {rule["SecurityGroupRuleId"] for rule in found}
 
 
-def bring_to_life(account: Account, **keys: Any) -> None:
+def start_cluster(account: Account, **keys: Any) -> None:
     up(account, **keys)
     LivingCluster(account.aws).write(1)
 
@@ -79,12 +86,12 @@ BOTH = ["worker-back", "worker-front"]
 
 
 @pytest.mark.parametrize("account", ["in process", BY_CLI], indirect=True)
-def test_listeners_are_added_changed_and_removed_and_no_node_is_touched(account: Account) -> None:
-    bring_to_life(account)
+def test_adding_changing_and_removing_listeners_replaces_no_node(account: Account) -> None:
+    start_cluster(account)
     before = nodes(account), rules(account)
 
     assert up(account, ingress=[WEB]) == []
-    assert ways_in(account) == {"internet-facing TCP 80": (8080, BOTH)}
+    assert listener_targets(account) == {"internet-facing TCP 80": (8080, BOTH)}
     name, writes = balancers(account)["internet-facing"]["DNSName"], account.writes()
     assert up(account, ingress=[WEB]) == [] and account.writes() == writes
 
@@ -92,24 +99,24 @@ def test_listeners_are_added_changed_and_removed_and_no_node_is_touched(account:
     warning, hairpin = up(account, ingress=[dns, WEB | {"target": 8081, "pools": ["front"]}])
     assert warning.startswith("port 80 gets a new target group")
     assert hairpin.startswith("quorate:ingress[0].clientAddress")
-    assert ways_in(account) == {
+    assert listener_targets(account) == {
         "internet-facing TCP 80": (8081, ["worker-front"]),
         "internal UDP 53": (53, BOTH),
     }
     assert balancers(account)["internet-facing"]["DNSName"] == name
 
     assert len(up(account)) == 2, "the end of each load balancer is said"
-    assert ways_in(account) == {} and balancers(account) == {}
+    assert listener_targets(account) == {} and balancers(account) == {}
     assert (nodes(account), rules(account)) == before
 
 
 @pytest.mark.part("ingress")
 @pytest.mark.timeout(900)
-def test_each_key_of_a_listener_is_changed_alone_and_the_next_up_changes_nothing(account: Account) -> None:
+def test_each_listener_key_can_be_changed_and_the_next_up_changes_nothing(account: Account) -> None:
     certificate = issued_certificate(account.aws, "shop.example.com")
     listener: dict[str, Any] = dict(WEB)
     keys: dict[str, Any] = {}
-    bring_to_life(account, ingress=[listener])
+    start_cluster(account, ingress=[listener])
     before, outside = nodes(account), "internet-facing TCP"
     steps: list[tuple[dict[str, Any], dict[str, Any], str, int, list[str]]] = [
         ({"name": "shop"}, {}, f"{outside} 80", 8080, BOTH),
@@ -126,24 +133,24 @@ def test_each_key_of_a_listener_is_changed_alone_and_the_next_up_changes_nothing
         ({}, {"managersSchedulable": True}, "internal UDP 443", 8080, ["manager-use1-az1-1", "worker-back"]),
         ({}, {"managersSchedulable": False}, "internal UDP 443", 8080, BOTH[:1]),
     ]
-    for changed, beside, name, port, groups in steps:
-        listener, keys = listener | changed, keys | beside
+    for changed, other_keys, name, port, groups in steps:
+        listener, keys = listener | changed, keys | other_keys
         up(account, ingress=[listener], **keys)
-        assert ways_in(account) == {name: (port, groups)}, (changed, beside)
+        assert listener_targets(account) == {name: (port, groups)}, (changed, other_keys)
         account.warned("refresh", **SMALL, ingress=[listener], **keys)
         writes = account.writes()
         hairpin_warnings = name.count("internal")
         assert len(up(account, ingress=[listener], **keys)) == hairpin_warnings
-        assert account.writes() == writes, (changed, beside)
+        assert account.writes() == writes, (changed, other_keys)
     assert nodes(account)[0] == before[0]
 
 
 @pytest.mark.parametrize("account", [pytest.param("in process", marks=LONG), BY_CLI], indirect=True)
-def test_a_zone_more_keeps_the_dns_name_and_a_zone_less_is_said_to_end_it(account: Account) -> None:
+def test_adding_a_zone_keeps_the_dns_name_and_removing_one_warns_of_its_loss(account: Account) -> None:
     pools = [pool | {"zones": ["use1-az1"]} for pool in POOLS]
     keys = {**SMALL, "workers": pools, "ingress": [WEB]}
     two = keys | {"zones": ["use1-az1", "use1-az2"]}
-    bring_to_life(account, **keys, protect=True)
+    start_cluster(account, **keys, protect=True)
     name = balancers(account)["internet-facing"]["DNSName"]
 
     assert up(account, **two, protect=True) == []
@@ -159,20 +166,20 @@ def test_a_zone_more_keeps_the_dns_name_and_a_zone_less_is_said_to_end_it(accoun
     (warning,) = account.warned("preview", **keys)
     assert f"{name} stops resolving" in warning and up(account, **keys) == [warning]
     assert balancers(account)["internet-facing"]["DNSName"] != name
-    assert ways_in(account) == {"internet-facing TCP 80": (8080, BOTH)}
+    assert listener_targets(account) == {"internet-facing TCP 80": (8080, BOTH)}
 
     delete_hooks(account.aws)
     account.warned("destroy", **keys)
-    assert ways_in(account) == {} and balancers(account) == {}
+    assert listener_targets(account) == {} and balancers(account) == {}
 
 
-def test_a_manager_may_move_targets_of_its_own_cluster_and_nobody_may_change_a_listener(
+def test_a_manager_may_register_only_its_clusters_targets_and_edit_no_listener(
     account: Account,
 ) -> None:
     up(account, ingress=[WEB], egress="endpoints")
     elb, calls = account.aws("elbv2"), NodeCalls(account.cloud)
     (manager,), (worker,) = (
-        calls.waiting(f"quorate-lab-{one}") for one in ("manager-use1-az1-1", "worker-front")
+        calls.waiting(f"quorate-lab-{group}") for group in ("manager-use1-az1-1", "worker-front")
     )
     (ours,) = elb.describe_target_groups()["TargetGroups"]
     (foreign,) = elb.create_target_group(
@@ -186,8 +193,8 @@ def test_a_manager_may_move_targets_of_its_own_cluster_and_nobody_may_change_a_l
 
     def allowed(instance: str, group: Any) -> list[bool]:
         target = {"TargetGroupArn": group["TargetGroupArn"], "Targets": [{"Id": worker}]}
-        verbs = ("register_targets", "describe_target_health", "deregister_targets")
-        return [not calls.denial(instance, f"elbv2.{verb}", **target) for verb in verbs]
+        operations = ("register_targets", "describe_target_health", "deregister_targets")
+        return [not calls.denial(instance, f"elbv2.{operation}", **target) for operation in operations]
 
     assert allowed(manager, ours) == [True, True, True]
     assert allowed(manager, foreign) == [False, True, False]
@@ -195,7 +202,7 @@ def test_a_manager_may_move_targets_of_its_own_cluster_and_nobody_may_change_a_l
     assert calls.denial(manager, "elbv2.delete_listener", ListenerArn=listener["ListenerArn"])
 
 
-def test_a_subnet_that_is_not_public_or_too_full_is_refused_for_a_load_balancer(account: Account) -> None:
+def test_a_private_or_full_subnet_is_refused_for_a_load_balancer(account: Account) -> None:
     vpc = ForeignVpc(account.aws("ec2"))
     vpc.with_nat_gateways()
     keys = {"managers": 3, "ingress": [WEB]}

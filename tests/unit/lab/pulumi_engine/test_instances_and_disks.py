@@ -1,4 +1,4 @@
-"""A stack that stands takes the keys about its instances by `up`, and its next instances have them."""
+"""`up` applies instance and disk settings to a deployed stack, and new instances use them."""
 
 from __future__ import annotations
 
@@ -23,23 +23,23 @@ SMALL = {"managers": 1, "survive": "none", "zones": ["use1-az1"], "workers": [{"
 
 def config(**keys: Any) -> dict[str, str]:
     return {
-        f"quorate__{key}": one if isinstance(one, str) else json.dumps(one)
-        for key, one in (SMALL | keys).items()
+        f"quorate__{key}": value if isinstance(value, str) else json.dumps(value)
+        for key, value in (SMALL | keys).items()
     }
 
 
 class Account:
-    """Looks at the stack's groups with boto3, and replaces their instances."""
+    """Inspects the stack's groups with boto3, and replaces their instances."""
 
     def __init__(self, boto: Callable[[str], Any]) -> None:
         self.boto, self.ec2, self.scaling = boto, boto("ec2"), boto("autoscaling")
 
     def group(self, name: str) -> dict[str, Any]:
-        answer = self.scaling.describe_auto_scaling_groups(AutoScalingGroupNames=[f"quorate-lab-{name}"])
-        return dict(answer["AutoScalingGroups"][0])
+        response = self.scaling.describe_auto_scaling_groups(AutoScalingGroupNames=[f"quorate-lab-{name}"])
+        return dict(response["AutoScalingGroups"][0])
 
     def instance(self, name: str, besides: str = "") -> dict[str, Any]:
-        """Returns the group's one instance, once it has that and `besides` has left."""
+        """Wait until the group has exactly one instance other than `besides`, and return it."""
 
         def alone() -> str:
             match self.group(name)["Instances"]:
@@ -51,15 +51,19 @@ class Account:
         return dict(self.ec2.describe_instances(InstanceIds=[id_])["Reservations"][0]["Instances"][0])
 
     def end_instance(self, name: str) -> str:
-        """Ends a group's instance; no node answers hooks here, so they go first."""
-        former = str(self.instance(name)["InstanceId"])
+        """Terminate a group's instance. Delete the hooks first, because no node exists to complete them."""
+        terminated = str(self.instance(name)["InstanceId"])
         delete_hooks(self.boto)
-        self.ec2.terminate_instances(InstanceIds=[former])
-        return former
+        self.ec2.terminate_instances(InstanceIds=[terminated])
+        return terminated
 
     def failures(self, name: str) -> list[str]:
-        answer = self.scaling.describe_scaling_activities(AutoScalingGroupName=f"quorate-lab-{name}")
-        return [one["StatusMessage"] for one in answer["Activities"] if one["StatusCode"] == "Failed"]
+        response = self.scaling.describe_scaling_activities(AutoScalingGroupName=f"quorate-lab-{name}")
+        return [
+            activity["StatusMessage"]
+            for activity in response["Activities"]
+            if activity["StatusCode"] == "Failed"
+        ]
 
     def disk(self, name: str) -> tuple[Any, ...]:
         (device,) = self.instance(name)["BlockDeviceMappings"]
@@ -69,10 +73,10 @@ class Account:
 
 def until(found: Callable[[], Any]) -> Any:
     deadline = time.monotonic() + 120
-    while not (answer := found()):
+    while not (result := found()):
         assert time.monotonic() < deadline
         time.sleep(0.05)
-    return answer
+    return result
 
 
 @pytest.fixture
@@ -82,7 +86,7 @@ def account(boto: Callable[[str], Any]) -> Account:
 
 @pytest.fixture
 def small(tmp_path: Path, cloud: Any, account: Account) -> Any:
-    """A stack that is not laid out yet, and is destroyed at the end."""
+    """A stack that is not provisioned yet, and is destroyed at the end."""
     stack = Stack(ROOT, tmp_path / "state.json", cloud)
     yield stack
     delete_hooks(account.boto)
@@ -90,10 +94,10 @@ def small(tmp_path: Path, cloud: Any, account: Account) -> Any:
     assert account.ec2.describe_placement_groups()["PlacementGroups"] == []
 
 
-def test_types_disks_and_groups_come_to_a_standing_stack_and_go_again_and_nothing_is_replaced(
+def test_instance_and_disk_keys_can_be_set_and_removed_without_replacements(
     small: Stack, account: Account
 ) -> None:
-    # given a stack at its defaults, and a security group of somebody's in its VPC
+    # given a stack with default settings, and another security group in its VPC
     ec2, vpc = account.ec2, small.run(**config()).up()["vpc"]
     usual = account.disk(SLOT)
     assert usual[:2] == (30, "gp3")
@@ -106,7 +110,7 @@ def test_types_disks_and_groups_come_to_a_standing_stack_and_go_again_and_nothin
         workers=[{"name": "plain", **POOL}, {"name": "own", **POOL, **own}],
     )
 
-    # when the keys are set, then nothing is replaced, and a refresh finds all as the program has it
+    # when the keys are set, then nothing is replaced, and a refresh finds no drift
     assert small.up(**wanted).keys() == {"create", "update"}
     assert small.run(**wanted).refresh() == []
     assert small.preview(**wanted) == {}
@@ -114,17 +118,20 @@ def test_types_disks_and_groups_come_to_a_standing_stack_and_go_again_and_nothin
     # and instances stay as they are, and the managers' group has its types, in order and on demand
     assert account.disk(SLOT) == account.disk("worker-plain") == usual
     policy = account.group(SLOT)["MixedInstancesPolicy"]
-    assert [one["InstanceType"] for one in policy["LaunchTemplate"]["Overrides"]] == ["m6i.large", "m5.large"]
+    assert [override["InstanceType"] for override in policy["LaunchTemplate"]["Overrides"]] == [
+        "m6i.large",
+        "m5.large",
+    ]
     assert policy["InstancesDistribution"]["OnDemandAllocationStrategy"] == "prioritized"
 
-    # and one pool alone has the security group, beside Quorate's
+    # and only one pool has the security group, in addition to Quorate's
     groups = [
-        {one["GroupId"] for one in account.instance(f"worker-{pool}")["SecurityGroups"]}
+        {group["GroupId"] for group in account.instance(f"worker-{pool}")["SecurityGroups"]}
         for pool in ("plain", "own")
     ]
     assert groups[1] == groups[0] | {database} != groups[0]
 
-    # and the next manager stands in the placement group, and no worker does
+    # and the next manager is in the placement group, but no worker is
     manager = account.instance(SLOT, besides=account.end_instance(SLOT))
     (racks,) = ec2.describe_placement_groups()["PlacementGroups"]
     assert (racks["Strategy"], racks["GroupName"]) == ("spread", manager["Placement"]["GroupName"])
@@ -136,7 +143,7 @@ def test_types_disks_and_groups_come_to_a_standing_stack_and_go_again_and_nothin
     assert account.disk(SLOT) == account.disk("worker-plain") == (50, "gp3", 4000, 250, True)
     assert account.disk("worker-own") == (200, "io2", 9000, None, True)
 
-    # when the keys go, then the placement group stays until its manager is replaced, and then goes
+    # when the keys are removed, then the placement group is deleted only after its manager is replaced
     with pytest.raises(QuorateError, match=r"InvalidPlacementGroup\.InUse"):
         small.up(**config())
     manager = account.instance(SLOT, besides=account.end_instance(SLOT))
@@ -146,7 +153,7 @@ def test_types_disks_and_groups_come_to_a_standing_stack_and_go_again_and_nothin
     ec2.delete_security_group(GroupId=database)
 
 
-def test_an_image_under_a_customer_key_boots_once_image_keys_names_the_key(
+def test_an_encrypted_image_boots_once_its_key_is_listed_in_image_keys(
     small: Stack, account: Account
 ) -> None:
     # given an image that was encrypted as Packer does it
@@ -164,7 +171,7 @@ def test_an_image_under_a_customer_key_boots_once_image_keys_names_the_key(
     assert small.up(**config(image=image, imageKeys=[key])) == {"create": [f"identity-image-{key[-36:]}"]}
     assert account.instance(SLOT)["ImageId"] == account.instance("worker-plain")["ImageId"] == image
 
-    # and the key is left as it was found
+    # and destroy leaves the key enabled and without grants
     delete_hooks(account.boto)
     small.destroy()
     assert kms.list_grants(KeyId=key)["Grants"] == []

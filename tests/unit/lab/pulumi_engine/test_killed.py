@@ -1,4 +1,4 @@
-"""Kills runs with SIGKILL at any step: the next one continues, and nothing is created twice or left."""
+"""Kills runs with SIGKILL at every step. The next run resumes, without duplicate or leaked resources."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ class Killer:
 
     def __init__(self, program: str, cloud: Cloud) -> None:
         self.state: Path | None = None
-        """The state of the stack that is run: another one for each test."""
+        """The state file of the current test's stack."""
         self._process = subprocess.Popen(
             [
                 sys.executable,
@@ -42,17 +42,17 @@ class Killer:
 
     def __call__(self, do: str, kill: int | None = None, **config: str) -> dict[str, Any]:
         assert self._process.stdin and self._process.stdout
-        order = {
+        request = {
             "do": do,
             "state": str(self.state),
             "kill": kill,
-            "config": {key.replace("__", ":"): each for key, each in config.items()},
+            "config": {key.replace("__", ":"): value for key, value in config.items()},
         }
-        self._process.stdin.write(json.dumps(order) + "\n")
+        self._process.stdin.write(json.dumps(request) + "\n")
         self._process.stdin.flush()
-        answer = json.loads(self._process.stdout.readline())
-        assert answer["error"] is None
-        return answer
+        reply = json.loads(self._process.stdout.readline())
+        assert reply["error"] is None
+        return reply
 
     def close(self) -> None:
         assert self._process.stdin
@@ -71,13 +71,13 @@ def killers(cloud: Cloud) -> Iterator[Callable[[str], Killer]]:
         return started[program]
 
     yield start
-    for each in started.values():
-        each.close()
+    for process in started.values():
+        process.close()
 
 
 @pytest.fixture
 def killer(tmp_path: Path, killers: Callable[[str], Killer]) -> Callable[[str], Killer]:
-    """Returns the process that runs a program, with a stack that nothing has run yet."""
+    """Return the process that runs a program, with an empty stack."""
 
     def start(program: str) -> Killer:
         found = killers(program)
@@ -87,26 +87,26 @@ def killer(tmp_path: Path, killers: Callable[[str], Killer]) -> Callable[[str], 
     return start
 
 
-# `make test` kills at every nineteenth step, `make test-all` at those between them. The number is odd, as
-# each call of AWS has a step before and one after it, and both shall be met.
+# By default every nineteenth step is tested; the part `kills` tests the rest. The number is odd so that
+# kills hit both the step before an AWS call and the step after one.
 ROUNDS = 19
 in_rounds = pytest.mark.parametrize(
     "first", [1, *(pytest.param(step, marks=pytest.mark.part("kills")) for step in range(2, ROUNDS + 1))]
 )
 
 
-def whole(inventory: Inventory) -> dict[str, int]:
-    """Counts resources without instances, which come and go by themselves."""
+def resource_counts(inventory: Inventory) -> dict[str, int]:
+    """Count resources except instances, which Auto Scaling launches and terminates asynchronously."""
     return {kind: count for kind, count in inventory().items() if kind != "instances"}
 
 
 @in_rounds
-def test_a_run_killed_at_any_step_is_completed_by_the_next_without_duplicates(
+def test_a_run_killed_at_any_step_is_resumed_without_duplicate_resources(
     killer: Callable[[str], Killer], inventory: Inventory, first: int
 ) -> None:
     run = killer("small")
     steps = run("up")["steps"]
-    expected = whole(inventory)
+    expected = resource_counts(inventory)
     run("destroy")
     assert inventory() == {}
     assert steps > 30
@@ -114,10 +114,10 @@ def test_a_run_killed_at_any_step_is_completed_by_the_next_without_duplicates(
     for step in range(first, steps + 1, ROUNDS):
         killed = run("up", kill=step)["killed"]
         run("up")
-        assert whole(inventory) == expected, f"after a kill at step {step}"
+        assert resource_counts(inventory) == expected, f"after a kill at step {step}"
         run("destroy")
         assert inventory() == {}, f"destroyed after a kill at step {step}"
-        # Threads take their steps in another order each time, so the last ones may not come.
+        # Threads run in a different order each time, so the last steps may not be reached.
         assert killed or step > steps * 0.7
 
 
@@ -156,13 +156,13 @@ def test_a_replacement_killed_at_any_step_ends_with_one_resource(
 ) -> None:
     run = killer("small")
     run("up")
-    expected = whole(inventory)
+    expected = resource_counts(inventory)
     steps = run("up", small__note="two")["steps"]
 
     for step, note in zip(range(first, steps, ROUNDS), cycle(("three", "two"))):
         run("up", kill=step, small__note=note)
         run("up", small__note=note)
-        assert whole(inventory) == expected, f"after a kill at step {step} of a replacement"
+        assert resource_counts(inventory) == expected, f"after a kill at step {step} of a replacement"
     run("destroy")
     assert inventory() == {}
 
@@ -173,13 +173,13 @@ def test_a_stack_of_every_type_is_completed_after_repeated_kills(
 ) -> None:
     run = killer("everything")
     run("up")
-    expected = whole(inventory)
+    expected = resource_counts(inventory)
     run("destroy")
     chance = random.Random(2377)
 
     for do, left in (("up", expected), ("destroy", {})):
-        kills = 0  # a run that is always killed in its first steps never ends: each lives a little longer
+        kills = 0  # each run lasts a little longer, or the stack might never be completed
         while run(do, kill=chance.randint(4, 30) + 2 * kills)["killed"]:
             kills += 1
         assert kills > 3, "too few kills to say anything"
-        assert whole(inventory) == left
+        assert resource_counts(inventory) == left

@@ -1,4 +1,4 @@
-"""Tests that deletes follow the dependencies, and what is independent runs in parallel."""
+"""Deletes follow the dependency order, and independent operations run in parallel."""
 
 from __future__ import annotations
 
@@ -17,69 +17,69 @@ def resource(name: str, *needs: str, parent: str = "") -> Resource:
 def test_a_resource_is_deleted_after_its_dependents() -> None:
     vpc = resource("vpc")
     chain = [vpc, resource("subnet", "vpc"), resource("group", "subnet"), resource("rule", "vpc")]
-    gone: list[str] = []
+    deleted: list[str] = []
     lock = threading.Lock()
 
-    def delete(each: Resource) -> bool:
+    def delete(item: Resource) -> bool:
         with lock:
-            standing = {other.urn for other in chain if each.urn in other.needs}
-            assert standing <= set(gone)
-            gone.append(each.urn)
+            dependent_urns = {other.urn for other in chain if item.urn in other.needs}
+            assert dependent_urns <= set(deleted)
+            deleted.append(item.urn)
         return True
 
     delete_all(chain, delete, lambda: False)
-    assert sorted(gone) == ["group", "rule", "subnet", "vpc"]
+    assert sorted(deleted) == ["group", "rule", "subnet", "vpc"]
 
 
 def test_a_child_is_deleted_before_its_parent() -> None:
-    gone: list[str] = []
+    deleted: list[str] = []
     parts = [resource("component"), resource("child", parent="component")]
-    delete_all(parts, lambda each: gone.append(each.urn) is None, lambda: False)
-    assert gone == ["child", "component"]
+    delete_all(parts, lambda item: deleted.append(item.urn) is None, lambda: False)
+    assert deleted == ["child", "component"]
 
 
 def test_independent_resources_are_deleted_in_parallel() -> None:
-    # Each waits for all the others: one after the other they would never end.
+    # Each delete waits for all the others, so sequential deletes would deadlock.
     together = threading.Barrier(7)
 
-    def delete(each: Resource) -> bool:
+    def delete(item: Resource) -> bool:
         together.wait(timeout=60)
         return True
 
     delete_all([resource(f"slot-{n}") for n in range(7)], delete, lambda: False)
 
 
-def test_a_failed_delete_holds_its_dependencies_and_nothing_else() -> None:
-    gone: list[str] = []
+def test_a_failed_delete_blocks_only_the_deletion_of_its_dependencies() -> None:
+    deleted: list[str] = []
 
-    def delete(each: Resource) -> bool:
-        gone.append(each.urn)
-        return each.urn != "stuck"
+    def delete(item: Resource) -> bool:
+        deleted.append(item.urn)
+        return item.urn != "stuck"
 
     delete_all([resource("vpc"), resource("stuck", "vpc"), resource("key")], delete, lambda: False)
-    assert sorted(gone) == ["key", "stuck"]
+    assert sorted(deleted) == ["key", "stuck"]
 
 
-def test_nothing_begins_after_a_halt() -> None:
-    gone: list[str] = []
+def test_no_delete_starts_after_a_halt() -> None:
+    deleted: list[str] = []
     delete_all(
         [resource("vpc"), resource("subnet", "vpc")],
-        lambda each: gone.append(each.urn) is None,
-        lambda: bool(gone),
+        lambda item: deleted.append(item.urn) is None,
+        lambda: bool(deleted),
     )
-    assert gone == ["subnet"]
+    assert deleted == ["subnet"]
 
 
 def test_a_replaced_resource_is_deleted_before_its_dependencies() -> None:
     old_vpc, old_subnet = resource("vpc"), resource("subnet", "vpc")
-    gone: list[str] = []
-    delete_all([old_vpc, old_subnet], lambda each: gone.append(each.urn) is None, lambda: False)
-    assert gone == ["subnet", "vpc"]
+    deleted: list[str] = []
+    delete_all([old_vpc, old_subnet], lambda item: deleted.append(item.urn) is None, lambda: False)
+    assert deleted == ["subnet", "vpc"]
 
 
 def test_indirect_dependents_are_found() -> None:
     parts = [resource("a"), resource("b", "a"), resource("c", "b"), resource("d")]
-    assert [each.urn for each in dependents(parts, "a")] == ["b", "c"]
+    assert [item.urn for item in dependents(parts, "a")] == ["b", "c"]
 
 
 def test_independent_resources_are_created_in_parallel(
@@ -87,7 +87,7 @@ def test_independent_resources_are_created_in_parallel(
 ) -> None:
     stack = written("\n".join(f'aws.ec2.Eip("ip-{n}", domain="vpc")' for n in range(8)))
     stack.up()
-    stages = [each.stage.value for each in stack.events if each.custom]
-    # Had they come one after the other, each would have ended before the next began.
+    stages = [event.stage.value for event in stack.events if event.custom]
+    # Sequential creates would each finish before the next one starts.
     assert stages != ["begun", "done"] * 8
     assert len(boto("ec2").describe_addresses()["Addresses"]) == 8

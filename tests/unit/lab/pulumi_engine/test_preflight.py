@@ -1,4 +1,4 @@
-"""Preflight against a lab that is made to lack each thing in turn: it is said, and nothing is created."""
+"""Preflight reports each missing prerequisite in the account, and no resource is created."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from .conftest import Stack
 IPS, ON_DEMAND, SPOT = "L-0263D0A3", "L-1216C47A", "L-34B43A08"
 WITH_OLD_ZONE = ["use1-az1", "use1-az2", "use1-az3"]
 SMALLEST = {"managers": 1, "survive": "none", "zones": ["use1-az1"]}
-QUESTIONS = {
+LOOKUPS = {
     "ec2:DescribeInstanceTypeOfferings": "instance types",
     "ec2:DescribeImages": "images",
     "iam:GetRole": "Auto Scaling's role",
@@ -60,7 +60,7 @@ def delete_role(account: Account) -> None:
 # Zones
 
 
-def test_a_zone_without_the_managers_type_or_any_of_a_pool_is_refused_with_those_that_have_it(
+def test_a_zone_without_the_instance_types_is_refused_with_alternatives(
     account: Account,
 ) -> None:
     managers, workers = account.refused(zones=WITH_OLD_ZONE)
@@ -72,13 +72,13 @@ def test_a_zone_without_the_managers_type_or_any_of_a_pool_is_refused_with_those
     )
 
 
-def test_one_type_of_a_pool_is_enough_and_a_zone_needs_only_what_is_placed_there(account: Account) -> None:
+def test_a_zone_needs_only_one_instance_type_of_each_pool_that_uses_it(account: Account) -> None:
     workers = [*pool("t3.small", "t2.small"), *pool("t3.small", name="other", zones=["use1-az1"])]
 
     assert account.warned(zones=WITH_OLD_ZONE, layout=[1, 0, 0], survive="none", workers=workers) == []
 
 
-def test_one_type_of_the_managers_is_enough_and_none_is_refused(account: Account) -> None:
+def test_a_manager_zone_must_offer_at_least_one_of_the_manager_types(account: Account) -> None:
     old = {**SMALLEST, "zones": ["use1-az3"], "workers": []}
 
     assert account.warned(**old, managerInstanceTypes=["t3.small", "t2.small"]) == []
@@ -86,13 +86,13 @@ def test_one_type_of_the_managers_is_enough_and_none_is_refused(account: Account
     assert line.startswith('quorate:managerInstanceTypes = ["t3.small", "t3a.small"]: must have a type')
 
 
-def test_a_type_that_the_region_lacks_beside_one_that_it_has_is_a_warning(account: Account) -> None:
+def test_an_instance_type_that_the_region_lacks_is_a_warning_if_another_exists(account: Account) -> None:
     (line,) = account.warned(**SMALLEST, workers=pool("t3.small", "t3.smal"))
 
     assert line.startswith("quorate:workers[0].instanceTypes[1] = t3.smal: is not offered in us-east-1")
 
 
-def test_a_zone_without_nat_gateways_is_refused_unless_nodes_go_by_endpoints(account: Account) -> None:
+def test_a_zone_without_nat_gateways_is_refused_unless_egress_uses_endpoints(account: Account) -> None:
     image = register(account, "ap-northeast-1")
     tokyo = {"region": "ap-northeast-1", "zones": ["apne1-az1", "apne1-az3"], "image": image, "workers": []}
     keys = {**tokyo, "layout": [1, 0], "survive": "none"}
@@ -101,7 +101,7 @@ def test_a_zone_without_nat_gateways_is_refused_unless_nodes_go_by_endpoints(acc
 
     assert line.startswith("quorate:zones[1] = apne1-az3: must support NAT gateways with egress: per-zone; ")
     assert account.warned(**keys, egress="endpoints") == []
-    # as it would go without preflight
+    # Without preflight, AWS would reject the gateway.
     assert "NotAvailableInZone" in " ".join(account.run("up", **keys, preflight="warn").errors)
 
 
@@ -143,16 +143,16 @@ BAD_IMAGES: dict[str, tuple[Callable[[Account], str], str]] = {
 }
 
 
-@pytest.mark.parametrize(("make", "words"), BAD_IMAGES.values(), ids=BAD_IMAGES)
+@pytest.mark.parametrize(("make", "message"), BAD_IMAGES.values(), ids=BAD_IMAGES)
 def test_an_image_that_no_node_could_boot_is_refused(
-    account: Account, make: Callable[[Account], str], words: str
+    account: Account, make: Callable[[Account], str], message: str
 ) -> None:
     image = make(account)
 
     managers, workers = account.refused(image=image, workerImage=image)
 
-    assert managers.startswith(f"quorate:image = {image}: ") and words in managers
-    assert workers.startswith(f"quorate:workerImage = {image}: ") and words in workers
+    assert managers.startswith(f"quorate:image = {image}: ") and message in managers
+    assert workers.startswith(f"quorate:workerImage = {image}: ") and message in workers
     assert "a-password" not in managers
 
 
@@ -180,7 +180,7 @@ def launch_manager(account: Account, image: str) -> str:
     return str(launched["Instances"][0]["InstanceId"])
 
 
-def test_an_image_with_an_older_major_engine_than_every_manager_is_refused(account: Account) -> None:
+def test_an_image_with_an_older_major_engine_than_all_managers_is_refused(account: Account) -> None:
     keys = {**SMALLEST, "workers": [], "cluster": "shop"}
     old, current = tagged(account, "20.10.24+dfsg1-1"), tagged(account, "26.1.5+dfsg1-9")
     account.aws("ec2").stop_instances(InstanceIds=[launch_manager(account, current)])
@@ -197,7 +197,7 @@ def test_an_image_with_an_older_major_engine_than_every_manager_is_refused(accou
 # The role and quotas
 
 
-def test_an_account_without_auto_scalings_role_is_refused_until_the_named_command_has_run(
+def test_a_missing_auto_scaling_role_is_refused_with_the_command_to_create_it(
     account: Account,
 ) -> None:
     delete_role(account)
@@ -210,10 +210,10 @@ def test_an_account_without_auto_scalings_role_is_refused_until_the_named_comman
     assert account.warned(**SMALLEST) == []
 
 
-def test_quotas_below_what_the_cluster_starts_with_are_refused_and_below_its_growth_are_warned_of(
+def test_a_quota_below_the_initial_size_is_refused_and_below_the_maximum_warns(
     account: Account,
 ) -> None:
-    """Five managers and three workers of t3.small have two vCPUs each; there may be six and six."""
+    """Five managers and three workers have two vCPUs each, and can grow to six of each."""
     set_quota(account, IPS, 2)
     set_quota(account, ON_DEMAND, 15)
     addresses, vcpus = account.refused()
@@ -227,7 +227,7 @@ def test_quotas_below_what_the_cluster_starts_with_are_refused_and_below_its_gro
     assert "should be at least 24" in warning
 
 
-def test_spot_instances_and_gpus_have_quotas_of_their_own_which_may_never_have_been_changed(
+def test_spot_and_gpu_instances_are_checked_against_their_own_quotas(
     account: Account,
 ) -> None:
     set_quota(account, SPOT, 3)
@@ -242,7 +242,7 @@ def test_spot_instances_and_gpus_have_quotas_of_their_own_which_may_never_have_b
     )
 
 
-def test_a_quota_that_the_service_does_not_know_has_its_documented_default(account: Account) -> None:
+def test_a_quota_that_service_quotas_does_not_list_uses_its_documented_default(account: Account) -> None:
     account.cloud.faults.add(Fault("error", "servicequotas:*", code="NoSuchResourceException", status=400))
 
     (line,) = account.refused()
@@ -252,7 +252,7 @@ def test_a_quota_that_the_service_does_not_know_has_its_documented_default(accou
     )
 
 
-# Answers that do not come, and all of it together
+# Failed lookups, and several problems at once
 
 
 def lack_everything(account: Account) -> dict[str, Any]:
@@ -261,8 +261,8 @@ def lack_everything(account: Account) -> dict[str, Any]:
     return {**SMALLEST, "zones": ["use1-az3"], "image": "ami-00000000", "workers": []}
 
 
-@pytest.mark.parametrize("denied", QUESTIONS)
-def test_a_question_that_is_denied_is_a_warning_and_the_others_still_count(
+@pytest.mark.parametrize("denied", LOOKUPS)
+def test_a_denied_preflight_lookup_is_a_warning_and_other_checks_still_apply(
     account: Account, denied: str
 ) -> None:
     keys = lack_everything(account)
@@ -270,15 +270,15 @@ def test_a_question_that_is_denied_is_a_warning_and_the_others_still_count(
 
     outcome = account.run("up", **keys)
 
-    assert len(outcome.errors) == len(QUESTIONS) - 1
+    assert len(outcome.errors) == len(LOOKUPS) - 1
     (warning,) = outcome.warnings
-    assert f"could not check {QUESTIONS[denied]} (" in warning and "not authorized" in warning
+    assert f"could not check {LOOKUPS[denied]} (" in warning and "not authorized" in warning
 
 
 @pytest.mark.parametrize("kind", ["denied", "error", "throttle", "cut"])
-def test_without_any_answer_there_is_one_warning_and_no_refusal(account: Account, kind: str) -> None:
+def test_preflight_warns_once_and_continues_if_every_lookup_fails(account: Account, kind: str) -> None:
     keys = lack_everything(account)
-    for action in QUESTIONS:
+    for action in LOOKUPS:
         if kind == "denied":
             account.deny(action)
         else:
@@ -289,7 +289,7 @@ def test_without_any_answer_there_is_one_warning_and_no_refusal(account: Account
     assert "could not check Auto Scaling's role, images, instance types, quotas (" in warning
 
 
-def test_all_that_is_lacking_is_said_at_once_and_by_setting_as_warnings(account: Account) -> None:
+def test_preflight_reports_all_problems_at_once_or_as_warnings_if_set_to_warn(account: Account) -> None:
     keys = lack_everything(account)
 
     lines = account.refused(**keys)
@@ -298,11 +298,11 @@ def test_all_that_is_lacking_is_said_at_once_and_by_setting_as_warnings(account:
     assert sorted(account.warned(**keys, preflight="warn")) == sorted(lines)
 
 
-def test_the_labs_own_stack_passes_without_a_word(account: Account) -> None:
+def test_the_lab_stack_passes_preflight_without_warnings(account: Account) -> None:
     assert account.warned() == []
 
 
-def test_the_example_is_laid_out_where_readmes_build_leaves_its_images(account: Account) -> None:
+def test_the_example_stack_finds_images_in_the_default_build_region(account: Account) -> None:
     """The images are published as `scripts/build-image publish --stack` does, in the region of the build."""
     variables = (ROOT / "images/packer/vars/region.pkrvars.hcl").read_text()
     (built_in,) = re.findall(r'^region *= "(.+)"', variables, re.MULTILINE)
@@ -317,13 +317,13 @@ def test_the_example_is_laid_out_where_readmes_build_leaves_its_images(account: 
     before = sum(account.cloud.calls().values())
     assert account.warned(**keys) == []
 
-    # Beside preflight a preview asks for zones, the caller, the plan and the label of each image.
-    asked = sum(account.cloud.calls().values()) - before - 5
-    assert asked <= len(keys["zones"]) + len(keys["workers"]) + len(keys["managerInstanceTypes"]) + 8
+    # Besides preflight, a preview looks up the zones, the caller, the plan and each image's label.
+    lookups = sum(account.cloud.calls().values()) - before - 5
+    assert lookups <= len(keys["zones"]) + len(keys["workers"]) + len(keys["managerInstanceTypes"]) + 8
 
 
-def test_the_questions_are_asked_side_by_side(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """None of the five is answered before all are asked."""
+def test_preflight_lookups_run_concurrently(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """None of the five lookups returns until all have started."""
     together, invoke = Barrier(5, timeout=60), Provider.invoke
 
     def waiting(provider: Provider, token: str, arguments: Any) -> Any:
@@ -338,7 +338,7 @@ def test_the_questions_are_asked_side_by_side(tmp_path: Path, monkeypatch: pytes
     assert "AWSServiceRoleForAutoScaling" in line and not together.broken
 
 
-def test_an_answer_that_the_program_cannot_do_without_stays_unknown(tmp_path: Path) -> None:
+def test_a_failed_account_id_lookup_stops_the_program_before_any_change(tmp_path: Path) -> None:
     with new_account(tmp_path, "in process") as account:
         account.cloud.faults.add(Fault("error", "sts:GetCallerIdentity"))
         with pytest.raises(Unknown, match="the account ID"):

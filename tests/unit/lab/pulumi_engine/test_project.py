@@ -37,7 +37,7 @@ def config(project: Path, stack: str, given: str = "", **overrides: str) -> dict
     if given:
         (project / f"Pulumi.{stack}.yaml").write_text(given)
     return Project.read(project).configuration(
-        stack, {f"test:{key}": each for key, each in overrides.items()}
+        stack, {f"test:{key}": value for key, value in overrides.items()}
     )
 
 
@@ -69,7 +69,7 @@ def test_the_program_is_in_the_main_directory(project: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("given", "said"),
+    ("given", "message"),
     [
         ("config: {test:managers: many}", "test:managers: invalid value many, expected type integer"),
         ("config: {test:zones: one}", "test:zones: invalid value one, expected type array"),
@@ -78,8 +78,8 @@ def test_the_program_is_in_the_main_directory(project: Path) -> None:
         ("just text", "expected a map"),
     ],
 )
-def test_an_unusable_file_is_reported_in_one_line(project: Path, given: str, said: str) -> None:
-    with pytest.raises(UsageError, match=said) as caught:
+def test_an_unusable_file_is_reported_in_one_line(project: Path, given: str, message: str) -> None:
+    with pytest.raises(UsageError, match=message) as caught:
         config(project, "lab", given)
     assert "\n" not in str(caught.value)
 

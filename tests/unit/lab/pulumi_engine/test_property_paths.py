@@ -19,7 +19,7 @@ from quorate_lab.pulumi_engine.property_paths import ignoring, parse, touches
         ("*", ("*",)),
     ],
 )
-def test_a_path_has_steps(path: str, steps: tuple[str | int, ...]) -> None:
+def test_a_property_path_is_parsed_into_keys_and_indexes(path: str, steps: tuple[str | int, ...]) -> None:
     assert parse(path) == steps
 
 
@@ -47,12 +47,12 @@ def test_an_ignored_property_has_its_old_value(paths: tuple[str, ...], expected:
     assert new == {"size": 2, "tags": {"a": "new", "b": "new"}}
 
 
-def test_items_of_a_list_are_ignored_one_by_one() -> None:
+def test_a_wildcard_ignores_a_property_of_each_list_item() -> None:
     assert ignoring({"r": [{"c": 1}, {"c": 2}]}, {"r": [{"c": 0}]}, ("r[*].c",)) == {
         "r": [{"c": 0}, {"c": 2}]
     }
 
 
-def test_a_path_touches_the_property_that_it_begins_with() -> None:
+def test_a_property_path_matches_the_top_level_property_that_it_starts_with() -> None:
     assert touches(("tags.Name",), ("tags", "size")) == {"tags"}
     assert touches(("*",), ("tags", "size")) == {"tags", "size"}

@@ -1,4 +1,4 @@
-"""A stack's nodes boot the image that is published for the stack, and none that is published for others."""
+"""A stack's nodes boot the image that is published for that stack, not images for other stacks."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ ROOT = Path(__file__).resolve().parents[4]
 PARAMETER = "/quorate/images/node"
 
 
-def test_a_stack_keeps_its_image_until_another_one_is_published_for_it(
+def test_a_stack_keeps_its_image_until_another_is_published_for_it(
     tmp_path: Path, cloud: Cloud, boto: Callable[[str], Any]
 ) -> None:
     ssm, ec2 = boto("ssm"), boto("ec2")
@@ -26,11 +26,13 @@ def test_a_stack_keeps_its_image_until_another_one_is_published_for_it(
         listed = ec2.describe_launch_templates()["LaunchTemplates"]
         versions = (
             ec2.describe_launch_template_versions(
-                LaunchTemplateId=one["LaunchTemplateId"], Versions=["$Latest"]
+                LaunchTemplateId=template["LaunchTemplateId"], Versions=["$Latest"]
             )
-            for one in listed
+            for template in listed
         )
-        return {one["LaunchTemplateVersions"][0]["LaunchTemplateData"]["ImageId"] for one in versions}
+        return {
+            response["LaunchTemplateVersions"][0]["LaunchTemplateData"]["ImageId"] for response in versions
+        }
 
     stack = Stack(ROOT, tmp_path / "state.json", cloud)
     smallest = {"quorate__managers": "1", "quorate__survive": "none", "quorate__zones": '["use1-az1"]'}

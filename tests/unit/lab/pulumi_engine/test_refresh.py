@@ -1,4 +1,4 @@
-"""After a refresh the program finds what a living cluster has written, and the next `up` changes nothing."""
+"""A refresh imports what a running cluster has written, and the next `up` changes nothing."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ ROOT = Path(__file__).resolve().parents[4]
 def changed_later(
     tmp_path_factory: pytest.TempPathFactory, cloud: Any, boto: Callable[[str], Any]
 ) -> dict[str, list[str]]:
-    """Returns what two runs after as many refreshes have changed, by resource type."""
+    """Run refresh and `up` twice, and return the changes by resource type."""
     stack = Stack(ROOT, tmp_path_factory.mktemp("refreshed") / "state.json", cloud)
     config = with_every_type(boto)
     stack.up(**config)
@@ -32,15 +32,15 @@ def changed_later(
         stack.run().refresh()
         run = stack.run(**config)
         run.up()
-        for each in run.changes:
-            found.setdefault(each.type, [])
-            if each.action is not Action.SAME:
-                found[each.type].append(f"{time}: {each.action} {each.name} {each.properties}")
+        for change in run.changes:
+            found.setdefault(change.type, [])
+            if change.action is not Action.SAME:
+                found[change.type].append(f"{time}: {change.action} {change.name} {change.properties}")
     return found
 
 
 @pytest.mark.parametrize("kind", ROWS)
-def test_an_up_after_a_refresh_of_a_living_cluster_changes_no_resource(
+def test_up_after_refreshing_a_running_cluster_changes_no_resource(
     changed_later: dict[str, list[str]], kind: str
 ) -> None:
     assert changed_later[kind] == []

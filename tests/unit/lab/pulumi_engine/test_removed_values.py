@@ -1,4 +1,4 @@
-"""A value that leaves the configuration also leaves AWS, although the provider tends to keep it."""
+"""A value that is removed from the configuration is removed from AWS, although providers tend to keep it."""
 
 from unittest.mock import patch
 
@@ -36,7 +36,7 @@ def test_new_nodes_lose_the_iops_and_throughput_of_a_previous_disk(small, sessio
     small.up(**config(disk={"type": "gp2"}))
 
     # The old and the new template are both at version 1.
-    assert [one.id for one in outdated(PoolGroup("quorate-lab", session, "plain"))] == [worker]
+    assert [instance.id for instance in outdated(PoolGroup("quorate-lab", session, "plain"))] == [worker]
     account.instance(SLOT, besides=account.end_instance(SLOT))
     assert account.disk(SLOT)[:2] == (30, "gp2")
     assert small.preview(**config(disk={"type": "gp2"})) == {}
@@ -45,7 +45,11 @@ def test_new_nodes_lose_the_iops_and_throughput_of_a_previous_disk(small, sessio
 def test_removing_a_warm_pool_does_not_wait_for_its_termination_hooks(small, session):
     account, pool = Account(session.client), {"name": "plain", **POOL, "max": 2}
     small.up(**config(workers=[pool | {"warm": 1}]))
-    until(lambda: [one for one in small.cloud.instances() if "Warmed" in (one.lifecycle_state or "")])
+    until(
+        lambda: [
+            instance for instance in small.cloud.instances() if "Warmed" in (instance.lifecycle_state or "")
+        ]
+    )
 
     with patch.object(Group, "update_seconds", 5):
         small.up(**config(workers=[pool]))
@@ -55,7 +59,7 @@ def test_removing_a_warm_pool_does_not_wait_for_its_termination_hooks(small, ses
 
 @pytest.mark.part("ingress")
 @pytest.mark.parametrize("added", [["use1-az4"], ["use1-az4", "use1-az5"]])
-def test_a_load_balancer_that_loses_a_zone_is_replaced_in_both_preview_and_update(small, added):
+def test_a_load_balancer_that_loses_a_zone_is_replaced_in_preview_and_update(small, added):
     keys = {"ingress": [{"name": "web", "port": 80}], "workers": [{"name": "plain", **POOL, "min": 0}]}
     small.up(**config(**keys, zones=["use1-az1", "use1-az2"]))
     moved = config(**keys, zones=["use1-az1", *added])

@@ -14,15 +14,15 @@ VPC = 'vpc = aws.ec2.Vpc("net", cidr_block="10.1.0.0/16")\n'
 
 
 def order(stack: Any) -> list[str]:
-    """Lists the steps of the last run in the order in which they ended."""
+    """List the steps of the last run in the order in which they finished."""
     return [
-        f"{each.action} {each.name}"
-        for each in stack.events
-        if each.stage is Stage.DONE and each.custom and each.action != "same"
+        f"{event.action} {event.name}"
+        for event in stack.events
+        if event.stage is Stage.DONE and event.custom and event.action != "same"
     ]
 
 
-def test_without_a_given_name_the_replacement_is_created_first(
+def test_an_unnamed_resource_is_replaced_by_creating_the_new_one_first(
     written: Callable[[str], Any], boto: Callable[[str], Any]
 ) -> None:
     stack = written('aws.ec2.Vpc("net", cidr_block="10.1.0.0/16")')
@@ -35,11 +35,11 @@ def test_without_a_given_name_the_replacement_is_created_first(
     assert stack.up() == {"replace": ["net"]}
 
     assert order(stack) == ["replace net", "delete net"]
-    cidrs = [each["CidrBlock"] for each in boto("ec2").describe_vpcs()["Vpcs"] if not each["IsDefault"]]
+    cidrs = [vpc["CidrBlock"] for vpc in boto("ec2").describe_vpcs()["Vpcs"] if not vpc["IsDefault"]]
     assert cidrs == ["10.2.0.0/16"]
 
 
-def test_with_a_given_name_the_old_resource_and_its_dependents_are_deleted_first(
+def test_a_named_resource_and_its_dependents_are_deleted_before_replacement(
     written: Callable[[str], Any], boto: Callable[[str], Any]
 ) -> None:
     program = (
@@ -59,7 +59,7 @@ aws.ec2.Eip("beside", domain="vpc", opts=pulumi.ResourceOptions(depends_on=[grou
     stack.events.clear()
     assert stack.up() == planned == {"replace": ["node", "rule"]}
 
-    # The rule's group is an input of it that makes a new one; the address only comes after the group.
+    # A new group forces a new rule, because it is an input. The address only has an ordering dependency.
     assert order(stack) == ["delete rule", "delete node", "replace node", "replace rule"]
     (group,) = [
         g for g in boto("ec2").describe_security_groups()["SecurityGroups"] if g["GroupName"] == "node"
@@ -80,7 +80,7 @@ def test_the_program_can_choose_the_order_of_a_replacement(written: Callable[[st
     assert order(stack) == ["delete net", "replace net"]
 
 
-def test_replace_on_changes_replaces(written: Callable[[str], Any]) -> None:
+def test_replace_on_changes_turns_an_update_into_a_replacement(written: Callable[[str], Any]) -> None:
     program = """
         aws.ec2.Eip("ip", tags={{"a": "{tag}"}}, opts=pulumi.ResourceOptions(replace_on_changes=["tags"]))
     """
@@ -107,13 +107,13 @@ def test_a_protected_resource_is_neither_replaced_nor_deleted(
         stack.up()
     with pytest.raises(QuorateError, match=r"net.*protected"):
         stack.destroy()
-    assert [each for each in boto("ec2").describe_vpcs()["Vpcs"] if not each["IsDefault"]]
+    assert [vpc for vpc in boto("ec2").describe_vpcs()["Vpcs"] if not vpc["IsDefault"]]
 
     stack.write(protected.replace("True", "False"))
     stack.up()
 
 
-def test_a_retained_resource_is_removed_from_the_state_alone(
+def test_a_retained_resource_is_removed_only_from_the_state(
     written: Callable[[str], Any], boto: Callable[[str], Any]
 ) -> None:
     stack = written('aws.ec2.Eip("ip", opts=pulumi.ResourceOptions(retain_on_delete=True))')
@@ -125,7 +125,7 @@ def test_a_retained_resource_is_removed_from_the_state_alone(
     boto("ec2").release_address(AllocationId=left["AllocationId"])
 
 
-def test_a_change_of_dependencies_alone_orders_the_next_deletes(written: Callable[[str], Any]) -> None:
+def test_a_dependency_change_is_saved_and_orders_later_deletes(written: Callable[[str], Any]) -> None:
     program = VPC + 'aws.ec2.Eip("ip", opts=pulumi.ResourceOptions({more}))'
     stack = written(program.format(more=""))
     stack.up()
@@ -153,6 +153,8 @@ def test_a_resource_is_replaced_with_its_network(
 
     assert stack.up() == {"replace": ["a", "a", "net", "private"]}
     subnets = [
-        each for each in boto("ec2").describe_subnets()["Subnets"] if each["CidrBlock"].startswith("10.")
+        subnet
+        for subnet in boto("ec2").describe_subnets()["Subnets"]
+        if subnet["CidrBlock"].startswith("10.")
     ]
-    assert [each["CidrBlock"] for each in subnets] == ["10.2.1.0/24"]
+    assert [subnet["CidrBlock"] for subnet in subnets] == ["10.2.1.0/24"]

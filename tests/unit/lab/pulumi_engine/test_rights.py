@@ -1,6 +1,6 @@
-"""Two clusters in one account, laid out by the program: the lab's judge says what each node may do.
+"""The IAM permissions of each node, with two clusters in one account.
 
-The name of one begins like a pool of the other. `prod` has endpoints, its neighbour a NAT gateway.
+One cluster's name starts like a pool of the other. `prod` uses endpoints, and its neighbour a NAT gateway.
 """
 
 from __future__ import annotations
@@ -41,9 +41,12 @@ class Account:
 
 @pytest.fixture(scope="module")
 def account(tmp_path_factory: pytest.TempPathFactory, cloud: Any, boto: Boto) -> Account:
-    further = managed_policy(boto, "further", "ec2:DescribeVpcs", "ec2:DescribeSubnets")
+    extra_policy = managed_policy(boto, "further", "ec2:DescribeVpcs", "ec2:DescribeSubnets")
     needed = ("autoscaling:*", "dynamodb:*", "kms:*", "ssm:*", "ec2:DescribeInstances", "ec2:DescribeVpcs")
-    pools = [{"name": "web", **POOL, "workerPolicies": [further]}, {"name": "spot", **POOL, "spot": True}]
+    pools = [
+        {"name": "web", **POOL, "workerPolicies": [extra_policy]},
+        {"name": "spot", **POOL, "spot": True},
+    ]
     config = SMALL | {
         "quorate__cluster": PROD,
         "quorate__egress": "endpoints",
@@ -58,7 +61,7 @@ def account(tmp_path_factory: pytest.TempPathFactory, cloud: Any, boto: Boto) ->
         **SMALL,
         quorate__cluster=NEIGHBOUR,
         quorate__workers=json.dumps([{"name": "web", **POOL}]),
-        quorate__managerPolicies=json.dumps([further]),
+        quorate__managerPolicies=json.dumps([extra_policy]),
     )
     calls = NodeCalls(cloud)
     return Account(
@@ -67,7 +70,7 @@ def account(tmp_path_factory: pytest.TempPathFactory, cloud: Any, boto: Boto) ->
 
 
 def on_a_node(group: str, instance: str) -> dict[str, dict[str, Any]]:
-    """Returns the calls that decide on an instance's life, with arguments that would do it no harm."""
+    """Return the lifecycle and health calls for an instance, with harmless arguments."""
     hook = {"AutoScalingGroupName": group, "InstanceId": instance, "LifecycleHookName": "quorate-termination"}
     return {
         "autoscaling.complete_lifecycle_action": {**hook, "LifecycleActionResult": "CONTINUE"},
@@ -85,7 +88,7 @@ def on_a_cluster(cluster: str) -> dict[str, dict[str, Any]]:
 
 
 @pytest.mark.parametrize("group", CLUSTER_OF)
-def test_a_worker_answers_its_own_pool_s_hooks_and_a_manager_its_own_cluster_s(
+def test_workers_complete_only_their_pools_hooks_and_managers_their_clusters(
     account: Account, group: str
 ) -> None:
     allowed = {
@@ -104,14 +107,16 @@ def test_a_worker_answers_its_own_pool_s_hooks_and_a_manager_its_own_cluster_s(
 
 
 @pytest.mark.parametrize("group", CLUSTER_OF)
-def test_no_node_ends_an_instance_of_another_group_or_writes_its_report(account: Account, group: str) -> None:
+def test_no_node_may_terminate_another_groups_instance_or_write_its_report(
+    account: Account, group: str
+) -> None:
     denial, caller = account.calls.denial, account.nodes[group]
 
     for target, instance in account.nodes.items():
         report = {"id": {"S": f"report#arn:aws:ec2:us-east-1:123456789012:instance/{instance}"}}
         denied = denial(caller, "dynamodb.put_item", TableName=CLUSTER_OF[target], Item=report)
         assert bool(denied) == (target != group), target
-        # Managers terminate workers of their own cluster; test_autoscale_rights.py covers that.
+        # Managers terminate workers of their own cluster; test_autoscale_permissions.py covers that.
         manages = group in {SLOT, OTHER_SLOT} and CLUSTER_OF[target] == CLUSTER_OF[group]
         if target != group and not manages:
             ending = {"InstanceId": instance, "ShouldDecrementDesiredCapacity": False}
@@ -119,7 +124,7 @@ def test_no_node_ends_an_instance_of_another_group_or_writes_its_report(account:
 
 
 @pytest.mark.parametrize("group", CLUSTER_OF)
-def test_a_node_reads_claim_and_token_of_its_own_cluster_alone(account: Account, group: str) -> None:
+def test_a_node_may_read_only_its_own_clusters_claim_and_token(account: Account, group: str) -> None:
     allowed = {
         (cluster, name)
         for cluster in (PROD, NEIGHBOUR)
@@ -130,7 +135,7 @@ def test_a_node_reads_claim_and_token_of_its_own_cluster_alone(account: Account,
     assert allowed == {(CLUSTER_OF[group], name) for name in on_a_cluster("")}
 
 
-def test_an_operator_scales_no_group_of_a_cluster_whose_name_begins_like_a_pool(
+def test_an_operator_cannot_scale_a_cluster_whose_name_resembles_a_pool(
     account: Account, cloud: Any, boto: Boto
 ) -> None:
     iam = boto("iam")
@@ -154,8 +159,8 @@ def test_an_operator_scales_no_group_of_a_cluster_whose_name_begins_like_a_pool(
 
 
 @pytest.mark.parametrize("group", CLUSTER_OF)
-def test_credentials_are_worthless_outside_of_a_vpc_with_endpoints(account: Account, group: str) -> None:
-    """Behind a NAT gateway they are not, as the threat model says."""
+def test_with_endpoints_node_credentials_are_denied_outside_the_vpc(account: Account, group: str) -> None:
+    """Behind a NAT gateway they work anywhere, as the threat model states."""
     node = account.nodes[group]
     usual = {**on_a_cluster(CLUSTER_OF[group]), **on_a_node(group, node), "ec2.describe_instances": {}}
     inside = {name: usual[name] for name in usual if not account.calls.denial(node, name, **usual[name])}
@@ -163,11 +168,11 @@ def test_credentials_are_worthless_outside_of_a_vpc_with_endpoints(account: Acco
     outside = [account.calls.denial(node, name, inside=False, **inside[name]) for name in inside]
 
     assert len(inside) >= 4
-    assert {"OutsideOfVpc denies it" in words for words in outside} == {CLUSTER_OF[group] == PROD}
-    assert {bool(words) for words in outside} == {CLUSTER_OF[group] == PROD}
+    assert {"OutsideOfVpc denies it" in message for message in outside} == {CLUSTER_OF[group] == PROD}
+    assert {bool(message) for message in outside} == {CLUSTER_OF[group] == PROD}
 
 
-def test_further_policies_reach_their_role_alone_and_only_within_the_boundary(account: Account) -> None:
+def test_extra_policies_apply_only_to_their_role_and_within_the_boundary(account: Account) -> None:
     def allowed(name: str) -> set[str]:
         return {group for group, node in account.nodes.items() if not account.calls.denial(node, name)}
 
@@ -178,9 +183,7 @@ def test_further_policies_reach_their_role_alone_and_only_within_the_boundary(ac
     )
 
 
-def test_the_default_security_group_has_no_rule_and_loses_one_that_somebody_adds(
-    account: Account, boto: Boto
-) -> None:
+def test_up_removes_a_rule_that_was_added_to_the_default_security_group(account: Account, boto: Boto) -> None:
     def default() -> Any:
         where = {"vpc-id": account.outputs["vpc"], "group-name": "default"}
         filters = [{"Name": name, "Values": [value]} for name, value in where.items()]
@@ -196,7 +199,9 @@ def test_the_default_security_group_has_no_rule_and_loses_one_that_somebody_adds
     assert default()["IpPermissions"] == []
 
 
-def test_flow_logs_go_to_a_log_group_by_a_role_within_the_boundary(account: Account, boto: Boto) -> None:
+def test_flow_logs_are_delivered_to_a_log_group_by_a_role_within_the_boundary(
+    account: Account, boto: Boto
+) -> None:
     (flow,) = boto("ec2").describe_flow_logs()["FlowLogs"]
     (group,) = boto("logs").describe_log_groups()["logGroups"]
     role = boto("iam").get_role(RoleName=flow["DeliverLogsPermissionArn"].rpartition("/")[2])["Role"]
@@ -212,9 +217,7 @@ def test_flow_logs_go_to_a_log_group_by_a_role_within_the_boundary(account: Acco
 
 
 @pytest.mark.part("account")
-def test_each_of_these_keys_is_taken_back_by_an_up_and_set_again_by_another(
-    account: Account, boto: Boto
-) -> None:
+def test_iam_egress_and_flow_log_keys_can_be_changed_and_changed_back(account: Account, boto: Boto) -> None:
     web, calls = account.nodes[WEB], account.calls
     boto("s3").create_bucket(Bucket="flows")
     config = {
@@ -237,9 +240,9 @@ def test_each_of_these_keys_is_taken_back_by_an_up_and_set_again_by_another(
         assert "PermissionsBoundary" not in boto("iam").get_role(RoleName=WEB)["Role"]
         ours = [{"Name": "vpc-id", "Values": [account.outputs["vpc"]]}]
         endpoints = boto("ec2").describe_vpc_endpoints(Filters=ours)["VpcEndpoints"]
-        policies = [one["PolicyDocument"] for one in endpoints if one["State"] == "available"]
+        policies = [endpoint["PolicyDocument"] for endpoint in endpoints if endpoint["State"] == "available"]
         assert len(policies) == 2 and not any("Condition" in policy for policy in policies)
-        assert [one["LogDestination"] for one in boto("ec2").describe_flow_logs()["FlowLogs"]] == [
+        assert [flow_log["LogDestination"] for flow_log in boto("ec2").describe_flow_logs()["FlowLogs"]] == [
             "arn:aws:s3:::flows"
         ]
         assert boto("logs").describe_log_groups()["logGroups"] == []

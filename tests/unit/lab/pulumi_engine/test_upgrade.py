@@ -112,5 +112,5 @@ def node_documents(boto):
 
 def instances(boto: Callable[[str], Any]) -> dict[str, str]:
     """Returns the lifecycle state of each instance of the groups."""
-    answer = boto("autoscaling").describe_auto_scaling_instances()["AutoScalingInstances"]
-    return {one["InstanceId"]: one["LifecycleState"] for one in answer}
+    described = boto("autoscaling").describe_auto_scaling_instances()["AutoScalingInstances"]
+    return {instance["InstanceId"]: instance["LifecycleState"] for instance in described}

@@ -1,4 +1,4 @@
-"""A stack whose pools shared one role gets a role for each by `up` alone, and its workers lose nothing."""
+"""`up` gives each pool its own role on a stack with a shared role, and old workers keep their permissions."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ IDLE_ENDPOINTS = [f"endpoints-{name}" for name in ("ec2messages", "ecr-api", "ec
     [("endpoints", IDLE_ENDPOINTS), pytest.param("per-zone", [], marks=pytest.mark.part("account"))],
     ids=["endpoints", "per-zone"],
 )
-def test_an_old_worker_still_answers_its_hook_and_a_new_one_has_its_pool_s_role(
+def test_old_workers_keep_their_permissions_and_new_ones_get_the_pool_role(
     tmp_path: Path, egress: str, deleted: list[str]
 ) -> None:
     state = tmp_path / "state.json"
@@ -38,7 +38,7 @@ def test_an_old_worker_still_answers_its_hook_and_a_new_one_has_its_pool_s_role(
         scaling = SESSION.client("autoscaling", cloud.region, endpoint_url=cloud.endpoint, **keys)
         scaling.set_desired_capacity(AutoScalingGroupName=POOL, DesiredCapacity=2)
         (new,) = set(calls.waiting(POOL, 2)) - {old}
-        roles = {one.id: one.role_name for one in cloud.instances()}
+        roles = {instance.id: instance.role_name for instance in cloud.instances()}
         assert (roles[old], roles[new]) == ("quorate-lab-worker", POOL)
         for node in (old, new):
             hook = {"AutoScalingGroupName": POOL, "InstanceId": node, "LifecycleHookName": "quorate-launch"}
@@ -54,5 +54,8 @@ def test_an_old_worker_still_answers_its_hook_and_a_new_one_has_its_pool_s_role(
                 node, "autoscaling.complete_lifecycle_action", **hook, LifecycleActionResult="CONTINUE"
             )
         (group,) = scaling.describe_auto_scaling_groups(AutoScalingGroupNames=[POOL])["AutoScalingGroups"]
-        assert {one["LifecycleState"] for one in group["Instances"]} <= {"Pending:Proceed", "InService"}
+        assert {instance["LifecycleState"] for instance in group["Instances"]} <= {
+            "Pending:Proceed",
+            "InService",
+        }
         assert today.preview(**config) == {}

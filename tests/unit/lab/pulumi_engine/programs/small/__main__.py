@@ -1,4 +1,4 @@
-"""Declares resources that take more than one call to create, or that have no name to be found by."""
+"""Declares resources that take several calls to create, or that cannot be found by name."""
 
 import json
 
