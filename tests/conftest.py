@@ -67,8 +67,8 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:
-    """Mark the tests on engines and those of the lab itself as slow: that marker selects `make test-lab`."""
-    if item.nodeid.startswith(("tests/lab/", "tests/unit/lab/")):
+    """Mark the tests that run in a lab, or test it, as slow. That marker selects `make test-lab`."""
+    if item.nodeid.startswith(("tests/lab/", "tests/unit/lab/", "tests/unit/components/provisioned/")):
         item.add_marker("slow")
 
 

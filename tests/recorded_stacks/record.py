@@ -3,7 +3,8 @@
 quorate lab start && quorate lab deploy --config efs=true
 python tests/recorded_stacks/record.py .lab/state.json efs=true > tests/recorded_stacks/VERSION.json
 
-Turn on every optional feature, and add the recording to `RELEASES` in tests/unit/lab/pulumi_engine.
+Turn on every optional feature, and add the recording to `RELEASES` in
+tests/unit/components/provisioned/test_upgrade.py.
 """
 
 import json

@@ -2,7 +2,7 @@
 
 from ....certificates import self_signed
 from ....existing_vpc import ForeignVpc
-from ..pulumi_engine.optional_types import managed_policy
+from ....provisioning.optional_types import managed_policy
 
 
 def policy(account):

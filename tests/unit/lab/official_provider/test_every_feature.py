@@ -8,7 +8,7 @@ import pytest
 from quorate.operations.stack.created_resources import BUCKET_SETTINGS, CreatedResources
 from quorate.operations.stack.interrupted_creates import repair
 
-from ..pulumi_engine.living_cluster import LivingCluster
+from ....provisioning.running_cluster import RunningCluster
 from .adapter import STATE
 from .configurations import EVERY_FEATURE
 from .translate import MISSING_PROPERTIES, pulumi_name
@@ -28,8 +28,8 @@ def test_create_refresh_and_destroy(account, subtests):
     planned = account.run("preview", EVERY_FEATURE)
     assert set(account.run("up", EVERY_FEATURE)) == set(planned)
     resources, created = account.resources(EVERY_FEATURE), CreatedResources(account.aws)
-    with patch.object(LivingCluster, "_complete_launch"):  # The account fixture completes the hooks.
-        LivingCluster(account.aws).write(2)
+    with patch.object(RunningCluster, "_complete_launch"):  # The account fixture completes the hooks.
+        RunningCluster(account.aws).write(2)
 
     with subtests.test("the stack has every type"):
         assert created.types - {one["type"] for one in resources} == NAT_TYPES

@@ -19,8 +19,8 @@ from quorate.operations.cluster import follow
 from quorate.swarm.state.ingress import published_ports
 from quorate.swarm.state.services import SwarmService
 
-from ....lab.pulumi_engine.account import Account, new_account
-from ....lab.pulumi_engine.living_cluster import LivingCluster
+from .....provisioning.account import Account, new_account
+from .....provisioning.running_cluster import RunningCluster
 
 CLUSTER = "quorate-lab"
 STACK = {
@@ -92,7 +92,7 @@ def account(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Account]:
     with new_account(tmp_path_factory.mktemp("stack"), "in process") as made:
         made.cloud.balancers.timing = replace(made.cloud.balancers.timing, initial=0)
         made.warned("up", **STACK)
-        LivingCluster(made.aws).write(2)
+        RunningCluster(made.aws).write(2)
         yield made
 
 

@@ -11,9 +11,9 @@ import pytest
 from quorate_lab.provider.rows import ROWS
 from quorate_lab.pulumi_engine import Action
 
-from .conftest import Stack
-from .living_cluster import LivingCluster
-from .optional_types import with_every_type
+from ....provisioning.optional_types import with_every_type
+from ....provisioning.running_cluster import RunningCluster
+from ....provisioning.stack import Stack
 
 ROOT = Path(__file__).resolve().parents[4]
 
@@ -28,7 +28,7 @@ def changed_later(
     stack.up(**config)
     found: dict[str, list[str]] = {}
     for time in (1, 2):
-        LivingCluster(boto).write(time)
+        RunningCluster(boto).write(time)
         stack.run().refresh()
         run = stack.run(**config)
         run.up()

@@ -17,7 +17,7 @@ from quorate.errors import QuorateError
 from quorate_lab.cloud import Cloud, Fault
 from quorate_lab.pulumi_engine import Action, Event, Run
 
-from ....pulumi_cli.command import ROOT, PulumiCli
+from ..pulumi_cli.command import ROOT, PulumiCli
 
 ENGINES = [
     "in process",

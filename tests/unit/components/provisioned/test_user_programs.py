@@ -9,9 +9,9 @@ from quorate.errors import QuorateError
 from quorate_lab.aws_services import AWS_SERVICES
 from quorate_lab.cloud import Cloud
 
+from ....provisioning.account import ENGINES, session
+from ....provisioning.stack import Stack
 from ....pulumi_cli.command import ROOT, PulumiCli
-from .account import ENGINES, session
-from .conftest import Stack
 
 pytestmark = pytest.mark.slow
 HEADER = """

@@ -8,8 +8,8 @@ from quorate.operations.doctor.domains import domain_findings
 from quorate.settings import Settings, SettingsRefused, parse
 
 from ....dns_records import change_record, create_zone, issued_certificate, records, request_certificate
-from .account import new_account
-from .living_cluster import delete_hooks
+from ....provisioning.account import new_account
+from ....provisioning.running_cluster import delete_hooks
 
 SMALL = {"managers": 1, "survive": "none", "zones": ["use1-az1"], "deregistrationDelay": 0}
 HTTPS = {"name": "https", "port": 443, "protocol": "tls", "target": 80, "domain": "app.example.com"}

@@ -17,9 +17,9 @@ from quorate.errors import Unknown
 from quorate_lab.cloud import Fault
 from quorate_lab.provider.provider import Provider
 
+from ....provisioning.account import ENGINES, Account, new_account
+from ....provisioning.stack import Stack
 from ....pulumi_cli.command import ROOT
-from .account import ENGINES, Account, new_account
-from .conftest import Stack
 
 IPS, ON_DEMAND, SPOT = "L-0263D0A3", "L-1216C47A", "L-34B43A08"
 WITH_OLD_ZONE = ["use1-az1", "use1-az2", "use1-az3"]

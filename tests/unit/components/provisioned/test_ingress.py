@@ -10,9 +10,9 @@ import pytest
 
 from ....dns_records import issued_certificate
 from ....existing_vpc import ForeignVpc
-from .account import Account, new_account
-from .living_cluster import LivingCluster, delete_hooks
-from .node_calls import NodeCalls
+from ....provisioning.account import Account, new_account
+from ....provisioning.node_calls import NodeCalls
+from ....provisioning.running_cluster import RunningCluster, delete_hooks
 
 SMALL = {"managers": 1, "survive": "none", "zones": ["use1-az1"], "deregistrationDelay": 0}
 POOLS = [{"name": name, "min": 1, "max": 1, "instanceTypes": ["t3.small"]} for name in ("front", "back")]
@@ -79,7 +79,7 @@ def rules(account: Account) -> set[str]:
 
 def start_cluster(account: Account, **keys: Any) -> None:
     up(account, **keys)
-    LivingCluster(account.aws).write(1)
+    RunningCluster(account.aws).write(1)
 
 
 BOTH = ["worker-back", "worker-front"]

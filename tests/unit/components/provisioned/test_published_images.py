@@ -8,7 +8,7 @@ from typing import Any
 
 from quorate_lab.cloud import Cloud
 
-from .conftest import Stack
+from ....provisioning.stack import Stack
 
 ROOT = Path(__file__).resolve().parents[4]
 PARAMETER = "/quorate/images/node"

@@ -10,8 +10,8 @@ import pytest
 from botocore.exceptions import ClientError
 
 from ....existing_vpc import ForeignVpc
-from .account import ENGINES, Account, new_account
-from .living_cluster import delete_hooks
+from ....provisioning.account import ENGINES, Account, new_account
+from ....provisioning.running_cluster import delete_hooks
 
 SMALL = {"managers": 1, "survive": "none", "egress": "single", "workers": []}
 TWO_ZONES = {**SMALL, "zones": ["use1-az1", "use1-az2"]}

@@ -14,9 +14,9 @@ from quorate.errors import Failed
 from quorate.operations.stack.created_resources import BUCKET_SETTINGS, CreatedResources
 from quorate.operations.stack.interrupted_creates import repair
 
-from .conftest import Stack
-from .living_cluster import LivingCluster
-from .optional_types import with_every_type
+from ....provisioning.optional_types import with_every_type
+from ....provisioning.running_cluster import RunningCluster
+from ....provisioning.stack import Stack
 
 ROOT = Path(__file__).resolve().parents[4]
 URN = "urn:pulumi:prod::quorate::quorate:components:Cluster$aws:ec2/vpc:Vpc::vpc"
@@ -38,7 +38,7 @@ def test_every_resource_that_the_program_creates_is_found_by_its_inputs(
             expected = [] if resource["type"] in BUCKET_SETTINGS else [resource["id"]]
             assert created.find(resource["type"], resource["inputs"]) == expected, resource["urn"]
     finally:
-        LivingCluster(boto).end()
+        RunningCluster(boto).end()
         stack.destroy()
     assert all(
         created.find(resource["type"], resource["inputs"]) == []

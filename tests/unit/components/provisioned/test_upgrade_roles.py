@@ -8,9 +8,9 @@ import pytest
 
 from quorate_lab.cloud import Cloud
 
+from ....provisioning.node_calls import SESSION, NodeCalls
+from ....provisioning.stack import Stack
 from ....recorded_stacks import provision
-from .conftest import Stack
-from .node_calls import SESSION, NodeCalls
 
 ROOT = Path(__file__).resolve().parents[4]
 POOL = "quorate-lab-worker-general"

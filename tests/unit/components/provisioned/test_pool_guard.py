@@ -3,7 +3,7 @@
 import pytest
 
 from ....lab.waiting import eventually
-from .account import ENGINES, new_account
+from ....provisioning.account import ENGINES, new_account
 
 WEB = {"name": "web", "min": 0, "max": 3, "desired": 2, "instanceTypes": ["t3.small"]}
 KEYS = {"managers": 1, "survive": "none", "zones": ["use1-az1", "use1-az2"], "protect": True}

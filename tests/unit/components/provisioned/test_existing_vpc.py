@@ -11,8 +11,8 @@ from typing import Any
 import pytest
 
 from ....existing_vpc import ZONES, ForeignVpc
-from .account import ENGINES, Account, new_account
-from .living_cluster import delete_hooks
+from ....provisioning.account import ENGINES, Account, new_account
+from ....provisioning.running_cluster import delete_hooks
 
 ONE_ZONE = {"managers": 1, "survive": "none", "zones": ["use1-az1"]}
 OWN_WRITES = re.compile(r"ec2:\w*(SecurityGroup|LaunchTemplate)\w*")

@@ -10,7 +10,7 @@ from quorate.operations.cluster.pools.roll import outdated
 from quorate_lab.cloud import Cloud
 from quorate_lab.provider.rows.autoscaling import Group
 
-from .conftest import Stack
+from ....provisioning.stack import Stack
 from .test_instances_and_disks import POOL, ROOT, SLOT, Account, config, until
 
 FAST = {"gib": 100, "iops": 6000, "throughput": 500}

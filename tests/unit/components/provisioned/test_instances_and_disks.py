@@ -12,8 +12,8 @@ import pytest
 
 from quorate.errors import QuorateError
 
-from .conftest import Stack
-from .living_cluster import delete_hooks
+from ....provisioning.running_cluster import delete_hooks
+from ....provisioning.stack import Stack
 
 ROOT = Path(__file__).resolve().parents[4]
 SLOT = "manager-use1-az1-1"

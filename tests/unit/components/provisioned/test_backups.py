@@ -23,10 +23,10 @@ from quorate.swarm.backup.store import BackupStore
 from quorate.swarm.cloud.errors import Denied
 from quorate_lab.cloud.faults import Fault
 
+from ....provisioning.node_calls import SESSION, NodeCalls
+from ....provisioning.optional_types import managed_policy
+from ....provisioning.stack import Stack
 from ...swarm.backup.samples import sample_backup
-from .conftest import Stack
-from .node_calls import SESSION, NodeCalls
-from .optional_types import managed_policy
 
 ROOT = Path(__file__).resolve().parents[4]
 SMALL = {"quorate__managers": "1", "quorate__survive": "none", "quorate__zones": '["use1-az1"]'}

@@ -6,8 +6,8 @@ from importlib import import_module
 
 import pytest
 
-from .conftest import Stack
-from .node_calls import NodeCalls
+from ....provisioning.node_calls import NodeCalls
+from ....provisioning.stack import Stack
 from .test_backups import POOL, ROOT
 
 CONFIG = {

@@ -16,10 +16,10 @@ import yaml
 from quorate_lab.cloud import Cloud
 
 from .... import recorded_stacks
+from ....provisioning.node_calls import SESSION
+from ....provisioning.running_cluster import RunningCluster
+from ....provisioning.stack import Stack
 from ....pulumi_cli.command import PulumiCli
-from .conftest import Stack
-from .living_cluster import LivingCluster
-from .node_calls import SESSION
 
 ROOT = Path(__file__).resolve().parents[4]
 SLOTS = [f"manager-use1-az{number}" for number in ("1-1", "1-2", "2-1", "2-2", "4-1")]
@@ -60,7 +60,7 @@ def test_an_upgrade_makes_only_the_documented_changes(release, expected, tmp_pat
         with as_in_older_labs():
             config = recorded_stacks.provision(release, stack.state, cloud.endpoint, cloud.nonce)
         assert stack.preview(**config) == expected
-        LivingCluster(boto).write(1)
+        RunningCluster(boto).write(1)
         stack.run().refresh()
         nodes, documents = instances(boto), node_documents(boto)
 

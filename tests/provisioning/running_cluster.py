@@ -8,7 +8,7 @@ from time import sleep
 from typing import Any
 
 
-class LivingCluster:
+class RunningCluster:
     """Makes the AWS writes that the nodes of a running cluster make."""
 
     def __init__(self, boto: Callable[[str], Any]) -> None:

@@ -13,9 +13,9 @@ from typing import Any
 
 import pytest
 
-from .conftest import Stack
-from .node_calls import SESSION, NodeCalls
-from .optional_types import managed_policy
+from ....provisioning.node_calls import SESSION, NodeCalls
+from ....provisioning.optional_types import managed_policy
+from ....provisioning.stack import Stack
 
 ROOT = Path(__file__).resolve().parents[4]
 PROD, NEIGHBOUR = "prod", "prod-worker-eu"

@@ -7,9 +7,9 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from .conftest import Stack
-from .node_calls import NodeCalls
-from .test_rights import ROOT, SMALL
+from ....provisioning.node_calls import NodeCalls
+from ....provisioning.stack import Stack
+from .test_permissions import ROOT, SMALL
 
 POOL = {"min": 1, "max": 3, "instanceTypes": ["t3.small"]}
 SLOT, SCALED, FIXED = (f"own-{part}" for part in ("manager-use1-az1-1", "worker-scaled", "worker-fixed"))
