@@ -1,4 +1,4 @@
-"""`advise` reads the nodes' histories through a shell, and says what they suggest."""
+"""`advise` reads the nodes' usage histories through a shell, and reports size recommendations."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ def stack() -> Iterator[ExitStack]:
 
 
 def histories(stack: ExitStack, *bodies: bytes | None) -> NodeHistories:
-    """Reads from a node for each body; None is one without a sampler."""
+    """Read histories from one node per body. None is a node without a sampler."""
     port, nodes = 0, []
     for number, body in enumerate(bodies, 1):
         nodes.append(Node(f"n{number}", f"127.0.0.{number}"))
@@ -56,11 +56,11 @@ def histories(stack: ExitStack, *bodies: bytes | None) -> NodeHistories:
 
 
 def lines(*periods: dict[str, Any]) -> bytes:
-    whole = ({"start": EIGHT, "service": "web"} | one for one in periods)
-    return gzip.compress("".join(f"{json.dumps(one)}\n" for one in whole).encode())
+    complete = ({"start": EIGHT, "service": "web"} | period for period in periods)
+    return gzip.compress("".join(f"{json.dumps(period)}\n" for period in complete).encode())
 
 
-def test_the_periods_of_all_nodes_are_added_and_a_node_that_gives_none_is_named(stack: ExitStack) -> None:
+def test_usage_of_all_nodes_is_summed_and_nodes_without_history_are_named(stack: ExitStack) -> None:
     found = histories(stack, lines({"oom_kills": 1}), lines({"oom_kills": 2, "newer": 1}), None, b"<html>")
 
     assert found.periods == {"web": [UsagePeriod(EIGHT, "web", oom_kills=3)]}
@@ -71,7 +71,7 @@ def test_the_periods_of_all_nodes_are_added_and_a_node_that_gives_none_is_named(
     }
 
 
-def test_periods_that_cannot_be_are_left_out(stack: ExitStack) -> None:
+def test_usage_periods_with_impossible_values_or_times_are_dropped(stack: ExitStack) -> None:
     absurd = [{"cpu_max": float("nan")}, {"cpu_p95": -1}, {"memory_max": 1e300}, {"throttled": "x"}]
 
     found = histories(stack, lines(*absurd, {"start": EIGHT + 86_400}, {"start": EIGHT - 86_400}))
@@ -79,12 +79,12 @@ def test_periods_that_cannot_be_are_left_out(stack: ExitStack) -> None:
     assert found.periods == {}
 
 
-def test_without_any_history_nothing_is_known(stack: ExitStack) -> None:
+def test_advise_fails_as_unknown_if_no_node_has_a_history(stack: ExitStack) -> None:
     with pytest.raises(Unknown, match=r"n1: connection refused.*image includes quorate-sampler"):
         histories(stack, None)
 
 
-def test_the_advice_names_its_hours_its_numbers_and_the_command() -> None:
+def test_advice_shows_its_time_range_measurements_and_update_command() -> None:
     resources = {"Limits": {"NanoCPUs": 500_000_000, "MemoryBytes": 256 * MIB, "Pids": 50}}
     web, api, job = (
         SwarmService(name, 1, {"Name": name, "TaskTemplate": {"Resources": resources}})
@@ -94,7 +94,8 @@ def test_the_advice_names_its_hours_its_numbers_and_the_command() -> None:
     periods = [UsagePeriod(EIGHT - 7200, "web", **used), UsagePeriod(EIGHT, "web", **used, oom_kills=2)]
     nodes = [NodeInfo("n", cpus=2 * 10**9, memory=2048 * MIB)]
     found = [
-        advise_service(*one, nodes, EIGHT + 900) for one in ((web, periods), (api, periods[:1]), (job, []))
+        advise_service(*usage, nodes, EIGHT + 900)
+        for usage in ((web, periods), (api, periods[:1]), (job, []))
     ]
     arguments = argparse.Namespace(cluster="prod", region=None, hours=3, apply=False, check=False)
 
@@ -118,9 +119,9 @@ def test_the_advice_names_its_hours_its_numbers_and_the_command() -> None:
 
 
 @pytest.mark.parametrize(
-    ("words", "said"),
+    ("arguments", "message"),
     [("--hours 25", "nodes keep one day"), ("--hours nan", "0.1 to 24"), ("--force", "--apply")],
 )
-def test_bad_words_are_refused_before_anybody_is_asked(words: str, said: str) -> None:
-    with pytest.raises(UsageError, match=said):
-        run(["advise", *words.split()])
+def test_invalid_arguments_are_refused_before_any_node_is_contacted(arguments: str, message: str) -> None:
+    with pytest.raises(UsageError, match=message):
+        run(["advise", *arguments.split()])

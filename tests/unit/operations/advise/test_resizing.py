@@ -1,4 +1,4 @@
-"""`advise --apply` beside the real steward's rules, on a small Swarm: no service runs fewer for it."""
+"""`advise --apply` runs with the real steward rules on a fake swarm, and never reduces running tasks."""
 
 from __future__ import annotations
 
@@ -34,9 +34,9 @@ BIG = {"Reservations": {"MemoryBytes": 2 * GIB}}
 
 
 class Swarm:
-    """An engine, and its leader's calls. A look is a step of each update, and then a pass of the steward.
+    """A fake engine and leader client. Each call advances every update by a step and runs a steward pass.
 
-    `fewest`: the smallest share of a service's tasks that ran. `most_updates`: at one time.
+    `fewest` is the smallest share of a service's tasks that ran; `most_updates` the most concurrent updates.
     """
 
     def __init__(self, memory: int = 16 * GIB) -> None:
@@ -70,8 +70,10 @@ class Swarm:
         return [task for task in self.listed if task.service in services]
 
     def occupancy(self) -> Occupancy:
-        services = tuple(read_service({"ID": one.id, "Spec": one.spec}) for one in self.services())
-        tasks = tuple(Task(one.service, one.node) for one in self.listed)
+        services = tuple(
+            read_service({"ID": service.id, "Spec": service.spec}) for service in self.services()
+        )
+        tasks = tuple(Task(task.service, task.node) for task in self.listed)
         return Occupancy((NodeInfo("n-w1", memory=self.memory),), services, tasks)
 
     def update_service(self, service: SwarmService, spec: dict[str, Any]) -> None:
@@ -87,7 +89,9 @@ class Swarm:
                 self._update(self.stored[service.id])
             running = sum(task.state == "running" for task in self.tasks([service.id]))
             self.fewest = min(self.fewest, running / (service.replicas or 1))
-        self.most_updates = max(self.most_updates, sum(one.update == "updating" for one in self.services()))
+        self.most_updates = max(
+            self.most_updates, sum(other.update == "updating" for other in self.services())
+        )
 
     def _steward(self) -> None:
         workload = Workload(tuple(self.services()), tuple(self.listed))
@@ -103,13 +107,13 @@ class Swarm:
         if new is not None and new in dirty:
             self.listed.remove(new)
         elif new is not None:
-            fate = self.big_tasks_become if service.resources == BIG else "running"
-            if fate != "pending":
-                self.listed = [one for one in self.listed if one != new]
-            if fate == "running":
-                self.listed = [one for one in self.listed if one not in dirty or one.slot != new.slot]
+            new_state = self.big_tasks_become if service.resources == BIG else "running"
+            if new_state != "pending":
+                self.listed = [task for task in self.listed if task != new]
+            if new_state == "running":
+                self.listed = [task for task in self.listed if task not in dirty or task.slot != new.slot]
                 self.listed.append(replace(new, state="running"))
-            state = "paused" if fate == "failed" else state
+            state = "paused" if new_state == "failed" else state
         elif dirty:
             if service.spec["UpdateConfig"]["Order"] != "start-first":
                 self.listed.remove(dirty[0])
@@ -153,7 +157,7 @@ def with_resources(advice: ServiceAdvice, resources: dict[str, Any]) -> dict[str
 
 
 @pytest.mark.parametrize("steward_runs", [True, False])
-def test_services_are_resized_one_at_a_time_and_end_with_their_own_settings(steward_runs: bool) -> None:
+def test_services_are_resized_one_at_a_time_and_keep_their_update_settings(steward_runs: bool) -> None:
     swarm = Swarm()
     swarm.steward_runs = steward_runs
     web, api = swarm.create("web"), swarm.create("api")
@@ -164,7 +168,7 @@ def test_services_are_resized_one_at_a_time_and_end_with_their_own_settings(stew
     assert swarm.stored["web"].spec == with_resources(web, BIG)
 
 
-def test_the_steward_completes_what_a_killed_command_began() -> None:
+def test_the_steward_completes_a_resize_after_the_command_is_killed() -> None:
     swarm = Swarm()
     web = swarm.create("web")
     interrupt(swarm, web)
@@ -197,22 +201,24 @@ def test_a_drain_waits_for_a_service_that_is_being_resized() -> None:
 
 
 @pytest.mark.parametrize(
-    ("fate", "seconds", "said"),
+    ("task_state", "seconds", "message"),
     [("failed", 600, "a new task failed"), ("pending", 0.01, "0 of 3 tasks are running")],
 )
-def test_a_resize_that_fails_is_taken_back_and_no_other_begins(fate: str, seconds: float, said: str) -> None:
+def test_a_failed_resize_is_rolled_back_and_no_other_resize_starts(
+    task_state: str, seconds: float, message: str
+) -> None:
     swarm = Swarm()
-    swarm.big_tasks_become = fate
+    swarm.big_tasks_become = task_state
     web, api = swarm.create("web"), swarm.create("api")
 
-    with pytest.raises(Failed, match=f"web was not resized: {said}.*It was rolled back"):
+    with pytest.raises(Failed, match=f"web was not resized: {message}.*It was rolled back"):
         apply(swarm, web, api, seconds=seconds)
 
     assert (swarm.fewest, swarm.sizes("web"), swarm.stored["web"].spec) == (1, [1, 1, 1], web.service.spec)
     assert swarm.stored["api"].version == 1
 
 
-def test_a_resize_that_fails_after_its_command_was_killed_stays_paused_until_the_next_takes_it_back() -> None:
+def test_a_resize_that_fails_unattended_stays_paused_until_the_next_run() -> None:
     swarm = Swarm()
     swarm.big_tasks_become = "failed"
     web = swarm.create("web")
@@ -228,7 +234,7 @@ def test_a_resize_that_fails_after_its_command_was_killed_stays_paused_until_the
 
 
 @pytest.mark.parametrize(
-    ("made", "said"),
+    ("made", "message"),
     [
         ({"replicas": 1}, "it has one replica, which stops before"),
         (
@@ -238,13 +244,13 @@ def test_a_resize_that_fails_after_its_command_was_killed_stays_paused_until_the
         ({"replicas": 7}, "capacity for 7 tasks of that size, but a start-first update needs 8"),
     ],
 )
-def test_a_service_that_would_have_a_gap_is_refused_and_the_others_go_on(
-    made: dict[str, Any], said: str
+def test_a_service_that_would_lose_capacity_is_refused_and_the_others_proceed(
+    made: dict[str, Any], message: str
 ) -> None:
     swarm = Swarm()
     bound, web = swarm.create("bound", **made), swarm.create("web", 2)
 
-    with pytest.raises(Failed, match=f"bound was not resized: .*{said}"):
+    with pytest.raises(Failed, match=f"bound was not resized: .*{message}"):
         apply(swarm, bound, web)
 
     assert (swarm.stored["bound"].version, swarm.sizes("web")) == (1, [2, 2])
@@ -260,7 +266,7 @@ def test_a_paused_update_is_not_resumed() -> None:
     assert swarm.writes == 0
 
 
-def test_a_deploy_since_the_advice_is_not_overwritten() -> None:
+def test_a_deploy_made_after_the_advice_is_not_overwritten() -> None:
     swarm = Swarm()
     web = swarm.create("web")
     swarm.update_service(web.service, with_resources(web, {"Reservations": {"MemoryBytes": 3 * GIB}}))
@@ -270,7 +276,7 @@ def test_a_deploy_since_the_advice_is_not_overwritten() -> None:
     assert swarm.writes == 1
 
 
-def test_a_check_writes_nothing_and_force_needs_no_room() -> None:
+def test_check_writes_nothing_and_force_skips_the_capacity_check() -> None:
     swarm = Swarm(memory=4 * GIB)
 
     assert apply(swarm, swarm.create("web"), check=True, force=True) == {"web": "would be applied"}

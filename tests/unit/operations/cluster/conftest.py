@@ -1,4 +1,4 @@
-"""Makes moto's table as safe for threads as DynamoDB is."""
+"""Makes moto's DynamoDB table thread-safe, like the real one."""
 
 from __future__ import annotations
 
@@ -12,10 +12,10 @@ from moto.dynamodb.responses import DynamoHandler
 @pytest.fixture(autouse=True)
 def _one_call_at_a_time(monkeypatch: pytest.MonkeyPatch) -> None:
     """Moto checks a write's condition and writes a moment later, so two threads could both succeed."""
-    lock, answer = Lock(), DynamoHandler.call_action
+    lock, call_action = Lock(), DynamoHandler.call_action
 
-    def answer_alone(handler: DynamoHandler) -> Any:
+    def call_action_locked(handler: DynamoHandler) -> Any:
         with lock:
-            return answer(handler)
+            return call_action(handler)
 
-    monkeypatch.setattr(DynamoHandler, "call_action", answer_alone)
+    monkeypatch.setattr(DynamoHandler, "call_action", call_action_locked)

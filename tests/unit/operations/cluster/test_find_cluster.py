@@ -88,7 +88,7 @@ def test_a_lab_stack_never_falls_back_to_aws():
     assert os.environ["AWS_ENDPOINT_URL"] == "http://127.0.0.1:9"
 
 
-def test_in_the_checkout_the_default_is_the_lab_even_if_a_stack_is_selected(monkeypatch):
+def test_in_the_checkout_the_lab_is_the_default_even_if_a_stack_is_selected(monkeypatch):
     monkeypatch.setattr(find_cluster, "source_checkout", Path.cwd)
     os.environ["PULUMI_STACK"] = "prod"
     start_lab()

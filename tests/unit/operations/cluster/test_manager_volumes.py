@@ -62,7 +62,7 @@ def test_a_kept_manager_does_not_make_its_slot_degraded(monkeypatch, warnings, p
     assert slots.manager_problems(Mock(names=names), report) == problem
 
 
-def test_a_roll_under_an_older_leader_passes_its_consent_to_the_new_one(monkeypatch):
+def test_a_roll_under_an_older_leader_passes_its_consent_to_the_new_leader(monkeypatch):
     report, repeat = Report(0.0, "swarm", "a1", 1, 1, "none", warnings=KEPT), Mock()
     monkeypatch.setattr(older_leader, "check_roll", lambda *_: DrainForecast("r", changes=("i-1",)))
     monkeypatch.setattr(older_leader, "current_report", lambda _: report)
@@ -86,5 +86,5 @@ def test_a_roll_under_an_older_leader_checks_only_managers_that_still_exist(monk
     monkeypatch.setattr(older_leader, "current_report", lambda _: Report(0.0, "swarm", "a1", 1, 1, "none"))
     monkeypatch.setattr(older_leader, "manager_problems", lambda *_: "")
     request = Request("r", ROLL_MANAGERS, tuple(existing))
-    answer = older_leader.roll(None, request, dict.fromkeys(existing, group), lambda *_: None)
-    assert (answer.state, existing) == ("done", [])
+    result = older_leader.roll(None, request, dict.fromkeys(existing, group), lambda *_: None)
+    assert (result.state, existing) == ("done", [])

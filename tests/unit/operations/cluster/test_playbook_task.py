@@ -1,4 +1,4 @@
-"""A playbook's task against a table on moto, with a steward that answers by hand."""
+"""A playbook task against a table in moto, with a scripted steward."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ FORECAST = {"schema": 1, "refused": "", "services": [], "unplaced": {}, "left_ou
 
 
 class Table:
-    """The cluster's table, as anybody with the AWS CLI sees it."""
+    """The cluster's table, accessed directly through boto3."""
 
     def __init__(self) -> None:
         self.client: Any = boto3.client("dynamodb", region_name=REGION)
@@ -49,11 +49,11 @@ class Table:
         items = self.client.scan(TableName=CLUSTER)["Items"]
         return {item["id"]["S"]: json.loads(item["document"]["S"]) for item in items}
 
-    def answer(self, asked: str, item: str, document: dict[str, Any]) -> None:
-        """Waits until the item `asked` is there, and answers it in `item`."""
-        while asked not in (found := self.documents()):
-            time.sleep(0.01)  # else the task's own thread hardly gets to run
-        text = json.dumps({**document, "request": found[asked]["id"]})
+    def answer(self, request_item: str, item: str, document: dict[str, Any]) -> None:
+        """Wait until `request_item` exists, and write its response to `item`."""
+        while request_item not in (found := self.documents()):
+            time.sleep(0.01)  # otherwise the task's thread barely gets to run
+        text = json.dumps({**document, "request": found[request_item]["id"]})
         self.client.put_item(TableName=CLUSTER, Item={"id": {"S": item}, "document": {"S": text}})
 
 
@@ -70,7 +70,7 @@ def run(say: Callable[[str], None] = print, **options: Any) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("changed", [True, False])
-def test_a_task_has_changed_something_only_if_the_steward_says_so(table: Table, changed: bool) -> None:
+def test_a_task_reports_a_change_only_if_the_steward_does(table: Table, changed: bool) -> None:
     steward = Thread(
         target=table.answer, args=("request#change", "answer#change", {**ANSWER, "changed": changed})
     )
@@ -84,7 +84,7 @@ def test_a_task_has_changed_something_only_if_the_steward_says_so(table: Table, 
 
 
 @pytest.mark.parametrize(("refused", "changes"), [("", ["ip-1"]), ("", []), ("it is down", ["ip-1"])])
-def test_a_check_writes_its_own_item_and_no_other(table: Table, refused: str, changes: list[str]) -> None:
+def test_a_check_writes_only_the_check_item(table: Table, refused: str, changes: list[str]) -> None:
     forecast = {**FORECAST, "refused": refused, "changes": changes}
     steward = Thread(target=table.answer, args=("request#check", "answer#check", forecast))
     steward.start()
@@ -95,7 +95,7 @@ def test_a_check_writes_its_own_item_and_no_other(table: Table, refused: str, ch
     assert (result["failed"], result["exit_code"]) == ((True, 1) if refused else (False, 0))
 
 
-def test_a_cluster_that_is_not_there_is_one_line_and_not_known() -> None:
+def test_a_missing_cluster_is_a_one_line_error_with_exit_code_3() -> None:
     with mock_aws():
         result = run()
     assert (result["failed"], result["exit_code"]) == (True, 3)
@@ -115,7 +115,7 @@ def test_an_interrupted_check_is_withdrawn(table, monkeypatch):
     assert table.documents() == {}
 
 
-def test_the_command_ends_when_the_leader_leaves_a_request_open_past_its_timeout(table, monkeypatch):
+def test_the_command_fails_if_the_leader_leaves_a_request_open_past_its_timeout(table, monkeypatch):
     monkeypatch.setattr(follow, "TAKEN_SECONDS", 0.0)
     monkeypatch.setattr(RequestTable, "answer", lambda _: StewardAnswer("r", until=1.0))
     with pytest.raises(Unknown, match="the leader has not closed it"):

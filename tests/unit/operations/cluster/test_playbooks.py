@@ -73,7 +73,7 @@ def cluster(tmp_path, environment):
 def test_node_names_and_results_are_not_templated(cluster):
     [options], result = cluster("drain", *NAMES, "--check")
     assert (options["nodes"], options["check"]) == (NAMES, True)
-    assert [one["service"] for one in result["services"]] == NAMES
+    assert [service["service"] for service in result["services"]] == NAMES
 
 
 @pytest.mark.slow

@@ -58,8 +58,8 @@ class Cluster:
             MaxCount=5,
             TagSpecifications=[{"ResourceType": "instance", "Tags": tags}],
         )["Instances"]
-        self.ids = [one["InstanceId"] for one in found]
-        self.names = ["ip-" + one["PrivateIpAddress"].replace(".", "-") for one in found]
+        self.ids = [instance["InstanceId"] for instance in found]
+        self.names = ["ip-" + instance["PrivateIpAddress"].replace(".", "-") for instance in found]
         self.agents = [self.agent(number, folder / str(number)) for number in range(5)]
         self.report(0)
 
@@ -72,7 +72,7 @@ class Cluster:
         return Survivor(self.aws, engine, "shop", item, identity, swarm, folder, journal, Mock())
 
     def report(self, leader):
-        """A forced cluster has only its survivor. The plan shrinks with it, in place of a refill."""
+        """A forced cluster has only its survivor. The plan shrinks to match, instead of being refilled."""
         names = [self.names[leader]] if self.forced else self.names
         managers = tuple(ReportedManager(name, "", "", True) for name in names)
         report = Report(time.time(), "swarm", self.names[leader], 1, 3, "zone", {"az": len(names)}, managers)
@@ -87,7 +87,7 @@ class Cluster:
 
     def existing(self):
         found = self.aws.instances(self.ids[0], self.ids)
-        return [number for number, one in enumerate(self.ids) if not found[one].terminated]
+        return [number for number, instance in enumerate(self.ids) if not found[instance].terminated]
 
     def lose(self, terminated=(), stopped=(), reporting=()):
         for numbers, call in ((terminated, self.ec2.terminate_instances), (stopped, self.ec2.stop_instances)):
@@ -140,7 +140,7 @@ def cluster(clients, tmp_path, monkeypatch):
         ({"terminated": [0, 1, 2], "reporting": [3, 4]}, "not-confirmed"),
     ],
 )
-def test_a_refusal_terminates_nothing(cluster, capsys, outage, code):
+def test_a_refused_recovery_terminates_no_instance(cluster, capsys, outage, code):
     cluster.lose(**outage)
     before = cluster.existing()
     with pytest.raises(RecoverFailed):
@@ -150,9 +150,9 @@ def test_a_refusal_terminates_nothing(cluster, capsys, outage, code):
 
 
 @pytest.mark.parametrize(
-    "step", [2, *(pytest.param(one, marks=pytest.mark.part("backup")) for one in (0, 3, 4))]
+    "step", [2, *(pytest.param(step, marks=pytest.mark.part("backup")) for step in (0, 3, 4))]
 )
-def test_the_newest_manager_forces_one_cluster_wherever_the_command_is_interrupted(cluster, step):
+def test_an_interrupted_recovery_forces_one_cluster_on_the_newest_manager(cluster, step):
     cluster.lose([0, 1, 2], reporting=[3, 4])
     with pytest.raises(KeyboardInterrupt):
         cluster.recover(interrupt_at=step)
@@ -172,7 +172,7 @@ def test_no_manager_is_terminated_until_the_state_is_saved(cluster, monkeypatch)
     assert cluster.forced == [3]
 
 
-def test_a_forgotten_request_has_no_effect_in_a_later_outage(cluster):
+def test_a_leftover_recovery_request_has_no_effect_in_a_later_outage(cluster):
     cluster.lose(range(4), reporting=[4])
     with pytest.raises(KeyboardInterrupt):
         cluster.recover(interrupt_at=0)
@@ -181,7 +181,7 @@ def test_a_forgotten_request_has_no_effect_in_a_later_outage(cluster):
     assert cluster.forced == []
 
 
-def test_the_command_waits_for_a_manager_that_has_not_reported_yet(cluster, capsys):
+def test_recover_waits_for_a_manager_that_has_not_reported_yet(cluster, capsys):
     cluster.lose(terminated=[0, 1, 2], reporting=[4])
 
     recover.run(["--check", "--json"])
@@ -198,7 +198,7 @@ def test_a_manager_that_never_reports_is_not_terminated(cluster):
     assert (failure.value.code, cluster.existing()) == ("manager-unreachable", [3, 4])
 
 
-def test_a_snapshot_counts_as_part_of_the_log(cluster):
+def test_a_raft_snapshot_counts_as_part_of_the_log(cluster):
     swarm = cluster.agents[4].swarm
     (swarm / SEGMENT).write_bytes(b"")
     (swarm / archive.SNAPSHOTS / f"{2:016x}-{900:016x}.snap").touch()
@@ -224,7 +224,7 @@ def test_a_manager_with_data_is_terminated_only_with_consent(cluster, capsys):
     assert cluster.forced == [3]
 
 
-def test_the_volumes_are_checked_again_just_before_the_termination(cluster):
+def test_volumes_are_checked_again_just_before_a_manager_is_terminated(cluster):
     cluster.lose(terminated=[0, 1, 2], reporting=[3, 4])
     store_volume(cluster, 4)
     with pytest.raises(RequestFailed):
@@ -239,6 +239,6 @@ def test_a_recovery_appears_in_the_event_history(cluster):
 
     cluster.recover()
 
-    assert [(one.action, one.subject, one.reason) for one in events] == [
+    assert [(event.action, event.subject, event.reason) for event in events] == [
         ("recover", cluster.ids[3], "requested")
     ]

@@ -44,7 +44,7 @@ def refusal(outage):
     ("logs", "survivor"),
     [([(7, 100), (6, 900)], "i-0"), ([(7, 101), (7, 100)], "i-0"), ([(0, 0), (1, 1)], "i-1")],
 )
-def test_the_term_counts_before_the_index(logs, survivor):
+def test_logs_are_compared_by_term_before_index(logs, survivor):
     survivors = {f"i-{n}": SurvivorReport(NOW, *log) for n, log in enumerate(logs)}
     plan = plan_recovery(Outage(NOW, report(5, 900), instances("running", "running"), survivors))
     assert plan.survivor == survivor
@@ -69,7 +69,7 @@ def test_a_stopped_manager_whose_log_may_be_newer_is_not_terminated(state, stopp
     assert f"i-0 ({state})" in str(error)
 
 
-def test_a_stopped_manager_whose_log_is_known_to_be_no_newer_is_terminated():
+def test_a_stopped_manager_whose_log_is_not_newer_is_terminated():
     survivors = {"i-0": SurvivorReport(NOW - 300, 2, 400), "i-1": SurvivorReport(NOW, 2, 400)}
     plan = plan_recovery(Outage(NOW, report(5, 900), instances("stopped", "running"), survivors))
     assert (plan.survivor, plan.terminate) == ("i-1", ("i-0",))
@@ -85,19 +85,19 @@ def test_a_former_manager_that_is_kept_as_a_worker_is_not_a_member(state, count)
     assert (plan.survivor, plan.terminate) == ("i-0", ())
 
 
-def test_a_manager_that_was_promoted_after_the_last_report_is_a_member():
+def test_a_manager_promoted_after_the_last_report_is_a_member():
     existing = instances("running") | {"i-new": Instance("i-new", "stopped", "10.0.0.99")}
     survivors = {"i-0": SurvivorReport(NOW, 2, 400), "i-new": SurvivorReport(NOW - 300, 2, 401)}
     assert refusal(Outage(NOW, report(5, 900), existing, survivors)).code == "newer-log"
 
 
-def test_an_empty_log_is_not_chosen_even_if_it_is_the_only_one():
+def test_a_manager_with_an_empty_log_is_never_chosen_as_the_survivor():
     error = refusal(Outage(NOW, report(3, 900), instances("running"), {"i-0": SurvivorReport(NOW, 0, 0)}))
     assert error.code == "no-survivor"
     assert "cluster restore" in str(error)
 
 
-def test_a_report_from_before_the_last_leader_does_not_describe_the_log():
+def test_a_survivor_report_older_than_the_last_leader_report_is_ignored():
     survivors = {"i-0": SurvivorReport(NOW, 2, 400), "i-1": SurvivorReport(NOW - 60, 2, 300)}
     error = refusal(Outage(NOW, report(5, 30), instances("running", "running"), survivors))
     assert error.code == "manager-unreachable"
@@ -115,7 +115,7 @@ def test_the_refusal_for_a_frozen_swarm_names_the_voters_to_terminate(count, unr
 
     assert error.code == "swarm-frozen"
     assert f"--instance-ids {voters}`" in str(error)
-    left = {name: one for name, one in outage.instances.items() if name not in voters.split()}
+    left = {name: instance for name, instance in outage.instances.items() if name not in voters.split()}
     reports = {name: SurvivorReport(NOW, 2, 9 if name == "i-0" else 8) for name in left}
     assert plan_recovery(Outage(NOW, frozen, left, reports)).survivor == "i-0"
 
@@ -151,7 +151,7 @@ def resumed(monkeypatch):
 
 
 @pytest.mark.parametrize("change", [{}, {"at": time.time() + 3600, "writable": False}], ids=["old", "frozen"])
-def test_an_earlier_or_frozen_report_is_no_success(resumed, change):
+def test_an_earlier_or_frozen_report_does_not_prove_that_recovery_succeeded(resumed, change):
     command, table, plan = resumed
     first = table.report()
     table.report.side_effect = [first, first, replace(first, **change)]
@@ -160,7 +160,7 @@ def test_an_earlier_or_frozen_report_is_no_success(resumed, change):
     assert raised.value.code == "timed-out"
 
 
-def test_a_new_healthy_report_closes_the_request(resumed):
+def test_a_new_healthy_report_closes_the_recovery_request(resumed):
     command, table, plan = resumed
     table.report.return_value = report(3, 0, now=time.time())
     command.run(plan, Deadline(0))

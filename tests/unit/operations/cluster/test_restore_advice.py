@@ -35,7 +35,7 @@ def client():
     return client
 
 
-def test_the_check_fails_if_every_waiting_manager_has_an_older_engine(client):
+def test_restore_check_fails_if_every_waiting_manager_has_an_older_engine(client):
     client.image_tags.return_value = {"i-a": OLD_ENGINE, "i-b": OLD_ENGINE}
     with pytest.raises(RestoreFailed) as raised:
         check_restore(client, RestoreOptions("latest"))
@@ -51,7 +51,7 @@ def test_the_check_fails_if_every_waiting_manager_has_an_older_engine(client):
         (Unknown("AccessDenied"), ["AccessDenied"]),
     ],
 )
-def test_the_check_warns_about_images(client, tags, named):
+def test_restore_check_warns_about_images_with_an_old_agent_or_engine(client, tags, named):
     client.image_tags.side_effect = [tags]
     warnings = check_restore(client, RestoreOptions("latest")).warnings
     assert all(name in warning for name, warning in zip(named, warnings, strict=True))
@@ -83,7 +83,7 @@ def test_a_deregistered_image_has_no_tags():
         (None, "can launch instances"),
     ],
 )
-def test_every_stalled_state_has_a_next_step(client, progress, advice):
+def test_every_stalled_restore_suggests_a_next_step(client, progress, advice):
     client.progress.return_value, client.report.return_value = progress, None
     with pytest.raises(RestoreFailed, match=advice):
         run.RestoreFollower(client, client.restore_request(), Deadline(0), Mock()).run()

@@ -41,7 +41,7 @@ def client(monkeypatch):
     [(None, 3600, None), (WEEK, 3600, True), (WEEK, 5, True), (900, 300, True), (900, 5, False)],
     ids=["older-agent", "quorum-lost", "healthy", "quorum-lost-soon-after", "frozen"],
 )
-def test_an_obsolete_request_is_not_resumed(client, finished_ago, age, writable):
+def test_an_obsolete_restore_request_is_not_resumed(client, finished_ago, age, writable):
     finished_at = time.time() - finished_ago if finished_ago else 0.0
     client.progress.return_value = replace(client.progress(), finished_at=finished_at)
     client.report.return_value = report(age, writable=writable)
@@ -51,7 +51,7 @@ def test_an_obsolete_request_is_not_resumed(client, finished_ago, age, writable)
 
 
 @pytest.mark.parametrize("change", [{}, {"at": 2e9, "writable": False}], ids=["old", "frozen"])
-def test_an_earlier_or_frozen_report_is_no_success(client, change):
+def test_an_earlier_or_frozen_report_does_not_prove_that_a_restore_succeeded(client, change):
     first = report(5)
     client.report.side_effect = [first, replace(first, **change)]
     with pytest.raises(RestoreFailed) as raised:
@@ -59,7 +59,7 @@ def test_an_earlier_or_frozen_report_is_no_success(client, change):
     assert raised.value.code == "timed-out"
 
 
-def test_a_restore_that_has_just_finished_is_resumed_and_closed_after_a_new_report(client):
+def test_a_just_finished_restore_is_resumed_and_closed_after_a_new_report(client):
     client.progress.return_value = replace(client.progress(), finished_at=time.time() - 60)
     earlier, later = report(5), report(0)
     client.report.side_effect = [earlier, earlier, later, later]

@@ -31,15 +31,19 @@ class Region(RestoreClient):
 
     def describe(self, **query):
         ids = query.get("InstanceIds")
-        if not ids or any(self.instances[one][1].zone_name == FAILED for one in ids):
+        if not ids or any(self.instances[instance][1].zone_name == FAILED for instance in ids):
             raise ClientError(
                 {"Error": {"Code": "Unavailable", "Message": "overloaded"}}, "DescribeInstances"
             )
-        found = [{"InstanceId": one, "State": {"Name": "running"}} for one in ids]
+        found = [{"InstanceId": instance, "State": {"Name": "running"}} for instance in ids]
         return [{"Reservations": [{"Instances": found}]}]
 
     def groups(self, cluster, region=None):
-        return [Group(name, 1, (one,)) for name, one in self.instances.values() if name.startswith(cluster)]
+        return [
+            Group(name, 1, (instance,))
+            for name, instance in self.instances.values()
+            if name.startswith(cluster)
+        ]
 
     def plan(self):
         return Mock(restore_from="old-bucket", backup=Mock(bucket=f"{self.cluster}-bucket"))
@@ -63,7 +67,7 @@ def refusal(client, options):
 
 
 @pytest.mark.parametrize("consent", [False, True])
-def test_a_restore_in_place_is_refused_with_the_outage_and_the_procedure(consent):
+def test_restoring_in_place_during_a_zone_outage_is_refused_with_the_procedure(consent):
     error = refusal(Region("old"), RestoreOptions("latest", source_is_down=consent))
     assert error.code == "zone-outage"
     assert f"i-old because of a zone outage in {FAILED}" in str(error)

@@ -1,6 +1,6 @@
-"""The end of an Ansible run becomes one line: which host, which task, why.
+"""A failed Ansible run is reported in one line that names the host, the task and the cause.
 
-The lines are those that ansible-runner 2.4 printed with ansible-core 2.19, cut down to what is read.
+The input lines are from ansible-runner 2.4 with ansible-core 2.19, reduced to the fields that are read.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ UNREACHABLE = failed(
 
 
 @pytest.mark.parametrize(
-    ("code", "lines", "exit_code", "words"),
+    ("code", "lines", "exit_code", "message"),
     [
         (
             2,
@@ -60,17 +60,17 @@ UNREACHABLE = failed(
         (137, [], 3, "drain.yml: Ansible exited with code 137"),
     ],
 )
-def test_each_exit_code_of_ansible_becomes_one_line(
-    code: int, lines: list[str], exit_code: int, words: str
+def test_each_ansible_exit_code_becomes_a_one_line_error(
+    code: int, lines: list[str], exit_code: int, message: str
 ) -> None:
     run = PlaybookRun()
     assert [run.read(line) for line in lines] == [None] * len(lines)
     error = run.error("drain.yml", code)
     assert error is not None and error.exit_code == exit_code
-    assert str(error).startswith(words) and "\n" not in str(error)
+    assert str(error).startswith(message) and "\n" not in str(error)
 
 
-def test_people_see_the_stewards_progress_and_ansibles_own_output_only_if_they_ask() -> None:
+def test_progress_is_always_shown_and_ansible_output_only_when_verbose() -> None:
     lines = [
         "[WARNING]: No inventory was parsed",
         event("playbook_on_task_start", "TASK [Drain] ****", "quorate_request"),

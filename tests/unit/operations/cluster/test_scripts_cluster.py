@@ -1,4 +1,4 @@
-"""`scripts/cluster` on a table as moto has it, with a steward that answers through its own gateway."""
+"""The `cluster` commands against a table in moto, with a fake steward that uses the real gateway."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ CLUSTER, REGION = "quorate-test", "us-east-1"
 
 @pytest.fixture(autouse=True)
 def _aws(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    """Gives the test an account with the cluster's empty table, and no other."""
+    """Provide an account that has only the cluster's empty table."""
     for name, value in {"ACCESS_KEY_ID": "k", "SECRET_ACCESS_KEY": "s", "REGION": REGION}.items():
         monkeypatch.setenv(f"AWS_{name}", value)
     monkeypatch.delenv("AWS_ENDPOINT_URL", raising=False)
@@ -52,7 +52,7 @@ def _aws(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
 def without_ansible(
     name: str, variables: Mapping[str, Any], *, check: bool, verbose: bool, say: Callable[[str], None]
 ) -> tuple[Mapping[str, Any] | None, QuorateError | None]:
-    """Carries out a playbook's task in this process, where moto is; tests/lab runs the playbooks."""
+    """Run a playbook's task in this process, where moto is. tests/lab runs the real playbooks."""
     assert not verbose
     options = {key: value for key, value in variables.items() if key != "level"}  # a task of its own
     result = run_task(**run_playbook.task_options({"kind": name, **options}), check=check, say=say)
@@ -64,22 +64,22 @@ def table() -> CoordinationTable:
     return CoordinationTable(Aws(REGION), CLUSTER)
 
 
-def cluster(*words: str) -> int:
-    return cluster_command.run([*words, "--cluster", CLUSTER])
+def cluster(*arguments: str) -> int:
+    return cluster_command.run([*arguments, "--cluster", CLUSTER])
 
 
 @contextmanager
-def steward(answer: Callable[[Request], StewardAnswer]) -> Iterator[list[Request]]:
-    """Answers each new request until the block ends; yields the requests that it has seen."""
+def steward(respond: Callable[[Request], StewardAnswer]) -> Iterator[list[Request]]:
+    """Respond to each new request until the block ends, and yield the requests seen."""
     seen: list[Request] = []
     ended = threading.Event()
 
     def serve() -> None:
         while not ended.wait(0.02):
-            asked = table().read_asked().request
-            if asked is not None and asked not in seen:
-                seen.append(asked)
-                table().write_answer(answer(asked))
+            request = table().read_asked().request
+            if request is not None and request not in seen:
+                seen.append(request)
+                table().write_answer(respond(request))
 
     thread = threading.Thread(target=serve)
     thread.start()
@@ -94,14 +94,14 @@ def done(request: Request) -> StewardAnswer:
     return StewardAnswer(request.id, DONE)
 
 
-def test_a_request_that_no_steward_takes_is_withdrawn(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_request_that_no_steward_accepts_is_withdrawn(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(follow, "TAKEN_SECONDS", 0.1)
     with pytest.raises(Unknown, match=r"it was withdrawn\. Either the swarm has no leader"):
         cluster("drain", "w1")
     assert table().read_asked().request is None
 
 
-def test_a_second_operator_follows_the_same_goal_and_is_refused_another(
+def test_a_second_operator_can_follow_the_same_request_but_not_submit_another(
     capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     first = Request("first", "drain", ("w1", "w2"), by="arn:first", at="2026-12-21T03:00:00Z")
@@ -118,57 +118,59 @@ def test_a_second_operator_follows_the_same_goal_and_is_refused_another(
     assert "already requested by arn:first" in capsys.readouterr().err
 
 
-def test_of_many_operators_who_ask_at_the_same_moment_one_is_heard() -> None:
+def test_only_one_of_many_concurrent_requests_is_accepted() -> None:
     requests = [Request(f"r{number}", "drain", (f"w{number}",)) for number in range(8)]
-    heard: list[Request] = []
+    accepted: list[Request] = []
 
-    def ask(request: Request) -> None:
+    def submit(request: Request) -> None:
         try:
-            heard.append(follow.submit(RequestTable(CLUSTER, REGION), request)[0])
+            accepted.append(follow.submit(RequestTable(CLUSTER, REGION), request)[0])
         except Failed:
             return
 
-    threads = [threading.Thread(target=ask, args=(one,)) for one in requests]
+    threads = [threading.Thread(target=submit, args=(request,)) for request in requests]
     for thread in threads:
         thread.start()
     for thread in threads:
         thread.join()
-    assert heard == [table().read_asked().request]
+    assert accepted == [table().read_asked().request]
 
 
-def test_every_event_is_shown_once_and_the_last_answer_is_the_document(
+def test_every_event_is_printed_once_and_json_shows_the_final_response(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
-    def answer(request: Request) -> StewardAnswer:
+    def respond(request: Request) -> StewardAnswer:
         begun = StewardAnswer(request.id)
         texts = {f"w{number}": "x" * 1000 for number in range(1000)}
         return replace(begun, state=DONE, events=begun.with_events("2026-12-21T03:00:00Z", texts))
 
-    with steward(answer) as seen:
+    with steward(respond) as seen:
         assert cluster("drain", "w1", "--json") == 0
-    said = capsys.readouterr()
-    document = json.loads(said.out)
+    printed = capsys.readouterr()
+    document = json.loads(printed.out)
     assert (document["state"], document["request"]) == (DONE, seen[0].id)
-    assert len(said.err.splitlines()) == len(document["events"]) == 100, "an item of the table holds 400 KB"
+    assert len(printed.err.splitlines()) == len(document["events"]) == 100, (
+        "an item of the table holds 400 KB"
+    )
 
 
-def test_cancel_and_follow_without_an_open_request_say_so() -> None:
-    for verb in ("cancel", "follow"):
+def test_cancel_and_follow_fail_without_an_active_request() -> None:
+    for command in ("cancel", "follow"):
         with pytest.raises(Failed, match="no active request"):
-            cluster(verb)
+            cluster(command)
 
 
 @pytest.mark.parametrize(
-    ("words", "said"),
+    ("arguments", "message"),
     [
         (("drain", "w1", "--timeout", "0"), "'0': expected a duration from 1s to 1d"),
         (("drain",), "NODE"),
         (("polish",), "polish"),
     ],
 )
-def test_words_that_cannot_be_used_are_named(words: tuple[str, ...], said: str) -> None:
-    with pytest.raises(UsageError, match=said):
-        cluster(*words)
+def test_invalid_arguments_are_named_in_the_error(arguments: tuple[str, ...], message: str) -> None:
+    with pytest.raises(UsageError, match=message):
+        cluster(*arguments)
 
 
 @pytest.mark.parametrize("command", ["status", "drain w1"])
@@ -184,14 +186,16 @@ def test_status_prints_warnings_without_changing_its_exit_code(capsys):
     assert cluster("status") == 0
     assert r"warning: volume db\x1b[2J exists on one disk only" in capsys.readouterr().out
     assert cluster("status", "--json") == 0
-    assert [one["code"] for one in json.loads(capsys.readouterr().out)["warnings"]] == ["local_data"]
+    assert [warning["code"] for warning in json.loads(capsys.readouterr().out)["warnings"]] == ["local_data"]
 
 
 @pytest.mark.parametrize("name", ["rebalance", "level"])
 def test_rebalance_sends_the_request_kind_that_older_stewards_know(name):
     with steward(done) as seen:
         assert cluster(name, "web", "--timeout", "1h30m") == 0
-    assert [(one.kind, one.services, one.seconds) for one in seen] == [("level", ("web",), 5400)]
+    assert [(request.kind, request.services, request.seconds) for request in seen] == [
+        ("level", ("web",), 5400)
+    ]
 
 
 def test_cancel_with_check_leaves_the_request_active(capsys):
@@ -202,14 +206,14 @@ def test_cancel_with_check_leaves_the_request_active(capsys):
 
 
 def report(seconds_ago: float, reachable: int) -> Report:
-    """Returns a report of three managers in three zones, of which so many answer."""
+    """Return a report of three managers in three zones, of which `reachable` respond."""
     managers = [ReportedManager(f"m{n}", f"manager-z{n}-1", f"z{n}", n < reachable) for n in range(3)]
     planned = {f"z{n}": 1 for n in range(3)}
     return Report(time.time() - seconds_ago, "c1", "m0", 7, 1, "zone", planned, tuple(managers))
 
 
 def launch_pool(image: str) -> str:
-    """Makes the group of the pool `general`, whose one instance has this image; returns its template's id."""
+    """Create the pool `general` with one instance of this image, and return its template's ID."""
     ec2, scaling = (boto3.client(name, region_name=REGION) for name in ("ec2", "autoscaling"))
     template = ec2.create_launch_template(LaunchTemplateName="general", LaunchTemplateData={"ImageId": image})
     found: str = template["LaunchTemplate"]["LaunchTemplateId"]
@@ -231,7 +235,7 @@ def launch_pool(image: str) -> str:
 
 
 def launch_by(template: str, version: str, image: str) -> None:
-    """Has the group of the pool `general` launch this image, by the template's next version."""
+    """Make the pool `general` launch this image, through a new template version."""
     ec2, scaling = (boto3.client(name, region_name=REGION) for name in ("ec2", "autoscaling"))
     ec2.create_launch_template_version(LaunchTemplateId=template, LaunchTemplateData={"ImageId": image})
     scaling.update_auto_scaling_group(
@@ -240,7 +244,7 @@ def launch_by(template: str, version: str, image: str) -> None:
     )
 
 
-def test_nodes_that_their_group_would_launch_otherwise_now_are_named(
+def test_status_lists_nodes_that_differ_from_their_groups_launch_template(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     table().write_report(report(10, 3))
@@ -250,7 +254,7 @@ def test_nodes_that_their_group_would_launch_otherwise_now_are_named(
     launch_by(template, "2", new)
     assert cluster("status", "--json") == 0
     [group] = scaling.describe_auto_scaling_groups()["AutoScalingGroups"]
-    behind = [one["InstanceId"] for one in group["Instances"]]
+    behind = [instance["InstanceId"] for instance in group["Instances"]]
     assert json.loads(capsys.readouterr().out)["outdated"] == {"general": behind}
 
     launch_by(template, "3", "resolve:ssm:/quorate/gone")
@@ -258,7 +262,7 @@ def test_nodes_that_their_group_would_launch_otherwise_now_are_named(
     assert "outdated nodes: the image parameter /quorate/gone" in capsys.readouterr().out
 
 
-def test_round_trips_that_a_worker_reports_are_not_believed() -> None:
+def test_round_trip_times_reported_by_a_worker_are_ignored() -> None:
     table().write_report(replace(report(10, 3), managers=report(10, 3).managers[:2]))
     launch_pool(boto3.client("ec2", region_name=REGION).register_image(Name="one")["ImageId"])
     [found] = boto3.client("ec2", region_name=REGION).describe_instances()["Reservations"]
@@ -269,7 +273,7 @@ def test_round_trips_that_a_worker_reports_are_not_believed() -> None:
         cluster("rtt")
 
 
-def test_what_a_node_says_of_its_disk_is_shown_for_two_hours(capsys: pytest.CaptureFixture[str]) -> None:
+def test_status_shows_a_nodes_disk_warning_for_two_hours(capsys: pytest.CaptureFixture[str]) -> None:
     table().write_report(report(10, 3))
     launch_pool(boto3.client("ec2", region_name=REGION).register_image(Name="one")["ImageId"])
     [group] = boto3.client("autoscaling", region_name=REGION).describe_auto_scaling_groups()[
@@ -289,7 +293,7 @@ def test_what_a_node_says_of_its_disk_is_shown_for_two_hours(capsys: pytest.Capt
 
 
 @pytest.mark.parametrize(
-    ("seconds_ago", "reachable", "code", "said"),
+    ("seconds_ago", "reachable", "code", "message"),
     [
         (None, 0, 3, "no leader has reported yet"),
         (10, 3, 0, ""),
@@ -298,10 +302,10 @@ def test_what_a_node_says_of_its_disk_is_shown_for_two_hours(capsys: pytest.Capt
         (1000, 3, 3, "the last report is 17 min old: the swarm has no leader"),
     ],
 )
-def test_a_state_is_shown_as_old_as_it_is_and_an_old_one_is_no_answer(
-    seconds_ago: float | None, reachable: int, code: int, said: str, capsys: pytest.CaptureFixture[str]
+def test_status_shows_the_age_of_a_report_and_treats_a_stale_one_as_unknown(
+    seconds_ago: float | None, reachable: int, code: int, message: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     if seconds_ago is not None:
         table().write_report(report(seconds_ago, reachable))
     assert cluster("status") == code
-    assert said in capsys.readouterr().err
+    assert message in capsys.readouterr().err

@@ -47,10 +47,10 @@ class Cluster:
         return ReportedManager(name, slot, name[0], True, found["Instances"][0]["InstanceId"])
 
     def terminate(self, *voters):
-        self.ec2.terminate_instances(InstanceIds=[one.instance for one in voters])
+        self.ec2.terminate_instances(InstanceIds=[voter.instance for voter in voters])
 
     def report(self, voters, age=0, **fields):
-        planned = {one.zone: 1 for one in voters}
+        planned = {voter.zone: 1 for voter in voters}
         survive = "zone" if len(planned) > 1 else "none"
         report = Report(
             time.time() - age, "swarm", voters[-1].name, 1, 3, survive, planned, tuple(voters), **fields
@@ -81,8 +81,8 @@ def voters(cluster):
 
 @pytest.fixture
 def run(capsys):
-    def run(*words):
-        code = main.run([*words, "--cluster", CLUSTER, "--region", REGION])
+    def run(*arguments):
+        code = main.run([*arguments, "--cluster", CLUSTER, "--region", REGION])
         out = capsys.readouterr().out
         return SimpleNamespace(code=code, text=" ".join(out.split()), json=lambda: json.loads(out))
 
@@ -96,9 +96,9 @@ def test_warnings_do_not_change_the_exit_code(cluster, voters, run):
 
 
 @pytest.mark.parametrize(("count", "state"), [(1, "stopped"), (1, "terminated"), (3, "terminated")])
-def test_a_stopped_voter_comes_first_and_cancels_the_claim(cluster, voters, run, count, state):
+def test_status_shows_a_stopped_voter_first_and_omits_the_tolerance(cluster, voters, run, count, state):
     end = cluster.ec2.stop_instances if state == "stopped" else cluster.ec2.terminate_instances
-    end(InstanceIds=[one.instance for one in voters[:count]])
+    end(InstanceIds=[voter.instance for voter in voters[:count]])
     found = run("status")
     assert found.text.startswith(
         f"shop: EC2 shows {count} of 3 managers as not running: a1 ({voters[0].instance}) is {state}"
@@ -106,17 +106,17 @@ def test_a_stopped_voter_comes_first_and_cancels_the_claim(cluster, voters, run,
     assert found.code == 1 and "survives" not in found.text
 
 
-def test_the_json_document_drops_the_claim_too(cluster, voters, run):
+def test_status_json_omits_the_tolerance_if_a_voter_is_stopped(cluster, voters, run):
     cluster.report(voters, writable=True)
     cluster.terminate(voters[0])
     found = run("status", "--json").json()
     assert (found["tolerance"], found["writable"]) == (None, None)
-    assert [(one["instance"], one["state"]) for one in found["stopped_managers"]] == [
+    assert [(manager["instance"], manager["state"]) for manager in found["stopped_managers"]] == [
         (voters[0].instance, "terminated")
     ]
 
 
-def test_a_report_that_knows_of_the_loss_keeps_its_tolerance(cluster, voters, run):
+def test_a_report_that_already_shows_the_lost_voter_keeps_its_tolerance(cluster, voters, run):
     cluster.terminate(voters[0])
     cluster.report([replace(voters[0], reachable=False), *voters[1:]])
     found = run("status", "--json")
@@ -124,20 +124,20 @@ def test_a_report_that_knows_of_the_loss_keeps_its_tolerance(cluster, voters, ru
 
 
 def test_an_older_leaders_voters_are_found_by_slot(cluster, voters, run):
-    cluster.report([replace(one, instance="") for one in voters])
+    cluster.report([replace(voter, instance="") for voter in voters])
     assert run("status").code == 0
     cluster.terminate(voters[1])
     found = run("status")
     assert found.code == 1 and "1 of 3 managers as not running: b1" in found.text
 
 
-def test_a_stale_report_makes_no_claim(cluster, voters, run):
+def test_status_omits_the_tolerance_if_the_report_is_stale(cluster, voters, run):
     cluster.report(voters, age=500)
     found = run("status")
     assert found.code == 3 and "survives" not in found.text and "out of date" in found.text
 
 
-def test_a_manager_that_a_roll_has_just_replaced_is_no_contradiction(cluster, voters, run):
+def test_a_manager_just_replaced_by_a_roll_is_not_reported_as_stopped(cluster, voters, run):
     old = cluster.launch("a0")
     cluster.report([old, *voters])
     cluster.terminate(old)
@@ -145,7 +145,7 @@ def test_a_manager_that_a_roll_has_just_replaced_is_no_contradiction(cluster, vo
     assert found.code == 0 and CLAIM in found.text and "EC2 shows" not in found.text
 
 
-def test_a_leader_that_is_terminated_during_a_roll_is_a_contradiction(cluster, voters, run):
+def test_a_leader_terminated_during_a_roll_is_reported_as_stopped(cluster, voters, run):
     leader = cluster.launch("a0")
     cluster.report([*voters, leader])
     cluster.terminate(leader)
@@ -153,14 +153,14 @@ def test_a_leader_that_is_terminated_during_a_roll_is_a_contradiction(cluster, v
     assert found.code == 1 and "survives" not in found.text
 
 
-def test_a_lone_manager_that_is_terminated_while_it_votes_is_a_contradiction(cluster, voters, run):
+def test_a_voter_terminated_beside_its_only_peer_is_reported_as_stopped(cluster, voters, run):
     old = cluster.launch("a0")
     cluster.report([old, voters[0]])
     cluster.terminate(old)
     assert "EC2 shows 1 of 2" in run("status").text
 
 
-def test_a_voter_that_is_removed_between_the_two_reads_is_no_contradiction(cluster, voters, run, monkeypatch):
+def test_a_voter_removed_between_the_two_reads_is_not_reported_as_stopped(cluster, voters, run, monkeypatch):
     old, describe = cluster.launch("a0"), stopped_voters.describe_instances
     cluster.report([old, voters[0]])
 
@@ -173,7 +173,7 @@ def test_a_voter_that_is_removed_between_the_two_reads_is_no_contradiction(clust
     assert run("status").code == 0
 
 
-def test_a_disrupted_zone_hides_only_its_own_voter(cluster, voters, run, monkeypatch):
+def test_a_zone_outage_hides_the_ec2_state_of_only_that_zones_voter(cluster, voters, run, monkeypatch):
     describe = stopped_voters.describe_instances
 
     def describe_outside_zone_c(ec2, ids):
@@ -208,8 +208,10 @@ def test_status_and_events_name_an_abandoned_roll(cluster, run, began, renewed, 
     cluster.table.begin_roll(roll(began, renewed))
     status, events = run("status", "--json"), run("events", "--json").json()["events"]
     assert status.code == 0
-    assert [one["code"] for one in status.json()["warnings"]] == ["roll-abandoned"] * abandoned
-    assert [(one["reason"], one["subject"]) for one in events] == [("roll-abandoned", "general")] * abandoned
+    assert [warning["code"] for warning in status.json()["warnings"]] == ["roll-abandoned"] * abandoned
+    assert [(event["reason"], event["subject"]) for event in events] == [
+        ("roll-abandoned", "general")
+    ] * abandoned
     assert (status.json()["request"] is None) == (cluster.table.active_roll() is None) == abandoned
 
 

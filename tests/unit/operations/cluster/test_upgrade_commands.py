@@ -67,7 +67,7 @@ def test_status_fails_for_a_frozen_swarm_or_a_stale_report(report, monkeypatch, 
         ("replace", "20.10.5", ""),
     ],
 )
-def test_a_check_compares_engines_and_changes_nothing(snapshot, kind, engine, code):
+def test_a_roll_check_compares_engine_versions_and_changes_nothing(snapshot, kind, engine, code):
     requests = Requests(check=Request("c", kind, ("b1",), engine=engine))
     (action,) = decide(
         replace(snapshot, requests=requests, occupancy=Occupancy((), (), ())), Memory()

@@ -32,7 +32,7 @@ def check(new, old=None, room=None):
     template = NodeInfo("", zone="a", memory=4, labels={"disk": "ssd"})
     offers = [] if room is None else [Offer("burst", 1, {"a": template}, room)]
     found = check_capacity(now, {"app": new}, set(), {"app"} if old else set(), lambda _: offers)
-    return [one.code for one in found.problems], found.growth.get("burst", 0)
+    return [problem.code for problem in found.problems], found.growth.get("burst", 0)
 
 
 @pytest.mark.parametrize("mode", ["Replicated", "Global", "ReplicatedJob", "GlobalJob"])
@@ -48,7 +48,7 @@ def check(new, old=None, room=None):
         ({"memory": 5}, ["node-size"]),
     ],
 )
-def test_the_cause_is_named_in_every_mode(mode, settings, codes):
+def test_the_cause_of_an_unschedulable_service_is_named_in_every_mode(mode, settings, codes):
     assert check(spec(mode, **settings), room=3) == (codes, 0)
 
 
@@ -67,7 +67,7 @@ def test_an_empty_pool_grows_only_for_a_replicated_service(mode):
 
 @pytest.mark.parametrize("mode", ["Replicated", "Global"])
 @pytest.mark.parametrize(("old", "new", "codes"), [(1, 3, []), (3, 2, ["start-first"])])
-def test_start_first_needs_room_next_to_the_old_task(mode, old, new, codes):
+def test_start_first_needs_capacity_for_the_old_and_the_new_task(mode, old, new, codes):
     before = spec(mode, memory=old)
     assert check(spec(mode, memory=new, order="start-first"), before) == (codes, 0)
     assert check(spec(mode, memory=new), before) == ([], 0)

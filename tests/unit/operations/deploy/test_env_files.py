@@ -10,7 +10,7 @@ TEXT = "# note\n\nexport TAG = 1 # why\nIMAGE=\"web:${TAG}\"\nLITERAL='${TAG} #Ã
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
 @pytest.mark.parametrize("newline", ["\n", "\r\n"])
-def test_quotes_comments_and_references(tmp_path, encoding, newline, monkeypatch):
+def test_env_files_support_quotes_comments_and_references(tmp_path, encoding, newline, monkeypatch):
     monkeypatch.delenv("TAG", raising=False)
     (tmp_path / "a").write_text(TEXT, encoding, newline=newline)
     (tmp_path / "b").write_text("TAG=2")
@@ -29,7 +29,7 @@ def test_quotes_comments_and_references(tmp_path, encoding, newline, monkeypatch
         (None, "cannot read"),
     ],
 )
-def test_an_invalid_file_is_refused(tmp_path, content, cause):
+def test_an_invalid_env_file_is_refused_without_showing_values(tmp_path, content, cause):
     if content:
         (tmp_path / "a").write_bytes(content)
     with pytest.raises(UsageError, match=cause) as error:

@@ -1,4 +1,4 @@
-"""A call outlives the leader that it was meant for, and a refusal for good is not repeated."""
+"""Engine calls are retried across leader changes, but permanent errors are not retried."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from quorate.operations.deploy.leader_calls import LeaderCalls
 from quorate.swarm.docker.client import EngineRefused
 from quorate.swarm.retry import Backoff
 
-SILENCE = Unknown("the engine did not answer")
+NO_RESPONSE = Unknown("the engine did not answer")
 
 
 @pytest.fixture(autouse=True)
@@ -22,8 +22,8 @@ def _no_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(leader_calls, "PAUSES", Backoff(sleep=lambda _: None))
 
 
-def ask(leaders: list, answers: list, events: list[str]) -> object:
-    """Makes one call. Each connection finds the next of `leaders`, each try gets the next of `answers`."""
+def call_leader(leaders: list, responses: list, events: list[str]) -> object:
+    """Make one call. Each connection uses the next of `leaders`, each attempt the next of `responses`."""
 
     def next_of(given: list) -> object:
         if isinstance(found := given.pop(0), Exception):
@@ -37,33 +37,35 @@ def ask(leaders: list, answers: list, events: list[str]) -> object:
         yield SimpleNamespace(docker_host=f"unix:///{name}")
         events.append(f"close {name}")
 
-    return LeaderCalls(connect, lambda _: None).ask(lambda _: next_of(answers))
+    return LeaderCalls(connect, lambda _: None).ask(lambda _: next_of(responses))
 
 
-@pytest.mark.parametrize("loss", [SILENCE, EngineRefused("list", 503, "This node is not a swarm manager")])
-def test_a_call_is_made_again_at_the_successor_after_an_election(loss: Exception) -> None:
+@pytest.mark.parametrize(
+    "loss", [NO_RESPONSE, EngineRefused("list", 503, "This node is not a swarm manager")]
+)
+def test_a_call_is_retried_on_the_new_leader_after_an_election(loss: Exception) -> None:
     events: list[str] = []
-    assert ask(["a", Unknown("nobody leads"), "b"], [loss, "answer"], events) == "answer"
+    assert call_leader(["a", Unknown("nobody leads"), "b"], [loss, "answer"], events) == "answer"
     assert events == ["open a", "close a", "open b"]
 
 
-def test_a_write_that_was_overtaken_is_made_again_over_the_same_connection() -> None:
+def test_an_out_of_sequence_write_is_retried_on_the_same_connection() -> None:
     overtaken = EngineRefused("update", 500, "rpc error: code = Unknown desc = update out of sequence")
-    assert ask(["a"], [overtaken, "answer"], []) == "answer"
+    assert call_leader(["a"], [overtaken, "answer"], []) == "answer"
 
 
 @pytest.mark.parametrize("status", [400, 404, 409, 501])
-def test_a_refusal_for_good_is_passed_on(status: int) -> None:
+def test_a_permanent_engine_error_is_raised_without_a_retry(status: int) -> None:
     with pytest.raises(EngineRefused):
-        ask(["a", "b"], [EngineRefused("update", status, "no"), "answer"], [])
+        call_leader(["a", "b"], [EngineRefused("update", status, "no"), "answer"], [])
 
 
-def test_a_cluster_that_is_not_reached_at_all_is_not_waited_for() -> None:
+def test_a_failure_of_the_first_connection_is_not_retried() -> None:
     with pytest.raises(Unknown, match="no such table"):
-        ask([Unknown("no such table"), "a"], ["answer"], [])
+        call_leader([Unknown("no such table"), "a"], ["answer"], [])
 
 
-def test_a_swarm_without_a_leader_is_given_up_as_not_known(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_call_fails_as_unknown_if_no_leader_is_elected_in_time(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(leader_calls, "SUCCESSOR_SECONDS", 0.0)
     with pytest.raises(Unknown, match="no leader has responded"):
-        ask(["a", "b"], [SILENCE, "answer"], [])
+        call_leader(["a", "b"], [NO_RESPONSE, "answer"], [])

@@ -1,4 +1,4 @@
-"""The lock and the revisions, on configs that behave as Swarm's: one of a name, written at a version."""
+"""The deploy lock and revisions, on fake Swarm configs with unique names and versioned writes."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from quorate.swarm.state.stacks import StackState
 
 
 class Configs:
-    """Plays the calls of StackEngine that concern configs, and has the clock."""
+    """Fakes StackEngine's config calls, and provides the clock."""
 
     def __init__(self) -> None:
         self.stored: dict[str, SwarmConfig] = {}
@@ -27,7 +27,7 @@ class Configs:
         self.now = 1000.0
 
     def configs(self, label: str, value: str) -> list[SwarmConfig]:
-        return [one for one in self.stored.values() if one.labels.get(label) == value]
+        return [config for config in self.stored.values() if config.labels.get(label) == value]
 
     def create_config(self, name: str, labels: dict, data: bytes) -> None:
         if name in self.stored:
@@ -42,7 +42,7 @@ class Configs:
         )
 
     def remove_config(self, config: SwarmConfig) -> None:
-        self.stored = {name: one for name, one in self.stored.items() if one.id != config.id}
+        self.stored = {name: other for name, other in self.stored.items() if other.id != config.id}
 
     def lock(self, stack: str = "shop") -> DeployLock:
         return DeployLock(stack, lambda: self.now)
@@ -60,7 +60,7 @@ def swarm() -> Configs:
     return Configs()
 
 
-def test_a_second_deploy_waits_as_long_as_the_first_lives_and_other_stacks_do_not(swarm: Configs) -> None:
+def test_the_deploy_lock_blocks_only_its_own_stack_while_it_is_renewed(swarm: Configs) -> None:
     first, second = swarm.lock(), swarm.lock()
     assert [first.take(swarm), first.take(swarm), swarm.lock("blog").take(swarm)] == [None] * 3
     for _ in range(20):
@@ -73,7 +73,7 @@ def test_a_second_deploy_waits_as_long_as_the_first_lives_and_other_stacks_do_no
     assert second.take(swarm) is None
 
 
-def test_the_lock_of_a_deploy_that_is_silent_is_taken_over_and_that_deploy_stops(swarm: Configs) -> None:
+def test_an_unrenewed_lock_is_taken_over_and_its_holder_stops(swarm: Configs) -> None:
     first, second = swarm.lock(), swarm.lock()
     first.take(swarm)
     swarm.now += 1000  # The second has not seen this time pass.
@@ -84,7 +84,7 @@ def test_the_lock_of_a_deploy_that_is_silent_is_taken_over_and_that_deploy_stops
         first.renew(swarm)
 
 
-def test_the_time_without_a_leader_does_not_count_against_the_holder(swarm: Configs) -> None:
+def test_time_without_a_leader_does_not_expire_the_deploy_lock(swarm: Configs) -> None:
     first, second, successor = swarm.lock(), swarm.lock(), Configs()
     first.take(swarm)
     second.take(swarm)
@@ -93,12 +93,14 @@ def test_the_time_without_a_leader_does_not_count_against_the_holder(swarm: Conf
     assert second.take(successor)
 
 
-def test_of_two_that_find_no_lock_one_gets_it(swarm: Configs, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_only_one_of_two_concurrent_deploys_gets_the_lock(
+    swarm: Configs, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(swarm, "configs", lambda *_: [])
     assert [swarm.lock().take(swarm) is None for _ in range(2)] == [True, False]
 
 
-def test_a_repeated_deploy_makes_no_revision_and_keeps_the_way_back(swarm: Configs) -> None:
+def test_a_repeated_deploy_adds_no_revision_and_keeps_the_rollback_target(swarm: Configs) -> None:
     numbers = [
         swarm.record("1"),
         swarm.record("2", converged=False),
@@ -106,7 +108,7 @@ def test_a_repeated_deploy_makes_no_revision_and_keeps_the_way_back(swarm: Confi
         swarm.record("2", converged=False),
     ]
     revisions = read_revisions(swarm, "shop")
-    assert (numbers, [one.converged for one in revisions]) == ([1, 2, 2, 2], [True, True])
+    assert (numbers, [revision.converged for revision in revisions]) == ([1, 2, 2, 2], [True, True])
     assert former_revision(revisions, specs("2")).specs == specs("1")
 
 
@@ -116,29 +118,29 @@ def test_the_last_good_revision_outlives_any_number_of_failed_deploys(swarm: Con
     for number in range(30):
         swarm.record(f"bad {number}", converged=False)
     revisions = read_revisions(swarm, "shop")
-    assert [one.number for one in revisions] == [2, *range(23, 33)]
+    assert [revision.number for revision in revisions] == [2, *range(23, 33)]
     assert former_revision(revisions, specs("bad 29")).specs == specs("good")
 
 
-def test_a_file_s_settings_are_known_only_as_long_as_the_spec_is_the_one_made_from_it(swarm: Configs) -> None:
+def test_file_fingerprints_are_kept_only_while_the_spec_is_unchanged(swarm: Configs) -> None:
     swarm.record("1", fingerprints={"shop_web": {"image": "aa"}})
     swarm.record("1")
     swarm.record("by hand")
-    assert [list(one.fingerprints) for one in read_revisions(swarm, "shop")] == [["shop_web"], []]
+    assert [list(revision.fingerprints) for revision in read_revisions(swarm, "shop")] == [["shop_web"], []]
 
 
 @pytest.mark.parametrize(
-    ("update", "said"), [("updating", "moving tasks of shop_web"), ("paused", "no revision 7")]
+    ("update", "message"), [("updating", "moving tasks of shop_web"), ("paused", "no revision 7")]
 )
-def test_a_deploy_waits_for_a_move_that_goes_on_and_leaves_no_lock(
-    swarm: Configs, update: str, said: str
+def test_a_deploy_waits_for_an_active_task_move_and_releases_its_lock(
+    swarm: Configs, update: str, message: str
 ) -> None:
     moving = SwarmService("1", 1, {"Name": "shop_web", "Labels": {"quorate.moving": "{}"}}, update)
     swarm.stack = lambda _: StackState((moving,))
     leader = SimpleNamespace(ask=lambda call: call(swarm), ask_once=lambda call: call(swarm))
     deploy = StackDeploy(leader, "shop", 7, False, Deadline(0), lambda *_: None)
 
-    with pytest.raises(QuorateError, match=said):
+    with pytest.raises(QuorateError, match=message):
         deploy.run(pytest.fail)
 
     assert (deploy.outcome.written, swarm.made, swarm.stored) == (False, 1, {})

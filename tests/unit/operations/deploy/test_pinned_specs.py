@@ -11,7 +11,7 @@ from .test_pinning import PIN, plan
 
 
 def prepared(swarm, spec):
-    live = {name: {"ID": name, "Spec": one.spec} for name, one in swarm.listed.items()}
+    live = {name: {"ID": name, "Spec": service.spec} for name, service in swarm.listed.items()}
     swarm.objects, swarm.validate_service = lambda _kind: dict(live), lambda _spec: None
     return prepare(
         swarm,
@@ -31,16 +31,16 @@ def test_the_pin_is_written_with_the_spec():
     assert (pin_of(found.specs.services["db"]), found.preview.pins) == (PIN, {"db": "i-w1"})
 
 
-def test_a_lost_home_is_the_only_placement_problem():
+def test_a_terminated_pin_instance_is_the_only_placement_problem_reported():
     swarm = pinned_swarm()
     swarm.terminate("w1")
     swarm.start("")
-    assert [one.code for one in prepared(swarm, spec_of()).preview.placement_problems] == [
+    assert [problem.code for problem in prepared(swarm, spec_of()).preview.placement_problems] == [
         "pin-instance-gone"
     ]
 
 
-def test_an_unchanged_pin_keeps_the_spelling_that_the_steward_gave_it():
+def test_an_unchanged_pin_keeps_the_stewards_constraint_spelling():
     """With renewed registry credentials, any difference in the placement restarts the task."""
     swarm = pinned_swarm()
     swarm.deploy(with_respelled_pin(swarm.listed["db"].spec, PIN), on="w1")
@@ -48,7 +48,7 @@ def test_an_unchanged_pin_keeps_the_spelling_that_the_steward_gave_it():
 
 
 @pytest.mark.parametrize("labels", [{}, {"quorate.volumes.replicated": "true"}])
-def test_the_copies_of_a_stopped_multi_replica_service_are_not_called_stale(labels):
+def test_volumes_of_a_stopped_multi_replica_service_are_not_reported_as_stale(labels):
     swarm = PinnedSwarm()
     swarm.deploy(spec_of(replicas=0, labels=labels))
     for worker in ("w1", "w2", "w3"):

@@ -40,17 +40,17 @@ def test_new_services_are_spread_unless_they_share_a_volume():
     assert all(pin.value.startswith("i-w") for pin in pins.values())
 
 
-def test_a_new_service_goes_to_the_only_copy_and_two_copies_need_a_choice():
+def test_a_new_service_is_pinned_to_the_only_volume_copy_and_two_are_ambiguous():
     swarm = PinnedSwarm()
     swarm.store_copy("w3")
     assert plan(swarm, spec_of()).pins["db"].value == "i-w3"
     swarm.store_copy("w1")
     found = plan(swarm, spec_of())
-    assert (found.pins, [one.code for one in found.problems]) == ({}, ["pin-ambiguous"])
+    assert (found.pins, [problem.code for problem in found.problems]) == ({}, ["pin-ambiguous"])
     assert plan(swarm, spec_of(Placement={"Constraints": [PIN.constraint]})).pins == {"db": PIN}
 
 
-def test_a_pipeline_without_access_to_the_table_still_writes_the_stored_home():
+def test_a_deploy_without_table_access_still_writes_the_stored_pin():
     def denied():
         raise Unknown("AccessDeniedException")
 
@@ -93,7 +93,7 @@ def test_nothing_is_pinned_under_a_leader_that_could_not_release_it():
     assert not found.pins and "upgrade" in found.warnings[0]
 
 
-def test_a_finished_service_gets_its_pin_only_with_an_update_that_reruns_it_anyway():
+def test_a_completed_service_is_pinned_only_by_an_update_that_reruns_it():
     swarm, policy = PinnedSwarm(), {"Condition": "on-failure"}
     swarm.deploy(spec_of(RestartPolicy=policy), on="w1", state="complete", wanted="shutdown")
     swarm.store_copy("w1")
@@ -109,14 +109,14 @@ def test_a_finished_service_gets_its_pin_only_with_an_update_that_reruns_it_anyw
         ({}, ["node.hostname==w2"], "pin-conflict"),
     ],
 )
-def test_a_home_that_cannot_run_the_task_is_a_problem_and_keeps_the_pin(change, constraints, code):
+def test_a_pinned_node_that_cannot_run_the_task_is_reported_and_stays_pinned(change, constraints, code):
     swarm = pinned_swarm()
     swarm.change("w1", **change)
     found = plan(swarm, spec_of(Placement={"Constraints": constraints}))
-    assert (found.pins, [one.code for one in found.problems]) == ({"db": PIN}, [code])
+    assert (found.pins, [problem.code for problem in found.problems]) == ({"db": PIN}, [code])
 
 
-def test_a_pin_allows_one_task_except_under_start_first_which_gets_a_warning():
+def test_a_pin_limits_a_node_to_one_task_except_with_start_first():
     overlapping = {**spec_of(), "UpdateConfig": {"Order": "start-first"}}
     assert with_pin(spec_of(), PIN)["TaskTemplate"]["Placement"]["MaxReplicas"] == 1
     assert "MaxReplicas" not in with_pin(overlapping, PIN)["TaskTemplate"]["Placement"]
@@ -125,24 +125,24 @@ def test_a_pin_allows_one_task_except_under_start_first_which_gets_a_warning():
 
 @pytest.mark.parametrize("pin", [PIN, Pin("quorate.zone", "use1-az1")])
 @pytest.mark.parametrize("placement", [{}, {"Constraints": [PIN.constraint, "a==b"], "MaxReplicas": 1}])
-def test_revisions_hold_the_user_s_own_placement(pin, placement):
+def test_revisions_store_the_users_placement_without_the_pin(pin, placement):
     swarm = PinnedSwarm()
     swarm.deploy(with_pin(spec_of(Placement=placement), pin))
     assert pin_of(swarm.listed["db"].spec) == pin
     assert StackState((swarm.listed["db"],)).specs == {"db": spec_of(Placement=placement)}
 
 
-def test_the_data_warning_recommends_the_key_only_where_it_would_help():
+def test_the_data_warning_recommends_pin_volumes_only_where_it_helps():
     single, pair = data_warnings([spec_of(), spec_of(replicas=2)], recommend_pins=True)
     assert "pinVolumes" in single and "pinVolumes" not in pair
 
 
-def test_revisions_hold_the_count_from_before_an_interrupted_redeploy():
+def test_revisions_store_the_replica_count_from_before_an_interrupted_deploy():
     reduced = SwarmService("s", 2, reduced_spec(SwarmService("s", 1, spec_of(replicas=3)), 1))
     assert StackState((reduced,)).specs == {"db": spec_of(replicas=3)}
 
 
-def test_scaling_in_to_one_replica_leaves_the_choice_of_the_task_to_swarm():
+def test_scaling_in_to_one_replica_lets_swarm_choose_the_task():
     swarm = PinnedSwarm()
     swarm.deploy(spec_of(replicas=2), on="w1")
     swarm.all_tasks.append(replace(swarm.all_tasks[0], id="second", slot=2, node="n-w2"))

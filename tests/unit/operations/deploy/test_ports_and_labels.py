@@ -13,7 +13,7 @@ def endpoint(port, mode="ingress"):
 
 
 def codes(port, mode="ingress", **live):
-    return [one.code for one in port_problems({"app": {"EndpointSpec": endpoint(port, mode)}}, live)]
+    return [problem.code for problem in port_problems({"app": {"EndpointSpec": endpoint(port, mode)}}, live)]
 
 
 @pytest.mark.parametrize("mode", ["ingress", "host"])

@@ -1,4 +1,4 @@
-"""A deploy leaves the count of a service that follows its load as it is, within the new bounds."""
+"""A deploy keeps the replica count of an autoscaled service, within the new limits."""
 
 from __future__ import annotations
 
@@ -24,17 +24,21 @@ def scale(**labels: str) -> dict[str, dict[str, str]]:
         (scale(cpu="70", max="5"), 7),
     ],
 )
-def test_the_present_count_stays_within_the_new_bounds_and_whole_where_a_label_is_wrong(
+def test_the_current_count_is_clamped_to_the_new_limits_if_the_labels_are_valid(
     labels: dict[str, dict[str, str]], count: int
 ) -> None:
     assert present_counts(labels, SEVEN, NOON) == {"web": count}
 
 
 @pytest.mark.parametrize("labels", [{"web": {}}, {"web": {"team": "shop"}}, scale(min="2", max="20")])
-def test_without_a_signal_or_a_schedule_the_count_is_the_file_s(labels: dict[str, dict[str, str]]) -> None:
+def test_without_a_signal_or_schedule_the_stack_file_sets_the_count(
+    labels: dict[str, dict[str, str]],
+) -> None:
     assert present_counts(labels, SEVEN, NOON) == {}
 
 
-@pytest.mark.parametrize("living", [{}, {"web": {"Mode": {"Global": {}}}}])
-def test_a_new_service_and_a_global_one_have_no_count_to_keep(living: dict[str, dict[str, object]]) -> None:
-    assert present_counts(scale(cpu="70%", max="20"), living, NOON) == {}
+@pytest.mark.parametrize("deployed", [{}, {"web": {"Mode": {"Global": {}}}}])
+def test_new_and_global_services_have_no_replica_count_to_keep(
+    deployed: dict[str, dict[str, object]],
+) -> None:
+    assert present_counts(scale(cpu="70%", max="20"), deployed, NOON) == {}

@@ -1,4 +1,4 @@
-"""Before a deploy it is said what changes, what fits nowhere, and what the loss of a zone would stop."""
+"""A deploy preview lists the changes, the unschedulable tasks, and the effect of losing a zone."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ secrets:
     name: key-1
     file: /builds/1/key
 """
-"""In the spelling of `docker stack config`."""
+"""In the output format of `docker stack config`."""
 
 
 def spec(image: str = "web:1", replicas: int = 2, user: str = "") -> dict:
@@ -66,7 +66,7 @@ def web(old: str = "", new: str = "") -> FileService:
 LAST = Revision(4, {"shop_web": spec()}, {"shop_web": web().fingerprints})
 
 
-def test_a_service_s_demands_are_read() -> None:
+def test_resource_and_placement_requirements_are_read_from_the_stack_file() -> None:
     assert web().demands == Service(
         *(
             "shop_web",
@@ -93,12 +93,12 @@ def test_a_service_s_demands_are_read() -> None:
         ("key-1", "key-2", ("secrets",)),
     ],
 )
-def test_a_change_of_the_file_is_named_and_no_secret_with_it(old: str, new: str, details: tuple) -> None:
+def test_a_stack_file_change_is_listed_without_its_secret_values(old: str, new: str, details: tuple) -> None:
     change = change_by_file(web(old, new), spec(), LAST, "sha256:aa")
     assert (change.action, change.details) == ("update" if details else "unchanged", details)
 
 
-def test_the_same_file_changes_what_was_changed_by_hand_and_a_tag_that_has_moved() -> None:
+def test_an_unchanged_file_still_updates_manual_edits_and_a_moved_image_tag() -> None:
     assert change_by_file(web(), spec(replicas=5, user="root"), LAST, "sha256:bb").details == (
         "image web:1 is now sha256:bb",
         "replicas 5 -> 2",
@@ -107,19 +107,19 @@ def test_the_same_file_changes_what_was_changed_by_hand_and_a_tag_that_has_moved
 
 
 @pytest.mark.parametrize("last", [None, replace(LAST, fingerprints={})])
-def test_a_service_that_came_by_other_means_is_never_called_unchanged(last: Revision | None) -> None:
+def test_a_service_deployed_by_other_tools_is_never_reported_as_unchanged(last: Revision | None) -> None:
     assert change_by_file(web(), spec(), last, None).action == "update"
 
 
-def test_a_revision_is_compared_with_the_living_spec() -> None:
-    assert [change_by_spec(spec(), living).action for living in (None, spec())] == ["create", "unchanged"]
+def test_a_revision_is_compared_with_the_running_spec() -> None:
+    assert [change_by_spec(spec(), running).action for running in (None, spec())] == ["create", "unchanged"]
     assert change_by_spec(spec(), spec(replicas=3, user="root")).details == (
         "replicas 3 -> 2",
         "TaskTemplate.ContainerSpec.User",
     )
 
 
-def test_the_loss_of_a_zone_is_told_of_this_stack_and_of_those_whose_room_it_takes() -> None:
+def test_zone_loss_lists_this_stacks_services_and_those_that_it_displaces() -> None:
     nodes = tuple(NodeInfo(name, zone=name, memory=100) for name in "ab")
     pinned = Service("pinned", "pinned", 1, constraints=("node.id==a",))
     now = Occupancy(
@@ -129,16 +129,16 @@ def test_the_loss_of_a_zone_is_told_of_this_stack_and_of_those_whose_room_it_tak
     found = preview(now, [Service("web", "web", 1, memory=60)], [], prune=False, stack=[])
 
     assert found.unplaced == ()
-    assert {zone: [one.service for one in short] for zone, short in found.zone_loss.items()} == {
+    assert {zone: [outcome.service for outcome in short] for zone, short in found.zone_loss.items()} == {
         "a": ["db"],
         "b": ["web"],
     }
 
 
 @pytest.mark.parametrize(("prune", "action", "unplaced"), [(False, "leave", 1), (True, "remove", 0)])
-def test_a_service_that_left_the_file_keeps_its_room_unless_it_is_pruned(
+def test_a_service_removed_from_the_file_keeps_its_capacity_unless_pruned(
     prune: bool, action: str, unplaced: int
 ) -> None:
     now = Occupancy((NodeInfo("a", memory=100),), (Service("1", "old", 1, memory=60),), (Task("1", "a"),))
     found = preview(now, [Service("web", "web", 1, memory=60)], [], prune=prune, stack=["old"])
-    assert ([one.action for one in found.changes], len(found.unplaced)) == ([action], unplaced)
+    assert ([change.action for change in found.changes], len(found.unplaced)) == ([action], unplaced)

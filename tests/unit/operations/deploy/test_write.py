@@ -78,7 +78,7 @@ def test_a_rejected_or_interrupted_update_leaves_the_service_unchanged(error):
     assert (engine.counts, engine.current.labels) == ([1, 3], {})
 
 
-def test_a_lost_connection_leaves_the_count_in_a_label_until_the_next_deployment():
+def test_a_lost_connection_leaves_the_count_in_a_label_until_the_next_deploy():
     engine = FakeEngine([running(1), pending(2), pending(3)])
     with patch.object(engine, "write_service", side_effect=Unknown("no response")), pytest.raises(Unknown):
         write_service(engine, SPEC, "", skip_unchanged=False, keeps_tasks=True)

@@ -1,4 +1,4 @@
-"""The builder of an AMI is open to its caller alone and takes IMDSv2 only; moto is AWS."""
+"""The AMI builder instance accepts only the caller's address and requires IMDSv2. moto mocks AWS."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from quorate.errors import Failed, Refused
 from quorate.operations.image import builder
 from quorate.operations.image.builder import caller_network, imds_v2_command
 
-NOBODY = "http://127.0.0.1:9/"
+UNREACHABLE = "http://127.0.0.1:9/"
 
 
 @pytest.fixture
@@ -33,16 +33,16 @@ def site(tmp_path: Path) -> Iterator[str]:
     server.server_close()
 
 
-def test_the_caller_is_the_one_address_that_aws_sees(site: str) -> None:
+def test_the_caller_cidr_defaults_to_the_public_address_that_aws_sees(site: str) -> None:
     assert str(caller_network("", "public_ip", f"{site}/address")) == "203.0.113.7/32"
 
 
-def test_a_network_that_is_given_is_taken_without_asking() -> None:
-    assert str(caller_network("10.1.0.0/16", "private_ip", NOBODY)) == "10.1.0.0/16"
+def test_an_explicit_caller_cidr_is_used_without_a_lookup() -> None:
+    assert str(caller_network("10.1.0.0/16", "private_ip", UNREACHABLE)) == "10.1.0.0/16"
 
 
 @pytest.mark.parametrize("page", ["portal", "missing"])
-def test_without_an_address_there_is_no_build_and_one_line_names_the_setting(site: str, page: str) -> None:
+def test_a_failed_address_lookup_stops_the_build_and_names_the_setting(site: str, page: str) -> None:
     with pytest.raises(Failed, match=rf"^{site}/{page}[^\n]*Set caller_cidr[^\n]*$"):
         caller_network("", "", f"{site}/{page}")
 
@@ -50,9 +50,9 @@ def test_without_an_address_there_is_no_build_and_one_line_names_the_setting(sit
 @pytest.mark.parametrize(
     ("given", "interface"), [("0.0.0.0/0", ""), ("10.0.0.1/24", ""), ("me", ""), ("", "private_ip")]
 )
-def test_a_caller_that_is_everybody_or_unknown_is_refused(given: str, interface: str) -> None:
+def test_an_open_invalid_or_undeterminable_caller_cidr_is_refused(given: str, interface: str) -> None:
     with pytest.raises(Refused, match="caller_cidr"):
-        caller_network(given, interface, NOBODY)
+        caller_network(given, interface, UNREACHABLE)
 
 
 @pytest.fixture
@@ -66,23 +66,27 @@ def ec2(monkeypatch: pytest.MonkeyPatch) -> Iterator[Any]:
 
 def launch(ec2: Any, build: str) -> str:
     tags = [{"ResourceType": "instance", "Tags": [{"Key": "quorate:build", "Value": build}]}]
-    answer = ec2.run_instances(ImageId="ami-12c6146b", MinCount=1, MaxCount=1, TagSpecifications=tags)
-    return str(answer["Instances"][0]["InstanceId"])
+    response = ec2.run_instances(ImageId="ami-12c6146b", MinCount=1, MaxCount=1, TagSpecifications=tags)
+    return str(response["Instances"][0]["InstanceId"])
 
 
 def tokens(ec2: Any) -> dict[str, str]:
-    instances = [one for each in ec2.describe_instances()["Reservations"] for one in each["Instances"]]
-    return {one["InstanceId"]: one["MetadataOptions"]["HttpTokens"] for one in instances}
+    instances = [
+        instance
+        for reservation in ec2.describe_instances()["Reservations"]
+        for instance in reservation["Instances"]
+    ]
+    return {instance["InstanceId"]: instance["MetadataOptions"]["HttpTokens"] for instance in instances}
 
 
-def test_this_build_s_instance_and_no_other_is_made_to_take_imds_v2_only(ec2: Any) -> None:
+def test_imdsv2_is_required_only_on_the_instance_of_this_build(ec2: Any) -> None:
     ours, other = launch(ec2, "5ce1"), launch(ec2, "0a7b")
     assert builder.main(["us-east-1", "5ce1"]) == 0
     assert tokens(ec2) == {ours: "required", other: "optional"}
 
 
 @pytest.mark.parametrize("build", ["5ce1", "unlisted"])
-def test_the_build_ends_where_ec2_never_says_that_it_is_in_force(
+def test_the_build_fails_if_ec2_never_confirms_that_imdsv2_is_required(
     ec2: Any, build: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     instance = ec2_backends["123456789012"]["us-east-1"].get_instance(launch(ec2, "5ce1"))
@@ -93,8 +97,8 @@ def test_the_build_ends_where_ec2_never_says_that_it_is_in_force(
     assert "requires IMDSv2" in capsys.readouterr().err
 
 
-def test_the_command_that_packer_gets_runs_anywhere_and_fails_in_one_line_without_aws(tmp_path: Path) -> None:
-    environment = {"PATH": "/usr/bin:/bin", "AWS_ENDPOINT_URL": NOBODY, "AWS_MAX_ATTEMPTS": "1"}
+def test_the_imdsv2_command_runs_in_any_folder_and_reports_errors_in_one_line(tmp_path: Path) -> None:
+    environment = {"PATH": "/usr/bin:/bin", "AWS_ENDPOINT_URL": UNREACHABLE, "AWS_MAX_ATTEMPTS": "1"}
     environment |= {"AWS_ACCESS_KEY_ID": "testing", "AWS_SECRET_ACCESS_KEY": "testing"}
     command = ["sh", "-c", imds_v2_command("us-east-1", "5ce1")]
     done = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False)

@@ -1,4 +1,4 @@
-"""Leftovers of a build that Packer could not clean up itself are deleted; moto is AWS."""
+"""Resources that Packer failed to clean up after a build are deleted. moto mocks AWS."""
 
 from __future__ import annotations
 
@@ -35,53 +35,57 @@ def ec2(monkeypatch: pytest.MonkeyPatch) -> Iterator[Any]:
 
 def launch(ec2: Any, build: str) -> str:
     tags = [{"ResourceType": "instance", "Tags": [{"Key": "quorate:build", "Value": build}]}]
-    answer = ec2.run_instances(ImageId="ami-12c6146b", MinCount=1, MaxCount=1, TagSpecifications=tags)
-    return str(answer["Instances"][0]["InstanceId"])
+    response = ec2.run_instances(ImageId="ami-12c6146b", MinCount=1, MaxCount=1, TagSpecifications=tags)
+    return str(response["Instances"][0]["InstanceId"])
 
 
 def states(ec2: Any) -> dict[str, str]:
     reservations = ec2.describe_instances()["Reservations"]
-    return {one["InstanceId"]: one["State"]["Name"] for each in reservations for one in each["Instances"]}
+    return {
+        instance["InstanceId"]: instance["State"]["Name"]
+        for reservation in reservations
+        for instance in reservation["Instances"]
+    }
 
 
 def clear(log: Path, text: str, all_of_it: bool = True) -> list[str]:
-    said: list[str] = []
+    messages: list[str] = []
     log.write_text(text)
-    assert remove_leftovers(["us-east-1"], "quorate-worker-x", OURS, log, said.append) is all_of_it
-    return said
+    assert remove_leftovers(["us-east-1"], "quorate-worker-x", OURS, log, messages.append) is all_of_it
+    return messages
 
 
-def test_what_packer_forgot_goes_and_what_others_build_stays(ec2: Any, tmp_path: Path):
+def test_leftovers_of_this_build_are_deleted_and_those_of_others_are_kept(ec2: Any, tmp_path: Path):
     ours, others = launch(ec2, OURS), launch(ec2, OTHERS)
     for name in (GROUP, "packer_others"):
         ec2.create_security_group(GroupName=name, Description="Temporary group for Packer")
     for name in (KEY, "packer_others"):
         ec2.create_key_pair(KeyName=name)
 
-    said = clear(tmp_path / "log", BEGUN)
+    messages = clear(tmp_path / "log", BEGUN)
 
     assert states(ec2) == {ours: "terminated", others: "running"}
     groups = {group["GroupName"] for group in ec2.describe_security_groups()["SecurityGroups"]}
     assert GROUP not in groups and "packer_others" in groups
     assert {pair["KeyName"] for pair in ec2.describe_key_pairs()["KeyPairs"]} == {"packer_others"}
-    assert all(any(name in line for line in said) for name in (ours, GROUP, KEY))
+    assert all(any(name in line for line in messages) for name in (ours, GROUP, KEY))
 
 
-def test_an_instance_that_ec2_lists_late_is_waited_for(
+def test_cleanup_waits_for_an_instance_that_ec2_lists_late(
     ec2: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ):
-    looks: list[str] = []
+    launched: list[str] = []
 
     def sleep(_: float) -> None:
-        looks.append(launch(ec2, OURS))
+        launched.append(launch(ec2, OURS))
 
-    monkeypatch.setattr(leftovers, "LISTED_WITHIN", 600.0)  # it ends before, however busy the machine is
+    monkeypatch.setattr(leftovers, "LISTED_WITHIN", 600.0)  # never reached, even on a busy machine
     monkeypatch.setattr(waiting.time, "sleep", sleep)
     clear(tmp_path / "log", BEGUN)
-    assert len(looks) == 1 and states(ec2) == {looks[0]: "terminated"}
+    assert len(launched) == 1 and states(ec2) == {launched[0]: "terminated"}
 
 
-def test_nothing_is_waited_for_when_packer_knew_its_instance(
+def test_cleanup_does_not_wait_if_packer_knew_its_instance(
     ec2: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ):
     monkeypatch.setattr(waiting.time, "sleep", lambda _: pytest.fail("it waited"))
@@ -89,25 +93,27 @@ def test_nothing_is_waited_for_when_packer_knew_its_instance(
     assert clear(tmp_path / "log", "") == []
 
 
-def test_what_aws_does_not_answer_is_named(ec2: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
+def test_leftovers_are_listed_for_manual_removal_if_aws_is_unreachable(
+    ec2: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+):
     monkeypatch.setenv("AWS_ENDPOINT_URL", "http://127.0.0.1:1")
     monkeypatch.setenv("AWS_MAX_ATTEMPTS", "1")
-    said = clear(tmp_path / "log", BEGUN, all_of_it=False)
-    left = [line for line in said if "must be removed manually" in line]
+    messages = clear(tmp_path / "log", BEGUN, all_of_it=False)
+    left = [line for line in messages if "must be removed manually" in line]
     assert len(left) == 3
     assert f"quorate:build={OURS}" in left[0] and GROUP in left[1] and KEY in left[1]
     assert "AMIs named quorate-worker-x" in left[2]
 
 
-def test_an_interrupt_gives_up_what_is_being_removed_and_names_it(
+def test_an_interrupt_skips_the_current_cleanup_step_and_names_its_resource(
     ec2: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ):
     def sleep(_: float) -> None:
         raise KeyboardInterrupt
 
-    monkeypatch.setattr(leftovers, "LISTED_WITHIN", 600.0)  # it ends before, however busy the machine is
+    monkeypatch.setattr(leftovers, "LISTED_WITHIN", 600.0)  # never reached, even on a busy machine
     monkeypatch.setattr(waiting.time, "sleep", sleep)
     ec2.create_key_pair(KeyName=KEY)
-    said = clear(tmp_path / "log", BEGUN, all_of_it=False)
-    assert any(f"quorate:build={OURS} in us-east-1 may still exist" in line for line in said)
+    messages = clear(tmp_path / "log", BEGUN, all_of_it=False)
+    assert any(f"quorate:build={OURS} in us-east-1 may still exist" in line for line in messages)
     assert not ec2.describe_key_pairs()["KeyPairs"]

@@ -1,4 +1,4 @@
-"""Packer gets the right arguments and signals, as a program in its place sees them."""
+"""Packer gets the right arguments and environment, as recorded by a fake Packer."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def panicking(tmp_path: Path) -> Path:
     return program
 
 
-def test_a_crash_leaves_nothing_where_the_command_was_run(
+def test_a_packer_crash_leaves_no_files_in_the_working_directory(
     panicking: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     work, here = tmp_path / "work", tmp_path / "here"
@@ -39,7 +39,7 @@ def test_a_crash_leaves_nothing_where_the_command_was_run(
     assert not list(tmp_path.rglob("crash.log"))
 
 
-def test_the_sockets_of_plugins_have_short_paths_wherever_a_build_is_kept(
+def test_plugin_socket_paths_are_short_even_in_a_long_build_directory(
     panicking: Path, tmp_path: Path
 ) -> None:
     work = tmp_path / ("long-" * 20)
@@ -59,7 +59,7 @@ cp "$folder/node.pkr.hcl" "$0.template"
 
 
 @pytest.mark.parametrize(("version", "at_launch"), [("1.6.6", False), ("1.16.0", True)])
-def test_a_packer_that_can_launches_the_builder_with_imds_v2_only(
+def test_newer_packer_versions_launch_the_builder_with_imdsv2_required(
     tmp_path: Path, version: str, at_launch: bool
 ) -> None:
     program = tmp_path / "packer"
@@ -71,7 +71,7 @@ def test_a_packer_that_can_launches_the_builder_with_imds_v2_only(
     assert bool(re.search(r'metadata_options {[^}]*http_tokens += "required"', source)) is at_launch
 
 
-def test_a_var_file_counts_before_the_environment_as_it_does_for_packer() -> None:
+def test_a_var_file_takes_precedence_over_the_environment_as_in_packer() -> None:
     given = Packer(environment={"PKR_VAR_region": "nowhere", "PKR_VAR_caller_cidr": "10.0.0.1/32"}).given(
         "region"
     )

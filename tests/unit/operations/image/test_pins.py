@@ -28,7 +28,7 @@ def folder(tmp_path: Path) -> Path:
 
 @pytest.fixture
 def source(tmp_path: Path) -> Iterator[str]:
-    """An address pattern as AWS's, on loopback: a VERSION, and one version's package."""
+    """A loopback server with AWS's URL layout: a VERSION file and one version's package."""
     top = tmp_path / "source"
     (top / "latest").mkdir(parents=True)
     (top / "latest/VERSION").write_text("3.3.1.0\n")
@@ -46,33 +46,33 @@ def pin(url: str, checksum: str) -> dict[str, str]:
     return {"ssm_agent_version": "3.3.1.0", "ssm_agent_sha256": checksum, "ssm_agent_url": url}
 
 
-def test_every_concern_has_a_var_file() -> None:
+def test_every_group_of_image_variables_has_a_var_file() -> None:
     for concern in CONCERNS:
         assert read_variables(concern), concern
 
 
-def test_the_pinned_package_is_fetched(source: str, tmp_path: Path) -> None:
+def test_the_pinned_ssm_agent_package_is_downloaded(source: str, tmp_path: Path) -> None:
     package = fetch_ssm_agent(pin(source, hashlib.sha256(BODY).hexdigest()), tmp_path)
     assert package.read_bytes() == BODY
 
 
-def test_another_package_than_the_pinned_one_is_not_used(source: str, tmp_path: Path) -> None:
+def test_an_ssm_agent_package_with_the_wrong_checksum_is_rejected(source: str, tmp_path: Path) -> None:
     with pytest.raises(Failed, match="checksum mismatch"):
         fetch_ssm_agent(pin(source, "0" * 64), tmp_path)
     assert not (tmp_path / "amazon-ssm-agent.deb").exists()
 
 
-def test_without_a_pin_nothing_is_fetched(tmp_path: Path) -> None:
+def test_the_ssm_agent_is_not_downloaded_without_a_pin(tmp_path: Path) -> None:
     with pytest.raises(Refused, match="must be pinned"):
         fetch_ssm_agent(pin("https://example.invalid/{version}", ""), tmp_path)
 
 
-def test_a_source_that_does_not_answer_is_named_with_the_way_on(tmp_path: Path) -> None:
+def test_an_unreachable_download_url_is_reported_with_a_workaround(tmp_path: Path) -> None:
     with pytest.raises(Failed, match=r"127\.0\.0\.1:9/.*--without-ssm-agent"):
         fetch_ssm_agent(pin("http://127.0.0.1:9/{version}", "0" * 64), tmp_path)
 
 
-def test_pinning_takes_the_latest_version_with_its_checksum(source: str, folder: Path) -> None:
+def test_pinning_the_ssm_agent_records_the_latest_version_and_its_checksum(source: str, folder: Path) -> None:
     write_variables("access", folder, {"ssm_agent_url": source})
     assert pin_ssm_agent(folder) == ("", "3.3.1.0")
     pinned = read_variables("access", folder)
@@ -80,7 +80,7 @@ def test_pinning_takes_the_latest_version_with_its_checksum(source: str, folder:
     assert pinned["ssm_agent_sha256"] == hashlib.sha256(BODY).hexdigest()
 
 
-def test_a_pin_changes_its_line_and_nothing_else(folder: Path) -> None:
+def test_writing_a_pin_changes_only_its_line(folder: Path) -> None:
     before = (folder / "base.pkrvars.hcl").read_text()
     write_variables("base", folder, {"source_ami_name": "debian-12-amd64-20990101-1"})
     after = (folder / "base.pkrvars.hcl").read_text()
@@ -90,7 +90,7 @@ def test_a_pin_changes_its_line_and_nothing_else(folder: Path) -> None:
     assert len(changed) == 1 and "20990101" in changed[0][1]
 
 
-def test_a_value_that_would_break_the_file_is_refused(folder: Path) -> None:
+def test_a_value_that_would_break_the_var_file_is_refused(folder: Path) -> None:
     before = (folder / "base.pkrvars.hcl").read_text()
     with pytest.raises(Failed):
         write_variables("base", folder, {"source_ami_name": 'x"\nsource_ami_owner = "1'})
@@ -98,7 +98,7 @@ def test_a_value_that_would_break_the_file_is_refused(folder: Path) -> None:
 
 
 def package_list(source: str, top: Path, name: str, *versions: str) -> str:
-    """Serves a package list with these versions of docker.io between other packages; returns its address."""
+    """Serve a package list with these versions of docker.io among other packages, and return its URL."""
     entries = [f"Package: docker.io\nSource: docker.io (1)\nVersion: {version}\n" for version in versions]
     others = [f"Package: {other}\nVersion: 26.1.5-9\n" for other in ("docker.io-doc", "dockerxio")]
     text = "\n".join([others[0], *entries, others[1]]).encode()
@@ -106,7 +106,7 @@ def package_list(source: str, top: Path, name: str, *versions: str) -> str:
     return source.split("{", maxsplit=1)[0] + name
 
 
-def test_pinning_takes_the_newest_tested_engine_of_all_lists_without_its_rebuild(
+def test_pinning_picks_the_newest_tested_engine_without_its_rebuild_suffix(
     source: str, folder: Path, tmp_path: Path
 ) -> None:
     before = read_variables("engine", folder)["engine_version"]
@@ -120,19 +120,19 @@ def test_pinning_takes_the_newest_tested_engine_of_all_lists_without_its_rebuild
 
 
 @pytest.mark.parametrize(
-    ("name", "said"),
+    ("name", "message"),
     [
         ("main.xz", "27.5.1-1, but drains are tested"),
         ("gone.xz", "404"),
         ("latest/VERSION", "not a valid package list"),
     ],
 )
-def test_the_engine_s_pin_stays_where_no_tested_one_is_seen(
-    source: str, folder: Path, tmp_path: Path, name: str, said: str
+def test_the_engine_pin_is_unchanged_if_no_tested_version_is_found(
+    source: str, folder: Path, tmp_path: Path, name: str, message: str
 ) -> None:
     before = (folder / "engine.pkrvars.hcl").read_text()
     address = package_list(source, tmp_path, "main.xz", "27.5.1-1").replace("main.xz", name)
-    with pytest.raises(Failed, match=f"{said}.*pin (remains|was not changed)"):
+    with pytest.raises(Failed, match=f"{message}.*pin (remains|was not changed)"):
         pin_engine(folder, {"debian": [address]})
     assert (folder / "engine.pkrvars.hcl").read_text() == before
 

@@ -1,4 +1,4 @@
-"""Images are published to parameters, and a stack boots one only once its label is on it; moto is AWS."""
+"""Images are published to SSM parameters, and a stack boots the version with its label. moto mocks AWS."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ PROD = "quorate-prod"
 
 
 class Account:
-    """An AWS account with images for workers, and what its parameters say."""
+    """An AWS account with worker images and their SSM parameters."""
 
     def __init__(self, folder: Path) -> None:
         self.region = ImageRegion.of("us-east-1")
@@ -57,7 +57,7 @@ def account(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Account
         yield Account(tmp_path)
 
 
-def test_a_published_image_is_no_stack_s_until_it_is_published_for_it(account: Account) -> None:
+def test_a_stack_uses_a_published_image_only_once_it_is_published_for_it(account: Account) -> None:
     first, second = account.build("first"), account.build("second")
     assert account.publish("first", PROD)["stacks"] == [PROD]
 
@@ -70,7 +70,7 @@ def test_a_published_image_is_no_stack_s_until_it_is_published_for_it(account: A
     assert (again["changed"], again["stacks"]) == (False, [])
 
 
-def test_a_stack_goes_back_to_what_it_had_and_the_others_keep_theirs(account: Account) -> None:
+def test_rolling_back_one_stacks_image_does_not_affect_other_stacks(account: Account) -> None:
     first, second = account.build("first"), account.build("second")
     account.publish("first", PROD)
     with pytest.raises(Refused, match=f"for {PROD}"):
@@ -89,7 +89,7 @@ def test_a_stack_goes_back_to_what_it_had_and_the_others_keep_theirs(account: Ac
     assert account.named(PROD) == second, "a roll back can be taken back"
 
 
-def test_an_image_that_a_stack_reads_is_not_pruned(account: Account) -> None:
+def test_an_image_that_a_stack_uses_is_not_pruned(account: Account) -> None:
     images = [account.build(name) for name in ("first", "second", "third", "fourth")]
     account.publish("first", PROD)
     for name in ("second", "third", "fourth"):
@@ -97,5 +97,5 @@ def test_an_image_that_a_stack_reads_is_not_pruned(account: Account) -> None:
 
     verdicts = prune(account.region, ["worker"], RetentionRule(newest=0, days=0))
 
-    gone = [one.image.id for one in verdicts if one.stays is None]
-    assert gone == [images[1]], "the third was published before the present one"
+    deleted = [verdict.image.id for verdict in verdicts if verdict.stays is None]
+    assert deleted == [images[1]], "the third was published before the present one"

@@ -16,7 +16,7 @@ def image(number: int, *, role: str = "manager", days: float = 100, shared: tupl
     return Image(f"ami-{number:08x}", f"n{number}", role, created, "available", (f"snap-{number}",), shared)
 
 
-def going(
+def deleted_ids(
     images: list[Image],
     rule: RetentionRule,
     in_use: dict[str, str] | None = None,
@@ -26,18 +26,18 @@ def going(
     return {verdict.image.id for verdict in verdicts if verdict.stays is None}
 
 
-def test_the_newest_of_each_role_stay_and_older_ones_go() -> None:
+def test_the_newest_images_of_each_role_are_kept_and_older_ones_deleted() -> None:
     managers = [image(n, days=100 + n) for n in range(4)]
     workers = [image(10 + n, role="worker", days=100 + n) for n in range(4)]
-    assert going(managers + workers, RetentionRule(newest=2)) == {image(n).id for n in (2, 3, 12, 13)}
+    assert deleted_ids(managers + workers, RetentionRule(newest=2)) == {image(n).id for n in (2, 3, 12, 13)}
 
 
-def test_a_young_image_stays_whatever_its_rank() -> None:
-    assert going([image(n, days=13) for n in range(6)], RetentionRule(newest=0, days=14)) == set()
+def test_a_recent_image_is_kept_regardless_of_its_rank() -> None:
+    assert deleted_ids([image(n, days=13) for n in range(6)], RetentionRule(newest=0, days=14)) == set()
 
 
-def test_an_image_that_others_may_boot_stays() -> None:
-    assert going([image(1, shared=("123456789012",))], RetentionRule(newest=0)) == set()
+def test_an_image_shared_with_other_accounts_is_kept() -> None:
+    assert deleted_ids([image(1, shared=("123456789012",))], RetentionRule(newest=0)) == set()
 
 
 @given(
@@ -47,15 +47,15 @@ def test_an_image_that_others_may_boot_stays() -> None:
     newest=st.integers(0, 5),
     days=st.integers(0, 100),
 )
-def test_what_is_in_use_or_published_never_goes(
+def test_an_image_that_is_in_use_or_published_is_never_deleted(
     ages: list[int], used: set[int], published: set[int], newest: int, days: int
 ) -> None:
     images = [image(n, days=age) for n, age in enumerate(ages)]
     in_use = {image(n).id: "instance i-1" for n in used}
     published_ids = {image(n).id for n in published}
-    gone = going(images, RetentionRule(newest, days), in_use, published_ids)
-    assert not gone & (set(in_use) | published_ids)
-    # the witness: an image goes only when at least `newest` are younger than it, and it is `days` old
+    deleted = deleted_ids(images, RetentionRule(newest, days), in_use, published_ids)
+    assert not deleted & (set(in_use) | published_ids)
+    # Independent check: an image is deleted only if at least `newest` are younger and it is `days` old.
     for n, age in enumerate(ages):
         free = image(n).id not in in_use and image(n).id not in published_ids
-        assert (image(n).id in gone) == (free and sum(a < age for a in ages) >= newest and age >= days)
+        assert (image(n).id in deleted) == (free and sum(a < age for a in ages) >= newest and age >= days)

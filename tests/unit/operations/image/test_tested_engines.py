@@ -1,4 +1,4 @@
-"""Images take an engine only if the tests of drains have run on it."""
+"""An image may use only an engine version on which the drain tests have run."""
 
 from __future__ import annotations
 
@@ -19,20 +19,20 @@ from quorate.resources import resource_path
 
 
 @pytest.mark.parametrize("version", ["20.10.24+dfsg1-1+deb12u1+b6", "5:26.1.4-1~debian.12~bookworm"])
-def test_a_package_of_a_tested_engine_is_taken(version: str) -> None:
+def test_a_package_of_a_tested_engine_version_is_accepted(version: str) -> None:
     require_tested_engine(version)
 
 
 @pytest.mark.parametrize("version", ["5:27.5.1-1~debian.12~bookworm", "0.0-never", "260.1.5", ""])
-def test_any_other_is_refused_in_one_line_that_names_what_can_be_had(version: str) -> None:
+def test_an_untested_engine_is_refused_with_the_list_of_tested_versions(version: str) -> None:
     with pytest.raises(Refused) as refused:
         require_tested_engine(version)
-    said = str(refused.value)
-    assert repr(version) in said and "20, 26, 28" in said and "\n" not in said
+    message = str(refused.value)
+    assert repr(version) in message and "20, 26, 28" in message and "\n" not in message
 
 
 @pytest.mark.parametrize("build", [build_disk, build_ami])
-def test_a_build_with_another_engine_is_refused_before_it_makes_anything(
+def test_a_build_with_an_untested_engine_is_refused_before_it_creates_anything(
     build: Callable[..., Any], tmp_path: Path
 ) -> None:
     variables = Path(shutil.copytree(resource_path("images/packer/vars"), tmp_path / "vars"))

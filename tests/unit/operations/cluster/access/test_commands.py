@@ -1,4 +1,4 @@
-"""`shell`, `docker` and `context` without any node: bad input, what a context writes, who is asked next."""
+"""`shell`, `docker` and `context` without nodes: invalid input, context files, and finding the leader."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ case $2 in
     create) printf '[{"Endpoints": {"docker": {"Host": "%s"}}}]' "${5#host=}" >"$HOME/context-$3" ;;
 esac
 """
-"""Remembers contexts, as unit tests need no Docker; tests/lab uses the real CLI."""
+"""A fake CLI that stores contexts, because unit tests need no Docker. tests/lab uses the real one."""
 
 
 def install(name: str, text: str) -> None:
@@ -40,7 +40,7 @@ def install(name: str, text: str) -> None:
 
 @pytest.fixture
 def machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
-    """Gives a home folder, a PATH with all that the verbs need, and an account with one node."""
+    """Provide a home folder, a PATH with the programs that the commands need, and AWS settings."""
     (tmp_path / "bin").mkdir()
     for program in ("cat", "env", "ssh", "ssh-keygen"):
         (tmp_path / "bin" / program).symlink_to(shutil.which(program) or "/bin/false")
@@ -64,15 +64,15 @@ def account(machine: Path) -> Iterator[None]:
         yield
 
 
-def refusal(kind: type[QuorateError], *words: str) -> str:
+def refusal(kind: type[QuorateError], *arguments: str) -> str:
     with pytest.raises(kind) as error:
-        cluster_command.run(words)
+        cluster_command.run(arguments)
     assert "\n" not in str(error.value)
     return str(error.value)
 
 
 @pytest.mark.parametrize(
-    ("missing", "words"),
+    ("missing", "arguments"),
     [
         ("session-manager-plugin", ["shell", "ip-10-0-0-1"]),
         ("session-manager-plugin", ["docker", "--", "node", "ls"]),
@@ -82,28 +82,28 @@ def refusal(kind: type[QuorateError], *words: str) -> str:
         ("ssh", ["shell", "leader"]),
     ],
 )
-def test_a_missing_program_is_named_before_aws_is_asked(
-    machine: Path, missing: str, words: list[str]
+def test_a_missing_program_is_reported_before_aws_is_called(
+    machine: Path, missing: str, arguments: list[str]
 ) -> None:
     (machine / "bin" / missing).unlink()
-    said = refusal(Failed, *words)
-    assert said.startswith(f"{missing} is not on PATH") and "Install" in said
+    message = refusal(Failed, *arguments)
+    assert message.startswith(f"{missing} is not on PATH") and "Install" in message
 
 
 @pytest.mark.parametrize("version", ["1.2.497.0", "1.1.61.0", "no such option"])
-def test_a_plugin_that_would_show_the_token_is_refused(machine: Path, version: str) -> None:
+def test_a_session_manager_plugin_that_would_expose_the_token_is_refused(machine: Path, version: str) -> None:
     install("session-manager-plugin", f"#!/bin/sh\necho {version}\n")
     assert f"version '{version}', but must be newer than 1.2.497.0" in refusal(Failed, "shell", "leader")
 
 
-@pytest.mark.parametrize("words", [["docker"], ["docker", "--"], ["docker", "node", "ls"]])
-def test_docker_without_words_of_its_own_says_where_they_go(words: list[str]) -> None:
-    assert "quorate cluster docker -- node ls" in refusal(UsageError, *words)
+@pytest.mark.parametrize("arguments", [["docker"], ["docker", "--"], ["docker", "node", "ls"]])
+def test_the_docker_command_without_arguments_shows_its_usage(arguments: list[str]) -> None:
+    assert "quorate cluster docker -- node ls" in refusal(UsageError, *arguments)
 
 
-def test_a_node_is_found_by_each_of_its_names_and_a_wrong_one_gets_the_nearest() -> None:
-    for word in ("i-2", "ip-10-0-0-2", "10.0.0.2", "manager-use1-az2-1"):
-        assert named_node(word, NODES) == NODES[1]
+def test_a_node_is_found_by_any_of_its_names_and_typos_get_a_suggestion() -> None:
+    for name_or_id in ("i-2", "ip-10-0-0-2", "10.0.0.2", "manager-use1-az2-1"):
+        assert named_node(name_or_id, NODES) == NODES[1]
     with pytest.raises(UsageError, match="did you mean 'leader'"):
         named_node("leeder", NODES)
     with pytest.raises(UsageError, match="no running instance"):
@@ -113,7 +113,7 @@ def test_a_node_is_found_by_each_of_its_names_and_a_wrong_one_gets_the_nearest()
 
 
 @pytest.mark.usefixtures("account")
-def test_a_context_is_written_once_above_the_operator_s_own_hosts(
+def test_context_is_idempotent_and_precedes_the_users_own_ssh_hosts(
     machine: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     own, link = machine / "dotfiles-config", machine / ".ssh/config"
@@ -121,8 +121,8 @@ def test_a_context_is_written_once_above_the_operator_s_own_hosts(
     link.parent.mkdir()
     link.symlink_to(own)
 
-    def changes(*words: str) -> int:
-        assert cluster_command.run(["context", "--name", "Prod", "--json", *words]) == 0
+    def changes(*arguments: str) -> int:
+        assert cluster_command.run(["context", "--name", "Prod", "--json", *arguments]) == 0
         return len(json.loads(capsys.readouterr().out)["changes"])
 
     assert changes("--check") == 3 and os.listdir(link.parent) == ["config"]  # noqa: PTH208
@@ -135,7 +135,7 @@ def test_a_context_is_written_once_above_the_operator_s_own_hosts(
 
 
 @pytest.mark.usefixtures("account")
-def test_no_context_is_written_over_another_or_for_a_cluster_that_is_not_there(machine: Path) -> None:
+def test_context_refuses_existing_or_invalid_names_and_unknown_clusters(machine: Path) -> None:
     subprocess.run(
         ["docker", "context", "create", "old", "--docker", "host=tcp://127.0.0.1:2375"], check=True
     )
@@ -146,19 +146,19 @@ def test_no_context_is_written_over_another_or_for_a_cluster_that_is_not_there(m
     assert not (machine / ".ssh").exists()
 
 
-def tried(monkeypatch: pytest.MonkeyPatch, answers: dict[str, Any]) -> tuple[list[str], list[str]]:
-    """Has each instance answer a login as given; returns those that were tried, and those that are open."""
+def fake_logins(monkeypatch: pytest.MonkeyPatch, responses: dict[str, Any]) -> tuple[list[str], list[str]]:
+    """Make each instance respond to a login as given. Return the attempted and the open logins."""
     logins: list[str] = []
     opened: list[str] = []
 
     @contextmanager
     def tunnel(_session: Any, node: RunningNode, _command: str) -> Iterator[Any]:
         logins.append(node.instance)
-        if isinstance(answer := answers[node.instance], Exception):
-            raise answer
+        if isinstance(response := responses[node.instance], Exception):
+            raise response
         opened.append(node.instance)
         try:
-            yield SimpleNamespace(node=node.name, first_output=answer)
+            yield SimpleNamespace(node=node.name, first_output=response)
         finally:
             opened.remove(node.instance)
 
@@ -175,23 +175,23 @@ THIRD_LEADS = ("Reachable ip-10-0-0-1", "Leader ip-10-0-0-3")
 @pytest.mark.parametrize(
     ("first", "expected"), [(THIRD_LEADS, ["i-1", "i-3"]), (Unknown("cut off"), ["i-1", "i-2", "i-3"])]
 )
-def test_an_old_report_leads_to_the_present_leader(
+def test_a_stale_report_still_leads_to_the_current_leader(
     monkeypatch: pytest.MonkeyPatch, first: Any, expected: list[str]
 ) -> None:
-    logins, opened = tried(monkeypatch, {"i-1": first, "i-2": THIRD_LEADS, "i-3": THIRD_LEADS})
+    logins, opened = fake_logins(monkeypatch, {"i-1": first, "i-2": THIRD_LEADS, "i-3": THIRD_LEADS})
     with leader_engine.leader_engine(TABLE) as found:
         assert (found.node, opened) == ("ip-10-0-0-3", ["i-3"])
     assert (logins, opened) == (expected, [])
 
 
-def test_without_a_leader_the_way_to_a_single_node_is_said(monkeypatch: pytest.MonkeyPatch) -> None:
-    tried(monkeypatch, {node.instance: ("The swarm does not have a leader.",) for node in NODES})
+def test_without_a_leader_the_error_suggests_the_node_option(monkeypatch: pytest.MonkeyPatch) -> None:
+    fake_logins(monkeypatch, {node.instance: ("The swarm does not have a leader.",) for node in NODES})
     with pytest.raises(Unknown, match=r"does not have a leader.*--node NODE"):
         leader_engine.leader_engine(TABLE, patience=0).__enter__()
 
 
-def test_a_denied_right_is_not_tried_at_the_next_manager(monkeypatch: pytest.MonkeyPatch) -> None:
-    logins, _ = tried(monkeypatch, {"i-1": Failed("denied")})
+def test_a_denied_permission_is_not_retried_on_the_next_manager(monkeypatch: pytest.MonkeyPatch) -> None:
+    logins, _ = fake_logins(monkeypatch, {"i-1": Failed("denied")})
     with pytest.raises(Failed):
         leader_engine.leader_engine(TABLE).__enter__()
     assert logins == ["i-1"]

@@ -1,4 +1,4 @@
-"""`scripts/cluster ingress` on what the program has laid out, in which boto3 breaks one thing at a time."""
+"""`cluster ingress` checks a provisioned stack, in which boto3 breaks one thing at a time."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ PROXY, HEALTH = service("proxy", 8080), service("health", 8404, 8405, bound=True
 
 @dataclass
 class Site:
-    """A stack with one listener, and what its steward would say of the swarm."""
+    """A stack with one listener, and the swarm state that its steward would report."""
 
     account: Account
     swarm: SwarmIngress
@@ -69,13 +69,13 @@ class Site:
         for _ in range(2):
             self.account.cloud.balancers.record_check(self.target_group, instance, 8080, passed=passed)
 
-    def gaps(self, *words: str) -> list[str]:
+    def gaps(self, *arguments: str) -> list[str]:
         self.output.readouterr()
-        code = cluster_command.run(["ingress", "--cluster", CLUSTER, "--json", *words])
-        said = self.output.readouterr()
-        document = json.loads(said.out)
+        code = cluster_command.run(["ingress", "--cluster", CLUSTER, "--json", *arguments])
+        printed = self.output.readouterr()
+        document = json.loads(printed.out)
         gaps = [f"{gap['part']}: {gap['text'].partition('. ')[0]}" for gap in document["gaps"]]
-        assert (code, document["whole"], len(said.err.splitlines())) == (
+        assert (code, document["whole"], len(printed.err.splitlines())) == (
             (1, False, 1) if gaps else (0, True, 0)
         )
         return gaps
@@ -98,13 +98,15 @@ def account(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Account]:
 
 @pytest.fixture
 def site(account: Account, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Site:
-    """Gives the test a site with nothing missing; the test puts back what it takes from AWS."""
+    """Provide a site without problems. A test must restore whatever it changes in AWS."""
     settings = {"ACCESS_KEY_ID": "k", "SECRET_ACCESS_KEY": "s", "REGION": "us-east-1"}
     for name, value in (settings | {"ENDPOINT_URL": account.cloud.endpoint}).items():
         monkeypatch.setenv(f"AWS_{name}", value)
     item = account.aws("dynamodb").get_item(TableName=CLUSTER, Key={"id": {"S": "plan"}})["Item"]
     listeners = read_plan(item["document"]["S"]).listeners
-    workers = tuple(sorted(one.id for one in account.cloud.instances() if one.group in listeners[0].groups))
+    workers = tuple(
+        sorted(instance.id for instance in account.cloud.instances() if instance.group in listeners[0].groups)
+    )
     made = Site(account, SwarmIngress(listeners, labelled={"web": workers}), capsys)
     for instance in workers:
         made.record(instance, passed=True)
@@ -112,7 +114,7 @@ def site(account: Account, monkeypatch: pytest.MonkeyPatch, capsys: pytest.Captu
     return made
 
 
-def test_where_nothing_is_missing_it_shows_each_listener_with_its_service_and_targets(site: Site) -> None:
+def test_a_healthy_ingress_lists_each_listener_with_its_service_and_targets(site: Site) -> None:
     (balancer,) = site.account.aws("elbv2").describe_load_balancers()["LoadBalancers"]
     before = site.account.writes()
     assert cluster_command.run(["ingress", "--cluster", CLUSTER]) == 0
@@ -160,12 +162,14 @@ def test_where_nothing_is_missing_it_shows_each_listener_with_its_service_and_ta
         ([service("proxy", 8080, mode="ingress"), HEALTH], []),
     ],
 )
-def test_it_says_what_is_missing_in_the_swarm(site: Site, specs: list[Any], gaps: list[str]) -> None:
+def test_missing_or_misconfigured_swarm_services_are_reported(
+    site: Site, specs: list[Any], gaps: list[str]
+) -> None:
     site.specs = specs
     assert site.gaps() == gaps
 
 
-def test_a_port_may_be_meant_for_the_nodes_themselves_and_a_service_may_have_no_task(site: Site) -> None:
+def test_ports_can_be_ignored_and_a_service_without_tasks_is_reported(site: Site) -> None:
     site.specs.append(service("db", 3306))
     site.swarm = replace(site.swarm, without_tasks=("proxy",))
     assert site.gaps("--ignore", "3306") == ["service: proxy publishes 8080/tcp but has no running tasks"]
@@ -183,13 +187,16 @@ def test_a_port_may_be_meant_for_the_nodes_themselves_and_a_service_may_have_no_
         ("nodes", "ingress", 8404, "no rule lets the nodes accept 8404/tcp from the load balancer"),
     ],
 )
-def test_it_names_a_rule_that_somebody_has_revoked(
+def test_a_revoked_security_group_rule_is_reported(
     site: Site, group: str, direction: str, port: int, gap: str
 ) -> None:
     ec2, group_id = site.account.aws("ec2"), site.security_group(group)
     (found,) = ec2.describe_security_groups(GroupIds=[group_id])["SecurityGroups"]
     listed = found["IpPermissions" if direction == "ingress" else "IpPermissionsEgress"]
-    rule = {"GroupId": group_id, "IpPermissions": [one for one in listed if one.get("FromPort") == port]}
+    rule = {
+        "GroupId": group_id,
+        "IpPermissions": [permission for permission in listed if permission.get("FromPort") == port],
+    }
     getattr(ec2, f"revoke_security_group_{direction}")(**rule)
     try:
         assert site.gaps() == [f"rule: {gap}"]
@@ -204,7 +211,7 @@ def test_it_names_a_rule_that_somebody_has_revoked(
         ("nodes", "lets 0.0.0.0/0 reach 8080/tcp of the nodes directly"),
     ],
 )
-def test_it_names_a_rule_that_somebody_has_added(site: Site, group: str, gap: str) -> None:
+def test_an_extra_security_group_rule_is_reported(site: Site, group: str, gap: str) -> None:
     ec2, group_id = site.account.aws("ec2"), site.security_group(group)
     opened = {"IpProtocol": "tcp", "FromPort": 8000, "ToPort": 8100, "IpRanges": [{"CidrIp": "0.0.0.0/0"}]}
     ec2.authorize_security_group_ingress(GroupId=group_id, IpPermissions=[opened])
@@ -214,7 +221,7 @@ def test_it_names_a_rule_that_somebody_has_added(site: Site, group: str, gap: st
         ec2.revoke_security_group_ingress(GroupId=group_id, IpPermissions=[opened])
 
 
-def test_it_names_a_listener_that_somebody_has_moved(site: Site) -> None:
+def test_a_listener_on_the_wrong_port_is_reported(site: Site) -> None:
     elb = site.account.aws("elbv2")
     (balancer,) = elb.describe_load_balancers()["LoadBalancers"]
     (listener,) = elb.describe_listeners(LoadBalancerArn=balancer["LoadBalancerArn"])["Listeners"]
@@ -228,16 +235,16 @@ def test_it_names_a_listener_that_somebody_has_moved(site: Site) -> None:
         elb.modify_listener(ListenerArn=listener["ListenerArn"], Port=80)
 
 
-def test_it_names_a_load_balancer_and_a_target_group_that_do_not_exist(site: Site) -> None:
-    gone = replace(site.swarm.listeners[0], balancer="gone", target_group=f"{site.target_group[:-4]}ffff")
-    site.swarm = replace(site.swarm, listeners=(gone,))
+def test_a_missing_load_balancer_and_target_group_are_reported(site: Site) -> None:
+    missing = replace(site.swarm.listeners[0], balancer="gone", target_group=f"{site.target_group[:-4]}ffff")
+    site.swarm = replace(site.swarm, listeners=(missing,))
     assert site.gaps() == [
         "listener: the load balancer gone does not exist",
         "target: its target group does not exist",
     ]
 
 
-def test_it_names_targets_that_are_unhealthy_or_not_registered(site: Site) -> None:
+def test_unhealthy_and_unregistered_targets_are_reported(site: Site) -> None:
     first, second = site.swarm.labelled["web"]
     site.record(first, passed=False)
     (gap,) = site.gaps()
@@ -252,7 +259,7 @@ def test_it_names_targets_that_are_unhealthy_or_not_registered(site: Site) -> No
     ]
 
 
-def test_the_rights_that_ingress_gives_an_operator_are_enough_for_it(
+def test_the_operator_permissions_for_ingress_suffice_for_the_command(
     site: Site, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     iam, allowed = site.account.aws("iam"), [*INGRESS_DESCRIBES, "ec2:DescribeInstances"]
@@ -267,14 +274,14 @@ def test_the_rights_that_ingress_gives_an_operator_are_enough_for_it(
     assert site.gaps() == []
 
 
-def test_without_ingress_aws_is_not_asked_and_a_published_port_is_named(site: Site) -> None:
+def test_without_ingress_published_ports_are_reported_and_aws_is_not_called(site: Site) -> None:
     site.swarm, site.specs = SwarmIngress(), [PROXY]
     before = site.account.cloud.calls()
     assert site.gaps() == ["listener: it publishes 8080/tcp, but no listener forwards to that port"]
     assert site.account.cloud.calls() == before
 
 
-def test_nothing_is_called_missing_where_aws_or_an_old_steward_does_not_answer(
+def test_a_failed_aws_call_or_an_old_steward_gives_an_unknown_result(
     site: Site, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     site.account.deny("*:DescribeTargetHealth")

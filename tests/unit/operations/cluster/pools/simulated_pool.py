@@ -1,4 +1,4 @@
-"""A table and a pool for the operator's commands, answered by the real steward on a simulated swarm."""
+"""A fake table and pool for the operator's commands, served by the real steward on a simulated swarm."""
 
 from dataclasses import replace
 from datetime import UTC, datetime
@@ -50,19 +50,25 @@ class World(Cluster):
     def snapshot(self):
         found = super().snapshot()
         replicas = {
-            one.spec["Name"]: Replicas(one.replicas, tuple(task.node for task in one.tasks if task.runs))
-            for one in self.swarm.services.values()
+            service.spec["Name"]: Replicas(
+                service.replicas, tuple(task.node for task in service.tasks if task.runs)
+            )
+            for service in self.swarm.services.values()
         }
         known = replace(
             found.inventories, nodes=found.inventories.nodes | self.inventories, replicas=replicas
         )
         group = found.groups[Pool.name]
-        listed = tuple(replace(one, protected=one.id in self.pool.protected) for one in group.instances)
-        if now := found.occupancy:
+        listed = tuple(
+            replace(instance, protected=instance.id in self.pool.protected) for instance in group.instances
+        )
+        if occupancy := found.occupancy:
             labels = {node.id: node.labels for node in found.nodes}
-            now = replace(now, nodes=tuple(replace(node, labels=labels[node.id]) for node in now.nodes))
+            occupancy = replace(
+                occupancy, nodes=tuple(replace(node, labels=labels[node.id]) for node in occupancy.nodes)
+            )
         groups = found.groups | {Pool.name: replace(group, instances=listed)}
-        return replace(found, inventories=known, groups=groups, occupancy=now)
+        return replace(found, inventories=known, groups=groups, occupancy=occupancy)
 
     def say(self, about, text):
         self.lines.append(f"{about} {text}")
@@ -103,8 +109,8 @@ class Pool:
 
     def instances(self):
         return tuple(
-            PoolInstance(one, one[2:], "a", datetime.fromtimestamp(int(one[3:]), UTC), launch)
-            for one, launch in self.members.items()
+            PoolInstance(member, member[2:], "a", datetime.fromtimestamp(int(member[3:]), UTC), launch)
+            for member, launch in self.members.items()
         )
 
     def next_launch(self):

@@ -30,7 +30,7 @@ def left_behind(world, pool, *, abandoned):
 
 
 @pytest.mark.parametrize("pool", ["general", "batch"])
-def test_a_recent_roll_blocks_and_states_for_how_long(world, pool):
+def test_a_recent_roll_blocks_a_new_one_and_says_for_how_long(world, pool):
     left_behind(world, pool, abandoned=False)
     with pytest.raises(Failed, match="stops blocking other work 15 minutes after"):
         world.roll()
@@ -47,7 +47,7 @@ def test_an_abandoned_roll_can_still_be_resumed(world, autoscaled, size):
 
 
 @pytest.mark.parametrize("pool", ["general", "batch"])
-def test_a_new_roll_discards_an_abandoned_one_and_keeps_its_extra_nodes(world, pool):
+def test_a_new_roll_discards_an_abandoned_roll_and_keeps_its_extra_nodes(world, pool):
     left_behind(world, pool, abandoned=True)
     world.pool.desired = 5
     world.step(0)
@@ -57,7 +57,7 @@ def test_a_new_roll_discards_an_abandoned_one_and_keeps_its_extra_nodes(world, p
     assert any(f"scale {pool}=4" in line for line in world.lines)
 
 
-def test_an_abandoned_roll_waits_for_work_that_began_since(world):
+def test_resuming_an_abandoned_roll_is_refused_while_other_work_is_active(world):
     left_behind(world, "general", abandoned=True)
     world.request = Request("r", "roll-managers")
     with pytest.raises(Failed, match="roll of the managers is in progress"):
@@ -65,7 +65,7 @@ def test_an_abandoned_roll_waits_for_work_that_began_since(world):
     assert not world.pool.writes
 
 
-def test_a_roll_that_wakes_up_after_it_was_abandoned_changes_nothing_more(world, monkeypatch):
+def test_a_roll_suspended_until_it_is_abandoned_makes_no_further_change(world, monkeypatch):
     def suspend_while_the_canary_launches():
         if world.pool.writes:
             monkeypatch.setattr(
@@ -78,7 +78,7 @@ def test_a_roll_that_wakes_up_after_it_was_abandoned_changes_nothing_more(world,
     assert world.pool.writes == [5] and world.table.record.count == 4
 
 
-def test_a_roll_that_wakes_up_after_a_drain_does_not_terminate_the_node(world, monkeypatch):
+def test_a_roll_suspended_during_a_drain_does_not_terminate_the_node(world, monkeypatch):
     def suspend_during_the_drain():
         if world.table.drains:
             monkeypatch.setattr(
@@ -92,7 +92,7 @@ def test_a_roll_that_wakes_up_after_a_drain_does_not_terminate_the_node(world, m
     assert world.request.kind == "drain", "another command may rely on the drain"
 
 
-def test_a_roll_that_wakes_up_before_a_drain_does_not_start_it(world, monkeypatch):
+def test_a_roll_suspended_before_a_drain_does_not_start_it(world, monkeypatch):
     def suspend_during_the_last_check():
         if world.pool.writes and world.check:
             monkeypatch.setattr(
@@ -105,7 +105,7 @@ def test_a_roll_that_wakes_up_before_a_drain_does_not_start_it(world, monkeypatc
     assert world.table.drains == []
 
 
-def test_a_command_that_wakes_up_cannot_renew_or_end_the_roll_that_another_has_resumed(world):
+def test_a_suspended_command_cannot_renew_or_end_a_roll_that_another_resumed(world):
     left_behind(world, "general", abandoned=False)
     first, renewed = world.table.record, []
 
@@ -119,7 +119,7 @@ def test_a_command_that_wakes_up_cannot_renew_or_end_the_roll_that_another_has_r
     assert renewed and not any(renewed)
 
 
-def test_heartbeats_continue_while_the_command_waits_and_after_a_failed_one(monkeypatch):
+def test_heartbeats_continue_during_waits_and_after_a_failed_heartbeat(monkeypatch):
     monkeypatch.setattr(roll_heartbeat, "HEARTBEAT_SECONDS", 0.01)
     record, sent, done = Request("r", "roll", ("general",), renewed=time.time() - 60), [], Event()
 
@@ -135,7 +135,7 @@ def test_heartbeats_continue_while_the_command_waits_and_after_a_failed_one(monk
     assert sent[1].renewed > record.renewed and replace(sent[1], renewed=record.renewed) == record
 
 
-def test_a_roll_that_another_command_has_ended_stops():
+def test_a_roll_stops_if_another_command_has_ended_it():
     record = Request("r", "roll", ("general",), renewed=time.time())
     heartbeat = RollHeartbeat(SimpleNamespace(renew_roll=lambda _: False), record)
     heartbeat.send()

@@ -28,7 +28,7 @@ def test_a_stale_clearance_or_one_for_other_instances_changes_nothing(world, giv
     assert world.pool.writes == []
 
 
-def test_a_command_that_was_suspended_between_terminations_asks_the_gate_again(world, monkeypatch):
+def test_a_command_suspended_between_terminations_checks_the_volumes_again(world, monkeypatch):
     end, real = world.pool.end, clearance.time.time
 
     def end_then_sleep(instance, **options):

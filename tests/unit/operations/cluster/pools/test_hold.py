@@ -1,4 +1,4 @@
-"""`scripts/cluster scale` on a pool whose size is the leader's, with table and group as moto has them."""
+"""`cluster scale` on an autoscaled pool, with the table and the group in moto."""
 
 from __future__ import annotations
 
@@ -38,23 +38,23 @@ def make_pool(name: str, *, autoscale: bool) -> None:
 
 
 def held_for() -> float | None:
-    """Returns the seconds that the item `hold#web` has left, None without one."""
-    answer = boto3.client("dynamodb", region_name=REGION).get_item(
+    """Return the seconds until the item `hold#web` expires, or None if it does not exist."""
+    response = boto3.client("dynamodb", region_name=REGION).get_item(
         TableName=CLUSTER, Key={"id": {"S": "hold#web"}}
     )
-    if "Item" not in answer:
+    if "Item" not in response:
         return None
-    hold = json.loads(answer["Item"]["document"]["S"])
+    hold = json.loads(response["Item"]["document"]["S"])
     assert hold["by"].startswith("arn:aws:")
     return float(hold["until"]) - time.time()
 
 
 @pytest.fixture
-def meanwhile(monkeypatch: pytest.MonkeyPatch) -> list[float | None]:
-    """Replaces scaling and roll by a look at the hold; a scaling to five nodes fails."""
+def observed_holds(monkeypatch: pytest.MonkeyPatch) -> list[float | None]:
+    """Replace scale and roll with a function that records the hold. Scaling to five nodes fails."""
     seen: list[float | None] = []
 
-    def change(table: Any, pool: Any, size: Any, request: Any, say: Any) -> Scaling:
+    def change(table: Any, pool: Any, size: Any, request: Any, report: Any) -> Scaling:
         seen.append(held_for())
         if size == 5:
             raise Failed("a launch failed")
@@ -66,38 +66,38 @@ def meanwhile(monkeypatch: pytest.MonkeyPatch) -> list[float | None]:
     return seen
 
 
-def test_without_a_hold_it_is_refused_with_the_key_that_moves_the_bounds(meanwhile: list[Any]) -> None:
+def test_scaling_an_autoscaled_pool_without_a_hold_is_refused_with_advice(observed_holds: list[Any]) -> None:
     for more in ((), ("--check",)):
         with pytest.raises(Failed, match=r"between 0 and 6 nodes\. Pass --hold 1h .* pool's `min` to 4"):
             cluster("scale", "web=4", *more)
     with pytest.raises(Failed, match=r"its max is 6\. Change the pool's `max`"):
         cluster("scale", "web=7", "--hold", "1h")
     assert cluster("scale", "web=4", "--hold", "1h", "--check") == 0
-    assert not meanwhile and held_for() is None
+    assert not observed_holds and held_for() is None
 
 
-def test_the_pool_is_held_before_its_size_changes_and_for_the_time_asked_afterwards(
-    meanwhile: list[Any],
+def test_the_pool_is_held_during_scaling_and_for_the_requested_time_afterwards(
+    observed_holds: list[Any],
 ) -> None:
     assert cluster("scale", "web=4", "--hold", "2h") == 0
-    assert meanwhile == [pytest.approx(7200 + 900, abs=300)]
+    assert observed_holds == [pytest.approx(7200 + 900, abs=300)]
     assert held_for() == pytest.approx(7200, abs=300)
     assert cluster("scale", "web=4", "--hold", "0") == 0
     assert held_for() == pytest.approx(-150, abs=150)
 
 
-def test_a_roll_and_a_scaling_that_fails_hold_the_pool_meanwhile_and_leave_the_former_hold(
-    meanwhile: list[Any],
+def test_rolls_and_failed_scaling_hold_the_pool_and_restore_the_previous_hold(
+    observed_holds: list[Any],
 ) -> None:
     assert cluster("roll", "web") == 0
-    assert meanwhile == [pytest.approx(900, abs=300)] and (held_for() or 0) < 0
+    assert observed_holds == [pytest.approx(900, abs=300)] and (held_for() or 0) < 0
     cluster("scale", "web=4", "--hold", "1d")
     with pytest.raises(Failed, match="a launch failed"):
         cluster("scale", "web=5", "--hold", "7d")
     assert held_for() == pytest.approx(86_400, abs=300)
 
 
-def test_a_hold_is_refused_where_nobody_would_change_the_size_or_where_it_is_no_time() -> None:
+def test_a_hold_is_refused_for_a_fixed_pool_or_an_invalid_duration() -> None:
     make_pool("web", autoscale=False)
     with pytest.raises(Failed, match="does not use autoscaling"):
         cluster("scale", "web=4", "--hold", "1h")

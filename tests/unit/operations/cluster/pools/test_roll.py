@@ -1,4 +1,4 @@
-"""A roll replaces every outdated node, and none before the load balancer counts its successor healthy."""
+"""A roll replaces every outdated node, each only after its successor is a healthy target."""
 
 from __future__ import annotations
 
@@ -26,16 +26,16 @@ BEGIN = datetime(2026, 1, 1, tzinfo=UTC)
 
 @pytest.fixture(autouse=True)
 def _no_data(monkeypatch):
-    """Allow every roll. test_pool_safety.py runs the real checks."""
+    """Allow every roll. test_safety.py runs the real checks."""
 
     def allow(table, pool, request, instances, **_):
-        return DrainForecast("", chosen={one: one for one in instances})
+        return DrainForecast("", chosen={instance: instance for instance in instances})
 
     monkeypatch.setattr(roll_pool, "ask_gate", allow)
 
 
 class Table:
-    """The table of a cluster in which nobody else asks for anything."""
+    """The table of a cluster without other requests."""
 
     remembered: Request | None = None
 
@@ -58,7 +58,7 @@ class Table:
 
 
 class Pool:
-    """A pool whose group launches at once what it is asked for."""
+    """A pool whose group launches instances immediately."""
 
     pool, cluster, name = "general", "quorate-test", "quorate-test-worker-general"
 
@@ -77,8 +77,8 @@ class Pool:
 
     def instances(self) -> tuple[PoolInstance, ...]:
         return tuple(
-            PoolInstance(one, one, "a", BEGIN + timedelta(seconds=int(one[2:])), launch)
-            for one, launch in self.there.items()
+            PoolInstance(instance, instance, "a", BEGIN + timedelta(seconds=int(instance[2:])), launch)
+            for instance, launch in self.there.items()
         )
 
     def set_desired(self, count: int) -> None:
@@ -92,7 +92,7 @@ class Pool:
         self.desired -= not replaced
 
 
-def test_a_node_that_the_leader_had_not_reported_before_a_roll_is_replaced_like_the_others(
+def test_a_node_missing_from_the_report_before_a_roll_is_still_replaced(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     table, pool = Table(), Pool(3)
@@ -102,10 +102,10 @@ def test_a_node_that_the_leader_had_not_reported_before_a_roll_is_replaced_like_
         return reported.pop() if reported else dict.fromkeys(pool.there, True)
 
     def drained(
-        _: object, group: Pool, going: Mapping[str, str], *_more: object, replaced=False, **_options
+        _: object, group: Pool, departing: Mapping[str, str], *_more: object, replaced=False, **_options
     ) -> None:
-        for one in going:
-            group.end(one, replaced=replaced)
+        for instance in departing:
+            group.end(instance, replaced=replaced)
 
     monkeypatch.setattr(scale_pool, "reported_nodes", states)
     monkeypatch.setattr(roll_pool, "reported_nodes", lambda *_: dict.fromkeys(pool.there, True))
@@ -119,15 +119,19 @@ def test_a_node_that_the_leader_had_not_reported_before_a_roll_is_replaced_like_
 
 
 class BalancedTable(Table):
-    """The table of a cluster whose new nodes are healthy targets after `looks` reports of the leader."""
+    """The table of a cluster whose new nodes become healthy targets after a number of leader reports."""
 
-    def __init__(self, pool: Pool, looks: int) -> None:
-        self.pool, self.looks = pool, looks
+    def __init__(self, pool: Pool, reports: int) -> None:
+        self.pool, self.reports = pool, reports
         self.seen: Counter[str] = Counter()
         self.went: dict[str, list[str]] = {}
 
     def unhealthy(self) -> list[str]:
-        return [one for one, it in self.pool.there.items() if it == NEW and self.seen[one] < self.looks]
+        return [
+            instance
+            for instance, launch in self.pool.there.items()
+            if launch == NEW and self.seen[instance] < self.reports
+        ]
 
     def report(self) -> Report:
         self.seen.update(self.pool.there.keys())
@@ -136,43 +140,49 @@ class BalancedTable(Table):
         return Report(time.time(), "swarm", "m1", 1, 2, "zone", pools=pools, awaited=awaited)
 
 
-def balanced(monkeypatch: pytest.MonkeyPatch, looks: int) -> tuple[Any, Any]:
-    """Returns a table and a pool of three; `went` of the table has the healthy nodes at each one's drain."""
+def balanced(monkeypatch: pytest.MonkeyPatch, reports: int) -> tuple[Any, Any]:
+    """Return a table and a pool of three. The table's `went` records the healthy nodes at each drain."""
     pool = Pool(3)
-    table = BalancedTable(pool, looks)
+    table = BalancedTable(pool, reports)
 
     def drained(
-        _: object, group: Pool, going: Mapping[str, str], *_more: object, replaced=False, **_options
+        _: object, group: Pool, departing: Mapping[str, str], *_more: object, replaced=False, **_options
     ) -> None:
-        for one in going:
-            table.went[one] = [other for other in pool.there if other not in {one, *table.unhealthy()}]
-            group.end(one, replaced=replaced)
+        for instance in departing:
+            table.went[instance] = [
+                other for other in pool.there if other not in {instance, *table.unhealthy()}
+            ]
+            group.end(instance, replaced=replaced)
 
     monkeypatch.setattr(roll_pool, "empty_and_end", drained)
     monkeypatch.setattr(scale_pool, "LOOK_SECONDS", 0.0)
     return table, pool
 
 
-def test_no_old_node_goes_before_the_load_balancer_counts_a_new_one_healthy(
+def test_no_old_node_is_drained_before_a_new_one_is_a_healthy_target(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    table, pool = balanced(monkeypatch, looks=30)
+    table, pool = balanced(monkeypatch, reports=30)
     roll_pool.roll_pool(table, pool, Pace(bake_seconds=0.0), Request("r", "roll"), lambda *_: None)
-    assert {one: len(healthy) for one, healthy in table.went.items()} == {"i-1": 3, "i-2": 3, "i-3": 3}
+    assert {instance: len(healthy) for instance, healthy in table.went.items()} == {
+        "i-1": 3,
+        "i-2": 3,
+        "i-3": 3,
+    }
 
 
-def test_a_canary_that_takes_tasks_and_fails_its_health_checks_ends_and_the_old_nodes_stay(
+def test_an_unhealthy_canary_is_terminated_and_the_old_nodes_are_kept(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    table, pool = balanced(monkeypatch, looks=10**9)
+    table, pool = balanced(monkeypatch, reports=10**9)
     with pytest.raises(Failed, match=r"i-4: listener http counts it unhealthy.*The old nodes .* were kept"):
         roll_pool.roll_pool(table, pool, Pace(), Request("r", "roll", seconds=0.05), lambda *_: None)
     assert sorted(pool.there) == ["i-1", "i-2", "i-3"]
 
 
-def test_a_larger_pool_is_done_when_its_new_targets_are_healthy(monkeypatch: pytest.MonkeyPatch) -> None:
-    table, pool = balanced(monkeypatch, looks=30)
-    said: list[str] = []
-    scale_pool.scale_pool(table, pool, 4, Request("r", "scale"), lambda _, text: said.append(text))
+def test_scale_out_finishes_when_the_new_targets_are_healthy(monkeypatch: pytest.MonkeyPatch) -> None:
+    table, pool = balanced(monkeypatch, reports=30)
+    messages: list[str] = []
+    scale_pool.scale_pool(table, pool, 4, Request("r", "scale"), lambda _, text: messages.append(text))
     assert not table.unhealthy()
-    assert said[-1] == "is not a healthy target yet: listener http counts it unhealthy"
+    assert messages[-1] == "is not a healthy target yet: listener http counts it unhealthy"

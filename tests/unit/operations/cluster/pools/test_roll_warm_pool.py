@@ -1,4 +1,4 @@
-"""A roll begins with the instances that stand by: none of a former image becomes the canary."""
+"""A roll replaces warm instances first, so that an outdated one never becomes the canary."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ GROUP = "quorate-test-worker-general"
 
 @pytest.fixture
 def _cloud(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    """Gives the test the lab's AWS, which has warm pools."""
+    """Provide the lab's AWS, which supports warm pools."""
     for name, value in {
         "ACCESS_KEY_ID": "k",
         "SECRET_ACCESS_KEY": "s",
@@ -33,7 +33,7 @@ def _cloud(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
 
 
 @pytest.mark.usefixtures("_cloud")
-def test_an_outdated_instance_of_the_warm_pool_is_replaced_before_any_node(
+def test_an_outdated_warm_pool_instance_is_replaced_before_any_node(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(roll_pool, "LOOK_SECONDS", 0.02)
@@ -71,4 +71,4 @@ def test_an_outdated_instance_of_the_warm_pool_is_replaced_before_any_node(
 
     assert (done.came, done.went) == ((), ())
     assert [about for about, _ in lines] == [before[0].id]
-    assert {one.launch.image for one in pool.warm_instances()} <= {"ami-0fedcba9"}
+    assert {instance.launch.image for instance in pool.warm_instances()} <= {"ami-0fedcba9"}

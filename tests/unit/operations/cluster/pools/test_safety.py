@@ -68,9 +68,9 @@ def test_without_consent_every_volume_is_listed_and_nothing_changes(world, run, 
 def test_with_consent_each_deleted_volume_is_named(world, run, consent):
     for instance in ORIGINAL:
         world.store(instance, "pgdata")
-    went = run(world, delete_volumes=consent).went
-    assert len(went) >= 3
-    assert all(f"({one}) deletes volume pgdata" in " ".join(world.lines) for one in went)
+    terminated = run(world, delete_volumes=consent).went
+    assert len(terminated) >= 3
+    assert all(f"({instance}) deletes volume pgdata" in " ".join(world.lines) for instance in terminated)
 
 
 def test_a_lack_of_capacity_does_not_hide_the_volumes(world):
@@ -96,7 +96,7 @@ def test_no_flag_overrides_scale_in_protection(world, run):
 
 
 @COMMANDS
-def test_a_volume_that_appears_during_the_drain_saves_its_node(world, run):
+def test_a_node_is_kept_if_a_volume_appears_during_its_drain(world, run):
     world.on_step = lambda: world.table.drains and world.store(f"i-{world.table.drains[0][0][2:]}", "late")
     with raises_code("holds-data", "late"):
         run(world)
@@ -104,7 +104,7 @@ def test_a_volume_that_appears_during_the_drain_saves_its_node(world, run):
 
 
 @pytest.mark.parametrize("command", ["roll", "scale"])
-def test_replicas_go_one_at_a_time_and_only_while_their_service_is_healthy(world, command):
+def test_nodes_with_replicas_are_removed_one_at_a_time_while_healthy(world, command):
     service, running = add_service(world, 4), []
     world.inventories = dict.fromkeys(ORIGINAL, REPLICA)
     end = world.pool.end
@@ -121,7 +121,7 @@ def test_replicas_go_one_at_a_time_and_only_while_their_service_is_healthy(world
 
 
 @pytest.mark.parametrize("largest", [4, 9])
-def test_the_check_names_every_obstacle_and_the_advised_retry_works(world, largest):
+def test_roll_check_names_every_obstacle_and_the_advised_retry_works(world, largest):
     world.pool.largest = largest
     add_service(world, RestartPolicy={"Condition": "none"}).tasks[0].node = "n-w4"
     world.store("i-w3", "pgdata")
@@ -134,7 +134,7 @@ def test_the_check_names_every_obstacle_and_the_advised_retry_works(world, large
     assert_rolled(world)
 
 
-def test_the_check_names_manual_labels_and_the_services_that_need_them(world):
+def test_roll_check_names_manual_labels_and_the_services_that_need_them(world):
     world.labels = {"n-w1": {"disk": "ssd"}, "n-w2": {"disk": "ssd"}}
     add_service(world, Placement={"Constraints": ["node.labels.disk==ssd"]})
     plan = world.check_roll(interrupt=True)
@@ -144,7 +144,7 @@ def test_the_check_names_manual_labels_and_the_services_that_need_them(world):
 
 
 @pytest.mark.parametrize(("largest", "code"), [(4, "no-capacity"), (5, "")])
-def test_the_check_counts_on_a_new_node_only_if_it_can_be_launched_first(world, largest, code):
+def test_roll_check_counts_a_new_node_only_if_it_can_be_launched_first(world, largest, code):
     world.pool.largest = largest
     service = add_service(
         world, 4, Placement={"MaxReplicas": 1, "Constraints": ["node.labels.tier==general"]}
@@ -154,12 +154,12 @@ def test_the_check_counts_on_a_new_node_only_if_it_can_be_launched_first(world, 
     assert world.check_roll().code == code
 
 
-def test_the_check_refuses_a_service_whose_update_is_paused(world):
+def test_roll_check_refuses_a_service_whose_update_is_paused(world):
     add_service(world, 2).halted = True
     assert world.check_roll().code == "update-paused"
 
 
-def test_a_failed_drain_restores_the_pool_and_the_same_command_works_later(world):
+def test_a_failed_drain_restores_the_pool_and_a_retry_succeeds(world):
     service = add_service(world, 2)
     service.hangs = True
     with pytest.raises(Failed, match=r"task db\.\d .* is starting.*desired size is 4 again"):
@@ -170,7 +170,7 @@ def test_a_failed_drain_restores_the_pool_and_the_same_command_works_later(world
     assert_rolled(world)
 
 
-def test_a_bad_image_costs_a_pool_at_its_max_one_node_however_often_it_is_tried(world):
+def test_repeated_rolls_to_a_bad_image_cost_a_full_pool_only_one_node(world):
     world.pool.largest, world.pool.joins = 4, False
     with pytest.raises(Failed, match="Already terminated: i-w1,"):
         world.roll()
@@ -210,9 +210,9 @@ def test_a_refused_resume_restores_the_pool(world):
 
 
 def test_a_node_in_a_removed_zone_is_outdated(world):
-    first, *others = (replace(one, launch=NEW) for one in world.pool.instances())
+    first, *others = (replace(instance, launch=NEW) for instance in world.pool.instances())
     world.pool.instances = lambda: (replace(first, zone_removed=True), *others)
-    assert [one.id for one in outdated(world.pool)] == [first.id]
+    assert [instance.id for instance in outdated(world.pool)] == [first.id]
 
 
 def test_a_refusal_for_a_thousand_nodes_fits_into_a_table_item():
@@ -242,12 +242,12 @@ def test_an_older_client_cannot_scale_in_replicas(world):
 
 @pytest.fixture
 def older(world, monkeypatch):
-    """The leader knows no inventories, no roll or terminate check, and no protocol number."""
-    require_known, answer = serve_request.require_known, world.table.forecast
+    """An older leader: no inventories, no roll or terminate check, and no protocol number."""
+    require_known, read = serve_request.require_known, world.table.forecast
     monkeypatch.setattr(
-        serve_request, "require_known", lambda one, *_: require_known(one, (*KINDS, "scale-in"))
+        serve_request, "require_known", lambda request, *_: require_known(request, (*KINDS, "scale-in"))
     )
-    world.table.forecast = lambda: (found := answer()) and replace(found, protocol=1, code="")
+    world.table.forecast = lambda: (found := read()) and replace(found, protocol=1, code="")
     monkeypatch.setattr(
         older_leader,
         "read_swarm",
@@ -279,7 +279,7 @@ def test_with_an_older_leader_the_volumes_of_an_idle_service_need_consent(older,
         {"labels": {"quorate.volumes.replicated": "true"}, "ContainerSpec": {"Mounts": [VOLUME]}},
     ],
 )
-def test_what_an_older_leader_cannot_do_safely_is_refused(older, service):
+def test_a_roll_that_an_older_leader_cannot_perform_safely_is_refused(older, service):
     add_service(older, **service)
     assert older.check_roll(interrupt=True, delete_volumes=()).code == "old-leader"
 
@@ -292,7 +292,7 @@ def test_nothing_changes_if_an_older_leaders_engine_is_unreachable(older, run, m
     assert_untouched(older)
 
 
-def test_pending_launches_are_not_cancelled_while_aws_could_choose_a_node_with_data(world):
+def test_launches_are_not_cancelled_while_aws_could_terminate_a_node_with_data(world):
     world.store("i-w1", "pgdata")
     world.pool.launch = lambda: None
 
@@ -306,7 +306,7 @@ def test_pending_launches_are_not_cancelled_while_aws_could_choose_a_node_with_d
     assert_restored(world)
 
 
-def test_a_roll_without_capacity_cancels_its_launch_under_the_same_consent(world):
+def test_a_roll_without_capacity_cancels_its_launch_with_the_same_consent(world):
     world.store("i-w1", "pgdata")
     world.pool.launch = lambda: None
     with pytest.raises(Failed, match="desired size is 4 again"):

@@ -1,4 +1,4 @@
-"""A pool that cannot grow: the command says why, and stops before it has paid for many broken nodes."""
+"""When a pool cannot grow, the command reports why and stops before launching many broken nodes."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ REPORTS: dict[str, NodeReport | Unknown | None] = {
 
 
 class Table:
-    """The table of a cluster that has no open request, with the reports of nodes that gave up."""
+    """The table of a cluster without an open request, with the reports of nodes that failed to join."""
 
     def request(self) -> None: ...
 
@@ -36,7 +36,7 @@ class Table:
 
 
 class BrokenPool:
-    """A pool of one node, whose newcomers each end by themselves before the next look."""
+    """A pool of one node. Each new instance terminates itself before the next poll."""
 
     pool = "general"
 
@@ -45,10 +45,10 @@ class BrokenPool:
         self._newcomers = (f"i-{number}" for number in count(1))
 
     def size(self) -> PoolSize:
-        there = {"i-old": "InService"}
+        states = {"i-old": "InService"}
         if self.desired > 1:
-            there[next(self._newcomers)] = "Pending:Wait"
-        return PoolSize(self.desired, 1, 5, there)
+            states[next(self._newcomers)] = "Pending:Wait"
+        return PoolSize(self.desired, 1, 5, states)
 
     def set_desired(self, count: int) -> None:
         self.desired = count
@@ -59,22 +59,24 @@ class BrokenPool:
         return ""
 
 
-def test_after_three_nodes_that_gave_up_a_pool_stops_to_grow_and_says_what_they_said(
+def test_scale_out_stops_after_three_failed_nodes_and_shows_their_reports(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(scale_pool, "reported_nodes", lambda *_: {"i-old": True})
     monkeypatch.setattr(scale_pool, "LOOK_SECONDS", 0.0)
     REPORTS["i-4"] = REPORTS["i-5"] = None
-    said: list[str] = []
+    messages: list[str] = []
     table: Any = Table()
     pool: Any = BrokenPool()
 
     with pytest.raises(NotReady) as ended:
-        scale_out(table, pool, 2, Request("r1", "scale"), lambda about, text: said.append(f"{about} {text}"))
+        scale_out(
+            table, pool, 2, Request("r1", "scale"), lambda about, text: messages.append(f"{about} {text}")
+        )
 
     assert "i-1 did not become schedulable and reported: the engine did not answer; free disk: 2%" in str(
         ended.value
     )
     assert "i-2 did not become schedulable, and its report is unavailable" in str(ended.value)
     assert "i-3 did not become schedulable and reported no reason" in str(ended.value)
-    assert len(said) == 4, "the new size, and a line for each node that ended"
+    assert len(messages) == 4, "the new size, and a line for each node that ended"

@@ -1,4 +1,4 @@
-"""Windows of time against a list of every minute of a week, written down by hand."""
+"""Time windows, compared with an explicit list of the open minutes of a week."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ MONDAY = datetime(2026, 12, 21, tzinfo=UTC)
 
 
 @pytest.mark.parametrize(
-    ("words", "open_at"),
+    ("text", "open_at"),
     [
         ("Sat 02:00-04:00 UTC", [("Sat", range(120, 240))]),
         ("sun 23:00-01:30 utc", [("Sun", range(1380, 1440)), ("Mon", range(90))]),
@@ -24,28 +24,28 @@ MONDAY = datetime(2026, 12, 21, tzinfo=UTC)
         ("03:00-03:01 UTC", [(day, range(180, 181)) for day in WEEK]),
     ],
 )  # fmt: skip
-def test_a_window_is_open_in_its_minutes_and_opens_at_the_next_of_them(
-    words: str, open_at: list[tuple[str, range]]
+def test_a_window_reports_the_next_open_minute_for_every_minute_of_a_week(
+    text: str, open_at: list[tuple[str, range]]
 ) -> None:
-    window, minutes = read_time_window(words), [MONDAY + timedelta(minutes=n) for n in range(2 * 7 * 1440)]
+    window, minutes = read_time_window(text), [MONDAY + timedelta(minutes=n) for n in range(2 * 7 * 1440)]
     is_open = [
         any(
-            minute.strftime("%a") == day and minute.hour * 60 + minute.minute in there
-            for day, there in open_at
+            minute.strftime("%a") == day and minute.hour * 60 + minute.minute in open_minutes
+            for day, open_minutes in open_at
         )
         for minute in minutes
     ]
     following = None
-    for minute, there in reversed(list(zip(minutes, is_open, strict=True))):
-        following = minute if there else following
+    for minute, is_open_now in reversed(list(zip(minutes, is_open, strict=True))):
+        following = minute if is_open_now else following
         if following is not None:
             assert window.next_opening(minute) == following
 
 
 @pytest.mark.parametrize(
-    "words",
+    "text",
     ["", "Sat", "Sat 2:00-4:00 UTC", "02:00-04:00", "Caturday 02:00-04:00 UTC", "Sat 24:00-25:00 UTC"],
 )
-def test_what_is_no_window_is_refused_with_an_example_or_a_bound(words: str) -> None:
+def test_an_invalid_time_window_is_refused_with_an_example_or_a_limit(text: str) -> None:
     with pytest.raises(UsageError, match=r"such as 'Sat 02:00-04:00 UTC'|between 00:00 and 23:59"):
-        read_time_window(words)
+        read_time_window(text)

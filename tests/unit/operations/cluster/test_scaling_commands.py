@@ -1,4 +1,4 @@
-"""From the leader's scaling report, through a table on moto, to `status` and to a record."""
+"""The leader's scaling report reaches `status` and `scaling --record` through a table in moto."""
 
 from __future__ import annotations
 
@@ -33,8 +33,8 @@ WEB = ScaledService(
 POOL = ScaledPool("general", 2, 3, 2, 6, "one more is on its way")
 
 
-class PlayedLeader:
-    """A real reporter on a virtual clock; `cut`: its engine commits nothing."""
+class FakeLeader:
+    """A real reporter on a virtual clock. While `cut` is set, its engine commits nothing."""
 
     def __init__(self, name: str = "n1") -> None:
         self.now, self.late, self.cut, self.proofs = 0.0, 0.0, False, 0
@@ -61,7 +61,7 @@ class PlayedLeader:
 
 
 @pytest.fixture
-def leader(monkeypatch: pytest.MonkeyPatch) -> Iterator[PlayedLeader]:
+def leader(monkeypatch: pytest.MonkeyPatch) -> Iterator[FakeLeader]:
     for name, value in {"ACCESS_KEY_ID": "k", "SECRET_ACCESS_KEY": "s", "REGION": REGION}.items():
         monkeypatch.setenv(f"AWS_{name}", value)
     monkeypatch.delenv("AWS_ENDPOINT_URL", raising=False)
@@ -72,7 +72,7 @@ def leader(monkeypatch: pytest.MonkeyPatch) -> Iterator[PlayedLeader]:
             AttributeDefinitions=[{"AttributeName": "id", "AttributeType": "S"}],
             BillingMode="PAY_PER_REQUEST",
         )
-        yield PlayedLeader()
+        yield FakeLeader()
 
 
 def item() -> str:
@@ -81,12 +81,12 @@ def item() -> str:
     return found["Item"]["document"]["S"] if "Item" in found else ""
 
 
-def cluster(*words: str) -> int:
-    return cluster_command.run([*words, "--cluster", CLUSTER])
+def cluster(*arguments: str) -> int:
+    return cluster_command.run([*arguments, "--cluster", CLUSTER])
 
 
-def test_the_report_is_written_each_fifteen_seconds_and_after_a_decision_and_never_without_a_reason(
-    leader: PlayedLeader,
+def test_the_scaling_report_is_written_every_15_seconds_and_after_decisions(
+    leader: FakeLeader,
 ) -> None:
     written = []
     for now in range(200):
@@ -99,9 +99,9 @@ def test_the_report_is_written_each_fifteen_seconds_and_after_a_decision_and_nev
     assert json.loads(item())["services"] == []
 
 
-def test_a_leader_that_is_cut_off_or_was_replaced_writes_no_report(leader: PlayedLeader) -> None:
+def test_a_partitioned_or_replaced_leader_writes_no_scaling_report(leader: FakeLeader) -> None:
     leader.at(0, WEB)
-    PlayedLeader("n2").at(0, WEB)
+    FakeLeader("n2").at(0, WEB)
     leader.cut = True
     leader.at(15, WEB)
     leader.cut = False
@@ -109,7 +109,7 @@ def test_a_leader_that_is_cut_off_or_was_replaced_writes_no_report(leader: Playe
     assert json.loads(item())["leader"] == "host-n2"
 
 
-def test_a_report_has_at_most_a_hundred_kilobytes_and_counts_what_it_leaves_out(leader: PlayedLeader) -> None:
+def test_a_scaling_report_is_capped_at_100_kb_and_counts_omitted_entries(leader: FakeLeader) -> None:
     for number in range(500):
         leader.log.decided("service web", f"{number} " + "ü" * 200)
     leader.at(0, *[WEB] * 2000, pools=[POOL], notes=["ß" * 5000] * 100)
@@ -120,8 +120,8 @@ def test_a_report_has_at_most_a_hundred_kilobytes_and_counts_what_it_leaves_out(
     assert entries + report["left_out"] == 2000 + 1 + 100 + 100
 
 
-def test_status_shows_each_service_pool_note_and_decision_in_a_line(
-    leader: PlayedLeader, capsys: pytest.CaptureFixture[str]
+def test_status_shows_each_service_pool_note_and_decision_on_one_line(
+    leader: FakeLeader, capsys: pytest.CaptureFixture[str]
 ) -> None:
     leader.log.decided("service web", "2 -> 4 replicas: why")
     leader.at(0, WEB, pools=[POOL], notes=["big needs 12 GiB\033[2J"])
@@ -142,8 +142,8 @@ def test_status_shows_each_service_pool_note_and_decision_in_a_line(
     assert {note, decision} <= set(capsys.readouterr().out.splitlines())
 
 
-def test_watch_looks_again_until_it_is_interrupted(
-    leader: PlayedLeader, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+def test_status_watch_polls_until_it_is_interrupted(
+    leader: FakeLeader, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def sleep(_seconds: float) -> None:
         if leader.now:
@@ -154,12 +154,12 @@ def test_watch_looks_again_until_it_is_interrupted(
     monkeypatch.setattr(time, "sleep", sleep)
     with pytest.raises(KeyboardInterrupt):
         cluster("status", "--scaling", "--json", "--watch")
-    looks = map(json.loads, capsys.readouterr().out.splitlines())
-    assert [one["scaling"]["services"][0]["replicas"] for one in looks] == [4, 8]
+    documents = map(json.loads, capsys.readouterr().out.splitlines())
+    assert [document["scaling"]["services"][0]["replicas"] for document in documents] == [4, 8]
 
 
-def test_status_tells_a_cluster_in_which_nothing_scales_from_one_of_which_that_is_not_known(
-    leader: PlayedLeader, capsys: pytest.CaptureFixture[str]
+def test_status_distinguishes_no_autoscaling_from_an_unknown_scaling_state(
+    leader: FakeLeader, capsys: pytest.CaptureFixture[str]
 ) -> None:
     assert cluster("status", "--scaling") == 3
     assert "no leader" in capsys.readouterr().err
@@ -175,8 +175,8 @@ def test_status_tells_a_cluster_in_which_nothing_scales_from_one_of_which_that_i
     assert "service web" not in capsys.readouterr().out
 
 
-def test_record_adds_the_item_as_it_is_to_a_file_of_its_own_kind_alone(
-    leader: PlayedLeader, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+def test_record_appends_reports_verbatim_and_only_to_a_recording_file(
+    leader: FakeLeader, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     leader.at(0, WEB, pools=[POOL])
     file = tmp_path / "load.jsonl"
@@ -185,14 +185,14 @@ def test_record_adds_the_item_as_it_is_to_a_file_of_its_own_kind_alone(
     assert json.loads(capsys.readouterr().out)["reports"] == 1
     assert file.read_text().splitlines() == [item(), item()[:40], item()]
     file.write_text("my notes\n")
-    for name, said in ((file, "is not a recording"), (tmp_path, "cannot be written")):
-        with pytest.raises(UsageError, match=said):
+    for name, message in ((file, "is not a recording"), (tmp_path, "cannot be written")):
+        with pytest.raises(UsageError, match=message):
             cluster("scaling", "--record", str(name))
     assert file.read_text() == "my notes\n"
 
 
-def test_record_takes_each_report_once_and_goes_on_after_aws_has_failed(tmp_path: Path) -> None:
-    clock, said = [0.0], list[str]()
+def test_record_writes_each_report_once_and_continues_after_an_aws_error(tmp_path: Path) -> None:
+    clock, messages = [0.0], list[str]()
 
     def read() -> ScalingReport:
         if 40 <= clock[0] < 80:
@@ -202,14 +202,14 @@ def test_record_takes_each_report_once_and_goes_on_after_aws_has_failed(tmp_path
     def sleep(seconds: float) -> None:
         clock[0] += seconds
 
-    ScalingRecorder(read, tmp_path / "load", said.append, lambda: clock[0], sleep).record(100)
+    ScalingRecorder(read, tmp_path / "load", messages.append, lambda: clock[0], sleep).record(100)
     assert [json.loads(line)["at"] for line in (tmp_path / "load").read_text().splitlines()] == [
         15,
         30,
         75,
         90,
     ]
-    assert [line.split(":")[0] for line in said] == [
+    assert [line.split(":")[0] for line in messages] == [
         "waiting for a report",
         "the recording will have a gap until this error is resolved",
     ]
