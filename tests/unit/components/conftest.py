@@ -1,4 +1,4 @@
-"""Runs the Pulumi program against a monitor that records every registration whole, and answers like AWS."""
+"""Runs the Pulumi program against a monitor that records every registration and mocks AWS."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ CONSTRAINED = "use1-az3"
 
 @dataclass(frozen=True)
 class Recorded:
-    """One registration: what the program asked for, with every output resolved."""
+    """One resource registration, with every output resolved."""
 
     type: str
     name: str
@@ -79,10 +79,10 @@ class Stack:
 
 
 class Answers(Mocks):
-    """Outputs that AWS would invent, recognisable by the resource's name.
+    """Mock AWS outputs, derived from the resource's name.
 
-    Every parameter of SSM is at version 7, and some version of it has each of `labels`. The stack's last
-    `up` had these `outputs`, and its table has these documents by their item.
+    Every SSM parameter is at version 7, and each of `labels` is on one of its versions. `outputs` come from
+    the stack's last `up`, and `documents` are the items in its table.
     """
 
     def __init__(
@@ -115,7 +115,7 @@ class Answers(Mocks):
         return self._of_account(args)
 
     def _of_account(self, args: MockCallArgs) -> dict[str, Any]:  # noqa: PLR0911 - one for each function
-        """Answers as an account that lacks nothing, but in one zone a load balancer."""
+        """Respond as an account that meets every prerequisite, except load balancers in one zone."""
         match args.token.rpartition(":")[2]:
             case "getInstanceTypeOfferings":
                 pairs = [
@@ -165,7 +165,7 @@ class Answers(Mocks):
 
 
 class Recorder(MockMonitor):
-    """Keeps each request beside what the mocks answered."""
+    """Records each registration and lookup."""
 
     def __init__(self, answers: Mocks) -> None:
         super().__init__(answers)
@@ -205,7 +205,7 @@ class Recorder(MockMonitor):
 
 
 def stack_file(name: str) -> dict[str, str]:
-    """The configuration of Pulumi.<name>.yaml as the CLI hands it over: texts, JSON for what has parts."""
+    """Return Pulumi.<name>.yaml as the CLI passes it: strings, with JSON for structured values."""
     config = yaml.safe_load((ROOT / f"Pulumi.{name}.yaml").read_text())["config"]
     return {key: value if isinstance(value, str) else json.dumps(value) for key, value in config.items()}
 
@@ -218,9 +218,9 @@ def run(
     program: Callable[[], Any] | None = None,
     project: str = "quorate",
 ) -> tuple[Stack, Exception | None]:
-    """Runs the program to its end: what it left behind, and the error that it ended with."""
+    """Run the program, and return what it declared and the error that it raised, if any."""
     recorder = Recorder(answers or Answers())
-    # For each resource Pulumi reads the whole call stack, a quarter of the time, and nobody looks at it.
+    # Pulumi captures an unused stack trace for each resource, which takes a quarter of the time.
     with patch.object(resource, "_get_stack_trace", StackTrace):
         # Pulumi keeps its settings in context variables
         return recorder.stack, contextvars.Context().run(
@@ -244,20 +244,20 @@ def _run(
     loop.set_exception_handler(lambda loop, context: None)
     try:
         mocks.set_mocks(recorder.mocks, project=project, stack=stack, preview=False, monitor=recorder)
-        # outputs that an earlier run never resolved, as after a refusal
+        # Drop outputs that an earlier run never resolved, for example after a refusal.
         SETTINGS.outputs.clear()
         set_all_config(dict(config))
         try:
             loop.run_until_complete(run_pulumi_func(lambda: program() and None))
             outputs = get_root_resource().outputs
             recorder.stack.outputs = {key: _plain(loop, value) for key, value in outputs.items()}
-        except Exception as error:  # noqa: BLE001 - the tests say which error it has to be
+        except Exception as error:  # noqa: BLE001 - each test asserts which error it expects
             return error
         return None
     finally:
         executor.shutdown()
-        for each in loops:
-            each.close()
+        for created in loops:
+            created.close()
 
 
 def _program() -> None:
@@ -276,7 +276,7 @@ Refusal = Callable[..., tuple[str, Stack]]
 
 
 def changed(**keys: Any) -> dict[str, str]:
-    """The lab's configuration with these keys of ours set, or taken out where None."""
+    """Return the lab's configuration with these keys set, or removed if they are None."""
     config = stack_file("lab")
     for key, value in keys.items():
         if value is None:
@@ -288,7 +288,7 @@ def changed(**keys: Any) -> dict[str, str]:
 
 @pytest.fixture(scope="session")
 def deploy() -> Deploy:
-    """Runs the program with the lab's configuration, changed; each configuration runs once."""
+    """Run the program with changes to the lab's configuration. Each configuration runs only once."""
     done: dict[str, Stack] = {}
 
     def deployed(stack: str = "lab", **keys: Any) -> Stack:
@@ -304,7 +304,7 @@ def deploy() -> Deploy:
 
 @pytest.fixture(scope="session")
 def refusal() -> Refusal:
-    """Runs the program, which must refuse: its words, and what was recorded until then."""
+    """Run the program, which must refuse. Return the message and the resources declared until then."""
 
     def refused(
         stack: str = "lab", answers: Mocks | None = None, extra: Mapping[str, str] | None = None, **keys: Any
@@ -318,7 +318,7 @@ def refusal() -> Refusal:
 
 @pytest.fixture
 def answers() -> type[Answers]:
-    """The answers of AWS that a test may replace."""
+    """The mock AWS class, which a test may subclass."""
     return Answers
 
 

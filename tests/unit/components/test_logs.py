@@ -15,10 +15,13 @@ APPEND = ["logs:CreateLogStream", "logs:PutLogEvents"]
 
 def grants(stack):
     return {
-        policy.inputs["name"]: (one["Action"], sorted(arn.rpartition("/")[2] for arn in one["Resource"]))
+        policy.inputs["name"]: (
+            statement["Action"],
+            sorted(arn.rpartition("/")[2] for arn in statement["Resource"]),
+        )
         for policy in stack.of("aws:iam/rolePolicy:RolePolicy")
-        for one in json.loads(policy.inputs["policy"])["Statement"]
-        if "logs:" in str(one["Action"])
+        for statement in json.loads(policy.inputs["policy"])["Statement"]
+        if "logs:" in str(statement["Action"])
     }
 
 
@@ -27,7 +30,7 @@ def test_a_stack_without_the_key_has_no_groups_or_permissions(deploy):
     assert not stack.of(GROUP) and not grants(stack)
 
 
-def test_nodes_can_only_append_and_workers_not_to_the_group_of_managers(deploy):
+def test_nodes_may_only_append_logs_and_workers_not_to_the_manager_log_group(deploy):
     stack = deploy(logs={"retention": "7d"})
 
     assert [group.inputs["retentionInDays"] for group in stack.of(GROUP)] == [7] * 3

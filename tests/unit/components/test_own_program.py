@@ -1,4 +1,4 @@
-"""`Cluster` in a program that is not Quorate's own."""
+"""The `Cluster` component in a user's own Pulumi program."""
 
 import pulumi
 import pulumi_aws as aws
@@ -30,7 +30,7 @@ def deployed(program, outputs=None, config=None):
 
 
 def urns(stack):
-    return {one.urn for one in stack.resources}
+    return {resource.urn for resource in stack.resources}
 
 
 def test_every_configuration_key_has_a_typed_argument():
@@ -40,7 +40,11 @@ def test_every_configuration_key_has_a_typed_argument():
             if inner := model_within(field.annotation):
                 yield from key_sets(inner)
 
-    typed = [set(one.__annotations__) for one in vars(arguments).values() if type(one) is type(ClusterArgs)]
+    typed = [
+        set(member.__annotations__)
+        for member in vars(arguments).values()
+        if type(member) is type(ClusterArgs)
+    ]
     assert set(map(frozenset, key_sets(Settings))) == set(map(frozenset, typed))
 
 
@@ -54,7 +58,7 @@ def test_every_configuration_key_has_a_typed_argument():
         lambda: Cluster("shop-lab", *load_settings(), layout=[3, 2, 0]),
     ],
 )
-def test_quorum_rules_apply_on_every_path(program):
+def test_quorum_rules_apply_however_the_cluster_component_is_constructed(program):
     stack, error = run(changed(), program=program, project="shop")
     assert "must meet survive: zone" in str(error)
     assert stack.resources == []
@@ -73,7 +77,7 @@ def test_quorum_rules_apply_on_every_path(program):
         (lambda: {"ingress": [{"name": "a", "port": 80, "sources": ["x"]}]}, r"sources\[0\] = x"),
     ],
 )
-def test_an_invalid_argument_is_named(keys, message):
+def test_an_invalid_cluster_argument_is_named_in_the_error(keys, message):
     with pytest.raises(pulumi.RunError, match=message):
         deployed(lambda: Cluster("blue", **TRIAL | keys()))
 
@@ -110,7 +114,7 @@ def test_every_lookup_and_resource_uses_the_explicit_provider(declare):
     assert "::mine::" in provider
 
 
-def test_the_guard_ignores_the_programs_own_exports():
+def test_the_change_guard_ignores_the_user_programs_own_exports():
     outputs = deployed(lambda: Cluster("blue", **TRIAL)).outputs | {"cluster": "eks", "efs": 1}
     with pytest.raises(pulumi.RunError, match=r"must stay 10\.20\.0\.0/16"):
         deployed(lambda: Cluster("blue", **TRIAL, vpc_cidr="10.30.0.0/16"), outputs)
@@ -118,7 +122,7 @@ def test_the_guard_ignores_the_programs_own_exports():
         deployed(lambda: Cluster("green", **TRIAL), outputs)
 
 
-def test_a_stack_without_records_keeps_its_names_in_a_new_program():
+def test_a_stack_from_an_older_release_keeps_its_urns_in_a_user_program():
     before = deployed(lambda: pulumi.export("all", Cluster("blue", Settings(**TRIAL), REGION).exports))
     after = deployed(lambda: [Cluster(name, **TRIAL) for name in ("green", "blue")], before.outputs["all"])
     assert before.one("aws:ec2/vpc:Vpc", "network-vpc").urn in urns(before) < urns(after)
@@ -144,7 +148,7 @@ def test_preflight_warns_about_small_managers(monkeypatch, workers, warned):
     assert ["t3.small: should have at least 3200 MiB" in line for line in warnings] == [True] * warned
 
 
-def test_a_trial_cluster_and_a_replacement_manager_fit_a_quota_of_five_vcpus(monkeypatch):
+def test_a_trial_cluster_and_a_replacement_manager_fit_in_five_vcpus(monkeypatch):
     class NewAccount(Answers):
         def call(self, args):
             return {"value": 5} if "getServiceQuota" in args.token else super().call(args)

@@ -9,10 +9,13 @@ def plan_of(stack):
 
 
 def templates_of(stack):
-    return {one.inputs["name"]: one.inputs for one in stack.of("aws:ec2/launchTemplate:LaunchTemplate")}
+    return {
+        template.inputs["name"]: template.inputs
+        for template in stack.of("aws:ec2/launchTemplate:LaunchTemplate")
+    }
 
 
-def test_the_key_changes_the_plan_and_replaces_no_node(deploy):
+def test_pin_volumes_changes_the_plan_and_replaces_no_node(deploy):
     without = deploy()
     plan, templates = plan_of(without), templates_of(without)
     pinned = deploy(pinVolumes=True)

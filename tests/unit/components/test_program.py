@@ -1,4 +1,4 @@
-"""The program as a whole: what it refuses before anything exists, and what it always does."""
+"""The whole Pulumi program: its refusals, and the properties that every stack has."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ import grpc
 import pytest
 from pulumi.runtime.mocks import MockCallArgs, MockResourceArgs, Mocks
 
-# What has no tags in pulumi_aws, and so carries none
+# Resource types that pulumi_aws cannot tag.
 UNTAGGED = {
     "aws:ec2/route:Route",
     "aws:ec2/routeTableAssociation:RouteTableAssociation",
@@ -46,46 +46,44 @@ REFUSED = {
 
 
 @pytest.mark.parametrize("keys", REFUSED.values(), ids=REFUSED.keys())
-def test_a_bad_configuration_is_refused_before_anything_is_declared_or_asked(refusal: Any, keys: Any) -> None:
-    words, recorded = refusal(**keys)
+def test_a_bad_configuration_is_refused_before_any_resource_or_aws_lookup(refusal: Any, keys: Any) -> None:
+    message, recorded = refusal(**keys)
 
     assert recorded.resources == [] and recorded.calls == []
-    assert len(words.splitlines()) == 1
-    assert re.match(r"quorate:[\w\[\].]+ = .+: .+; .+", words)
+    assert len(message.splitlines()) == 1
+    assert re.match(r"quorate:[\w\[\].]+ = .+: .+; .+", message)
 
 
-def test_an_unknown_zone_is_refused_with_the_zones_that_there_are_before_anything_is_declared(
+def test_an_unknown_zone_is_refused_with_the_list_of_available_zones(
     refusal: Any,
 ) -> None:
-    words, recorded = refusal(zones=["use1-az1", "euc1-az1", "use1-az7"])
+    message, recorded = refusal(zones=["use1-az1", "euc1-az1", "use1-az7"])
 
     assert recorded.resources == []
     assert recorded.calls
-    first, second = words.splitlines()
+    first, second = message.splitlines()
     assert first.startswith("quorate:zones[1] = euc1-az1:") and second.startswith(
         "quorate:zones[2] = use1-az7:"
     )
     assert "use1-az1, use1-az2, use1-az3, use1-az4, use1-az5, use1-az6" in first
 
 
-def test_a_stack_whose_name_cannot_name_resources_is_refused(refusal: Any) -> None:
-    words, recorded = refusal(stack="dev.eu")
+def test_a_stack_name_that_is_invalid_in_aws_names_is_refused(refusal: Any) -> None:
+    message, recorded = refusal(stack="dev.eu")
 
-    assert "quorate-dev.eu" in words and recorded.resources == []
+    assert "quorate-dev.eu" in message and recorded.resources == []
 
 
-def test_a_second_namespace_is_left_alone(refusal: Any, deploy: Any) -> None:
-    words, _ = refusal(extra={"quorate:managers": "2", "others:managers": "2"})
+def test_configuration_keys_of_other_namespaces_are_ignored(refusal: Any, deploy: Any) -> None:
+    message, _ = refusal(extra={"quorate:managers": "2", "others:managers": "2"})
 
-    assert words.startswith("quorate:managers = 2:") and "others" not in words
+    assert message.startswith("quorate:managers = 2:") and "others" not in message
 
 
 @pytest.mark.parametrize("silent", ["getAvailabilityZones", "getCallerIdentity", "getPartition"])
-def test_an_aws_that_does_not_answer_ends_the_program_in_one_line_and_declares_nothing(
-    refusal: Any, silent: str
-) -> None:
+def test_a_failed_aws_lookup_is_a_one_line_error_and_declares_nothing(refusal: Any, silent: str) -> None:
     class Unreachable(grpc.RpcError):
-        """As the engine hands on what a provider's call ended with."""
+        """The error that the engine raises when a provider call fails."""
 
         def code(self) -> grpc.StatusCode:
             return grpc.StatusCode.UNKNOWN
@@ -108,13 +106,15 @@ def test_an_aws_that_does_not_answer_ends_the_program_in_one_line_and_declares_n
         def new_resource(self, args: MockResourceArgs) -> tuple[str | None, dict[str, Any]]:
             raise AssertionError("nothing may be declared")
 
-    words, recorded = refusal(answers=Silent())
+    message, recorded = refusal(answers=Silent())
 
     assert recorded.resources == []
-    assert len(words.splitlines()) == 1 and "could not connect" in words and "nothing was changed" in words
+    assert (
+        len(message.splitlines()) == 1 and "could not connect" in message and "nothing was changed" in message
+    )
 
 
-def test_the_lab_is_five_managers_2_2_1_and_three_workers(deploy: Any) -> None:
+def test_the_lab_stack_has_five_managers_in_three_zones_and_three_workers(deploy: Any) -> None:
     stack = deploy()
 
     groups = stack.of("aws:autoscaling/group:Group")
@@ -126,7 +126,7 @@ def test_the_lab_is_five_managers_2_2_1_and_three_workers(deploy: Any) -> None:
     assert stack.one("aws:autoscaling/group:Group", "worker-general").inputs["desiredCapacity"] == 3
 
 
-def test_the_exports_name_what_was_made(deploy: Any) -> None:
+def test_stack_outputs_name_the_created_groups_table_and_vpc(deploy: Any) -> None:
     stack = deploy()
 
     named = {group.inputs["name"] for group in stack.of("aws:autoscaling/group:Group")}
@@ -148,7 +148,7 @@ def test_every_resource_belongs_to_a_component_of_the_cluster(deploy: Any) -> No
         assert by_urn[component.parent].type == "quorate:components:Cluster"
 
 
-def test_everything_that_can_carry_tags_carries_the_operators_and_ours(deploy: Any) -> None:
+def test_every_taggable_resource_has_the_user_tags_and_the_cluster_tags(deploy: Any) -> None:
     stack = deploy(tags={"owner": "platform"}, egress="endpoints")
 
     for item in stack.custom:
@@ -162,18 +162,18 @@ def test_everything_that_can_carry_tags_carries_the_operators_and_ours(deploy: A
         assert tags["Name"], item.name
 
 
-def test_what_has_a_physical_name_is_deleted_before_it_is_replaced_and_no_two_share_one(deploy: Any) -> None:
+def test_named_resources_are_unique_and_deleted_before_replacement(deploy: Any) -> None:
     stack = deploy()
 
     named = [item for item in stack.custom if "name" in item.inputs]
     assert len(named) > 20
     assert all(item.delete_before_replace for item in named)
-    # a hook has its name within its group
+    # A hook's name only has to be unique within its group.
     names = [(item.type, item.inputs["name"], item.inputs.get("autoscalingGroupName")) for item in named]
     assert max(Counter(names).values()) == 1
 
 
-def test_the_same_configuration_declares_the_same_again(deploy: Any) -> None:
+def test_the_same_configuration_declares_the_same_resources(deploy: Any) -> None:
     def declared(stack: Any) -> dict[str, Any]:
         return {item.urn: item.inputs for item in stack.resources}
 
@@ -186,11 +186,11 @@ def test_the_same_configuration_declares_the_same_again(deploy: Any) -> None:
         ({}, {}),
         ({"egress": "endpoints"}, {}),
         ({"egress": "single", "survive": "node"}, {}),
-        ({"layout": [1, 2, 2]}, {"layout": [2, 1, 2]}),  # which goes with the zones
+        ({"layout": [1, 2, 2]}, {"layout": [2, 1, 2]}),  # reordered with the zones
     ],
     ids=["NAT gateways", "endpoints", "one NAT gateway", "layout"],
 )
-def test_the_same_zones_in_another_order_change_no_resource(
+def test_reordering_the_zones_changes_no_resource(
     deploy: Any, keys: dict[str, Any], others: dict[str, Any]
 ) -> None:
     def declared(**given: Any) -> dict[str, Any]:
@@ -211,7 +211,7 @@ def test_two_stacks_of_one_project_share_no_physical_name(deploy: Any) -> None:
     assert not names(deploy()) & names(deploy(stack="other"))
 
 
-def test_going_from_three_to_five_managers_leaves_every_standing_slot_as_it_was(deploy: Any) -> None:
+def test_growing_from_three_to_five_managers_changes_no_existing_slot(deploy: Any) -> None:
     three, five = deploy(managers=3), deploy(managers=5)
 
     kinds = ("aws:autoscaling/group:Group", "aws:ec2/launchTemplate:LaunchTemplate")
@@ -234,7 +234,7 @@ def test_a_new_pool_changes_no_other_group_and_no_network(deploy: Any) -> None:
     assert changed == {"rendezvous-plan", "identity-worker"}
 
 
-def test_nothing_that_the_program_declares_is_secret_but_the_unset_token(deploy: Any) -> None:
+def test_no_resource_input_contains_a_join_token(deploy: Any) -> None:
     stack = deploy()
 
     everything = json.dumps([item.inputs for item in stack.custom], default=str)
@@ -248,7 +248,7 @@ def test_the_example_stack_for_aws_can_be_deployed(example: Any) -> None:
     assert set(example.outputs["groups"]["workers"]) == {"general", "batch"}
 
 
-def test_what_cannot_be_had_back_is_protected_and_no_group_is(deploy: Any) -> None:
+def test_protect_covers_unrecoverable_resources_but_no_auto_scaling_group(deploy: Any) -> None:
     stack, open_ = deploy(protect=True), deploy()
 
     assert {item.name for item in stack.resources if item.protected} == {
@@ -266,7 +266,7 @@ def test_what_cannot_be_had_back_is_protected_and_no_group_is(deploy: Any) -> No
     assert {key.inputs[days] for key in open_.of("aws:kms/key:Key")} == {7}
 
 
-def test_the_outputs_name_what_others_build_beside_a_cluster(deploy: Any) -> None:
+def test_outputs_list_subnets_route_tables_security_groups_and_roles(deploy: Any) -> None:
     outputs = deploy().outputs
 
     zones = {"use1-az1", "use1-az2", "use1-az4"}

@@ -1,4 +1,4 @@
-"""A configuration that is accepted, and a way to change it."""
+"""A valid configuration, and fixtures that vary it."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ ACCEPTED: dict[str, Any] = {
 
 
 def as_handed_over(keys: dict[str, Any]) -> dict[str, str]:
-    """The map that Pulumi hands to a program: texts, JSON where a value has parts, None left out."""
+    """Return the map that Pulumi passes to a program: strings, JSON for structures, and no None values."""
     given = {key: value for key, value in keys.items() if value is not None}
     texts = {key: value if isinstance(value, str) else json.dumps(value) for key, value in given.items()}
     return {"aws:region": "us-east-1", **{f"quorate:{key}": value for key, value in texts.items()}}
@@ -27,13 +27,13 @@ def as_handed_over(keys: dict[str, Any]) -> dict[str, str]:
 
 @pytest.fixture
 def settings() -> Callable[..., Settings]:
-    """The settings of the accepted configuration, changed."""
+    """Parse the valid configuration with these keys changed."""
     return lambda **keys: parse(as_handed_over({**ACCEPTED, **keys}), project="quorate", stack="lab")
 
 
 @pytest.fixture
 def lines() -> Callable[..., list[str]]:
-    """The lines with which the accepted configuration, changed, is refused."""
+    """Return the error lines for the valid configuration with these keys changed."""
 
     def refused(stack: str = "lab", **keys: Any) -> list[str]:
         with pytest.raises(SettingsRefused) as caught:

@@ -1,4 +1,4 @@
-"""The pages that are written from the settings' types say what the types say."""
+"""The generated configuration reference and Pulumi.yaml match the settings' types."""
 
 from __future__ import annotations
 
@@ -11,17 +11,17 @@ from quorate.settings.schema.pools import Pool
 STALE = "run: make reference"
 
 
-def test_the_page_of_all_keys_is_as_the_types_say() -> None:
+def test_the_configuration_reference_matches_the_settings_types() -> None:
     assert reference.PAGE.read_text() == reference.page(), STALE
 
 
-def test_pulumi_is_told_the_same_types_descriptions_and_defaults() -> None:
+def test_pulumi_yaml_matches_the_settings_types_descriptions_and_defaults() -> None:
     text = reference.PROJECT.read_text()
     assert text == reference.project(text), STALE
     declared = yaml.safe_load(text)["config"]
     assert list(declared) == [field.alias for field in Settings.model_fields.values()]
 
 
-def test_every_key_says_what_it_is_for() -> None:
+def test_every_configuration_key_has_a_description() -> None:
     fields = [*Settings.model_fields.values(), *Pool.model_fields.values()]
     assert [field.alias for field in fields if not field.description] == []

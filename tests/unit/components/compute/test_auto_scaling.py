@@ -1,4 +1,4 @@
-"""Groups, launch templates, the coordination table, and the documents that nodes read out of them."""
+"""Auto Scaling groups, launch templates, the coordination table, and the documents that nodes read."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ def plan(stack: Any) -> dict[str, Any]:
     return dict(json.loads(raw["document"]["S"]))
 
 
-def test_each_slot_is_a_group_of_one_in_the_one_private_subnet_of_its_zone(deploy: Any) -> None:
+def test_each_manager_slot_is_a_group_of_one_in_its_zones_private_subnet(deploy: Any) -> None:
     stack = deploy()
 
     for group in of_role(stack, "manager"):
@@ -68,7 +68,7 @@ def test_each_slot_is_a_group_of_one_in_the_one_private_subnet_of_its_zone(deplo
         ("resolve:ssm:/image:tested", ["tested"], "resolve:ssm:/image:tested"),
     ],
 )
-def test_a_node_boots_the_image_that_is_published_for_its_stack_or_the_present_one(
+def test_nodes_boot_the_image_published_for_their_stack_or_else_the_latest(
     image: str, labels: list[str], named: str
 ) -> None:
     stack, error = run(changed(image=image, workerImage=None), answers=Answers(*labels))
@@ -86,7 +86,7 @@ def test_managers_and_workers_boot_from_the_image_of_their_role(deploy: Any) -> 
         assert {stack.one(TEMPLATE, group.name).inputs["imageId"] for group in groups} == {image}
 
 
-def test_a_pool_runs_in_its_own_zones_where_it_names_some(deploy: Any) -> None:
+def test_a_pool_that_lists_zones_runs_only_in_those_zones(deploy: Any) -> None:
     here = {**SPOT, "name": "here", "zones": ["use1-az4", "use1-az1"]}
     stack = deploy(workers=[SPOT, here])
 
@@ -96,7 +96,7 @@ def test_a_pool_runs_in_its_own_zones_where_it_names_some(deploy: Any) -> None:
     assert somewhere["vpcZoneIdentifiers"] == named
 
 
-def test_an_explicit_layout_decides_where_the_slots_are(deploy: Any) -> None:
+def test_an_explicit_layout_decides_the_zones_of_the_manager_slots(deploy: Any) -> None:
     stack = deploy(managers=5, layout=[1, 2, 2])
 
     zones = sorted(tags(group)["quorate:zone"] for group in of_role(stack, "manager"))
@@ -104,23 +104,23 @@ def test_an_explicit_layout_decides_where_the_slots_are(deploy: Any) -> None:
     assert plan(stack)["layout"] == stack.outputs["layout"] == [1, 2, 2]
 
 
-def test_every_group_has_both_hooks_from_its_birth_and_a_deletion_that_outlasts_them(deploy: Any) -> None:
+def test_groups_are_created_with_both_hooks_and_a_longer_delete_timeout(deploy: Any) -> None:
     for group in deploy().of(GROUP):
         hooks = {hook["lifecycleTransition"]: hook for hook in group.inputs["initialLifecycleHooks"]}
         launch = hooks["autoscaling:EC2_INSTANCE_LAUNCHING"]
         termination = hooks["autoscaling:EC2_INSTANCE_TERMINATING"]
         assert (launch["name"], launch["defaultResult"]) == ("quorate-launch", "ABANDON")
-        # only an abandoned termination is one that the managers' groups retain
+        # Manager groups retain an instance only if its termination hook is abandoned.
         default = "ABANDON" if group in of_role(deploy(), "manager") else "CONTINUE"
         assert (termination["name"], termination["defaultResult"]) == ("quorate-termination", default)
         assert CLAIM_SECONDS < JOIN_SECONDS < launch["heartbeatTimeout"]
-        # a hook lasts at most 100 timeouts or 48 hours, and then EC2 ends the instance
+        # A hook lasts at most 100 timeouts or 48 hours, and then EC2 terminates the instance.
         longest = min(100 * termination["heartbeatTimeout"], 48 * 3600)
         assert float(group.delete_timeout.removesuffix("s")) >= longest + 20 * 60
         assert group.inputs["forceDelete"] is False
 
 
-def test_a_changed_hook_reaches_living_groups_and_replaces_none(deploy: Any) -> None:
+def test_a_changed_lifecycle_hook_is_updated_without_replacing_its_group(deploy: Any) -> None:
     stack = deploy()
 
     for group in stack.of(GROUP):
@@ -133,7 +133,7 @@ def test_a_changed_hook_reaches_living_groups_and_replaces_none(deploy: Any) -> 
         assert sorted(inputs, key=str) == sorted(group.inputs["initialLifecycleHooks"], key=str)
 
 
-def test_managers_whose_termination_nobody_vouches_for_are_retained_and_workers_are_not(deploy: Any) -> None:
+def test_only_manager_groups_retain_instances_after_an_abandoned_hook(deploy: Any) -> None:
     stack = deploy()
 
     retain = {"retentionTriggers": {"terminateHookAbandon": "retain"}}
@@ -143,7 +143,7 @@ def test_managers_whose_termination_nobody_vouches_for_are_retained_and_workers_
     assert not any("instanceLifecyclePolicy" in group.inputs for group in of_role(stack, "worker"))
 
 
-def test_instances_take_metadata_v2_only_one_hop_encrypted_gp3_and_no_public_address(deploy: Any) -> None:
+def test_instances_use_imdsv2_encrypted_gp3_and_no_public_address(deploy: Any) -> None:
     for template in deploy().of(TEMPLATE):
         inputs = template.inputs
         assert inputs["metadataOptions"]["httpTokens"] == "required"
@@ -167,7 +167,7 @@ def test_instances_volumes_and_interfaces_carry_the_groups_tags(deploy: Any) -> 
         assert all(carried == tags(group) for carried in kinds.values())
 
 
-def test_a_group_names_the_version_of_its_own_template(deploy: Any) -> None:
+def test_a_group_uses_an_explicit_version_of_its_own_launch_template(deploy: Any) -> None:
     for group in deploy().of(GROUP):
         inputs = group.inputs
         named = (
@@ -179,7 +179,7 @@ def test_a_group_names_the_version_of_its_own_template(deploy: Any) -> None:
         assert named["version"] == "7"
 
 
-def test_a_pool_is_spot_altogether_where_asked_and_replaces_capacity_that_is_at_risk(deploy: Any) -> None:
+def test_a_spot_pool_uses_only_spot_instances_with_capacity_rebalancing(deploy: Any) -> None:
     stack = deploy(workers=[SPOT, {**SPOT, "name": "steady", "spot": False}])
 
     batch, steady = stack.one(GROUP, "worker-batch").inputs, stack.one(GROUP, "worker-steady").inputs
@@ -193,7 +193,7 @@ def test_a_pool_is_spot_altogether_where_asked_and_replaces_capacity_that_is_at_
     assert len(batch["vpcZoneIdentifiers"]) == 3
 
 
-def test_a_pool_keeps_as_many_instances_warm_as_asked_and_they_know_what_to_pull(deploy: Any) -> None:
+def test_a_warm_pool_has_the_requested_size_and_its_images_in_user_data(deploy: Any) -> None:
     steady = {"name": "steady", "min": 1, "max": 2, "instanceTypes": ["t3.small"]}
     stack = deploy(workers=[{**steady, "warm": 2, "warmImages": ["nginx:1.27", "redis"]}, SPOT])
 
@@ -206,7 +206,7 @@ def test_a_pool_keeps_as_many_instances_warm_as_asked_and_they_know_what_to_pull
     assert (read.warm, read.images_to_pull) == ("yes", ("nginx:1.27", "redis"))
 
 
-def test_a_pools_desired_count_is_ours_at_its_birth_only_and_a_slots_always(deploy: Any) -> None:
+def test_pulumi_ignores_the_desired_capacity_of_pools_but_not_of_slots(deploy: Any) -> None:
     stack = deploy(workers=[SPOT])
 
     assert stack.one(GROUP, "worker-batch").inputs["desiredCapacity"] == 2
@@ -214,14 +214,14 @@ def test_a_pools_desired_count_is_ours_at_its_birth_only_and_a_slots_always(depl
     assert not any("desiredCapacity" in group.ignored for group in of_role(stack, "manager"))
 
 
-def test_a_pool_without_desired_starts_with_its_least(deploy: Any) -> None:
+def test_a_pool_without_a_desired_size_starts_at_its_minimum(deploy: Any) -> None:
     stack = deploy(workers=[{"name": "a", "min": 2, "max": 4, "instanceTypes": ["t3.small"]}])
 
     assert stack.one(GROUP, "worker-a").inputs["desiredCapacity"] == 2
 
 
 @pytest.mark.parametrize("egress", ["per-zone", "endpoints"])
-def test_a_destroy_takes_away_no_groups_way_to_aws_before_the_group(deploy: Any, egress: str) -> None:
+def test_groups_are_destroyed_before_the_network_and_roles_that_they_need(deploy: Any, egress: str) -> None:
     stack = deploy(egress=egress)
     needed = {item.urn for item in stack.custom if item.type not in (GROUP, TEMPLATE, HOOK)}
 
@@ -240,14 +240,14 @@ def _everything_before(stack: Any, item: Any) -> set[str]:
     return found
 
 
-def test_groups_wait_for_no_other_group(deploy: Any) -> None:
+def test_no_auto_scaling_group_depends_on_another(deploy: Any) -> None:
     stack = deploy()
 
     groups = {group.urn for group in stack.of(GROUP)}
     assert all(not groups & _everything_before(stack, group) for group in stack.of(GROUP))
 
 
-def test_nodes_accept_the_user_data_and_find_themselves_in_it(deploy: Any) -> None:
+def test_user_data_parses_and_identifies_the_nodes_role_group_and_cluster(deploy: Any) -> None:
     stack = deploy(workers=[SPOT])
 
     for group in stack.of(GROUP):
@@ -265,7 +265,7 @@ def test_nodes_accept_the_user_data_and_find_themselves_in_it(deploy: Any) -> No
         assert document.token_key == ("arn:of:key/identity-token" if document.manages else None)
 
 
-def test_hooks_are_known_to_nodes_by_the_names_that_groups_give_them(deploy: Any) -> None:
+def test_user_data_and_plan_use_the_same_hook_names_as_the_groups(deploy: Any) -> None:
     stack = deploy()
     known = read_plan(json.dumps(plan(stack)))
 
@@ -276,7 +276,7 @@ def test_hooks_are_known_to_nodes_by_the_names_that_groups_give_them(deploy: Any
         assert {known.launch_hook, known.termination_hook} == names
 
 
-def test_the_steward_reads_the_plan_and_finds_every_group_in_it(deploy: Any) -> None:
+def test_the_plan_lists_every_manager_slot_and_pool_for_the_steward(deploy: Any) -> None:
     stack = deploy(workers=[SPOT], managersSchedulable=True)
 
     known = read_plan(json.dumps(plan(stack)))
@@ -300,7 +300,7 @@ def test_the_overlay_range_is_the_same_on_every_node_and_in_the_plan(deploy: Any
     assert ranges == {plan(stack)["overlay_cidr"]} == {"10.64.0.0/12"}
 
 
-def test_the_table_is_paid_by_request_and_can_be_restored(deploy: Any) -> None:
+def test_the_table_uses_on_demand_billing_and_point_in_time_recovery(deploy: Any) -> None:
     (table,) = deploy().of("aws:dynamodb/table:Table")
 
     assert table.inputs["billingMode"] == "PAY_PER_REQUEST"
@@ -308,7 +308,7 @@ def test_the_table_is_paid_by_request_and_can_be_restored(deploy: Any) -> None:
     assert table.inputs["pointInTimeRecovery"] == {"enabled": True}
 
 
-def test_the_worker_token_is_a_secure_string_under_its_own_key_written_once_and_never_read(
+def test_the_worker_token_is_a_write_only_secure_string_with_its_own_key(
     deploy: Any,
 ) -> None:
     (parameter,) = deploy().of("aws:ssm/parameter:Parameter")

@@ -1,4 +1,4 @@
-"""`autoscale` on a pool: what the plan then says, who may do what, and that nothing else changes."""
+"""`autoscale` on a pool changes the plan and the permissions, and nothing else."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ def plan_of(stack: Any) -> str:
     return str(json.loads(item.inputs["item"])["document"]["S"])
 
 
-def test_the_plan_has_bounds_zones_headrooms_and_of_each_type_size_and_price(deploy: Any) -> None:
+def test_the_plan_lists_a_pools_limits_zones_headroom_and_instance_types(deploy: Any) -> None:
     document = plan_of(deploy(workers=[FIXED, SCALED]))
     assert json.loads(document)["autoscaled"] == [
         {
@@ -39,16 +39,16 @@ def test_the_plan_has_bounds_zones_headrooms_and_of_each_type_size_and_price(dep
     assert read_plan(document).autoscaled[0].smallest == NodeType("t3.small", 2, 2 * 2**30, 0.0208)
 
 
-def test_autoscale_changes_the_plan_and_a_tag_and_leaves_the_size_alone(
+def test_enabling_autoscale_changes_only_the_plan_and_a_tag(
     deploy: Any,
 ) -> None:
     before, after = deploy(workers=[FIXED, WEB]), deploy(workers=[FIXED, SCALED])
-    former = {one.urn: one.inputs for one in before.custom}
+    previous = {resource.urn: resource.inputs for resource in before.custom}
     changed = {
-        (one.type.rpartition(":")[2], one.name, key)
-        for one in after.custom
-        for key, value in one.inputs.items()
-        if former[one.urn].get(key) != value
+        (resource.type.rpartition(":")[2], resource.name, key)
+        for resource in after.custom
+        for key, value in resource.inputs.items()
+        if previous[resource.urn].get(key) != value
     }
     assert changed == {
         ("TableItem", "rendezvous-plan", "item"),
@@ -58,33 +58,37 @@ def test_autoscale_changes_the_plan_and_a_tag_and_leaves_the_size_alone(
     assert "autoscaled" not in plan_of(before)
 
 
-def test_managers_may_size_every_pool_and_no_slot(deploy: Any) -> None:
+def test_managers_may_resize_every_pool_but_no_manager_slot(deploy: Any) -> None:
     policy = deploy(workers=[FIXED, SCALED]).one("aws:iam/rolePolicy:RolePolicy", "identity-manager")
     statements = json.loads(policy.inputs["policy"])["Statement"]
-    (sizing,) = [one for one in statements if "autoscaling:SetDesiredCapacity" in one["Action"]]
+    (sizing,) = [
+        statement for statement in statements if "autoscaling:SetDesiredCapacity" in statement["Action"]
+    ]
     assert json.dumps(sizing["Resource"]).count("autoScalingGroupName/") == 1
     assert '/quorate-lab-worker-*"' in json.dumps(sizing["Resource"])
-    holds = [one["Action"] for one in statements if "hold#" in json.dumps(one)]
+    holds = [statement["Action"] for statement in statements if "hold#" in json.dumps(statement)]
     assert holds == [["dynamodb:BatchGetItem"]], "the leader reads holds and writes none"
 
 
-def test_a_type_that_ec2_does_not_know_is_refused_before_anything_is_declared(refusal: Any) -> None:
-    words, stack = refusal(workers=[{**SCALED, "instanceTypes": ["x9.large"], "prices": {"x9.large": 1}}])
-    assert "workers[0].instanceTypes[0] = x9.large: must be an instance type available" in words
+def test_an_unknown_instance_type_is_refused_before_any_resource_is_declared(refusal: Any) -> None:
+    message, stack = refusal(workers=[{**SCALED, "instanceTypes": ["x9.large"], "prices": {"x9.large": 1}}])
+    assert "workers[0].instanceTypes[0] = x9.large: must be an instance type available" in message
     assert not stack.custom
 
 
-def test_auto_scaling_does_not_rebalance_any_pool(deploy: Any) -> None:
+def test_az_rebalance_is_suspended_for_every_pool(deploy: Any) -> None:
     groups = deploy(workers=[FIXED, SCALED]).of("aws:autoscaling/group:Group")
-    suspended = {one.name for one in groups if one.inputs.get("suspendedProcesses") == ["AZRebalance"]}
+    suspended = {group.name for group in groups if group.inputs.get("suspendedProcesses") == ["AZRebalance"]}
     assert suspended == {"worker-fixed", "worker-web"}
 
 
-def test_volume_patterns_change_only_the_plan_and_older_agents_may_ignore_them(deploy: Any) -> None:
+def test_volume_patterns_change_only_the_plan_and_older_agents_accept_them(deploy: Any) -> None:
     volumes = {"disposable": ["*_cache"], "replicated": ["/srv/galera"]}
     before, after = deploy(workers=[FIXED, WEB]), deploy(workers=[FIXED, {**WEB, "volumes": volumes}])
-    former = {one.urn: one.inputs for one in before.custom}
-    assert [one.name for one in after.custom if one.inputs != former[one.urn]] == ["rendezvous-plan"]
+    previous = {resource.urn: resource.inputs for resource in before.custom}
+    assert [resource.name for resource in after.custom if resource.inputs != previous[resource.urn]] == [
+        "rendezvous-plan"
+    ]
     plan = read_plan(plan_of(after))
     assert plan.volumes_of("web") == PoolVolumes("web", ("*_cache",), ("/srv/galera",))
     assert plan.volumes_of("fixed") == PoolVolumes("fixed")

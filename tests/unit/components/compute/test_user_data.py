@@ -1,4 +1,4 @@
-"""The program writes what nodes of every image can read."""
+"""The program writes user data and a plan that the agents of every released image can read."""
 
 from __future__ import annotations
 
@@ -15,8 +15,8 @@ POOLS = [
 ]
 
 
-def test_the_documents_are_to_the_byte_those_that_the_first_images_read(deploy: Any) -> None:
-    """Those images refuse user-data with a key that they do not know."""
+def test_user_data_and_plan_match_the_first_released_format_byte_for_byte(deploy: Any) -> None:
+    """Those images reject user data with an unknown key."""
     stack = deploy(managersSchedulable=True, workers=POOLS)
 
     for template, name in (("manager-use1-az1-1", "manager"), ("worker-batch", "worker")):
@@ -27,7 +27,7 @@ def test_the_documents_are_to_the_byte_those_that_the_first_images_read(deploy: 
     assert item.inputs["item"] == json.dumps({"id": {"S": "plan"}, "document": {"S": plan}})
 
 
-def test_spot_pools_and_another_time_for_drains_stand_in_the_plan_alone(deploy: Any) -> None:
+def test_spot_pools_and_the_drain_timeout_change_only_the_plan(deploy: Any) -> None:
     general, batch = POOLS
     stack = deploy(managersSchedulable=True, workers=[general, {**batch, "spot": True}], drainSeconds=1800)
 
@@ -39,7 +39,7 @@ def test_spot_pools_and_another_time_for_drains_stand_in_the_plan_alone(deploy: 
     assert plan == {**before, "spot_pools": ["batch"], "drain_seconds": 1800}
 
 
-def test_settings_of_the_engine_stand_in_user_data_that_older_images_refuse(deploy: Any) -> None:
+def test_engine_settings_are_written_in_user_data_format_2(deploy: Any) -> None:
     engine = {
         "logDriver": "journald",
         "logOptions": {"tag": "{{.Name}}", "labels": "tier"},

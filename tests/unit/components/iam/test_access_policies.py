@@ -1,4 +1,4 @@
-"""`access`, `sessionLog` and `sessionKey` give nodes and operators these rights and no others."""
+"""`access`, `sessionLog` and `sessionKey` grant nodes and operators exactly these permissions."""
 
 from __future__ import annotations
 
@@ -7,25 +7,34 @@ from typing import Any
 
 GROUP = "arn:aws:logs:us-east-1:123456789012:log-group:/ssm/sessions"
 KEY = "arn:aws:kms:us-east-1:123456789012:key/1234abcd-12ab-34cd-56ef-1234567890ab"
-Rights = set[tuple[str, str]]
+Permissions = set[tuple[str, str]]
 
 
-def rights(document: str) -> Rights:
+def permissions(document: str) -> Permissions:
     statements = json.loads(document)["Statement"]
-    return {(action, str(one["Resource"])) for one in statements for action in one.get("Action", ())}
+    return {
+        (action, str(statement["Resource"]))
+        for statement in statements
+        for action in statement.get("Action", ())
+    }
 
 
-def added(stack: Any, before: Any) -> tuple[Rights, Rights]:
-    """Returns what every role has more than before, which is the same for all, and what an operator has."""
+def added(stack: Any, before: Any) -> tuple[Permissions, Permissions]:
+    """Return the permissions added to every node role, which are identical, and those added to operators."""
     now, then = (
-        {one.inputs["name"]: rights(one.inputs["policy"]) for one in of.of("aws:iam/rolePolicy:RolePolicy")}
+        {
+            policy.inputs["name"]: permissions(policy.inputs["policy"])
+            for policy in of.of("aws:iam/rolePolicy:RolePolicy")
+        }
         for of in (stack, before)
     )
     (nodes,) = {frozenset(now[role] - then[role]) for role in now}
-    return set(nodes), rights(stack.outputs["operatorPolicy"]) - rights(before.outputs["operatorPolicy"])
+    return set(nodes), permissions(stack.outputs["operatorPolicy"]) - permissions(
+        before.outputs["operatorPolicy"]
+    )
 
 
-def test_every_role_has_the_agent_s_five_actions_unless_access_is_none(deploy: Any) -> None:
+def test_every_role_gets_the_five_ssm_agent_actions_unless_access_is_none(deploy: Any) -> None:
     closed = deploy(access="none")
     nodes, operator = added(deploy(), closed)
     channels = [f"{verb}{kind}Channel" for verb in ("Create", "Open") for kind in ("Control", "Data")]
@@ -43,7 +52,11 @@ def test_every_role_has_the_agent_s_five_actions_unless_access_is_none(deploy: A
 def test_operators_resume_and_terminate_only_their_own_sessions(deploy):
     statements = json.loads(deploy().outputs["operatorPolicy"])["Statement"]
 
-    (own,) = [one for one in statements if {"ssm:ResumeSession", "ssm:TerminateSession"} & set(one["Action"])]
+    (own,) = [
+        statement
+        for statement in statements
+        if {"ssm:ResumeSession", "ssm:TerminateSession"} & set(statement["Action"])
+    ]
 
     assert own["Resource"] == "arn:aws:ssm:us-east-1:123456789012:session/*"
     assert own["Condition"] == {
@@ -54,13 +67,14 @@ def test_operators_resume_and_terminate_only_their_own_sessions(deploy):
 def test_a_session_log_and_key_are_granted_by_their_arns(deploy: Any) -> None:
     nodes, operator = added(deploy(sessionLog=GROUP, sessionKey=KEY), deploy())
     writing = {
-        (f"logs:{one}", f"{GROUP}:*") for one in ("CreateLogStream", "DescribeLogStreams", "PutLogEvents")
+        (f"logs:{action}", f"{GROUP}:*")
+        for action in ("CreateLogStream", "DescribeLogStreams", "PutLogEvents")
     }
     assert nodes == {*writing, ("logs:DescribeLogGroups", "*"), ("kms:Decrypt", KEY)}
     assert operator == {("kms:GenerateDataKey", KEY)}
 
 
-def test_nodes_write_below_the_prefix_of_a_bucket_and_read_nothing_there(deploy: Any) -> None:
+def test_nodes_may_write_session_logs_under_an_s3_prefix_but_not_read_them(deploy: Any) -> None:
     nodes, operator = added(deploy(sessionLog="arn:aws:s3:::audit/sessions/"), deploy())
     assert operator == set()
     assert nodes == {

@@ -1,4 +1,4 @@
-"""Roles are granted the calls that are made with them, and none besides: both are read from the code."""
+"""Each role is granted exactly the AWS calls that the code makes with it."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ OF_INGRESS_CHECK = {
 
 
 def called(*files: Path) -> set[str]:
-    """Returns every action that these files name, or the agent's gateway: services with their calls."""
+    """Return every action that these files call, or by default the agent's gateway."""
     texts = {
         node.attr if isinstance(node, ast.Attribute) else node.value
         for file in files or (GATEWAY,)
@@ -56,7 +56,7 @@ def called(*files: Path) -> set[str]:
 
 
 def statements(deploy: Any, role: str) -> list[dict[str, Any]]:
-    """Returns a role's statements without those of the SSM agent, which test_access_policies.py has."""
+    """Return a role's statements, except the SSM agent's, which test_access_policies.py covers."""
     (document,) = [
         policy.inputs["policy"]
         for policy in deploy(access="none").of("aws:iam/rolePolicy:RolePolicy")
@@ -86,26 +86,26 @@ def test_workers_are_granted_only_calls_of_the_agent(deploy: Any) -> None:
     assert granted(deploy, "worker-general") < called()
 
 
-def test_an_operator_is_granted_every_call_of_the_commands_and_playbooks_and_no_other(deploy: Any) -> None:
+def test_operators_are_granted_exactly_the_calls_of_commands_and_playbooks(deploy: Any) -> None:
     files = [*(PACKAGE / "operations/cluster").rglob("*.py"), *(ROOT / "ansible").rglob("*.py")]
     files.remove(INGRESS_CHECK)
     assert called(INGRESS_CHECK) == OF_INGRESS_CHECK
-    # The inventory's plugin asks for the instances, and who one is may everybody ask.
+    # The inventory plugin describes instances. GetCallerIdentity needs no permission.
     needed = (called(*files) | {"ec2:DescribeInstances"}) - {"sts:GetCallerIdentity"}
     recovery = json.loads(deploy().outputs["recoveryPolicy"])["Statement"]
-    assert any("ec2:TerminateInstances" in one["Action"] for one in recovery)
+    assert any("ec2:TerminateInstances" in statement["Action"] for statement in recovery)
     needed.remove("ec2:TerminateInstances")
     # The calls of AWS's session-manager-plugin.
     needed |= {"ssmmessages:OpenDataChannel", "ssm:ResumeSession", "ssm:TerminateSession"}
-    assert {action for one in operator_statements(deploy) for action in one["Action"]} == needed
+    assert {action for statement in operator_statements(deploy) for action in statement["Action"]} == needed
 
 
-def test_ingress_adds_the_calls_of_steward_and_check_to_their_roles_and_none_to_workers(deploy: Any) -> None:
+def test_ingress_adds_permissions_to_managers_and_operators_but_not_workers(deploy: Any) -> None:
     def actions(stack: Any) -> dict[str, set[str]]:
         roles = stack.of("aws:iam/rolePolicy:RolePolicy")
-        policies = {one.inputs["name"]: one.inputs["policy"] for one in roles}
+        policies = {role.inputs["name"]: role.inputs["policy"] for role in roles}
         return {
-            name: {action for one in json.loads(policy)["Statement"] for action in one["Action"]}
+            name: {action for statement in json.loads(policy)["Statement"] for action in statement["Action"]}
             for name, policy in (policies | {"operator": stack.outputs["operatorPolicy"]}).items()
         }
 
@@ -119,14 +119,18 @@ def test_an_operator_reads_the_image_parameters_and_no_other(deploy: Any) -> Non
     policy = deploy(image="resolve:ssm:/manager", workerImage="resolve:ssm:/worker:3").outputs[
         "operatorPolicy"
     ]
-    (read,) = [one for one in json.loads(policy)["Statement"] if "ssm:GetParameters" in one["Action"]]
+    (read,) = [
+        statement
+        for statement in json.loads(policy)["Statement"]
+        if "ssm:GetParameters" in statement["Action"]
+    ]
     assert [arn.rpartition(":")[2] for arn in read["Resource"]] == ["parameter/manager", "parameter/worker"]
     policy = deploy(workerImage="ami-12345678").outputs["operatorPolicy"]
     assert "ssm:GetParameter" not in policy
 
 
-def test_only_items_that_there_are_may_be_read_or_written(deploy: Any) -> None:
-    there = {value for name, value in vars(items).items() if name.endswith("_ITEM")}
+def test_dynamodb_permissions_cover_exactly_the_items_that_the_contract_defines(deploy: Any) -> None:
+    defined = {value for name, value in vars(items).items() if name.endswith("_ITEM")}
     named = [
         set(statement["Condition"]["ForAllValues:StringLike"]["dynamodb:LeadingKeys"])
         for granted_to in (
@@ -137,13 +141,13 @@ def test_only_items_that_there_are_may_be_read_or_written(deploy: Any) -> None:
         if any(action.startswith("dynamodb:") for action in statement["Action"])
     ]
     own = "report#${ec2:SourceInstanceARN}"
-    there |= {"request#restore", "answer#restore", "request#recover", "rejoin#*", "report#events#*"}
-    there |= {own.replace("report", prefix) for prefix in ("rejoin", "survivor")}
-    assert set.union(*named) == there | {own, "report#*", "hold#*"}
+    defined |= {"request#restore", "answer#restore", "request#recover", "rejoin#*", "report#events#*"}
+    defined |= {own.replace("report", prefix) for prefix in ("rejoin", "survivor")}
+    assert set.union(*named) == defined | {own, "report#*", "hold#*"}
     assert [own in keys for keys in named].count(True) == 3, "both put their own, and a manager updates it"
 
 
-def test_nodes_call_aws_through_the_gateway_alone() -> None:
+def test_node_code_calls_aws_only_through_the_gateway_modules() -> None:
     files = [
         path
         for path in PACKAGE.rglob("*.py")
@@ -160,7 +164,7 @@ def test_nodes_call_aws_through_the_gateway_alone() -> None:
     assert using == {GATEWAY, PACKAGE / "swarm/backup/store.py"}
 
 
-def test_with_ecr_managers_alone_may_pull_from_the_accounts_repositories_and_the_plan_names_them(
+def test_with_ecr_only_managers_may_pull_and_the_plan_names_the_registry(
     deploy: Any,
 ) -> None:
     stack = deploy(ecr=True)

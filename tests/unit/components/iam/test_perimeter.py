@@ -1,4 +1,4 @@
-"""The endpoints that a stack gets and what they let through, and the rules that an operator adds."""
+"""A stack's VPC endpoints, their policies, and the egress rules that an operator adds."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ ENDPOINT = "aws:ec2/vpcEndpoint:VpcEndpoint"
 OURS, THEIRS = "123456789012", "210987654321"
 PARTNER, REPOSITORY = "arn:aws:s3:::partner/*", f"arn:aws:ecr:us-east-1:{THEIRS}:repository/base"
 LAYER = "arn:aws:s3:::prod-us-east-1-starport-layer-bucket/a"
-FURTHER = {
+EXTRA_KEYS = {
     "egress": "endpoints",
     "endpoints": ["ecr", "logs"],
     "endpointResources": [PARTNER, REPOSITORY],
@@ -41,24 +41,26 @@ def endpoints(stack: Any) -> dict[str, Any]:
 
 
 def passes(endpoint: Any, action: str, resource: str, caller: str, owner: str | None) -> bool:
-    """Decides by an endpoint's policy, which has only Allow statements."""
+    """Evaluate an endpoint's policy, which has only Allow statements."""
     keys = {"aws:PrincipalAccount": caller, "aws:ResourceAccount": owner}
-    for one in json.loads(endpoint["policy"])["Statement"]:
-        assert (one["Effect"], one["Principal"]) == ("Allow", "*")
-        resources = [one["Resource"]] if isinstance(one["Resource"], str) else one["Resource"]
+    for statement in json.loads(endpoint["policy"])["Statement"]:
+        assert (statement["Effect"], statement["Principal"]) == ("Allow", "*")
+        resources = (
+            [statement["Resource"]] if isinstance(statement["Resource"], str) else statement["Resource"]
+        )
         holds = all(
             keys[key] in {"StringEquals": [value], "StringEqualsIfExists": [value, None]}[operator]
-            for operator, tests in one.get("Condition", {}).items()
+            for operator, tests in statement.get("Condition", {}).items()
             for key, value in tests.items()
         )
-        named = any(fnmatchcase(action, each) for each in one["Action"])
-        if holds and named and any(fnmatchcase(resource, each) for each in resources):
+        named = any(fnmatchcase(action, pattern) for pattern in statement["Action"])
+        if holds and named and any(fnmatchcase(resource, pattern) for pattern in resources):
             return True
     return False
 
 
-def test_further_endpoints_come_by_setting(deploy: Any) -> None:
-    added = endpoints(deploy(**FURTHER)).keys() - endpoints(deploy(egress="endpoints")).keys()
+def test_the_endpoints_key_adds_optional_vpc_endpoints(deploy: Any) -> None:
+    added = endpoints(deploy(**EXTRA_KEYS)).keys() - endpoints(deploy(egress="endpoints")).keys()
 
     assert added == {"ecr.api", "ecr.dkr", "logs"}
 
@@ -74,7 +76,7 @@ def test_further_endpoints_come_by_setting(deploy: Any) -> None:
         ({"engine": {"logDriver": "awslogs", "logOptions": {"awslogs-group": "swarm"}}}, {"logs"}),
     ],
 )
-def test_a_key_that_has_nodes_call_a_service_brings_its_endpoint(
+def test_a_feature_that_makes_nodes_call_a_service_adds_its_endpoint(
     keys: dict[str, Any], differing: set[str]
 ) -> None:
     def services(**more: Any) -> set[str]:
@@ -90,9 +92,9 @@ def test_the_iam_tables_are_up_to_date() -> None:
     assert page == with_tables(page), "run: make reference"
 
 
-def test_the_page_lists_what_a_boundary_has_to_allow_and_no_more(deploy: Any) -> None:
+def test_the_iam_page_lists_exactly_the_actions_that_a_boundary_must_allow(deploy: Any) -> None:
     stack = deploy(**{key: value for _, keys in reversed(FEATURES.values()) for key, value in keys.items()})
-    documents = [json.loads(one.inputs["policy"]) for one in stack.of("aws:iam/rolePolicy:RolePolicy")]
+    documents = [json.loads(policy.inputs["policy"]) for policy in stack.of("aws:iam/rolePolicy:RolePolicy")]
     table = (
         (ROOT / "docs/reference/iam.md").read_text().partition("generated: boundary")[2].partition("<!--")[0]
     )
@@ -100,7 +102,12 @@ def test_the_page_lists_what_a_boundary_has_to_allow_and_no_more(deploy: Any) ->
 
     listed = {f"{service}:{name}" for service, names in rows for name in re.findall(r"\w+", names)}
 
-    assert listed == {action for each in documents for one in each["Statement"] for action in one["Action"]}
+    assert listed == {
+        action
+        for document in documents
+        for statement in document["Statement"]
+        for action in statement["Action"]
+    }
 
 
 def test_the_cost_model_counts_the_endpoints_that_the_program_declares(deploy: Any) -> None:
@@ -112,8 +119,8 @@ def test_the_cost_model_counts_the_endpoints_that_the_program_declares(deploy: A
     assert cost < monthly((2, 2, 1), Bill(egress="per-zone"))
 
 
-def test_every_endpoint_lets_this_account_through_and_no_other(deploy: Any) -> None:
-    for service, endpoint in endpoints(deploy(**FURTHER)).items():
+def test_every_endpoint_policy_allows_only_this_account(deploy: Any) -> None:
+    for service, endpoint in endpoints(deploy(**EXTRA_KEYS)).items():
         callers = [(OURS, OURS), (OURS, None), (OURS, THEIRS), (THEIRS, THEIRS), (THEIRS, None)]
         decided = [passes(endpoint, f"{service}:Put", "arn:aws:any", *accounts) for accounts in callers]
         assert decided == [True, True, False, False, False], service
@@ -129,36 +136,42 @@ def test_every_endpoint_lets_this_account_through_and_no_other(deploy: Any) -> N
         ("ecr:BatchGetImage", REPOSITORY, {"ecr.api", "ecr.dkr"}),
     ],
 )
-def test_of_other_accounts_only_image_layers_and_named_resources_pass(
+def test_endpoints_allow_only_image_layers_and_listed_resources_of_other_accounts(
     deploy: Any, action: str, resource: str, through: set[str]
 ) -> None:
-    found = endpoints(deploy(**FURTHER))
+    found = endpoints(deploy(**EXTRA_KEYS))
 
     assert {name for name in found if passes(found[name], action, resource, THEIRS, THEIRS)} == through
 
 
-def test_behind_nat_the_gateways_leave_it_to_the_caller_s_own_rights(deploy: Any) -> None:
+def test_behind_nat_gateway_endpoints_do_not_restrict_requests(deploy: Any) -> None:
     found = endpoints(deploy())
 
-    assert [passes(one, "s3:PutObject", "arn:aws:s3:::any/a", THEIRS, THEIRS) for one in found.values()] == [
+    assert [
+        passes(endpoint, "s3:PutObject", "arn:aws:s3:::any/a", THEIRS, THEIRS) for endpoint in found.values()
+    ] == [
         True,
         True,
     ]
 
 
-def test_a_role_is_bound_to_the_vpc_only_after_all_endpoints_are_there(deploy: Any) -> None:
+def test_roles_are_restricted_to_the_vpc_only_after_all_endpoints_exist(deploy: Any) -> None:
     stack = deploy(egress="endpoints")
-    denying = [one for one in stack.of("aws:iam/rolePolicy:RolePolicy") if "Deny" in one.inputs["policy"]]
-    ways = {one.urn for one in stack.custom if one.type.startswith("aws:ec2/vpcEndpoint")}
-
-    assert {one.inputs["role"] for one in denying} == {
-        one.inputs["name"] for one in stack.of("aws:iam/role:Role")
+    denying = [
+        policy for policy in stack.of("aws:iam/rolePolicy:RolePolicy") if "Deny" in policy.inputs["policy"]
+    ]
+    endpoint_urns = {
+        resource.urn for resource in stack.custom if resource.type.startswith("aws:ec2/vpcEndpoint")
     }
-    assert all(ways <= one.dependencies for one in denying)
+
+    assert {policy.inputs["role"] for policy in denying} == {
+        role.inputs["name"] for role in stack.of("aws:iam/role:Role")
+    }
+    assert all(endpoint_urns <= policy.dependencies for policy in denying)
 
 
-def test_egress_rules_open_their_ports_to_their_destinations_and_nothing_beside(deploy: Any) -> None:
-    stack = deploy(**FURTHER)
+def test_egress_rules_open_only_their_ports_to_their_destinations(deploy: Any) -> None:
+    stack = deploy(**EXTRA_KEYS)
     ports = [
         (protocol, port)
         for protocol in ("tcp", "udp")
@@ -166,26 +179,26 @@ def test_egress_rules_open_their_ports_to_their_destinations_and_nothing_beside(
     ]
 
     for role in NODES:
-        opened = [each for each in ports if reaches(stack, role, WORLD, *each)]
+        opened = [traffic for traffic in ports if reaches(stack, role, WORLD, *traffic)]
         assert opened == [("tcp", 587), ("udp", 8000), ("udp", 8010)]
-        assert not any(reaches(stack, WORLD, role, *each) for each in ports)
+        assert not any(reaches(stack, WORLD, role, *traffic) for traffic in ports)
     by_port = {rule.inputs.get("fromPort"): rule.inputs for rule in stack.of(EGRESS)}
     assert by_port[5432]["referencedSecurityGroupId"] == "sg-0123456789abcdef0"
     assert by_port[2049]["prefixListId"] == "pl-12345678"
 
 
-def test_egress_rules_in_another_order_change_no_resource(deploy: Any) -> None:
-    turned = deploy(**{**FURTHER, "egressRules": list(reversed(FURTHER["egressRules"]))})
+def test_reordering_egress_rules_changes_no_resource(deploy: Any) -> None:
+    reordered = deploy(**{**EXTRA_KEYS, "egressRules": list(reversed(EXTRA_KEYS["egressRules"]))})
 
-    assert {one.urn: one.inputs for one in turned.custom} == {
-        one.urn: one.inputs for one in deploy(**FURTHER).custom
+    assert {resource.urn: resource.inputs for resource in reordered.custom} == {
+        resource.urn: resource.inputs for resource in deploy(**EXTRA_KEYS).custom
     }
 
 
-def test_a_policy_of_another_account_is_refused_before_anything_is_declared(refusal: Any) -> None:
+def test_a_policy_of_another_account_is_refused_before_any_resource_is_declared(refusal: Any) -> None:
     theirs, of_aws = f"arn:aws:iam::{THEIRS}:policy/a", "arn:aws:iam::aws:policy/ReadOnlyAccess"
 
-    words, recorded = refusal(managerPolicies=[of_aws, theirs])
+    message, recorded = refusal(managerPolicies=[of_aws, theirs])
 
-    assert words.startswith(f"quorate:managerPolicies[1] = {theirs}: must begin with arn:aws:iam::{OURS}:")
-    assert len(words.splitlines()) == 1 and recorded.resources == []
+    assert message.startswith(f"quorate:managerPolicies[1] = {theirs}: must begin with arn:aws:iam::{OURS}:")
+    assert len(message.splitlines()) == 1 and recorded.resources == []

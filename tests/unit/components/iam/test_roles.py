@@ -1,4 +1,4 @@
-"""Roles may do what their nodes need and no more, by a small evaluator of IAM's rules of its own."""
+"""Roles allow exactly what their nodes need, according to a small independent IAM evaluator."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def item(*keys: str) -> dict[str, list[str]]:
 
 
 def allows(document: dict[str, Any], action: str, resource: str, context: dict[str, list[str]]) -> bool:
-    """IAM's decision for an identity policy: some statement allows it, and none denies it."""
+    """Evaluate an identity policy: a statement must allow the call, and none may deny it."""
     hits = [
         statement["Effect"]
         for statement in document["Statement"]
@@ -69,7 +69,7 @@ def _holds(conditions: dict[str, Any], context: dict[str, list[str]]) -> bool:
 
 
 def policy(stack: Any, role: str) -> dict[str, Any]:
-    """The one inline policy of a role that its nodes have through their profile."""
+    """Return the inline policy that nodes of this role get through their instance profile."""
     templates = [
         t.inputs["iamInstanceProfile"]["arn"]
         for t in stack.of("aws:ec2/launchTemplate:LaunchTemplate")
@@ -171,7 +171,7 @@ DECISIONS = [
         for d in DECISIONS
     ],
 )
-def test_a_role_may_do_exactly_what_its_nodes_have_to(
+def test_each_role_allows_exactly_the_calls_that_its_nodes_need(
     deploy: Any, action: str, resource: str, context: dict[str, list[str]], allowed: tuple[str, ...]
 ) -> None:
     stack = deploy()
@@ -182,7 +182,7 @@ def test_a_role_may_do_exactly_what_its_nodes_have_to(
     assert may == allowed
 
 
-def test_only_ec2_takes_on_the_roles(deploy: Any) -> None:
+def test_only_ec2_may_assume_the_node_roles(deploy: Any) -> None:
     for role in deploy().of("aws:iam/role:Role"):
         (statement,) = json.loads(role.inputs["assumeRolePolicy"])["Statement"]
         assert statement["Principal"] == {"Service": "ec2.amazonaws.com"}
@@ -190,7 +190,7 @@ def test_only_ec2_takes_on_the_roles(deploy: Any) -> None:
         assert "managedPolicyArns" not in role.inputs
 
 
-def test_wildcards_stand_only_for_calls_that_aws_cannot_limit_to_a_resource(deploy: Any) -> None:
+def test_wildcard_resources_are_used_only_where_aws_supports_no_arn(deploy: Any) -> None:
     for role in BOTH:
         for statement in policy(deploy(), role)["Statement"]:
             assert not any("*" in action for action in _many(statement["Action"]))
@@ -200,14 +200,14 @@ def test_wildcards_stand_only_for_calls_that_aws_cannot_limit_to_a_resource(depl
                 )
 
 
-def test_without_pools_the_workers_policy_names_no_group_and_is_still_whole(deploy: Any) -> None:
+def test_without_pools_every_policy_statement_still_has_a_resource(deploy: Any) -> None:
     stack = deploy(workers=[])
 
     documents = [json.loads(p.inputs["policy"]) for p in stack.of("aws:iam/rolePolicy:RolePolicy")]
     assert all(statement["Resource"] for document in documents for statement in document["Statement"])
 
 
-def test_the_largest_policies_fit_into_what_iam_takes_for_a_role(deploy: Any) -> None:
+def test_the_largest_policies_fit_the_iam_size_limit_for_a_role(deploy: Any) -> None:
     pools = [
         {"name": f"pool-with-a-name-that-is-long-{n:02}", "min": 0, "max": 1, "instanceTypes": ["t3.small"]}
         for n in range(20)
@@ -228,7 +228,7 @@ def test_the_largest_policies_fit_into_what_iam_takes_for_a_role(deploy: Any) ->
         assert len(re.sub(r"\s", "", item_.inputs["policy"])) <= 10_240
 
 
-def test_volumes_have_a_key_that_auto_scaling_is_granted_and_no_node_may_use_itself(deploy: Any) -> None:
+def test_only_auto_scaling_and_no_node_may_use_the_volume_key(deploy: Any) -> None:
     stack = deploy()
 
     (grant,) = stack.of("aws:kms/grant:Grant")
@@ -245,7 +245,7 @@ def test_volumes_have_a_key_that_auto_scaling_is_granted_and_no_node_may_use_its
     assert not any(allows(policy(stack, role), call, VOLUMES, OF_TOKEN) for role in BOTH for call in kms)
 
 
-def test_keys_rotate_and_leave_their_policy_to_the_account(deploy: Any) -> None:
+def test_kms_keys_rotate_and_delegate_access_control_to_the_account(deploy: Any) -> None:
     for key in deploy().of("aws:kms/key:Key"):
         (statement,) = json.loads(key.inputs["policy"])["Statement"]
         assert statement["Principal"] == {"AWS": "arn:aws:iam::123456789012:root"}

@@ -1,4 +1,4 @@
-"""The resources that `ingress` declares, as the program hands them to Pulumi."""
+"""The resources that `ingress` declares."""
 
 from __future__ import annotations
 
@@ -42,9 +42,9 @@ def stack(deploy: Any) -> Any:
 
 @pytest.fixture
 def other(deploy: Any) -> Any:
-    """A stack with every key beside the listeners turned."""
-    turned = {"managersSchedulable": True, "crossZone": True, "protect": True, "deregistrationDelay": 5}
-    return deploy(ingress=[WEB], egress="endpoints", **turned)
+    """A stack with non-default values for every ingress key except the listeners."""
+    keys = {"managersSchedulable": True, "crossZone": True, "protect": True, "deregistrationDelay": 5}
+    return deploy(ingress=[WEB], egress="endpoints", **keys)
 
 
 def plan_of(stack: Any) -> dict[str, Any]:
@@ -54,18 +54,24 @@ def plan_of(stack: Any) -> dict[str, Any]:
 
 def attached(stack: Any, listener: str) -> set[str]:
     arn = stack.outputs["ingress"]["targetGroups"][listener]
-    found = [one.inputs for one in stack.of(ATTACHMENT) if one.inputs["lbTargetGroupArn"] == arn]
-    return {one["autoscalingGroupName"].removeprefix("quorate-lab-") for one in found}
+    found = [
+        attachment.inputs
+        for attachment in stack.of(ATTACHMENT)
+        if attachment.inputs["lbTargetGroupArn"] == arn
+    ]
+    return {inputs["autoscalingGroupName"].removeprefix("quorate-lab-") for inputs in found}
 
 
-def test_a_stack_without_ingress_has_no_trace_of_it(deploy: Any) -> None:
+def test_a_stack_without_ingress_has_no_load_balancer_resources_or_outputs(deploy: Any) -> None:
     plain = deploy()
-    everything = json.dumps([plain.outputs, [(one.type, one.inputs) for one in plain.resources]])
+    everything = json.dumps(
+        [plain.outputs, [(resource.type, resource.inputs) for resource in plain.resources]]
+    )
     assert not re.search("elasticloadbalancing|aws:lb/|listeners|deregistration", everything)
     assert plain.calls.count("aws:index/getAvailabilityZones:getAvailabilityZones") == 1
 
 
-def test_each_side_has_a_load_balancer_in_every_zone_with_a_security_group_from_its_creation(
+def test_each_scheme_gets_a_load_balancer_in_every_zone_with_a_security_group(
     stack: Any,
 ) -> None:
     output = stack.outputs["ingress"]
@@ -75,14 +81,14 @@ def test_each_side_has_a_load_balancer_in_every_zone_with_a_security_group_from_
         assert given["subnets"] == list(stack.outputs["subnets"][side].values())
         assert given["securityGroups"] == [output["securityGroup"]]
     assert output["dnsName"] == output["loadBalancers"]["internet-facing"]["dnsName"]
-    stands_on = {one.inputs["port"]: one.inputs["loadBalancerArn"] for one in stack.of(LISTENER)}
+    balancer_by_port = {
+        listener.inputs["port"]: listener.inputs["loadBalancerArn"] for listener in stack.of(LISTENER)
+    }
     public, internal = (output["loadBalancers"][scheme]["arn"] for scheme in ("internet-facing", "internal"))
-    assert stands_on == {80: public, 443: public, 53: internal, 81: internal}
+    assert balancer_by_port == {80: public, 443: public, 53: internal, 81: internal}
 
 
-def test_exactly_the_listed_ports_are_open_and_nodes_take_theirs_from_the_load_balancers_alone(
-    stack: Any, deploy: Any
-) -> None:
+def test_only_listed_ports_are_open_and_nodes_accept_only_the_load_balancers(stack: Any, deploy: Any) -> None:
     names = {
         stack.outputs["ingress"]["securityGroup"]: "balancers",
         stack.outputs["securityGroups"]["nodes"]: "nodes",
@@ -113,7 +119,7 @@ def test_exactly_the_listed_ports_are_open_and_nodes_take_theirs_from_the_load_b
     }
 
 
-def test_each_target_group_passes_the_address_on_and_checks_as_its_listener_says(stack: Any) -> None:
+def test_target_groups_follow_the_listeners_client_address_and_health_check(stack: Any) -> None:
     def summary(name: str) -> tuple[Any, ...]:
         given = stack.one(TARGETS, f"ingress-{name}").inputs
         check = "{protocol}:{port}{path}".format(**given["healthCheck"])
@@ -129,67 +135,69 @@ def test_each_target_group_passes_the_address_on_and_checks_as_its_listener_says
     ]
 
 
-def test_a_failed_health_check_cuts_no_connection_and_ends_no_instance(stack: Any) -> None:
+def test_a_failed_health_check_closes_no_connection_and_terminates_no_instance(stack: Any) -> None:
     for group in stack.of(TARGETS):
         kept = [{"enableUnhealthyConnectionTermination": False}]
         assert group.inputs.get("targetHealthStates") == (kept if group.inputs["protocol"] == "TCP" else None)
     assert {group.inputs["healthCheckType"] for group in stack.of(GROUP)} == {"EC2"}
 
 
-def test_managers_are_targets_only_where_they_run_tasks(stack: Any, other: Any) -> None:
+def test_managers_are_targets_only_if_they_run_tasks(stack: Any, other: Any) -> None:
     assert attached(stack, "web") == {"worker-front"}
     assert attached(stack, "dns") == {"worker-front", "worker-back"}
     assert attached(other, "web") == {"worker-general", *other.outputs["groups"]["managers"]}
 
 
-def test_protection_cross_zone_and_delay_follow_their_keys(stack: Any, other: Any, deploy: Any) -> None:
+def test_protection_cross_zone_and_deregistration_delay_follow_their_keys(
+    stack: Any, other: Any, deploy: Any
+) -> None:
     def delete_seconds(of: Any) -> set[int]:
         return {int(group.delete_timeout.removesuffix("s")) for group in of.of(GROUP)}
 
     (plain,) = delete_seconds(deploy())
-    for made, turned, delay in ((stack, False, 180), (other, True, 5)):
+    for made, enabled, delay in ((stack, False, 180), (other, True, 5)):
         balancer = made.one(BALANCER, "ingress-internet-facing")
-        assert balancer.protected is balancer.inputs["enableDeletionProtection"] is turned
-        assert balancer.inputs["enableCrossZoneLoadBalancing"] is turned
+        assert balancer.protected is balancer.inputs["enableDeletionProtection"] is enabled
+        assert balancer.inputs["enableCrossZoneLoadBalancing"] is enabled
         assert {group.inputs["deregistrationDelay"] for group in made.of(TARGETS)} == {delay}
         assert plan_of(made).get("deregistration_seconds", 180) == delay
         assert delete_seconds(made) == {plain + delay}
 
 
-def test_the_plan_names_each_listener_s_target_group_and_the_groups_that_are_attached(stack: Any) -> None:
+def test_the_plan_lists_each_listeners_target_group_and_attached_groups(stack: Any) -> None:
     plan, output = plan_of(stack), stack.outputs["ingress"]
-    listeners = {one["name"]: one for one in plan["listeners"]}
-    assert {name: one["target_group"] for name, one in listeners.items()} == output["targetGroups"]
-    for name, one in listeners.items():
-        assert {group.removeprefix("quorate-lab-") for group in one["groups"]} == attached(stack, name)
-    assert [name for name, one in listeners.items() if one["own_health"]] == ["dns", "admin"]
+    listeners = {listener["name"]: listener for listener in plan["listeners"]}
+    assert {name: listener["target_group"] for name, listener in listeners.items()} == output["targetGroups"]
+    for name, listener in listeners.items():
+        assert {group.removeprefix("quorate-lab-") for group in listener["groups"]} == attached(stack, name)
+    assert [name for name, listener in listeners.items() if listener["own_health"]] == ["dns", "admin"]
     assert listeners["dns"]["balancer"] == output["loadBalancers"]["internal"]["name"]
     assert listeners["dns"]["sources"] == ["10.20.0.0/16"] and "requires" not in plan
 
 
-def test_a_listener_opens_after_its_rules_and_its_targets(stack: Any) -> None:
+def test_a_listener_is_created_after_its_rules_and_target_attachments(stack: Any) -> None:
     listener = stack.one(LISTENER, "ingress-internet-facing-80")
-    waits_for = {one.name for one in stack.resources if one.urn in listener.dependencies}
+    waits_for = {resource.name for resource in stack.resources if resource.urn in listener.dependencies}
     assert waits_for >= {"ingress-web/worker-front", "ingress-tcp-8080-in", "ingress-tcp-8404-out"}
 
 
-def test_without_a_nat_gateway_the_steward_has_an_endpoint_to_the_load_balancers(other: Any) -> None:
-    services = {one.inputs["serviceName"] for one in other.of("aws:ec2/vpcEndpoint:VpcEndpoint")}
+def test_without_nat_the_steward_gets_an_elastic_load_balancing_endpoint(other: Any) -> None:
+    services = {endpoint.inputs["serviceName"] for endpoint in other.of("aws:ec2/vpcEndpoint:VpcEndpoint")}
     assert "com.amazonaws.us-east-1.elasticloadbalancing" in services
 
 
-def test_a_constrained_zone_and_a_certificate_of_another_region_are_found_before_anything_exists(
+def test_a_constrained_zone_and_a_certificate_in_another_region_are_refused(
     refusal: Any,
 ) -> None:
     far = WEB | {"protocol": "tls", "certificate": CERTIFICATE.replace("us-east-1", "eu-west-1")}
-    said, recorded = refusal(ingress=[far], zones=["use1-az1", "use1-az2", "use1-az3"])
-    zone, certificate = said.splitlines()
+    message, recorded = refusal(ingress=[far], zones=["use1-az1", "use1-az2", "use1-az3"])
+    zone, certificate = message.splitlines()
     assert zone.startswith("quorate:zones[2] = use1-az3: must support load balancers when ingress is set; ")
     assert "must be a certificate of account 123456789012 in us-east-1" in certificate
     assert recorded.resources == []
 
 
-def test_names_are_such_as_aws_takes_and_differ_however_much_is_cut_off() -> None:
+def test_load_balancer_names_stay_valid_and_unique_when_truncated() -> None:
     clusters = ["internal", "Internal-shop", "a_", "a-", "x" * 22 + "-y", "x" * 56, "x" * 55 + "y"]
     listeners = [ListenerKeys.model_validate(WEB | keys) for keys in ({}, {"target": 81}, {"from": "vpc"})]
     names = [

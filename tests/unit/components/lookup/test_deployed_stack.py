@@ -1,4 +1,4 @@
-"""The program beside the stack as it stands: what it refuses, and what it says when nobody can tell."""
+"""The program compares the configuration with the deployed stack, and refuses unsafe or unknown changes."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ def plan_in(stack: Any) -> str:
 
 
 def report_on(plan: str, age: float = 10.0) -> str:
-    """Returns what the leader of a whole cluster reported so many seconds ago."""
+    """Return the report that the leader of a healthy cluster wrote `age` seconds ago."""
     slots = json.loads(plan)["slots"]
     managers = tuple(ReportedManager(slot["name"], slot["name"], slot["zone"], True) for slot in slots)
     return Report(
@@ -35,15 +35,15 @@ def report_on(plan: str, age: float = 10.0) -> str:
 
 
 @pytest.fixture
-def living(deploy: Any, answers: Any) -> Any:
-    """AWS's answers about a stack that stands as the lab's configuration says."""
+def deployed(deploy: Any, answers: Any) -> Any:
+    """Mock AWS responses for a stack that is deployed with the lab's configuration."""
     stack = deploy()
     plan = plan_in(stack)
     return answers(outputs=stack.outputs, documents={"plan": plan, "report": report_on(plan)})
 
 
 @pytest.mark.parametrize(
-    ("keys", "words"),
+    ("keys", "expected"),
     [
         ({"cluster": "another"}, "pulumi config set quorate:cluster quorate-lab"),
         ({"vpcCidr": "10.64.0.0/16"}, "must stay 10.20.0.0/16"),
@@ -53,45 +53,49 @@ def living(deploy: Any, answers: Any) -> Any:
         ({"acceptExposure": True}, "pulumi config rm quorate:acceptExposure"),
     ],
 )
-def test_what_a_living_stack_does_not_allow_is_refused_before_anything_is_declared(
-    refusal: Any, living: Any, keys: dict[str, Any], words: str
+def test_an_unsafe_change_to_a_deployed_stack_is_refused_before_any_resource(
+    refusal: Any, deployed: Any, keys: dict[str, Any], expected: str
 ) -> None:
-    said, recorded = refusal(answers=living, **keys)
-    assert words in said and recorded.resources == []
+    message, recorded = refusal(answers=deployed, **keys)
+    assert expected in message and recorded.resources == []
 
 
-def test_a_renamed_stack_is_refused_with_the_line_that_keeps_its_cluster(refusal: Any, living: Any) -> None:
-    said, recorded = refusal(stack="renamed", answers=living)
-    assert said.startswith("quorate:cluster = quorate-renamed: must stay quorate-lab")
+def test_a_renamed_stack_is_refused_with_the_command_that_keeps_its_cluster(
+    refusal: Any, deployed: Any
+) -> None:
+    message, recorded = refusal(stack="renamed", answers=deployed)
+    assert message.startswith("quorate:cluster = quorate-renamed: must stay quorate-lab")
     assert recorded.resources == []
 
 
-def test_a_renamed_stack_keeps_its_cluster_by_the_configuration(deploy: Any) -> None:
+def test_a_renamed_stack_keeps_its_cluster_if_the_cluster_key_is_set(deploy: Any) -> None:
     renamed, before = deploy(stack="renamed", cluster="quorate-lab"), deploy()
     assert renamed.outputs == before.outputs
 
 
-def test_a_lost_plan_is_taken_from_the_outputs(refusal: Any, living: Any, answers: Any) -> None:
-    lost = answers(outputs=living._outputs)
-    said, _ = refusal(answers=lost, zones=["use1-az1", "use1-az2", "use1-az3"])
-    assert "no recent report" in said
+def test_a_missing_plan_item_is_rebuilt_from_the_stack_outputs(
+    refusal: Any, deployed: Any, answers: Any
+) -> None:
+    lost = answers(outputs=deployed._outputs)
+    message, _ = refusal(answers=lost, zones=["use1-az1", "use1-az2", "use1-az3"])
+    assert "no recent report" in message
 
 
-def test_a_table_that_does_not_answer_ends_the_program(refusal: Any, living: Any) -> None:
-    class Silent(type(living)):  # type: ignore[misc]
+def test_an_unreadable_table_stops_the_program_before_any_change(refusal: Any, deployed: Any) -> None:
+    class Silent(type(deployed)):  # type: ignore[misc]
         def call(self, args: MockCallArgs) -> Any:
             if "getTableItem" in args.token:
                 raise InvokeRefused("dial tcp: could not connect")
             return super().call(args)
 
-    said, recorded = refusal(answers=Silent(outputs=living._outputs))
-    assert "could not read the plan in the table quorate-lab" in said
-    assert "nothing was changed" in said and recorded.resources == []
+    message, recorded = refusal(answers=Silent(outputs=deployed._outputs))
+    assert "could not read the plan in the table quorate-lab" in message
+    assert "nothing was changed" in message and recorded.resources == []
 
 
-def test_the_slot_guard_follows_the_deployed_plan(deploy, refusal, answers):
+def test_the_slot_guard_uses_managers_schedulable_from_the_deployed_plan(deploy, refusal, answers):
     stack = deploy(managersSchedulable=True)
     plan = plan_in(stack)
-    living = answers(outputs=stack.outputs, documents={"plan": plan, "report": report_on(plan)})
-    said, recorded = refusal(answers=living, managers=3, acceptExposure=True, protect=True)
-    assert "while protect is true" in said and "local volumes" in said and recorded.resources == []
+    deployed = answers(outputs=stack.outputs, documents={"plan": plan, "report": report_on(plan)})
+    message, recorded = refusal(answers=deployed, managers=3, acceptExposure=True, protect=True)
+    assert "while protect is true" in message and "local volumes" in message and recorded.resources == []

@@ -1,4 +1,4 @@
-"""The network as recorded, followed from resource to resource and measured with ipaddress."""
+"""The declared network, checked by following resource references and with ipaddress."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ INTERFACES = {"ssm", "ssmmessages", "ec2", "autoscaling"}
 
 
 def ids(stack: Any, kind: str) -> dict[str, Any]:
-    """Inputs of every resource of `kind` by the id that AWS would have given it."""
+    """Return the inputs of every resource of `kind`, by mock ID."""
     return {f"{kind.rsplit(':', 1)[1]}/{item.name}": item.inputs for item in stack.of(kind)}
 
 
@@ -32,8 +32,8 @@ def nodes_subnets(stack: Any) -> set[str]:
     return {subnet for group in groups for subnet in group.inputs["vpcZoneIdentifiers"]}
 
 
-def way_out(stack: Any, subnet: str) -> dict[str, Any] | None:
-    """The route that a packet to the world takes from `subnet`."""
+def default_route(stack: Any, subnet: str) -> dict[str, Any] | None:
+    """Return the default route of `subnet`."""
     tables = [a["routeTableId"] for a in ids(stack, ASSOCIATION).values() if a["subnetId"] == subnet]
     assert len(tables) == 1
     routes = [r for r in ids(stack, ROUTE).values() if r["routeTableId"] == tables[0]]
@@ -42,7 +42,7 @@ def way_out(stack: Any, subnet: str) -> dict[str, Any] | None:
 
 
 @pytest.mark.parametrize("cidr", ["10.20.0.0/16", "192.168.64.0/20", "172.31.8.0/22"])
-def test_subnets_lie_in_the_vpc_and_none_overlaps_another(deploy: Any, cidr: str) -> None:
+def test_subnets_are_inside_the_vpc_and_do_not_overlap(deploy: Any, cidr: str) -> None:
     stack = deploy(vpcCidr=cidr)
 
     networks = [ip_network(inputs["cidrBlock"]) for inputs in ids(stack, SUBNET).values()]
@@ -52,7 +52,7 @@ def test_subnets_lie_in_the_vpc_and_none_overlaps_another(deploy: Any, cidr: str
     assert not any(a.overlaps(b) for a, b in itertools.combinations(networks, 2))
 
 
-def test_every_zone_has_one_private_and_one_public_subnet_and_nodes_live_in_private_ones(deploy: Any) -> None:
+def test_each_zone_has_a_private_subnet_for_nodes_and_a_public_subnet(deploy: Any) -> None:
     stack = deploy()
 
     private = nodes_subnets(stack)
@@ -63,7 +63,7 @@ def test_every_zone_has_one_private_and_one_public_subnet_and_nodes_live_in_priv
     assert not any(inputs["mapPublicIpOnLaunch"] for inputs in ids(stack, SUBNET).values())
 
 
-def test_a_zones_subnets_stay_where_they_are_whatever_other_zones_are_listed(deploy: Any) -> None:
+def test_a_zones_subnet_cidrs_do_not_depend_on_the_other_zones(deploy: Any) -> None:
     def by_name(stack: Any) -> dict[str, str]:
         return {item.name: item.inputs["cidrBlock"] for item in stack.of(SUBNET)}
 
@@ -75,46 +75,44 @@ def test_a_zones_subnets_stay_where_they_are_whatever_other_zones_are_listed(dep
     assert {name: listed[name] for name in common} == {name: other[name] for name in common}
 
 
-def test_another_network_for_a_vpc_that_there_is_is_refused_and_nothing_in_it_is_touched(
-    refusal: Any, answers: Any
-) -> None:
+def test_changing_the_cidr_of_a_deployed_vpc_is_refused_before_any_change(refusal: Any, answers: Any) -> None:
     class ExistingVpc(answers):  # type: ignore[misc]
         def new_resource(self, args: Any) -> Any:
             id_, outputs = super().new_resource(args)
             return id_, {**outputs, **({"cidrBlock": "10.20.0.0/16"} if args.typ.endswith(":Vpc") else {})}
 
-    words, recorded = refusal(answers=ExistingVpc(), vpcCidr="10.30.0.0/16")
+    message, recorded = refusal(answers=ExistingVpc(), vpcCidr="10.30.0.0/16")
 
-    assert words.startswith("quorate:vpcCidr = 10.30.0.0/16: must stay 10.20.0.0/16; ")
-    assert len(words.splitlines()) == 1
+    assert message.startswith("quorate:vpcCidr = 10.30.0.0/16: must stay 10.20.0.0/16; ")
+    assert len(message.splitlines()) == 1
     assert recorded.one("aws:ec2/vpc:Vpc", "network-vpc").ignored == ("cidrBlock",)
     assert not recorded.of(SUBNET) and not recorded.of("aws:autoscaling/group:Group")
 
 
-def test_with_egress_per_zone_no_zones_way_out_passes_another_zone(deploy: Any) -> None:
+def test_with_per_zone_egress_each_zone_uses_its_own_nat_gateway(deploy: Any) -> None:
     stack = deploy(egress="per-zone")
 
     for subnet in nodes_subnets(stack):
-        route = way_out(stack, subnet)
+        route = default_route(stack, subnet)
         assert route is not None and route["destinationCidrBlock"] == "0.0.0.0/0"
         nat = ids(stack, NAT)[route["natGatewayId"]]
         assert zone_of(stack, nat["subnetId"]) == zone_of(stack, subnet)
-        beyond = way_out(stack, nat["subnetId"])
+        beyond = default_route(stack, nat["subnetId"])
         assert beyond is not None and beyond["gatewayId"].startswith("InternetGateway/")
 
 
-def test_with_a_single_nat_gateway_every_zone_goes_out_by_it(deploy: Any) -> None:
+def test_with_single_egress_every_zone_uses_the_same_nat_gateway(deploy: Any) -> None:
     stack = deploy(egress="single", survive="node")
 
     assert len(stack.of(NAT)) == 1
-    assert len({(way_out(stack, subnet) or {})["natGatewayId"] for subnet in nodes_subnets(stack)}) == 1
+    assert len({(default_route(stack, subnet) or {})["natGatewayId"] for subnet in nodes_subnets(stack)}) == 1
 
 
-def test_with_endpoints_nodes_have_no_way_to_the_world_and_every_service_in_every_zone(deploy: Any) -> None:
+def test_with_endpoints_nodes_have_no_default_route_and_reach_aws_in_each_zone(deploy: Any) -> None:
     stack = deploy(egress="endpoints")
 
     assert not stack.of(NAT)
-    assert all(way_out(stack, subnet) is None for subnet in nodes_subnets(stack))
+    assert all(default_route(stack, subnet) is None for subnet in nodes_subnets(stack))
     interfaces = [e for e in ids(stack, ENDPOINT).values() if e["vpcEndpointType"] == "Interface"]
     assert {e["serviceName"] for e in interfaces} == {
         f"com.amazonaws.us-east-1.{name}" for name in INTERFACES
@@ -124,9 +122,7 @@ def test_with_endpoints_nodes_have_no_way_to_the_world_and_every_service_in_ever
 
 
 @pytest.mark.parametrize("egress", ["per-zone", "endpoints"])
-def test_s3_and_dynamodb_are_reached_by_gateway_endpoints_from_every_private_subnet(
-    deploy: Any, egress: str
-) -> None:
+def test_every_private_subnet_reaches_s3_and_dynamodb_by_gateway_endpoints(deploy: Any, egress: str) -> None:
     stack = deploy(egress=egress)
 
     gateways = [e for e in ids(stack, ENDPOINT).values() if e["vpcEndpointType"] == "Gateway"]
@@ -135,16 +131,19 @@ def test_s3_and_dynamodb_are_reached_by_gateway_endpoints_from_every_private_sub
     }
     assert {e["serviceName"].rsplit(".", 1)[1] for e in gateways} == {"s3", "dynamodb"}
     assert len(tables) == 3
-    routes = {(one["vpcEndpointId"], one["routeTableId"]) for one in ids(stack, GATEWAY_ROUTE).values()}
+    routes = {
+        (association["vpcEndpointId"], association["routeTableId"])
+        for association in ids(stack, GATEWAY_ROUTE).values()
+    }
     assert routes == {(f"VpcEndpoint/network-{to}", table) for to in ("s3", "dynamodb") for table in tables}
 
 
-def test_without_nat_gateways_nothing_else_is_there_to_pay_for_them(deploy: Any) -> None:
+def test_each_egress_mode_omits_the_billable_resources_of_the_other(deploy: Any) -> None:
     assert not deploy(egress="endpoints").of("aws:ec2/eip:Eip")
     assert not [e for e in deploy().of(ENDPOINT) if e.inputs["vpcEndpointType"] == "Interface"]
 
 
-def test_a_zone_keeps_its_way_out_until_the_last_node_there_has_ended(deploy: Any) -> None:
+def test_a_zone_keeps_its_egress_route_until_its_last_node_is_terminated(deploy: Any) -> None:
     """Pulumi deletes dependents first, and a private subnet cannot be deleted while a node is in it."""
     stack = deploy()
     zone = "use1-az1"

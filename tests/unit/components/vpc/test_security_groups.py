@@ -1,4 +1,4 @@
-"""Who reaches whom, worked out from the recorded rules as EC2 does: the one's egress, the other's ingress."""
+"""Reachability, evaluated from the declared rules as EC2 does: source egress, then target ingress."""
 
 from __future__ import annotations
 
@@ -33,11 +33,11 @@ def covers(rule: dict[str, Any], protocol: str, port: int | None) -> bool:
 
 def reaches(stack: Any, source: str, target: str, protocol: str, port: int | None) -> bool:
     """Whether a packet from a node of `source` gets to a node of `target`; either may be outside."""
-    leaves = _lets(stack, EGRESS, (source, target), protocol, port)
-    return leaves and _lets(stack, INGRESS, (target, source), protocol, port)
+    leaves = _allows(stack, EGRESS, (source, target), protocol, port)
+    return leaves and _allows(stack, INGRESS, (target, source), protocol, port)
 
 
-def _lets(stack: Any, kind: str, ends: tuple[str, str], protocol: str, port: int | None) -> bool:
+def _allows(stack: Any, kind: str, ends: tuple[str, str], protocol: str, port: int | None) -> bool:
     owner, peer = ends
     if owner == WORLD:
         return True
@@ -59,7 +59,7 @@ SWARM = [("tcp", 7946), ("udp", 7946), ("udp", 4789), ("50", None)]
 @pytest.mark.parametrize("egress", ["per-zone", "endpoints"])
 @pytest.mark.parametrize("source", NODES)
 @pytest.mark.parametrize("target", NODES)
-def test_gossip_and_overlays_encrypted_or_not_pass_between_all_nodes(
+def test_gossip_and_plain_or_encrypted_overlay_traffic_pass_between_all_nodes(
     deploy: Any, source: str, target: str, egress: str
 ) -> None:
     stack = deploy(egress=egress)
@@ -67,7 +67,7 @@ def test_gossip_and_overlays_encrypted_or_not_pass_between_all_nodes(
     assert all(reaches(stack, source, target, protocol, port) for protocol, port in SWARM)
 
 
-def test_managers_are_joined_from_every_node_and_workers_from_none(deploy: Any) -> None:
+def test_every_node_reaches_port_2377_of_managers_but_not_of_workers(deploy: Any) -> None:
     stack = deploy()
 
     assert reaches(stack, "manager", "manager", "tcp", 2377)
@@ -76,36 +76,36 @@ def test_managers_are_joined_from_every_node_and_workers_from_none(deploy: Any) 
     assert not reaches(stack, "worker", "worker", "tcp", 2377)
 
 
-def test_managers_read_the_samples_of_every_node_and_workers_those_of_none(deploy: Any) -> None:
+def test_only_managers_can_reach_the_sampler_port_of_nodes(deploy: Any) -> None:
     stack = deploy()
 
     readers = {(a, b) for a in (*NODES, WORLD) for b in NODES if reaches(stack, a, b, "tcp", 9377)}
     assert readers == {("manager", "manager"), ("manager", "worker")}
 
 
-def test_metrics_from_opens_the_samples_alone_and_lets_no_worker_out_to_them(deploy: Any) -> None:
+def test_metrics_from_opens_only_the_sampler_port_and_not_to_workers(deploy: Any) -> None:
     stack = deploy(metricsFrom=["203.0.113.0/24", "sg-0123456789abcdef0"])
 
     for role in NODES:
         assert [
             port for port in (22, 2377, 7946, 9323, 9377) if reaches(stack, WORLD, role, "tcp", port)
         ] == [9377]
-        assert not _lets(stack, EGRESS, ("worker", role), "tcp", 9377)
+        assert not _allows(stack, EGRESS, ("worker", role), "tcp", 9377)
     rules = [item.inputs for item in stack.of(INGRESS)]
-    (rule,) = [one for one in rules if one.get("referencedSecurityGroupId") == "sg-0123456789abcdef0"]
+    (rule,) = [rule for rule in rules if rule.get("referencedSecurityGroupId") == "sg-0123456789abcdef0"]
     assert (rule["fromPort"], rule["toPort"]) == (9377, 9377)
     assert rule["securityGroupId"] in groups_of(stack, "worker") & groups_of(stack, "manager")
 
 
 @pytest.mark.parametrize("port", [22, 80, 2375, 2376, 443, 3389, 8080])
-def test_nothing_else_passes_between_nodes(deploy: Any, port: int) -> None:
+def test_other_ports_are_closed_between_nodes(deploy: Any, port: int) -> None:
     stack = deploy()
 
     assert not any(reaches(stack, a, b, "tcp", port) for a in NODES for b in NODES)
 
 
 @pytest.mark.parametrize("egress", ["per-zone", "endpoints"])
-def test_nobody_outside_of_the_cluster_reaches_a_node(deploy: Any, egress: str) -> None:
+def test_no_ingress_rule_allows_a_source_outside_the_cluster(deploy: Any, egress: str) -> None:
     rules = [item.inputs for item in deploy(egress=egress).of(INGRESS)]
 
     assert rules
@@ -114,7 +114,7 @@ def test_nobody_outside_of_the_cluster_reaches_a_node(deploy: Any, egress: str) 
     assert {rule["referencedSecurityGroupId"] for rule in rules} <= groups
 
 
-def test_nodes_behind_nat_reach_the_world_by_https_alone(deploy: Any) -> None:
+def test_nodes_behind_nat_reach_the_internet_only_over_https(deploy: Any) -> None:
     stack = deploy()
 
     for role in NODES:
@@ -123,7 +123,7 @@ def test_nodes_behind_nat_reach_the_world_by_https_alone(deploy: Any) -> None:
         assert not reaches(stack, role, WORLD, "udp", 443)
 
 
-def test_nodes_behind_endpoints_reach_those_and_the_gateways_and_no_address(deploy: Any) -> None:
+def test_nodes_behind_endpoints_reach_only_the_interface_and_gateway_endpoints(deploy: Any) -> None:
     stack = deploy(egress="endpoints")
 
     https = [item.inputs for item in stack.of(EGRESS) if item.inputs.get("fromPort") == 443]
@@ -146,7 +146,7 @@ def test_nodes_behind_endpoints_reach_those_and_the_gateways_and_no_address(depl
     assert covers(entrance, "tcp", 443) and entrance["fromPort"] == entrance["toPort"]
 
 
-def test_rules_are_resources_of_their_own_with_ports_where_the_protocol_has_any(deploy: Any) -> None:
+def test_rules_are_separate_resources_with_ports_only_for_tcp_and_udp(deploy: Any) -> None:
     stack = deploy()
 
     assert not any({"ingress", "egress"} & item.inputs.keys() for item in stack.of(GROUP))

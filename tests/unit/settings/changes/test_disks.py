@@ -32,5 +32,5 @@ def test_gp3_overwrites_removed_values_with_the_defaults():
         (IO2, PLAIN, ""),
     ],
 )
-def test_other_types_leave_a_template_that_has_a_value_they_do_not_support(disk, deployed, suffix):
+def test_other_disk_types_get_a_new_template_if_a_value_is_unsupported(disk, deployed, suffix):
     assert (template_disk(disk, deployed), template_suffix(disk, deployed)) == (disk, suffix)

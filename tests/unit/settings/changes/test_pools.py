@@ -24,7 +24,7 @@ def settings(**keys):
         ([WEB], DeployedPool("web", 3, rebalances=True, displaced=("i-1",)), "suspend AZRebalance"),
     ],
 )
-def test_a_change_that_terminates_workers(workers, deployed, step):
+def test_a_change_that_terminates_workers_is_refused_if_protected_or_warned_of(workers, deployed, step):
     with pytest.raises(SettingsRefused, match=step):
         check_pool_changes(settings(workers=workers), [deployed], "quorate")
     (warning,) = check_pool_changes(settings(workers=workers, protect=False), [deployed], "quorate")
@@ -32,5 +32,5 @@ def test_a_change_that_terminates_workers(workers, deployed, step):
 
 
 @pytest.mark.parametrize(("workers", "size"), [([], 0), ([WEB | {"spot": True}], 0), ([WEB], 3)])
-def test_a_change_that_terminates_nothing(workers, size):
+def test_a_pool_change_that_terminates_no_worker_is_accepted(workers, size):
     assert check_pool_changes(settings(workers=workers), [DeployedPool("web", size)], "quorate") == []

@@ -1,4 +1,4 @@
-"""A living stack allows some changes, and each refusal says the way."""
+"""A deployed stack allows only safe changes, and each refusal explains how to proceed."""
 
 from __future__ import annotations
 
@@ -27,39 +27,39 @@ def settings(**keys: Any) -> Settings:
     return parse(as_handed_over({**ACCEPTED, **keys}), project="quorate", stack="prod")
 
 
-def standing(present: Settings, silent: tuple[str, ...] = ()) -> LivingStack:
-    """Returns a stack that stands as these settings say, with a leader that has reported lately."""
+def deployed_stack(current: Settings, silent: tuple[str, ...] = ()) -> LivingStack:
+    """Return a stack that is deployed with these settings, and whose leader has reported recently."""
     held: Mapping[str, ZoneId] = {
-        slot.name: ZoneId(slot.zone) for slot in slots(present.zones, present.spread)
+        slot.name: ZoneId(slot.zone) for slot in slots(current.zones, current.spread)
     }
     return LivingStack(
         cluster="quorate-prod",
         region="us-east-1",
-        vpc_cidr=str(present.vpc_cidr),
-        overlay_cidr=str(present.overlay_cidr),
+        vpc_cidr=str(current.vpc_cidr),
+        overlay_cidr=str(current.overlay_cidr),
         slots=held,
         silent=frozenset(silent),
         whole=not silent,
     )
 
 
-def refused(wanted: Settings, living: LivingStack) -> list[str]:
+def refused(wanted: Settings, stack: LivingStack) -> list[str]:
     with pytest.raises(QuorateError) as refusal:
-        check_changes(wanted, living, "quorate")
+        check_changes(wanted, stack, "quorate")
     return str(refusal.value).splitlines()
 
 
-def test_the_same_zones_in_another_order_move_nobody() -> None:
-    assert check_changes(settings(zones=ZONES[::-1]), standing(settings()), "quorate") == ()
+def test_reordering_the_zones_moves_no_manager() -> None:
+    assert check_changes(settings(zones=ZONES[::-1]), deployed_stack(settings()), "quorate") == ()
 
 
-def test_removing_managers_promises_no_replacement():
-    lines = check_changes(settings(managers=3, acceptExposure=True), standing(settings()), "quorate")
+def test_removing_managers_does_not_mention_a_replacement():
+    lines = check_changes(settings(managers=3, acceptExposure=True), deployed_stack(settings()), "quorate")
     assert len(lines) == 5 and not any("replacement" in line for line in lines)
 
 
-def test_managers_that_move_one_zone_on_are_named_and_nothing_has_to_be_accepted() -> None:
-    lines = check_changes(settings(zones=[*ZONES[:2], "use1-az5"]), standing(settings()), "quorate")
+def test_moving_a_manager_to_another_zone_is_listed_and_needs_no_consent() -> None:
+    lines = check_changes(settings(zones=[*ZONES[:2], "use1-az5"]), deployed_stack(settings()), "quorate")
     assert lines[:2] == (
         "manager-use1-az5-1 will be added",
         "manager-use1-az4-1 will be removed after any replacement has joined",
@@ -75,78 +75,78 @@ def test_managers_that_move_one_zone_on_are_named_and_nothing_has_to_be_accepted
         ({}, {"zones": OTHERS}, "remaining managers are not a quorum"),
     ],
 )
-def test_a_change_that_exposes_the_cluster_is_refused_until_it_is_accepted(
+def test_a_change_that_reduces_fault_tolerance_needs_accept_exposure(
     before: dict[str, Any], after: dict[str, Any], reason: str
 ) -> None:
-    living = standing(settings(**before))
-    first, *way = refused(settings(**after), living)
+    stack = deployed_stack(settings(**before))
+    first, *steps = refused(settings(**after), stack)
     assert first.startswith("quorate:acceptExposure = false: must be true for this change; ")
-    assert reason in first and way
-    assert check_changes(settings(**after, acceptExposure=True), living, "quorate")
+    assert reason in first and steps
+    assert check_changes(settings(**after, acceptExposure=True), stack, "quorate")
 
 
-def test_the_steps_that_a_refusal_prints_need_no_acceptance_and_end_at_the_wanted_slots() -> None:
-    wanted, present = settings(zones=OTHERS), settings()
-    _, _, zones, *layouts, _ = refused(wanted, standing(present))
+def test_the_suggested_intermediate_layouts_are_safe_and_reach_the_target() -> None:
+    wanted, current = settings(zones=OTHERS), settings()
+    _, _, zones, *layouts, _ = refused(wanted, deployed_stack(current))
     given = re.findall(r"use1-az\d", zones)
     steps = [settings(zones=given, layout=json.loads(line.partition(" = ")[2])) for line in layouts]
-    for before, after in pairwise([present, *steps, wanted]):
-        check_changes(after, standing(before), "quorate")
-    assert standing(steps[-1]).slots == standing(wanted).slots
+    for before, after in pairwise([current, *steps, wanted]):
+        check_changes(after, deployed_stack(before), "quorate")
+    assert deployed_stack(steps[-1]).slots == deployed_stack(wanted).slots
 
 
-def test_an_acceptance_has_to_go_once_the_change_is_over() -> None:
+def test_accept_exposure_must_be_removed_once_the_change_is_complete() -> None:
     accepted = settings(acceptExposure=True)
-    (line,) = refused(accepted, standing(accepted))
+    (line,) = refused(accepted, deployed_stack(accepted))
     assert "pulumi config rm quorate:acceptExposure" in line
-    # while not everybody stands at the new plan, the same command goes on
-    assert check_changes(accepted, replace(standing(accepted), whole=False), "quorate") == ()
+    # The same command is accepted until the cluster matches the new plan.
+    assert check_changes(accepted, replace(deployed_stack(accepted), whole=False), "quorate") == ()
 
 
-def test_no_manager_goes_while_those_that_answer_and_stay_are_no_quorum() -> None:
+def test_no_manager_is_removed_unless_the_remaining_ones_form_a_quorum() -> None:
     silent = ("manager-use1-az1-1", "manager-use1-az2-1")
     wanted = settings(zones=["use1-az1", "use1-az2", "use1-az5"], acceptExposure=True)
-    (line,) = refused(wanted, standing(settings(), silent))
+    (line,) = refused(wanted, deployed_stack(settings(), silent))
     assert "manager-use1-az1-1, manager-use1-az2-1 unreachable" in line and "the quorum is 3" in line
 
 
-def test_without_a_late_report_a_manager_goes_only_where_that_is_accepted() -> None:
-    living = replace(standing(settings()), silent=None, whole=False)
+def test_removing_a_manager_without_a_recent_report_needs_accept_exposure() -> None:
+    stack = replace(deployed_stack(settings()), silent=None, whole=False)
     wanted = {"zones": [*ZONES[:2], "use1-az5"]}
-    assert "no recent report" in refused(settings(**wanted), living)[0]
-    assert check_changes(settings(**wanted, acceptExposure=True), living, "quorate")
+    assert "no recent report" in refused(settings(**wanted), stack)[0]
+    assert check_changes(settings(**wanted, acceptExposure=True), stack, "quorate")
 
 
 @pytest.mark.parametrize("key", ["vpcCidr", "overlayCidr"])
-def test_the_networks_of_a_cluster_stay(key: str) -> None:
-    (line,) = refused(settings(**{key: "10.64.0.0/16"}), standing(settings()))
+def test_the_vpc_and_overlay_cidrs_of_a_cluster_cannot_change(key: str) -> None:
+    (line,) = refused(settings(**{key: "10.64.0.0/16"}), deployed_stack(settings()))
     assert line.startswith(f"quorate:{key} = 10.64.0.0/16: must stay 10.")
 
 
-def test_the_name_and_the_region_of_a_cluster_stay() -> None:
-    living = standing(settings())
-    check_names(living, "quorate-prod", "us-east-1", "quorate")
+def test_the_name_and_region_of_a_cluster_cannot_change() -> None:
+    stack = deployed_stack(settings())
+    check_names(stack, "quorate-prod", "us-east-1", "quorate")
     with pytest.raises(QuorateError, match="pulumi config set quorate:cluster quorate-prod"):
-        check_names(living, "quorate-renamed", "us-east-1", "quorate")
+        check_names(stack, "quorate-renamed", "us-east-1", "quorate")
     with pytest.raises(QuorateError, match="aws:region = eu-west-1: must stay us-east-1"):
-        check_names(living, "quorate-prod", "eu-west-1", "quorate")
+        check_names(stack, "quorate-prod", "eu-west-1", "quorate")
 
 
 @pytest.mark.parametrize(("deployed", "wanted"), [(True, True), (True, False), (None, True)])
 def test_protect_guards_the_slot_of_a_manager_that_runs_tasks(deployed, wanted):
-    living = replace(standing(settings()), managers_schedulable=deployed)
+    stack = replace(deployed_stack(settings()), managers_schedulable=deployed)
     keys = {"zones": [*ZONES[:2], "use1-az5"], "managersSchedulable": wanted}
-    (line,) = refused(settings(**keys, protect=True), living)
+    (line,) = refused(settings(**keys, protect=True), stack)
     assert "manager-use1-az4-1 while protect is true" in line and "local volumes" in line
 
-    assert check_changes(settings(**keys, protect=False), living, "quorate")
-    (warning,) = slot_removal_warnings(settings(**keys, protect=False), living)
+    assert check_changes(settings(**keys, protect=False), stack, "quorate")
+    (warning,) = slot_removal_warnings(settings(**keys, protect=False), stack)
     assert "manager-use1-az4-1" in warning
 
 
-def test_the_slot_guard_ignores_added_slots_and_managers_that_never_ran_tasks():
-    living = standing(settings(managers=3))
+def test_the_slot_guard_ignores_new_slots_and_managers_that_never_ran_tasks():
+    stack = deployed_stack(settings(managers=3))
     more = settings(managers=5, managersSchedulable=True, protect=True, acceptExposure=True)
     moved = settings(zones=[*ZONES[:2], "use1-az5"], managersSchedulable=True, protect=True)
-    assert slot_removal_warnings(more, living) == []
-    assert check_changes(moved, replace(standing(settings()), managers_schedulable=False), "quorate")
+    assert slot_removal_warnings(more, stack) == []
+    assert check_changes(moved, replace(deployed_stack(settings()), managers_schedulable=False), "quorate")

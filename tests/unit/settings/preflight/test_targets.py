@@ -20,10 +20,12 @@ THREE = [{"name": f"web-{port}", "port": port} for port in (80, 81, 82)]
         ({}, False),
     ],
 )
-def test_an_internal_listener_that_nodes_can_call_should_not_preserve_addresses(settings, keys, warns):
+def test_an_internal_listener_that_preserves_client_addresses_gets_a_warning(settings, keys, warns):
     found = hairpin_findings(settings(ingress=[WEB | keys]))
 
-    assert [(one.key, one.blocking) for one in found] == [("ingress[0].clientAddress", False)] * warns
+    assert [(finding.key, finding.blocking) for finding in found] == [
+        ("ingress[0].clientAddress", False)
+    ] * warns
 
 
 @pytest.mark.parametrize(
@@ -39,9 +41,9 @@ def test_an_internal_listener_that_nodes_can_call_should_not_preserve_addresses(
         ({"max": 1000}, {"ingress": []}, False),
     ],
 )
-def test_each_listener_counts_its_nodes_against_the_quota_of_its_load_balancer(settings, pool, keys, warns):
+def test_targets_of_all_listeners_count_against_the_load_balancer_quota(settings, pool, keys, warns):
     workers = [{"name": "general", "min": 0, "instanceTypes": ["t3.small"], **pool}]
 
     found = target_quota_findings(settings(**{"ingress": THREE, "workers": workers, **keys}))
 
-    assert [(one.key, one.blocking) for one in found] == [("ingress", False)] * warns
+    assert [(finding.key, finding.blocking) for finding in found] == [("ingress", False)] * warns

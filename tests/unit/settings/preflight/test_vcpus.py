@@ -1,4 +1,4 @@
-"""The vCPUs that preflight counts, beside EC2's own descriptions as moto has recorded them."""
+"""Preflight's vCPU estimates, compared with EC2's instance type descriptions as recorded by moto."""
 
 from __future__ import annotations
 
@@ -10,11 +10,11 @@ from moto.utilities.utils import load_resource
 from quorate.settings.preflight.check_quotas import VCPU_QUOTAS, least_vcpus, quota_demands
 
 
-def test_no_type_is_counted_with_more_vcpus_than_it_has_and_hardly_one_with_fewer() -> None:
+def test_the_vcpu_estimate_is_never_too_high_and_rarely_too_low() -> None:
     described = load_resource("ec2/resources/instance_types.json")
     real = {
-        name: one["VCpuInfo"]["DefaultVCpus"]
-        for name, one in described.items()
+        name: description["VCpuInfo"]["DefaultVCpus"]
+        for name, description in described.items()
         if re.split(r"[^a-z]", name)[0] in VCPU_QUOTAS
     }
 
@@ -26,7 +26,7 @@ def test_no_type_is_counted_with_more_vcpus_than_it_has_and_hardly_one_with_fewe
     assert len(fewer) < 20
 
 
-def test_a_pool_counts_with_its_smallest_type_and_not_at_all_under_two_quotas(settings: Any) -> None:
+def test_a_pool_counts_its_smallest_type_and_is_skipped_if_it_spans_two_quotas(settings: Any) -> None:
     pools = [
         {"name": "sizes", "min": 2, "max": 3, "instanceTypes": ["m5.2xlarge", "c5.xlarge"]},
         {"name": "mixed", "min": 9, "max": 9, "instanceTypes": ["g5.xlarge", "c5.xlarge"]},
@@ -34,4 +34,6 @@ def test_a_pool_counts_with_its_smallest_type_and_not_at_all_under_two_quotas(se
 
     demands = quota_demands(settings(workers=pools, egress="endpoints"))
 
-    assert [(one.quota.code, one.first, one.most) for one in demands] == [("L-1216C47A", 10 + 8, 12 + 12)]
+    assert [(demand.quota.code, demand.first, demand.most) for demand in demands] == [
+        ("L-1216C47A", 10 + 8, 12 + 12)
+    ]

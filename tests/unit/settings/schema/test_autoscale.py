@@ -1,4 +1,4 @@
-"""Each bad value of a pool's keys about autoscaling gets one line."""
+"""Each invalid value of a pool's autoscaling keys gets a one-line error."""
 
 from __future__ import annotations
 
@@ -21,14 +21,14 @@ CASES: list[tuple[dict[str, Any], str, str]] = [
 ]
 
 
-@pytest.mark.parametrize(("keys", "begins", "says"), CASES)
-def test_a_bad_value_is_named_with_its_bound(
-    lines: Any, keys: dict[str, Any], begins: str, says: str
+@pytest.mark.parametrize(("keys", "begins", "message"), CASES)
+def test_an_invalid_autoscale_value_is_reported_with_its_limit(
+    lines: Any, keys: dict[str, Any], begins: str, message: str
 ) -> None:
     (line,) = lines(workers=[{**POOL, **keys}])
-    assert line.startswith(f"quorate:workers[0].{begins}") and says in line
+    assert line.startswith(f"quorate:workers[0].{begins}") and message in line
 
 
-def test_a_type_without_a_list_price_is_accepted_with_the_pools_own(settings: Any) -> None:
+def test_a_type_without_a_list_price_is_accepted_if_the_pool_sets_a_price(settings: Any) -> None:
     (pool,) = settings(workers=[{**POOL, "instanceTypes": ["i4i.large"], "prices": {"i4i.large": 1}}]).workers
     assert pool.autoscale and pool.unneeded_seconds == 600

@@ -25,7 +25,7 @@ def backup(value):
         ('{"interval": "1h30m", "retention": "48h"}', (5400, 2)),
     ],
 )
-def test_it_is_a_boolean_or_an_object(value, expected):
+def test_backup_accepts_a_boolean_or_an_object(value, expected):
     keys = backup(value)
     assert (keys and (keys.interval_seconds, keys.retention_days)) == expected
 
@@ -41,7 +41,7 @@ def test_it_is_a_boolean_or_an_object(value, expected):
         ('{"restoreFrom": "shop-*"}', "backup.restoreFrom"),
     ],
 )
-def test_an_invalid_value_names_its_key(value, key):
+def test_an_invalid_backup_value_names_its_key(value, key):
     with pytest.raises(SettingsRefused) as refusal:
         backup(value)
     assert [problem.key for problem in refusal.value.problems] == [key]

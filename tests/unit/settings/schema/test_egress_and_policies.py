@@ -1,4 +1,4 @@
-"""Each bad value of the keys about egress and about roles gets one line."""
+"""Each invalid value of the egress and IAM keys gets a one-line error."""
 
 from __future__ import annotations
 
@@ -61,16 +61,16 @@ CASES: list[tuple[dict[str, Any], str, str]] = [
 ]
 
 
-@pytest.mark.parametrize(("keys", "start", "words"), CASES, ids=[case[1] for case in CASES])
-def test_a_bad_value_gets_one_line_with_its_bound(
-    lines: Any, keys: dict[str, Any], start: str, words: str
+@pytest.mark.parametrize(("keys", "start", "message"), CASES, ids=[case[1] for case in CASES])
+def test_an_invalid_egress_or_iam_value_is_reported_with_its_limit(
+    lines: Any, keys: dict[str, Any], start: str, message: str
 ) -> None:
     (line,) = lines(**keys)
 
-    assert line.startswith(f"quorate:{start}") and words in line
+    assert line.startswith(f"quorate:{start}") and message in line
 
 
-def test_the_project_declares_endpoints_as_texts_which_is_what_the_cli_checks() -> None:
+def test_pulumi_yaml_declares_the_item_types_of_endpoints_and_egress_rules() -> None:
     declared = yaml.safe_load((Path(__file__).parents[4] / "Pulumi.yaml").read_text())["config"]
 
     assert (declared["endpoints"]["items"], declared["egressRules"]["items"]) == (

@@ -1,4 +1,4 @@
-"""The keys `registry` and `engine` refuse what an engine would not start with, and show no secret."""
+"""The keys `registry` and `engine` refuse values that would stop the engine, and never show a secret."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ BROKEN = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"
 
 
 @pytest.mark.parametrize(
-    ("keys", "start", "words"),
+    ("keys", "start", "message"),
     [
         ({"registry": MIRROR}, f"registry = {MIRROR}", "an object {mirror, ca}"),
         ({"registry": {"mirror": "hub.example.com"}}, "registry.mirror = hub.example.com", "https://host"),
@@ -33,13 +33,15 @@ BROKEN = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"
         ({"engine": {"proxy": PROXY, "noProxy": ["a,b"]}}, "engine.noProxy[0] = a,b", "a list"),
     ],
 )
-def test_a_bad_value_gets_one_line(lines: Any, keys: dict[str, Any], start: str, words: str) -> None:
+def test_an_invalid_registry_or_engine_value_gets_a_one_line_error(
+    lines: Any, keys: dict[str, Any], start: str, message: str
+) -> None:
     (line,) = lines(**keys)
 
-    assert line.startswith(f"quorate:{start}") and words in line
+    assert line.startswith(f"quorate:{start}") and message in line
 
 
-def test_a_secret_is_refused_and_not_shown(lines: Any, tmp_path: Path) -> None:
+def test_a_secret_in_the_engine_settings_is_refused_and_not_shown(lines: Any, tmp_path: Path) -> None:
     certificate, key = self_signed(tmp_path, "192.0.2.1")
     registry = {
         "mirror": "https://me:hunter2@hub.example.com",
@@ -52,9 +54,7 @@ def test_a_secret_is_refused_and_not_shown(lines: Any, tmp_path: Path) -> None:
     assert len(refused) == 4 and all(" = (not shown): " in line for line in refused)
 
 
-def test_an_authority_goes_with_a_mirror_that_shows_a_certificate(
-    settings: Any, lines: Any, tmp_path: Path
-) -> None:
+def test_a_registry_ca_requires_an_https_mirror(settings: Any, lines: Any, tmp_path: Path) -> None:
     authority = self_signed(tmp_path, "192.0.2.1")[0].read_text()
 
     assert settings(registry={"mirror": MIRROR, "ca": authority * 2}).registry.ca == authority * 2

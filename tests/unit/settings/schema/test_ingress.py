@@ -1,4 +1,4 @@
-"""The listeners of `ingress`: what is taken, what is refused, and what a change does to clients."""
+"""The listeners of `ingress`: accepted values, refused values, and how a change affects clients."""
 
 from __future__ import annotations
 
@@ -106,7 +106,7 @@ def test_a_listener_that_collides_with_another_is_refused(lines: Any, second: An
     assert line.startswith(f"quorate:ingress[1].{beginning}")
 
 
-def test_the_port_of_the_engine_may_be_opened_to_some(settings: Any) -> None:
+def test_the_engine_port_may_be_opened_to_specific_networks(settings: Any) -> None:
     assert settings(ingress=[WEB | {"port": 2376, "from": "203.0.113.0/24"}]).ingress
 
 
@@ -116,30 +116,30 @@ def test_a_listener_needs_nodes_that_run_tasks(lines: Any, settings: Any) -> Non
     assert settings(ingress=[WEB], workers=[], managersSchedulable="true").ingress
 
 
-def test_more_sources_than_a_security_group_has_rules_are_refused(lines: Any) -> None:
+def test_more_sources_than_a_security_group_can_hold_are_refused(lines: Any) -> None:
     (line,) = lines(ingress=[WEB | {"from": [f"203.0.113.{n}/32" for n in range(61)]}])
     assert line.startswith("quorate:ingress = 61 sources: must have at most 60")
 
 
-def test_a_delay_that_aws_does_not_take_is_refused(lines: Any) -> None:
+def test_a_deregistration_delay_above_the_aws_limit_is_refused(lines: Any) -> None:
     (line,) = lines(deregistrationDelay=3601)
     assert "must be an integer from 0 to 3600" in line
 
 
-def test_in_a_vpc_that_exists_only_public_listeners_need_public_subnets(lines: Any, settings: Any) -> None:
+def test_in_an_existing_vpc_only_public_listeners_need_public_subnets(lines: Any, settings: Any) -> None:
     given = network(az1="subnet-000000a1", az4="subnet-000000a4")
     (line,) = lines(ingress=[WEB], network=given)
     assert line.startswith("quorate:network.subnets.use1-az2.public = (not set): must be set")
     assert settings(ingress=[WEB | {"from": "vpc"}], network=given).ingress
 
 
-def living(*, protected: bool, zones: tuple[str, ...] = ZONES) -> LivingIngress:
+def deployed(*, protected: bool, zones: tuple[str, ...] = ZONES) -> LivingIngress:
     subnets = {zone: f"subnet-000000a{zone[-1]}" for zone in zones}
     return LivingIngress({Scheme.INTERNET_FACING: LivingBalancer("old.example", subnets, protected)})
 
 
 PUBLIC = {"az1": "subnet-000000a1", "az2": "subnet-000000a2", "az4": "subnet-000000a4"}
-ENDINGS = [
+DNS_NAME_LOSSES = [
     ({"zones": ["use1-az1", "use1-az2", "use1-az6"]}, "zones", "loses its subnet in use1-az4"),
     (
         {"network": network(**PUBLIC | {"az2": "subnet-000000b2"})},
@@ -151,28 +151,28 @@ ENDINGS = [
 ]
 
 
-@pytest.mark.parametrize(("keys", "key", "cause"), ENDINGS)
-def test_the_end_of_a_dns_name_is_said_before_and_refused_while_it_is_protected(
+@pytest.mark.parametrize(("keys", "key", "cause"), DNS_NAME_LOSSES)
+def test_losing_a_load_balancers_dns_name_warns_or_is_refused_if_protected(
     settings: Any, keys: dict[str, Any], key: str, cause: str
 ) -> None:
     changed = settings(**{"ingress": [WEB], "protect": "false", **keys})
 
-    (warning,) = check_ingress_changes(changed, living(protected=False), "quorate")
+    (warning,) = check_ingress_changes(changed, deployed(protected=False), "quorate")
     with pytest.raises(SettingsRefused) as refusal:
-        check_ingress_changes(changed, living(protected=True), "quorate")
+        check_ingress_changes(changed, deployed(protected=True), "quorate")
 
     assert cause in warning and "old.example" in warning
     assert str(refusal.value).startswith(f"quorate:{key} = ") and "protect to false" in str(refusal.value)
 
 
 @pytest.mark.parametrize("keys", [{}, {"network": network(**PUBLIC)}])
-def test_a_zone_more_keeps_the_load_balancer(settings: Any, keys: dict[str, Any]) -> None:
-    before = living(protected=True, zones=ZONES[:2])
+def test_adding_a_zone_keeps_the_load_balancer(settings: Any, keys: dict[str, Any]) -> None:
+    before = deployed(protected=True, zones=ZONES[:2])
     assert check_ingress_changes(settings(ingress=[WEB], **keys), before, "quorate") == ()
 
 
 @pytest.mark.parametrize(
-    ("keys", "words"),
+    ("keys", "message"),
     [
         ({"target": 81}, "gets a new target group"),
         ({"name": "shop"}, "gets a new target group"),
@@ -182,11 +182,15 @@ def test_a_zone_more_keeps_the_load_balancer(settings: Any, keys: dict[str, Any]
         ({"from": "203.0.113.0/24", "health": {"path": "/up"}, "pools": ["general"]}, ""),
     ],
 )
-def test_a_change_of_a_listener_is_said_where_clients_notice_it(settings: Any, keys: Any, words: str) -> None:
-    former = PlannedListener(
+def test_a_listener_change_that_affects_clients_gets_a_warning(
+    settings: Any, keys: Any, message: str
+) -> None:
+    previous = PlannedListener(
         **{"name": "web", "port": 80, "protocol": "tcp", "target": 80, "sources": ("0.0.0.0/0",)},
         **{"target_group": "arn", "balancer": "public", "groups": (), "client_address": "preserve"},
         **{"health_port": 8404, "health_path": "/health", "own_health": False},
     )
-    said = check_ingress_changes(settings(ingress=[WEB | keys]), LivingIngress({}, (former,)), "quorate")
-    assert [words in line for line in said] == ([True] if words else [])
+    warnings = check_ingress_changes(
+        settings(ingress=[WEB | keys]), LivingIngress({}, (previous,)), "quorate"
+    )
+    assert [message in line for line in warnings] == ([True] if message else [])

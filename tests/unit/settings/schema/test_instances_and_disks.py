@@ -1,4 +1,4 @@
-"""Instance types, disks, security groups, the placement group and image keys: what is taken and refused."""
+"""Accepted and refused instance types, disks, security groups, placement groups and image keys."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ def pool(**keys: Any) -> dict[str, Any]:
     return {"workers": [{"name": "a", "min": 0, "max": 1, "instanceTypes": ["t3.small"], **keys}]}
 
 
-# what is set, the start of the line, and words that must be in it
+# The keys, the start of the error, and text that the error must contain.
 CASES: list[tuple[dict[str, Any], str, str]] = [
     ({"disk": "100"}, "disk = 100", "an object {gib,"),
     ({"disk": {"size": 50}}, "disk.size = 50", "keys are gib, type, iops, throughput"),
@@ -64,7 +64,9 @@ def test_a_value_that_aws_would_not_launch_is_refused_in_one_line(
 @pytest.mark.parametrize(
     "name", ["t4g.small", "m7g.large", "c6gn.xlarge", "r8gd.large", "a1.large", "im4gn.large", "g5g.xlarge"]
 )
-def test_a_cluster_has_one_architecture(lines: Any, settings: Any, name: str) -> None:
+def test_all_instance_types_of_a_cluster_must_have_one_architecture(
+    lines: Any, settings: Any, name: str
+) -> None:
     assert settings(managerInstanceTypes=[name], **pool(instanceTypes=[name])).manager_types == (name,)
 
     (line,) = lines(managerInstanceType=name, **pool(instanceTypes=["t3.small"]))
@@ -84,7 +86,7 @@ def test_a_cluster_has_one_architecture(lines: Any, settings: Any, name: str) ->
     ],
     ids=str,
 )
-def test_a_disk_at_the_bounds_of_ebs_is_taken(settings: Any, disk: dict[str, Any]) -> None:
+def test_a_disk_at_the_ebs_limits_is_accepted(settings: Any, disk: dict[str, Any]) -> None:
     assert settings(disk=disk).disk.model_dump(exclude_unset=True) == disk
 
 
@@ -92,7 +94,7 @@ def test_five_managers_of_one_zone_fit_into_the_placement_group(settings: Any) -
     assert settings(**ONE_ZONE).manager_placement_group
 
 
-def test_an_image_key_of_another_account_is_taken_and_one_of_another_region_is_not(settings: Any) -> None:
+def test_an_image_key_may_be_in_another_account_but_not_in_another_region(settings: Any) -> None:
     given = settings(imageKeys=[KEY.replace("1234567", "7654321", 1), KEY.replace("us-east-1", "eu-west-1")])
 
     with pytest.raises(SettingsRefused, match=r"^quorate:imageKeys\[1\] = .*must be a key in us-east-1; .*$"):

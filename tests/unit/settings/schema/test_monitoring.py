@@ -13,7 +13,7 @@ TOPIC = "arn:aws:sns:us-east-1:123456789012:ops"
 
 
 def settings(value, **keys):
-    config = {f"quorate:{key}": one for key, one in {"monitoring": value, **keys}.items()}
+    config = {f"quorate:{key}": setting for key, setting in {"monitoring": value, **keys}.items()}
     return parse(BASE | config, project="shop", stack="prod")
 
 
@@ -28,7 +28,7 @@ def settings(value, **keys):
         ({"topic": TOPIC}, ((), TOPIC)),
     ],
 )
-def test_it_is_a_boolean_addresses_or_a_topic(value, expected):
+def test_monitoring_accepts_a_boolean_email_addresses_or_a_topic(value, expected):
     keys = settings(value).monitoring
     assert (keys and (keys.emails, keys.topic)) == expected
 
@@ -43,13 +43,13 @@ def test_it_is_a_boolean_addresses_or_a_topic(value, expected):
         ({"topic": TOPIC, "emails": ["a@example.com"]}, "monitoring"),
     ],
 )
-def test_invalid_values_name_their_key(value, key):
+def test_an_invalid_monitoring_value_names_its_key(value, key):
     with pytest.raises(SettingsRefused) as refused:
         settings(value)
     assert [problem.key for problem in refused.value.problems] == [key]
 
 
-def test_the_topic_must_be_in_the_region():
+def test_the_alarm_topic_must_be_in_the_stacks_region():
     with pytest.raises(SettingsRefused, match="eu-west-1"):
         check_alarm_topic(settings(TOPIC), Region("eu-west-1", "aws", "123456789012", {}), "quorate")
 

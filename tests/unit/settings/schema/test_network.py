@@ -1,4 +1,4 @@
-"""The keys of a VPC that exists, and of preflight: each bad value is one line."""
+"""Each invalid value of the keys `network` and `preflight` gets a one-line error."""
 
 from __future__ import annotations
 
@@ -53,12 +53,14 @@ REFUSED = {
 
 
 @pytest.mark.parametrize(("keys", "beginning"), REFUSED.values(), ids=REFUSED)
-def test_a_bad_value_is_one_line(lines: Any, keys: dict[str, Any], beginning: str) -> None:
+def test_an_invalid_network_value_gets_a_one_line_error(
+    lines: Any, keys: dict[str, Any], beginning: str
+) -> None:
     (line,) = lines(**keys)
 
     assert line.startswith(f"quorate:{beginning}")
 
 
-def test_the_default_of_vpc_cidr_is_in_nobodys_way_in_a_vpc_that_exists(settings: Any, lines: Any) -> None:
+def test_the_default_vpc_cidr_is_ignored_in_an_existing_vpc(settings: Any, lines: Any) -> None:
     assert lines(overlayCidr="10.16.0.0/12")
     assert settings(**network(), overlayCidr="10.16.0.0/12").network.vpc_id == "vpc-12345678"

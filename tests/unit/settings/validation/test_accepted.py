@@ -1,4 +1,4 @@
-"""An accepted configuration has the right meaning."""
+"""A valid configuration is parsed into the intended settings."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ NEEDED = {"quorate:zones": '["use1-az1","use1-az2","use1-az4"]', "quorate:image"
 REGION = Region("us-east-1", "aws", "123456789012", {f"use1-az{n}": f"us-east-1{n}" for n in range(1, 7)})
 
 
-def test_texts_and_json_become_typed_values(settings: Any) -> None:
+def test_strings_and_json_become_typed_values(settings: Any) -> None:
     typed = settings(managersSchedulable="true", egress="endpoints", tags={"owner": "platform"})
 
     assert typed.managers == 5 and typed.managers_schedulable is True
@@ -30,13 +30,13 @@ def test_texts_and_json_become_typed_values(settings: Any) -> None:
     assert (pool.name, pool.min, pool.max, pool.first_desired, pool.spot) == ("general", 1, 6, 3, False)
 
 
-def test_values_that_are_typed_already_are_taken_too() -> None:
+def test_already_typed_values_are_accepted() -> None:
     config = {"quorate:managers": 3, "quorate:zones": ["use1-az1", "use1-az2", "use1-az4"]}
 
     assert parse({**NEEDED, **config}, project="quorate", stack="lab").managers == 3
 
 
-def test_the_namespace_is_the_projects_own_name() -> None:
+def test_the_configuration_namespace_is_the_project_name() -> None:
     config = {key.replace("quorate:", "mine:"): value for key, value in NEEDED.items()}
 
     assert parse({**config, "quorate:managers": "4"}, project="mine", stack="lab").managers == 3
@@ -47,11 +47,13 @@ def test_the_namespace_is_the_projects_own_name() -> None:
 @pytest.mark.parametrize(
     ("managers", "spread"), [(1, (1, 0, 0)), (3, (1, 1, 1)), (5, (2, 2, 1)), (7, (3, 2, 2))]
 )
-def test_without_a_layout_the_spread_is_the_best_one(settings: Any, managers: int, spread: Any) -> None:
+def test_without_a_layout_managers_are_spread_evenly_over_the_zones(
+    settings: Any, managers: int, spread: Any
+) -> None:
     assert settings(managers=managers, survive="none").spread == spread
 
 
-def test_the_zones_with_the_lowest_ids_get_the_most_managers_in_whatever_order_they_are_listed(
+def test_the_lowest_zone_ids_get_the_most_managers_in_any_listed_order(
     settings: Any,
 ) -> None:
     for zones in itertools.permutations(("use1-az1", "use1-az2", "use1-az4")):
@@ -59,7 +61,7 @@ def test_the_zones_with_the_lowest_ids_get_the_most_managers_in_whatever_order_t
         assert dict(zip(zones, placed.spread, strict=True)) == {"use1-az1": 2, "use1-az2": 2, "use1-az4": 1}
 
 
-def test_a_layout_goes_with_the_zones_as_they_are_listed(settings: Any) -> None:
+def test_an_explicit_layout_follows_the_listed_order_of_the_zones(settings: Any) -> None:
     placed = settings(zones=["use1-az4", "use1-az1", "use1-az2"], layout=[2, 1, 2])
 
     assert placed.spread == (2, 1, 2)
@@ -68,18 +70,18 @@ def test_a_layout_goes_with_the_zones_as_they_are_listed(settings: Any) -> None:
 
 
 @pytest.mark.parametrize("layout", [[2, 2, 2], [1, 2, 2], [1, 1, 1], [2, 2, 3]])
-def test_an_explicit_layout_may_differ_from_the_count_and_be_even_while_it_meets_the_goal(
+def test_an_explicit_layout_may_be_even_and_override_the_manager_count(
     settings: Any, layout: list[int]
 ) -> None:
     assert settings(managers=5, layout=layout).spread == tuple(layout)
 
 
-def test_an_empty_layout_is_none(settings: Any) -> None:
+def test_an_empty_layout_means_the_default_layout(settings: Any) -> None:
     assert settings(layout="[]").spread == (2, 2, 1)
 
 
 @pytest.mark.parametrize("goal", ["none", "node"])
-def test_one_nat_gateway_is_enough_where_no_zone_has_to_be_survived(settings: Any, goal: str) -> None:
+def test_one_nat_gateway_is_accepted_unless_the_goal_is_to_survive_a_zone(settings: Any, goal: str) -> None:
     assert settings(egress="single", survive=goal).egress is Egress.SINGLE
 
 
@@ -87,32 +89,32 @@ def test_one_nat_gateway_is_enough_where_no_zone_has_to_be_survived(settings: An
     "image",
     ["ami-12345678", "ami-0123456789abcdef0", "resolve:ssm:/quorate/image", "resolve:ssm:/quorate/image:3"],
 )
-def test_an_image_is_an_id_or_a_parameter_that_holds_one(settings: Any, image: str) -> None:
+def test_an_image_is_an_ami_id_or_an_ssm_parameter(settings: Any, image: str) -> None:
     assert settings(image=image).image == image
 
 
-def test_workers_boot_from_the_managers_image_unless_they_have_their_own(settings: Any) -> None:
-    one = settings(image="ami-12345678")
-    assert (one.image_for("manager"), one.image_for("worker")) == ("ami-12345678", "ami-12345678")
-    two = settings(image="ami-12345678", workerImage="resolve:ssm:/quorate/images/worker")
-    assert two.image_for("manager") == "ami-12345678"
-    assert two.image_for("worker") == "resolve:ssm:/quorate/images/worker"
+def test_workers_use_the_manager_image_unless_they_have_their_own(settings: Any) -> None:
+    shared = settings(image="ami-12345678")
+    assert (shared.image_for("manager"), shared.image_for("worker")) == ("ami-12345678", "ami-12345678")
+    separate = settings(image="ami-12345678", workerImage="resolve:ssm:/quorate/images/worker")
+    assert separate.image_for("manager") == "ami-12345678"
+    assert separate.image_for("worker") == "resolve:ssm:/quorate/images/worker"
 
 
 @pytest.mark.parametrize(
     "types", [["g4dn.xlarge", "g5.xlarge", "m5.large", "p4d.24xlarge", "u7i-12tb.224xlarge"]]
 )
-def test_a_g_for_graphics_is_no_graviton(settings: Any, types: list[str]) -> None:
+def test_gpu_instance_types_are_not_mistaken_for_graviton(settings: Any, types: list[str]) -> None:
     pools = [{"name": "a", "min": 0, "max": 1, "instanceTypes": types}]
 
     assert settings(workers=pools).workers[0].instance_types == tuple(types)
 
 
-def test_zones_of_the_region_pass(settings: Any) -> None:
+def test_zones_of_the_region_are_accepted(settings: Any) -> None:
     check_zones(settings(), REGION, "quorate")
 
 
-def test_zones_that_the_region_lacks_are_refused_with_those_it_has(settings: Any) -> None:
+def test_zones_outside_the_region_are_refused_with_the_available_zones(settings: Any) -> None:
     elsewhere = Region("eu-central-1", "aws", "1", {"euc1-az1": "eu-central-1c", "euc1-az2": "eu-central-1a"})
 
     with pytest.raises(SettingsRefused) as caught:
@@ -127,7 +129,7 @@ def test_zones_that_the_region_lacks_are_refused_with_those_it_has(settings: Any
 SWITCHES = ("backup", "logs", "monitoring")
 
 
-def test_the_project_file_declares_every_key_with_the_default_that_the_settings_have() -> None:
+def test_pulumi_yaml_declares_every_key_with_the_settings_default() -> None:
     declared = yaml.safe_load((ROOT / "Pulumi.yaml").read_text())["config"]
     defaults = parse(NEEDED, project="quorate", stack="lab").model_dump(mode="json", by_alias=True)
     required = {"zones", "image"}
@@ -140,7 +142,7 @@ def test_the_project_file_declares_every_key_with_the_default_that_the_settings_
     assert all(about["description"] for about in declared.values())
 
 
-def test_the_defaults_that_pulumi_hands_over_mean_the_same_as_keys_left_out() -> None:
+def test_the_defaults_that_pulumi_passes_equal_omitted_keys() -> None:
     declared = yaml.safe_load((ROOT / "Pulumi.yaml").read_text())["config"]
     defaults = {f"quorate:{key}": about["default"] for key, about in declared.items() if "default" in about}
 
@@ -149,7 +151,7 @@ def test_the_defaults_that_pulumi_hands_over_mean_the_same_as_keys_left_out() ->
     )
 
 
-def test_the_declared_types_are_those_of_the_settings() -> None:
+def test_pulumi_yaml_declares_the_same_types_as_the_settings() -> None:
     declared = yaml.safe_load((ROOT / "Pulumi.yaml").read_text())["config"]
     dumped = parse(NEEDED, project="quorate", stack="lab").model_dump(mode="json", by_alias=True)
 
@@ -167,7 +169,7 @@ def test_the_declared_types_are_those_of_the_settings() -> None:
 
 
 @pytest.mark.parametrize("name", ["lab", "aws-example"])
-def test_the_stack_files_that_come_with_quorate_are_accepted(name: str) -> None:
+def test_the_bundled_stack_files_are_accepted(name: str) -> None:
     config = yaml.safe_load((ROOT / f"Pulumi.{name}.yaml").read_text())["config"]
 
     assert parse(config, project="quorate", stack=name).spread == (2, 2, 1)
@@ -184,7 +186,7 @@ ZONE_IDS = st.integers(1, 7).map(lambda number: f"apne1-az{number}")
 
 
 @given(vpc=NETWORKS, zones=st.sets(ZONE_IDS, min_size=2))
-def test_subnets_of_any_zones_lie_in_the_vpc_apart_from_one_another_and_hold_eleven_addresses(
+def test_subnets_are_disjoint_inside_the_vpc_and_hold_eleven_addresses(
     vpc: IPv4Network, zones: set[str]
 ) -> None:
     cut = [subnet(vpc, zone) for zone in zones for subnet in (private_subnet, public_subnet)]
@@ -201,7 +203,7 @@ def test_subnets_of_any_zones_lie_in_the_vpc_apart_from_one_another_and_hold_ele
         st.sampled_from(sorted(Settings.model_json_schema()["properties"])), st.text(max_size=20)
     )
 )
-def test_whatever_text_is_given_the_answer_is_settings_or_lines(raw: dict[str, str]) -> None:
+def test_any_string_value_parses_or_gives_one_line_per_problem(raw: dict[str, str]) -> None:
     config = {**NEEDED, **{f"quorate:{key}": value for key, value in raw.items()}}
 
     try:
@@ -218,7 +220,7 @@ JSON = st.recursive(
 
 
 @given(raw=st.dictionaries(st.sampled_from(sorted(Settings.model_json_schema()["properties"])), JSON))
-def test_whatever_structure_is_given_the_answer_is_settings_or_lines(raw: dict[str, Any]) -> None:
+def test_any_json_value_parses_or_gives_one_line_per_problem(raw: dict[str, Any]) -> None:
     config = {**NEEDED, **{f"quorate:{key}": value for key, value in raw.items()}}
 
     try:

@@ -1,4 +1,4 @@
-"""Every bad value gets one line: the key, the value, the bound, the reason."""
+"""Every invalid value gets a one-line error with the key, the value, the limit and the reason."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ def pool(**changes: Any) -> dict[str, Any]:
     return {"workers": [{key: v for key, v in {**POOL, **changes}.items() if v is not None}]}
 
 
-# what is set, the start of the line, and words of the bound or the reason that must be in it
+# The keys, the start of the error, and text from the limit or the reason that it must contain.
 CASES: dict[str, tuple[dict[str, Any], str, str]] = {
     "an even count": ({"managers": 4}, "managers = 4", "odd: 1, 3, 5 or 7"),
     "no managers": ({"managers": 0}, "managers = 0", "odd: 1, 3, 5 or 7"),
@@ -116,7 +116,7 @@ CASES: dict[str, tuple[dict[str, Any], str, str]] = {
 
 
 @pytest.mark.parametrize(("keys", "start", "because"), CASES.values(), ids=CASES.keys())
-def test_a_bad_value_is_refused_with_key_value_bound_and_reason_on_one_line(
+def test_an_invalid_value_is_refused_with_key_value_limit_and_reason(
     lines: Any, keys: dict[str, Any], start: str, because: str
 ) -> None:
     (line,) = lines(**keys)
@@ -126,7 +126,7 @@ def test_a_bad_value_is_refused_with_key_value_bound_and_reason_on_one_line(
     assert line.count(": ") >= 1 and "; " in line
 
 
-def test_two_pools_of_one_name_are_refused_at_the_second(lines: Any) -> None:
+def test_a_duplicate_pool_name_is_reported_at_the_second_pool(lines: Any) -> None:
     (line,) = lines(workers=[POOL, {**POOL, "name": "b"}, POOL])
 
     assert line.startswith("quorate:workers[2].name = a:") and "workers[0] already uses" in line
@@ -153,7 +153,7 @@ def test_more_than_twenty_pools_are_refused(lines: Any) -> None:
         ("tag", "tags"),
     ],
 )
-def test_an_unknown_key_gets_the_nearest_name(lines: Any, typed: str, meant: str) -> None:
+def test_an_unknown_key_gets_a_spelling_suggestion(lines: Any, typed: str, meant: str) -> None:
     (line,) = lines(**{typed: "1"})
 
     assert line.startswith(f"quorate:{typed} = 1: unknown key (did you mean {meant}?);")
@@ -162,22 +162,20 @@ def test_an_unknown_key_gets_the_nearest_name(lines: Any, typed: str, meant: str
 @pytest.mark.parametrize(
     ("typed", "meant"), [("lable", "labels"), ("instance_types", "instanceTypes"), ("minimum", "min")]
 )
-def test_an_unknown_key_of_a_pool_gets_the_nearest_name_of_a_pools_keys(
-    lines: Any, typed: str, meant: str
-) -> None:
+def test_an_unknown_pool_key_gets_a_suggestion_from_the_pool_keys(lines: Any, typed: str, meant: str) -> None:
     (line,) = lines(workers=[{**POOL, typed: "1"}])
 
     assert line.startswith(f"quorate:workers[0].{typed} = 1: unknown key (did you mean {meant}?);")
 
 
-def test_several_bad_values_get_a_line_each(lines: Any) -> None:
+def test_several_invalid_values_get_one_line_each(lines: Any) -> None:
     given = lines(managers=4, zones=["here"], egress="nat", mangers=3)
 
     keys = [line.split(" = ")[0].removeprefix("quorate:") for line in given]
     assert sorted(keys) == ["egress", "managers", "mangers", "zones[0]"]
 
 
-def test_a_value_of_many_lines_is_shown_on_one_and_cut(lines: Any) -> None:
+def test_a_multiline_value_is_shown_truncated_on_one_line(lines: Any) -> None:
     (line,) = lines(egress="a\nb" * 200)
 
     assert len(line) < 400
@@ -193,13 +191,13 @@ def test_one_nat_gateway_is_refused_with_every_goal_that_survives_a_zone(lines: 
 
 
 @pytest.mark.parametrize("stack", ["dev.eu", "x" * 50, "a b", "ä"])
-def test_a_stack_whose_name_cannot_be_in_aws_names_is_refused(lines: Any, stack: str) -> None:
+def test_a_stack_name_that_is_invalid_in_aws_names_is_refused(lines: Any, stack: str) -> None:
     (line,) = lines(stack=stack)
 
     assert line.startswith("quorate:stack =") and "named after it" in line
 
 
-def test_layouts_that_would_do_are_named_nearest_first_and_within_the_bounds(lines: Any) -> None:
+def test_valid_alternative_layouts_are_suggested_closest_first(lines: Any) -> None:
     (line,) = lines(zones=["use1-az1", "use1-az2"])
 
     offered = line.split("alternatives: ")[1].split(", ")
