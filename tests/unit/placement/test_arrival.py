@@ -1,4 +1,4 @@
-"""New and changed services are placed beside those that stand."""
+"""New and changed services are placed alongside existing ones."""
 
 from __future__ import annotations
 
@@ -16,48 +16,52 @@ def service(name: str, replicas: int | None, memory: int = 0, **more: object) ->
     return Service(name, name, replicas, memory=memory, **more)
 
 
-def swarm(*standing: tuple[Service, str]) -> Occupancy:
-    """Returns three nodes with these services, each with a task for every letter."""
-    tasks = (Task(one.id, node) for one, nodes in standing for node in nodes)
-    return Occupancy(NODES, tuple(one for one, _ in standing), tuple(tasks))
+def swarm(*existing: tuple[Service, str]) -> Occupancy:
+    """Return three nodes with these services. Each letter is the node of one task."""
+    tasks = (Task(spec.id, node) for spec, nodes in existing for node in nodes)
+    return Occupancy(NODES, tuple(spec for spec, _ in existing), tuple(tasks))
 
 
 def nodes_of(after: Occupancy, name: str) -> str:
     return "".join(sorted(task.node for task in after.tasks if task.service == name))
 
 
-def test_a_new_service_gets_the_room_that_others_leave() -> None:
+def test_a_new_service_gets_only_the_capacity_that_other_services_leave() -> None:
     after, (outcome,) = with_services(swarm((service("db", 2, 60), "ab")), [service("web", 3, 50)])
     assert (nodes_of(after, "db"), nodes_of(after, "web"), outcome.fits) == ("ab", "cc", False)
     assert [nodes for _, nodes in outcome.reasons] == [3]
 
 
-def test_a_service_does_not_compete_with_its_former_self_nor_with_one_that_is_removed() -> None:
+def test_updated_and_removed_services_release_their_old_reservations() -> None:
     now = swarm((service("web", 2, 60), "ab"), (service("old", 1, 60), "c"))
     assert with_services(now, [service("web", 3, 90)])[1][0].placed == 2
     assert with_services(now, [service("web", 3, 90)], {"old"})[1][0].placed == 3
 
 
-def test_tasks_stay_where_they_are_when_only_the_count_changes() -> None:
+def test_tasks_stay_on_their_nodes_when_only_the_replica_count_changes() -> None:
     now = swarm((service("web", 4), "aaab"))
     assert nodes_of(with_services(now, [service("web", 5)])[0], "web") == "aaabc"
     assert nodes_of(with_services(now, [service("web", 2)])[0], "web") == "ab"
 
 
-def test_a_global_service_wants_each_node_that_suits_it_and_one_at_least() -> None:
+def test_a_global_service_needs_every_eligible_node_and_at_least_one() -> None:
     now = swarm((service("db", 1, 60), "a"))
     arriving = [
         service("full", None, 50),
         service("none", None, constraints=("node.labels.disk==tape",)),
         service("one", None, constraints=("node.labels.disk==ssd",)),
     ]
-    assert [(one.placed, one.wanted) for one in with_services(now, arriving)[1]] == [(2, 3), (0, 1), (1, 1)]
+    assert [(outcome.placed, outcome.wanted) for outcome in with_services(now, arriving)[1]] == [
+        (2, 3),
+        (0, 1),
+        (1, 1),
+    ]
 
 
 @given(st.lists(st.tuples(st.none() | st.integers(0, 6), st.integers(0, 120)), max_size=5))
-def test_no_node_is_overfull_and_a_task_waits_only_where_none_has_room(asked: list) -> None:
-    arriving = [service(f"s{number}", *one) for number, one in enumerate(asked)]
-    memory = {one.id: one.memory for one in arriving}
+def test_no_node_is_overcommitted_and_a_task_is_pending_only_without_capacity(demands: list) -> None:
+    arriving = [service(f"s{number}", *demand) for number, demand in enumerate(demands)]
+    memory = {spec.id: spec.memory for spec in arriving}
     after, outcomes = with_services(swarm(), arriving)
     used: Counter[str] = Counter()
     for task in after.tasks:

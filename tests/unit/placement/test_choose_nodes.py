@@ -1,4 +1,4 @@
-"""Which nodes of a pool may end; room is counted here by plain sums over nodes that are all alike."""
+"""Which nodes of a pool can be removed. Capacity is verified by simple sums over identical nodes."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ def node(number: int, zone: str, *, active: bool = True) -> NodeInfo:
 
 
 def swarm(zones: str, tasks: list[int], **settings: object) -> Occupancy:
-    """Returns a swarm with a node for each letter, which is its zone, and so many tasks of one service."""
+    """Return a swarm with one node per zone letter, and these task counts of one service."""
     nodes = tuple(node(number, zone) for number, zone in enumerate(zones))
     service = Service("s", "web", sum(tasks), memory=1, **settings)  # type: ignore[arg-type]
     return Occupancy(
@@ -31,41 +31,43 @@ def swarm(zones: str, tasks: list[int], **settings: object) -> Occupancy:
 
 def choose(now: Occupancy, count: int, *, keep_zones: bool = False, protected: frozenset[str] = frozenset()):
     here = Counter(task.node for task in now.tasks)
-    ids = {one.id for one in now.nodes}
-    return choose_nodes(now, ids, {one: here[one] for one in ids - protected}, count, keep_zones=keep_zones)
+    ids = {info.id for info in now.nodes}
+    return choose_nodes(
+        now, ids, {node_id: here[node_id] for node_id in ids - protected}, count, keep_zones=keep_zones
+    )
 
 
-def test_nodes_of_the_fullest_zone_go_first_and_there_the_one_with_least_to_move() -> None:
+def test_scale_in_picks_the_emptiest_node_of_the_zone_with_most_nodes() -> None:
     assert choose(swarm("aaabb", [2, 1, 2, 0, 0]), 1).nodes == ("n1",)
 
 
-def test_zones_are_counted_again_after_each_node() -> None:
+def test_zones_are_recounted_after_each_chosen_node() -> None:
     now = swarm("aaabbb", [1, 1, 1, 1, 1, 1])
-    zones = Counter(one.zone for one in now.nodes if one.id not in choose(now, 4).nodes)
+    zones = Counter(info.zone for info in now.nodes if info.id not in choose(now, 4).nodes)
     assert zones == {"a": 1, "b": 1}
 
 
-def test_a_node_that_takes_no_tasks_goes_before_any_other() -> None:
+def test_a_node_that_accepts_no_tasks_is_removed_first() -> None:
     now = swarm("aab", [1, 1, 0])
     drained = Occupancy((*now.nodes[:2], node(2, "b", active=False)), now.services, now.tasks)
     assert choose(drained, 1).nodes == ("n2",)
 
 
-def test_a_node_whose_tasks_fit_nowhere_else_stays() -> None:
+def test_a_node_whose_tasks_fit_nowhere_else_is_kept() -> None:
     bound = swarm("aab", [1, 0, 0], constraints=("node.id == n0",))
     assert set(choose(bound, 2).nodes) == {"n1", "n2"}
     chosen = choose(bound, 3)
     assert (set(chosen.nodes), chosen.shortage) == ({"n1", "n2"}, Shortage(("web",)))
 
 
-def test_a_protected_node_stays() -> None:
+def test_a_protected_node_is_never_chosen_for_removal() -> None:
     assert choose(swarm("aab", [0, 1, 1]), 1, protected=frozenset({"n0"})).nodes == ("n1",)
 
 
-def test_a_zone_that_may_be_lost_now_may_be_lost_afterwards_unless_that_is_accepted() -> None:
-    # given six nodes with room for 24 tasks, eight of them used: one zone's loss leaves room for 16
+def test_scale_in_preserves_capacity_for_a_zone_outage_unless_overridden() -> None:
+    # given six nodes with capacity for 24 tasks, running 8: losing a zone leaves capacity for 16
     now = swarm("aabbcc", [2, 1, 2, 1, 1, 1])
-    # three nodes have room for 12, and without their zone's one for 8; two have room for 4 without a zone
+    # after losing a zone, three nodes still have capacity for 8 tasks, but two nodes only for 4
     assert len(choose(now, 3, keep_zones=True).nodes) == 3
     refused = choose(now, 4, keep_zones=True)
     assert len(refused.nodes) == 3
@@ -75,7 +77,7 @@ def test_a_zone_that_may_be_lost_now_may_be_lost_afterwards_unless_that_is_accep
     assert len(choose(now, 4).nodes) == 4
 
 
-def test_a_service_that_waits_already_does_not_open_the_zones_to_the_others() -> None:
+def test_an_already_pending_service_does_not_disable_the_zone_outage_check() -> None:
     now = swarm("aabbcc", [2, 1, 2, 1, 1, 1])
     waiting = Service("w", "huge", 1, memory=SLOTS + 1)
     refused = choose(replace(now, services=(*now.services, waiting)), 4, keep_zones=True)
@@ -88,28 +90,28 @@ def test_a_service_that_waits_already_does_not_open_the_zones_to_the_others() ->
     st.integers(1, 5),
     st.booleans(),
 )
-def test_as_many_go_as_there_is_room_for_and_no_more(
+def test_scale_in_removes_as_many_nodes_as_capacity_allows(
     nodes: list[tuple[str, int]], count: int, keep_zones: bool
 ) -> None:
     now = swarm("".join(zone for zone, _ in nodes), [here for _, here in nodes])
-    zone_of = {one.id: one.zone for one in now.nodes}
+    zone_of = {info.id: info.zone for info in now.nodes}
 
-    def fits(gone: set[str]) -> bool:
-        return (len(zone_of) - len(gone)) * SLOTS >= len(now.tasks)
+    def fits(removed: set[str]) -> bool:
+        return (len(zone_of) - len(removed)) * SLOTS >= len(now.tasks)
 
     def without(zone: str) -> set[str]:
-        return {one for one, where in zone_of.items() if where == zone}
+        return {node_id for node_id, where in zone_of.items() if where == zone}
 
     covered = [zone for zone in set(zone_of.values()) if fits(without(zone))] if keep_zones else []
 
-    def allowed(gone: set[str]) -> bool:
-        return fits(gone) and all(fits(gone | without(zone)) for zone in covered)
+    def allowed(removed: set[str]) -> bool:
+        return fits(removed) and all(fits(removed | without(zone)) for zone in covered)
 
     chosen = choose(now, count, keep_zones=keep_zones)
     assert allowed(set(chosen.nodes))
     if len(chosen.nodes) < min(count, len(nodes)):
-        # then none of the others could have gone as well
-        assert not any(allowed({*chosen.nodes, one}) for one in zone_of.keys() - chosen.nodes)
+        # then no other node could have been removed as well
+        assert not any(allowed({*chosen.nodes, node_id}) for node_id in zone_of.keys() - chosen.nodes)
         assert chosen.shortage is not None
     else:
         assert chosen.shortage is None

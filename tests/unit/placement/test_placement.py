@@ -28,59 +28,59 @@ def spread_out(service, count):
     return [Task(service, NODES[i % 3].id) for i in range(count)]
 
 
-def test_tasks_of_the_lost_zone_find_room_on_the_rest():
+def test_tasks_of_a_lost_zone_are_placed_on_the_remaining_nodes():
     web = Service("s", "web", 6, cpus=CPU // 4)
-    (fate,) = without_zone(NODES, [web], spread_out("s", 6), "a")
-    assert fate.fits
-    assert fate.placed == 6
+    (outcome,) = without_zone(NODES, [web], spread_out("s", 6), "a")
+    assert outcome.fits
+    assert outcome.placed == 6
 
 
-def test_reservations_that_do_not_fit_leave_tasks_waiting_with_the_reason():
+def test_tasks_whose_reservations_do_not_fit_stay_pending_with_the_reason():
     big = Service("s", "big", 3, memory=GIB + GIB // 2)
-    (fate,) = without_zone(NODES, [big], spread_out("s", 3), "a")
-    assert (fate.wanted, fate.placed) == (3, 2)
-    assert fate.reasons == (("less than 1536 MiB unreserved", 2),)
+    (outcome,) = without_zone(NODES, [big], spread_out("s", 3), "a")
+    assert (outcome.wanted, outcome.placed) == (3, 2)
+    assert outcome.reasons == (("less than 1536 MiB unreserved", 2),)
 
 
-def test_a_constraint_to_the_lost_zone_leaves_tasks_waiting():
+def test_a_constraint_to_the_lost_zone_leaves_tasks_pending():
     pinned = Service("s", "pinned", 1, constraints=("node.labels.quorate.zone == a",))
-    (fate,) = without_zone(NODES, [pinned], [Task("s", "a1")], "a")
-    assert not fate.fits
-    assert fate.reasons == (("constraint node.labels.quorate.zone == a", 2),)
+    (outcome,) = without_zone(NODES, [pinned], [Task("s", "a1")], "a")
+    assert not outcome.fits
+    assert outcome.reasons == (("constraint node.labels.quorate.zone == a", 2),)
 
 
-def test_a_host_port_is_taken_once_per_node():
+def test_a_host_port_can_be_used_once_per_node():
     edge = Service("s", "edge", 3, host_ports=frozenset({("tcp", 443)}))
-    (fate,) = without_zone(NODES, [edge], spread_out("s", 3), "a")
-    assert fate.placed == 2
-    assert fate.reasons == (("host port 443/tcp is in use", 2),)
+    (outcome,) = without_zone(NODES, [edge], spread_out("s", 3), "a")
+    assert outcome.placed == 2
+    assert outcome.reasons == (("host port 443/tcp is in use", 2),)
 
 
-def test_replicas_per_node_are_bounded():
+def test_max_replicas_per_node_is_respected():
     bounded = Service("s", "bounded", 3, max_per_node=1)
-    (fate,) = without_zone(NODES, [bounded], spread_out("s", 3), "a")
-    assert fate.reasons == (("already 1 of at most 1 per node", 2),)
+    (outcome,) = without_zone(NODES, [bounded], spread_out("s", 3), "a")
+    assert outcome.reasons == (("already 1 of at most 1 per node", 2),)
 
 
-def test_drained_and_down_nodes_take_nothing():
+def test_drained_and_down_nodes_accept_no_tasks():
     nodes = [node("a1", "a"), node("b1", "b", active=False), node("c1", "c", ready=False)]
-    (fate,) = without_zone(nodes, [Service("s", "web", 1)], [Task("s", "a1")], "a")
-    assert fate.reasons == (("not active", 2),)
+    (outcome,) = without_zone(nodes, [Service("s", "web", 1)], [Task("s", "a1")], "a")
+    assert outcome.reasons == (("not active", 2),)
 
 
-def test_a_global_service_asks_for_nothing_on_nodes_that_are_gone():
-    (fate,) = without_zone(NODES, [Service("s", "agent", None)], spread_out("s", 3), "a")
-    assert fate.fits
-    assert fate.wanted == 2
+def test_a_global_service_needs_no_tasks_on_lost_nodes():
+    (outcome,) = without_zone(NODES, [Service("s", "agent", None)], spread_out("s", 3), "a")
+    assert outcome.fits
+    assert outcome.wanted == 2
 
 
-def test_tasks_elsewhere_stay_and_the_emptiest_node_takes_the_next():
-    one, other = Service("1", "one", 2), Service("2", "two", 2)
+def test_surviving_tasks_stay_and_the_emptiest_node_takes_the_next():
+    first, second = Service("1", "one", 2), Service("2", "two", 2)
     tasks = [Task("1", "a1"), Task("1", "b1"), Task("2", "b1"), Task("2", "a1")]
-    assert all(fate.fits for fate in without_zone(NODES, [one, other], tasks, "a"))
+    assert all(outcome.fits for outcome in without_zone(NODES, [first, second], tasks, "a"))
 
 
-def test_two_services_share_what_is_left():
+def test_two_services_share_the_remaining_capacity():
     services = [Service("1", "one", 2, cpus=CPU), Service("2", "two", 4, cpus=CPU)]
     tasks = [
         Task("1", "a1"),
@@ -90,9 +90,9 @@ def test_two_services_share_what_is_left():
         Task("2", "c1"),
         Task("2", "c1"),
     ]
-    one, two = without_zone(NODES, services, tasks, "a")
-    # b1 and c1 were full with what they kept
-    assert (one.placed, two.placed) == (1, 3)
+    first, second = without_zone(NODES, services, tasks, "a")
+    # b1 and c1 are already full with their own tasks
+    assert (first.placed, second.placed) == (1, 3)
 
 
 @pytest.mark.parametrize(
@@ -113,12 +113,12 @@ def test_two_services_share_what_is_left():
         ("nonsense", False),
     ],
 )
-def test_constraints_are_read_as_swarm_reads_them(constraint, met):
+def test_constraints_are_evaluated_as_swarm_evaluates_them(constraint, met):
     here = node("a1", "a", address="10.0.0.5", engine_labels={"gpu": "yes"})
     assert satisfies(here, constraint) is met
 
 
-def test_a_platform_must_match_one_of_the_services():
+def test_a_node_must_match_one_of_the_services_platforms():
     arm = Service("s", "arm", 1, platforms=(("linux", "arm64"),))
     both = Service("s", "both", 1, platforms=(("linux", "arm64"), ("linux", "amd64")))
     assert refusal(NodeLoad(NODES[0]), arm) == "platform linux/x86_64"
@@ -135,13 +135,13 @@ def test_a_platform_must_match_one_of_the_services():
         ({"a1": 1}, 0),
     ],
 )
-def test_a_level_moves_as_few_tasks_as_make_the_nodes_even(tasks, moves):
+def test_a_rebalance_moves_the_fewest_tasks_that_even_out_the_nodes(tasks, moves):
     listed = tuple(Task("s", name) for name, count in tasks.items() for _ in range(count))
     web = Service("s", "web", len(listed))
     assert Leveller(Occupancy(tuple(NODES), (web,), listed)).moves("s") == moves
 
 
-def test_a_level_evens_out_zones_before_nodes():
+def test_a_rebalance_evens_out_zones_before_nodes():
     """Given three nodes in one zone with a task each, and one in another zone without any."""
     nodes = (node("a1", "a"), node("a2", "a"), node("a3", "a"), node("b1", "b"))
     web = Service("s", "web", 3, spread=("node.labels.quorate.zone",))

@@ -1,4 +1,4 @@
-"""The number of nodes against a scheduler that may put any task on any node with room, in any order."""
+"""The node count is checked against a scheduler that may put any task on any node that fits, in any order."""
 
 from __future__ import annotations
 
@@ -52,18 +52,18 @@ def can_get_stuck(services, count):
 
 @settings(max_examples=3 * settings().max_examples)
 @given(st.lists(SERVICES, min_size=2, max_size=3))
-def test_on_so_many_nodes_no_task_is_ever_left_without_room(services):
-    assert not can_get_stuck(services, max(nodes_needed(one, services, NODE) for one in services))
+def test_the_computed_node_count_fits_all_tasks_in_any_placement_order(services):
+    assert not can_get_stuck(services, max(nodes_needed(service, services, NODE) for service in services))
 
 
 @given(SERVICES, st.integers(1, 9))
-def test_for_one_service_no_node_is_too_many(service, replicas):
+def test_the_computed_node_count_is_minimal_for_a_single_service(service, replicas):
     services = [replace(service, replicas=replicas)]
     count = nodes_needed(services[0], services, NODE)
     assert (can_get_stuck(services, count - 1), can_get_stuck(services, count)) == (True, False)
 
 
-def test_a_global_service_takes_its_room_on_every_node():
+def test_a_global_service_reserves_capacity_on_every_node():
     web = Service("web", "web", 4, memory=4)
     beside = [Service("logs", "logs", None, memory=memory) for memory in (0, 1, 5)]
     assert [nodes_needed(web, [web, logs], NODE) for logs in beside] == [2, 4, None]

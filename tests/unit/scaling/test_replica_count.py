@@ -1,4 +1,4 @@
-"""The count of replicas follows the formula, the tolerance and both windows, under any labels."""
+"""The replica count follows the formula, the tolerance and both stabilization windows, for any labels."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ def at(percent: float, count: int) -> list[TaskLoad]:
 
 
 class Counter:
-    """Decides again and again for one service, on a clock that begins on a midnight in UTC."""
+    """Makes repeated decisions for one service, on a clock that starts at midnight UTC."""
 
     def __init__(self, labels: dict[str, str], replicas: int) -> None:
         self.rule, self.replicas, self.history, self.reason = read_rule(labels), replicas, ScaleHistory(), ""
@@ -56,11 +56,13 @@ class Counter:
         pytest.param(4, [YOUNG] * 4, 4, id="only young tasks"),
     ],
 )
-def test_the_load_recommends(replicas: int, tasks: list[TaskLoad], wanted: int) -> None:
+def test_the_recommended_replica_count_follows_the_load(
+    replicas: int, tasks: list[TaskLoad], wanted: int
+) -> None:
     assert recommend(read_rule(CPU), replicas, tasks).replicas == wanted
 
 
-def test_the_largest_of_all_signals_counts_and_one_without_samples_forbids_fewer() -> None:
+def test_the_largest_signal_wins_and_a_signal_without_samples_blocks_scale_in() -> None:
     rule = read_rule({**CPU, "memory": "80%", "metric": METRIC})
     found = recommend(rule, 4, [TaskLoad({"cpu": 0.1, "memory": 0.4, "metric": 75})] * 4)
     assert found.replicas == 6
@@ -70,13 +72,13 @@ def test_the_largest_of_all_signals_counts_and_one_without_samples_forbids_fewer
     assert recommend(rule, 4, at(100, 4)).replicas == 8
 
 
-def test_up_goes_at_once_and_at_most_to_the_double_in_fifteen_seconds() -> None:
+def test_scale_out_is_immediate_but_at_most_doubles_every_fifteen_seconds() -> None:
     web = Counter(CPU, 2)
     assert [web.decide(now, at(1000, 2)) for now in (0, 1, 14, 15, 29, 30)] == [4, 4, 4, 8, 8, 16]
     assert web.reason.endswith("needs 40; the count can at most double every 15 s")
 
 
-def test_down_goes_by_the_highest_recommendation_of_the_window() -> None:
+def test_scale_in_uses_the_highest_recommendation_of_the_window() -> None:
     web = Counter(CPU, 10)
     load = {0: 50, 100: 30, 200: 10}
     counts = {
@@ -86,19 +88,19 @@ def test_down_goes_by_the_highest_recommendation_of_the_window() -> None:
     assert [counts[now] for now in (280, 300, 380, 400, 480, 500)] == [10, 6, 6, 2, 2, 1]
 
 
-def test_one_cooldown_does_not_hold_both_directions_nomad_autoscaler_272() -> None:
+def test_a_recent_scale_in_does_not_delay_a_scale_out() -> None:
     web = Counter({**CPU, "down-window": "30s"}, 8)
     assert [web.decide(now, at(10, 8)) for now in (0, 15, 30)] == [8, 8, 2]
     assert web.decide(31, at(100, 2)) == 4
 
 
-def test_time_without_samples_does_not_count_as_a_window() -> None:
+def test_time_without_samples_does_not_count_toward_the_scale_in_window() -> None:
     web = Counter(CPU, 8)
     assert {web.decide(now, [SILENT] * 8) for now in range(0, 900, 15)} == {8}
     assert web.decide(900, at(1, 8)) == 8
 
 
-def test_a_schedule_takes_an_idle_service_to_zero_and_brings_it_back_but_leaves_one_that_serves() -> None:
+def test_a_schedule_scales_only_an_idle_service_to_zero_and_back() -> None:
     labels = {**CPU, "min": "2", "schedule": "0 0 * * * UTC min=0; 0 7 * * * UTC min=5"}
     idle, serving = Counter(labels, 2), Counter(labels, 2)
     for now in range(0, HOUR, 15):
@@ -109,7 +111,7 @@ def test_a_schedule_takes_an_idle_service_to_zero_and_brings_it_back_but_leaves_
     assert idle.reason.endswith("min is 5 (schedule entry '0 7 * * * UTC min=5')")
 
 
-def test_without_a_signal_a_schedule_sets_the_count_and_bounds_alone_only_hold_it() -> None:
+def test_without_a_signal_a_schedule_sets_the_count_and_limits_only_clamp_it() -> None:
     web = Counter({"max": "9", "schedule": "0 7 * * * UTC min=5 for=1h"}, 3)
     assert [web.decide(hour * HOUR, []) for hour in (6, 7, 8)] == [1, 5, 1]
     assert [Counter({"min": "2", "max": "9"}, count).decide(0, []) for count in (0, 4, 12)] == [2, 4, 9]
@@ -135,37 +137,37 @@ SIGNALS = st.fixed_dictionaries(
     scheduled=st.none() | st.tuples(st.integers(0, 9), st.integers(0, 60)),
     window=st.integers(30, 400),
     begins=st.integers(0, 80),
-    looks=st.lists(st.tuples(st.integers(0, 60), TASKS), min_size=1, max_size=25),
+    polls=st.lists(st.tuples(st.integers(0, 60), TASKS), min_size=1, max_size=25),
 )
-def test_under_any_labels_and_samples_the_count_keeps_its_bounds_and_both_windows(
+def test_the_count_respects_its_limits_and_windows_for_any_labels_and_samples(
     *,
     signals: dict[str, str],
     usual: tuple[int, int],
     scheduled: tuple[int, int] | None,
     window: int,
     begins: int,
-    looks: list[tuple[int, list[TaskLoad]]],
+    polls: list[tuple[int, list[TaskLoad]]],
 ) -> None:
     labels = {**signals, "min": str(usual[0]), "max": str(sum(usual)), "down-window": f"{window}s"}
     if scheduled:
         labels["schedule"] = f"*/4 * * * * UTC min={scheduled[0]} max={sum(scheduled)} for=2m"
     web, now = Counter(labels, begins), 0
     seen: list[tuple[int, int, int]] = []  # time, count before, recommendation
-    for pause, kinds in looks:
+    for pause, kinds in polls:
         now, before = now + pause, web.replicas
         tasks = (kinds * before)[:before]
-        least, more = scheduled if scheduled and now % 240 < 120 else usual
+        minimum, more = scheduled if scheduled and now % 240 < 120 else usual
         count = web.decide(now, tasks)
-        assert least <= count <= least + more
+        assert minimum <= count <= minimum + more
         assert len(web.reason.splitlines()) == 1
         if not signals:
             continue
         seen.append((now, before, recommend(web.rule, before, tasks).replicas))
-        if count > max(before, least):
+        if count > max(before, minimum):
             assert count <= 2 * min(then for when, then, _ in seen if now - when < 15)
             assert count <= seen[-1][2]
-        if count < min(before, least + more):
+        if count < min(before, minimum + more):
             assert now - seen[0][0] >= window
             assert count >= max(wanted for when, _, wanted in seen if now - when < window)
         if not any(task.samples for task in tasks):
-            assert count == min(max(before, least), least + more)
+            assert count == min(max(before, minimum), minimum + more)

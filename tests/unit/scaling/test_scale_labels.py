@@ -1,4 +1,4 @@
-"""Scale labels become a rule or one line that says what is wrong; a schedule goes by local time."""
+"""Scale labels parse into a rule or a one-line error. Schedules use local time."""
 
 from __future__ import annotations
 
@@ -16,13 +16,13 @@ BERLIN = ZoneInfo("Europe/Berlin")
 
 
 def bounds(schedule: str, local: str, **labels: str) -> tuple[int, int]:
-    """Returns min and max at a time in Berlin, for a service whose labels say 2 to 20."""
+    """Return min and max at a time in Berlin, for a service whose labels allow 2 to 20 replicas."""
     rule = read_rule({"min": "2", "max": "20", "schedule": schedule, **labels})
     found = rule.bounds_at(datetime.fromisoformat(local).replace(tzinfo=BERLIN).timestamp())
     return found.minimum, found.maximum
 
 
-def test_every_label_is_read_and_those_of_others_are_not() -> None:
+def test_every_scale_label_is_parsed_and_other_labels_are_ignored() -> None:
     written = {
         "quorate.scale.min": "2",
         "quorate.scale.max": "20",
@@ -39,7 +39,7 @@ def test_every_label_is_read_and_those_of_others_are_not() -> None:
     assert rule.metric == MetricSignal(9100, "/metrics", "requests_total", "rate", 50)
 
 
-def test_a_service_has_one_replica_at_least_and_a_window_of_five_minutes_unless_it_says_otherwise() -> None:
+def test_the_defaults_are_one_replica_and_a_five_minute_scale_in_window() -> None:
     rule = read_rule({"max": "3"})
     assert (rule.minimum, rule.down_window, rule.targets) == (1, 300, {})
 
@@ -76,24 +76,28 @@ def test_a_service_has_one_replica_at_least_and_a_window_of_five_minutes_unless_
         ("schedule", "0 7 * * * UTC min=0; 0 9 * * * UTC max=0", "min to 1 or more"),
     ],
 )
-def test_a_wrong_label_is_named_with_its_value_and_its_bound(key: str, value: str, bound: str) -> None:
+def test_an_invalid_scale_label_is_reported_with_its_value_and_limit(
+    key: str, value: str, bound: str
+) -> None:
     with pytest.raises(WrongLabel) as wrong:
         read_rule({"min": "2", "max": "20", "cpu": "70%", key: value})
     assert f"label quorate.scale.{key} is {value!r}: " in str(wrong.value)
     assert bound in str(wrong.value)
 
 
-def test_no_service_is_scaled_without_an_upper_bound() -> None:
+def test_autoscaling_requires_the_max_label() -> None:
     with pytest.raises(WrongLabel, match=r"quorate\.scale\.max is missing"):
         read_rule({"cpu": "70%"})
 
 
-WORDS = st.sampled_from([*"0179*/-,;%=: \n\0²٣", "UTC", "min=", "for=", "sun", "http://:", " rate ", "1h"])
+FRAGMENTS = st.sampled_from(
+    [*"0179*/-,;%=: \n\0²٣", "UTC", "min=", "for=", "sun", "http://:", " rate ", "1h"]
+)
 
 
 @settings(max_examples=4 * settings().max_examples)
-@given(st.sampled_from(KEYS) | st.text(), st.text() | st.lists(WORDS).map("".join))
-def test_any_text_in_any_label_is_a_rule_or_one_line(key: str, value: str) -> None:
+@given(st.sampled_from(KEYS) | st.text(), st.text() | st.lists(FRAGMENTS).map("".join))
+def test_any_label_value_parses_or_gives_a_one_line_error(key: str, value: str) -> None:
     try:
         read_rule({"max": "9", key: value}).bounds_at(2e9)
     except WrongLabel as wrong:
@@ -118,12 +122,12 @@ def test_any_text_in_any_label_is_a_rule_or_one_line(key: str, value: str) -> No
         ("0 7 * * sat-sun Europe/Berlin min=3", "2027-03-07 08:00", (3, 20)),
         ("0 7 15 * 1 Europe/Berlin min=3", "2027-03-01 08:00", (3, 20)),
         ("0 0 29 feb * UTC min=3; 0 0 1 3 * UTC min=4", "2028-02-29 08:00", (3, 20)),
-        # The night in which the clocks go from two to three.
+        # The night when daylight saving time skips from 02:00 to 03:00.
         ("30 2 * * * Europe/Berlin min=9", "2027-03-28 03:29", (2, 20)),
         ("30 2 * * * Europe/Berlin min=9", "2027-03-28 03:30", (9, 20)),
     ],
 )
-def test_a_schedule_sets_the_bounds_at_its_times(
+def test_a_schedule_sets_the_replica_limits_at_its_times(
     schedule: str, local: str, expected: tuple[int, int]
 ) -> None:
     assert bounds(schedule, local) == expected
@@ -135,7 +139,7 @@ def test_a_schedule_sets_the_bounds_at_its_times(
     st.sets(st.integers(0, 6), min_size=1),
     st.integers(0, 365 * 24 * 60),
 )
-def test_the_last_time_of_an_entry_is_the_one_found_by_walking_back_minute_by_minute(
+def test_the_last_cron_match_agrees_with_a_minute_by_minute_search(
     minutes: set[int], step: int, weekdays: set[int], passed: int
 ) -> None:
     text = f"{','.join(map(str, minutes))} */{step} * * {','.join(map(str, weekdays))} Asia/Kolkata min=2"

@@ -21,7 +21,7 @@ from quorate.scaling.schedule import read_schedule
         ("0 7 * * FRI-SUN", "2027-03-10T12:00+01:00", "2027-03-07T07:00+01:00"),
     ],
 )
-def test_last_matching_time(cron, now, last):
+def test_the_last_cron_match_handles_daylight_saving_and_day_fields(cron, now, last):
     (entry,) = read_schedule(f"{cron} Europe/Berlin min=2")
     assert (
         entry.times.last(datetime.fromisoformat(now).timestamp()) == datetime.fromisoformat(last).timestamp()
@@ -29,6 +29,6 @@ def test_last_matching_time(cron, now, last):
 
 
 @pytest.mark.parametrize("cron", ["0 7 L * *", "0 7 LW * *", "0 7 * * 5L", "0 7 * * 1#2"])
-def test_syntax_that_older_agents_reject_is_rejected(cron):
+def test_cron_syntax_that_older_agents_reject_is_rejected(cron):
     with pytest.raises(ValueError, match=r"invalid (week)?day"):
         read_schedule(f"{cron} UTC min=2")

@@ -1,4 +1,4 @@
-"""A history suggests bigger containers where more replicas are no cure, and nowhere else."""
+"""A usage history suggests larger containers only if more replicas would not help."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ EIGHT = 1_800_000_000  # 08:00 UTC
 
 
 def history(*steps: tuple[float, float], resource: str = "cpu", **same: Any) -> list[UsagePeriod]:
-    """Returns a period for each step of so many replicas, with so much load each."""
+    """Return one period for each step of (replicas, load per replica)."""
     return [
         UsagePeriod(
             EIGHT + 300 * number,
@@ -29,7 +29,7 @@ def history(*steps: tuple[float, float], resource: str = "cpu", **same: Any) -> 
     ]
 
 
-def test_throttled_tasks_get_half_as_much_again_and_reserve_what_they_used() -> None:
+def test_throttled_tasks_get_a_50_percent_higher_limit_and_a_larger_reservation() -> None:
     periods = history((2, 0.5), (2, 0.5), cpu_limit=0.5, throttled=0.8)
 
     advice = advise_size("cpu", periods, ResourceSize(0.25, 0.5), None, 2)
@@ -41,13 +41,13 @@ def test_throttled_tasks_get_half_as_much_again_and_reserve_what_they_used() -> 
 
 
 @pytest.mark.parametrize(("replicas", "share"), [(10, 0.2), (0.1, 0.9)], ids=["bursts", "a start"])
-def test_a_little_throttling_is_no_reason(replicas: float, share: float) -> None:
+def test_brief_cpu_throttling_produces_no_advice(replicas: float, share: float) -> None:
     periods = history((replicas, 0.3), cpu_limit=0.5, throttled=share)
 
     assert advise_size("cpu", periods, ResourceSize(0, 0.5), None, 2) is None
 
 
-def test_a_kill_for_memory_raises_the_limit_though_no_sample_came_near_it() -> None:
+def test_an_oom_kill_raises_the_limit_even_if_no_sample_came_near_it() -> None:
     periods = history((1, 20 * MIB), resource="memory", memory_limit=64 * MIB, oom_kills=1)
 
     advice = advise_size("memory", periods, ResourceSize(0, 64 * MIB), None, 2048 * MIB)
@@ -55,7 +55,7 @@ def test_a_kill_for_memory_raises_the_limit_though_no_sample_came_near_it() -> N
     assert advice and advice.suggested == ResourceSize(32 * MIB, 96 * MIB)
 
 
-def test_a_limit_that_was_tried_and_did_not_do_is_not_suggested_again() -> None:
+def test_a_memory_limit_that_already_caused_oom_kills_is_not_suggested_again() -> None:
     periods = [UsagePeriod(EIGHT, "web", memory_limit=limit * MIB, oom_kills=3) for limit in (64, 96)]
 
     advice = advise_size("memory", periods, ResourceSize(0, 64 * MIB), None, 2048 * MIB)
@@ -63,7 +63,7 @@ def test_a_limit_that_was_tried_and_did_not_do_is_not_suggested_again() -> None:
     assert advice and advice.suggested.limit == 144 * MIB
 
 
-def test_a_task_without_a_limit_that_its_node_ended_gets_a_reservation_and_no_limit() -> None:
+def test_an_oom_killed_task_without_a_limit_gets_only_a_reservation() -> None:
     periods = history((1, 800 * MIB), resource="memory", oom_kills=2)
 
     advice = advise_size("memory", periods, ResourceSize(), None, 2048 * MIB)
@@ -72,7 +72,7 @@ def test_a_task_without_a_limit_that_its_node_ended_gets_a_reservation_and_no_li
     assert "the node ran out of memory" in advice.reasons[0]
 
 
-def test_no_task_is_to_be_larger_than_a_node_and_that_is_said() -> None:
+def test_a_suggested_size_is_capped_at_the_largest_node_with_a_note() -> None:
     periods = history((1, 1.8), cpu_limit=1.8, throttled=1)
 
     advice = advise_size("cpu", periods, ResourceSize(0, 1.8), None, 2)
@@ -81,7 +81,7 @@ def test_no_task_is_to_be_larger_than_a_node_and_that_is_said() -> None:
     assert advice.reasons[-1] == "it needs more than the largest node's 2 cores"
 
 
-def test_replicas_that_did_not_lower_the_load_suggest_a_limit_under_which_it_is_on_target() -> None:
+def test_a_higher_limit_is_suggested_if_more_replicas_did_not_lower_the_load() -> None:
     steps = [(replicas, 420 * MIB) for replicas in (2, 2, 4, 8, 8)]
     periods = history(*steps, resource="memory", memory_limit=512 * MIB)
 
@@ -103,14 +103,16 @@ def test_replicas_that_did_not_lower_the_load_suggest_a_limit_under_which_it_is_
         pytest.param([(4, 0.9)] * 5, id="none were added"),
     ],
 )
-def test_there_is_no_advice_where_replicas_help_or_were_not_tried(steps: list[tuple[float, float]]) -> None:
+def test_there_is_no_size_advice_if_replicas_helped_or_were_not_added(
+    steps: list[tuple[float, float]],
+) -> None:
     assert advise_size("cpu", history(*steps), ResourceSize(1, 0), 0.7, 8) is None
 
 
-def test_two_nodes_add_their_tasks_and_the_busier_one_gives_the_percentile() -> None:
-    (one,), (other,) = history((1, 0.2), oom_kills=1), history((3, 0.6), oom_kills=2)
+def test_merging_periods_sums_the_tasks_and_takes_the_higher_percentile() -> None:
+    (first,), (second,) = history((1, 0.2), oom_kills=1), history((3, 0.6), oom_kills=2)
 
-    both = add_periods(one, other)
+    both = add_periods(first, second)
 
     assert (both.task_seconds, both.cpu_p95, both.oom_kills) == (1200, 0.6, 3)
     assert both.cpu_mean == pytest.approx(0.5)
@@ -124,19 +126,19 @@ CORES = st.integers(0, 40).map(lambda steps: steps / 20)
     st.tuples(CORES, CORES),
     st.none() | st.sampled_from([0.3, 0.7, 1.5]),
 )
-def test_sizes_only_grow_and_advice_that_was_taken_is_not_given_again(
+def test_sizes_only_grow_and_applied_advice_is_not_repeated(
     steps: list[tuple[int, float, float]], sizes: tuple[float, float], target: float | None
 ) -> None:
-    present = ResourceSize(min(sizes) if sizes[1] else sizes[0], sizes[1])
-    loads = [(replicas, min(load, present.limit or load)) for replicas, load, _ in steps]
+    current = ResourceSize(min(sizes) if sizes[1] else sizes[0], sizes[1])
+    loads = [(replicas, min(load, current.limit or load)) for replicas, load, _ in steps]
     periods = [
-        replace(one, throttled=step[2] * bool(present.limit))
-        for one, step in zip(history(*loads, cpu_limit=present.limit), steps, strict=True)
+        replace(period, throttled=step[2] * bool(current.limit))
+        for period, step in zip(history(*loads, cpu_limit=current.limit), steps, strict=True)
     ]
 
-    if advice := advise_size("cpu", periods, present, target, 64):
+    if advice := advise_size("cpu", periods, current, target, 64):
         new = advice.suggested
-        assert new.reservation >= present.reservation and new.limit >= present.limit
-        assert bool(new.limit) == bool(present.limit) and new.reservation <= (new.limit or 64)
+        assert new.reservation >= current.reservation and new.limit >= current.limit
+        assert bool(new.limit) == bool(current.limit) and new.reservation <= (new.limit or 64)
         again = advise_size("cpu", periods, new, target, 64)
         assert again is None or again.suggested == new

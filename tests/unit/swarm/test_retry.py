@@ -1,4 +1,4 @@
-"""Waiting, with a clock that the test turns."""
+"""Backoff and deadlines, on a fake clock."""
 
 from __future__ import annotations
 
@@ -21,19 +21,19 @@ class Clock:
         self.now += seconds
 
 
-@given(first=st.floats(0.05, 1), most=st.floats(1, 10), factor=st.floats(1, 3), share=st.floats(0, 1))
-def test_pauses_grow_to_their_bound_and_stay_between_half_and_whole(
-    first: float, most: float, factor: float, share: float
+@given(first=st.floats(0.05, 1), limit=st.floats(1, 10), factor=st.floats(1, 3), share=st.floats(0, 1))
+def test_backoff_pauses_grow_to_their_limit_with_up_to_half_jitter(
+    first: float, limit: float, factor: float, share: float
 ) -> None:
-    backoff = Backoff(first, most, factor, draw=lambda low, high: low + share * (high - low))
+    backoff = Backoff(first, limit, factor, draw=lambda low, high: low + share * (high - low))
     bound = first
     for pause in islice(backoff.pauses(), 30):
         assert bound / 2 <= pause <= bound + 1e-9
-        bound = min(most, bound * factor)
+        bound = min(limit, bound * factor)
 
 
 @given(seconds=st.floats(0, 30))
-def test_rounds_begin_at_once_and_end_with_the_deadline(seconds: float) -> None:
+def test_retry_rounds_start_immediately_and_stop_at_the_deadline(seconds: float) -> None:
     clock = Clock()
     backoff = Backoff(0.5, 4.0, sleep=clock.sleep)
     rounds = list(backoff.rounds(Deadline(seconds, clock)))
@@ -42,6 +42,6 @@ def test_rounds_begin_at_once_and_end_with_the_deadline(seconds: float) -> None:
     assert len(rounds) >= 2 or seconds == 0
 
 
-def test_without_a_deadline_rounds_do_not_end() -> None:
+def test_retry_rounds_never_end_without_a_deadline() -> None:
     clock = Clock()
     assert list(islice(Backoff(sleep=clock.sleep).rounds(), 100)) == list(range(100))

@@ -30,7 +30,7 @@ def reason_of(function, *arguments):
     return failure.value.reason
 
 
-def test_certificates_then_snapshots_then_the_used_part_of_the_wal_are_copied(tmp_path):
+def test_an_archive_holds_certificates_snapshots_and_the_used_wal_in_order(tmp_path):
     _, archive = sample_backup(tmp_path)
     with tarfile.open(archive) as tar:
         assert tar.getnames() == [*CERTIFICATES, SNAPSHOT, SEGMENT]
@@ -82,7 +82,7 @@ def test_other_paths_and_links_are_not_extracted(tmp_path, name, kind):
     assert [path.name for path in tmp_path.rglob("*") if not path.is_dir()] == ["archive"]
 
 
-def test_the_last_entry_is_found_before_a_new_segment_has_any(tmp_path):
+def test_the_last_wal_entry_is_found_when_the_newest_segment_is_empty(tmp_path):
     swarm = sample_state(tmp_path)
     (swarm / NEXT_SEGMENT).write_bytes(bytes(64))
     assert last_entry(swarm / WAL) == (2, 6)

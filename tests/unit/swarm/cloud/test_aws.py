@@ -1,4 +1,4 @@
-"""The AWS gateway against moto in process: what it reads, and how AWS's refusals become ours."""
+"""The AWS gateway against moto: what it reads, and how it translates AWS errors."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ def creating(owner: str, nonce: str) -> Claim:
 READY = Claim("READY", cluster_id="c1", addresses=("10.0.0.1:2377",))
 
 
-def test_a_claim_is_created_once_replaced_by_its_nonce_and_final_when_ready(aws: Aws) -> None:
+def test_a_claim_is_created_once_replaced_by_nonce_and_final_when_ready(aws: Aws) -> None:
     table = CoordinationTable(aws, TABLE)
     assert table.read_claim() is None
     assert table.create_claim(creating("i-1", "one"))
@@ -58,7 +58,7 @@ def test_a_claim_is_created_once_replaced_by_its_nonce_and_final_when_ready(aws:
     assert table.read_claim() == READY
 
 
-def test_addresses_are_published_over_the_own_claim_or_a_lost_one_only(aws: Aws) -> None:
+def test_addresses_are_published_only_over_the_swarms_own_or_a_missing_claim(aws: Aws) -> None:
     table = CoordinationTable(aws, TABLE)
     assert table.publish_addresses(READY)
     assert table.publish_addresses(Claim("READY", cluster_id="c1", addresses=("10.0.0.2:2377",)))
@@ -68,7 +68,7 @@ def test_addresses_are_published_over_the_own_claim_or_a_lost_one_only(aws: Aws)
     assert not table.publish_addresses(READY)
 
 
-def test_an_epoch_has_one_holder_and_whoever_lost_it_finds_out(aws: Aws) -> None:
+def test_an_epoch_has_one_holder_and_the_previous_holder_detects_the_loss(aws: Aws) -> None:
     table = CoordinationTable(aws, TABLE)
     assert table.take_epoch("n1") == 1
     assert table.hold_epoch("n1", 1)
@@ -78,7 +78,7 @@ def test_an_epoch_has_one_holder_and_whoever_lost_it_finds_out(aws: Aws) -> None
     assert table.hold_epoch("n2", 2)
 
 
-def test_one_call_reads_plan_claim_and_dissolve_as_they_are_now(aws: Aws) -> None:
+def test_one_call_reads_the_current_plan_claim_and_dissolve_items(aws: Aws) -> None:
     table = CoordinationTable(aws, TABLE)
     items = table.read_items()
     assert (items.plan(), items.claim(), items.dissolve()) == (None, None, None)
@@ -92,20 +92,20 @@ def test_one_call_reads_plan_claim_and_dissolve_as_they_are_now(aws: Aws) -> Non
     assert (items.claim(), items.dissolve()) == (creating("i-1", "one"), "c1")
 
 
-def test_items_that_dynamodb_left_unread_make_the_whole_answer_unknown(aws: Aws) -> None:
+def test_unprocessed_dynamodb_keys_make_the_whole_read_unknown(aws: Aws) -> None:
     client = aws._client("dynamodb")
     read = client.batch_get_item
 
-    def in_part(**asked: Any) -> Any:
+    def in_part(**arguments: Any) -> Any:
         left = {TABLE: {"Keys": [{"id": {"S": "claim"}}]}}
-        return read(**asked) | {"UnprocessedKeys": left}
+        return read(**arguments) | {"UnprocessedKeys": left}
 
     client.batch_get_item = in_part
     with pytest.raises(Unknown, match="incomplete response"):
         CoordinationTable(aws, TABLE).read_items()
 
 
-def test_a_request_to_dissolve_that_names_no_swarm_is_unknown_and_the_other_items_are_read(aws: Aws) -> None:
+def test_an_invalid_dissolve_item_is_unknown_and_other_items_are_still_read(aws: Aws) -> None:
     boto3.client("dynamodb", "us-east-1").put_item(
         TableName=TABLE, Item={"id": {"S": "dissolve"}, "cluster": {"S": "c1"}}
     )
@@ -115,7 +115,7 @@ def test_a_request_to_dissolve_that_names_no_swarm_is_unknown_and_the_other_item
     assert items.plan() is items.claim() is None
 
 
-def test_the_token_is_kept_under_the_named_key(aws: Aws) -> None:
+def test_the_token_is_stored_encrypted_with_the_given_key(aws: Aws) -> None:
     key = boto3.client("kms", "us-east-1").create_key()["KeyMetadata"]["Arn"]
     with pytest.raises(Absent):
         aws.get_parameter("/unit/worker-token")
@@ -126,10 +126,11 @@ def test_the_token_is_kept_under_the_named_key(aws: Aws) -> None:
     assert (listed["Type"], listed["KeyId"]) == ("SecureString", key)
 
 
-def test_instances_are_read_by_id_and_only_believed_with_the_asker_among_them(aws: Aws) -> None:
+def test_an_instance_list_is_trusted_only_if_it_includes_the_caller(aws: Aws) -> None:
     ec2 = boto3.client("ec2", "us-east-1")
     ids = [
-        one["InstanceId"] for one in ec2.run_instances(ImageId="ami-1", MinCount=3, MaxCount=3)["Instances"]
+        instance["InstanceId"]
+        for instance in ec2.run_instances(ImageId="ami-1", MinCount=3, MaxCount=3)["Instances"]
     ]
     ec2.terminate_instances(InstanceIds=[ids[2]])
     found = aws.instances(ids[0], [ids[1], ids[2], "i-0123456789abcdef0"])
@@ -158,19 +159,19 @@ def test_instances_are_read_by_id_and_only_believed_with_the_asker_among_them(aw
         ("instance-terminated-by-experiment", True),
     ],
 )
-def test_the_status_of_its_request_says_that_a_spot_instance_ends(aws: Aws, code: str, ends: bool) -> None:
+def test_a_spot_interruption_is_detected_from_the_request_status(aws: Aws, code: str, ends: bool) -> None:
     """https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/spot-request-status.html"""
-    asked = []
+    batches = []
 
-    def answer(Filters: list[Any], **_: Any) -> dict[str, Any]:
-        asked.append(Filters[0]["Values"])
+    def describe(Filters: list[Any], **_: Any) -> dict[str, Any]:
+        batches.append(Filters[0]["Values"])
         request = {"InstanceId": Filters[0]["Values"][0], "Status": {"Code": code}}
         return {"SpotInstanceRequests": [request]}
 
-    aws._client("ec2").describe_spot_instance_requests = answer
+    aws._client("ec2").describe_spot_instance_requests = describe
     ids = [f"i-{number:03}" for number in range(250)]
     assert aws.interrupted(ids) == ({"i-000", "i-200"} if ends else set())
-    assert [len(one) for one in asked] == [200, 50]
+    assert [len(batch) for batch in batches] == [200, 50]
 
 
 @pytest.mark.parametrize(
@@ -185,7 +186,9 @@ def test_the_status_of_its_request_says_that_a_spot_instance_ends(aws: Aws, code
         ("InternalFailure", Unknown),
     ],
 )
-def test_refusals_of_aws_become_ours(aws: Aws, code: str, expected: type[Exception]) -> None:
+def test_aws_error_codes_are_translated_to_quorate_errors(
+    aws: Aws, code: str, expected: type[Exception]
+) -> None:
     def refuse(**_: Any) -> None:
         raise ClientError({"Error": {"Code": code, "Message": "said so"}}, "GetItem")
 
@@ -195,7 +198,7 @@ def test_refusals_of_aws_become_ours(aws: Aws, code: str, expected: type[Excepti
     assert type(refusal.value) is expected and "\n" not in str(refusal.value)
 
 
-def test_no_answer_is_unknown(aws: Aws) -> None:
+def test_a_connection_failure_to_aws_is_unknown(aws: Aws) -> None:
     def fail(**_: Any) -> None:
         raise EndpointConnectionError(endpoint_url="http://127.0.0.1:9")
 
@@ -219,14 +222,14 @@ EMPTY: dict[str, Callable[[Aws], object]] = {
 
 
 @pytest.mark.parametrize("call", EMPTY)
-def test_a_successful_answer_with_nothing_in_it_is_unknown_for_a_write_too(aws: Aws, call: str) -> None:
+def test_an_empty_success_response_is_unknown_for_reads_and_writes(aws: Aws, call: str) -> None:
     service, operation = call.split(".")
     setattr(aws._client(service), operation, lambda **_: {"ResponseMetadata": {"HTTPStatusCode": 200}})
     with pytest.raises(Unknown, match="incomplete response"):
         EMPTY[call](aws)
 
 
-def test_a_hook_that_is_not_waiting_is_no_error(aws: Aws) -> None:
+def test_completing_a_hook_that_is_not_pending_is_not_an_error(aws: Aws) -> None:
     def refuse(**_: Any) -> None:
         message = "No active Lifecycle Action found with instance ID i-1"
         raise ClientError({"Error": {"Code": "ValidationError", "Message": message}}, "Complete")
@@ -235,7 +238,7 @@ def test_a_hook_that_is_not_waiting_is_no_error(aws: Aws) -> None:
     assert aws.complete("quorate-launch", "group", "i-1", "CONTINUE") is False
 
 
-def test_a_group_and_an_instance_are_read_as_aws_writes_them() -> None:
+def test_groups_and_instances_are_parsed_from_the_aws_response_format() -> None:
     group = read_group(
         {
             "AutoScalingGroupName": "g",
@@ -263,7 +266,7 @@ def test_a_group_and_an_instance_are_read_as_aws_writes_them() -> None:
     assert read_instance(ending).address is None and not read_instance(ending).terminated
 
 
-def test_a_group_says_whether_it_retains_instances_and_why_it_launches_none() -> None:
+def test_a_group_exposes_its_retention_policy_and_launch_suspension_reason() -> None:
     raw = {"AutoScalingGroupName": "g", "DesiredCapacity": 1, "MaxSize": 1}
     plain = read_group(raw)
     assert (plain.retains, plain.launches_nothing) == (False, None)
@@ -276,7 +279,7 @@ def test_a_group_says_whether_it_retains_instances_and_why_it_launches_none() ->
     assert (group.retains, group.launches_nothing) == (True, "failed for more than 24 hours")
 
 
-def test_a_retained_instance_neither_stays_nor_ends() -> None:
+def test_a_retained_instance_is_neither_staying_nor_terminating() -> None:
     instance = {
         "InstanceId": "i-1",
         "LifecycleState": "Terminating:Retained",
@@ -291,7 +294,7 @@ def test_a_retained_instance_neither_stays_nor_ends() -> None:
 
 
 @pytest.mark.parametrize("document", ["", "[]", "{}", json.dumps({"schema": 9}), '{"schema": 1}'])
-def test_a_plan_that_cannot_be_read_says_so_in_one_line(document: str) -> None:
+def test_an_unreadable_plan_is_a_one_line_error(document: str) -> None:
     with pytest.raises(Failed) as refusal:
         read_plan(document)
     assert str(refusal.value).startswith("plan: ") and "\n" not in str(refusal.value)

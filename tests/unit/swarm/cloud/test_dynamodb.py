@@ -1,4 +1,4 @@
-"""An item of the table that was edited into another form is unknown, with its name and the reason."""
+"""A malformed table item is an unknown result that names the item and the cause."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ READ = {"document", "state", "cluster_id", "addresses", "owner", "nonce", "expir
 
 
 class Table(Aws):
-    """A table that has the one item that a test gives it."""
+    """A table that returns the one item that the test provides."""
 
     def __init__(self, item: dict[str, Any]) -> None:
         self._item = item
@@ -48,14 +48,14 @@ def read(name: str, item: dict[str, Any]) -> object:
 
 
 @pytest.mark.parametrize("name", ITEMS)
-def test_an_item_as_it_is_written_can_be_read(name: str) -> None:
+def test_a_well_formed_item_can_be_read(name: str) -> None:
     for item in ITEMS[name]:
         assert read(name, item) is not None
 
 
 @pytest.mark.parametrize("wrong", [{}, {"BOOL": True}, {"M": {}}, None], ids=str)
 @pytest.mark.parametrize("name", ITEMS)
-def test_an_attribute_that_is_missing_or_of_another_type_is_named(name: str, wrong: Any) -> None:
+def test_a_missing_or_wrongly_typed_attribute_is_named_in_the_error(name: str, wrong: Any) -> None:
     for item in ITEMS[name]:
         for attribute in READ & item.keys():
             edited = {key: value for key, value in item.items() if key != attribute}
@@ -66,7 +66,7 @@ def test_an_attribute_that_is_missing_or_of_another_type_is_named(name: str, wro
 
 
 @pytest.mark.parametrize(
-    ("name", "item", "words"),
+    ("name", "item", "message"),
     [
         (
             "claim",
@@ -79,12 +79,14 @@ def test_an_attribute_that_is_missing_or_of_another_type_is_named(name: str, wro
         ("plan", {"document": {"S": "{"}}, "Run pulumi up again"),
     ],
 )
-def test_a_value_that_nobody_can_act_on_is_said(name: str, item: dict[str, Any], words: str) -> None:
-    with pytest.raises(Unknown, match=rf"^{name}: [^\n]*{words}"):
+def test_an_invalid_attribute_value_is_named_in_the_error(
+    name: str, item: dict[str, Any], message: str
+) -> None:
+    with pytest.raises(Unknown, match=rf"^{name}: [^\n]*{message}"):
         read(name, item)
 
 
-def test_a_plan_for_a_newer_agent_is_unknown_and_says_what_to_do() -> None:
+def test_a_plan_for_a_newer_agent_is_unknown_and_advises_an_upgrade() -> None:
     document = json.dumps(json.loads(PLAN) | {"requires": 99})
     with pytest.raises(Unknown, match=r"plan: requires reader version 99.*newer"):
         read("plan", {"document": {"S": document}})

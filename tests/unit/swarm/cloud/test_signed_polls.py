@@ -108,7 +108,7 @@ def test_other_arguments_and_old_signatures_need_a_new_request(server):
 
 
 @pytest.mark.parametrize("failure", [None, {"__type": "ExpiredTokenException"}])
-def test_a_failed_poll_goes_to_botocore_and_never_returns_an_old_value(server, failure):
+def test_a_failed_poll_falls_back_to_botocore_and_never_returns_a_stale_value(server, failure):
     server.responses = [item(""), item(""), failure, {"__type": "AccessDeniedException"}, item("Yg==")]
     server.poll()
     server.poll()

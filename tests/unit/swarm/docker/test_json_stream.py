@@ -1,4 +1,4 @@
-"""The streaming decoder agrees with `json.loads` and never passes off part of a list as the whole."""
+"""The streaming decoder agrees with `json.loads`, and never returns a truncated list as complete."""
 
 import json
 
@@ -11,7 +11,7 @@ TASKS = [{"ID": "a", "Env": ['x="},{"', "é😀"]}, {}, {"Spec": {"Mounts": [{},
 
 @pytest.mark.parametrize("indent", [None, 1])
 @pytest.mark.parametrize("objects", [[], TASKS])
-def test_the_result_does_not_depend_on_chunk_boundaries(objects, indent):
+def test_decoding_does_not_depend_on_chunk_boundaries(objects, indent):
     body = json.dumps(objects, indent=indent, ensure_ascii=False).encode() + b"\n"
     for size in range(1, len(body) + 1):
         assert list(iter_objects(body[at : at + size] for at in range(0, len(body), size))) == objects

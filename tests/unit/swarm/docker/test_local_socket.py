@@ -1,4 +1,4 @@
-"""Who listens at an address, asked of real sockets on loopback."""
+"""Probing which addresses accept connections, with real loopback sockets."""
 
 from __future__ import annotations
 
@@ -7,13 +7,13 @@ import socket
 from quorate.swarm.docker.local_socket import listening, powered
 
 
-def test_only_addresses_that_accept_a_connection_are_left_in_their_order() -> None:
+def test_listening_returns_the_addresses_that_accept_connections_in_order() -> None:
     with socket.create_server(("127.0.0.1", 0)) as first, socket.create_server(("127.0.0.1", 0)) as second:
         with socket.create_server(("127.0.0.1", 0)) as closed:
-            gone = f"127.0.0.1:{closed.getsockname()[1]}"
-        there = [f"127.0.0.1:{one.getsockname()[1]}" for one in (first, second)]
-        asked = [gone, there[1], "127.0.0.1:none", there[0]]
-        assert listening(asked, 5.0) == (there[1], there[0])
-        assert listening([gone], 5.0) == ()
+            refusing = f"127.0.0.1:{closed.getsockname()[1]}"
+        accepting = [f"127.0.0.1:{server.getsockname()[1]}" for server in (first, second)]
+        addresses = [refusing, accepting[1], "127.0.0.1:none", accepting[0]]
+        assert listening(addresses, 5.0) == (accepting[1], accepting[0])
+        assert listening([refusing], 5.0) == ()
         assert listening([], 5.0) == ()
-        assert powered([gone, there[0]], 5.0) == (gone, there[0])
+        assert powered([refusing, accepting[0]], 5.0) == (refusing, accepting[0])

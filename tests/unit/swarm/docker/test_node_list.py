@@ -1,4 +1,4 @@
-"""A node list as an engine gives it: an engine that is listed twice has one vote."""
+"""Parsing an engine's node list: an engine that is listed twice has one vote."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from quorate_lab.status import Status
 
 
 def member(node: str, second: int, address: str, state: str = "ready", **manager: Any) -> dict[str, Any]:
-    """Returns one entry as engines 20.10 list it, with the keys that are read."""
+    """Return one entry in Docker 20.10's format, with only the keys that are read."""
     zone = {"quorate.zone": f"z{address[-1]}"}
     return {
         "ID": node,
@@ -31,15 +31,15 @@ LISTED = [
 ]
 
 
-def test_the_former_entry_of_an_engine_that_joined_again_is_not_reachable() -> None:
+def test_the_old_entry_of_a_rejoined_engine_is_not_reachable() -> None:
     nodes = read_nodes(LISTED)
     assert [node.id for node in nodes] == [raw["ID"] for raw in LISTED]
     assert [node.id for node in nodes if not node.reachable] == ["old"]
     assert all(node.reachable for node in read_nodes([raw for raw in LISTED if raw["ID"] != "old"]))
 
 
-def test_tolerance_counts_such_an_engine_once() -> None:
-    """Five members are listed, and four of them can vote: one more may fail, and not two."""
+def test_fault_tolerance_counts_a_rejoined_engine_once() -> None:
+    """Five members are listed and four can vote, so one more may fail, but not two."""
     nodes = read_nodes(LISTED)
     members = [Member(node.id, node.labels["quorate.zone"], node.reachable) for node in nodes]
     found = live_tolerance(members).tolerates

@@ -20,9 +20,9 @@ OK = b"HTTP/1.1 200 OK\r\n"
 
 @contextmanager
 def endless(piece: bytes, pause: Callable[[], None] = lambda: None) -> Iterator[PageAddress]:
-    """Yields the address of a server whose answer never ends."""
+    """Yield the address of a server whose response never ends."""
 
-    def answer() -> None:
+    def respond() -> None:
         with suppress(OSError), listener.accept()[0] as client:
             client.sendall(OK + b"\r\n")
             while True:
@@ -30,22 +30,22 @@ def endless(piece: bytes, pause: Callable[[], None] = lambda: None) -> Iterator[
                 pause()
 
     with socket.create_server(("127.0.0.1", 0)) as listener:
-        threading.Thread(target=answer, daemon=True).start()
+        threading.Thread(target=respond, daemon=True).start()
         yield PageAddress(*listener.getsockname(), "/")
 
 
-def test_a_server_that_drips_its_answer_is_given_up() -> None:
+def test_fetching_from_a_slow_server_times_out() -> None:
     with endless(b"x", lambda: time.sleep(0.01)) as address:
         assert fetch_pages([address], 0.2, 10**6)[0].trouble == "timed out after 0.2 s"
 
 
-def test_an_answer_without_an_end_is_not_read_to_it() -> None:
+def test_an_endless_response_is_cut_off_at_the_size_limit() -> None:
     with endless(b"x" * 10_000) as address:
         assert fetch_pages([address], 60, 10**5)[0].trouble == "the response exceeds 100,000 bytes"
 
 
 @pytest.mark.parametrize(
-    ("answer", "body", "trouble"),
+    ("response", "body", "trouble"),
     [
         (OK + b"Transfer-Encoding: chunked\r\n\r\n2\r\nn \r\n1\r\n5\r\n0\r\n\r\n", b"n 5", ""),
         (OK + b"Content-Length: 9\r\n\r\nn 5", b"", "invalid or truncated HTTP response"),
@@ -54,20 +54,22 @@ def test_an_answer_without_an_end_is_not_read_to_it() -> None:
         (b"HTTP/1.1 302 Found\r\nLocation: http://169.254.169.254/\r\n\r\n", b"", "HTTP status 302"),
     ],
 )
-def test_only_a_whole_answer_is_a_page(answer: bytes, body: bytes, trouble: str) -> None:
-    page = read_page(answer)
+def test_only_a_complete_http_200_response_is_a_valid_metrics_page(
+    response: bytes, body: bytes, trouble: str
+) -> None:
+    page = read_page(response)
 
     assert (page.body, page.trouble) == (body, trouble)
 
 
 @given(st.text(), st.integers(0, 2**53))
-def test_any_label_is_read_as_it_was_written(text: str, value: int) -> None:
+def test_any_label_value_survives_formatting_and_parsing(text: str, value: int) -> None:
     line = series_line("n", {"a": text, "b": "x"}, value)
 
     assert list(read_series(line, {"n"})) == [("n", {"a": text, "b": "x"}, value)]
 
 
-def test_lines_that_are_no_series_are_passed_over() -> None:
+def test_invalid_series_lines_are_skipped() -> None:
     text = 'n\nn{a="b} 1\nn{a=b} 2\nn x\n# n 3\nn{' + 'a="\\' * 100_000 + "\nn 4\r\n"
 
     assert list(read_series(text, {"n"})) == [("n", {}, 4)]

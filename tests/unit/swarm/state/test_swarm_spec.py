@@ -5,7 +5,7 @@ import pytest
 from quorate.swarm.state.swarm_spec import SwarmSpec
 
 
-def test_a_repeated_override_restores_the_whole_spec():
+def test_a_repeated_snapshot_override_restores_the_whole_spec():
     spec = SwarmSpec(
         3, {"Labels": {"a": "b"}, "Raft": {"SnapshotInterval": 70, "ElectionTick": 20}, "New": 1}
     )
