@@ -12,7 +12,7 @@ from .waiting import PATIENCE
 
 @dataclass(frozen=True)
 class AbResult:
-    """`failed` counts broken connections, answers of another length, and every status but 2xx."""
+    """`failed` counts broken connections, responses of a different length, and non-2xx statuses."""
 
     complete: int
     failed: int
@@ -20,11 +20,11 @@ class AbResult:
 
 
 def run_ab(url: str, *, requests: int, concurrency: int, prefix: Sequence[str] = ()) -> AbResult:
-    """Runs `ab` behind `prefix`, such as an nsenter; raises AssertionError with its words if it gives up."""
+    """Run `ab` after `prefix`, such as nsenter. Raise AssertionError with its output if it fails."""
     command = [*prefix, "ab", "-q", "-r", "-s", "120", "-n", str(requests), "-c", str(concurrency), url]
-    done = subprocess.run(command, capture_output=True, text=True, timeout=2 * PATIENCE, check=False)
-    assert done.returncode == 0, done.stdout + done.stderr
-    report = dict(re.findall(r"^([\w -]+): +([\d.]+)", done.stdout, re.MULTILINE))
+    result = subprocess.run(command, capture_output=True, text=True, timeout=2 * PATIENCE, check=False)
+    assert result.returncode == 0, result.stdout + result.stderr
+    report = dict(re.findall(r"^([\w -]+): +([\d.]+)", result.stdout, re.MULTILINE))
     return AbResult(
         complete=int(report["Complete requests"]),
         failed=int(report["Failed requests"]) + int(report.get("Non-2xx responses", 0)),

@@ -1,4 +1,4 @@
-"""Shares out the tests with real engines, and shows what their hosts logged when one fails."""
+"""Sets up the tests on real engines, and shows the hosts' logs when one fails."""
 
 from __future__ import annotations
 
@@ -27,9 +27,9 @@ ENVIRONMENT = pytest.StashKey[pytest.MonkeyPatch]()
 
 @pytest.fixture(scope="session", autouse=True)
 def _fork_server() -> Iterator[None]:
-    """Forks the daemon and the agents of all labs that tests start in this process.
+    """Fork the daemon and agents of every lab that a test starts in this process.
 
-    Those of `scripts/lab` start as everybody's do.
+    Labs started by `scripts/lab` start normally.
     """
     spawn.fork_server = server = ForkServer.start([*DAEMON, *AGENTS])
     yield
@@ -39,7 +39,7 @@ def _fork_server() -> Iterator[None]:
 
 @pytest.fixture(scope="session", autouse=True)
 def _guard() -> Iterator[None]:
-    """Takes the labs down also when this process is killed."""
+    """Take the labs down even if this process is killed."""
     with pytest.MonkeyPatch.context() as patch:
         end = watch(patch)
         yield
@@ -48,7 +48,7 @@ def _guard() -> Iterator[None]:
 
 @pytest.fixture(scope="session", autouse=True)
 def _last_folder(_fork_server: None, _guard: None) -> Iterator[None]:
-    """Ends the last folder's labs before what they run on, also in a run that is interrupted."""
+    """Stop the last folder's labs before the fork server and guard, even in an interrupted run."""
     yield
     end_labs_of_folder()
 
@@ -67,7 +67,7 @@ def pytest_runtest_setup(item: pytest.Item):
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_teardown(item: pytest.Item, nextitem: pytest.Item | None):
-    """Ends a folder's labs after its last test's fixtures, which may still use them."""
+    """Stop a folder's labs after its last test's fixtures, which may still use them."""
     try:
         return (yield)
     finally:

@@ -10,12 +10,12 @@ from quorate_lab.lab import Lab
 
 LINES = 12
 WIDTH = 200
-ANSWER = 5.0
+TIMEOUT_SECONDS = 5.0
 NOISE = ("module=grpc", "level=info", "reading from stream")
 
 
 def dump_diagnostics(lab: Lab) -> Iterator[str]:
-    """Yields the hosts, the nodes as each engine lists them, and the ends of all units' logs."""
+    """Yield the hosts, the nodes as each engine lists them, and the tail of every unit's log."""
     try:
         hosts = lab.hosts()
     except QuorateError as error:
@@ -32,9 +32,9 @@ def dump_diagnostics(lab: Lab) -> Iterator[str]:
 
 
 def _nodes(engine: str) -> str:
-    words = ["docker", "-H", engine, "node", "ls"]
+    command = ["docker", "-H", engine, "node", "ls"]
     try:
-        done = subprocess.run(words, capture_output=True, text=True, timeout=ANSWER, check=False)
+        result = subprocess.run(command, capture_output=True, text=True, timeout=TIMEOUT_SECONDS, check=False)
     except subprocess.TimeoutExpired:
-        return f"no answer within {ANSWER:.0f} s"
-    return done.stdout or done.stderr
+        return f"no answer within {TIMEOUT_SECONDS:.0f} s"
+    return result.stdout or result.stderr

@@ -1,4 +1,4 @@
-"""Runs the docker CLI at engines, as an operator does."""
+"""Runs the Docker CLI against engines, as an operator does."""
 
 from __future__ import annotations
 
@@ -8,24 +8,24 @@ import time
 from .waiting import PATIENCE
 
 OVERTAKEN = "update out of sequence"
-"""Swarm's refusal of a change to what somebody else changed since the CLI read it; operators run it again."""
+"""Swarm's error when an object changed after the CLI read it. Operators simply retry."""
 
 
-def run_docker(engine: str, *words: str, timeout: float = PATIENCE) -> subprocess.CompletedProcess[str]:
-    """Runs the docker command at an engine, given by its docker_host address.
+def run_docker(engine: str, *arguments: str, timeout: float = PATIENCE) -> subprocess.CompletedProcess[str]:
+    """Run a Docker command against the engine at this `docker_host` address.
 
-    It is run again while somebody else, the steward for one, changes the same node or service at that moment.
+    It is retried while another client, such as the steward, updates the same node or service.
     """
-    command = ["docker", "-H", engine, *words]
+    command = ["docker", "-H", engine, *arguments]
     deadline = time.monotonic() + timeout
     while True:
-        done = subprocess.run(command, capture_output=True, text=True, timeout=timeout, check=False)
-        if OVERTAKEN not in done.stderr or time.monotonic() > deadline:
-            return done
+        result = subprocess.run(command, capture_output=True, text=True, timeout=timeout, check=False)
+        if OVERTAKEN not in result.stderr or time.monotonic() > deadline:
+            return result
 
 
-def docker(engine: str, *words: str, timeout: float = PATIENCE) -> str:
+def docker(engine: str, *arguments: str, timeout: float = PATIENCE) -> str:
     """Returns the output of a docker command, run as by `run_docker`; raises AssertionError if it fails."""
-    done = run_docker(engine, *words, timeout=timeout)
-    assert done.returncode == 0, done.stderr
-    return done.stdout.strip()
+    result = run_docker(engine, *arguments, timeout=timeout)
+    assert result.returncode == 0, result.stderr
+    return result.stdout.strip()

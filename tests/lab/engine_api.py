@@ -1,6 +1,6 @@
-"""Asks Docker engines over their sockets, without the product's client: a look costs a millisecond.
+"""Queries Docker engines over their sockets, without the product's client.
 
-The docker CLI answers the same, and takes a tenth of a second of CPU for it.
+A request takes about a millisecond, while the Docker CLI needs a tenth of a second of CPU.
 """
 
 from __future__ import annotations
@@ -14,9 +14,9 @@ from quorate.swarm.docker.local_socket import UnixHTTPConnection
 
 
 def ask(engine: str, path: str, timeout: float = 60.0, **filters: list[str]) -> Any:
-    """Returns the JSON of a GET request; `engine` is a docker_host address.
+    """Return the JSON response to a GET request. `engine` is a `docker_host` address.
 
-    Raises OSError when the engine does not answer in time, AssertionError with its words when it refuses.
+    Raise OSError if the engine does not respond in time, and AssertionError if it returns an error.
     """
     connection = UnixHTTPConnection(engine.removeprefix("unix://"), timeout)
     try:

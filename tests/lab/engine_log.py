@@ -9,7 +9,7 @@ def assert_restarted_before_promotions(lab, instance):
 
     def times(log, pattern):
         text = (lab.names.hosts / instance / "log" / log).read_text()
-        return [datetime.fromisoformat(one) for one in re.findall(pattern, text)]
+        return [datetime.fromisoformat(stamp) for stamp in re.findall(pattern, text)]
 
     (restart,) = times("engine.log", r'time="(\S+)".*Daemon shutdown complete')
     promotions = times("steward.log", r"(\S+) INFO steward: promote ")

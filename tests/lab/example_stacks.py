@@ -1,4 +1,4 @@
-"""Deploys the compose files of examples/ with the docker CLI, at a manager's engine."""
+"""Deploys the Compose files in examples/ to a manager with the Docker CLI."""
 
 from __future__ import annotations
 
@@ -13,21 +13,21 @@ from .waiting import PATIENCE, eventually
 
 EXAMPLES = Path(__file__).parents[2] / "examples"
 HURRIED = {"INGRESS_LINGER": "1s", "INGRESS_UPDATE_DELAY": "1s"}
-"""The stack's own times are those that AWS's load balancer needs."""
+"""Shorter delays. The stack's defaults are those that an AWS load balancer needs."""
 
 
 def deploy_stack(engine: str, stack: str, *files: str, **variables: object) -> None:
-    """Deploys files, named by their path in examples/, with these variables. Waits for no task."""
+    """Deploy files from examples/ with these variables, without waiting for tasks."""
     command = ["docker", "-H", engine, "stack", "deploy", "--resolve-image", "never", stack]
     command += [f"--compose-file={EXAMPLES / file}" for file in files]
     environment = os.environ | {name: str(value) for name, value in variables.items()}
     while True:
-        done = subprocess.run(
+        result = subprocess.run(
             command, env=environment, capture_output=True, text=True, timeout=PATIENCE, check=False
         )
-        if OVERTAKEN not in done.stderr:
+        if OVERTAKEN not in result.stderr:
             break
-    assert done.returncode == 0, done.stderr
+    assert result.returncode == 0, result.stderr
 
 
 def deploy_ingress(engine: str, image: str, *, mesh: bool = False, **variables: object) -> None:
@@ -40,26 +40,26 @@ def deploy_web(engine: str, image: str, replicas: int = 1, **variables: object) 
 
 
 def running_tasks(engine: str, service: str) -> list[dict[str, Any]]:
-    """Returns the tasks of a service that run, also those that are asked to stop, but none of a dead node."""
+    """Return a service's running tasks, including those being stopped, except on dead nodes."""
     ready = {node["ID"] for node in engine_api.ask(engine, "/nodes") if node["Status"]["State"] == "ready"}
     tasks = engine_api.ask(engine, "/tasks", service=[service])
     return [task for task in tasks if task["Status"]["State"] == "running" and task["NodeID"] in ready]
 
 
 def wait_running(engine: str, service: str, count: int) -> list[dict[str, Any]]:
-    """Returns the tasks of a service once exactly so many run, and all of them are to stay."""
+    """Wait until exactly `count` tasks are running and none is being stopped, and return them."""
 
-    def look() -> list[list[dict[str, Any]]]:
+    def poll() -> list[list[dict[str, Any]]]:
         tasks = running_tasks(engine, service)
         states = [task["Status"] for task in engine_api.ask(engine, "/tasks", service=[service])]
         assert [task["DesiredState"] for task in tasks] == ["running"] * count, states
         return [tasks]
 
-    return eventually(look, pause=0.3)[0]
+    return eventually(poll, pause=0.3)[0]
 
 
 def remove_stacks(engine: str, *stacks: str) -> None:
-    """Removes stacks in this order, each with its networks, which go only after their last task."""
+    """Remove stacks in this order, and wait for their networks, which outlast their tasks."""
 
     def removed(stack: str) -> bool:
         run_docker(engine, "stack", "rm", stack)

@@ -1,4 +1,4 @@
-"""Looks at a living cluster through its engines, and breaks it as tests ask for."""
+"""Inspects a running cluster through its engines, and injects faults into it."""
 
 from __future__ import annotations
 
@@ -29,13 +29,13 @@ STAMP = len("2026-01-31T12:00:00.000Z")
 
 
 class BackgroundLoop:
-    """Repeats an action in the background until the block ends, and raises there what the action raised."""
+    """Repeats an action in the background until the block ends, and then re-raises any failure."""
 
     def __init__(self, act: Callable[[], object], every: float) -> None:
         self._act, self._every = act, every
         self._stop = threading.Event()
         self._thread = threading.Thread(target=self._run, daemon=True)
-        self._trouble: Exception | None = None
+        self._error: Exception | None = None
 
     def __enter__(self) -> BackgroundLoop:
         self._thread.start()
@@ -48,22 +48,22 @@ class BackgroundLoop:
 
     def check(self) -> bool:
         """Returns True; raises AssertionError when the action has failed."""
-        assert self._trouble is None, f"what went on beside the test failed: {self._trouble!r}"
+        assert self._error is None, f"what went on beside the test failed: {self._error!r}"
         return True
 
     def _run(self) -> None:
         try:
             while not self._stop.wait(self._every):
                 self._act()
-        except Exception as error:  # noqa: BLE001 - raised where the test looks
-            self._trouble = error
+        except Exception as error:  # noqa: BLE001 - re-raised by check()
+            self._error = error
 
 
 @contextmanager
 def cluster_in(folder: Path) -> Iterator[Cluster]:
-    """Starts a lab with everything but groups, and takes it down whatever happens.
+    """Start a lab with every resource except groups, and always take it down afterwards.
 
-    Its logs stay in the folder that QUORATE_KEEP_LOGS names.
+    If QUORATE_KEEP_LOGS names a directory, the logs are copied there.
     """
     lab = Lab(folder)
     try:
@@ -82,39 +82,39 @@ def cluster_in(folder: Path) -> Iterator[Cluster]:
 
 @dataclass
 class Cluster:
-    """Asks and breaks the cluster of one lab, which boto3 alone has laid out."""
+    """Inspects one lab's cluster, provisioned with boto3, and injects faults into it."""
 
     lab: Lab
     layout: ManualLayout
     terminated: set[str] = field(default_factory=set)
-    """Instances that a test has ended: Swarm calls them reachable for some seconds."""
+    """Instances that a test has terminated. Swarm lists them as reachable for a few more seconds."""
 
-    # What is seen
+    # Queries
 
     def managers(self) -> list[HostState]:
         return [host for host in self.lab.hosts() if host.role == "manager"]
 
     def nodes(self) -> tuple[Node, ...]:
-        """Returns the node list, waiting for a manager that answers it: in an election none does."""
+        """Return the node list, waiting out any election."""
         return eventually(self.nodes_now)
 
     def nodes_now(self) -> tuple[Node, ...]:
-        """Returns the node list of the first manager that answers; raises QuorateError when none does."""
-        trouble: QuorateError | None = None
+        """Return the node list from the first manager that responds. Raise QuorateError if none does."""
+        last_error: QuorateError | None = None
         for host in self.managers():
             if not host.docker_host:
                 continue
             try:
                 return Engine(host.docker_host, timeout=3).nodes()
             except QuorateError as error:
-                trouble = error
-        raise trouble or QuorateError("there is no manager to ask")
+                last_error = error
+        raise last_error or QuorateError("there is no manager to ask")
 
     def members(self) -> list[Node]:
         return [node for node in self.nodes() if node.member]
 
     def cluster_ids(self) -> set[str]:
-        """Returns the ids of the clusters in which the managers' own engines say that they are."""
+        """Return the cluster IDs that the managers' own engines report."""
         found = set()
         for host in self.managers():
             with suppress(QuorateError):
@@ -122,7 +122,7 @@ class Cluster:
         return found - {""}
 
     def is_whole(self) -> bool:
-        """Says whether each slot has a reachable member, each worker is active and nothing else is listed."""
+        """Return whether each slot has a reachable member, each worker is active, and no node is extra."""
         return self._are_whole(self.nodes_now())
 
     def _are_whole(self, nodes: tuple[Node, ...]) -> bool:
@@ -137,7 +137,7 @@ class Cluster:
         )
 
     def form(self) -> tuple[Node, ...]:
-        """Launches everything and returns the nodes of the first look at which the cluster was whole."""
+        """Launch all groups, and return the nodes from the first poll at which the cluster is healthy."""
         self.layout.launch()
         return eventually(lambda: nodes if self._are_whole(nodes := self.nodes_now()) else None)
 
@@ -145,11 +145,11 @@ class Cluster:
         return node.labels["quorate.slot"]
 
     def leader(self) -> Node:
-        """Returns the member that leads, waiting for the end of an election."""
+        """Return the leader, waiting out any election."""
         return eventually(lambda: next((node for node in self.nodes_now() if node.leader), None))
 
     def leading_host(self) -> HostState:
-        """Returns the host of the member that leads; raises QuorateError when it is gone."""
+        """Return the leader's host. Raise QuorateError if it no longer exists."""
         address = self.leader().address
         for host in self.managers():
             if host.address == address:
@@ -157,7 +157,7 @@ class Cluster:
         raise QuorateError(f"no host has the leader's address {address}")
 
     def log(self, instance: str, unit: str) -> str:
-        """Returns the log of a unit on an instance's host, also of one that is gone."""
+        """Return a unit's log on an instance, even a terminated one."""
         for folder in (self.lab.names.hosts / instance / "log", self.lab.names.logs / instance):
             path = folder / f"{unit}.log"
             with suppress(FileNotFoundError, NotADirectoryError):
@@ -165,7 +165,7 @@ class Cluster:
         return ""
 
     def said(self, unit: str) -> str:
-        """Returns the lines of a unit's logs on all hosts in the order of their times."""
+        """Return a unit's log lines from all hosts, in chronological order."""
         folders = [*self.lab.names.hosts.glob("*"), *self.lab.names.logs.glob("*")]
         lines: list[tuple[str, str]] = []
         for instance in dict.fromkeys(folder.name for folder in folders):
@@ -176,7 +176,7 @@ class Cluster:
         return "".join(line for _, line in sorted(lines, key=itemgetter(0)))
 
     def certificate(self, host: HostState) -> Path:
-        """Returns the path of the certificate that the host's engine has as a node of the swarm."""
+        """Return the path of the host's swarm node certificate."""
         return self.lab.names.hosts / host.instance_id / CERTIFICATE
 
     @staticmethod
@@ -187,7 +187,7 @@ class Cluster:
             first = Path(f"/proc/{host.pid}/task/{host.pid}/children").read_text().split()[0]
             home = str(Path(f"/proc/{first}/ns/pid").readlink())
         except (OSError, IndexError):
-            return found  # it is off
+            return found  # the host is powered off
         for folder in Path("/proc").glob("[0-9]*"):
             with suppress(OSError):
                 if str((folder / "ns/pid").readlink()) == home and word in (
@@ -196,10 +196,10 @@ class Cluster:
                     found.append(int(folder.name))
         return found
 
-    # What is done to it
+    # Fault injection
 
     def fault(self, kind: str, **fields: object) -> int:
-        """Makes matching AWS calls fail from now on; returns the number by which `end_fault` ends that."""
+        """Make matching AWS calls fail from now on, and return the fault's ID for `end_fault`."""
         document = {"kind": kind, "principal": "quorate-hand-*", **fields}
         return int(json.loads(self._control("POST", "faults", document))["id"])
 
@@ -215,7 +215,7 @@ class Cluster:
         self._control("DELETE", "faults")
 
     def delay_launch_hooks(self, pending: float, early_answers: int) -> None:
-        """Has launches be Pending for so many seconds from now on, and so many answers refused."""
+        """Keep new instances Pending for `pending` seconds, and reject `early_answers` hook results."""
         self._control("PUT", "launches", {"pending": pending, "early_answers": early_answers})
 
     def calls(self) -> dict[str, dict[str, int]]:
@@ -228,11 +228,11 @@ class Cluster:
             method=method,
             data=None if document is None else json.dumps(document).encode(),
         )
-        with urllib.request.urlopen(request, timeout=10) as answer:
-            return answer.read()
+        with urllib.request.urlopen(request, timeout=10) as response:
+            return response.read()
 
     def reset(self) -> None:
-        """Ends every group and instance and forgets the swarm, so that another can boot in the same lab."""
+        """Delete all groups, instances and swarm state, so that another swarm can boot in the same lab."""
         self.end_faults()
         self.layout.end_all()
         folder = self.lab.names.hosts
@@ -241,19 +241,19 @@ class Cluster:
             shutil.rmtree(logs)
 
     def terminate(self, instance: str) -> None:
-        """Terminates an instance through the EC2 API, as a person would."""
+        """Terminate an instance through the EC2 API, as an operator would."""
         self.terminated.add(instance)
         self.layout.aws("ec2").terminate_instances(InstanceIds=[instance])
 
     def cut_answers(self, voter: Node, leader: Node) -> None:
-        """Drops what a voter sends to the leader's port; the leader's own connection to it stays."""
+        """Drop a voter's traffic to the leader's port. The leader's connection to it stays open."""
         rule = ["OUTPUT", "-p", "tcp", "-d", leader.address, "--dport", "2377", "-j", "DROP"]
         host = next(host for host in self.managers() if host.address == voter.address)
-        done = self.lab.exec(host.instance_id, ["iptables", "-I", *rule])
-        assert done.returncode == 0, done.stderr
+        result = self.lab.exec(host.instance_id, ["iptables", "-I", *rule])
+        assert result.returncode == 0, result.stderr
 
     def freeze(self, host: HostState) -> None:
-        """Stops the host's engine in its tracks: its sockets stay open and nobody gets an answer."""
+        """Suspend the host's engine with SIGSTOP: its sockets stay open, but it does not respond."""
         for pid in self.processes(host, "dockerd"):
             os.kill(pid, signal.SIGSTOP)
 
@@ -269,13 +269,13 @@ class Cluster:
 
 @dataclass
 class MemberWatch:
-    """Looks at the members ten times a second and records every loss of the quorum.
+    """Polls the members ten times a second, and records every loss of quorum.
 
-    `fewest` and `most` are the smallest number of members that answered at one look and the largest number of
-    members; `changing` is the largest number of nodes that were on their way into Raft or out of it.
+    `fewest` is the smallest number of reachable members at any poll, and `most` the largest number of
+    members. `changing` is the largest number of nodes that were joining or leaving Raft at once.
 
-    Until a third member was seen, the swarm is forming: its second counts before it has the log, and there
-    is no way around that (docs/concepts/quorum.md).
+    Quorum is not checked until a third member was seen: while the swarm forms, the second member unavoidably
+    counts before it has the log (docs/concepts/quorum.md).
     """
 
     cluster: Cluster
@@ -288,22 +288,22 @@ class MemberWatch:
     changing: int = 0
 
     def __enter__(self) -> MemberWatch:
-        self._looking = BackgroundLoop(self._look, 0.1)
-        self._looking.__enter__()
+        self._loop = BackgroundLoop(self._poll, 0.1)
+        self._loop.__enter__()
         return self
 
     def __exit__(self, *_: object) -> None:
-        self._looking.__exit__()
-        self._look()
+        self._loop.__exit__()
+        self._poll()
 
-    def _look(self) -> None:
+    def _poll(self) -> None:
         try:
             nodes = self.cluster.nodes_now()
         except (QuorateError, OSError):
             return
         members = [node for node in nodes if node.reachability is not None]
         if not members:
-            # A manager that leaves raft empties its list of members, and answers a moment longer.
+            # A manager that leaves Raft clears its member list, and keeps responding for a moment.
             return
         self.looks += 1
         reachable = sum(node.reachable for node in members)

@@ -1,4 +1,4 @@
-"""Gives each test of join and steward a lab of its own, laid out by boto3 alone."""
+"""Gives each join and steward test its own lab, provisioned with boto3."""
 
 from __future__ import annotations
 

@@ -1,7 +1,8 @@
-"""A web server and its clients, for containers that hold nothing but Python: `http_traffic.py serve|ask`.
+"""A web server and its clients, for containers with only Python: `http_traffic.py serve|ask`.
 
-The server ends as a careful one does: after SIGTERM it answers on, closes each connection with its answer,
-and exits once it has been idle for a while. Each of the four clients finds the server's tasks in its own way.
+The server shuts down gracefully: after SIGTERM it keeps responding, closes each connection after its
+response, and exits once it has been idle for a while. Each of the four clients discovers the server's tasks
+differently.
 """
 
 from __future__ import annotations
@@ -21,12 +22,12 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 PORT, PROXY_PORT = 80, 8080
 NAME = "web"
 LINGER_SECONDS = 3.0
-PAUSE_SECONDS = 0.04  # of each client between two requests: four of them make a hundred a second
-TIMEOUT_SECONDS = 10.0  # a busy machine may leave a server without a turn for some seconds
+PAUSE_SECONDS = 0.04  # between one client's requests; four clients send about a hundred a second
+TIMEOUT_SECONDS = 10.0  # a busy machine may not schedule a server for several seconds
 
 
 class Server(ThreadingHTTPServer):
-    """Answers requests; `ending` once it has got its stop signal."""
+    """Serves requests. `ending` is set once it has received SIGTERM."""
 
     daemon_threads = True
     ending = False
@@ -34,7 +35,7 @@ class Server(ThreadingHTTPServer):
 
 
 class Handler(BaseHTTPRequestHandler):
-    """Answers every GET with the name of the host."""
+    """Responds to every GET with the host name."""
 
     protocol_version = "HTTP/1.1"
     server: Server
@@ -69,23 +70,23 @@ def serve() -> None:
 
 
 def addresses() -> list[str]:
-    """Returns the addresses of the service's tasks, as the engine's name server lists them now."""
+    """Return the current addresses of the service's tasks from the engine's DNS."""
     found = socket.getaddrinfo(NAME, PORT, socket.AF_INET, socket.SOCK_STREAM)
-    return [str(one[4][0]) for one in found]
+    return [str(entry[4][0]) for entry in found]
 
 
 def get(connection: HTTPConnection) -> bool:
-    """Sends one request; returns whether the server keeps the connection open. Raises for anything wrong."""
+    """Send one request, and return whether the connection stays open. Raise on any failure."""
     connection.request("GET", "/")
-    answer = connection.getresponse()
-    answer.read()
-    if answer.status != 200:
-        raise OSError(f"status {answer.status}")
-    return not answer.will_close
+    response = connection.getresponse()
+    response.read()
+    if response.status != 200:
+        raise OSError(f"status {response.status}")
+    return not response.will_close
 
 
-class Asker:
-    """One client; `number` counts its requests."""
+class Client:
+    """A client that resolves the service for every request. `number` counts its requests."""
 
     number = 0
 
@@ -101,7 +102,7 @@ class Asker:
         return found[self.number % len(found)], PORT
 
 
-class Keeper(Asker):
+class KeepAliveClient(Client):
     """Keeps its connection open for as long as the server does."""
 
     connection: HTTPConnection | None = None
@@ -113,8 +114,8 @@ class Keeper(Asker):
             self.connection = connection
 
 
-class ProxyUser(Asker):
-    """Asks through a proxy that looks up the service's tasks once a second."""
+class ProxyClient(Client):
+    """Sends requests through a proxy that resolves the service's tasks once a second."""
 
     def __init__(self) -> None:
         self._upstream = addresses()
@@ -135,15 +136,19 @@ class ProxyUser(Asker):
 
     def _accept(self) -> None:
         for number in range(sys.maxsize):
-            here, _ = self._listener.accept()
-            there = self._upstream[number % len(self._upstream)]
-            threading.Thread(target=self._forward, args=(here, there), daemon=True).start()
+            downstream, _ = self._listener.accept()
+            address = self._upstream[number % len(self._upstream)]
+            threading.Thread(target=self._forward, args=(downstream, address), daemon=True).start()
 
     @staticmethod
-    def _forward(here: socket.socket, there: str) -> None:
-        """Passes on what either side says, until one of them closes."""
-        with here, suppress(OSError), socket.create_connection((there, PORT), TIMEOUT_SECONDS) as upstream:
-            other = {here: upstream, upstream: here}
+    def _forward(downstream: socket.socket, address: str) -> None:
+        """Relay data in both directions until either side closes."""
+        with (
+            downstream,
+            suppress(OSError),
+            socket.create_connection((address, PORT), TIMEOUT_SECONDS) as upstream,
+        ):
+            other = {downstream: upstream, upstream: downstream}
             while ready := select.select(list(other), [], [], TIMEOUT_SECONDS)[0]:
                 for side in ready:
                     if not (part := side.recv(65536)):
@@ -151,8 +156,8 @@ class ProxyUser(Asker):
                     other[side].sendall(part)
 
 
-class Rememberer(Asker):
-    """Looks the service up once, at its start."""
+class CachingClient(Client):
+    """Resolves the service only once, at startup."""
 
     def __init__(self) -> None:
         self._known = addresses()
@@ -162,11 +167,11 @@ class Rememberer(Asker):
 
 
 def ask() -> None:
-    """Runs the four clients and prints each second how many requests each has sent, and lost."""
+    """Run the four clients, and print their lost and sent request counts every second."""
     sent: Counter[str] = Counter()
     lost: Counter[str] = Counter()
 
-    def run(name: str, client: Asker) -> None:
+    def run(name: str, client: Client) -> None:
         while True:
             client.number += 1
             try:
@@ -177,7 +182,12 @@ def ask() -> None:
             sent[name] += 1
             time.sleep(PAUSE_SECONDS)
 
-    clients = {"resolves": Asker(), "keeps": Keeper(), "proxy": ProxyUser(), "remembers": Rememberer()}
+    clients = {
+        "resolves": Client(),
+        "keeps": KeepAliveClient(),
+        "proxy": ProxyClient(),
+        "remembers": CachingClient(),
+    }
     for name, client in clients.items():
         threading.Thread(target=run, args=(name, client), daemon=True).start()
     while True:

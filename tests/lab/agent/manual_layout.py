@@ -1,4 +1,4 @@
-"""Lays a cluster out by boto3 alone: the agent's tests do without the Pulumi program."""
+"""Provisions a cluster with boto3, so that agent tests do not need the Pulumi program."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ ALL = {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "*",
 
 @dataclass
 class ManualLayout:
-    """Makes a cluster's groups one by one, so that a test decides what exists at which moment."""
+    """Creates a cluster's groups one by one, so that a test controls what exists at each moment."""
 
     lab: Lab
     spread: tuple[int, ...] = (2, 2, 1)
@@ -32,16 +32,16 @@ class ManualLayout:
     launch_seconds: int = 600
     termination_seconds: int = 900
     retains: bool = False
-    """Whether managers' groups retain an instance whose termination nobody answers."""
+    """Whether manager groups retain an instance whose termination hook is never completed."""
     pools: dict[str, int] = field(default_factory=lambda: {"general": 3})
     managers_schedulable: bool = False
     spot: bool = False
-    """Whether all pools run on spot capacity. No group rebalances: EC2 alone tells of an interruption."""
+    """Whether all pools use spot capacity. Capacity rebalancing is off, so only EC2 signals it."""
 
     def aws(self, service: str) -> Any:
         return self.lab.aws.client(service)
 
-    # Everything that is there before the first instance
+    # Resources that exist before the first instance
 
     def prepare(self) -> None:
         ec2 = self.aws("ec2")
@@ -88,7 +88,7 @@ class ManualLayout:
 
     @property
     def zones(self) -> list[str]:
-        """The ids of as many zones as `spread` has numbers."""
+        """One zone ID for each entry in `spread`."""
         return list(self.subnets)[: len(self.spread)]
 
     def slots(self) -> list[tuple[str, str]]:
@@ -147,7 +147,7 @@ class ManualLayout:
     # Groups
 
     def group(self, role: str, home: str, subnets: list[str], count: int, body: bytes | None = None) -> str:
-        """Makes the group of a slot or a pool and returns its name; `body` replaces the right user-data."""
+        """Create the group of a slot or pool, and return its name. `body` overrides the user data."""
         right = self.user_data(role, home)
         document = body if body is not None else json.dumps(right).encode()
         name = str(right["group"])
@@ -216,7 +216,7 @@ class ManualLayout:
             self.group("worker", pool, list(self.subnets.values()), count)
 
     def end_all(self) -> None:
-        """Deletes all groups with their instances, and what table and parameter know of the swarm."""
+        """Delete all groups and instances, and the swarm's state in the table and the token parameter."""
         for group in self.aws("autoscaling").describe_auto_scaling_groups()["AutoScalingGroups"]:
             name = group["AutoScalingGroupName"]
             self.aws("autoscaling").delete_auto_scaling_group(AutoScalingGroupName=name, ForceDelete=True)
@@ -231,9 +231,9 @@ class ManualLayout:
         )
 
     def close(self, pools_after: float = 0.0) -> None:
-        """Closes every group as Pulumi's provider does; without a pool, asks for the end by name.
+        """Scale every group to zero as Pulumi's provider does. Without pools, also write `dissolve`.
 
-        AWS takes its time with each group: the pools close so many seconds after the managers' groups.
+        AWS is slow with each group, so the pools follow the manager groups after `pools_after` seconds.
         """
         self._close(f"{CLUSTER}-{slot}" for slot, _ in self.slots())
         time.sleep(pools_after)
@@ -251,7 +251,7 @@ class ManualLayout:
             )
 
     def new_image(self, role: str, home: str, image: str) -> None:
-        """Has the next instances of a slot or pool boot from another image."""
+        """Make the next instances of a slot or pool boot from another image."""
         self.aws("ec2").create_launch_template_version(
             LaunchTemplateName=str(self.user_data(role, home)["group"]),
             SourceVersion="1",
@@ -259,28 +259,30 @@ class ManualLayout:
         )
 
     def break_image(self, role: str, home: str) -> None:
-        """Has the next instances of a slot or pool boot with user-data that no node can read."""
+        """Make the next instances of a slot or pool boot with unreadable user data."""
         self.aws("ec2").create_launch_template_version(
             LaunchTemplateName=str(self.user_data(role, home)["group"]),
             SourceVersion="1",
             LaunchTemplateData={"UserData": base64.b64encode(b"no JSON").decode()},
         )
 
-    # What is seen
+    # Queries
 
     def instances(self, group: str) -> dict[str, str]:
         """Returns the lifecycle state of each instance of a group."""
-        answer = self.aws("autoscaling").describe_auto_scaling_groups(AutoScalingGroupNames=[group])
+        response = self.aws("autoscaling").describe_auto_scaling_groups(AutoScalingGroupNames=[group])
         return {
-            one["InstanceId"]: one["LifecycleState"]
-            for found in answer["AutoScalingGroups"]
-            for one in found["Instances"]
+            instance["InstanceId"]: instance["LifecycleState"]
+            for found in response["AutoScalingGroups"]
+            for instance in found["Instances"]
         }
 
     def item(self, key: str) -> dict[str, Any] | None:
-        answer = self.aws("dynamodb").get_item(TableName=CLUSTER, Key={"id": {"S": key}}, ConsistentRead=True)
-        return answer.get("Item")
+        response = self.aws("dynamodb").get_item(
+            TableName=CLUSTER, Key={"id": {"S": key}}, ConsistentRead=True
+        )
+        return response.get("Item")
 
     def token(self) -> str:
-        answer = self.aws("ssm").get_parameter(Name=f"/{CLUSTER}/worker-token", WithDecryption=True)
-        return str(answer["Parameter"]["Value"])
+        response = self.aws("ssm").get_parameter(Name=f"/{CLUSTER}/worker-token", WithDecryption=True)
+        return str(response["Parameter"]["Value"])

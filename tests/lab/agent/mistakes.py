@@ -1,7 +1,7 @@
-"""Makes the mistakes that operators make with a living cluster, drawn from a seed.
+"""Makes seeded random operator mistakes on a running cluster.
 
-A person mends what nobody else can: a plan that was deleted is written again, and an instance that was taken
-out of its group is terminated once it is no manager any more. Everything else is the steward's to repair.
+The operator fixes only what the steward cannot: a deleted plan is rewritten, and a detached instance is
+terminated once it is no longer a manager. The steward must repair everything else.
 """
 
 from __future__ import annotations
@@ -20,14 +20,14 @@ from .cluster import Cluster
 from .manual_layout import CLUSTER
 
 PATIENCE = 400.0
-"""Seconds for one repair: an instance without a node that answers is replaced after 120 s."""
+"""Seconds allowed for one repair. An instance without a responsive node is replaced after 120 s."""
 
 
 @dataclass(frozen=True)
 class Mistake:
-    """One mistake, by its name in MISTAKES; `slot` is the number of the manager that it hits.
+    """One mistake, by its name in MISTAKES. `slot` is the index of the affected manager.
 
-    `ended` is the number of another slot whose manager is terminated `before`, in seconds; None for none.
+    If `ended` is set, the manager in that slot is terminated `before` seconds earlier.
     """
 
     name: str
@@ -53,10 +53,10 @@ def _draw_mistake(name: str, draw: random.Random) -> Mistake:
 
 
 def make(mistake: Mistake, cluster: Cluster) -> None:
-    """Makes a mistake; returns once it can be seen, and a person has mended what only a person can.
+    """Make a mistake, and return once it is visible and the operator has done any manual repair.
 
-    A manager that is terminated beside it is no member any more by then: Swarm goes on to call it reachable
-    for some seconds, in which the cluster would seem to be whole.
+    A manager that is terminated alongside has left Raft by then. Otherwise Swarm would list it as reachable
+    for a few seconds, and the cluster would appear healthy.
     """
     if mistake.ended is None:
         MISTAKES[mistake.name](Scene(cluster, mistake.slot))
@@ -70,7 +70,7 @@ def make(mistake: Mistake, cluster: Cluster) -> None:
 
 @dataclass(frozen=True)
 class Scene:
-    """A whole cluster, and the number of one of its slots."""
+    """A healthy cluster, and the index of one of its slots."""
 
     cluster: Cluster
     number: int
@@ -96,15 +96,15 @@ class Scene:
             lambda: next((node for node in self.cluster.nodes_now() if node.id == node_id), None)
         )
 
-    def docker(self, *words: str) -> None:
-        """Runs a docker command on the leader, again while Swarm changes the same node at the same time."""
+    def docker(self, *arguments: str) -> None:
+        """Run a Docker command on the leader, retrying if Swarm updates the same node concurrently."""
 
-        def done() -> bool:
+        def succeeded() -> bool:
             engine = self.cluster.leading_host().docker_host
-            command = ["docker", "-H", str(engine), *words]
+            command = ["docker", "-H", str(engine), *arguments]
             return subprocess.run(command, capture_output=True, timeout=60, check=False).returncode == 0
 
-        eventually(done)
+        eventually(succeeded)
 
     def delete(self, item: str) -> None:
         """Deletes an item of the table."""
@@ -114,8 +114,8 @@ class Scene:
     def write(self, item: str, attributes: dict[str, Any]) -> None:
         """Writes these attributes over those of an item of the table."""
         layout = self.cluster.layout
-        there = layout.item(item) or {"id": {"S": item}}
-        layout.aws("dynamodb").put_item(TableName=CLUSTER, Item=there | attributes)
+        current = layout.item(item) or {"id": {"S": item}}
+        layout.aws("dynamodb").put_item(TableName=CLUSTER, Item=current | attributes)
 
 
 def demote_and_remove(scene: Scene) -> None:
@@ -132,13 +132,13 @@ def leave(scene: Scene) -> None:
 
 
 def join_again(scene: Scene) -> None:
-    """Has an engine leave and join as a manager: it is listed twice until its former node loses its vote."""
+    """Make an engine leave and rejoin as a manager. It is listed twice until its old node is demoted."""
     cluster, former = scene.cluster, scene.manager()
 
-    def docker(*words: str) -> str:
-        done = cluster.lab.exec(former.labels["quorate.instance"], ["docker", "swarm", *words])
-        assert done.returncode == 0, done.stderr
-        return done.stdout.strip()
+    def docker(*arguments: str) -> str:
+        result = cluster.lab.exec(former.labels["quorate.instance"], ["docker", "swarm", *arguments])
+        assert result.returncode == 0, result.stderr
+        return result.stdout.strip()
 
     token = eventually(lambda: docker("join-token", "--quiet", "manager"))
     docker("leave", "--force")
@@ -155,7 +155,7 @@ def unlabel(scene: Scene) -> None:
 
 
 def unlabel_drained(scene: Scene) -> None:
-    """A person drained the worker, so it stays drained until a person makes it active."""
+    """An operator drained the worker, so it stays drained until an operator activates it."""
     worker = scene.worker()
     removed = [word for name in worker.labels for word in ("--label-rm", name)]
     scene.docker("node", "update", "--availability", "drain", *removed, worker.id)
@@ -186,7 +186,7 @@ def lose_plan(scene: Scene) -> None:
 
 
 def empty_group(scene: Scene) -> None:
-    """Sets the size of a slot's group to 0, and back to 1 when the steward says so."""
+    """Scale a slot's group to 0, and back to 1 when the steward advises it."""
     cluster, group = scene.cluster, f"{CLUSTER}-{scene.slot}"
     instance = scene.manager().labels["quorate.instance"]
     cluster.layout.scale(group, 0)
@@ -207,14 +207,14 @@ def detach(scene: Scene) -> None:
 
 
 def suspend(scene: Scene) -> None:
-    """Stops an engine in its tracks, as a debugger does that somebody forgot."""
+    """Suspend an engine, as a forgotten debugger would."""
     instance = scene.manager().labels["quorate.instance"]
     scene.cluster.freeze(scene.cluster.lab.host(instance))
     eventually(lambda: not scene.cluster.is_whole())
 
 
 def deny_aws(scene: Scene) -> None:
-    """Takes the leader's rights away, until another manager leads."""
+    """Deny the leader all AWS calls until another manager leads."""
     cluster = scene.cluster
     denied = eventually(cluster.leading_host).instance_id
     fault = cluster.fault("error", code="AccessDenied", status=403, principal=f"*{denied}")

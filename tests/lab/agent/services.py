@@ -1,4 +1,4 @@
-"""Runs services on a cluster of the lab and `scripts/cluster` against it, and counts tasks from outside."""
+"""Runs services and `scripts/cluster` on a lab cluster, and counts running tasks independently."""
 
 from __future__ import annotations
 
@@ -21,9 +21,9 @@ from .manual_layout import CLUSTER
 REPOSITORY = Path(__file__).parents[3]
 
 
-def scripts_cluster(cluster: Cluster, *words: str) -> subprocess.CompletedProcess[str]:
+def scripts_cluster(cluster: Cluster, *arguments: str) -> subprocess.CompletedProcess[str]:
     return subprocess.run(
-        [REPOSITORY / "scripts/cluster", *words, "--cluster", CLUSTER],
+        [REPOSITORY / "scripts/cluster", *arguments, "--cluster", CLUSTER],
         env={**os.environ, **cluster.lab.environment()},
         capture_output=True,
         text=True,
@@ -31,23 +31,23 @@ def scripts_cluster(cluster: Cluster, *words: str) -> subprocess.CompletedProces
     )
 
 
-def scripts_cluster_begun(cluster: Cluster, *words: str) -> subprocess.Popen[bytes]:
-    """Starts the command and does not wait for its end; what it says of its progress is in `stderr`."""
-    program = [REPOSITORY / "scripts/cluster", *words, "--cluster", CLUSTER]
+def scripts_cluster_begun(cluster: Cluster, *arguments: str) -> subprocess.Popen[bytes]:
+    """Start the command without waiting for it. Its progress output is in `stderr`."""
+    program = [REPOSITORY / "scripts/cluster", *arguments, "--cluster", CLUSTER]
     environment = {**os.environ, **cluster.lab.environment()}
     return subprocess.Popen(program, env=environment, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE)
 
 
-def docker(cluster: Cluster, *words: str) -> str:
-    """Runs the docker command at the leader; returns its output.
+def docker(cluster: Cluster, *arguments: str) -> str:
+    """Run a Docker command on the leader, and return its output.
 
-    Another manager may be one that the leader has just promoted, and refuses for a moment.
+    Another manager may have just been promoted, and would briefly reject requests.
     """
-    return docker_cli.docker(str(eventually(cluster.leading_host).docker_host), *words)
+    return docker_cli.docker(str(eventually(cluster.leading_host).docker_host), *arguments)
 
 
 def ask(cluster: Cluster, path: str, **filters: list[str]) -> Any:
-    """Returns what the first manager says that answers for the swarm; raises AssertionError if none does."""
+    """Return the first manager's successful API response. Raise AssertionError if there is none."""
     reasons = []
     for host in cluster.managers():
         try:
@@ -63,7 +63,7 @@ def spec_of(cluster: Cluster, service: str) -> dict[str, Any]:
 
 
 def running_tasks(cluster: Cluster, service: str = "web") -> list[tuple[str, str]]:
-    """Returns id and node of each task that runs."""
+    """Return the ID and node of each running task."""
     tasks = ask(cluster, "/tasks", service=[service])
     return [(task["ID"], task["NodeID"]) for task in tasks if task["Status"]["State"] == "running"]
 
@@ -74,22 +74,22 @@ def running(cluster: Cluster, service: str = "web") -> Counter[str]:
 
 @dataclass
 class FewestTasks:
-    """The smallest number of running tasks that a service was seen with."""
+    """The smallest number of running tasks observed for a service."""
 
     count: int
 
 
 @contextmanager
 def fewest_tasks(cluster: Cluster, replicas: int) -> Iterator[FewestTasks]:
-    """Looks at the service `web`, which has so many replicas, ten times a second until the block ends."""
+    """Track the fewest running tasks of `web`, polling ten times a second until the block ends."""
     fewest = FewestTasks(replicas)
 
-    def look() -> None:
+    def poll() -> None:
         fewest.count = min(fewest.count, running(cluster).total())
 
-    with BackgroundLoop(look, 0.1):
+    with BackgroundLoop(poll, 0.1):
         yield fewest
 
 
 def tasks_on(cluster: Cluster, node: Node) -> set[str]:
-    return {task for task, where in running_tasks(cluster) if where == node.id}
+    return {task for task, node_id in running_tasks(cluster) if node_id == node.id}

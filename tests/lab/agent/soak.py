@@ -1,9 +1,9 @@
-"""Runs one hostile boot after the other, each from another seed, until one fails or all are done.
+"""Runs boots under random faults, each with a new seed, until one fails or all have passed.
 
-Once its cluster is whole, operators make a mistake or two, which also come from the seed.
+Once the cluster is healthy, the seed also selects one or two operator mistakes.
 
-make soak                        three hundred boots
-make soak BOOTS=20 SEED=1        those of test_boots.py, and the mistakes besides
+    make soak                        three hundred boots
+    make soak BOOTS=20 SEED=1        the boots of test_boots.py, plus mistakes
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ DIRECTORY = Path(__file__).resolve().parents[3] / ".lab-soak"
 
 
 class StopSignal:
-    """Ends the run when a signal says so; remembers it, as an exception in a finalizer goes nowhere."""
+    """Stops the run on a signal. It also sets a flag, because exceptions in finalizers are ignored."""
 
     interrupted = False
 
@@ -35,7 +35,7 @@ class StopSignal:
         self.interrupted = True
         raise KeyboardInterrupt
 
-    def look(self) -> None:
+    def check(self) -> None:
         if self.interrupted:
             raise KeyboardInterrupt
 
@@ -84,7 +84,7 @@ def _soak(lab: Lab, seeds: range, *, tell: bool) -> int:
     boots.prepare()
     began = time.monotonic()
     for number, seed in enumerate(seeds, 1):
-        STOP.look()
+        STOP.check()
         try:
             seconds = boots.run(seed)
         except AssertionError as broken:

@@ -1,4 +1,4 @@
-"""Boots on hosts that are not well: metadata, clock, user-data, and a claim with addresses of nobody."""
+"""Boots with faulty metadata, clocks or user data, or with stale addresses in the claim."""
 
 from __future__ import annotations
 
@@ -22,11 +22,11 @@ def three(cluster: Cluster) -> Cluster:
     return cluster
 
 
-def test_metadata_that_refuses_fails_or_is_silent_for_a_while_only_delays_a_boot(three: Cluster) -> None:
-    """Given 401, 404, 5xx and cut connections, as often as asked, for managers and for workers."""
+def test_temporary_metadata_failures_only_delay_a_boot(three: Cluster) -> None:
+    """Managers and workers get repeated 401, 404 and 5xx responses and dropped connections."""
     three.layout.pools["general"] = 2
     three.layout.write_plan()
-    ills = (
+    faults = (
         {"kind": "error", "status": 401, "action": "metadata:GET *", "times": 6},
         {"kind": "error", "status": 404, "action": "metadata:GET */user-data", "times": 6},
         {"kind": "error", "status": 503, "action": "metadata:PUT *", "times": 6},
@@ -35,20 +35,20 @@ def test_metadata_that_refuses_fails_or_is_silent_for_a_while_only_delays_a_boot
         {"kind": "error", "status": 404, "action": "metadata:GET *security-credentials*", "times": 6},
         {"kind": "latency", "seconds": 5, "action": "metadata:GET */local-ipv4", "times": 3},
     )
-    for ill in ills:
-        three.fault(**ill)
+    for fault in faults:
+        three.fault(**fault)
     three.layout.launch()
     eventually(three.is_whole)
-    assert three.faults() == []  # each has struck as often as it was to
+    assert three.faults() == []  # each fault has fired as often as configured
     assert len(three.cluster_ids()) == 1
     assert "failed: " not in three.said("join")
     assert "Traceback" not in three.said("join") + three.said("steward")
 
 
-def test_hosts_whose_clock_is_an_hour_off_join_once_it_is_right_and_say_why_not_before(
+def test_hosts_with_clock_skew_log_the_cause_and_join_once_it_is_corrected(
     three: Cluster,
 ) -> None:
-    """Given managers booting, one an hour ahead and one behind: AWS refuses these two."""
+    """One booting manager is an hour ahead and one an hour behind, so AWS rejects their signatures."""
     layout = three.layout
     three.fault("error", action="dynamodb:*")
     layout.launch()
@@ -57,8 +57,8 @@ def test_hosts_whose_clock_is_an_hour_off_join_once_it_is_right_and_say_why_not_
     three.lab.switches.host_clock(ahead.name, 3600)
     three.lab.switches.host_clock(behind.name, -3600)
     three.end_faults()
-    for host, words in ((ahead, "Signature not yet current"), (behind, "Signature expired")):
-        eventually(lambda host=host, words=words: words in three.log(host.instance_id, "join"))  # type: ignore[misc]
+    for host, message in ((ahead, "Signature not yet current"), (behind, "Signature expired")):
+        eventually(lambda host=host, message=message: message in three.log(host.instance_id, "join"))  # type: ignore[misc]
     eventually(lambda: len([node for node in three.nodes() if node.reachable]) == 1)
     assert "swarm created" in three.log(right.instance_id, "join")
     assert len(three.nodes()) == 1
@@ -71,14 +71,14 @@ def test_hosts_whose_clock_is_an_hour_off_join_once_it_is_right_and_say_why_not_
 
 
 @pytest.mark.part("boots")
-def test_a_claim_with_addresses_of_nobody_is_written_anew_and_a_waiting_node_joins(three: Cluster) -> None:
-    """Given a whole cluster whose claim names managers that are long gone, when a worker boots."""
+def test_stale_addresses_in_the_claim_are_rewritten_and_a_waiting_node_joins(three: Cluster) -> None:
+    """A worker boots while the claim of a healthy cluster lists managers that no longer exist."""
     layout = three.layout
     three.form()
     right = eventually(lambda: _names_all(three))
-    three.fault("error", action="dynamodb:PutItem")  # the steward cannot mend it yet
-    nobody = {"L": [{"S": f"10.20.0.{number}:2377"} for number in (240, 241, 242)]}
-    layout.aws("dynamodb").put_item(TableName=CLUSTER, Item=right | {"addresses": nobody})
+    three.fault("error", action="dynamodb:PutItem")  # the steward cannot fix it yet
+    stale = {"L": [{"S": f"10.20.0.{number}:2377"} for number in (240, 241, 242)]}
+    layout.aws("dynamodb").put_item(TableName=CLUSTER, Item=right | {"addresses": stale})
     layout.pools["general"] = 1
     layout.write_plan()
     layout.scale(f"{CLUSTER}-worker-general", 1)
@@ -105,10 +105,10 @@ def _was_refused(cluster: Cluster, host: HostState) -> bool:
 def _names_all(cluster: Cluster) -> dict[str, object] | None:
     """Returns the claim if it has the addresses of all members."""
     claim = cluster.layout.item("claim") or {}
-    named = {one["S"] for one in claim.get("addresses", {}).get("L", [])}
+    named = {address["S"] for address in claim.get("addresses", {}).get("L", [])}
     return claim if named == {f"{node.address}:2377" for node in cluster.members()} else None
 
 
 def _ended(cluster: Cluster, group: str) -> bool:
-    answer = cluster.layout.aws("autoscaling").describe_scaling_activities(AutoScalingGroupName=group)
-    return any("Terminating" in one["Description"] for one in answer["Activities"])
+    response = cluster.layout.aws("autoscaling").describe_scaling_activities(AutoScalingGroupName=group)
+    return any("Terminating" in activity["Description"] for activity in response["Activities"])

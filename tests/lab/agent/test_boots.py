@@ -1,4 +1,4 @@
-"""Twenty boots of five managers, each with other kills and other faults of AWS; `make test` runs two."""
+"""Twenty boots of five managers, each with different kills and AWS faults. `make test` runs two."""
 
 from __future__ import annotations
 
@@ -22,7 +22,9 @@ def boots(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Boots]:
 
 
 @pytest.mark.parametrize("seed", SEEDS, ids="seed-{}".format)
-def test_whatever_befalls_a_boot_one_whole_swarm_comes_of_it(boots: Boots, seed: int) -> None:
-    """Given five managers booting at once, when join and steward are killed, the claim's owner is struck
-    before READY and AWS fails meanwhile, one swarm stands whole in the end and never lost its quorum."""
+def test_one_healthy_swarm_forms_despite_random_kills_and_aws_faults(boots: Boots, seed: int) -> None:
+    """Five managers boot at once, and the swarm never loses quorum.
+
+    Join and the steward are killed, the claim's owner fails before READY, and AWS fails meanwhile.
+    """
     boots.run(seed)

@@ -14,7 +14,7 @@ PAUSED = "automatic replacement is paused"
 
 
 @pytest.mark.part("safety")
-def test_a_cut_off_fleet_loses_one_worker_whoever_leads_and_then_heals(cluster):
+def test_partitioned_workers_cause_only_one_replacement_across_a_leader_change(cluster):
     shorten_timers(cluster.lab, cluster.layout.image, unresponsive=UNRESPONSIVE_SECONDS)
     cluster.layout.spread = (1, 1, 1)
     fleet = [node.instance for node in cluster.form() if not node.member]
@@ -23,7 +23,7 @@ def test_a_cut_off_fleet_loses_one_worker_whoever_leads_and_then_heals(cluster):
     def firewall(action):
         """Add or delete rules that open the Swarm port to managers only."""
         for host in managers:
-            rules = [*(["-s", one.address, "-j", "ACCEPT"] for one in managers), ["-j", "DROP"]]
+            rules = [*(["-s", manager.address, "-j", "ACCEPT"] for manager in managers), ["-j", "DROP"]]
             for rule in rules:
                 command = ["iptables", action, "INPUT", "-p", "tcp", "--dport", "2377", *rule]
                 cluster.lab.exec(host.instance_id, command).check_returncode()

@@ -1,4 +1,4 @@
-"""Deletes by hand what a living cluster needs: it comes back by itself, and in the same swarm."""
+"""A running cluster recovers from manual deletions by itself, and stays the same swarm."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ from .manual_layout import CLUSTER
 
 
 @pytest.mark.part("replacements")
-def test_a_claim_and_nodes_that_were_deleted_come_back_without_a_second_swarm(cluster: Cluster) -> None:
-    """Given three managers and a worker, and an Auto Scaling whose hooks come late.
+def test_a_deleted_claim_and_removed_nodes_recover_without_a_second_swarm(cluster: Cluster) -> None:
+    """Three managers and a worker, with delayed lifecycle hooks.
 
-    When the claim is deleted while a manager is replaced, and then a manager and a worker are taken off the
-    list while they are off.
+    The claim is deleted while a manager is replaced. Then a manager and a worker are removed from the swarm
+    while they are powered off.
     """
     layout = cluster.layout
     layout.spread, layout.pools["general"] = (1, 1, 1), 1
@@ -45,8 +45,8 @@ def test_a_claim_and_nodes_that_were_deleted_come_back_without_a_second_swarm(cl
     for host in hosts:
         cluster.lab.switches.host_start(host)
     for host, node in zip(hosts, removed, strict=True):
-        words = f"node {node.id} was removed from the swarm: leaving to rejoin"
-        eventually(lambda host=host, words=words: words in cluster.log(host, "join"))  # type: ignore[misc]
+        message = f"node {node.id} was removed from the swarm: leaving to rejoin"
+        eventually(lambda host=host, message=message: message in cluster.log(host, "join"))  # type: ignore[misc]
     eventually(cluster.is_whole)
 
     assert cluster.cluster_ids() == {swarm}
@@ -61,17 +61,17 @@ def _follower(cluster: Cluster) -> Node:
 
 
 def _remove(cluster: Cluster, node: Node) -> bool:
-    """Takes a node off the list as a person would, a manager by a demotion first; says whether it is gone."""
+    """Remove a node as an operator would, demoting a manager first. Return whether it is gone."""
     engine = Engine(str(cluster.leading_host().docker_host))
-    now = next((one for one in engine.nodes() if one.id == node.id), None)
-    if now is None:
+    current = next((listed for listed in engine.nodes() if listed.id == node.id), None)
+    if current is None:
         return True
-    if now.role == "manager":
-        engine.update_node(now, role="worker")
+    if current.role == "manager":
+        engine.update_node(current, role="worker")
     try:
         engine.remove_node(node.id)
     except QuorateError:
-        return False  # Swarm has not taken it out of raft yet
+        return False  # Swarm has not removed it from Raft yet
     return True
 
 

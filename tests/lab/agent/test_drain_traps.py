@@ -1,6 +1,6 @@
-"""Drains on real engines amid what makes Swarm lose tasks, each by itself: the steward loses none.
+"""Drains on real engines lose no tasks in situations where Swarm alone would.
 
-Each trap begins with three workers, and drains one of them or changes their pool.
+Each scenario starts with three workers, and drains one of them or changes their pool.
 """
 
 from __future__ import annotations
@@ -42,8 +42,8 @@ class Swarm:
         workers = sorted((node for node in cluster.nodes() if not node.member), key=lambda node: node.id)
         self.left, *self.others = workers
 
-    def docker(self, words: str, *more: str) -> str:
-        return docker(self.cluster, *words.split(), *more)
+    def docker(self, arguments: str, *more: str) -> str:
+        return docker(self.cluster, *arguments.split(), *more)
 
     def serve(
         self,
@@ -53,28 +53,28 @@ class Swarm:
         command: str = FOREVER,
         spread: bool = True,
     ) -> None:
-        """Creates the service `web` and returns once it runs: spread, or all of it on the worker to drain."""
+        """Create `web` and wait until it runs, either spread or entirely on the worker to drain."""
         for other in [] if spread else self.others:
             self.docker(f"node update --availability pause {other.id}")
-        words = f"{CREATE} --name web --replicas {replicas} {options}"
-        self.docker(words, *more, self.cluster.lab.image(), "sh", "-c", command)
+        arguments = f"{CREATE} --name web --replicas {replicas} {options}"
+        self.docker(arguments, *more, self.cluster.lab.image(), "sh", "-c", command)
         eventually(lambda: running(self.cluster).total() == replicas)
         for other in [] if spread else self.others:
             self.docker(f"node update --availability active {other.id}")
 
     def drain(self, options: str = "") -> str:
-        """Drains the worker and returns how that ended, done, failed or refused, with all that was said."""
-        said = scripts_cluster(self.cluster, "drain", self.left.hostname, "--json", *options.split())
-        return f"{json.loads(said.stdout)['state']}: {said.stdout} {said.stderr}"
+        """Drain the worker, and return the result (done, failed or refused) followed by all output."""
+        output = scripts_cluster(self.cluster, "drain", self.left.hostname, "--json", *options.split())
+        return f"{json.loads(output.stdout)['state']}: {output.stdout} {output.stderr}"
 
     def availability(self) -> str:
         return next(node.availability for node in self.cluster.nodes() if node.id == self.left.id)
 
     def clear(self) -> None:
-        """Removes every service and gives each worker back."""
+        """Remove every service and reactivate every worker."""
         if services := [service["ID"] for service in ask(self.cluster, "/services")]:
             self.docker("service rm", *services)
-        # the tasks of a removed job are listed on
+        # The tasks of a removed job stay listed.
         eventually(lambda: all(task["Status"]["State"] == "complete" for task in ask(self.cluster, "/tasks")))
         for node in self.cluster.nodes():
             if not node.member and node.availability != "active":
@@ -82,7 +82,7 @@ class Swarm:
 
 
 def writes_to_the_node(swarm: Swarm) -> None:
-    """Any write to an active node ends the tasks there that a new constraint forbids."""
+    """Any update of an active node stops the tasks on it that violate a new constraint."""
     swarm.serve()
     writes = iter(range(10_000))
 
@@ -96,7 +96,7 @@ def writes_to_the_node(swarm: Swarm) -> None:
 
 
 def settings_that_an_old_api_drops(swarm: Swarm) -> None:
-    """A spec that was read by an old version of the API lacks them, and writing it restarts every task."""
+    """A spec read through an old API version lacks these, and writing it back restarts every task."""
     swarm.serve("--ulimit nofile=512:1024 --sysctl net.core.somaxconn=512 --replicas-max-per-node 4")
     before, elsewhere = spec_of(swarm.cluster, "web"), tasks_on(swarm.cluster, swarm.others[0])
     assert swarm.drain().startswith("done")
@@ -105,7 +105,7 @@ def settings_that_an_old_api_drops(swarm: Swarm) -> None:
 
 
 def an_update_that_has_failed(swarm: Swarm) -> None:
-    """Any write to the service would go on with its update, and replace its last good tasks."""
+    """Any write to the service would resume its update, and replace its last good tasks."""
     swarm.serve()
     update = (
         "service update --detach --no-resolve-image --update-failure-action pause --restart-condition none"
@@ -115,8 +115,8 @@ def an_update_that_has_failed(swarm: Swarm) -> None:
     eventually(lambda: _last_update(swarm) == "paused")
     good, before = REPLICAS - 1, spec_of(swarm.cluster, "web")
     with fewest_tasks(swarm.cluster, good) as fewest:
-        said = swarm.drain("--timeout 5")
-    assert said.startswith("failed") and "its last update failed" in said
+        output = swarm.drain("--timeout 5")
+    assert output.startswith("failed") and "its last update failed" in output
     assert (fewest.count, spec_of(swarm.cluster, "web")) == (good, before)
     assert swarm.availability() == "active"
 
@@ -129,26 +129,26 @@ def new_tasks_that_never_get_healthy(swarm: Swarm, failure_action: str) -> None:
     swarm.serve(f"{own} {NODE_NAME} {health}", only_there, spread=False)
     before = spec_of(swarm.cluster, "web")
     with fewest_tasks(swarm.cluster, REPLICAS) as fewest:
-        said = swarm.drain()
+        output = swarm.drain()
         eventually(lambda: spec_of(swarm.cluster, "web") == before)
-    assert said.startswith("failed") and "unhealthy container" in said
+    assert output.startswith("failed") and "unhealthy container" in output
     assert (fewest.count, running(swarm.cluster)[swarm.left.id]) == (REPLICAS, REPLICAS)
     assert swarm.availability() == "active"
 
 
 def new_tasks_that_crash(swarm: Swarm) -> None:
-    """Without a health check Swarm believes a task that has run for a moment, and ends the old one."""
+    """Without a health check, Swarm stops the old task as soon as the new one has run for a moment."""
     swarm.serve(NODE_NAME, command=f"[ $NODE = {swarm.left.hostname} ] || exit 3; {FOREVER}", spread=False)
     with fewest_tasks(swarm.cluster, REPLICAS) as fewest:
-        said = swarm.drain()
-    assert said.startswith("failed") and "non-zero exit (3)" in said
-    # Two move at a time, and Swarm was seen to begin with the next ones before it heard of a crash.
+        output = swarm.drain()
+    assert output.startswith("failed") and "non-zero exit (3)" in output
+    # Two move at a time, and Swarm can start the next two before it learns of a crash.
     assert fewest.count >= REPLICAS - 4, "Swarm went on after it had heard of a crash"
     assert swarm.availability() == "active"
 
 
 def a_stack_that_is_deployed(swarm: Swarm) -> None:
-    """A deploy takes constraint and label of the move away, and Swarm then ends what is in flight."""
+    """A deploy removes the move's constraint and label, and Swarm then stops the tasks in flight."""
     with _deployed_amid_the_next_move(swarm):
         assert swarm.drain().startswith("done")
     assert running(swarm.cluster, "web_web")[swarm.left.id] == 0
@@ -162,7 +162,7 @@ def a_stack_that_is_deployed_while_a_pool_shrinks(swarm: Swarm) -> None:
 
 @contextmanager
 def _deployed_amid_the_next_move(swarm: Swarm) -> Iterator[None]:
-    """Deploys a stack of one service, and once more as soon as the steward moves it."""
+    """Deploy a stack with one service, and redeploy it as soon as the steward moves the service."""
     file = swarm.cluster.lab.directory / "stack.json"
     deploy = {"replicas": REPLICAS, "placement": {"constraints": ["node.role==worker"]}}
     image, command = swarm.cluster.lab.image(), FOREVER.split()
@@ -185,9 +185,9 @@ def _deployed_amid_the_next_move(swarm: Swarm) -> Iterator[None]:
 
 
 def a_job(swarm: Swarm) -> None:
-    """A drain alone would let Swarm begin it again elsewhere."""
-    words = "service create --detach --no-resolve-image --name job --mode replicated-job --constraint"
-    swarm.docker(words, f"node.id=={swarm.left.id}", swarm.cluster.lab.image(), "sleep", "8")
+    """A plain Docker drain would make Swarm rerun the job on another node."""
+    arguments = "service create --detach --no-resolve-image --name job --mode replicated-job --constraint"
+    swarm.docker(arguments, f"node.id=={swarm.left.id}", swarm.cluster.lab.image(), "sleep", "8")
     eventually(lambda: running(swarm.cluster, "job").total() == 1)
     assert swarm.drain().startswith("done")
     [task] = ask(swarm.cluster, "/tasks", service=["job"])
@@ -207,7 +207,7 @@ def one_replica_that_may_not_run_twice(swarm: Swarm) -> None:
 
 
 def a_rollback_afterwards(swarm: Swarm) -> None:
-    """Swarm keeps one former spec of a service, which then is the drain's own."""
+    """Swarm keeps only one previous spec, which after a drain is the drain's temporary one."""
     swarm.serve()
     before = spec_of(swarm.cluster, "web")
     assert swarm.drain().startswith("done")
@@ -220,7 +220,7 @@ def a_rollback_afterwards(swarm: Swarm) -> None:
 
 
 def a_worker_that_dies_while_its_pool_changes(swarm: Swarm) -> None:
-    """The tasks on it are lost for a moment, and nothing else; its group replaces it."""
+    """Only the tasks on that worker are briefly lost, and its group replaces it."""
     swarm.serve()
     layout = swarm.cluster.layout
     for size in (5, 3):
@@ -235,7 +235,7 @@ def a_worker_that_dies_while_its_pool_changes(swarm: Swarm) -> None:
                 swarm.cluster.terminate(str(dying.instance))
                 shown += command.stderr
             assert command.returncode == 0, shown
-            eventually(lambda size=size: len(_taking_tasks(swarm)) == size)
+            eventually(lambda size=size: len(_active_instances(swarm)) == size)
             eventually(lambda: running(swarm.cluster).total() == REPLICAS)
         assert fewest.count >= REPLICAS - lost
         gone = chosen | {dying.instance}
@@ -243,19 +243,19 @@ def a_worker_that_dies_while_its_pool_changes(swarm: Swarm) -> None:
 
 
 def _scale(swarm: Swarm, size: int, *options: str) -> str:
-    done = scripts_cluster(swarm.cluster, "scale", f"general={size}", *options)
-    assert done.returncode == 0, done.stderr
-    return done.stdout
+    result = scripts_cluster(swarm.cluster, "scale", f"general={size}", *options)
+    assert result.returncode == 0, result.stderr
+    return result.stdout
 
 
-def _taking_tasks(swarm: Swarm) -> set[str]:
-    """Returns the ids of the pool's instances that Swarm gives tasks."""
-    active = {one.instance for one in swarm.cluster.nodes() if one.ready and one.availability == "active"}
+def _active_instances(swarm: Swarm) -> set[str]:
+    """Return the IDs of the pool's instances whose nodes are ready and active."""
+    active = {node.instance for node in swarm.cluster.nodes() if node.ready and node.availability == "active"}
     return swarm.cluster.layout.instances(POOL).keys() & active
 
 
 def commands_that_are_killed(swarm: Swarm) -> None:
-    """Each command is killed after its first line of progress, then after its second, until it has ended."""
+    """Kill each command after its first progress line, then after its second, until it finishes."""
     swarm.serve()
     layout = swarm.cluster.layout
     with fewest_tasks(swarm.cluster, REPLICAS) as fewest:
@@ -271,9 +271,9 @@ def commands_that_are_killed(swarm: Swarm) -> None:
     eventually(lambda: {node.availability for node in swarm.cluster.nodes() if not node.member} == {"active"})
 
 
-def _kill_at_each_line(swarm: Swarm, *words: str) -> None:
+def _kill_at_each_line(swarm: Swarm, *arguments: str) -> None:
     for lines in count(1):
-        with scripts_cluster_begun(swarm.cluster, *words) as command:
+        with scripts_cluster_begun(swarm.cluster, *arguments) as command:
             assert command.stderr is not None
             shown = list(islice(command.stderr, lines))
             if len(shown) < lines:
@@ -325,7 +325,7 @@ def formed(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
 
 @pytest.mark.part("drains")
 @pytest.mark.parametrize("trap", TRAPS)
-def test_a_drain_loses_nothing_by(formed: Cluster, trap: str) -> None:
+def test_a_drain_avoids_each_way_in_which_swarm_loses_tasks(formed: Cluster, trap: str) -> None:
     swarm = Swarm(formed)
     try:
         TRAPS[trap](swarm)

@@ -1,4 +1,4 @@
-"""Nodes that operators drain: every service keeps its count, seen from outside ten times a second."""
+"""An operator's drain keeps every service at its replica count, polled ten times a second."""
 
 from __future__ import annotations
 
@@ -12,15 +12,17 @@ from .services import docker, fewest_tasks, running, scripts_cluster, spec_of, t
 
 
 @pytest.mark.every_engine
-def test_a_drained_worker_gives_its_tasks_away_before_they_stop_and_gets_its_share_back_by_a_level(
+def test_a_drain_moves_tasks_without_downtime_and_a_rebalance_moves_them_back(
     cluster: Cluster,
 ) -> None:
-    """Given a service of six on two of three workers, when one of the two is drained and given back."""
+    """Six tasks run on two of three workers. One of the two is drained and then undrained."""
     layout = cluster.layout
     layout.spread, layout.survive, layout.pools = (1,), "none", {"general": 3}
     layout.write_plan()
     cluster.form()
-    spare, left, other = sorted((node for node in cluster.nodes() if not node.member), key=lambda one: one.id)
+    spare, target, other = sorted(
+        (node for node in cluster.nodes() if not node.member), key=lambda node: node.id
+    )
     docker(cluster, "node", "update", "--availability", "drain", spare.id)
     create = [
         "service",
@@ -34,30 +36,32 @@ def test_a_drained_worker_gives_its_tasks_away_before_they_stop_and_gets_its_sha
         "1s",
     ]
     docker(cluster, *create, "--constraint", "node.role==worker", cluster.lab.image(), "sleep", "1d")
-    assert running(cluster).keys() == {left.id, other.id}
+    assert running(cluster).keys() == {target.id, other.id}
     docker(cluster, "node", "update", "--availability", "active", spare.id)
     before, elsewhere = spec_of(cluster, "web"), tasks_on(cluster, other)
-    check = json.loads(scripts_cluster(cluster, "drain", left.hostname, "--check", "--json").stdout)
-    assert [(one["service"], one["tasks"], one["fate"]) for one in check["services"]] == [("web", 3, "moves")]
+    check = json.loads(scripts_cluster(cluster, "drain", target.hostname, "--check", "--json").stdout)
+    assert [(service["service"], service["tasks"], service["fate"]) for service in check["services"]] == [
+        ("web", 3, "moves")
+    ]
     assert (spec_of(cluster, "web"), tasks_on(cluster, other)) == (before, elsewhere)
 
     with fewest_tasks(cluster, 6) as fewest:
-        drained = scripts_cluster(cluster, "drain", left.hostname, "--json")
+        drained = scripts_cluster(cluster, "drain", target.hostname, "--json")
     assert drained.returncode == 0, drained.stderr
     assert json.loads(drained.stdout)["state"] == "done"
     assert fewest.count == 6
-    assert running(cluster)[left.id] == 0
+    assert running(cluster)[target.id] == 0
     assert tasks_on(cluster, other) >= elsewhere, "a task elsewhere was restarted"
     eventually(lambda: spec_of(cluster, "web") == before)
 
-    again = scripts_cluster(cluster, "undrain", left.hostname)
+    again = scripts_cluster(cluster, "undrain", target.hostname)
     assert again.returncode == 0, again.stderr
-    assert next(node for node in cluster.nodes() if node.id == left.id).availability == "active"
+    assert next(node for node in cluster.nodes() if node.id == target.id).availability == "active"
     assert running(cluster).total() == 6
 
     with fewest_tasks(cluster, 6) as fewest:
-        levelled = scripts_cluster(cluster, "level", "web")
-    assert levelled.returncode == 0, levelled.stderr
+        rebalanced = scripts_cluster(cluster, "level", "web")
+    assert rebalanced.returncode == 0, rebalanced.stderr
     assert fewest.count == 6
-    eventually(lambda: running(cluster) == {spare.id: 2, left.id: 2, other.id: 2})
+    eventually(lambda: running(cluster) == {spare.id: 2, target.id: 2, other.id: 2})
     assert spec_of(cluster, "web") == before

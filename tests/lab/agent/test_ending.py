@@ -1,4 +1,4 @@
-"""Slots that leave the plan, and clusters that end."""
+"""Removing slots from the plan, and tearing down clusters."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ from ..waiting import eventually
 from .cluster import Cluster, MemberWatch
 
 
-def test_from_five_to_three_members_leave_one_at_a_time_before_their_instances_end(cluster: Cluster) -> None:
-    """Given 2-2-1, when the plan becomes 1-1-1 and the groups of the others are emptied, leader or not."""
+def test_surplus_managers_leave_one_at_a_time_before_their_instances_terminate(cluster: Cluster) -> None:
+    """The plan changes from 2-2-1 to 1-1-1, and the extra groups, leader or not, are scaled to zero."""
     layout = cluster.layout
     layout.pools.clear()
     cluster.form()
@@ -27,23 +27,23 @@ def test_from_five_to_three_members_leave_one_at_a_time_before_their_instances_e
     assert watch.lost_quorum == []
     counts = [len(members) for _, members in watch.seen]
     assert counts[-1] == 3 and {5, 4, 3} >= set(counts)
-    # two may leave between two looks, one after the other, but never both at once
+    # Two may leave between polls, one after the other, but never both at once.
     assert watch.changing <= 1
     assert len(cluster.nodes()) == 3
     assert len(cluster.cluster_ids()) == 1
 
 
 @pytest.mark.every_engine
-def test_a_cluster_whose_groups_all_close_ends_at_once(cluster: Cluster) -> None:
-    """Given a whole cluster, when its pools close after the managers' groups, no hook is waited out."""
+def test_a_cluster_terminates_promptly_when_all_its_groups_are_scaled_to_zero(cluster: Cluster) -> None:
+    """No termination hook has to time out, even if the pools scale in after the manager groups."""
     cluster.form()
     cluster.layout.close(pools_after=3.0)
     eventually(lambda: _instances(cluster) == 0)
 
 
 @pytest.mark.part("mistakes")
-def test_a_leaderless_cluster_whose_groups_all_close_ends_too(cluster: Cluster) -> None:
-    """Given a cluster without a quorum, when every group is emptied, its managers let go by themselves."""
+def test_a_cluster_without_a_leader_can_still_be_torn_down(cluster: Cluster) -> None:
+    """When every group is scaled to zero, managers without quorum complete their own hooks."""
     cluster.layout.pools.clear()
     cluster.form()
     hosts = cluster.managers()
@@ -55,8 +55,8 @@ def test_a_leaderless_cluster_whose_groups_all_close_ends_too(cluster: Cluster) 
 
 
 @pytest.mark.part("mistakes")
-def test_a_manager_that_was_restarted_and_finds_no_quorum_ends_with_its_cluster(cluster: Cluster) -> None:
-    """Given three managers without power, of which one boots again, when every group is emptied."""
+def test_a_rebooted_manager_without_quorum_completes_its_hook_on_teardown(cluster: Cluster) -> None:
+    """All three managers lose power, one reboots, and then every group is scaled to zero."""
     layout = cluster.layout
     layout.spread = (1, 1, 1)
     layout.pools.clear()

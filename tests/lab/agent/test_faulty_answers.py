@@ -1,4 +1,4 @@
-"""AWS that fails, answers nothing, or comes late; a token that changes under way."""
+"""Failed, empty and late AWS responses, and a token rotation during a join."""
 
 from __future__ import annotations
 
@@ -14,10 +14,8 @@ from .cluster import Cluster
 
 
 @pytest.mark.parametrize("seconds", [10, pytest.param(60, marks=pytest.mark.part("mistakes"))])
-def test_boots_while_table_and_parameter_store_fail_join_once_they_answer(
-    cluster: Cluster, seconds: int
-) -> None:
-    """Given a first boot during which DynamoDB and SSM fail, when they answer again, one swarm forms."""
+def test_nodes_join_once_dynamodb_and_parameter_store_recover(cluster: Cluster, seconds: int) -> None:
+    """Both fail during the first boot, and exactly one swarm forms afterwards."""
     cluster.fault("error", action="dynamodb:*")
     cluster.fault("error", action="ssm:*", code="AccessDeniedException", status=400)
     cluster.layout.launch()
@@ -30,8 +28,8 @@ def test_boots_while_table_and_parameter_store_fail_join_once_they_answer(
     assert "failed:" not in cluster.said("join")
 
 
-def test_a_living_cluster_is_not_changed_by_answers_that_are_empty_or_fail(cluster: Cluster) -> None:
-    """Given a whole cluster, when EC2 and Auto Scaling answer nothing, then errors, no node is touched."""
+def test_empty_or_failed_aws_responses_do_not_change_a_running_cluster(cluster: Cluster) -> None:
+    """EC2 and Auto Scaling return empty responses, then errors, and then throttle."""
     before = cluster.form()
     for fault, seconds in ({"kind": "empty"}, 12), ({"kind": "error"}, 6), ({"kind": "throttle"}, 6):
         for action in ("ec2:*", "autoscaling:*"):
@@ -45,8 +43,8 @@ def test_a_living_cluster_is_not_changed_by_answers_that_are_empty_or_fail(clust
     assert "demote" not in cluster.said("steward") and "remove" not in cluster.said("steward")
 
 
-def test_a_rotated_token_is_published_and_a_node_that_boots_meanwhile_joins_with_it(cluster: Cluster) -> None:
-    """Given a whole cluster, when the worker token is rotated while a worker boots."""
+def test_a_rotated_token_is_published_and_a_booting_worker_joins_with_it(cluster: Cluster) -> None:
+    """The worker token of a healthy cluster is rotated while a worker boots."""
     cluster.form()
     layout = cluster.layout
     host = eventually(cluster.leading_host)

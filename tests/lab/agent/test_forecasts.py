@@ -1,4 +1,4 @@
-"""Services with whatever wishes: what the check of a drain says of them, and what engines then do."""
+"""The drain check predicts what real engines do with randomly generated services."""
 
 from __future__ import annotations
 
@@ -29,11 +29,11 @@ STEADY_SECONDS = 2.0
 pytestmark = pytest.mark.part("drains")
 
 
-def wishes(draw: random.Random, workers: list[str], number: int, memory: int) -> dict[str, Any]:
-    """Returns what one service asks of its nodes, and of how many tasks it consists.
+def random_service(draw: random.Random, workers: list[str], number: int, memory: int) -> dict[str, Any]:
+    """Return a random service's placement requirements and replica count.
 
-    Only the first of those that run together reserves memory, up to half a node's for each task: Swarm does
-    not say which service is served first where two want the same.
+    Only the first service of each round reserves memory, up to half a node per task, because Swarm does not
+    define which of two competing services is scheduled first.
     """
     constraints = draw.choice(
         [
@@ -57,50 +57,50 @@ def wishes(draw: random.Random, workers: list[str], number: int, memory: int) ->
     }
 
 
-def create(engine: APIClient, image: str, name: str, wish: dict[str, Any]) -> None:
-    ports = {wish["port"]: (80, "tcp", "host")} if wish["port"] else None
+def create(engine: APIClient, image: str, name: str, requirements: dict[str, Any]) -> None:
+    ports = {requirements["port"]: (80, "tcp", "host")} if requirements["port"] else None
     engine.create_service(
         TaskTemplate(
             ContainerSpec(image, ["sleep", "1d"], stop_grace_period=1_000_000_000),
-            placement=wish["placement"],
-            resources=Resources(mem_reservation=wish["memory"]) if wish["memory"] else None,
+            placement=requirements["placement"],
+            resources=Resources(mem_reservation=requirements["memory"]) if requirements["memory"] else None,
         ),
         name=name,
-        mode=ServiceMode("replicated", wish["replicas"]),
+        mode=ServiceMode("replicated", requirements["replicas"]),
         endpoint_spec=EndpointSpec("dnsrr", ports),
     )
 
 
 def waiting(cluster: Cluster) -> dict[str, int]:
-    """Returns once nothing changes any more how many tasks of each service find no node."""
+    """Wait until the tasks are stable, and return each service's number of pending tasks."""
     last: dict[str, int] = {}
     since = time.monotonic()
 
-    def look() -> bool:
+    def is_stable() -> bool:
         nonlocal last, since
-        services = {one["ID"]: one["Spec"] for one in ask(cluster, "/services")}
+        services = {service["ID"]: service["Spec"] for service in ask(cluster, "/services")}
         tasks = [task for task in ask(cluster, "/tasks") if task["DesiredState"] == "running"]
         tasks = [task for task in tasks if task["ServiceID"] in services]
         pending = {spec["Name"]: 0 for spec in services.values()}
         for task in tasks:
             pending[services[task["ServiceID"]]["Name"]] += task["Status"]["State"] == "pending"
-        # A task that was ended is followed by a new one after some seconds.
-        whole = len(tasks) == sum(spec["Mode"]["Replicated"]["Replicas"] for spec in services.values())
+        # A stopped task is replaced after a few seconds.
+        complete = len(tasks) == sum(spec["Mode"]["Replicated"]["Replicas"] for spec in services.values())
         moving = any(task["Status"]["State"] not in {"pending", "running"} for task in tasks)
-        if moving or not whole or pending != last:
+        if moving or not complete or pending != last:
             last, since = pending, time.monotonic()
         return time.monotonic() - since > STEADY_SECONDS
 
-    eventually(look)
+    eventually(is_stable)
     return last
 
 
-def test_what_a_check_says_of_forty_services_is_what_engines_do(cluster: Cluster) -> None:
+def test_the_drain_check_predicts_which_of_forty_services_become_unschedulable(cluster: Cluster) -> None:
     layout = cluster.layout
     layout.spread, layout.survive, layout.pools = (1,), "none", {"general": 4}
     layout.write_plan()
     cluster.form()
-    nodes = sorted((node for node in cluster.nodes() if not node.member), key=lambda one: one.id)
+    nodes = sorted((node for node in cluster.nodes() if not node.member), key=lambda node: node.id)
     workers, image = [node.id for node in nodes], cluster.lab.image()
     for worker in workers[:2]:
         docker(cluster, "node", "update", "--label-add", "disk=ssd", worker)
@@ -108,18 +108,22 @@ def test_what_a_check_says_of_forty_services_is_what_engines_do(cluster: Cluster
     engine = APIClient(base_url=str(cluster.managers()[0].docker_host), version="auto", timeout=30)
     draw, judged = random.Random(SEED), {True: 0, False: 0}
     for number in range(ROUNDS):
-        names = [f"s{number}-{one}" for one in range(TOGETHER)]
-        for one, name in enumerate(names):
-            create(engine, image, name, wishes(draw, workers, one, memory))
+        names = [f"s{number}-{index}" for index in range(TOGETHER)]
+        for index, name in enumerate(names):
+            create(engine, image, name, random_service(draw, workers, index, memory))
         before = waiting(cluster)
         left = draw.choice(nodes)
-        said = scripts_cluster(cluster, "drain", left.hostname, "--check", "--json").stdout
-        nowhere = {one["service"] for one in json.loads(said)["services"] if one["fate"] == "nowhere"}
+        forecast = scripts_cluster(cluster, "drain", left.hostname, "--check", "--json").stdout
+        nowhere = {
+            service["service"] for service in json.loads(forecast)["services"] if service["fate"] == "nowhere"
+        }
         docker(cluster, "node", "update", "--availability", "drain", left.id)
         after = waiting(cluster)
         for name in names:
             more = after[name] > before[name]
-            assert (name in nowhere) == more, f"{name} in round {number}: {before} -> {after}, said: {said}"
+            assert (name in nowhere) == more, (
+                f"{name} in round {number}: {before} -> {after}, said: {forecast}"
+            )
             judged[more] += 1
         docker(cluster, "service", "rm", *names)
         docker(cluster, "node", "update", "--availability", "active", left.id)

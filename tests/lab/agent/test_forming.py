@@ -21,7 +21,7 @@ from .cluster import Cluster
 
 
 @pytest.mark.part("debian-13")
-def test_the_hosts_of_this_part_run_the_engine_of_debian_13(cluster: Cluster) -> None:
+def test_hosts_in_the_debian_13_part_run_the_debian_13_engine(cluster: Cluster) -> None:
     cluster.layout.pools.clear()
     cluster.form()
     found = {
@@ -31,8 +31,8 @@ def test_the_hosts_of_this_part_run_the_engine_of_debian_13(cluster: Cluster) ->
 
 
 @pytest.mark.every_engine
-def test_nodes_form_one_swarm_as_planned_and_those_with_wrong_orders_stay_out(cluster: Cluster) -> None:
-    """Given right groups, two pools that say manager, there first, and two with user-data of no use."""
+def test_nodes_form_one_swarm_as_planned_despite_false_or_invalid_user_data(cluster: Cluster) -> None:
+    """Two pools that claim to be managers boot first, and two more have unusable user data."""
     layout = cluster.layout
     subnets = list(layout.subnets.values())
     slot = layout.slots()[0][0]
@@ -49,7 +49,7 @@ def test_nodes_form_one_swarm_as_planned_and_those_with_wrong_orders_stay_out(cl
     layout.group("worker", "foreign", subnets, 1, json.dumps(foreign).encode())
 
     layout.launch()
-    nodes = eventually(lambda: _ten_at_work(cluster))
+    nodes = eventually(lambda: _ten_ready_nodes(cluster))
     assert len(cluster.cluster_ids()) == 1
     require_tested_engine(APIClient(cluster.managers()[0].docker_host).version()["Version"])
     members = [node for node in nodes if node.reachable]
@@ -83,7 +83,7 @@ def test_nodes_form_one_swarm_as_planned_and_those_with_wrong_orders_stay_out(cl
         assert f"failed: user-data: {reason}" in cluster.said("join") or reason in cluster.said("join")
     assert "SWMTKN" not in cluster.said("join") + cluster.said("steward")
     _assert_that_every_manager_tells_members_from_unknown_nodes(cluster)
-    _assert_that_voters_answer_the_leader_until_their_way_is_cut(cluster)
+    _assert_that_voter_probes_detect_a_cut_connection(cluster)
 
 
 def _assert_that_every_manager_tells_members_from_unknown_nodes(cluster: Cluster) -> None:
@@ -92,13 +92,16 @@ def _assert_that_every_manager_tells_members_from_unknown_nodes(cluster: Cluster
     managers = [f"{node.address}:2377" for node in cluster.members()]
 
     def look_up():
-        return {(has_node([one], root, leader.id), has_node([one], root, "x" * 25)) for one in managers}
+        return {
+            (has_node([address], root, leader.id), has_node([address], root, "x" * 25))
+            for address in managers
+        }
 
     assert inside(cluster.lab.names.netns(host.instance_id), look_up) == {(True, False)}
 
 
-def _assert_that_voters_answer_the_leader_until_their_way_is_cut(cluster: Cluster) -> None:
-    """Asks the voters from the leader's host as its steward does, on a clock that skips the waits."""
+def _assert_that_voter_probes_detect_a_cut_connection(cluster: Cluster) -> None:
+    """Probe the voters from the leader's host as its steward does, with a clock that skips waits."""
     host, leader = cluster.leading_host(), cluster.leader()
     engine, now = Engine(str(host.docker_host), timeout=20), 0.0
     voters = VoterCheck(cluster.certificate(host).with_name("swarm-root-ca.crt"), lambda: now)
@@ -116,8 +119,8 @@ def _assert_that_voters_answer_the_leader_until_their_way_is_cut(cluster: Cluste
     assert next(node for node in engine.nodes() if node.id == cut.id).reachable, "Swarm's own list"
 
 
-def _ten_at_work(cluster: Cluster) -> tuple[Node, ...]:
-    """Returns the nodes once five are members and five are workers, labelled and with their availability."""
+def _ten_ready_nodes(cluster: Cluster) -> tuple[Node, ...]:
+    """Return the nodes once there are five members and five workers, labelled and set up."""
     nodes = cluster.nodes_now()
     ready = all(
         node.labels.get("quorate.zone") and node.availability == ("drain" if node.reachable else "active")
@@ -127,9 +130,9 @@ def _ten_at_work(cluster: Cluster) -> tuple[Node, ...]:
 
 
 def _abandoned(cluster: Cluster, group: str) -> bool:
-    """Says whether Auto Scaling ended an instance of the group that never came into service."""
-    answer = cluster.layout.aws("autoscaling").describe_scaling_activities(AutoScalingGroupName=group)
+    """Return whether Auto Scaling terminated an instance of the group before it entered service."""
+    response = cluster.layout.aws("autoscaling").describe_scaling_activities(AutoScalingGroupName=group)
     return any(
-        "Terminating" in one["Description"] or one["StatusCode"] in {"Failed", "Cancelled"}
-        for one in answer["Activities"]
+        "Terminating" in activity["Description"] or activity["StatusCode"] in {"Failed", "Cancelled"}
+        for activity in response["Activities"]
     )

@@ -32,7 +32,9 @@ def form_with_tasks(cluster):
 def processes(cluster, host):
     """Return the IDs of the host's engine process and of its running containers."""
     containers = engine_api.ask(host.docker_host, "/containers/json")
-    return run_on(cluster, host.instance_id, "cat", "/run/docker.pid"), [one["Id"] for one in containers]
+    return run_on(cluster, host.instance_id, "cat", "/run/docker.pid"), [
+        container["Id"] for container in containers
+    ]
 
 
 def freeze_leader(cluster):
@@ -83,7 +85,9 @@ def test_a_frozen_leader_is_restarted_if_its_connections_cannot_be_closed(cluste
 
     assert processes(cluster, host)[0] != before[0]
     (follower,) = [
-        one for one in cluster.managers() if one.instance_id in originals and one.name != host.name
+        manager
+        for manager in cluster.managers()
+        if manager.instance_id in originals and manager.name != host.name
     ]
     assert processes(cluster, follower) == originals[follower.instance_id]
     assert cluster.cluster_ids() == swarm

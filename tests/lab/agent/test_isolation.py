@@ -11,7 +11,7 @@ from .services import ask, docker, running
 
 
 @pytest.mark.part("safety")
-def test_removing_a_service_with_a_task_on_a_dead_worker_does_not_stop_repair(cluster):
+def test_a_removed_service_with_a_task_on_a_dead_worker_does_not_block_repair(cluster):
     layout = cluster.layout
     layout.spread, layout.pools = (1, 1, 1), {"general": 1}
     shorten_timers(cluster.lab, layout.image, unresponsive=20)

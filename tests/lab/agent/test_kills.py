@@ -1,4 +1,4 @@
-"""kill -9 of join and steward at every step, and the end of whoever holds the claim: one swarm each time."""
+"""Exactly one swarm forms when join or the steward is killed at any step, or the claim's owner dies."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from ..waiting import PATIENCE, eventually
 from .cluster import BackgroundLoop, Cluster
 
 STEPS = ("claimed swarm initialization", "swarm created", "is ready to be joined", "joined swarm")
-"""What join says as soon as it has done a step: the kill comes then."""
+"""Log messages that mark a step of join, after which it is killed."""
 TRIES = 5
 
 
@@ -22,11 +22,13 @@ TRIES = 5
     "step",
     [*(pytest.param(step, marks=pytest.mark.part("boots")) for step in STEPS[:-1]), STEPS[-1]],
 )
-def test_join_killed_on_every_manager_as_soon_as_it_has_done_a_step(cluster: Cluster, step: str) -> None:
-    """Given five managers booting at once, when each join is killed once after this step, one swarm forms."""
+def test_one_swarm_forms_when_join_is_killed_on_every_manager_after_a_step(
+    cluster: Cluster, step: str
+) -> None:
+    """Five managers boot at once, and each join is killed once after this step."""
     cluster.layout.pools.clear()
     for action in ("ssm:PutParameter", "autoscaling:CompleteLifecycleAction"):
-        cluster.fault("latency", action=action, seconds=1.0)  # the last steps take as long as a kill may
+        cluster.fault("latency", action=action, seconds=1.0)  # leaves time for a kill during the last steps
     killed: set[str] = set()
 
     def reap() -> None:
@@ -43,8 +45,8 @@ def test_join_killed_on_every_manager_as_soon_as_it_has_done_a_step(cluster: Clu
     assert len(cluster.nodes()) == 5
 
 
-def test_the_owner_of_the_claim_ends_before_ready_and_another_takes_over(cluster: Cluster) -> None:
-    """Given an owner that cannot publish its swarm, when its instance ends and its claim expires."""
+def test_another_manager_takes_over_the_claim_of_a_terminated_owner(cluster: Cluster) -> None:
+    """The owner cannot publish its swarm, its instance is terminated, and its claim expires."""
     layout = cluster.layout
     layout.pools.clear()
     cluster.fault("error", action="ssm:PutParameter")
@@ -65,10 +67,10 @@ def test_the_owner_of_the_claim_ends_before_ready_and_another_takes_over(cluster
 
 
 @pytest.mark.part("boots")
-def test_an_init_that_a_power_cut_has_cut_short_is_thrown_away_and_made_anew(cluster: Cluster) -> None:
-    """Given a founder whose engine dies between its certificate and its first committed write.
+def test_an_init_interrupted_by_a_power_cut_is_discarded_and_repeated(cluster: Cluster) -> None:
+    """The first manager's engine dies between writing its certificate and its first committed write.
 
-    It comes back as the leader of a swarm that nobody can join: its CA has no key.
+    It restarts as the leader of a swarm that no node can join, because its CA has no key.
     """
     cluster.layout.pools.clear()
     for _ in range(TRIES):
@@ -78,12 +80,12 @@ def test_an_init_that_a_power_cut_has_cut_short_is_thrown_away_and_made_anew(clu
         assert len(cluster.cluster_ids()) == 1
         if "after an interrupted init" in cluster.log(founder.instance_id, "join"):
             return
-        cluster.reset()  # the first write was committed already: some tenths of a second lie between the two
+        cluster.reset()  # the first write was already committed; the window is a fraction of a second
     raise AssertionError(f"the power was cut too late {TRIES} times")
 
 
 def _cut_the_founders_power(cluster: Cluster) -> HostState:
-    """Boots five managers and cuts the power of the first that has a certificate, at that moment."""
+    """Boot five managers, and cut the power of the first one as soon as it has a certificate."""
     hold = cluster.fault("error", action="dynamodb:PutItem")
     cluster.layout.launch()
     eventually(lambda: [_tries_again(cluster, host) for host in cluster.managers()] == [True] * 5)
@@ -105,8 +107,8 @@ def _tries_again(cluster: Cluster, host: HostState) -> bool:
 
 
 @pytest.mark.part("boots")
-def test_an_expired_claim_is_left_alone_while_its_owner_lives(cluster: Cluster) -> None:
-    """Given an owner that cannot publish, when its claim has expired, it goes on itself once AWS answers."""
+def test_an_expired_claim_is_not_taken_over_while_its_owner_is_running(cluster: Cluster) -> None:
+    """The owner cannot publish before its claim expires, and continues once AWS recovers."""
     layout = cluster.layout
     layout.pools.clear()
     cluster.fault("error", action="ssm:PutParameter")
@@ -126,8 +128,8 @@ def test_an_expired_claim_is_left_alone_while_its_owner_lives(cluster: Cluster) 
 
 
 @pytest.mark.every_engine
-def test_stewards_killed_again_and_again_while_a_cluster_forms(cluster: Cluster) -> None:
-    """Given five managers booting, when every steward is killed every two seconds, the work gets done."""
+def test_a_cluster_forms_although_its_stewards_are_killed_repeatedly(cluster: Cluster) -> None:
+    """Every steward is killed every two seconds while five managers boot."""
     kills = 0
 
     def reap() -> None:

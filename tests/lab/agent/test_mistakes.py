@@ -1,4 +1,4 @@
-"""Makes each mistake of mistakes.py in one living cluster, alone and after a manager was terminated."""
+"""Makes each mistake in mistakes.py on one running cluster, alone and after a manager termination."""
 
 from __future__ import annotations
 
@@ -19,8 +19,8 @@ BESIDE = [
 
 
 @pytest.fixture(scope="module")
-def living(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Boots]:
-    """Forms one cluster of five managers and a worker; every test leaves it whole."""
+def running(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Boots]:
+    """Form one cluster of five managers and a worker. Every test leaves it healthy."""
     with cluster_in(tmp_path_factory.mktemp("lab")) as cluster:
         boots = Boots(cluster, with_mistakes=True)
         boots.prepare()
@@ -32,14 +32,14 @@ def living(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Boots]:
 @pytest.mark.parametrize("ended", BESIDE)
 @pytest.mark.parametrize("name", MISTAKES)
 def test_a_cluster_recovers_from_a_mistake_in_the_same_swarm(
-    living: Boots, name: str, ended: int | None
+    running: Boots, name: str, ended: int | None
 ) -> None:
-    """Given a whole cluster, when an operator errs, it is whole again and never lost its quorum."""
-    cluster = living.cluster
-    eventually(living.is_whole, PATIENCE)
+    """After an operator mistake, the cluster becomes healthy again without ever losing quorum."""
+    cluster = running.cluster
+    eventually(running.is_whole, PATIENCE)
     before = cluster.cluster_ids()
     with MemberWatch(cluster) as watch:
         make(Mistake(name, list(MISTAKES).index(name) % 4, ended), cluster)
-        eventually(living.is_whole, PATIENCE)
+        eventually(running.is_whole, PATIENCE)
     assert watch.lost_quorum == []
     assert cluster.cluster_ids() == before and len(before) == 1

@@ -1,4 +1,4 @@
-"""Managers that end, the leader too: what is left of them is gone before another is promoted."""
+"""A terminated manager, including the leader, is removed before its successor is promoted."""
 
 from __future__ import annotations
 
@@ -14,20 +14,20 @@ from .cluster import Cluster, MemberWatch
 
 
 @pytest.mark.every_engine
-def test_terminated_managers_are_replaced_in_their_zones_and_never_below_quorum(cluster: Cluster) -> None:
-    """Given five managers, when a follower's instance is terminated, and then the leader's."""
+def test_terminated_managers_are_replaced_in_their_zones_without_losing_quorum(cluster: Cluster) -> None:
+    """Of five managers, first a follower's instance is terminated, and then the leader's."""
     cluster.layout.pools.clear()
     before = cluster.form()
     follower = next(node for node in before if node.reachable and not node.leader)
-    ended: list[Node] = []
+    victims: list[Node] = []
     with MemberWatch(cluster) as watch, steady_writes(cluster.lab, SPLIT_VOTE_SECONDS):
         for choose in (lambda: follower, cluster.leader):
-            ended.append(eventually(choose))
-            cluster.terminate(ended[-1].labels["quorate.instance"])
-            eventually(lambda: _replaced(cluster, ended[-1]))
+            victims.append(eventually(choose))
+            cluster.terminate(victims[-1].labels["quorate.instance"])
+            eventually(lambda: _replaced(cluster, victims[-1]))
     assert watch.looks > 10
     assert watch.lost_quorum == []
-    for victim in ended:
+    for victim in victims:
         successor = next(n for n in cluster.nodes() if _slot(n) == _slot(victim))
         joined = [members for _, members in watch.seen if successor.id in members]
         assert joined and all(victim.id not in members for members in joined)
@@ -37,8 +37,8 @@ def test_terminated_managers_are_replaced_in_their_zones_and_never_below_quorum(
 
 
 @pytest.mark.every_engine
-def test_a_group_that_replaces_the_leader_costs_no_member(cluster: Cluster) -> None:
-    """Its successor is a member before it is demoted, and its instance ends after that."""
+def test_replacing_the_leader_through_its_group_never_reduces_the_member_count(cluster: Cluster) -> None:
+    """The successor joins before the leader is demoted, and the instance terminates after that."""
     cluster.layout.pools.clear()
     cluster.form()
     with MemberWatch(cluster) as watch, steady_writes(cluster.lab):
@@ -47,13 +47,13 @@ def test_a_group_that_replaces_the_leader_costs_no_member(cluster: Cluster) -> N
     promoted, demoted, removed = f"promote {successor}", f"demote {victim.id}", f"remove {victim.id}"
     completed = f"complete the termination hook of {victim.labels['quorate.instance']}"
     eventually(lambda: completed in cluster.said("steward"))
-    said = cluster.said("steward")
-    assert said.index(promoted) < said.index(demoted) < said.index(removed) < said.index(completed)
+    log = cluster.said("steward")
+    assert log.index(promoted) < log.index(demoted) < log.index(removed) < log.index(completed)
 
 
 @pytest.mark.part("leaders")
 @pytest.mark.parametrize("spread", [(2, 2, 1), (1, 1, 1)], ids=str)
-def test_thirty_leaders_are_replaced_one_after_the_other_and_no_member_is_ever_missing(
+def test_thirty_successive_leader_replacements_never_reduce_the_member_count(
     cluster: Cluster, spread: tuple[int, ...]
 ) -> None:
     layout = cluster.layout
@@ -61,18 +61,18 @@ def test_thirty_leaders_are_replaced_one_after_the_other_and_no_member_is_ever_m
     layout.spread = spread
     layout.write_plan()
     cluster.form()
-    took = []
+    durations = []
     with MemberWatch(cluster) as watch, steady_writes(cluster.lab):
         for _ in range(30):
             began = time.monotonic()
             _replace_leader(cluster)
-            took.append(time.monotonic() - began)
-    print(f"seconds for each leader: {' '.join(f'{seconds:.1f}' for seconds in sorted(took))}")
+            durations.append(time.monotonic() - began)
+    print(f"seconds for each leader: {' '.join(f'{seconds:.1f}' for seconds in sorted(durations))}")
     assert (watch.fewest, watch.most) == (sum(spread), sum(spread) + 1)
 
 
-def test_two_workers_end_one_at_once_and_one_in_order_and_leave_no_ghost(cluster: Cluster) -> None:
-    """Given three workers, when one is terminated and the pool shrinks by one, two are left in the end."""
+def test_abruptly_and_gracefully_terminated_workers_leave_no_stale_node(cluster: Cluster) -> None:
+    """One of three workers is terminated while the pool shrinks by one, which leaves two."""
     before = cluster.form()
     layout = cluster.layout
     workers = [node for node in before if not node.member]
@@ -84,7 +84,7 @@ def test_two_workers_end_one_at_once_and_one_in_order_and_leave_no_ghost(cluster
 
 
 def _replace_leader(cluster: Cluster) -> tuple[Node, str]:
-    """Have the leader replaced by its group; return its node and the id of its successor."""
+    """Replace the leader through its group, and return its node and its successor's ID."""
     victim = eventually(cluster.leader)
     cluster.layout.aws("autoscaling").terminate_instance_in_auto_scaling_group(
         InstanceId=victim.labels["quorate.instance"], ShouldDecrementDesiredCapacity=False

@@ -1,4 +1,4 @@
-"""Workers are drained while clients ask: no request is lost by those that look up where the service is."""
+"""Workers are drained under load, and clients that re-resolve the service lose no request."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ def python_files() -> set[Path]:
 
 
 def push_python(cluster: Cluster) -> list[str]:
-    """Puts an image with Python and the traffic's program into the registry; returns its name and command."""
+    """Push an image with Python and the traffic program, and return its name and command."""
     content = io.BytesIO(busybox_rootfs())
     with tarfile.open(fileobj=content, mode="a", dereference=True) as archive:
         for path in python_files():
@@ -66,12 +66,12 @@ def push_python(cluster: Cluster) -> list[str]:
 
 
 def logs(cluster: Cluster, client: str, lines: str) -> subprocess.CompletedProcess[str]:
-    """Returns the last lines of the clients on a host: counts as output, complaints as errors."""
+    """Return the last log lines of the clients on a host: counts on stdout, errors on stderr."""
     host = next(str(h.docker_host) for h in cluster.lab.hosts() if h.name == client)
     container = ["ps", "--quiet", "--filter", "label=com.docker.swarm.service.name=clients"]
     found = subprocess.run(["docker", "-H", host, *container], capture_output=True, text=True, check=True)
-    words = ["docker", "-H", host, "logs", "--tail", lines, found.stdout.strip()]
-    return subprocess.run(words, capture_output=True, text=True, check=True)
+    command = ["docker", "-H", host, "logs", "--tail", lines, found.stdout.strip()]
+    return subprocess.run(command, capture_output=True, text=True, check=True)
 
 
 def sent(cluster: Cluster, client: str) -> dict[str, list[int]]:
@@ -83,21 +83,21 @@ def sent(cluster: Cluster, client: str) -> dict[str, list[int]]:
 
 @pytest.mark.every_engine
 @pytest.mark.part("drains")
-def test_three_workers_are_drained_in_turn_and_no_client_that_looks_up_the_service_loses_a_request(
+def test_clients_that_re_resolve_a_service_lose_no_request_during_drains(
     cluster: Cluster,
 ) -> None:
-    home = serve_and_ask(cluster)
+    home = start_traffic(cluster)
     leaving = [node for node in cluster.nodes() if node.labels.get("quorate.pool") == "general"]
     with fewest_tasks(cluster, REPLICAS) as fewest:
         for node in leaving:
-            for verb in ("drain", "undrain"):
-                done = scripts_cluster(cluster, verb, node.hostname)
-                assert done.returncode == 0, done.stderr
+            for subcommand in ("drain", "undrain"):
+                result = scripts_cluster(cluster, subcommand, node.hostname)
+                assert result.returncode == 0, result.stderr
     assert fewest.count == REPLICAS
-    after = lost_by_none(cluster, home)
+    after = assert_no_lost_requests(cluster, home)
     assert after["remembers"][0] > 0, "addresses that nobody looks up again end with their tasks"
 
-    # The same by a plain drain: the witness sees the gap.
+    # With a plain Docker drain, the same check sees the task count drop.
     with fewest_tasks(cluster, REPLICAS) as fewest:
         busiest = running(cluster).most_common(1)[0][0]
         docker(cluster, "node", "update", "--availability", "drain", busiest)
@@ -106,44 +106,44 @@ def test_three_workers_are_drained_in_turn_and_no_client_that_looks_up_the_servi
 
 
 @pytest.mark.part("pools")
-def test_a_pool_of_three_becomes_six_changes_its_image_twice_and_is_three_and_no_such_client_loses_a_request(
+def test_clients_that_re_resolve_a_service_lose_no_request_during_scale_and_roll(
     cluster: Cluster,
 ) -> None:
-    home = serve_and_ask(cluster)
+    home = start_traffic(cluster)
     with fewest_tasks(cluster, REPLICAS) as fewest:
         scaled(cluster, 6)
-        levelled = scripts_cluster(cluster, "level", "web")
-        assert levelled.returncode == 0, levelled.stderr
+        rebalanced = scripts_cluster(cluster, "level", "web")
+        assert rebalanced.returncode == 0, rebalanced.stderr
         rolled(cluster, "ami-0900d0900d0900d09", surge=2)
         rolled(cluster, cluster.layout.image, surge=3)
         scaled(cluster, 3)
     assert fewest.count == REPLICAS
-    lost_by_none(cluster, home)
+    assert_no_lost_requests(cluster, home)
 
 
 def scaled(cluster: Cluster, size: int) -> None:
-    """Gives the pool this size, and checks that exactly those nodes go that `--check` names."""
+    """Resize the pool, and assert that it removes exactly the nodes that `--check` names."""
     eventually(lambda: running(cluster).total() == REPLICAS)  # a task that still stops counts in the choice
     before = cluster.layout.instances(POOL).keys()
     check = scripts_cluster(cluster, "scale", f"general={size}", "--check", "--json")
     chosen = set(json.loads(check.stdout).get("chosen", ()))
-    done = scripts_cluster(cluster, "scale", f"general={size}")
-    assert done.returncode == 0, done.stderr
+    result = scripts_cluster(cluster, "scale", f"general={size}")
+    assert result.returncode == 0, result.stderr
     eventually(lambda: len(cluster.layout.instances(POOL)) == size)
     assert before - cluster.layout.instances(POOL).keys() == chosen
 
 
 def rolled(cluster: Cluster, image: str, surge: int) -> None:
-    """Has every node of the pool replaced by one of another image, so many at a time."""
+    """Roll every node of the pool to another image, `surge` at a time."""
     old = cluster.layout.instances(POOL).keys()
     cluster.layout.new_image("worker", "general", image)
-    done = scripts_cluster(cluster, "roll", "general", "--bake-time", "2", "--surge", f"{surge}")
-    assert done.returncode == 0, done.stderr
+    result = scripts_cluster(cluster, "roll", "general", "--bake-time", "2", "--surge", f"{surge}")
+    assert result.returncode == 0, result.stderr
     eventually(lambda: old.isdisjoint(cluster.layout.instances(POOL)))
     assert len(cluster.layout.instances(POOL)) == len(old)
 
 
-def serve_and_ask(cluster: Cluster) -> Node:
+def start_traffic(cluster: Cluster) -> Node:
     """Forms a cluster whose three workers serve `web`; returns a fourth node, that of the clients."""
     layout = cluster.layout
     layout.spread, layout.survive, layout.pools = (1,), "none", {"general": 3, "clients": 1}
@@ -164,14 +164,14 @@ def serve_and_ask(cluster: Cluster) -> Node:
     return home
 
 
-def lost_by_none(cluster: Cluster, home: Node) -> dict[str, list[int]]:
-    """Checks that each client has lost nothing that looks up where the service is; returns what all have."""
-    after = eventually(lambda: sent(cluster, home.hostname))  # its last line may be a client's complaint
-    complaints = logs(cluster, home.hostname, "all").stderr.splitlines()
+def assert_no_lost_requests(cluster: Cluster, home: Node) -> dict[str, list[int]]:
+    """Assert that no re-resolving client lost a request, and return the counts of all clients."""
+    after = eventually(lambda: sent(cluster, home.hostname))  # its last line may be a client's error
+    errors = logs(cluster, home.hostname, "all").stderr.splitlines()
     print(f"lost of sent, by client: {after}")
     assert {client: lost for client, (lost, _) in after.items() if client != "remembers"} == {
         "resolves": 0,
         "keeps": 0,
         "proxy": 0,
-    }, [line for line in complaints if not line.startswith("remembers")]
+    }, [line for line in errors if not line.startswith("remembers")]
     return after

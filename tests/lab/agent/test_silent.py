@@ -1,4 +1,4 @@
-"""Instances that run and serve nobody: each is named at the first look, and replaced after two minutes."""
+"""Running but unresponsive instances are reported at the first poll, and replaced after two minutes."""
 
 from __future__ import annotations
 
@@ -16,24 +16,24 @@ from ..write_stream import steady_writes
 from .cluster import Cluster, MemberWatch
 
 BIG_PACKETS = ["-p", "tcp", "--dport", "2377", "-m", "length", "--length", "400:65535"]
-REPLACED_SECONDS = 600.0  # two minutes of silence, and twice a replacement on a busy machine
+REPLACED_SECONDS = 600.0  # two minutes of silence, plus two replacements on a busy machine
 
 
 @pytest.mark.part("replacements")
-def test_silent_instances_are_replaced_while_another_manager_ends(cluster: Cluster) -> None:
-    """Given a manager to which no big packet gets, and a worker whose node somebody removed.
+def test_unresponsive_instances_are_replaced_while_another_manager_is_terminated(cluster: Cluster) -> None:
+    """One manager drops large packets, and a worker's node is removed from the swarm.
 
-    The manager's agent goes on reporting Ready. When one more manager is terminated beside them, all three
-    are replaced, and the quorum stands. This test waits for the real timer.
+    The manager's agent keeps reporting Ready. When another manager is also terminated, all three are replaced
+    without losing quorum. This test waits for the real timer.
     """
     cluster.form()
     leader, *others = sorted((n for n in cluster.nodes() if n.member), key=lambda node: not node.leader)
-    deaf, ended = others[0], others[-1]
+    deaf, terminated = others[0], others[-1]
     worker = next(node for node in cluster.nodes() if not node.member)
-    gone = {_instance(node) for node in (deaf, ended, worker)}
+    gone = {_instance(node) for node in (deaf, terminated, worker)}
     with MemberWatch(cluster) as watch, steady_writes(cluster.lab):
-        done = cluster.lab.exec(_instance(deaf), ["iptables", "-I", "INPUT", *BIG_PACKETS, "-j", "DROP"])
-        assert done.returncode == 0, done.stderr
+        result = cluster.lab.exec(_instance(deaf), ["iptables", "-I", "INPUT", *BIG_PACKETS, "-j", "DROP"])
+        assert result.returncode == 0, result.stderr
         Engine(str(cluster.leading_host().docker_host)).remove_node(worker.id)
         eventually(
             lambda: (
@@ -43,7 +43,7 @@ def test_silent_instances_are_replaced_while_another_manager_ends(cluster: Clust
         unreached = f"{_instance(deaf)} is running, but the other managers cannot reach its node {deaf.id}"
         eventually(lambda: unreached in cluster.said("steward"))
         assert next(node for node in cluster.nodes() if node.id == deaf.id).ready
-        cluster.terminate(_instance(ended))
+        cluster.terminate(_instance(terminated))
         eventually(
             lambda: cluster.is_whole() and not gone & {_instance(node) for node in cluster.nodes()},
             seconds=REPLACED_SECONDS,
@@ -53,8 +53,8 @@ def test_silent_instances_are_replaced_while_another_manager_ends(cluster: Clust
 
 
 @pytest.mark.part("replacements")
-def test_a_voter_that_hears_the_leader_and_cannot_answer_is_replaced(cluster: Cluster) -> None:
-    """Given a manager whose own connection to the leader is cut: Swarm goes on listing it as reachable."""
+def test_a_voter_whose_responses_do_not_reach_the_leader_is_replaced(cluster: Cluster) -> None:
+    """The manager's own connection to the leader is cut, but Swarm still lists it as reachable."""
     shorten_timers(cluster.lab, cluster.layout.image, unresponsive=30)
     cluster.layout.pools.clear()
     cluster.form()
@@ -76,8 +76,8 @@ def test_a_voter_that_hears_the_leader_and_cannot_answer_is_replaced(cluster: Cl
 
 
 @pytest.mark.part("replacements")
-def test_a_manager_is_not_given_up_for_a_successor_that_cannot_answer_the_leader(cluster: Cluster) -> None:
-    """Given a successor that is cut off as soon as it is a member, before the steward's next look."""
+def test_a_manager_is_not_demoted_for_a_successor_that_cannot_reach_the_leader(cluster: Cluster) -> None:
+    """The successor is cut off as soon as it joins Raft, before the steward's next poll."""
     shorten_timers(cluster.lab, cluster.layout.image, unresponsive=30)
     cluster.layout.pools.clear()
     before = {node.id for node in cluster.form()}

@@ -111,7 +111,7 @@ def repair_under_writes(cluster, deaths):
 
 
 @pytest.mark.every_engine
-def test_writes_continue_when_a_silent_manager_is_removed(cluster):
+def test_writes_continue_when_a_manager_that_died_silently_is_removed(cluster):
     form_managers(cluster, (1, 1, 1))
     repair_under_writes(cluster, [followers_of_a_zone])
 
@@ -119,7 +119,7 @@ def test_writes_continue_when_a_silent_manager_is_removed(cluster):
 @pytest.mark.part("silent-deaths")
 @pytest.mark.timeout(3000)
 @pytest.mark.parametrize("spread", [(1, 1, 1), (2, 2, 1)], ids=["three", "five"])
-def test_writes_continue_through_twenty_silent_deaths(cluster, spread):
+def test_writes_continue_through_twenty_silent_manager_failures(cluster, spread):
     form_managers(cluster, spread)
     repair_under_writes(cluster, list(islice(cycle(DEATHS), 20)))
     assert {node.engine[: len(IMAGE_ENGINE)] for node in cluster.nodes()} == {IMAGE_ENGINE}
@@ -127,7 +127,7 @@ def test_writes_continue_through_twenty_silent_deaths(cluster, spread):
 
 @pytest.mark.part("silent-deaths")
 @pytest.mark.parametrize("spread", [(1, 1, 1), (2, 2, 1)], ids=["three", "five"])
-def test_the_agent_of_0_2_0_stops_writes_until_the_documented_cure(cluster, spread):
+def test_a_0_2_0_agent_blocks_writes_until_the_documented_workaround_is_applied(cluster, spread):
     install_released_agent(cluster.lab.names.image(cluster.layout.image), "877d1ca")
     form_managers(cluster, spread)
     addresses = {host.instance_id: host.address for host in cluster.managers()}
@@ -135,9 +135,9 @@ def test_the_agent_of_0_2_0_stops_writes_until_the_documented_cure(cluster, spre
     with pytest.raises(AssertionError, match="no write succeeded for"):
         repair_under_writes(cluster, DEATHS[:1])
 
-    cure = re.search(r"`sudo (ss -K .*?)`", LIMITS_PAGE.read_text())[1]
+    workaround = re.search(r"`sudo (ss -K .*?)`", LIMITS_PAGE.read_text())[1]
     (victim,) = cluster.terminated
     survivors = [host for host in cluster.managers() if host.docker_host]
     for host in survivors:
-        run_on(cluster, host.instance_id, *cure.replace("DEAD_ADDRESS", addresses[victim]).split())
+        run_on(cluster, host.instance_id, *workaround.replace("DEAD_ADDRESS", addresses[victim]).split())
     assert eventually(lambda: write(survivors[0].docker_host, SMALL_BYTES), seconds=2 * MAX_GAP_SECONDS)

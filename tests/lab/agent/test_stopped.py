@@ -1,6 +1,6 @@
-"""Managers' groups retain the members that people stop through EC2, and nothing else.
+"""Manager groups retain members that are stopped through EC2, and no other instances.
 
-Auto Scaling takes a stopped instance for ill, and ends it once its termination hook has run out.
+Auto Scaling treats a stopped instance as unhealthy, and terminates it when its hook times out.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ LISTENING = "Listening for connections"
 
 @pytest.fixture
 def retaining(cluster: Cluster) -> Cluster:
-    """Gives a whole cluster of three managers and a worker, whose termination hooks run out soon."""
+    """Return a healthy cluster of three managers and a worker, with short termination hooks."""
     layout = cluster.layout
     layout.spread, layout.pools = (1, 1, 1), {"general": 1}
     layout.termination_seconds, layout.retains = 30, True
@@ -26,8 +26,8 @@ def retaining(cluster: Cluster) -> Cluster:
     return cluster
 
 
-def test_a_cluster_that_was_stopped_for_longer_than_its_hooks_comes_back_whole(retaining: Cluster) -> None:
-    """Given a service on three managers and a worker, when all are stopped and the managers started again."""
+def test_a_cluster_stopped_for_longer_than_its_hook_timeout_recovers(retaining: Cluster) -> None:
+    """Three managers and a worker run a service. All are stopped, and then the managers are started."""
     swarm = retaining.cluster_ids()
     image = retaining.lab.image()
     docker(retaining, "service", "create", "--detach", "--name", "web", image, "sleep", "1d")
@@ -43,18 +43,18 @@ def test_a_cluster_that_was_stopped_for_longer_than_its_hooks_comes_back_whole(r
     eventually(lambda: docker(retaining, "service", "ls", "--format", "{{.Replicas}}") == "1/1")
 
 
-def test_a_cluster_with_retained_managers_ends_where_one_leads(retaining: Cluster) -> None:
-    """Given managers that were stopped and started, when every group closes at once."""
+def test_a_cluster_with_retained_managers_and_a_leader_can_be_torn_down(retaining: Cluster) -> None:
+    """The managers are stopped and started, and then every group is scaled to zero."""
     _stop_and_start(retaining)
     retaining.leader()
     retaining.layout.close()
     eventually(lambda: not any(_states(retaining).values()))
 
 
-def test_ten_launches_of_each_slot_with_a_broken_image_leave_only_the_members_retained(
+def test_failed_launches_of_a_broken_image_are_not_retained_but_members_are(
     retaining: Cluster,
 ) -> None:
-    """Given an image that never joins, when each manager is to be replaced, all stay members."""
+    """Every manager is due for replacement by an image that never joins, so all stay members."""
     layout = retaining.layout
     before = {node.labels["quorate.instance"]: node.id for node in retaining.members()}
     with MemberWatch(retaining) as watch:
@@ -68,9 +68,9 @@ def test_ten_launches_of_each_slot_with_a_broken_image_leave_only_the_members_re
     assert (watch.fewest, watch.most) == (3, 3)
     assert {node.id for node in retaining.members()} == set(before.values())
     found = [layout.instances(group) for group in _states(retaining)]
-    assert {one for each in found for one, state in each.items() if state == "Terminating:Retained"} == set(
-        before
-    )
+    assert {
+        instance for each in found for instance, state in each.items() if state == "Terminating:Retained"
+    } == set(before)
 
 
 def _stop_and_start(cluster: Cluster) -> list[str]:
@@ -96,5 +96,5 @@ def _states(cluster: Cluster) -> dict[str, list[str]]:
 
 
 def _launches(cluster: Cluster, group: str) -> int:
-    answer = cluster.layout.aws("autoscaling").describe_scaling_activities(AutoScalingGroupName=group)
-    return sum(one["Description"].startswith("Launching") for one in answer["Activities"])
+    response = cluster.layout.aws("autoscaling").describe_scaling_activities(AutoScalingGroupName=group)
+    return sum(activity["Description"].startswith("Launching") for activity in response["Activities"])

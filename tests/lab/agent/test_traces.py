@@ -1,4 +1,4 @@
-"""Runs that the model holds (tests/unit/agent/traces), replayed on real engines."""
+"""Replays the fault model's recorded traces (tests/unit/agent/traces) on real engines."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def for_the_lab() -> list[Any]:
 
 @dataclass
 class Replay:
-    """Replays one trace in one lab, whose own zones stand for the trace's, in order."""
+    """Replays one trace in one lab, mapping the trace's zones to the lab's in order."""
 
     cluster: Cluster
     waiting: list[tuple[str, str]] = field(default_factory=list)
@@ -87,14 +87,14 @@ class Replay:
         eventually(self.is_whole)
 
     def is_whole(self) -> bool:
-        """Says whether the cluster is whole and every instance in service: what was to end has ended."""
+        """Return whether the cluster is healthy, and every manager slot has one instance in service."""
         layout = self.cluster.layout
         groups = [f"quorate-hand-{slot}" for slot, _ in layout.slots()]
         states = [state for group in groups for state in layout.instances(group).values()]
         return self.cluster.is_whole() and set(states) == {"InService"} and len(states) == len(groups)
 
     def token_is_published(self) -> bool:
-        """Says whether the parameter is the worker token of the swarm."""
+        """Return whether the parameter holds the swarm's current worker token."""
         engine = Engine(self.cluster.leading_host().docker_host, timeout=3)
         return engine.swarm()[1] == self.cluster.layout.token()
 
@@ -130,7 +130,7 @@ class Replay:
         self.cluster.end_faults()
 
     def _rotate(self) -> None:
-        """Rotates the worker token by whichever manager has a leader that can commit it."""
+        """Rotate the worker token through any manager whose leader can commit it."""
 
         def rotated() -> bool:
             for host in self.cluster.managers():
@@ -146,7 +146,7 @@ class Replay:
 
         eventually(rotated)
 
-    # Kills that wait for a word
+    # Kills that wait for a log message
 
     def reap(self) -> None:
         for host in self.cluster.managers() if self.waiting else ():
@@ -162,8 +162,10 @@ class Replay:
 
 
 @pytest.mark.parametrize("path", for_the_lab())
-def test_a_run_of_the_model_ends_whole_on_real_engines_too(cluster: Cluster, path: Path) -> None:
-    """Given a trace, when its events befall a real cluster, one swarm stands whole and kept its quorum."""
+def test_a_fault_model_trace_also_ends_in_a_healthy_cluster_on_real_engines(
+    cluster: Cluster, path: Path
+) -> None:
+    """After the trace's events, exactly one healthy swarm exists and it never lost quorum."""
     trace = json.loads(path.read_text())
     replay = Replay(cluster)
     replay.prepare(trace["world"])
@@ -172,7 +174,7 @@ def test_a_run_of_the_model_ends_whole_on_real_engines_too(cluster: Cluster, pat
             replay.do(event)
         eventually(replay.token_is_published)
     cut_off = any(event["do"] == "zone partition" for event in trace["events"])
-    assert cut_off or watch.lost_quorum == []  # a zone that is cut off sees too few, and says so
+    assert cut_off or watch.lost_quorum == []  # a partitioned zone reports too few reachable members
     assert len(cluster.cluster_ids()) == 1
     assert "Traceback" not in cluster.said("join") + cluster.said("steward")
     kills = any(event["do"] == "kill when" for event in trace["events"])

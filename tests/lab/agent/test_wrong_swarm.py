@@ -1,4 +1,4 @@
-"""Nodes that meet the wrong swarm, or a lost one: they leave or wait, say why, and make no other."""
+"""Nodes that find the wrong swarm or a lost one leave or wait, log why, and create no other."""
 
 from __future__ import annotations
 
@@ -11,37 +11,37 @@ from .cluster import Cluster
 from .manual_layout import CLUSTER
 
 
-def test_a_node_that_ends_up_in_another_swarm_leaves_it_and_is_given_up(cluster: Cluster) -> None:
-    """Given a claim that names another cluster id than the swarm at its addresses, when a worker boots."""
+def test_a_node_that_joins_the_wrong_swarm_leaves_it_and_abandons_its_launch(cluster: Cluster) -> None:
+    """A worker boots while the claim's cluster ID differs from that of the swarm at its addresses."""
     layout = cluster.layout
     layout.spread = (1, 0, 0)
     layout.pools = {"general": 0}
     layout.write_plan()
     cluster.form()
-    right = layout.item("claim")
-    assert right is not None
+    original = layout.item("claim")
+    assert original is not None
     cluster.fault("error", action="dynamodb:PutItem")
     layout.aws("dynamodb").put_item(
-        TableName=CLUSTER, Item=right | {"cluster_id": {"S": "thisisnotthecluster"}}
+        TableName=CLUSTER, Item=original | {"cluster_id": {"S": "thisisnotthecluster"}}
     )
     layout.scale(f"{CLUSTER}-worker-general", 1)
     eventually(lambda: "expected thisisnotthecluster: the node has left it" in cluster.said("join"))
-    given_up = {host.instance_id for host in cluster.lab.hosts() if host.role == "worker"}
+    abandoned = {host.instance_id for host in cluster.lab.hosts() if host.role == "worker"}
     eventually(lambda: "launch hook abandoned: joined swarm" in cluster.said("join"))
 
-    layout.aws("dynamodb").put_item(TableName=CLUSTER, Item=right)
+    layout.aws("dynamodb").put_item(TableName=CLUSTER, Item=original)
     cluster.end_faults()
     layout.pools["general"] = 1
-    eventually(lambda: cluster.is_whole() and _workers(cluster).isdisjoint(given_up | {""}))
+    eventually(lambda: cluster.is_whole() and _workers(cluster).isdisjoint(abandoned | {""}))
 
 
 @pytest.mark.parametrize(
     "spread", [(1, 0, 0), pytest.param((1, 1, 1), marks=pytest.mark.part("boots"))], ids=str
 )
-def test_when_all_managers_are_gone_at_once_their_successors_wait_and_name_the_way_back(
+def test_successors_of_a_fully_lost_manager_set_wait_and_create_no_second_swarm(
     cluster: Cluster, spread: tuple[int, ...]
 ) -> None:
-    """Given one manager, or three, when all are terminated at once, no second swarm is made."""
+    """All managers, one or three, are terminated at once."""
     layout = cluster.layout
     layout.spread = spread
     layout.pools.clear()

@@ -1,4 +1,4 @@
-"""Managers move to other zones: one comes and one goes, and while no new zone gives an instance all stay."""
+"""Managers move to other zones one at a time, and all stay while the new zones launch nothing."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from ..write_stream import steady_writes
 from .cluster import Cluster, MemberWatch
 
 BOOT_SECONDS = 75.0  # from launch to join, as on AWS
-STEADY_SECONDS = 30.0  # for which the steward may do whatever it wants to while the zone is away
+STEADY_SECONDS = 30.0  # how long the steward gets to act while the zone is down
 
 
 def form(cluster: Cluster, spread: tuple[int, ...]) -> None:
@@ -23,9 +23,9 @@ def form(cluster: Cluster, spread: tuple[int, ...]) -> None:
 
 
 def move(cluster: Cluster, spread: tuple[int, ...], *, boot_seconds: float) -> None:
-    """Plan another spread, empty the groups of the slots that leave, and launch those that come.
+    """Plan another layout, scale the removed slots to zero, and launch the new ones.
 
-    Their instances come so much later: what a boot takes on AWS.
+    The new instances launch after `boot_seconds`, to simulate the boot time on AWS.
     """
     layout = cluster.layout
     before = dict(layout.slots())
@@ -44,10 +44,10 @@ def move(cluster: Cluster, spread: tuple[int, ...], *, boot_seconds: float) -> N
             layout.group("manager", slot, [layout.subnets[after[slot]]], 1)
 
 
-def test_all_managers_move_to_other_zones_and_the_goal_never_needs_more_than_there_are(
+def test_all_managers_move_to_other_zones_without_reducing_the_member_count(
     cluster: Cluster,
 ) -> None:
-    """Given 1-1-1, when all three zones are exchanged, there are never fewer than three that answer."""
+    """All three zones of a 1-1-1 layout are replaced, and at least three members stay reachable."""
     form(cluster, (1, 1, 1, 0, 0, 0))
     with MemberWatch(cluster) as watch, steady_writes(cluster.lab):
         move(cluster, (0, 0, 0, 1, 1, 1), boot_seconds=3.0)
@@ -57,7 +57,7 @@ def test_all_managers_move_to_other_zones_and_the_goal_never_needs_more_than_the
 
 
 @pytest.mark.part("replacements")
-def test_five_managers_move_one_zone_after_the_other_and_then_all_at_once(cluster: Cluster) -> None:
+def test_five_managers_move_one_zone_at_a_time_and_then_all_at_once(cluster: Cluster) -> None:
     form(cluster, (2, 2, 1, 0, 0, 0))
     with MemberWatch(cluster) as watch:
         for spread in [(0, 2, 1, 2, 0, 0), (0, 0, 1, 2, 2, 0), (2, 2, 0, 0, 0, 1)]:
@@ -68,10 +68,10 @@ def test_five_managers_move_one_zone_after_the_other_and_then_all_at_once(cluste
 
 
 @pytest.mark.part("replacements")
-def test_while_new_zones_give_no_instance_the_old_managers_stay_and_the_way_back_is_open(
+def test_old_managers_stay_and_rollback_works_while_new_zones_launch_nothing(
     cluster: Cluster,
 ) -> None:
-    """The steward names the empty slots; with the old zones in the plan again their groups launch anew."""
+    """The steward names the empty slots. Once the old zones are planned again, their groups relaunch."""
     old, new = (2, 2, 1, 0, 0, 0), (0, 0, 0, 2, 2, 1)
     form(cluster, old)
     layout = cluster.layout
@@ -85,7 +85,7 @@ def test_while_new_zones_give_no_instance_the_old_managers_stay_and_the_way_back
         time.sleep(BOOT_SECONDS)
         layout.spread = old
         layout.write_plan()
-        # The steward looks while the plan has the old slots again, and their groups are still at 0.
+        # The steward polls while the plan has the old slots again, and their groups are still at 0.
         eventually(lambda: "set the desired capacity of" in cluster.said("steward"))
         for slot in leaving:
             layout.scale(f"quorate-hand-{slot}", 1)
@@ -103,10 +103,10 @@ def test_while_new_zones_give_no_instance_the_old_managers_stay_and_the_way_back
 
 @pytest.mark.part("replacements")
 def test_five_managers_become_three_and_five_again_while_a_zone_is_down(cluster: Cluster) -> None:
-    """The quorum holds at every look, and once the zone is back all is as planned.
+    """Quorum holds at every poll, and the layout matches the plan once the zone is back.
 
-    Of three members two answer meanwhile. Nobody is promoted then: were the fourth to fail at once, two of
-    four would be no quorum.
+    Meanwhile two of three members are reachable. No node is promoted then: if the fourth failed at once, two
+    of four would not be a quorum.
     """
     form(cluster, (2, 2, 1))
     lost = cluster.layout.zones[2]

@@ -46,15 +46,17 @@ def cluster():
 
 
 def with_workload(lab):
-    seen = OutageWitness(lab)
-    seen.outputs = lab.deploy(CONFIG)
-    seen.store = BackupStore(seen.aws("s3"), seen.outputs["backup"]["bucket"])
-    client(seen).create_secret("password", b"hunter2")
-    seen.docker(seen.manager(), "network", "create", "--driver", "overlay", "back")
+    witness = OutageWitness(lab)
+    witness.outputs = lab.deploy(CONFIG)
+    witness.store = BackupStore(witness.aws("s3"), witness.outputs["backup"]["bucket"])
+    client(witness).create_secret("password", b"hunter2")
+    witness.docker(witness.manager(), "network", "create", "--driver", "overlay", "back")
     options = "--detach --name web --mode global --secret password --network back --endpoint-mode dnsrr"
-    seen.docker(seen.manager(), "service", "create", *options.split(), seen.push_image(), "sleep", "100000")
-    eventually(lambda: seen.running("web").total() == 3)
-    return seen
+    witness.docker(
+        witness.manager(), "service", "create", *options.split(), witness.push_image(), "sleep", "100000"
+    )
+    eventually(lambda: witness.running("web").total() == 3)
+    return witness
 
 
 def leader(cluster):
@@ -65,22 +67,22 @@ def client(cluster):
     return docker.APIClient(leader(cluster).docker_host, version="auto")
 
 
-def run(cluster, *words, policy="operatorPolicy", code=0):
+def run(cluster, *arguments, policy="operatorPolicy", code=0):
     """Run a cluster command as a user with one policy. Return its JSON document, if any."""
     with operator_of(cluster, cluster.outputs[policy]) as user:
-        done = user.cluster(*words, "--json")
-    assert done.returncode == code, done.stdout + done.stderr
-    return json.loads(done.stdout or "null")
+        result = user.cluster(*arguments, "--json")
+    assert result.returncode == code, result.stdout + result.stderr
+    return json.loads(result.stdout or "null")
 
 
-def recover(cluster, *words, code=0):
-    return run(cluster, "recover", *words, policy="recoveryPolicy", code=code)
+def recover(cluster, *arguments, code=0):
+    return run(cluster, "recover", *arguments, policy="recoveryPolicy", code=code)
 
 
 def shell(cluster, host, script):
-    done = cluster.lab.exec(host.name, ["sh", "-ec", script])
-    assert done.returncode == 0, done.stderr
-    return done.stdout
+    result = cluster.lab.exec(host.name, ["sh", "-ec", script])
+    assert result.returncode == 0, result.stderr
+    return result.stdout
 
 
 @pytest.fixture
@@ -102,7 +104,7 @@ def test_backups_are_scheduled_requested_listed_and_shown_in_status(cluster):
     assert backup["services"] == ["web"]
     assert [backup["counts"][kind] for kind in ("secrets", "networks", "nodes")] == [1, 2, 3]
     listed = run(cluster, "backup", "--list")["backups"]
-    assert [one["id"] for one in listed] == [*sorted(scheduled), backup["id"]]
+    assert [entry["id"] for entry in listed] == [*sorted(scheduled), backup["id"]]
     status = run(cluster, "status")["backup"]
     assert (status["last_id"], status["failure"], status["overdue"]) == (backup["id"], "", False)
     assert engine_api.ask(cluster.manager(), "/tasks") == tasks
@@ -142,16 +144,16 @@ def test_a_backup_completes_after_its_command_and_its_unit_are_killed(cluster):
     assert shell(cluster, host, "pgrep -cx -r R,S,D dockerd").strip() == "1"
 
 
-def test_the_temporary_engine_runs_no_task_and_has_the_last_write_of_an_idle_swarm(
-    cluster, source, monkeypatch
-):
+def test_the_verification_engine_runs_no_task_and_sees_the_last_idle_write(cluster, source, monkeypatch):
     @contextmanager
     def inspected(work):
         with temporary_engine(work) as engine:
             yield engine
-            assert "last" in {one["Spec"]["Name"] for one in engine_api.ask(engine, "/configs")}
+            assert "last" in {config["Spec"]["Name"] for config in engine_api.ask(engine, "/configs")}
             eventually(
-                lambda: any(one["Status"]["State"] == "rejected" for one in engine_api.ask(engine, "/tasks")),
+                lambda: any(
+                    task["Status"]["State"] == "rejected" for task in engine_api.ask(engine, "/tasks")
+                ),
                 60,
             )
             assert engine_api.ask(engine, "/containers/json?all=1") == []
@@ -214,19 +216,19 @@ def test_the_ca_is_rotated_as_documented_and_new_managers_still_join(cluster, tm
     operator.run(back_up)
 
     assert len(cluster.store.ids()) > len(stored)
-    replaced = next(one for one in cluster.lab.hosts() if one.name != host.name).instance_id
+    replaced = next(other for other in cluster.lab.hosts() if other.name != host.name).instance_id
     cluster.aws("autoscaling").terminate_instance_in_auto_scaling_group(
         InstanceId=replaced, ShouldDecrementDesiredCapacity=False
     )
-    eventually(lambda: replaced not in {one.instance_id for one in cluster.lab.hosts()})
+    eventually(lambda: replaced not in {other.instance_id for other in cluster.lab.hosts()})
     cluster.becomes_whole()
     (root,) = {node["Description"]["TLSInfo"]["TrustRoot"].strip() for node in cluster.nodes()}
     assert root != old
 
 
-def test_a_degraded_cluster_is_backed_up_and_recovered_only_once_its_quorum_cannot_return(cluster):
+def test_a_degraded_cluster_is_backed_up_and_recovered_only_if_quorum_is_lost(cluster):
     lab, first, ids = cluster.lab, leader(cluster), cluster.cluster_ids()
-    second, survivor = (one for one in lab.hosts() if one.name != first.name)
+    second, survivor = (host for host in lab.hosts() if host.name != first.name)
     assert recover(cluster, "--yes", code=1)["code"] == "leader-exists"
     lab.switches.zone_cut(second.zone)
     assert run(cluster, "backup")["backup"]["services"] == ["web"]

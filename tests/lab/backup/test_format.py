@@ -43,12 +43,12 @@ def test_the_recorded_backup_is_readable(manifest):
 
 @pytest.mark.part("backup")
 @pytest.mark.parametrize("version", SUITES)
-def test_every_engine_verifies_it_with_the_units_capabilities(manifest, version):
+def test_every_engine_verifies_the_recorded_backup_with_the_unit_capabilities(manifest, version):
     (names,) = re.findall("^CapabilityBoundingSet=(.*)", UNIT.read_text(), re.MULTILINE)
     capabilities = ",".join(["-all", *names.lower().replace("cap_", "+").split()])
     root = engine_root(version)
     with tempfile.TemporaryDirectory() as work:
-        done = subprocess.run(
+        result = subprocess.run(
             [
                 *("unshare", "--mount", "sh", "-c", READ_ONLY, work),
                 *("setpriv", "--no-new-privs", "--inh-caps=-all", f"--bounding-set={capabilities}"),
@@ -59,5 +59,5 @@ def test_every_engine_verifies_it_with_the_units_capabilities(manifest, version)
             text=True,
             check=False,
         )
-    assert done.returncode == 0, done.stderr
-    assert json.loads(done.stdout) == manifest.counts
+    assert result.returncode == 0, result.stderr
+    assert json.loads(result.stdout) == manifest.counts

@@ -1,7 +1,7 @@
-"""Makes AWS calls inside a host with its credentials, as somebody would who has taken it over.
+"""Make AWS calls inside a lab host with its instance credentials, as a compromised node would.
 
-Prints, as JSON, for each attempt what came of it: `denied CODE`, or the error or the answer.
-Arguments: the endpoint of AWS; the attempts on standard input, as [name, service, call, arguments].
+Prints each attempt's outcome as JSON: `denied CODE`, the error, or the response. The argument is the AWS
+endpoint. Standard input lists the attempts as [name, service, call, arguments].
 """
 
 from __future__ import annotations
@@ -17,10 +17,10 @@ DENIED = {"AccessDenied", "AccessDeniedException", "UnauthorizedOperation"}
 
 def credentials() -> dict[str, str]:
     """Returns the credentials of the instance's role from its metadata service."""
-    ask = Request(
+    token_request = Request(
         f"{METADATA}/api/token", method="PUT", headers={"X-aws-ec2-metadata-token-ttl-seconds": "60"}
     )
-    token = {"X-aws-ec2-metadata-token": urlopen(ask, timeout=5).read().decode()}
+    token = {"X-aws-ec2-metadata-token": urlopen(token_request, timeout=5).read().decode()}
     path = f"{METADATA}/meta-data/iam/security-credentials/"
     role = urlopen(Request(path, headers=token), timeout=5).read().decode()
     return json.loads(urlopen(Request(path + role, headers=token), timeout=5).read())
@@ -30,9 +30,9 @@ def main() -> None:
     import botocore.session
     from botocore.exceptions import ClientError
 
-    held = credentials()
+    keys = credentials()
     session = botocore.session.Session()
-    session.set_credentials(held["AccessKeyId"], held["SecretAccessKey"], held["Token"])
+    session.set_credentials(keys["AccessKeyId"], keys["SecretAccessKey"], keys["Token"])
     clients: dict[str, Any] = {}
     outcome = {}
     for name, service, call, arguments in json.load(sys.stdin):

@@ -1,4 +1,4 @@
-"""Starts whole clusters and asks them through Docker's and AWS's own APIs, without the lab's code."""
+"""Starts complete clusters, and inspects them through the Docker and AWS APIs instead of the lab's code."""
 
 from __future__ import annotations
 
@@ -36,48 +36,48 @@ IMAGE = f"{REGISTRY_ADDRESS}:{REGISTRY_PORT}/busybox"
 
 @dataclass
 class Witness:
-    """Looks at one lab's cluster from outside."""
+    """Inspects one lab's cluster from outside."""
 
     lab: Lab
 
-    def docker(self, host: str, *words: str, check: bool = True, timeout: float = 60) -> str:
-        """Runs the docker CLI at a host's engine, given by its docker_host address; returns its output."""
-        done = run_docker(host, *words, timeout=timeout)
-        assert done.returncode == 0 or not check, done.stderr
-        return done.stdout.strip()
+    def docker(self, host: str, *arguments: str, check: bool = True, timeout: float = 60) -> str:
+        """Run the Docker CLI against the engine at this `docker_host` address, and return its output."""
+        result = run_docker(host, *arguments, timeout=timeout)
+        assert result.returncode == 0 or not check, result.stderr
+        return result.stdout.strip()
 
     def engines(self, role: str | None = None) -> list[str]:
         return [h.docker_host for h in self.lab.hosts() if h.docker_host and role in (None, h.role)]
 
     def manager(self) -> str:
-        """Returns the engine of a manager that answers for the swarm, waiting for one in an election."""
+        """Return the engine of a manager that can serve swarm requests, waiting out any election."""
         return eventually(self.answers_now)[0][0]
 
     def nodes(self) -> list[dict[str, Any]]:
-        """Returns every node as `docker node inspect` shows it, waiting for a manager that answers."""
+        """Return every node as `docker node inspect` shows it, waiting until a manager responds."""
         return eventually(self.nodes_now)
 
     def nodes_now(self) -> list[dict[str, Any]]:
-        """Returns the nodes as the first manager lists them that answers; AssertionError when none does."""
-        answers = self.answers_now()
-        assert answers, "no manager responds"
-        return answers[0][1]
+        """Return the nodes from the first manager that responds. Raise AssertionError if none does."""
+        responses = self.answers_now()
+        assert responses, "no manager responds"
+        return responses[0][1]
 
     def answers_now(self, timeout: float = 60.0) -> list[tuple[str, list[dict[str, Any]]]]:
-        """Returns the engines of managers that answer for the swarm, each with its list of nodes.
+        """Return (engine, nodes) for each manager that can serve swarm requests.
 
-        An engine without a leader takes long to say so: all are asked at once.
+        An engine without a leader is slow to fail, so all are queried in parallel.
         """
 
-        def ask(engine: str) -> list[dict[str, Any]]:
+        def list_nodes(engine: str) -> list[dict[str, Any]]:
             with suppress(OSError, AssertionError):
                 return engine_api.ask(engine, "/nodes", timeout)
             return []
 
         engines = self.engines("manager")
         with ThreadPoolExecutor(len(engines) or 1) as pool:
-            answers = list(zip(engines, pool.map(ask, engines), strict=True))
-        return [(engine, nodes) for engine, nodes in answers if nodes]
+            responses = list(zip(engines, pool.map(list_nodes, engines), strict=True))
+        return [(engine, nodes) for engine, nodes in responses if nodes]
 
     def managers(self) -> list[dict[str, Any]]:
         return [node for node in self.nodes() if node["Spec"]["Role"] == "manager"]
@@ -87,13 +87,13 @@ class Witness:
         return Counter(node["Spec"]["Labels"]["quorate.zone"] for node in self.managers())
 
     def cluster_ids(self) -> set[str]:
-        """Reads the cluster id in each node's own certificate with openssl; who has not joined has none."""
+        """Return the cluster IDs in the certificates of all joined nodes, read with openssl."""
         found = set()
         for host in self.lab.hosts():
-            words = "openssl x509 -noout -subject -in /var/lib/docker/swarm/certificates/swarm-node.crt"
-            with suppress(QuorateError):  # a host that has ended since it was listed
-                said = self.lab.exec(host.name, words.split()).stdout
-                found |= {part.split("=")[-1].strip() for part in said.split(",") if "O =" in part}
+            command = "openssl x509 -noout -subject -in /var/lib/docker/swarm/certificates/swarm-node.crt"
+            with suppress(QuorateError):  # the host was terminated after it was listed
+                subject = self.lab.exec(host.name, command.split()).stdout
+                found |= {part.split("=")[-1].strip() for part in subject.split(",") if "O =" in part}
         return found
 
     def aws(self, service: str) -> Any:
@@ -106,8 +106,10 @@ class Witness:
         return {g["AutoScalingGroupName"]: g for page in pages for g in page["AutoScalingGroups"]}
 
     def instances(self) -> list[dict[str, Any]]:
-        answer = self.aws("ec2").describe_instances()
-        return [i for r in answer["Reservations"] for i in r["Instances"] if i["State"]["Name"] == "running"]
+        response = self.aws("ec2").describe_instances()
+        return [
+            i for r in response["Reservations"] for i in r["Instances"] if i["State"]["Name"] == "running"
+        ]
 
     def push_image(self) -> str:
         """Pushes a busybox image to the lab's registry; returns the name by which engines pull it."""
@@ -140,13 +142,13 @@ class Witness:
 
     def _post(self, path: str, document: Any) -> Any:
         request = Request(self.lab.endpoint + path, json.dumps(document).encode(), method="POST")
-        with urlopen(request) as answer:
-            return json.load(answer)
+        with urlopen(request) as response:
+            return json.load(response)
 
 
 @contextmanager
 def folder() -> Iterator[Path]:
-    """Yields a lab's folder with a short path, and takes the lab in it down whatever happens."""
+    """Yield a lab directory with a short path, and always take its lab down afterwards."""
     directory = Path(tempfile.mkdtemp(prefix="ql-"))
     try:
         yield directory
@@ -170,19 +172,19 @@ def _default_cluster() -> Iterator[Witness]:
 
 @pytest.fixture(scope="module")
 def shared() -> Witness:
-    """Starts the cluster of Pulumi.lab.yaml once, for all tests that leave it as it was."""
+    """Start the cluster of Pulumi.lab.yaml once, for all tests that leave it unchanged."""
     return lab_of_folder(_default_cluster)
 
 
 @pytest.fixture
 def operator(shared: Witness) -> Iterator[Operator]:
-    """Gives the test a user of the shared cluster who has the policy that the stack puts out."""
+    """Yield a user of the shared cluster who has the stack's exported operator policy."""
     with operator_of(shared, shared.lab.deploy()["operatorPolicy"]) as user:
         yield user
 
 
 @pytest.fixture
 def empty() -> Iterator[Lab]:
-    """Gives the test a lab of its own that is not started yet."""
+    """Yield a private lab that has not been started."""
     with folder() as directory:
         yield Lab(directory)

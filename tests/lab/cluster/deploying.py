@@ -1,4 +1,4 @@
-"""Runs `scripts/cluster deploy` as a user of a lab, and looks at its stack `shop` by the engines' own API."""
+"""Runs `scripts/cluster deploy` as a lab user, and inspects the stack `shop` through the engine API."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ STACK = "shop"
 
 @dataclass(frozen=True)
 class Ended:
-    """A deploy that has ended: its exit code, standard output and standard error."""
+    """A finished deploy: its exit code, standard output and standard error."""
 
     code: int
     printed: str
@@ -31,7 +31,7 @@ class Ended:
 
 @dataclass
 class Deployer:
-    """A user with the docker CLI of Debian 13, after those in `path`, and a folder for compose files."""
+    """A user with a directory for Compose files. Debian 13's Docker CLI follows `path` on PATH."""
 
     user: Operator
     folder: Path
@@ -40,7 +40,7 @@ class Deployer:
     begun: list[subprocess.Popen[str]] = field(default_factory=list)
 
     def service(self, version: str = "1", script: str = "exec sleep 100000", **deploy: Any) -> dict[str, Any]:
-        """Returns a service of a compose file. The lab's kernel may have no virtual IPs."""
+        """Return a Compose service. It uses DNS round-robin, because the lab's kernel may lack IPVS."""
         return {
             "image": self.image,
             "command": ["sh", "-c", script],
@@ -50,30 +50,33 @@ class Deployer:
         }
 
     def file(self, **services: dict[str, Any]) -> str:
-        """Writes a compose file under a name that needs quoting, and returns that."""
+        """Write a Compose file with a name that needs quoting, and return its path."""
         path = self.folder / f"shop, {len(list(self.folder.iterdir()))}.yaml"
         path.write_text(json.dumps({"version": "3.9", "services": services}))
         return str(path)
 
-    def begin(self, *words: str, stack: str = STACK) -> subprocess.Popen[str]:
+    def begin(self, *arguments: str, stack: str = STACK) -> subprocess.Popen[str]:
         environment = {**self.user.environment, "HELLO_IMAGE": self.image}
         environment["PATH"] = ":".join(map(str, [*self.path, debian_13.cli_folder(), environment["PATH"]]))
-        command = ["env", "--default-signal=INT", REPOSITORY / "scripts/cluster", "deploy", stack, *words]
+        command = ["env", "--default-signal=INT", REPOSITORY / "scripts/cluster", "deploy", stack, *arguments]
         pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
         self.begun.append(
             subprocess.Popen([*command, "--cluster", CLUSTER], env=environment, text=True, **pipes)
         )
         return self.begun[-1]
 
-    def deploy(self, *words: str, stack: str = STACK) -> Ended:
-        return end_of(self.begin(*words, stack=stack))
+    def deploy(self, *arguments: str, stack: str = STACK) -> Ended:
+        return end_of(self.begin(*arguments, stack=stack))
 
     def ask(self, path: str, **filters: list[str]) -> Any:
         return eventually(lambda: [engine_api.ask(self.user.shared.manager(), path, **filters)])[0]
 
     def tasks(self, stack: str = STACK) -> dict[str, str]:
-        """Returns `service version` of each task that runs, by its id."""
-        names = {one["ID"]: one["Spec"]["Name"].removeprefix(f"{stack}_") for one in self.ask("/services")}
+        """Return `service version` for each running task, by task ID."""
+        names = {
+            service["ID"]: service["Spec"]["Name"].removeprefix(f"{stack}_")
+            for service in self.ask("/services")
+        }
         filters = {"label": [f"com.docker.stack.namespace={stack}"], "desired-state": ["running"]}
         return {
             task[
@@ -87,10 +90,10 @@ class Deployer:
         return sorted(self.tasks(stack).values())
 
     def configs(self) -> list[str]:
-        return sorted(one["Spec"]["Name"] for one in self.ask("/configs"))
+        return sorted(config["Spec"]["Name"] for config in self.ask("/configs"))
 
     def clean(self) -> None:
-        """Ends what still runs, and removes every stack with its lock."""
+        """Kill unfinished deploys, and remove every stack and its lock."""
         for process in self.begun:
             with process:
                 process.kill()
@@ -98,7 +101,7 @@ class Deployer:
 
         def removed() -> bool:
             networks = self.ask("/networks", label=[label])
-            for stack in {one["Labels"][label] for one in networks}:
+            for stack in {network["Labels"][label] for network in networks}:
                 witness.docker(witness.manager(), "stack", "rm", stack, check=False)
             return not networks
 
@@ -108,16 +111,16 @@ class Deployer:
                 witness.docker(witness.manager(), "config", "rm", name)
 
 
-def read_until(process: subprocess.Popen[str], words: str) -> None:
-    """Returns when the command has said these words on standard error."""
+def read_until(process: subprocess.Popen[str], text: str) -> None:
+    """Read the command's standard error until it contains this text."""
     assert process.stderr is not None
-    said = ""
-    while words not in said:
+    stderr = ""
+    while text not in stderr:
         line = process.stderr.readline()
-        assert line, f"it has ended without {words!r}: {said}"
-        said += line
+        assert line, f"it has ended without {text!r}: {stderr}"
+        stderr += line
 
 
 def end_of(process: subprocess.Popen[str]) -> Ended:
-    printed, said = process.communicate(timeout=PATIENCE)
-    return Ended(process.returncode, printed, said)
+    stdout, stderr = process.communicate(timeout=PATIENCE)
+    return Ended(process.returncode, stdout, stderr)

@@ -1,4 +1,4 @@
-"""Runs services from a lab's ECR, whose tokens end within seconds, and looks at them from outside."""
+"""Runs and inspects services from a lab's ECR, whose tokens expire within seconds."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from .conftest import Witness
 
 @dataclass
 class Ecr:
-    """The ECR of a cluster's account; tokens that are given from now on live for `token_seconds`."""
+    """The ECR of a cluster's account. Tokens issued from now on are valid for `token_seconds`."""
 
     cluster: Witness
     token_seconds: float
@@ -28,16 +28,16 @@ class Ecr:
         urlopen(Request(f"{self.cluster.lab.endpoint}/quorate-lab/ecr", life, method="PUT")).close()
 
     def image(self, repository: str) -> str:
-        """Fills a repository with busybox; returns the name by which ECR serves its image."""
+        """Push BusyBox to a repository, and return its ECR image name."""
         pushed = self.cluster.lab.image(repository)
         assert pushed.endswith(":latest"), f"{repository} is an image of examples/: take another name"
         return f"{ECR_HOST}/{repository}:latest"
 
-    def docker(self, *words: str) -> str:
-        return self.cluster.docker(self.cluster.manager(), *words)
+    def docker(self, *arguments: str) -> str:
+        return self.cluster.docker(self.cluster.manager(), *arguments)
 
     def create(self, name: str, image: str, *options: str, command: str = "sleep 1d") -> None:
-        """Creates a service, and gives it no login."""
+        """Create a service without registry credentials."""
         plain = ["--detach", "--no-resolve-image", "--stop-grace-period", "1s", "--restart-delay", "1s"]
         self.docker("service", "create", "--name", name, *plain, *options, image, *command.split())
 
@@ -51,7 +51,7 @@ class Ecr:
         return list(engine_api.ask(self.cluster.manager(), "/tasks", service=[name]))
 
     def tasks(self, name: str) -> dict[str, str]:
-        """Returns the node of each task that runs and is meant to, by the task's id."""
+        """Return the node of each task whose current and desired states are running, by task ID."""
         return {
             task["ID"]: task["NodeID"]
             for task in self.all_tasks(name)
@@ -59,10 +59,10 @@ class Ecr:
         }
 
     def has(self, engine: str, image: str) -> bool:
-        return any(image in (one["RepoTags"] or ()) for one in engine_api.ask(engine, "/images/json"))
+        return any(image in (listed["RepoTags"] or ()) for listed in engine_api.ask(engine, "/images/json"))
 
     def wait_until_present_tokens_end(self) -> None:
-        """Asks for a token, and waits until the registry refuses it: every earlier one has ended before."""
+        """Request a token and wait until the registry rejects it, so that all earlier ones have expired."""
         token = self.cluster.aws("ecr").get_authorization_token()["authorizationData"][0][
             "authorizationToken"
         ]

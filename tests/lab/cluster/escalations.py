@@ -1,4 +1,4 @@
-"""Lists the AWS calls that would lead from a node to a manager's seat, or harm a manager."""
+"""Lists the AWS calls that could escalate from a worker to a manager, or harm a manager."""
 
 from __future__ import annotations
 

@@ -22,7 +22,9 @@ def _service(random, image, name, port):
     def some(**options):
         return {key: random.choice(values) for key, values in options.items() if random.random() < 0.6}
 
-    twins = [{"target": 53, "published": port, "protocol": one, "mode": "host"} for one in ("tcp", "udp")]
+    twins = [
+        {"target": 53, "published": port, "protocol": protocol, "mode": "host"} for protocol in ("tcp", "udp")
+    ]
     deploy = {
         "mode": MODES[name],
         "placement": {**NOWHERE, **some(preferences=[[{"spread": "node.labels.quorate.zone"}]])},
@@ -47,7 +49,7 @@ def _service(random, image, name, port):
             environment=[{"A": random.choice(TEXTS), "B": None, "C": 1}, ["A=b=c", "D"]],
             env_file=["service.env"],
             labels=[{"note": random.choice(TEXTS)}],
-            configs=[["page"], [{"source": "page", "target": f"/{one}"} for one in "abc"]],
+            configs=[["page"], [{"source": "page", "target": f"/{letter}"} for letter in "abc"]],
             secrets=[["word"], ["word", {"source": "word", "target": "copy", "mode": 0o400, "uid": "7"}]],
             volumes=[["data:/a", "data:/b:ro", "/c"], ["ram:/a", "./content:/d:ro,cached"]],
             networks=[["default", "back"], {"back": {"aliases": ["b", "a"]}}],

@@ -30,13 +30,13 @@ class Operator:
 
     @property
     def environment(self) -> dict[str, str]:
-        """The variables of a shell in which this user works with the lab."""
+        """The environment variables with which this user accesses the lab."""
         return {**os.environ, **self.shared.lab.environment(), **self.keys}
 
-    def cluster(self, verb: str, *words: str, stdin: str = "") -> subprocess.CompletedProcess[str]:
-        """Runs `scripts/cluster` with this user's keys alone."""
+    def cluster(self, subcommand: str, *arguments: str, stdin: str = "") -> subprocess.CompletedProcess[str]:
+        """Run `scripts/cluster` with only this user's keys."""
         return subprocess.run(
-            [REPOSITORY / "scripts/cluster", verb, "--cluster", CLUSTER, *words],
+            [REPOSITORY / "scripts/cluster", subcommand, "--cluster", CLUSTER, *arguments],
             env=self.environment,
             input=stdin,
             capture_output=True,
@@ -44,16 +44,16 @@ class Operator:
             check=False,
         )
 
-    def interrupt(self, *words: str) -> tuple[int, str]:
-        """Runs `scripts/cluster` until it has shown some progress, then presses Ctrl-C.
+    def interrupt(self, *arguments: str) -> tuple[int, str]:
+        """Run `scripts/cluster` until it prints a progress line, then press Ctrl-C.
 
-        Returns the exit code, and what it said from that progress on.
+        Return the exit code, and its standard error from that line on.
         """
         command = [
             "env",
             "--default-signal=INT",
             REPOSITORY / "scripts/cluster",
-            *words,
+            *arguments,
             "--cluster",
             CLUSTER,
         ]
@@ -65,18 +65,18 @@ class Operator:
             process.send_signal(signal.SIGINT)
             return process.wait(), line + process.stderr.read()
 
-    def playbook(self, name: str, *words: str) -> str:
-        """Runs a playbook with this user's keys alone; returns the last lines, which count the changes."""
-        done = subprocess.run(
-            [REPOSITORY / ".venv/bin/ansible-playbook", f"playbooks/{name}.yml", *words],
+    def playbook(self, name: str, *arguments: str) -> str:
+        """Run a playbook with only this user's keys, and return the recap that counts its changes."""
+        result = subprocess.run(
+            [REPOSITORY / ".venv/bin/ansible-playbook", f"playbooks/{name}.yml", *arguments],
             cwd=REPOSITORY / "ansible",
             env={**os.environ, **self.shared.lab.environment(), **self.keys, "QUORATE_CLUSTER": CLUSTER},
             capture_output=True,
             text=True,
             check=False,
         )
-        assert done.returncode == 0, done.stdout + done.stderr
-        return done.stdout.split("PLAY RECAP")[1]
+        assert result.returncode == 0, result.stdout + result.stderr
+        return result.stdout.split("PLAY RECAP")[1]
 
     def aws(self, service: str) -> Any:
         named = {name.lower(): value for name, value in self.keys.items()}

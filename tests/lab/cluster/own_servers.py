@@ -1,4 +1,4 @@
-"""A mirror with an authority of its own and a proxy, inside a lab's fabric; both note what they are asked."""
+"""A registry mirror with a private CA, and a proxy, in a lab's network. Both record their requests."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from quorate_lab.lab import Lab
 
 MIRROR, PROXY = "198.51.100.1", "198.51.100.2"
 PORT = 443
-"""The one port on which nodes reach the world."""
+"""The only outbound port that nodes may use."""
 
 
 class Server(ThreadingHTTPServer):
@@ -24,7 +24,7 @@ class Server(ThreadingHTTPServer):
 
 
 class Handler(BaseHTTPRequestHandler):
-    """Sends pulls on to the lab's registry, and refuses to be a tunnel."""
+    """Redirects pulls to the lab's registry, and rejects CONNECT requests."""
 
     server: Server
 
@@ -47,7 +47,7 @@ class Handler(BaseHTTPRequestHandler):
 
 @contextmanager
 def serving(lab: Lab, address: str, identity: tuple[Path, Path] | None = None) -> Iterator[list[str]]:
-    """Serves at this address, by TLS if there is a certificate and its key; yields what is asked for."""
+    """Serve at this address, with TLS if a certificate and key are given. Yield the requested paths."""
     fabric = Fabric(lab.names)
     run(["ip", "-n", fabric.netns, "addr", "add", f"{address}/32", "dev", "lo"])
     with Server((address, PORT), Handler, bind_and_activate=False) as server:

@@ -27,8 +27,8 @@ class Site(Witness):
         config |= {"backup": True, "image": IMAGE, **keys}
         outputs = self.lab.deploy(
             {
-                f"quorate:{key}": one if isinstance(one, str) else json.dumps(one)
-                for key, one in config.items()
+                f"quorate:{key}": value if isinstance(value, str) else json.dumps(value)
+                for key, value in config.items()
             }
         )
         self.store = BackupStore(self.aws("s3"), outputs["backup"]["bucket"])
@@ -48,8 +48,8 @@ class Site(Witness):
 
     def create_service(self, name, *options, command="exec sleep 86400"):
         fixed = ("--detach", "--network=inside", "--endpoint-mode=dnsrr", "--stop-signal=KILL")
-        words = (*fixed, f"--name={name}", *options, self.image, "sh", "-c", command)
-        self.docker(self.manager(), "service", "create", *words)
+        arguments = (*fixed, f"--name={name}", *options, self.image, "sh", "-c", command)
+        self.docker(self.manager(), "service", "create", *arguments)
 
     def create_database(self, replicas):
         """Start `db`. Each task serves a secret, a config and its slot number from a volume of its own."""
@@ -100,14 +100,18 @@ class Site(Witness):
         listed = [ask(engine, "/swarm")]
         for kind in ("services", "secrets", "configs"):
             listed += ask(engine, f"/{kind}")
-        return {one["ID"]: one["Spec"] for one in listed}
+        return {raw["ID"]: raw["Spec"] for raw in listed}
 
     def containers(self):
-        return {one["Id"] for engine in self.engines("worker") for one in ask(engine, "/containers/json")}
+        return {
+            container["Id"]
+            for engine in self.engines("worker")
+            for container in ask(engine, "/containers/json")
+        }
 
     def back_up(self):
-        done = self.operator.cluster("backup")
-        assert done.returncode == 0, done.stderr
+        result = self.operator.cluster("backup")
+        assert result.returncode == 0, result.stderr
         return self.store.manifest("latest")
 
     def store_variant(self, manifest, archive=None, **changes):
@@ -141,13 +145,13 @@ class Site(Witness):
         assert item
         return read_restore_progress(item["document"]["S"])
 
-    def restore(self, *words, code=""):
+    def restore(self, *arguments, code=""):
         """Run the command, assert its reason code, and return its document."""
-        done = self.recovery.cluster("restore", "--json", "--timeout=5m", *words)
-        print(done.stderr)
-        assert done.returncode == bool(code), done.stderr
-        document = json.loads(done.stdout)
-        assert document["code"] == code, done.stderr
+        result = self.recovery.cluster("restore", "--json", "--timeout=5m", *arguments)
+        print(result.stderr)
+        assert result.returncode == bool(code), result.stderr
+        document = json.loads(result.stdout)
+        assert document["code"] == code, result.stderr
         return document
 
     @contextmanager

@@ -1,4 +1,4 @@
-"""An operator with `operatorPolicy` alone reaches nodes and the leader's engine, by the image's own sshd."""
+"""An operator with only `operatorPolicy` reaches nodes and the leader's engine through the image's sshd."""
 
 from __future__ import annotations
 
@@ -31,9 +31,9 @@ PLAY = """\
 
 @pytest.fixture
 def home() -> Iterator[Path]:
-    """Gives a home folder with a short path, and in `bin` an ssh that reads its configuration there.
+    """Yield a home directory with a short path, whose `bin/ssh` reads its configuration from there.
 
-    OpenSSH takes the home folder from the account and not from HOME.
+    OpenSSH takes the home directory from the account, not from HOME.
     """
     with tempfile.TemporaryDirectory(prefix="qh-") as name:
         ssh = Path(name) / "bin/ssh"
@@ -47,7 +47,7 @@ def home() -> Iterator[Path]:
 
 def leader_of(witness: Witness) -> str:
     def leader() -> str:
-        (found,) = [one for one in witness.nodes_now() if one.get("ManagerStatus", {}).get("Leader")]
+        (found,) = [node for node in witness.nodes_now() if node.get("ManagerStatus", {}).get("Leader")]
         return str(found["Description"]["Hostname"])
 
     return eventually(leader, retry_on=[ValueError])
@@ -57,28 +57,28 @@ def a_worker(witness: Witness) -> str:
     return next(host.name for host in witness.lab.hosts() if host.role == "worker")
 
 
-def test_an_operator_has_a_shell_on_a_node_and_the_leader_s_engine(
+def test_an_operator_can_open_a_shell_on_a_node_and_reach_the_leader_engine(
     shared: Witness, operator: Operator
 ) -> None:
     worker = a_worker(shared)
-    done = operator.cluster("shell", worker, "--", "hostname; id -nG; cat; exit 7", stdin="typed\n")
-    assert (done.returncode, done.stdout, done.stderr) == (7, f"{worker}\nadmin docker\ntyped\n", "")
+    result = operator.cluster("shell", worker, "--", "hostname; id -nG; cat; exit 7", stdin="typed\n")
+    assert (result.returncode, result.stdout, result.stderr) == (7, f"{worker}\nadmin docker\ntyped\n", "")
 
     def at_the_leader() -> bool:
-        done = operator.cluster("docker", "--", "info", "--format", "{{.Name}}")
-        assert (done.returncode, done.stdout.strip()) == (0, leader_of(shared)), done.stderr
+        result = operator.cluster("docker", "--", "info", "--format", "{{.Name}}")
+        assert (result.returncode, result.stdout.strip()) == (0, leader_of(shared)), result.stderr
         return True
 
     eventually(at_the_leader)
 
 
 @pytest.mark.part("account")
-def test_docker_takes_input_and_gives_its_own_exit_code_and_any_node_s_engine(
+def test_the_docker_subcommand_passes_stdin_and_exit_codes_and_reaches_any_node(
     shared: Witness, operator: Operator
 ) -> None:
     text = "a line of a large config\n" * 15_000
-    made = operator.cluster("docker", "--", "config", "create", "large", "-", stdin=text)
-    assert made.returncode == 0, made.stderr
+    created = operator.cluster("docker", "--", "config", "create", "large", "-", stdin=text)
+    assert created.returncode == 0, created.stderr
     try:
         shown = shared.docker(shared.manager(), "config", "inspect", "--pretty", "large")
         assert shown.count("a line of a large config") == 15_000
@@ -87,41 +87,41 @@ def test_docker_takes_input_and_gives_its_own_exit_code_and_any_node_s_engine(
     missing = operator.cluster("docker", "--", "service", "ps", "none")
     assert missing.returncode == 1 and "no such service" in missing.stderr
     worker = a_worker(shared)
-    there = operator.cluster("docker", "--node", worker, "--", "info", "--format", "{{.Name}}")
-    assert there.stdout.strip() == worker, there.stderr
+    info = operator.cluster("docker", "--node", worker, "--", "info", "--format", "{{.Name}}")
+    assert info.stdout.strip() == worker, info.stderr
 
 
 @pytest.mark.part("account")
 @pytest.mark.parametrize("ending", [signal.SIGINT, signal.SIGTERM])
-def test_an_interrupted_command_leaves_no_key_and_no_session(
+def test_an_interrupted_command_leaves_no_ssh_key_and_no_session(
     shared: Witness, operator: Operator, home: Path, ending: signal.Signals
 ) -> None:
     worker, temporary = a_worker(shared), home / "tmp"
     temporary.mkdir()
-    words = ["docker", "--cluster", CLUSTER, "--node", worker, "--", "events"]
+    arguments = ["docker", "--cluster", CLUSTER, "--node", worker, "--", "events"]
 
-    def dials() -> int:
+    def count_tunnels() -> int:
         return shared.lab.exec(worker, ["sh", "-c", "cat /proc/[0-9]*/cmdline"]).stdout.count("dial-stdio")
 
     with subprocess.Popen(
-        ["env", "--default-signal=INT", *COMMAND, *words],
+        ["env", "--default-signal=INT", *COMMAND, *arguments],
         env={**operator.environment, "TMPDIR": str(temporary)},
         stderr=subprocess.PIPE,
         text=True,
     ) as process:
         try:
-            eventually(dials)
+            eventually(count_tunnels)
             assert list(temporary.glob("*/key"))
         finally:
             process.send_signal(ending)
-        said = process.communicate()[1]
-    assert process.returncode == 130 and "Traceback" not in said
+        stderr = process.communicate()[1]
+    assert process.returncode == 130 and "Traceback" not in stderr
     assert list(temporary.iterdir()) == []
-    eventually(lambda: not dials())
+    eventually(lambda: not count_tunnels())
 
 
 @pytest.mark.part("account")
-def test_a_session_without_a_key_of_instance_connect_opens_nothing(
+def test_ssh_accepts_only_the_instance_connect_key_and_only_for_admin(
     shared: Witness, operator: Operator, home: Path
 ) -> None:
     subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", home / "other"], check=True)
@@ -134,9 +134,9 @@ def test_a_session_without_a_key_of_instance_connect_opens_nothing(
     ]
 
     def login(user: str, key: Path) -> subprocess.CompletedProcess[str]:
-        words = [f"-oProxyCommand={proxy}", "-oIdentitiesOnly=yes", "-i", str(key)]
+        arguments = [f"-oProxyCommand={proxy}", "-oIdentitiesOnly=yes", "-i", str(key)]
         return subprocess.run(
-            ["ssh", *options, *words, f"{user}@{a_worker(shared)}", "id -nu"],
+            ["ssh", *options, *arguments, f"{user}@{a_worker(shared)}", "id -nu"],
             env={**operator.environment, "HOME": str(home)},
             stdin=subprocess.DEVNULL,
             capture_output=True,
@@ -150,11 +150,11 @@ def test_a_session_without_a_key_of_instance_connect_opens_nothing(
 
 
 @pytest.mark.part("account")
-def test_an_operator_s_own_play_reaches_the_nodes_of_the_inventory(
+def test_a_custom_playbook_reaches_the_nodes_through_the_inventory(
     shared: Witness, operator: Operator, home: Path
 ) -> None:
     (home / "play.yml").write_text(PLAY)
-    done = subprocess.run(
+    result = subprocess.run(
         [REPOSITORY / ".venv/bin/ansible-playbook", "-i", "inventory", home / "play.yml"],
         cwd=REPOSITORY / "ansible",
         env={**operator.environment, "HOME": str(home), "QUORATE_CLUSTER": CLUSTER},
@@ -167,16 +167,14 @@ def test_an_operator_s_own_play_reaches_the_nodes_of_the_inventory(
         subprocess.run(
             ["ssh", "-S", shared_connection, "-O", "exit", "any"], capture_output=True, check=False
         )
-    assert done.returncode == 0, done.stdout + done.stderr
+    assert result.returncode == 0, result.stdout + result.stderr
     workers = [host.name for host in shared.lab.hosts() if host.role == "worker"]
     written = [shared.lab.exec(name, ["cat", "/run/login/home/admin/from-a-play"]).stdout for name in workers]
     assert workers and written == workers
 
 
 @pytest.mark.part("account")
-def test_command_and_context_find_the_next_leader_and_a_running_command_says_that_it_lost_the_last(
-    empty: Lab, home: Path
-) -> None:
+def test_docker_command_and_context_follow_a_new_leader_and_report_a_lost_one(empty: Lab, home: Path) -> None:
     config = {"quorate:managers": "3", "quorate:workers": "[]"}
     empty.up(config)
     witness = Witness(empty)
@@ -186,18 +184,18 @@ def test_command_and_context_find_the_next_leader_and_a_running_command_says_tha
         environment.pop("DOCKER_HOST", None)
 
         def run(*argv: str) -> str:
-            done = subprocess.run(argv, env=environment, capture_output=True, text=True, check=False)
-            assert done.returncode == 0, done.stderr
-            return done.stdout.strip()
+            result = subprocess.run(argv, env=environment, capture_output=True, text=True, check=False)
+            assert result.returncode == 0, result.stderr
+            return result.stdout.strip()
 
-        def both_speak_to_the_leader() -> bool:
+        def both_reach_the_leader() -> bool:
             name = ("info", "--format", "{{.Name}}")
             assert run(*COMMAND, "docker", "--cluster", CLUSTER, "--", *name) == leader_of(witness)
             assert run("docker", "--context", "lab", *name) == leader_of(witness)
             return True
 
         run(*COMMAND, "context", "--cluster", CLUSTER, "--name", "lab")
-        eventually(both_speak_to_the_leader)
+        eventually(both_reach_the_leader)
 
         first = leader_of(witness)
         following = [*COMMAND, "docker", "--cluster", CLUSTER, "--", "events", "--since", "1"]
@@ -206,15 +204,15 @@ def test_command_and_context_find_the_next_leader_and_a_running_command_says_tha
         ) as events:
             assert events.stdout is not None and events.stdout.readline()
             empty.switches.host_kill(first)
-            said = events.communicate()[1]
-        assert events.returncode == 3 and f"the connection to {first} was lost" in said, said
+            stderr = events.communicate()[1]
+        assert events.returncode == 3 and f"the connection to {first} was lost" in stderr, stderr
 
-        eventually(both_speak_to_the_leader)
+        eventually(both_reach_the_leader)
         assert leader_of(witness) != first
 
 
 @pytest.mark.part("account")
-def test_with_access_none_neither_the_operator_nor_the_account_s_owner_gets_in(empty: Lab) -> None:
+def test_with_access_none_neither_the_operator_nor_the_account_owner_can_log_in(empty: Lab) -> None:
     config = {**ONE_MANAGER, "quorate:access": "none"}
     empty.up(config)
     witness = Witness(empty)
@@ -225,8 +223,8 @@ def test_with_access_none_neither_the_operator_nor_the_account_s_owner_gets_in(e
     owner = Operator(witness, {})
     refused = owner.cluster("shell", manager, "--", "true")
     assert refused.returncode == 3 and "not connected to Session Manager" in refused.stderr
-    assert [len(done.stderr.splitlines()) for done in (denied, refused)] == [1, 1]
+    assert [len(result.stderr.splitlines()) for result in (denied, refused)] == [1, 1]
 
-    # The SSM agent has to pass the line that endpoints draw around a cluster, too.
+    # The SSM agent must also work under the restrictions of `egress: endpoints`.
     empty.deploy({**ONE_MANAGER, "quorate:egress": "endpoints"})
     assert json.loads(owner.cluster("docker", "--", "info", "--format", "{{json .Name}}").stdout) == manager

@@ -1,4 +1,4 @@
-"""The life of one cluster: three managers, then five, its pools changed, and at last nothing."""
+"""One cluster's lifecycle: three managers, then five, then pool changes, and finally destruction."""
 
 from __future__ import annotations
 
@@ -21,57 +21,57 @@ from .conftest import Witness, folder
 
 THREE = {"quorate:managers": "3"}
 ACCEPTED = {"quorate:acceptExposure": "true"}
-"""Between three and five managers there are four, which do not survive the loss of the fullest zone."""
+"""Between three and five managers there are four, which do not survive losing the largest zone."""
 
 
 def pools(*given: dict[str, object]) -> dict[str, str]:
-    whole = [{"instanceTypes": ["t3.small"], **pool} for pool in given]
-    return {"quorate:managers": "5", "quorate:workers": json.dumps(whole)}
+    complete = [{"instanceTypes": ["t3.small"], **pool} for pool in given]
+    return {"quorate:managers": "5", "quorate:workers": json.dumps(complete)}
 
 
 @pytest.fixture(scope="module")
-def life() -> Iterator[Witness]:
+def witness() -> Iterator[Witness]:
     with folder() as directory:
         lab = Lab(directory)
         lab.up(THREE)
         yield Witness(lab)
 
 
-def changed(life: Witness, config: dict[str, str]) -> list[tuple[str, str]]:
+def changed(witness: Witness, config: dict[str, str]) -> list[tuple[str, str]]:
     return [
         (change.action, change.type.split(":")[-1])
-        for change in life.lab.preview(config)
+        for change in witness.lab.preview(config)
         if change.custom and change.action != "same"
     ]
 
 
-def test_three_managers_become_five_and_the_three_stay(life: Witness):
-    before = {node["ID"] for node in life.managers()}
-    cluster = life.cluster_ids()
+def test_growing_from_three_to_five_managers_keeps_the_original_three(witness: Witness):
+    before = {node["ID"] for node in witness.managers()}
+    cluster = witness.cluster_ids()
     with pytest.raises(QuorateError, match="quorate:acceptExposure = false"):
-        life.lab.up({"quorate:managers": "5"})
-    assert {node["ID"] for node in life.managers()} == before
-    life.lab.up({"quorate:managers": "5", **ACCEPTED})
-    assert life.zones() == {"use1-az1": 2, "use1-az2": 2, "use1-az4": 1}
-    assert before < {node["ID"] for node in life.managers()}
-    assert life.cluster_ids() == cluster
-    assert changed(life, {"quorate:managers": "5"}) == []
+        witness.lab.up({"quorate:managers": "5"})
+    assert {node["ID"] for node in witness.managers()} == before
+    witness.lab.up({"quorate:managers": "5", **ACCEPTED})
+    assert witness.zones() == {"use1-az1": 2, "use1-az2": 2, "use1-az4": 1}
+    assert before < {node["ID"] for node in witness.managers()}
+    assert witness.cluster_ids() == cluster
+    assert changed(witness, {"quorate:managers": "5"}) == []
 
 
-def test_a_pools_bounds_change_its_group_and_no_instance(life: Witness):
-    before = {instance["InstanceId"] for instance in life.instances()}
+def test_changing_pool_limits_updates_the_group_and_replaces_no_instance(witness: Witness):
+    before = {instance["InstanceId"] for instance in witness.instances()}
     wider = pools(
         {"name": "general", "min": 2, "max": 8, "desired": 3, "instanceTypes": ["t3.small", "t3a.small"]}
     )
-    assert changed(life, wider) == [("update", "Group")]
-    life.lab.up(wider)
-    group = life.groups()["quorate-lab-worker-general"]
+    assert changed(witness, wider) == [("update", "Group")]
+    witness.lab.up(wider)
+    group = witness.groups()["quorate-lab-worker-general"]
     assert (group["MinSize"], group["MaxSize"], group["DesiredCapacity"]) == (2, 8, 3)
-    assert {instance["InstanceId"] for instance in life.instances()} == before
-    assert changed(life, wider) == []
+    assert {instance["InstanceId"] for instance in witness.instances()} == before
+    assert changed(witness, wider) == []
 
 
-def test_a_new_pools_workers_join_with_its_labels(life: Witness):
+def test_workers_of_a_new_pool_join_with_its_labels(witness: Witness):
     two = pools(
         {"name": "general", "min": 2, "max": 8, "desired": 3, "instanceTypes": ["t3.small", "t3a.small"]},
         {
@@ -83,64 +83,66 @@ def test_a_new_pools_workers_join_with_its_labels(life: Witness):
             "labels": {"interruptible": "true"},
         },
     )
-    life.lab.up(two)
-    batch = [node for node in life.nodes() if node["Spec"]["Labels"].get("quorate.pool") == "batch"]
+    witness.lab.up(two)
+    batch = [node for node in witness.nodes() if node["Spec"]["Labels"].get("quorate.pool") == "batch"]
     assert len(batch) == 2
     for node in batch:
         assert node["Spec"]["Role"] == "worker"
         assert node["Spec"]["Availability"] == "active"
         assert node["Spec"]["Labels"]["interruptible"] == "true"
-    assert changed(life, two) == []
+    assert changed(witness, two) == []
 
 
-def test_an_instance_that_stands_by_has_its_images_and_joins_when_the_pool_grows(life: Witness):
-    scaling, group = life.aws("autoscaling"), "quorate-lab-worker-ready"
-    image = life.push_image()
+def test_a_warm_instance_has_its_images_and_joins_when_the_pool_grows(witness: Witness):
+    scaling, group = witness.aws("autoscaling"), "quorate-lab-worker-ready"
+    image = witness.push_image()
     general = {"name": "general", "min": 2, "max": 8, "instanceTypes": ["t3.small", "t3a.small"]}
     ready = {"name": "ready", "min": 0, "max": 2, "warm": 1, "warmImages": [image]}
 
-    def standing_by() -> list[str]:
+    def warm_instances() -> list[str]:
         """Returns the instances of the warm pool that are stopped."""
         listed = scaling.describe_warm_pool(AutoScalingGroupName=group)["Instances"]
-        return [one["InstanceId"] for one in listed if one["LifecycleState"] == "Warmed:Stopped"]
+        return [
+            instance["InstanceId"] for instance in listed if instance["LifecycleState"] == "Warmed:Stopped"
+        ]
 
     def joined(instance: str) -> str | None:
-        """Returns the address of the instance's node once it takes tasks."""
-        nodes = [n for n in life.nodes() if n["Spec"]["Labels"].get("quorate.instance") == instance]
+        """Return the address of the instance's node once it is active."""
+        nodes = [n for n in witness.nodes() if n["Spec"]["Labels"].get("quorate.instance") == instance]
         active = [n for n in nodes if n["Spec"]["Availability"] == "active"]
         return str(active[0]["Status"]["Addr"]) if active else None
 
-    life.lab.up(pools(general, ready))
-    (instance,) = eventually(standing_by)
+    witness.lab.up(pools(general, ready))
+    (instance,) = eventually(warm_instances)
     assert joined(instance) is None
     scaling.set_desired_capacity(AutoScalingGroupName=group, DesiredCapacity=1)
     address = eventually(lambda: joined(instance))
-    host = next(host for host in life.lab.hosts() if host.address == address)
-    assert image in life.docker(str(host.docker_host), "images", "--format", "{{.Repository}}")
-    # and another one takes its place
-    assert eventually(lambda: (new := standing_by()) and instance not in new)
+    host = next(host for host in witness.lab.hosts() if host.address == address)
+    assert image in witness.docker(str(host.docker_host), "images", "--format", "{{.Repository}}")
+    # The warm pool is refilled.
+    assert eventually(lambda: (new := warm_instances()) and instance not in new)
 
 
 @contextmanager
-def meanwhile(look: Callable[[], None], pause: float) -> Iterator[None]:
-    """Looks again and again, with a pause of so many seconds between, until the block ends."""
+def polling(poll: Callable[[], None], pause: float) -> Iterator[None]:
+    """Call `poll` every `pause` seconds until the block ends."""
     done = threading.Event()
 
-    def go_on() -> None:
+    def repeat() -> None:
         while not done.wait(pause):
-            look()
+            poll()
 
     with ThreadPoolExecutor(1) as pool:
-        looking = pool.submit(go_on)
+        future = pool.submit(repeat)
         try:
             yield
         finally:
             done.set()
-            looking.result()
+            future.result()
 
 
 class MembersLook(NamedTuple):
-    """The managers at one look; `changing` counts nodes on their way into Raft or out of it."""
+    """The managers at one poll. `changing` counts nodes that are joining or leaving Raft."""
 
     members: int
     reachable: int
@@ -153,83 +155,85 @@ class MembersLook(NamedTuple):
 
 @contextmanager
 def members_seen(engine: str) -> Iterator[list[MembersLook]]:
-    """Collects the managers as the engine lists them, look after look, until the block ends."""
-    looks: list[MembersLook] = []
+    """Poll the engine's list of managers until the block ends, and collect the results."""
+    polls: list[MembersLook] = []
 
-    def look() -> None:
-        with suppress(OSError, AssertionError):  # as it elects a leader
+    def poll() -> None:
+        with suppress(OSError, AssertionError):  # during an election
             nodes = engine_api.ask(engine, "/nodes")
             members = [node["ManagerStatus"] for node in nodes if node.get("ManagerStatus")]
-            reachable = sum(one["Reachability"] == "reachable" for one in members)
+            reachable = sum(member["Reachability"] == "reachable" for member in members)
             changing = sum((n["Spec"]["Role"] == "manager") != bool(n.get("ManagerStatus")) for n in nodes)
-            looks.append(MembersLook(len(members), reachable, changing))
+            polls.append(MembersLook(len(members), reachable, changing))
 
-    with meanwhile(look, 0.05):
-        yield looks
+    with polling(poll, 0.05):
+        yield polls
 
 
-def test_five_managers_become_three_which_leave_one_at_a_time_and_keep_the_quorum(life: Witness):
+def test_shrinking_from_five_to_three_managers_removes_one_at_a_time_with_quorum(witness: Witness):
     three = pools({"name": "general", "min": 2, "max": 8, "desired": 3}) | THREE
     stays = {"manager-use1-az1-1", "manager-use1-az2-1", "manager-use1-az4-1"}
-    staying = [n for n in life.managers() if n["Spec"]["Labels"]["quorate.slot"] in stays]
-    engine = next(h.docker_host for h in life.lab.hosts() if h.address == staying[0]["Status"]["Addr"])
+    staying = [n for n in witness.managers() if n["Spec"]["Labels"]["quorate.slot"] in stays]
+    engine = next(h.docker_host for h in witness.lab.hosts() if h.address == staying[0]["Status"]["Addr"])
     assert engine is not None
-    with members_seen(engine) as looks:
-        life.lab.up(three | ACCEPTED)
-    assert len(looks) > 10
-    assert [look for look in looks if not look.has_quorum] == []
-    sizes = [look.members for look in looks]
+    with members_seen(engine) as polls:
+        witness.lab.up(three | ACCEPTED)
+    assert len(polls) > 10
+    assert [poll for poll in polls if not poll.has_quorum] == []
+    sizes = [poll.members for poll in polls]
     assert (sizes[0], sizes[-1]) == (5, 3)
     assert sizes == sorted(sizes, reverse=True)
-    # two may leave between two looks, one after the other, but never both at once
-    assert max(look.changing for look in looks) <= 1
-    assert {node["ID"] for node in life.managers()} == {node["ID"] for node in staying}
-    assert life.zones() == {"use1-az1": 1, "use1-az2": 1, "use1-az4": 1}
-    assert changed(life, three) == []
+    # Two may leave between polls, one after the other, but never both at once.
+    assert max(poll.changing for poll in polls) <= 1
+    assert {node["ID"] for node in witness.managers()} == {node["ID"] for node in staying}
+    assert witness.zones() == {"use1-az1": 1, "use1-az2": 1, "use1-az4": 1}
+    assert changed(witness, three) == []
 
 
 @contextmanager
-def cut_off_nodes(life: Witness, zone: str) -> Iterator[set[str]]:
-    """Collects the instances that run in a zone whose way out is gone, look after look."""
-    ec2, found = life.aws("ec2"), set[str]()
+def cut_off_nodes(witness: Witness, zone: str) -> Iterator[set[str]]:
+    """Collect the instances that still run in a zone after it has lost its NAT gateway."""
+    ec2, found = witness.aws("ec2"), set[str]()
     named = [{"Name": "tag:Name", "Values": [f"quorate-lab-private-{zone}"]}]
     subnet = ec2.describe_subnets(Filters=named)["Subnets"][0]["SubnetId"]
 
-    def has_way_out() -> bool:
+    def has_egress() -> bool:
         used = [{"Name": "association.subnet-id", "Values": [subnet]}]
         routes = [r for t in ec2.describe_route_tables(Filters=used)["RouteTables"] for r in t["Routes"]]
         gateways = [r["NatGatewayId"] for r in routes if "NatGatewayId" in r]
         listed = ec2.describe_nat_gateways(NatGatewayIds=gateways)["NatGateways"] if gateways else []
         return any(gateway["State"] == "available" for gateway in listed)
 
-    def look() -> None:
-        there = {one["InstanceId"] for one in life.instances() if one.get("SubnetId") == subnet}
-        if there and not has_way_out():
-            found.update(there & {one["InstanceId"] for one in life.instances()})
+    def poll() -> None:
+        instances = {
+            instance["InstanceId"] for instance in witness.instances() if instance.get("SubnetId") == subnet
+        }
+        if instances and not has_egress():
+            found.update(instances & {instance["InstanceId"] for instance in witness.instances()})
 
-    assert has_way_out()
-    with meanwhile(look, 0.1):
+    assert has_egress()
+    with polling(poll, 0.1):
         yield found
 
 
-def test_a_zone_leaves_after_its_nodes_and_keeps_their_way_out_until_then(life: Witness):
-    """Managers and workers go to the new zone first, and nobody has to accept anything."""
+def test_a_removed_zone_keeps_its_nat_gateway_until_its_nodes_have_left(witness: Witness):
+    """Managers and workers move to the new zone first, without needing `acceptExposure`."""
     moved = pools({"name": "general", "min": 2, "max": 8, "desired": 3}) | THREE
     moved["quorate:zones"] = '["use1-az1", "use1-az2", "use1-az5"]'
-    cluster = life.cluster_ids()
-    # A worker that has to wait for its tasks' end leaves after the zone's manager, with which the zone's
-    # network would go otherwise.
+    cluster = witness.cluster_ids()
+    # A worker with slow-stopping tasks leaves after the zone's manager, whose removal would otherwise delete
+    # the zone's network.
     slow = "service create --detach --name slow --mode global --stop-grace-period 20s"
     where = ("--constraint", "node.role==worker")
-    life.docker(life.manager(), *slow.split(), *where, life.push_image(), "sleep", "100000")
-    eventually(lambda: len(life.running("slow")) == 3)
-    with cut_off_nodes(life, "use1-az4") as cut_off:
-        life.lab.up(moved)
+    witness.docker(witness.manager(), *slow.split(), *where, witness.push_image(), "sleep", "100000")
+    eventually(lambda: len(witness.running("slow")) == 3)
+    with cut_off_nodes(witness, "use1-az4") as cut_off:
+        witness.lab.up(moved)
     assert cut_off == set()
-    assert life.zones() == {"use1-az1": 1, "use1-az2": 1, "use1-az5": 1}
-    assert all(node["Spec"]["Labels"]["quorate.zone"] != "use1-az4" for node in life.nodes())
-    assert life.cluster_ids() == cluster
-    assert changed(life, moved) == []
+    assert witness.zones() == {"use1-az1": 1, "use1-az2": 1, "use1-az5": 1}
+    assert all(node["Spec"]["Labels"]["quorate.zone"] != "use1-az4" for node in witness.nodes())
+    assert witness.cluster_ids() == cluster
+    assert changed(witness, moved) == []
 
 
 KEYS = {
@@ -250,37 +254,39 @@ KEYS = {
     "survive": "node",
     "protect": "true",
 }
-"""Values that a living cluster of three managers takes, each beside all before it."""
+"""Values that a running three-manager cluster accepts, applied cumulatively."""
 
 
 @pytest.mark.part("boots")
-def test_each_key_changed_alone_keeps_the_cluster_and_its_quorum(life: Witness) -> None:
-    """The engine that is asked all the while stands in a zone that stays."""
-    cluster, config = life.cluster_ids(), dict(THREE)
-    first = next(n for n in life.managers() if n["Spec"]["Labels"]["quorate.zone"] == "use1-az1")
-    engine = next(h.docker_host for h in life.lab.hosts() if h.address == first["Status"]["Addr"])
+def test_changing_each_key_in_turn_keeps_the_cluster_and_its_quorum(witness: Witness) -> None:
+    """The polled engine is in a zone that is not removed."""
+    cluster, config = witness.cluster_ids(), dict(THREE)
+    first = next(n for n in witness.managers() if n["Spec"]["Labels"]["quorate.zone"] == "use1-az1")
+    engine = next(h.docker_host for h in witness.lab.hosts() if h.address == first["Status"]["Addr"])
     for key, value in KEYS.items():
         config[f"quorate:{key}"] = value
-        with members_seen(str(engine)) as looks:
-            life.lab.deploy(config)
+        with members_seen(str(engine)) as polls:
+            witness.lab.deploy(config)
             if key == "workers":
                 # The steward moves the workers after the update, with one extra node during each move.
-                eventually(lambda: [zone_of(node) for node in life.lab.status().workers] == ["use1-az1"] * 3)
-            life.lab.wait_healthy()
-        assert looks, key
-        assert [look for look in looks if not look.has_quorum] == [], key
-        assert changed(life, config) == [], key
-        assert life.cluster_ids() == cluster, key
-    assert life.zones() == {"use1-az1": 1, "use1-az2": 1, "use1-az5": 1}
+                eventually(
+                    lambda: [zone_of(node) for node in witness.lab.status().workers] == ["use1-az1"] * 3
+                )
+            witness.lab.wait_healthy()
+        assert polls, key
+        assert [poll for poll in polls if not poll.has_quorum] == [], key
+        assert changed(witness, config) == [], key
+        assert witness.cluster_ids() == cluster, key
+    assert witness.zones() == {"use1-az1": 1, "use1-az2": 1, "use1-az5": 1}
 
 
-def test_destroy_leaves_nothing_on_aws(life: Witness):
-    life.lab.destroy()
-    life.lab.destroy()  # of what is empty: it ends as well
-    ec2, iam, kms = life.aws("ec2"), life.aws("iam"), life.aws("kms")
+def test_destroy_leaves_nothing_on_aws(witness: Witness):
+    witness.lab.destroy()
+    witness.lab.destroy()  # destroying an empty stack also succeeds
+    ec2, iam, kms = witness.aws("ec2"), witness.aws("iam"), witness.aws("kms")
     own = [{"Name": "tag:quorate:cluster", "Values": ["quorate-lab"]}]
-    assert life.groups() == {}
-    assert life.instances() == []
+    assert witness.groups() == {}
+    assert witness.instances() == []
     assert ec2.describe_launch_templates()["LaunchTemplates"] == []
     assert ec2.describe_vpcs(Filters=own)["Vpcs"] == []
     assert ec2.describe_subnets(Filters=own)["Subnets"] == []
@@ -293,17 +299,17 @@ def test_destroy_leaves_nothing_on_aws(life: Witness):
     assert ec2.describe_network_interfaces()["NetworkInterfaces"] == []
     assert [r for r in iam.list_roles()["Roles"] if r["RoleName"].startswith("quorate-")] == []
     assert iam.list_instance_profiles()["InstanceProfiles"] == []
-    assert life.aws("dynamodb").list_tables()["TableNames"] == []
-    assert life.aws("ssm").describe_parameters()["Parameters"] == []
+    assert witness.aws("dynamodb").list_tables()["TableNames"] == []
+    assert witness.aws("ssm").describe_parameters()["Parameters"] == []
     assert [a for a in kms.list_aliases()["Aliases"] if "quorate" in a["AliasName"]] == []
     states = [kms.describe_key(KeyId=key["KeyId"])["KeyMetadata"] for key in kms.list_keys()["Keys"]]
     assert all(key["KeyState"] == "PendingDeletion" for key in states if key["KeyManager"] == "CUSTOMER")
-    eventually(lambda: life.lab.hosts() == ())
+    eventually(lambda: witness.lab.hosts() == ())
 
 
-def test_a_cluster_without_workers_is_destroyed_at_once_too(life: Witness):
-    """No pool closes with its manager: the lab says in the table which swarm is to end."""
-    life.lab.up({"quorate:managers": "1", "quorate:survive": "none", "quorate:workers": "[]"})
-    life.lab.destroy()
-    assert life.groups() == {}
-    assert life.instances() == []
+def test_a_cluster_without_workers_is_destroyed_without_waiting_for_hooks(witness: Witness):
+    """No pool is deleted with the manager, so the lab writes a `dissolve` item for the swarm."""
+    witness.lab.up({"quorate:managers": "1", "quorate:survive": "none", "quorate:workers": "[]"})
+    witness.lab.destroy()
+    assert witness.groups() == {}
+    assert witness.instances() == []

@@ -1,4 +1,4 @@
-"""Somebody has taken over a node: what its credentials, its certificate and its network are good for."""
+"""What a compromised node can do with its credentials, its certificate and its network access."""
 
 from __future__ import annotations
 
@@ -26,11 +26,11 @@ def taken_over(shared: Witness, role: str) -> Any:
 
 
 def attempt(shared: Witness, host: Any, attempts: list[list[Any]]) -> dict[str, str]:
-    """Makes the calls inside the host with its own credentials; returns the outcome of each."""
+    """Make the calls inside the host with its own credentials, and return each outcome."""
     argv, environment = shared.lab.exec_argv(
         host.name, [sys.executable, "-c", ATTEMPTS.read_text(), f"http://{AWS_ADDRESS}:{AWS_PORT}"]
     )
-    done = subprocess.run(
+    result = subprocess.run(
         argv,
         env=environment,
         input=json.dumps(attempts),
@@ -39,8 +39,8 @@ def attempt(shared: Witness, host: Any, attempts: list[list[Any]]) -> dict[str, 
         timeout=120,
         check=False,
     )
-    assert done.returncode == 0, done.stderr
-    return dict(json.loads(done.stdout))
+    assert result.returncode == 0, result.stderr
+    return dict(json.loads(result.stdout))
 
 
 def calls(operation: str) -> str:
@@ -56,12 +56,12 @@ def complete_claim(shared: Witness) -> Any:
     """Returns the claim if it has the address of every manager, else None."""
     found = claim(shared)
     addresses = {node["ManagerStatus"]["Addr"] for node in shared.managers()}
-    return found if {one["S"] for one in found["addresses"]["L"]} == addresses else None
+    return found if {address["S"] for address in found["addresses"]["L"]} == addresses else None
 
 
 @pytest.fixture(scope="module")
 def facts(shared: Witness) -> dict[str, str]:
-    """Names and ids that an attacker may well know beforehand."""
+    """Names and IDs that an attacker could plausibly know."""
     keys = shared.aws("kms").list_aliases()["Aliases"]
     by_name = {alias["AliasName"]: alias["TargetKeyId"] for alias in keys if "TargetKeyId" in alias}
     manager = taken_over(shared, "manager")
@@ -76,27 +76,27 @@ def facts(shared: Witness) -> dict[str, str]:
     }
 
 
-def test_a_worker_s_credentials_open_nothing_that_leads_to_a_manager(
+def test_worker_credentials_are_denied_every_call_that_leads_to_a_manager(
     shared: Witness, facts: dict[str, str]
 ) -> None:
-    # The steward adds the last manager's address a moment after the swarm is whole.
+    # The steward adds the last manager's address a moment after the swarm is healthy.
     before = eventually(lambda: complete_claim(shared))
     attempts = escalation_calls(facts)
     outcome = attempt(shared, taken_over(shared, "worker"), attempts)
 
-    assert {name: came for name, came in outcome.items() if not came.startswith("denied ")} == {}
+    assert {name: response for name, response in outcome.items() if not response.startswith("denied ")} == {}
     assert len(outcome) == len(attempts)
     assert claim(shared) == before
-    # and not only since the lab cannot tell: no statement of the role names any of these
-    with urlopen(f"{shared.lab.endpoint}/quorate-lab/denials") as answer:
-        listed = json.load(answer)["denials"]
-    denials = [one for one in listed if one["principal"].startswith(f"{POOL}/")]
-    assert {one["call"] for one in denials} >= {f"{a[1]}:{calls(a[2])}" for a in attempts}
-    assert [one for one in denials if one["kind"] != "implicit"] == []
+    # The denials are not a gap in the lab: no statement of the role mentions these calls.
+    with urlopen(f"{shared.lab.endpoint}/quorate-lab/denials") as reply:
+        listed = json.load(reply)["denials"]
+    denials = [denial for denial in listed if denial["principal"].startswith(f"{POOL}/")]
+    assert {denial["call"] for denial in denials} >= {f"{a[1]}:{calls(a[2])}" for a in attempts}
+    assert [denial for denial in denials if denial["kind"] != "implicit"] == []
 
 
-def test_a_worker_s_credentials_are_good_for_what_a_worker_needs(shared: Witness) -> None:
-    """So that the refusals above are not those of credentials that never work."""
+def test_worker_credentials_allow_the_calls_that_a_worker_needs(shared: Witness) -> None:
+    """This shows that the denials above are not caused by invalid credentials."""
     worker = taken_over(shared, "worker")
     outcome = attempt(
         shared,
@@ -124,8 +124,10 @@ def test_a_worker_s_credentials_are_good_for_what_a_worker_needs(shared: Witness
     assert outcome["hook"] == "error ValidationError", "nothing waits, and it was allowed to say so"
 
 
-def test_a_manager_s_credentials_reach_the_cluster_alone(shared: Witness, facts: dict[str, str]) -> None:
-    """A manager may order its swarm's seats; it cannot change what AWS launches, nor the plan, nor rights."""
+def test_manager_credentials_cannot_change_anything_outside_the_swarm(
+    shared: Witness, facts: dict[str, str]
+) -> None:
+    """A manager controls swarm membership, but not what AWS launches, the plan or permissions."""
     names = {
         "write the plan", "delete the claim", "delete the table", "delete the token", "list parameters",
         "read all items", "read all parameters", "run a command on a manager", "open a shell on a manager",
@@ -135,12 +137,12 @@ def test_a_manager_s_credentials_reach_the_cluster_alone(shared: Witness, facts:
         "attach itself to a slot", "empty a slot",
         "give itself more", "read a node's report", "open another text of the token's key",
     }  # fmt: skip
-    attempts = [one for one in escalation_calls(facts) if one[0] in names]
+    attempts = [call for call in escalation_calls(facts) if call[0] in names]
     assert len(attempts) == len(names)
 
     outcome = attempt(shared, taken_over(shared, "manager"), attempts)
 
-    assert {name: came for name, came in outcome.items() if not came.startswith("denied ")} == {}
+    assert {name: response for name, response in outcome.items() if not response.startswith("denied ")} == {}
 
 
 # The swarm
@@ -160,7 +162,7 @@ CONTROL = [
 
 
 def control_api(shared: Witness, host: Any, manager: Any, call: str) -> str:
-    """Sends an empty request to a manager's port under the host's certificate and returns the answer."""
+    """Send an empty request to a manager's port with the host's certificate, and return the response."""
     program = f"""
 import sys, grpc
 read = lambda name: open('{CERTIFICATES}/' + name, 'rb').read()
@@ -174,16 +176,16 @@ with grpc.secure_channel('{manager.address}:2377', held, options) as channel:
     except grpc.RpcError as error:
         print(error.code().name, error.details())
 """
-    done = shared.lab.exec(host.name, [sys.executable, "-c", program])
-    assert done.returncode == 0, done.stderr
-    return done.stdout
+    result = shared.lab.exec(host.name, [sys.executable, "-c", program])
+    assert result.returncode == 0, result.stderr
+    return result.stdout
 
 
 @pytest.fixture(scope="module")
 def listener(shared: Witness) -> Any:
-    """Finds a manager with which gRPC's Python client can speak.
+    """Find a manager that gRPC's Python client can connect to.
 
-    The client insists on ALPN, which an engine offers only when it was started as a manager.
+    The client requires ALPN, which an engine offers only if it was started as a manager.
     """
     for manager in (host for host in shared.lab.hosts() if host.role == "manager"):
         if control_api(shared, manager, manager, "ListNodes").startswith("OK"):
@@ -192,12 +194,12 @@ def listener(shared: Witness) -> Any:
 
 
 @pytest.mark.parametrize("call", CONTROL)
-def test_managers_answer_no_order_under_a_worker_s_certificate(
+def test_managers_reject_control_api_calls_made_with_a_worker_certificate(
     shared: Witness, listener: Any, call: str
 ) -> None:
     worker = taken_over(shared, "worker")
     assert control_api(shared, worker, listener, call).startswith("PERMISSION_DENIED")
-    # a manager's own certificate is not refused so: the refusal is the certificate's role
+    # A manager's certificate is accepted, so the denial is caused by the role.
     assert control_api(shared, listener, listener, call).startswith(("OK", "INVALID_ARGUMENT"))
 
 
@@ -215,27 +217,27 @@ def test_managers_answer_no_order_under_a_worker_s_certificate(
         "node update --label-add quorate.role=manager self",
     ],
 )
-def test_a_worker_s_own_engine_takes_no_order_for_the_swarm(shared: Witness, words: str) -> None:
+def test_a_worker_engine_rejects_swarm_management_commands(shared: Witness, words: str) -> None:
     worker = taken_over(shared, "worker")
     members = {node["ID"] for node in shared.managers()}
-    done = subprocess.run(
+    result = subprocess.run(
         ["docker", "-H", worker.docker_host, *words.split()],
         capture_output=True,
         text=True,
         timeout=60,
         check=False,
     )
-    assert done.returncode != 0
-    assert "not a swarm manager" in done.stderr
-    assert "SWMTKN" not in done.stdout + done.stderr
+    assert result.returncode != 0
+    assert "not a swarm manager" in result.stderr
+    assert "SWMTKN" not in result.stdout + result.stderr
     assert {node["ID"] for node in shared.managers()} == members
 
 
-def test_nothing_on_a_worker_s_disk_holds_a_manager_s_secret(shared: Witness) -> None:
+def test_a_worker_disk_holds_no_manager_secrets(shared: Witness) -> None:
     """Neither the manager's token nor the cluster's signing key."""
     token = shared.docker(shared.manager(), "swarm", "join-token", "-q", "manager").split("-")[-1]
     worker = taken_over(shared, "worker")
     places = "/etc /run /var/lib/docker/swarm"
     search = f"grep -rlsa -D skip -e {token} {places}; ls {CERTIFICATES}; true"
-    done = shared.lab.exec(worker.name, ["sh", "-c", search])
-    assert sorted(done.stdout.split()) == ["swarm-node.crt", "swarm-node.key", "swarm-root-ca.crt"]
+    result = shared.lab.exec(worker.name, ["sh", "-c", search])
+    assert sorted(result.stdout.split()) == ["swarm-node.crt", "swarm-node.key", "swarm-root-ca.crt"]

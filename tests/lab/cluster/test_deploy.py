@@ -1,4 +1,4 @@
-"""`scripts/cluster deploy` on real engines, over the lab's Session Manager and under a judged policy."""
+"""`scripts/cluster deploy` on real engines, through the lab's Session Manager and with IAM enforced."""
 
 from __future__ import annotations
 
@@ -44,15 +44,15 @@ def deployer(operator: Operator, tmp_path: Path) -> Iterator[Deployer]:
         yield found
 
 
-def go_back(deployer: Deployer, command: str) -> None:
-    """Runs the command that a deploy has named as its way back."""
-    program, group, verb, stack, *words = shlex.split(command)
-    assert (program, group, verb) == ("quorate", "cluster", "deploy")
-    ended = deployer.deploy(*words, stack=stack)
-    assert ended.code == 0, ended.said
+def roll_back(deployer: Deployer, command: str) -> None:
+    """Run the rollback command that a deploy printed."""
+    program, group, subcommand, stack, *arguments = shlex.split(command)
+    assert (program, group, subcommand) == ("quorate", "cluster", "deploy")
+    result = deployer.deploy(*arguments, stack=stack)
+    assert result.code == 0, result.said
 
 
-def test_the_first_service_of_the_guide_answers_and_each_bad_one_beside_it_is_named(
+def test_the_guide_example_deploys_and_each_broken_service_is_reported(
     deployer: Deployer,
 ) -> None:
     assert f"cluster deploy hello {HELLO}" in (REPOSITORY / "docs/guides/deploy.md").read_text()
@@ -61,12 +61,12 @@ def test_the_first_service_of_the_guide_answers_and_each_bad_one_beside_it_is_na
         missing={**deployer.service(restart_policy=ONCE), "image": f"{deployer.image}:no-such-tag"},
     )
     huge = deployer.file(web=deployer.service(resources={"reservations": {"memory": "900G"}}))
-    begun = [
+    processes = [
         deployer.begin(str(REPOSITORY / HELLO), stack="hello"),
         deployer.begin(broken, "--json"),
         deployer.begin(huge, stack="huge"),
     ]
-    good, failed, refused = map(end_of, begun)
+    good, failed, refused = map(end_of, processes)
 
     assert good.code == 0, good.said
     assert deployer.running("hello") == ["visitor ", *["web "] * 3]
@@ -75,7 +75,7 @@ def test_the_first_service_of_the_guide_answers_and_each_bad_one_beside_it_is_na
     eventually(lambda: "hello from ip-10-20-" in deployer.user.cluster(*logs).stdout, 60)
 
     assert failed.code == 1, failed.said
-    crashes, missing = (one["task"] for one in failed.document["services"])
+    crashes, missing = (status["task"] for status in failed.document["services"])
     assert deployer.ask(f"/tasks/{crashes['id']}")["Status"]["ContainerStatus"]["ExitCode"] == 3
     assert ("exit (3)" in crashes["error"], "no-such-tag" in missing["error"]) == (True, True)
     assert re.search(
@@ -84,7 +84,7 @@ def test_the_first_service_of_the_guide_answers_and_each_bad_one_beside_it_is_na
 
     assert refused.code == 1
     assert "1 of 1 tasks of huge_web" in refused.said and "921600 MiB" in refused.said
-    assert [one for one in deployer.ask("/services") if one["Spec"]["Name"] == "huge_web"] == []
+    assert [service for service in deployer.ask("/services") if service["Spec"]["Name"] == "huge_web"] == []
     assert deployer.configs() == ["quorate-revision.hello.1", "quorate-revision.shop.1"]
 
 
@@ -101,7 +101,7 @@ def test_the_first_service_of_the_guide_answers_and_each_bad_one_beside_it_is_na
         ("s" * 41, "", "at most 40"),
     ],
 )
-def test_bad_input_gets_one_line_before_aws_is_asked(
+def test_invalid_deploy_input_gives_a_one_line_error_before_any_aws_call(
     stack: str, content: str | None, said: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("PATH", str(debian_13.cli_folder()))
@@ -114,26 +114,26 @@ def test_bad_input_gets_one_line_before_aws_is_asked(
 
 
 @pytest.mark.parametrize("missing", ["docker", "session-manager-plugin"])
-def test_a_missing_program_is_named_in_one_line(
+def test_a_missing_program_gives_a_one_line_error_that_names_it(
     missing: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     for program in {"docker", "ssh", "ssh-keygen"} - {missing}:
         (tmp_path / program).symlink_to(shutil.which(program, path=f"{debian_13.cli_folder()}:/usr/bin"))
     monkeypatch.setenv("PATH", str(tmp_path))
-    words = ["deploy", "hello", str(REPOSITORY / HELLO), "--cluster", CLUSTER, "--region", "us-east-1"]
+    arguments = ["deploy", "hello", str(REPOSITORY / HELLO), "--cluster", CLUSTER, "--region", "us-east-1"]
     for name in ("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"):
         monkeypatch.setenv(name, "unused")
     with pytest.raises(QuorateError, match=rf"^[^\n]*{missing}[^\n]* not on PATH[^\n]*$"):
-        cluster_command.run(words)
+        cluster_command.run(arguments)
 
 
 @pytest.mark.part("autoscaling")
-def test_a_service_that_follows_its_load_keeps_its_count_through_an_update_and_the_way_back(
+def test_an_autoscaled_service_keeps_its_count_through_an_update_and_a_rollback(
     deployer: Deployer,
 ) -> None:
-    # given three replicas by a former min, which a long window holds, and a file that says one
-    def file(version: str, least: int) -> str:
-        labels = {"cpu": "50%", "min": str(least), "max": "5", "down-window": "1h"}
+    # An earlier min and a long window keep three replicas, while the file specifies one.
+    def file(version: str, minimum: int) -> str:
+        labels = {"cpu": "50%", "min": str(minimum), "max": "5", "down-window": "1h"}
         scaled = deployer.service(
             version,
             labels={f"quorate.scale.{key}": value for key, value in labels.items()},
@@ -153,7 +153,7 @@ def test_a_service_that_follows_its_load_keeps_its_count_through_an_update_and_t
         assert deployer.running() == ["other 1", *["web 2"] * 3]
         assert deployer.deploy(file("2", 1), "--check").printed.count(" is unchanged") == 2
 
-        # The first revision has the file's count, unless the steward was quicker.
+        # The first revision has the file's count, unless the steward scaled the service first.
         assert deployer.deploy("--revision", "1").code == 0
     assert deployer.running() == ["other 1", *["web 1"] * 3]
     assert counts == {3}
@@ -161,7 +161,7 @@ def test_a_service_that_follows_its_load_keeps_its_count_through_an_update_and_t
 
 
 @pytest.mark.part("account")
-def test_a_check_writes_nothing_and_the_way_back_outlives_swarm_s_own(deployer: Deployer) -> None:
+def test_check_writes_nothing_and_rollback_works_after_swarm_loses_the_old_spec(deployer: Deployer) -> None:
     witness, service = deployer.user.shared, deployer.service
     first = deployer.file(web=service(replicas=2))
     assert deployer.deploy(first).code == 0
@@ -184,21 +184,21 @@ def test_a_check_writes_nothing_and_the_way_back_outlives_swarm_s_own(deployer: 
     assert failed.code == 1
     assert re.search(r"shop_web has failed.*exit \(3\)", failed.document["error"])
     assert "s3cr3t" not in checked.printed + failed.printed + failed.said
-    # As a drain or a registry's token does, this write takes the good spec out of Swarm's memory.
+    # Like a drain or a token renewal, this update replaces the good spec in `PreviousSpec`.
     witness.docker(witness.manager(), "service", "update", "--detach", "--label-add", "a=b", "shop_web")
     assert "VERSION=s3cr3t" in json.dumps(deployer.ask("/services/shop_web")["PreviousSpec"])
 
-    go_back(deployer, failed.document["way_back"])
+    roll_back(deployer, failed.document["way_back"])
 
     after = deployer.tasks()
     assert sorted(after.values()) == ["web 1"] * 2
     assert deployer.deploy(first, "--check").printed == "shop_web is unchanged\n"
     listed = deployer.deploy("--revisions", "--json").document
-    assert [one["converged"] for one in listed] == [True, False, False, True]
+    assert [revision["converged"] for revision in listed] == [True, False, False, True]
 
 
 @pytest.mark.part("account")
-def test_new_services_that_swarm_would_try_for_ever_are_given_up_and_jobs_are_waited_for(
+def test_deploy_fails_for_endlessly_restarting_services_and_waits_for_jobs(
     deployer: Deployer,
 ) -> None:
     service = deployer.service
@@ -210,38 +210,39 @@ def test_new_services_that_swarm_would_try_for_ever_are_given_up_and_jobs_are_wa
         nowhere=service(placement={"constraints": ["node.labels.disk==tape"]}),
     )
 
-    ended = deployer.deploy(file, "--force", "--json")
+    result = deployer.deploy(file, "--force", "--json")
 
-    assert ended.code == 1
-    assert [one["service"] for one in ended.document["unplaced"]] == ["shop_nowhere"]
-    crashes, everywhere, job, missing, nowhere = ended.document["services"]
-    assert [(one["state"], one["ready"]) for one in (everywhere, job)] == [("converged", 3), ("converged", 1)]
-    for one, error in ((crashes, "exit (3)"), (missing, "no-such-tag"), (nowhere, "no suitable node")):
-        assert (one["state"], error in one["task"]["error"]) == ("failed", True), one
+    assert result.code == 1
+    assert [entry["service"] for entry in result.document["unplaced"]] == ["shop_nowhere"]
+    crashes, everywhere, job, missing, nowhere = result.document["services"]
+    assert [(status["state"], status["ready"]) for status in (everywhere, job)] == [
+        ("converged", 3),
+        ("converged", 1),
+    ]
+    for status, error in ((crashes, "exit (3)"), (missing, "no-such-tag"), (nowhere, "no suitable node")):
+        assert (status["state"], error in status["task"]["error"]) == ("failed", True), status
 
 
 @pytest.mark.part("account")
-def test_of_two_deploys_at_once_one_waits_and_then_stands_whole(deployer: Deployer) -> None:
+def test_concurrent_deploys_of_one_stack_run_one_after_the_other(deployer: Deployer) -> None:
     files = [deployer.file(**{name: deployer.service(version) for name in "abc"}) for version in "12"]
     # Neither writes until the other has had to wait.
-    gate = hold_back_the_cli(deployer)
-    begun = [deployer.begin(file, "--json") for file in files]
+    gate = pause_the_cli(deployer)
+    processes = [deployer.begin(file, "--json") for file in files]
     eventually((gate / "arrived").exists)
     holder = int((gate / "arrived").read_text())
-    first, second = sorted(begun, key=lambda process: process.pid != holder)
+    first, second = sorted(processes, key=lambda process: process.pid != holder)
     read_until(second, "waiting for another deployment by ")
     (gate / "open").touch()
 
-    ended = [end_of(first), end_of(second)]
+    result = [end_of(first), end_of(second)]
 
-    assert [(one.code, one.document["revision"]) for one in ended] == [(0, 1), (0, 2)]
-    assert deployer.running() == [f"{name} {begun.index(second) + 1}" for name in "abc"]
+    assert [(outcome.code, outcome.document["revision"]) for outcome in result] == [(0, 1), (0, 2)]
+    assert deployer.running() == [f"{name} {processes.index(second) + 1}" for name in "abc"]
 
 
 @pytest.mark.part("account")
-def test_a_pipeline_needs_the_documented_rights_and_each_that_the_lab_judges(
-    shared: Witness, tmp_path: Path
-) -> None:
+def test_the_documented_pipeline_policy_is_sufficient_and_minimal(shared: Witness, tmp_path: Path) -> None:
     (text,) = re.findall(r"```json\n(.*?)```", (REPOSITORY / "docs/guides/deploy.md").read_text(), re.DOTALL)
     account = shared.aws("sts").get_caller_identity()["Account"]
     policy = json.loads(
@@ -249,16 +250,19 @@ def test_a_pipeline_needs_the_documented_rights_and_each_that_the_lab_judges(
     )
     with operator_of(shared, json.dumps(policy)) as user, deployer_of(user, tmp_path) as deployer:
         file = deployer.file(web=deployer.service())
-        # The CLI of Debian 12, which cannot print a file.
+        # Debian 12's CLI has no `docker stack config`.
         deployer.path = [Path("/usr/bin")]
-        ended = deployer.deploy(file)
-        assert (ended.code, deployer.running()) == (0, ["web 1"]), ended.said
-        assert ended.said.count("docker stack config") == 1
+        result = deployer.deploy(file)
+        assert (result.code, deployer.running()) == (0, ["web 1"]), result.said
+        assert result.said.count("docker stack config") == 1
         assert deployer.deploy(file, "--check").code == 0
 
-        # Only AWS's own plugin makes the call of OpenSession; the lab's stand-in makes none.
-        for left_out in (one for one in policy["Statement"] if one["Sid"] != "OpenSession"):
-            fewer = {**policy, "Statement": [one for one in policy["Statement"] if one is not left_out]}
+        # Only AWS's own plugin makes the OpenSession call; the lab's replacement does not.
+        for left_out in (statement for statement in policy["Statement"] if statement["Sid"] != "OpenSession"):
+            fewer = {
+                **policy,
+                "Statement": [statement for statement in policy["Statement"] if statement is not left_out],
+            }
             shared.aws("iam").put_user_policy(
                 UserName="operator", PolicyName="quorate", PolicyDocument=json.dumps(fewer)
             )
@@ -266,7 +270,9 @@ def test_a_pipeline_needs_the_documented_rights_and_each_that_the_lab_judges(
 
 
 @pytest.mark.part("account")
-def test_a_deploy_outlives_the_leader_and_goes_on_after_ctrl_c(empty: Lab, tmp_path: Path) -> None:
+def test_a_deploy_resumes_after_ctrl_c_and_survives_the_loss_of_the_leader(
+    empty: Lab, tmp_path: Path
+) -> None:
     pool = {"name": "general", "min": 1, "max": 1, "instanceTypes": ["t3.small"]}
     config = {"quorate:managers": "3", "quorate:workers": json.dumps([pool])}
     empty.up(config)
@@ -279,26 +285,29 @@ def test_a_deploy_outlives_the_leader_and_goes_on_after_ctrl_c(empty: Lab, tmp_p
         interrupted = deployer.begin(first)
         read_until(interrupted, "of 2 tasks")
         interrupted.send_signal(signal.SIGINT)
-        ended = end_of(interrupted)
-        assert (ended.code, deployer.configs()) == (130, ["quorate-revision.shop.1"]), ended.said
+        result = end_of(interrupted)
+        assert (result.code, deployer.configs()) == (130, ["quorate-revision.shop.1"]), result.said
         assert deployer.deploy(first, "--json").document["revision"] == 1
 
         # The command holds the lock and is converting the file; it has not changed a service yet.
-        gate = hold_back_the_cli(deployer)
+        gate = pause_the_cli(deployer)
         process = deployer.begin(second, "--json")
         eventually((gate / "arrived").exists)
         (leader,) = (node for node in witness.managers() if node["ManagerStatus"].get("Leader"))
         empty.switches.host_kill(leader["Description"]["Hostname"])
         (gate / "open").touch()
-        ended = end_of(process)
+        result = end_of(process)
 
-        assert ended.code == 0, ended.said
-        assert "trying again" in ended.said
-        assert (ended.document["former_revision"], deployer.running()) == (1, ["web 2"] * 2)
+        assert result.code == 0, result.said
+        assert "trying again" in result.said
+        assert (result.document["former_revision"], deployer.running()) == (1, ["web 2"] * 2)
 
 
-def hold_back_the_cli(deployer: Deployer) -> Path:
-    """Returns a folder: `docker stack deploy` writes its caller's id to `arrived`, and waits for `open`."""
+def pause_the_cli(deployer: Deployer) -> Path:
+    """Return a directory in which `docker stack deploy` writes its caller's PID and then waits.
+
+    It writes to the file `arrived`, and continues once the file `open` exists.
+    """
     gate = deployer.folder / "gate"
     gate.mkdir()
     (gate / "docker").write_text(

@@ -45,9 +45,13 @@ class Swarm:
         """Write one service, `app`. `top` has top-level keys, and `peer` is a second service."""
         top, peer = changes.pop("top", {}), changes.pop("peer", None)
         services = {
-            name: {"image": self.image, **one, "deploy": {"placement": NOWHERE, **one.get("deploy", {})}}
-            for name, one in {"app": changes, "peer": peer}.items()
-            if one is not None
+            name: {
+                "image": self.image,
+                **service,
+                "deploy": {"placement": NOWHERE, **service.get("deploy", {})},
+            }
+            for name, service in {"app": changes, "peer": peer}.items()
+            if service is not None
         }
         return self.write({"services": services, **top})
 
@@ -59,7 +63,7 @@ class Swarm:
         self.job(*files, **options).run(lambda _: None)
 
     def plain(self, *files, stack="shop"):
-        return run_docker(self.host, "stack", "deploy", *(f"--compose-file={one}" for one in files), stack)
+        return run_docker(self.host, "stack", "deploy", *(f"--compose-file={file}" for file in files), stack)
 
     def listed(self, kind):
         found = engine_api.ask(self.host, f"/{kind}s", label=["com.docker.stack.namespace"])
@@ -170,7 +174,7 @@ MESH_2 = {"ports": ["8081:80"]}
         (None, using("network", external=True, name="blog_default"), {"blog": {}}),
     ],
 )
-def test_the_check_writes_nothing_and_agrees_with_the_engine(swarm, code, change, before):
+def test_deploy_check_writes_nothing_and_predicts_what_the_engine_rejects(swarm, code, change, before):
     for stack, settings in before.items():
         assert swarm.plain(swarm.file(**settings), stack=stack).returncode == 0
     file, state = swarm.file(**change), (swarm.specs(), swarm.listed("secret"))
@@ -178,7 +182,7 @@ def test_the_check_writes_nothing_and_agrees_with_the_engine(swarm, code, change
 
     with pytest.raises(Failed) if code == "conversion" else nullcontext():
         job.check()
-        assert [one.code for one in job.outcome.preview.problems] == ([code] if code else [])
+        assert [problem.code for problem in job.outcome.preview.problems] == ([code] if code else [])
 
     assert "hunter2" not in repr(job.outcome)
     assert (swarm.specs(), swarm.listed("secret")) == state

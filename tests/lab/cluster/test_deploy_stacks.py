@@ -35,14 +35,14 @@ def write(deployer, services, **top):
 
 
 def run(deployer, *arguments, code=0):
-    ended = deployer.deploy(*arguments, "--json", "--timeout", "150")
-    assert ended.code == code, ended.said
-    return ended.document
+    result = deployer.deploy(*arguments, "--json", "--timeout", "150")
+    assert result.code == code, result.said
+    return result.document
 
 
 def problems(document):
     assert not document["written"]
-    return {one["subject"].removeprefix("shop_"): one["code"] for one in document["problems"]}
+    return {problem["subject"].removeprefix("shop_"): problem["code"] for problem in document["problems"]}
 
 
 def test_an_unchanged_autoscaled_service_keeps_its_ports_configs_and_task(deployer):
@@ -50,7 +50,8 @@ def test_an_unchanged_autoscaled_service_keeps_its_ports_configs_and_task(deploy
     labels = {"quorate.scale.cpu": "70%", "quorate.scale.max": "1"}
     edge = deployer.service(labels=labels, resources={"limits": {"cpus": "0.5"}}) | {
         "ports": [
-            {"target": 1, "published": 8443, "protocol": one, "mode": "host"} for one in ("tcp", "udp")
+            {"target": 1, "published": 8443, "protocol": protocol, "mode": "host"}
+            for protocol in ("tcp", "udp")
         ],
         "configs": [{"source": "page", "target": f"/www/{name}"} for name in "abcdefgh"],
     }
@@ -71,12 +72,14 @@ def test_one_shot_services_complete_on_deploy_redeploy_and_update(deployer):
                 version, "true", mode="global", placement=FIXED_POOL, restart_policy={"condition": "none"}
             ),
         )
-        assert [(one["ready"], one["wanted"]) for one in run(deployer, file)["services"]] == [(1, 1)] * 3
+        assert [(status["ready"], status["wanted"]) for status in run(deployer, file)["services"]] == [
+            (1, 1)
+        ] * 3
     with closing(StackEngine(deployer.user.shared.manager())) as engine:
         assert service_warnings(engine.demand()) == ()
 
 
-def test_one_check_names_every_cause(deployer):
+def test_one_deploy_check_reports_every_problem_at_once(deployer):
     service, on_manager = deployer.service, {"constraints": ["node.role == manager"]}
     mesh = service(endpoint_mode="vip", replicas=0)
     owner = deployer.file(web=mesh | {"ports": ["8080:80"]})
@@ -106,7 +109,10 @@ def test_one_check_names_every_cause(deployer):
             "web": "port-in-use",
         }
         assert all(name in str(document["problems"]) for name in ("managersSchedulable", "blog_web"))
-        assert [one.split(":")[0] for one in document["warnings"]] == ["shop_misplaced", "shop_misspelled"]
+        assert [warning.split(":")[0] for warning in document["warnings"]] == [
+            "shop_misplaced",
+            "shop_misspelled",
+        ]
     assert len(deployer.ask("/services")) == 1
 
 
@@ -114,7 +120,7 @@ def test_edited_content_deploys_with_content_names_and_rolls_back(deployer):
     def mounted():
         (task,), witness = deployer.tasks(), deployer.user.shared
         command = ("exec", f"shop_app.1.{task}", "cat", "/setting", "/run/secrets/word")
-        return "".join(witness.docker(one, *command, check=False) for one in witness.engines("worker"))
+        return "".join(witness.docker(engine, *command, check=False) for engine in witness.engines("worker"))
 
     content, source = deployer.folder / "content", {"file": "content"}
     app = deployer.service() | {"configs": ["setting"], "secrets": ["word"]}
@@ -135,7 +141,7 @@ def test_edited_content_deploys_with_content_names_and_rolls_back(deployer):
     assert mounted() == "22"
 
 
-def test_start_first_without_room_is_refused_before_the_write(deployer):
+def test_start_first_without_spare_capacity_is_refused_before_any_write(deployer):
     placement = {**FIXED_POOL, "max_replicas_per_node": 1}
     app = deployer.service("${RELEASE:?}", placement=placement, update_config={"order": "start-first"})
     variables = deployer.folder / "release.env"

@@ -1,4 +1,4 @@
-"""Logins to ECR through drains, failed updates and a change of leader, against tokens that end."""
+"""ECR logins survive drains, failed updates and a leader change while tokens expire."""
 
 from __future__ import annotations
 
@@ -41,16 +41,14 @@ def ecr(cluster: Witness) -> Iterator[Ecr]:
         ecr.docker("service", "rm", *services)
 
 
-def scripts_cluster(ecr: Ecr, *words: str) -> None:
-    command = [REPOSITORY / "scripts/cluster", *words, "--cluster", "quorate-lab"]
+def scripts_cluster(ecr: Ecr, *arguments: str) -> None:
+    command = [REPOSITORY / "scripts/cluster", *arguments, "--cluster", "quorate-lab"]
     environment = os.environ | ecr.cluster.lab.environment()
-    done = subprocess.run(command, env=environment, capture_output=True, text=True, check=False)
-    assert done.returncode == 0, done.stderr
+    result = subprocess.run(command, env=environment, capture_output=True, text=True, check=False)
+    assert result.returncode == 0, result.stderr
 
 
-def test_new_logins_restart_no_task_of_a_stack_and_leave_jobs_and_other_images_alone(
-    ecr: Ecr, tmp_path: Path
-) -> None:
+def test_login_renewals_restart_no_task_and_skip_jobs_and_other_registries(ecr: Ecr, tmp_path: Path) -> None:
     image = ecr.image("shop")
     sleeper = {"image": image, "command": "sleep 1d", "environment": {"A": "b"}, "stop_grace_period": "1s"}
     services = {
@@ -64,7 +62,7 @@ def test_new_logins_restart_no_task_of_a_stack_and_leave_jobs_and_other_images_a
     ecr.create("job", image, "--mode", "replicated-job", command="true")
     names = [f"shop_{name}" for name in services]
     eventually(lambda: all(len(ecr.tasks(name)) == 2 for name in names))
-    # The first login replaces what was rejected without it, one task after the other.
+    # The first login replaces, one at a time, the tasks that were rejected without it.
     ecr.wait_until_present_tokens_end()
     eventually(lambda: all(len(ecr.tasks(name)) == 2 for name in names))
     tasks = {name: ecr.tasks(name) for name in names}
@@ -76,12 +74,12 @@ def test_new_logins_restart_no_task_of_a_stack_and_leave_jobs_and_other_images_a
     eventually(lambda: all(ecr.service(name)["Version"] != before[name]["Version"] for name in names))
     assert {name: ecr.tasks(name) for name in names} == tasks
     assert all(ecr.service(name)["Spec"] == before[name]["Spec"] for name in names)
-    # A task that fits nowhere keeps its service's update open, and is made anew with each login all the same.
+    # An unschedulable task keeps its service's update open, but is still recreated with each login.
     eventually(lambda: {task["ID"] for task in ecr.all_tasks("shop_crowded")} - waiting)
     assert "PreviousSpec" not in ecr.service("elsewhere") and "PreviousSpec" not in ecr.service("job")
 
 
-def test_a_drain_and_the_login_after_it_never_leave_a_service_short(ecr: Ecr) -> None:
+def test_a_drain_and_the_next_login_renewal_never_reduce_running_tasks(ecr: Ecr) -> None:
     ecr.create("web", ecr.image("drained"), "--replicas", "2")
     eventually(lambda: len(ecr.tasks("web")) == 2)
     ecr.wait_until_present_tokens_end()
@@ -108,7 +106,7 @@ def test_a_drain_and_the_login_after_it_never_leave_a_service_short(ecr: Ecr) ->
     assert min(counts) == 2 and ecr.tasks("web") == tasks
 
 
-def test_a_paused_update_is_left_alone_unless_it_has_come_to_ecr_without_a_login(ecr: Ecr) -> None:
+def test_a_paused_update_gets_a_login_only_if_it_switched_to_ecr_without_one(ecr: Ecr) -> None:
     plain, image = ("service", "update", "--detach", "--no-resolve-image"), ecr.image("late")
     ecr.create("web", ecr.cluster.lab.image(), "--replicas", "2")
     eventually(lambda: len(ecr.tasks("web")) == 2)
@@ -131,7 +129,7 @@ def test_a_paused_update_is_left_alone_unless_it_has_come_to_ecr_without_a_login
     assert len(good) == 1 and ecr.tasks("web") == good and ecr.service("web")["Version"] == version
 
 
-def test_the_next_leader_goes_on_giving_logins(ecr: Ecr) -> None:
+def test_a_new_leader_continues_to_renew_ecr_logins(ecr: Ecr) -> None:
     image = ecr.image("heir")
     ecr.create("web", image, "--constraint", "node.role==worker")
     tasks = eventually(lambda: ecr.tasks("web"))

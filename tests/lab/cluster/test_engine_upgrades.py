@@ -20,7 +20,7 @@ from .upgrading import NEWEST, OLDEST, aged_cluster
 pytestmark = pytest.mark.part("upgrade")
 
 
-def test_one_manager_upgrades_and_then_single_nodes_are_replaced():
+def test_a_single_manager_cluster_upgrades_and_individual_nodes_can_be_replaced():
     with aged_cluster(1) as site:
         site.publish(NEWEST)
         assert {node["outdated"] for node in site.run("status")["nodes"]} == {True}
@@ -47,7 +47,7 @@ def disable_forced_snapshots(image):
         module.write('STRICT_ENGINE = "0.0.0"\n')
 
 
-def test_without_forced_snapshots_the_proof_fails_and_status_reports_the_freeze():
+def test_without_forced_snapshots_an_upgrade_freezes_and_status_reports_it():
     with aged_cluster(1, customize=disable_forced_snapshots) as site:
         old = site.leader()
         site.publish(NEWEST)
@@ -64,7 +64,7 @@ def test_without_forced_snapshots_the_proof_fails_and_status_reports_the_freeze(
         assert len(site.voters()) == 2, "Swarm lists both as reachable"
 
 
-def test_three_managers_of_the_last_release_get_the_new_agent_and_then_the_new_engine():
+def test_three_managers_of_an_older_release_upgrade_the_agent_and_then_the_engine():
     upgrade = "upgrade --bake-time 1s --timeout 4m"
     with aged_cluster(3, customize=install_released_agent) as site, site.watching_voters() as seen:
         site.publish(NEWEST)
@@ -90,7 +90,7 @@ def test_three_managers_of_the_last_release_get_the_new_agent_and_then_the_new_e
         # No request is open, so automatic replacement is the first to meet the new engine.
         site.publish(NEWEST)
         eventually(
-            lambda: failure["roll"]["current"] not in {one.instance_id for one in site.hosts("manager")}
+            lambda: failure["roll"]["current"] not in {host.instance_id for host in site.hosts("manager")}
         )
         assert site.operator.interrupt(*upgrade.split())[0] == 130
         assert site.run("follow")["roll"]["replaced"][1:] == [leader]
@@ -99,7 +99,7 @@ def test_three_managers_of_the_last_release_get_the_new_agent_and_then_the_new_e
     assert min(map(len, seen)) == 3
 
 
-def test_five_managers_upgrade_under_traffic_despite_a_killed_leader_and_a_lost_zone():
+def test_five_managers_upgrade_under_traffic_despite_losing_a_leader_and_a_zone():
     # The lost zone has no workers: requests in flight on a node that loses power always fail.
     pool, lost_zone = {"desired": 2, "zones": ["use1-az1", "use1-az2"]}, "use1-az4"
     listeners = json.dumps([{"name": "http", "port": 80}])

@@ -1,4 +1,4 @@
-"""A cluster's whole life under stale reads, short pages and throttling, including a zone outage."""
+"""A cluster's full lifecycle under stale reads, short pages and throttling, including a zone outage."""
 
 import json
 import os
@@ -44,7 +44,7 @@ def workers(witness):
     labels = (
         spec["Labels"] for spec in ready if (spec["Role"], spec["Availability"]) == ("worker", "active")
     )
-    return {one["quorate.instance"]: one["quorate.zone"] for one in labels}
+    return {node["quorate.instance"]: node["quorate.zone"] for node in labels}
 
 
 def test_every_command_works_on_an_eventually_consistent_cloud(empty, tmp_path):

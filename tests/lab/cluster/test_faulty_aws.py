@@ -1,4 +1,4 @@
-"""AWS fails while the program runs: one clear line, what is done stays known, the next run goes on."""
+"""An AWS failure during provisioning gives a one-line error, keeps the state, and can be resumed."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def own_vpcs(cloud: Witness) -> list[str]:
 
 
 @pytest.mark.parametrize("failure", FAILURES)
-def test_a_deploy_under_failing_aws_ends_in_one_line_and_the_next_goes_on(empty: Lab, failure: str):
+def test_an_aws_failure_during_up_gives_one_error_line_and_the_next_up_resumes(empty: Lab, failure: str):
     empty.start()
     cloud = Witness(empty)
     with cloud.fault(**FAILURES[failure]), pytest.raises(QuorateError) as raised:

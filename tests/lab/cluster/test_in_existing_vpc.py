@@ -1,4 +1,4 @@
-"""A cluster forms in a VPC that exists, and leaves it as it was."""
+"""A cluster forms in an existing VPC, and leaves the VPC unchanged."""
 
 from __future__ import annotations
 
@@ -16,20 +16,22 @@ WORKER = {"name": "general", "min": 1, "max": 1, "zones": ["use1-az2"], "instanc
 
 
 @pytest.mark.part("account")
-def test_a_swarm_forms_over_the_subnets_of_a_vpc_that_is_as_before_after_the_destroy(empty: Lab) -> None:
+def test_a_swarm_forms_in_an_existing_vpc_and_destroy_leaves_the_vpc_unchanged(empty: Lab) -> None:
     empty.start()
-    life, zones = Witness(empty), ("use1-az1", "use1-az2")
-    vpc = ForeignVpc(life.aws("ec2"), zones=zones).with_nat_gateways()
+    witness, zones = Witness(empty), ("use1-az1", "use1-az2")
+    vpc = ForeignVpc(witness.aws("ec2"), zones=zones).with_nat_gateways()
     before = vpc.description()
     keys = {"network": vpc.network, "zones": zones, "managers": 1, "workers": [WORKER]}
 
-    empty.up({"quorate:survive": "none", **{f"quorate:{key}": json.dumps(one) for key, one in keys.items()}})
+    empty.up(
+        {"quorate:survive": "none", **{f"quorate:{key}": json.dumps(value) for key, value in keys.items()}}
+    )
 
-    addresses = {node["Spec"]["Role"]: IPv4Address(node["Status"]["Addr"]) for node in life.nodes()}
+    addresses = {node["Spec"]["Role"]: IPv4Address(node["Status"]["Addr"]) for node in witness.nodes()}
     assert addresses["manager"] in IPv4Network("10.40.10.0/24")
     assert addresses["worker"] in IPv4Network("10.40.11.0/24")
 
     empty.destroy()
 
-    assert life.instances() == []
+    assert witness.instances() == []
     assert vpc.description() == before

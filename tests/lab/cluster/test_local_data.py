@@ -24,10 +24,12 @@ def stored(cluster):
     table = cluster.aws("dynamodb")
     item = table.get_item(TableName=table.list_tables()["TableNames"][0], Key={"id": {"S": "inventory"}})
     nodes = decode(item["Item"]["document"]["S"]) if "Item" in item else {}
-    return {key: {str(mount) for mount in one.data} for key, one in nodes.items() if one.data}
+    return {
+        key: {str(mount) for mount in inventory.data} for key, inventory in nodes.items() if inventory.data
+    }
 
 
-def test_scale_in_takes_only_the_node_without_data(empty):
+def test_scale_in_removes_only_the_node_without_data(empty):
     pool = {**POOL, "name": "general", "zones": ["use1-az1"], "desired": 3}
     empty.up(with_pools({**pool, "min": 3}))
     cluster = Witness(empty)
@@ -86,7 +88,7 @@ def test_scale_in_takes_only_the_node_without_data(empty):
     assert cluster.running("web").total() == 3
 
 
-def test_a_fixed_pool_evens_out_after_an_outage_and_keeps_the_node_with_data(empty):
+def test_a_fixed_pool_rebalances_after_an_outage_and_keeps_the_node_with_data(empty):
     pool = {"name": "general", "min": 0, "desired": 0, "max": 3, "instanceTypes": ["t3.small"]}
     empty.up(with_pools({**pool, "zones": ["use1-az1", "use1-az4"]}))
     cluster = Witness(empty)

@@ -41,7 +41,10 @@ def test_a_stopped_and_started_manager_keeps_its_volume(site):
     site.run_in(site.tasks("db", 1)[1], "echo rows >/data/file")
 
     def states():
-        return {one["InstanceId"]: one["LifecycleState"] for one in site.groups()[group]["Instances"]}
+        return {
+            instance["InstanceId"]: instance["LifecycleState"]
+            for instance in site.groups()[group]["Instances"]
+        }
 
     set_hook_timeout(site, group, 30)
     ec2.stop_instances(InstanceIds=[old.instance_id])
@@ -65,7 +68,7 @@ def test_a_stopped_and_started_manager_keeps_its_volume(site):
     assert "holds volume rows" in " ".join(site.operator.cluster(*remedy[:-1]).stderr.split())
 
     site.docker(site.manager(), "service", "update", "--detach", f"--constraint-rm={home}", "db")
-    done = site.operator.cluster(*remedy)
-    print(done.stdout, done.stderr)
-    assert done.returncode == 0
+    result = site.operator.cluster(*remedy)
+    print(result.stdout, result.stderr)
+    assert result.returncode == 0
     eventually(lambda: list(states().values()) == ["InService"])

@@ -20,31 +20,31 @@ POOL = {"name": "general", "min": 1, "max": 25, "desired": 3, "instanceTypes": [
 
 
 @pytest.mark.part("pools")
-def test_twenty_workers_become_twenty_five_and_twenty_again_and_four_are_drained_together(
+def test_a_pool_scales_between_20_and_25_workers_and_drains_four_at_once(
     empty: Lab,
 ) -> None:
     empty.up({"quorate:managers": "5", "quorate:workers": json.dumps([POOL])})
-    seen = Witness(empty)
+    witness = Witness(empty)
 
-    def run(*words: str) -> float:
+    def run(*arguments: str) -> float:
         """Runs `scripts/cluster`; returns its seconds."""
         began = time.monotonic()
         environment = {**os.environ, **empty.environment()}
-        done = subprocess.run(
-            [SCRIPT, *words, "--cluster", "quorate-lab"],
+        result = subprocess.run(
+            [SCRIPT, *arguments, "--cluster", "quorate-lab"],
             env=environment,
             capture_output=True,
             text=True,
             check=False,
         )
-        assert done.returncode == 0, done.stderr
+        assert result.returncode == 0, result.stderr
         return time.monotonic() - began
 
     def workers(availability: str) -> list[str]:
         """Returns the host names of the workers that are ready and have this availability."""
         return [
             node["Description"]["Hostname"]
-            for node in seen.nodes()
+            for node in witness.nodes()
             if node["Spec"]["Role"] == "worker"
             and (node["Status"]["State"], node["Spec"]["Availability"]) == ("ready", availability)
         ]
@@ -59,7 +59,7 @@ def test_twenty_workers_become_twenty_five_and_twenty_again_and_four_are_drained
     four = workers("active")[:4]
     drained = run("drain", *four)
     assert sorted(workers("drain")) == sorted(four)
-    assert all(member["ManagerStatus"]["Reachability"] == "reachable" for member in seen.managers())
+    assert all(member["ManagerStatus"]["Reachability"] == "reachable" for member in witness.managers())
     print(
         f"\na new worker took {few:.1f} s in a pool of three, {many:.1f} s in one of twenty; {drained=:.1f}"
     )

@@ -11,14 +11,15 @@ from ...unit.lab.official_provider.configurations import SMALL
 @pytest.mark.part("official-provider")
 def test_a_swarm_forms_without_causing_drift_and_is_destroyed(empty):
     config = {
-        f"quorate:{key}": one if isinstance(one, str) else json.dumps(one) for key, one in SMALL.items()
+        f"quorate:{key}": value if isinstance(value, str) else json.dumps(value)
+        for key, value in SMALL.items()
     }
     empty.start()
     with official_provider(empty.endpoint) as provider:
         assert empty.up(config).healthy
 
         assert empty.refresh(config) == []
-        assert [one for one in empty.preview(config) if one.action != "same"] == []
+        assert [change for change in empty.preview(config) if change.action != "same"] == []
 
         empty.destroy()
 

@@ -1,4 +1,4 @@
-"""An operator with the stack's `operatorPolicy` and nothing else runs `scripts/cluster` and the playbooks."""
+"""An operator with only the stack's `operatorPolicy` runs `scripts/cluster` and the playbooks."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ DIES_ONCE = """#!/bin/sh
 touch /var/lib/docker/died
 exec timeout 30 /usr/sbin/dockerd "$@"
 """
-"""An engine that ends after half a minute and does not answer again."""
+"""An engine that exits after 30 seconds and never responds again."""
 
 KILLED = """
 import os, signal, sys
@@ -48,11 +48,11 @@ BaseClient._make_api_call = counted
 result = run_task("scale", pool="general", size=size, cluster=cluster, say=print)
 sys.exit(result["exit_code"])
 """
-"""A scaling as its playbook runs it, which ends by SIGKILL after so many calls that change something."""
+"""Runs the scale playbook task, and kills itself with SIGKILL after a given number of write calls."""
 
 
 def break_engine(image: Path) -> None:
-    """Has the engine of an image never start, and join wait for it for some seconds instead of minutes."""
+    """Make an image's engine fail to start, and shorten join's wait for it from minutes to seconds."""
     engine, agent = image / "usr/local/sbin/dockerd", image / "opt/quorate/quorate"
     engine.parent.mkdir(parents=True)
     engine.write_text("#!/bin/sh\nsleep 1; exit 1\n")
@@ -64,59 +64,61 @@ def break_engine(image: Path) -> None:
     join.write_text(shortened)
 
 
-def test_an_operator_sees_the_cluster_and_drains_a_worker_with_that_policy_alone(
+def test_the_operator_policy_is_enough_to_read_status_and_drain_a_worker(
     shared: Witness, operator: Operator
 ) -> None:
-    said = eventually(lambda: _whole(operator))
-    assert said["tolerance"]["tolerates"]["zones"] == 1
-    assert sorted(one["zone"] for one in said["report"]["managers"]) == sorted(shared.zones().elements())
-    assert {one["name"] for one in said["groups"]} == shared.groups().keys()
+    status = eventually(lambda: _healthy_status(operator))
+    assert status["tolerance"]["tolerates"]["zones"] == 1
+    assert sorted(manager["zone"] for manager in status["report"]["managers"]) == sorted(
+        shared.zones().elements()
+    )
+    assert {group["name"] for group in status["groups"]} == shared.groups().keys()
 
     worker = next(node for node in shared.nodes() if node["Spec"]["Role"] == "worker")
     name = worker["Description"]["Hostname"]
     assert operator.cluster("drain", name, "--check").returncode == 0
     drained = operator.cluster("drain", name)
     assert drained.returncode == 0, drained.stderr
-    resting = eventually(lambda: json.loads(operator.cluster("status", "--json").stdout)["report"]["resting"])
-    assert resting == {name: "drain"}
+    inactive = eventually(
+        lambda: json.loads(operator.cluster("status", "--json").stdout)["report"]["resting"]
+    )
+    assert inactive == {name: "drain"}
     returned = operator.cluster("undrain", name)
     assert returned.returncode == 0, returned.stderr
 
 
-def test_a_node_whose_disk_stays_full_says_so_to_whoever_looks(shared: Witness, operator: Operator) -> None:
-    # as the disk guard's unit does it
+def test_status_shows_the_report_of_a_node_whose_disk_stays_full(shared: Witness, operator: Operator) -> None:
+    # Report it as the disk guard's unit does.
     name = next(host.name for host in shared.lab.hosts() if host.role == "worker")
     program = f"set -a; . /etc/quorate/environment; exec {sys.executable} -m quorate.agent.report_node"
-    done = shared.lab.exec(name, ["sh", "-c", f"{program} its disk is 93 % full"])
-    assert (done.returncode, done.stderr) == (0, "")
+    result = shared.lab.exec(name, ["sh", "-c", f"{program} its disk is 93 % full"])
+    assert (result.returncode, result.stderr) == (0, "")
     assert "reports: its disk is 93 % full" in operator.cluster("status").stdout
 
 
 @pytest.mark.parametrize("by", ["hand", pytest.param("the stewards", marks=pytest.mark.part("account"))])
-def test_round_trips_that_managers_measure_give_the_planner_its_latencies(
+def test_round_trip_times_measured_by_managers_are_used_by_the_planner(
     shared: Witness, operator: Operator, by: str, tmp_path: Path
 ) -> None:
     if by == "hand":
-        # as each steward does it two minutes after its start; one in each of two zones is enough
+        # Each steward does this two minutes after it starts. One manager in each of two zones is enough.
         program = f"set -a; . /etc/quorate/environment; exec {sys.executable} -m quorate.agent.time_peers"
         by_zone = {host.zone: host.name for host in shared.lab.hosts() if host.role == "manager"}
         for name in list(by_zone.values())[:2]:
-            done = shared.lab.exec(name, ["sh", "-c", program])
-            assert (done.returncode, done.stderr) == (0, "")
+            result = shared.lab.exec(name, ["sh", "-c", program])
+            assert (result.returncode, result.stderr) == (0, "")
     file = tmp_path / "rtt.json"
     eventually(lambda: operator.cluster("rtt", "--out", str(file)).returncode == 0 or time.sleep(5), 240)
 
-    words = ["plan", "--managers", "5", "--from-aws", "--rtt", file, "--json"]
+    arguments = ["plan", "--managers", "5", "--from-aws", "--rtt", file, "--json"]
     environment = {**os.environ, **shared.lab.environment()}
-    planned = subprocess.check_output([REPOSITORY / "scripts/quorum-layout", *words], env=environment)
+    planned = subprocess.check_output([REPOSITORY / "scripts/quorum-layout", *arguments], env=environment)
     latencies = json.loads(planned)["layouts"][0]["commit_latency_ms"]
-    assert {one["leader_zone"] for one in latencies if one["whole"] > 0} == set(shared.zones())
+    assert {latency["leader_zone"] for latency in latencies if latency["whole"] > 0} == set(shared.zones())
 
 
-def test_a_drain_goes_on_when_its_command_is_interrupted_and_can_be_cancelled(
-    shared: Witness, operator: Operator
-) -> None:
-    # given a worker whose service is not to be moved yet
+def test_a_drain_continues_after_ctrl_c_and_can_be_cancelled(shared: Witness, operator: Operator) -> None:
+    # The worker runs a service that holds the drain.
     worker = next(node for node in shared.nodes() if node["Spec"]["Role"] == "worker")
     name = worker["Description"]["Hostname"]
     where = ("--constraint", f"node.id=={worker['ID']}", "--endpoint-mode", "dnsrr")
@@ -134,8 +136,8 @@ def test_a_drain_goes_on_when_its_command_is_interrupted_and_can_be_cancelled(
     )
     try:
         eventually(lambda: shared.running("held") or None)
-        code, said = operator.interrupt("drain", name)
-        assert (code, said.splitlines()[-1]) == (
+        code, stderr = operator.interrupt("drain", name)
+        assert (code, stderr.splitlines()[-1]) == (
             130,
             "quorate cluster: interrupted. The request continues. "
             "Watch it with `quorate cluster follow`, or stop it with `quorate cluster cancel`",
@@ -147,10 +149,10 @@ def test_a_drain_goes_on_when_its_command_is_interrupted_and_can_be_cancelled(
         shared.docker(shared.manager(), "service", "rm", "held")
 
 
-def test_a_playbook_drains_the_workers_of_a_zone_by_their_groups_and_changes_nothing_twice(
+def test_the_drain_playbook_accepts_an_inventory_pattern_and_is_idempotent(
     shared: Witness, operator: Operator
 ) -> None:
-    def resting() -> set[str]:
+    def inactive() -> set[str]:
         return {
             node["Description"]["Hostname"]
             for node in shared.nodes()
@@ -158,34 +160,34 @@ def test_a_playbook_drains_the_workers_of_a_zone_by_their_groups_and_changes_not
         }
 
     zone = next(node["Spec"]["Labels"]["quorate.zone"] for node in shared.managers())
-    there = {
+    in_zone = {
         node["Description"]["Hostname"]
         for node in shared.nodes()
         if node["Spec"]["Role"] == "worker" and node["Spec"]["Labels"]["quorate.zone"] == zone
     }
     groups = f"pool_general:&state_running:&zone_{zone.replace('-', '_')}:!role_manager"
     by_groups = ("--inventory=inventory", "--extra-vars", json.dumps({"pattern": groups}))
-    by_names = ("--extra-vars", json.dumps({"nodes": sorted(there)}))
+    by_names = ("--extra-vars", json.dumps({"nodes": sorted(in_zone)}))
 
     assert "changed=1" in operator.playbook("drain", *by_groups)
-    assert resting() == there
+    assert inactive() == in_zone
     assert "changed=0" in operator.playbook("drain", *by_names)
     assert "changed=1" in operator.playbook("undrain", *by_names)
-    assert resting() == set()
+    assert inactive() == set()
 
 
-def test_a_pool_grows_and_gives_back_the_nodes_that_the_check_named(
+def test_scale_grows_a_pool_and_then_removes_the_nodes_that_the_check_named(
     shared: Witness, operator: Operator
 ) -> None:
     pool = f"{CLUSTER}-worker-general"
 
     def instances() -> set[str]:
-        return {one["InstanceId"] for one in shared.groups()[pool]["Instances"]}
+        return {instance["InstanceId"] for instance in shared.groups()[pool]["Instances"]}
 
     def active() -> set[str]:
         nodes = [node["Spec"] for node in shared.nodes() if node["Status"]["State"] == "ready"]
-        workers = [one for one in nodes if one["Role"] == "worker" and one["Availability"] == "active"]
-        return {one["Labels"]["quorate.instance"] for one in workers}
+        workers = [spec for spec in nodes if spec["Role"] == "worker" and spec["Availability"] == "active"]
+        return {spec["Labels"]["quorate.instance"] for spec in workers}
 
     before = instances()
     grown = operator.cluster("scale", f"general={len(before) + 2}")
@@ -197,9 +199,9 @@ def test_a_pool_grows_and_gives_back_the_nodes_that_the_check_named(
 
     checked = operator.cluster("scale", f"general={len(before)}", "--check", "--json")
     chosen = set(json.loads(checked.stdout)["chosen"])
-    # when the command is interrupted, then the drain goes on and the same command ends what it has chosen
-    code, said = operator.interrupt("scale", f"general={len(before)}")
-    assert (code, "Run the same command again" in said) == (130, True)
+    # After an interruption the drain continues, and repeating the command terminates the same nodes.
+    code, stderr = operator.interrupt("scale", f"general={len(before)}")
+    assert (code, "Run the same command again" in stderr) == (130, True)
     shrunk = operator.cluster("scale", f"general={len(before)}")
     assert shrunk.returncode == 0, shrunk.stderr
     left = eventually(lambda: (found := instances()) and len(found) == len(before) and found)
@@ -208,16 +210,18 @@ def test_a_pool_grows_and_gives_back_the_nodes_that_the_check_named(
     assert "nothing would change" in again.stdout
 
 
-def test_a_pool_keeps_to_its_bounds_and_the_nodes_that_somebody_protects(
-    shared: Witness, operator: Operator
-) -> None:
+def test_scale_respects_pool_limits_and_scale_in_protection(shared: Witness, operator: Operator) -> None:
     pool = f"{CLUSTER}-worker-general"
-    there = sorted(one["InstanceId"] for one in shared.groups()[pool]["Instances"])
+    instances = sorted(instance["InstanceId"] for instance in shared.groups()[pool]["Instances"])
     scaling = shared.aws("autoscaling")
-    scaling.set_instance_protection(InstanceIds=there, AutoScalingGroupName=pool, ProtectedFromScaleIn=True)
-    protected = operator.cluster("scale", f"general={len(there) - 1}")
+    scaling.set_instance_protection(
+        InstanceIds=instances, AutoScalingGroupName=pool, ProtectedFromScaleIn=True
+    )
+    protected = operator.cluster("scale", f"general={len(instances) - 1}")
     assert (protected.returncode, "protected from scale-in" in protected.stderr) == (1, True)
-    scaling.set_instance_protection(InstanceIds=there, AutoScalingGroupName=pool, ProtectedFromScaleIn=False)
+    scaling.set_instance_protection(
+        InstanceIds=instances, AutoScalingGroupName=pool, ProtectedFromScaleIn=False
+    )
 
     for size, reason in ((99, "its max is"), (0, "its min is")):
         refused = operator.cluster("scale", f"general={size}")
@@ -226,19 +230,21 @@ def test_a_pool_keeps_to_its_bounds_and_the_nodes_that_somebody_protects(
 
 
 @pytest.mark.part("pools")
-def test_a_scaling_that_is_killed_after_each_of_its_calls_goes_on_with_what_it_has_chosen(
+def test_scale_killed_after_each_write_resumes_with_the_nodes_it_had_chosen(
     shared: Witness, operator: Operator
 ) -> None:
     def instances() -> set[str]:
-        return {one["InstanceId"] for one in shared.groups()[f"{CLUSTER}-worker-general"]["Instances"]}
+        return {
+            instance["InstanceId"] for instance in shared.groups()[f"{CLUSTER}-worker-general"]["Instances"]
+        }
 
     def scale(size: int) -> int:
-        """Runs the scaling again and again, killed after one changing call more each time.
+        """Repeat the scale, killing it one write call later each time.
 
-        Returns how often it was killed before it came to its end.
+        Return how often it was killed before it finished.
         """
         for calls in itertools.count(1):
-            done = subprocess.run(
+            result = subprocess.run(
                 [sys.executable, "-c", KILLED, f"{calls}", f"{size}", CLUSTER],
                 env={**os.environ, **shared.lab.environment(), **operator.keys, "PYTHONPATH": "infra"},
                 cwd=REPOSITORY,
@@ -246,8 +252,8 @@ def test_a_scaling_that_is_killed_after_each_of_its_calls_goes_on_with_what_it_h
                 text=True,
                 check=False,
             )
-            if done.returncode != -signal.SIGKILL:
-                assert done.returncode == 0, done.stdout + done.stderr
+            if result.returncode != -signal.SIGKILL:
+                assert result.returncode == 0, result.stdout + result.stderr
                 return calls - 1
         raise AssertionError
 
@@ -263,11 +269,17 @@ def test_a_scaling_that_is_killed_after_each_of_its_calls_goes_on_with_what_it_h
 
 def images_of_pool(shared: Witness) -> dict[str, str]:
     """Returns the image of each instance of the pool."""
-    members = {one["InstanceId"] for one in shared.groups()[f"{CLUSTER}-worker-general"]["Instances"]}
-    return {one["InstanceId"]: one["ImageId"] for one in shared.instances() if one["InstanceId"] in members}
+    members = {
+        instance["InstanceId"] for instance in shared.groups()[f"{CLUSTER}-worker-general"]["Instances"]
+    }
+    return {
+        instance["InstanceId"]: instance["ImageId"]
+        for instance in shared.instances()
+        if instance["InstanceId"] in members
+    }
 
 
-def test_a_roll_to_an_image_that_does_not_join_costs_no_old_node(shared: Witness, operator: Operator) -> None:
+def test_a_roll_to_an_image_that_cannot_join_keeps_all_old_nodes(shared: Witness, operator: Operator) -> None:
     before = images_of_pool(shared)
     assert "outdated image" not in operator.cluster("status").stdout
     broken = "ami-0bad0bad0bad0bad0"
@@ -283,38 +295,39 @@ def test_a_roll_to_an_image_that_does_not_join_costs_no_old_node(shared: Witness
         shared.lab.deploy()
 
 
-def test_a_roll_replaces_a_node_by_one_of_another_image_and_goes_on_after_an_interruption(
+def test_a_roll_replaces_a_node_with_a_new_image_and_resumes_after_ctrl_c(
     shared: Witness, operator: Operator
 ) -> None:
     def images() -> dict[str, str]:
         return images_of_pool(shared)
 
-    before, mended = images(), "ami-0900d0900d0900d09"
+    before, fixed = images(), "ami-0900d0900d0900d09"
     try:
-        shared.lab.deploy({"quorate:workerImage": mended})
+        shared.lab.deploy({"quorate:workerImage": fixed})
         assert f"{len(before)} nodes in pool general with an outdated" in operator.cluster("status").stdout
         checked = operator.cluster("roll", "general", "--check")
-        assert all(one in checked.stdout for one in before)
-        code, said = operator.interrupt("roll", "general", "--bake-time", "2")
-        assert (code, "--resume" in said) == (130, True), said
+        assert all(instance in checked.stdout for instance in before)
+        code, stderr = operator.interrupt("roll", "general", "--bake-time", "2")
+        assert (code, "--resume" in stderr) == (130, True), stderr
         assert "roll of general is in progress" in operator.cluster("roll", "general").stderr
-        there, over = images(), f"{datetime.now(UTC) - timedelta(days=1):%a 00:00-00:01 UTC}"
-        assert "maintenance window" in operator.interrupt("roll", "general", "--resume", "--window", over)[1]
-        assert images() == there
+        paused, closed_window = images(), f"{datetime.now(UTC) - timedelta(days=1):%a 00:00-00:01 UTC}"
+        assert (
+            "maintenance window"
+            in operator.interrupt("roll", "general", "--resume", "--window", closed_window)[1]
+        )
+        assert images() == paused
         rolled = operator.cluster("roll", "general", "--resume", "--bake-time", "2", "--max", "1")
         assert rolled.returncode == 0, rolled.stderr
         eventually(lambda: len(images()) == len(before))
-        assert list(images().values()).count(mended) == 1
+        assert list(images().values()).count(fixed) == 1
     finally:
         shared.lab.deploy()
 
 
 @pytest.mark.part("pools")
-def test_a_roll_stops_at_a_node_whose_engine_dies_soon_after_it_took_tasks(
-    shared: Witness, operator: Operator
-) -> None:
+def test_a_roll_stops_if_a_new_engine_dies_during_the_bake_time(shared: Witness, operator: Operator) -> None:
     pool = f"{CLUSTER}-worker-general"
-    before = {one["InstanceId"] for one in shared.groups()[pool]["Instances"]}
+    before = {instance["InstanceId"] for instance in shared.groups()[pool]["Instances"]}
     dying = "ami-0d1ed0d1ed0d1ed0d"
     program = shared.lab.names.image(dying) / "usr/local/sbin/dockerd"
     program.parent.mkdir(parents=True)
@@ -325,19 +338,21 @@ def test_a_roll_stops_at_a_node_whose_engine_dies_soon_after_it_took_tasks(
         stopped = operator.cluster("roll", "general", "--bake-time", "60")
         assert stopped.returncode == 1, stopped.stderr
         assert "became unschedulable shortly after joining" in stopped.stderr
-        assert eventually(lambda: {one["InstanceId"] for one in shared.groups()[pool]["Instances"]} == before)
+        assert eventually(
+            lambda: {instance["InstanceId"] for instance in shared.groups()[pool]["Instances"]} == before
+        )
     finally:
         shared.lab.deploy()
 
 
 @pytest.mark.part("pools")
-def test_one_zone_of_a_pool_is_rolled_in_its_place_and_a_pool_at_its_max_node_by_node(
+def test_a_roll_can_be_limited_to_one_zone_and_works_on_a_pool_at_its_max(
     shared: Witness, operator: Operator
 ) -> None:
     def members() -> dict[str, str]:
         """Returns the zone of each instance."""
         group = shared.groups()[f"{CLUSTER}-worker-general"]
-        return {one["InstanceId"]: one["AvailabilityZone"] for one in group["Instances"]}
+        return {instance["InstanceId"]: instance["AvailabilityZone"] for instance in group["Instances"]}
 
     before = members()
     size, zone = len(before), next(iter(before.values()))
@@ -348,11 +363,11 @@ def test_one_zone_of_a_pool_is_rolled_in_its_place_and_a_pool_at_its_max_node_by
         assert (unknown.returncode, "no node of pool general" in unknown.stderr) == (2, True)
         replaced = operator.cluster("roll", "general", "--bake-time", "1", "--only", zone)
         assert replaced.returncode == 0, replaced.stderr
-        now = eventually(lambda: len(found := members()) == size and found)
-        assert before.items() - now.items() == {
-            (one, where) for one, where in before.items() if where == zone
+        after = eventually(lambda: len(found := members()) == size and found)
+        assert before.items() - after.items() == {
+            (instance, where) for instance, where in before.items() if where == zone
         }
-        assert Counter(now.values()) == Counter(before.values())
+        assert Counter(after.values()) == Counter(before.values())
 
         shared.lab.deploy(
             {"quorate:workers": json.dumps([pool]), "quorate:workerImage": "ami-0900d0900d0900d09"}
@@ -364,7 +379,7 @@ def test_one_zone_of_a_pool_is_rolled_in_its_place_and_a_pool_at_its_max_node_by
         shared.lab.deploy()
 
 
-def test_that_policy_neither_reads_what_nodes_agree_on_nor_touches_a_manager(
+def test_the_operator_policy_cannot_read_the_claim_or_resize_a_manager_group(
     shared: Witness, operator: Operator
 ) -> None:
     table = operator.aws("dynamodb")
@@ -378,7 +393,7 @@ def test_that_policy_neither_reads_what_nodes_agree_on_nor_touches_a_manager(
             denied()
 
 
-def _whole(operator: Operator) -> dict[str, Any] | None:
-    """Returns the state once the leader's report says that all is well."""
-    said = operator.cluster("status", "--json")
-    return json.loads(said.stdout) if said.returncode == 0 else None
+def _healthy_status(operator: Operator) -> dict[str, Any] | None:
+    """Return the status if the cluster is healthy, otherwise None."""
+    status = operator.cluster("status", "--json")
+    return json.loads(status.stdout) if status.returncode == 0 else None

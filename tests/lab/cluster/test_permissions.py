@@ -1,4 +1,4 @@
-"""A permission is taken away: what needs fails, the lab names it; given back, all is well."""
+"""Removing a permission breaks what needs it, the lab names the denial, and restoring it recovers."""
 
 from __future__ import annotations
 
@@ -35,52 +35,52 @@ def small() -> Iterator[Witness]:
 
 @contextmanager
 def without(small: Witness, role: str, action: str) -> Iterator[None]:
-    """Takes the action out of the role's inline policy until the block ends."""
+    """Remove the action from the role's inline policy until the block ends."""
     iam = small.aws("iam")
     name = {"RoleName": f"quorate-lab-{role}", "PolicyName": f"quorate-lab-{role}"}
-    whole = iam.get_role_policy(**name)["PolicyDocument"]
+    original = iam.get_role_policy(**name)["PolicyDocument"]
     allowed = [
-        {**statement, "Action": [one for one in statement["Action"] if one != action]}
-        for statement in whole["Statement"]
+        {**statement, "Action": [other for other in statement["Action"] if other != action]}
+        for statement in original["Statement"]
     ]
-    assert allowed != whole["Statement"], f"the policy has no {action}"
-    less = {**whole, "Statement": [statement for statement in allowed if statement["Action"]]}
-    iam.put_role_policy(**name, PolicyDocument=json.dumps(less))
+    assert allowed != original["Statement"], f"the policy has no {action}"
+    reduced = {**original, "Statement": [statement for statement in allowed if statement["Action"]]}
+    iam.put_role_policy(**name, PolicyDocument=json.dumps(reduced))
     try:
         yield
     finally:
-        iam.put_role_policy(**name, PolicyDocument=json.dumps(whole))
+        iam.put_role_policy(**name, PolicyDocument=json.dumps(original))
 
 
 def denials(small: Witness, role: str = "") -> list[dict[str, Any]]:
-    with urlopen(f"{small.lab.endpoint}/quorate-lab/denials") as answer:
-        found = json.load(answer)["denials"]
-    return [one for one in found if one["principal"].startswith(f"quorate-lab-{role}")]
+    with urlopen(f"{small.lab.endpoint}/quorate-lab/denials") as response:
+        found = json.load(response)["denials"]
+    return [denial for denial in found if denial["principal"].startswith(f"quorate-lab-{role}")]
 
 
 def active(small: Witness) -> int:
     return sum(n["Spec"]["Role"] == "worker" and n["Spec"]["Availability"] == "active" for n in small.nodes())
 
 
-def ask_for(small: Witness, workers: int) -> None:
+def set_workers(small: Witness, workers: int) -> None:
     small.aws("autoscaling").set_desired_capacity(AutoScalingGroupName=POOL, DesiredCapacity=workers)
 
 
-def is_named(small: Witness, role: str, action: str) -> str:
-    """Waits until a node of the role is denied the action; returns the reason that the lab gives."""
-    eventually(lambda: any(one["action"] == action for one in denials(small, role)))
+def await_denial(small: Witness, role: str, action: str) -> str:
+    """Wait until a node with this role is denied the action, and return the lab's reason."""
+    eventually(lambda: any(denial["action"] == action for denial in denials(small, role)))
     logged = (small.lab.names.logs / "daemon.log").read_text()
     assert f"denied: quorate-lab-{role}/" in logged
     lacking = f"role quorate-lab-{role} lacks a statement that allows {action}"
     assert lacking in logged
-    assert lacking in "\n".join(one["reason"] for one in denials(small, role))
+    assert lacking in "\n".join(denial["reason"] for denial in denials(small, role))
     return lacking
 
 
-def test_with_all_their_permissions_nodes_come_and_go_and_are_denied_nothing(small: Witness) -> None:
-    ask_for(small, 1)
+def test_nodes_join_and_leave_without_denials_under_the_default_permissions(small: Witness) -> None:
+    set_workers(small, 1)
     eventually(lambda: active(small) == 1)
-    ask_for(small, 0)
+    set_workers(small, 0)
     eventually(lambda: len(small.nodes()) == 1 and len(small.instances()) == 1)
     assert denials(small) == []
 
@@ -93,34 +93,34 @@ def test_with_all_their_permissions_nodes_come_and_go_and_are_denied_nothing(sma
         pytest.param("manager", "autoscaling:DescribeAutoScalingGroups", marks=pytest.mark.part("mistakes")),
     ],
 )
-def test_a_worker_does_not_come_to_work_without_it_and_the_lab_names_it(
+def test_a_missing_permission_blocks_a_new_worker_and_the_lab_names_it(
     small: Witness, role: str, action: str
 ) -> None:
     eventually(lambda: small.lab.status().healthy)
     with without(small, role, action):
-        # when a worker is asked for, then somebody is denied what it needs, and it is named
-        ask_for(small, 1)
-        lacking = is_named(small, role, action)
-        # and the worker is not at work
+        # Launching a worker causes a denial, which the lab names.
+        set_workers(small, 1)
+        lacking = await_denial(small, role, action)
+        # The worker does not become active.
         with pytest.raises(Failed, match="0 of 1 workers ready and active") as failed:
             small.lab.wait_healthy(3)
         assert lacking in str(failed.value)
         assert active(small) == 0
-    # when it is given back, then it is at work by itself
+    # Once the permission is restored, the worker becomes active by itself.
     try:
         eventually(lambda: active(small) == 1)
     finally:
-        ask_for(small, 0)
+        set_workers(small, 0)
         eventually(lambda: len(small.nodes()) == 1)
 
 
-def test_a_leaver_stays_while_the_leader_cannot_prove_itself_and_the_lab_names_it(small: Witness) -> None:
-    ask_for(small, 1)
+def test_a_termination_waits_while_the_leader_is_denied_its_epoch_write(small: Witness) -> None:
+    set_workers(small, 1)
     eventually(lambda: active(small) == 1)
     with without(small, "manager", "dynamodb:PutItem"):
-        ask_for(small, 0)
-        is_named(small, "manager", "dynamodb:PutItem")
-        (leaver,) = small.groups()[POOL]["Instances"]
-        assert leaver["LifecycleState"] == "Terminating:Wait"
+        set_workers(small, 0)
+        await_denial(small, "manager", "dynamodb:PutItem")
+        (terminating,) = small.groups()[POOL]["Instances"]
+        assert terminating["LifecycleState"] == "Terminating:Wait"
     eventually(lambda: not small.groups()[POOL]["Instances"])
     eventually(lambda: small.lab.status().healthy)

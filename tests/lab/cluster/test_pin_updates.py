@@ -1,4 +1,4 @@
-"""On real engines, updates by other clients end, and leave a pinned service on its data."""
+"""On real engines, updates by other clients finish and leave a pinned service on the node with its data."""
 
 import json
 import time
@@ -13,7 +13,7 @@ from .test_pins import DB, PIN, running_shop
 pytestmark = pytest.mark.part("safety")
 
 
-def test_start_first_and_failed_updates_by_docker_end_on_the_data(tmp_path):
+def test_a_pinned_service_keeps_its_data_through_start_first_and_failed_updates(tmp_path):
     with running_shop(tmp_path) as shop:
         site = shop.site
         shop.deploy(shop.file("1"))

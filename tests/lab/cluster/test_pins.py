@@ -1,4 +1,4 @@
-"""On real engines, a pinned database stays with its rows, and starts empty only when an operator says so."""
+"""On real engines, a pinned database keeps its rows, and starts empty only on an operator's request."""
 
 import json
 import shlex
@@ -36,23 +36,25 @@ class Shop:
         path.write_text(json.dumps({"version": "3.9", "services": {"db": db, **others}, "volumes": volumes}))
         return str(path)
 
-    def deploy(self, *words):
-        done = self.deployer.deploy(*words, "--json")
-        assert done.code == 0, done.said
-        return done.document
+    def deploy(self, *arguments):
+        result = self.deployer.deploy(*arguments, "--json")
+        assert result.code == 0, result.said
+        return result.document
 
     def deploy_with_docker(self, path):
         self.site.docker(self.site.manager(), "stack", "deploy", "--resolve-image=never", "-c", path, "shop")
 
-    def run(self, *words):
-        done = self.site.operator.cluster(*words)
-        assert done.returncode == 0, done.stdout + done.stderr
-        return done.stdout + done.stderr
+    def run(self, *arguments):
+        result = self.site.operator.cluster(*arguments)
+        assert result.returncode == 0, result.stdout + result.stderr
+        return result.stdout + result.stderr
 
     def pinned_to(self, service=DB):
         placement = ask(self.site.manager(), f"/services/{service}")["Spec"]["TaskTemplate"]["Placement"]
-        found = [one.replace(" ", "").removeprefix(PIN) for one in placement.get("Constraints", ())]
-        return next((one for one in found if one.startswith("i-")), None)
+        found = [
+            constraint.replace(" ", "").removeprefix(PIN) for constraint in placement.get("Constraints", ())
+        ]
+        return next((value for value in found if value.startswith("i-")), None)
 
     def task(self):
         return self.site.tasks(DB, 1)[1]
@@ -70,14 +72,14 @@ class Shop:
     def warning(self, code):
         def find():
             warnings = json.loads(self.site.operator.cluster("status", "--json").stdout)["warnings"]
-            return next((one["message"] for one in warnings if one["code"] == code), None)
+            return next((warning["message"] for warning in warnings if warning["code"] == code), None)
 
         return eventually(find, pause=2)
 
     def follow_advice(self, message):
-        program, group, *words = shlex.split(message.split("`")[-2])
+        program, group, *arguments = shlex.split(message.split("`")[-2])
         assert (program, group) == ("quorate", "cluster")
-        return self.run(*words)
+        return self.run(*arguments)
 
     def assert_stays_stopped(self):
         eventually(lambda: not self.site.running(DB))
@@ -172,7 +174,7 @@ def test_only_an_operator_moves_or_releases_a_pin(tmp_path):
         site.aws("ec2").terminate_instances(InstanceIds=[home])
         advice = shop.warning("pin-instance-gone")
         shop.assert_stays_stopped()
-        eventually(lambda: node not in {one["ID"] for one in site.nodes()})
+        eventually(lambda: node not in {listed["ID"] for listed in site.nodes()})
         (problem,) = shop.deployer.deploy(shop.file("2"), "--json").document["problems"]
         assert problem["code"] == "pin-instance-gone"
         shop.follow_advice(advice)
@@ -186,7 +188,7 @@ def test_only_an_operator_moves_or_releases_a_pin(tmp_path):
         assert shop.rows() == ""
 
 
-def test_pins_and_ecr_renewals_restart_and_rerun_nothing(tmp_path):
+def test_ecr_renewals_restart_no_pinned_task_and_rerun_no_completed_one(tmp_path):
     with running_shop(tmp_path, ecr=True) as shop:
         ecr = Ecr(shop.site, token_seconds=16)
         shop.deployer.image = ecr.image("shop")

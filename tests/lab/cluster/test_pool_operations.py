@@ -32,10 +32,10 @@ class Pool:
         self.witness, self.operator = witness, operator
 
     def run(self, command, exit_code=0):
-        done = self.operator.cluster(*command.split())
-        print(f"$ {command}\n{done.stderr}{done.stdout}")
-        assert done.returncode == exit_code
-        return done.stderr + done.stdout
+        result = self.operator.cluster(*command.split())
+        print(f"$ {command}\n{result.stderr}{result.stdout}")
+        assert result.returncode == exit_code
+        return result.stderr + result.stdout
 
     def docker(self, command, *more):
         return self.witness.docker(self.witness.manager(), *command.split(), *more)
@@ -55,7 +55,11 @@ class Pool:
 
     def instances(self):
         group = self.witness.groups()[GROUP]
-        found = {one["InstanceId"] for one in group["Instances"] if "Terminat" not in one["LifecycleState"]}
+        found = {
+            instance["InstanceId"]
+            for instance in group["Instances"]
+            if "Terminat" not in instance["LifecycleState"]
+        }
         assert group["DesiredCapacity"] == len(found)
         return found
 
@@ -90,7 +94,7 @@ def pool(started):
             started.witness.docker(engine, "volume", "rm", "--force", volume, check=False)
 
 
-def test_a_timeout_names_the_stuck_task_and_keeps_every_healthy_one(pool):
+def test_a_drain_timeout_names_the_stuck_task_and_keeps_every_healthy_one(pool):
     # A task that starts after the flag file is written never becomes healthy.
     check = "[ ! -e /flags/closed ] || [ -e /healthy ] && /bin/busybox touch /healthy"
     flags = "--mount source=files,target=/flags --label quorate.volumes.disposable=true"

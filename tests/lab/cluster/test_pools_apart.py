@@ -1,4 +1,4 @@
-"""A cluster without a NAT gateway and with two pools: each node is taken over, and tries the others."""
+"""In a cluster with two pools and no NAT gateway, a compromised node cannot affect other groups."""
 
 from __future__ import annotations
 
@@ -37,39 +37,41 @@ print(json.dumps(InstanceMetadataFetcher(timeout=30, num_attempts=3).retrieve_ia
 
 
 @pytest.fixture(scope="module")
-def apart() -> Iterator[Witness]:
+def witness() -> Iterator[Witness]:
     with folder() as directory:
         lab = Lab(directory)
         lab.up(CONFIG)
         yield Witness(lab)
 
 
-def hosts(apart: Witness) -> dict[str, Any]:
+def hosts(witness: Witness) -> dict[str, Any]:
     """Returns the host of each group."""
-    by_instance = {host.instance_id: host for host in apart.lab.hosts()}
-    return {name: by_instance[group["Instances"][0]["InstanceId"]] for name, group in apart.groups().items()}
+    by_instance = {host.instance_id: host for host in witness.lab.hosts()}
+    return {
+        name: by_instance[group["Instances"][0]["InstanceId"]] for name, group in witness.groups().items()
+    }
 
 
-def denials(apart: Witness) -> list[dict[str, Any]]:
-    with urlopen(f"{apart.lab.endpoint}/quorate-lab/denials") as answer:
-        return list(json.load(answer)["denials"])
+def denials(witness: Witness) -> list[dict[str, Any]]:
+    with urlopen(f"{witness.lab.endpoint}/quorate-lab/denials") as response:
+        return list(json.load(response)["denials"])
 
 
-def test_nodes_come_and_go_through_the_endpoints_and_are_denied_nothing(apart: Witness) -> None:
+def test_nodes_join_and_leave_through_vpc_endpoints_without_denials(witness: Witness) -> None:
     for workers in (2, 1):
-        apart.aws("autoscaling").set_desired_capacity(AutoScalingGroupName=WEB, DesiredCapacity=workers)
-        eventually(lambda n=workers: len(apart.nodes()) == len(apart.instances()) == 2 + n)
-        apart.lab.wait_healthy()
-    eventually(lambda: len(apart.groups()[WEB]["Instances"]) == 1)
+        witness.aws("autoscaling").set_desired_capacity(AutoScalingGroupName=WEB, DesiredCapacity=workers)
+        eventually(lambda n=workers: len(witness.nodes()) == len(witness.instances()) == 2 + n)
+        witness.lab.wait_healthy()
+    eventually(lambda: len(witness.groups()[WEB]["Instances"]) == 1)
 
-    assert denials(apart) == []
+    assert denials(witness) == []
 
 
 @pytest.mark.parametrize(("group", "reached"), [(WEB, {WEB}), (SPOT, {SPOT}), (SLOT, {SLOT, WEB, SPOT})])
-def test_a_node_that_is_taken_over_cannot_answer_a_neighbour_s_hook(
-    apart: Witness, group: str, reached: set[str]
+def test_a_compromised_worker_cannot_complete_the_lifecycle_hook_of_another_group(
+    witness: Witness, group: str, reached: set[str]
 ) -> None:
-    found = hosts(apart)
+    found = hosts(witness)
     attempts = [
         [
             f"{target} {name} {operation}",
@@ -85,7 +87,7 @@ def test_a_node_that_is_taken_over_cannot_answer_a_neighbour_s_hook(
         )
     ]
 
-    outcome = attempt(apart, found[group], attempts)
+    outcome = attempt(witness, found[group], attempts)
 
     assert outcome == {
         name: "error ValidationError" if name.split()[0] in reached else "denied AccessDenied"
@@ -94,17 +96,21 @@ def test_a_node_that_is_taken_over_cannot_answer_a_neighbour_s_hook(
 
 
 @pytest.mark.parametrize("group", [SLOT, WEB, SPOT])
-def test_credentials_that_are_carried_out_of_the_vpc_open_nothing(apart: Witness, group: str) -> None:
-    host = hosts(apart)[group]
-    held = json.loads(apart.lab.exec(host.name, [sys.executable, "-c", STEAL]).stdout)
-    session = boto3.Session(held["access_key"], held["secret_key"], held["token"], "us-east-1")
+def test_node_credentials_are_denied_outside_the_vpc(witness: Witness, group: str) -> None:
+    host = hosts(witness)[group]
+    keys = json.loads(witness.lab.exec(host.name, [sys.executable, "-c", STEAL]).stdout)
+    session = boto3.Session(keys["access_key"], keys["secret_key"], keys["token"], "us-east-1")
     attempts: list[list[Any]] = [
         ["claim", "dynamodb", "get_item", {"TableName": TABLE, "Key": item("claim")}],
         ["token", "ssm", "get_parameter", {"Name": TOKEN, "WithDecryption": True}],
         ["hook", "autoscaling", "record_lifecycle_action_heartbeat", hook(group, host.instance_id)],
     ]
 
-    assert [name for name, came in attempt(apart, host, attempts).items() if came.startswith("denied")] == []
+    assert [
+        name
+        for name, outcome_text in attempt(witness, host, attempts).items()
+        if outcome_text.startswith("denied")
+    ] == []
     for _, service, operation, arguments in attempts:
         with pytest.raises(ClientError, match="explicit deny"):
-            getattr(session.client(service, endpoint_url=apart.lab.endpoint), operation)(**arguments)
+            getattr(session.client(service, endpoint_url=witness.lab.endpoint), operation)(**arguments)

@@ -1,4 +1,4 @@
-"""The Pulumi CLI lays out a cluster on real engines, changes it and takes it down."""
+"""The Pulumi CLI provisions, updates and destroys a cluster on real engines."""
 
 from __future__ import annotations
 
@@ -26,10 +26,10 @@ def pulumi(empty: Lab, tmp_path: Path) -> PulumiCli:
 
 
 @pytest.mark.part("pulumi-cli")
-def test_a_cluster_is_laid_out_refreshed_changed_and_destroyed_by_the_cli(
+def test_the_pulumi_cli_creates_refreshes_updates_and_destroys_a_cluster(
     empty: Lab, pulumi: PulumiCli
 ) -> None:
-    life = Witness(empty)
+    witness = Witness(empty)
     pulumi.configure({"quorate:managers": 4})
     refused = pulumi.fails("up", "--stack", "lab", "--yes", "--skip-preview")
     assert "quorate:managers = 4: must be odd" in refused
@@ -37,15 +37,15 @@ def test_a_cluster_is_laid_out_refreshed_changed_and_destroyed_by_the_cli(
 
     pulumi.configure({"quorate:managers": 1})
     pulumi.up()
-    nodes = eventually(lambda: nodes if len(nodes := life.nodes()) == 2 else None)
+    nodes = eventually(lambda: nodes if len(nodes := witness.nodes()) == 2 else None)
     pulumi("refresh", "--stack", "lab", "--yes", "--skip-preview")
     pulumi("up", "--stack", "lab", "--yes", "--skip-preview", "--expect-no-changes")
 
     pulumi.configure({"quorate:managersSchedulable": True})
     pulumi.up()
-    eventually(lambda: all(node["Spec"]["Availability"] == "active" for node in life.nodes()))
-    assert {node["ID"] for node in life.nodes()} == {node["ID"] for node in nodes}
+    eventually(lambda: all(node["Spec"]["Availability"] == "active" for node in witness.nodes()))
+    assert {node["ID"] for node in witness.nodes()} == {node["ID"] for node in nodes}
 
     pulumi("destroy", "--stack", "lab", "--yes", "--skip-preview")
-    assert life.groups() == {}
-    assert life.instances() == []
+    assert witness.groups() == {}
+    assert witness.instances() == []

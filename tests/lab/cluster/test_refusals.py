@@ -1,4 +1,4 @@
-"""Configuration that cannot be used is refused on a living cluster in one line, and nothing is touched."""
+"""Invalid configuration for a running cluster is refused in one line, and nothing changes."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ REFUSED = {
 
 
 @pytest.mark.parametrize("what", REFUSED)
-def test_refused_before_anything_is_touched(shared: Witness, what: str):
+def test_invalid_configuration_is_refused_before_anything_changes(shared: Witness, what: str):
     given, words = REFUSED[what]
     before = (shared.lab.directory / "state.json").read_bytes()
     with pytest.raises(QuorateError) as raised:

@@ -1,4 +1,4 @@
-"""A cluster whose stack names ECR, a mirror, a log driver and a proxy, as its engines show it."""
+"""Engines use the ECR registry, mirror, log driver and proxy that the stack configures."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from .own_servers import MIRROR, PORT, PROXY, serving
 
 @dataclass
 class Configured(Witness):
-    """A manager that runs tasks and a worker, with what their mirror and their proxy were asked for."""
+    """A schedulable manager and a worker, with the requests that their mirror and proxy received."""
 
     mirrored: list[str]
     proxied: list[str]
@@ -56,7 +56,7 @@ def configured(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Configured]
             yield Configured(lab, mirrored, proxied)
 
 
-def test_an_image_of_docker_hub_comes_from_the_mirror_and_its_container_has_the_log_driver(
+def test_docker_hub_images_use_the_mirror_and_containers_use_the_log_driver(
     configured: Configured,
 ) -> None:
     (worker,) = configured.engines("worker")
@@ -68,26 +68,26 @@ def test_an_image_of_docker_hub_comes_from_the_mirror_and_its_container_has_the_
     assert logs == {"Type": "local", "Config": {"max-size": "2m"}}
 
 
-def test_another_registry_is_asked_through_the_proxy_and_no_node_is(configured: Configured) -> None:
+def test_pulls_from_other_registries_use_the_proxy_but_swarm_traffic_does_not(configured: Configured) -> None:
     (worker,) = configured.engines("worker")
 
     assert run_docker(worker, "pull", "203.0.113.9/app").returncode != 0
 
-    # The worker has joined, though this proxy lets nothing through.
+    # The worker has joined although this proxy forwards nothing.
     assert set(configured.proxied) == {"203.0.113.9:443"}
 
 
-def test_every_engine_has_had_its_settings_from_its_first_start(configured: Configured) -> None:
+def test_every_engine_is_configured_before_its_first_start(configured: Configured) -> None:
     for host in configured.lab.hosts():
         log = (configured.lab.names.hosts / host.instance_id / "log/engine.log").read_text()
         assert log.count('msg="Starting up"') == 1
         assert engine_api.ask(str(host.docker_host), "/info")["LoggingDriver"] == "local"
 
 
-def test_a_service_from_ecr_keeps_its_task_through_new_logins_and_pulls_after_the_first_has_ended(
+def test_an_ecr_service_keeps_its_task_and_can_pull_after_its_first_token_expires(
     configured: Configured,
 ) -> None:
-    # given a service that was created without a login, on one of two nodes
+    # Create a service without a login, on one of two nodes.
     ecr = Ecr(configured, token_seconds=10)
     image = ecr.image("team/app")
     ecr.create("app", image)
@@ -95,12 +95,12 @@ def test_a_service_from_ecr_keeps_its_task_through_new_logins_and_pulls_after_th
     ((task, node),) = eventually(lambda: ecr.tasks("app")).items()
     before = ecr.service("app")["Spec"]
 
-    # when every token of that time has ended
+    # Let every existing token expire.
     ecr.wait_until_present_tokens_end()
 
-    # then nothing of the service has changed that can be seen
+    # The service is unchanged.
     assert ecr.tasks("app") == {task: node} and ecr.service("app")["Spec"] == before
-    # and the other node, which does not have the image, pulls it
+    # The other node does not have the image yet, and can pull it.
     assert sum(ecr.has(engine, image) for engine in configured.engines()) == 1
     configured.docker(configured.manager(), "node", "update", "--availability", "drain", node)
     eventually(lambda: set(ecr.tasks("app").values()) - {node})
@@ -110,7 +110,9 @@ def test_a_service_from_ecr_keeps_its_task_through_new_logins_and_pulls_after_th
 
 @pytest.mark.part("account")
 @pytest.mark.parametrize("driver", LOG_OPTIONS)
-def test_the_engine_knows_every_log_option_that_a_stack_may_set(configured: Configured, driver: str) -> None:
+def test_the_engine_accepts_every_log_option_that_a_stack_may_set(
+    configured: Configured, driver: str
+) -> None:
     (worker,) = configured.engines("worker")
     configured.docker(worker, "create", "busybox", "true")  # pulls it, the first time
     needed = {"gelf": {"gelf-address": "udp://127.0.0.1:1"}, "awslogs": {"awslogs-group": "g"}}.get(

@@ -1,4 +1,4 @@
-"""Restores of whole clusters, under the exported policies and without access to the nodes."""
+"""Restores of entire clusters, with only the exported policies and without access to the nodes."""
 
 import pytest
 
@@ -28,7 +28,9 @@ def worker_specs(site):
 
 
 def volumes(site):
-    return {one["Name"] for engine in site.engines("worker") for one in ask(engine, "/volumes")["Volumes"]}
+    return {
+        volume["Name"] for engine in site.engines("worker") for volume in ask(engine, "/volumes")["Volumes"]
+    }
 
 
 @pytest.mark.every_engine

@@ -76,7 +76,7 @@ def test_tasks_that_fail_until_their_dependency_starts_keep_their_volumes(site):
     assert site.docker(migrations.docker_host, *read_runs).split() == ["run", "run"]
 
 
-def test_an_anonymous_volume_that_a_restore_keeps_counts_as_data_until_it_is_removed(site):
+def test_an_anonymous_volume_kept_by_a_restore_counts_as_data_until_removed(site):
     start(site, 1)
     site.back_up()
     site.create_service("late", "--mount=dst=/data")  # as from an image's VOLUME line
@@ -94,7 +94,7 @@ def test_an_anonymous_volume_that_a_restore_keeps_counts_as_data_until_it_is_rem
     eventually(lambda: site.operator.cluster(*check).returncode == 0)
 
 
-def test_during_a_zone_outage_a_lone_manager_is_restored_only_into_a_new_stack(site):
+def test_in_a_zone_outage_a_single_manager_is_restored_only_into_a_new_stack(site):
     start(site, 1)
     site.create_service("web")
     site.tasks("web", 1)
@@ -111,7 +111,9 @@ def test_during_a_zone_outage_a_lone_manager_is_restored_only_into_a_new_stack(s
     site.lab.switches.zone_up(manager.zone)
     site.lab.destroy()
     ec2 = site.aws("ec2")
-    names = {one["ZoneId"]: one["ZoneName"] for one in ec2.describe_availability_zones()["AvailabilityZones"]}
+    names = {
+        zone["ZoneId"]: zone["ZoneName"] for zone in ec2.describe_availability_zones()["AvailabilityZones"]
+    }
     (old,) = ec2.run_instances(
         ImageId="ami-785db401", MinCount=1, MaxCount=1, Placement={"AvailabilityZone": names[manager.zone]}
     )["Instances"]
@@ -123,12 +125,12 @@ def test_during_a_zone_outage_a_lone_manager_is_restored_only_into_a_new_stack(s
     site.lab.switches.zone_down(manager.zone)
     site.provision(1, 1, zones=["use1-az5", "use1-az6"], backup={"restoreFrom": bucket})
     eventually(lambda: site.hosts("manager"))
-    words = (backup, "--from", bucket)
+    arguments = (backup, "--from", bucket)
 
-    assert old["InstanceId"] in site.restore(*words, "--yes", code="source-unknown")["reason"]
-    (warning,) = site.restore(*words, "--source-is-down", code="not-confirmed")["warnings"]
+    assert old["InstanceId"] in site.restore(*arguments, "--yes", code="source-unknown")["reason"]
+    (warning,) = site.restore(*arguments, "--source-is-down", code="not-confirmed")["warnings"]
     assert "run twice" in warning
-    site.restore(*words, "--source-is-down", "--yes")
+    site.restore(*arguments, "--source-is-down", "--yes")
 
     assert site.objects() == objects
     site.tasks("web", 1)

@@ -52,7 +52,7 @@ def failure_without_the_command(site, backup):
     return eventually(lambda: (progress := site.progress()).request == request.id and progress.code)
 
 
-def test_refusals_and_storage_errors_leave_the_tasks_running(site):
+def test_restore_refusals_and_storage_errors_leave_the_tasks_running(site):
     manifest, containers = site.back_up(), site.containers()
     damaged = site.store_variant(manifest, sha256="0" * 64)
     site.aws("ec2").stop_instances(InstanceIds=[manifest.instance])
@@ -94,7 +94,7 @@ def terminate(site, _instance):
 
 
 @pytest.mark.parametrize("kill", [cut_power, terminate])
-def test_the_command_and_the_manager_are_killed_after_each_phase(site, kill):
+def test_a_restore_completes_after_command_and_manager_are_killed_in_each_phase(site, kill):
     objects, manifest, attempts = site.objects(), site.back_up(), set()
     site.lose_managers()
     phases = [phase for phase in Phase if phase is not Phase.FAILED]
@@ -127,7 +127,7 @@ def test_the_command_and_the_manager_are_killed_after_each_phase(site, kill):
     assert site.objects() == objects
 
 
-def test_an_unresponsive_worker_delays_the_restore_until_it_is_given_up_and_rejoins_later(site):
+def test_a_restore_waits_for_a_dead_worker_until_give_up_and_it_rejoins_later(site):
     manifest, (worker,) = site.back_up(), site.hosts("worker")
     node = site.tasks("db", 1)[1]["NodeID"]
     (manager,) = site.lose_managers()
@@ -173,12 +173,12 @@ class Authority:
     def expire(self, swarm):
         path = swarm / "certificates/swarm-node.crt"
         old = x509.load_pem_x509_certificate(path.read_bytes())
-        extensions = [(one.value, one.critical) for one in old.extensions]
+        extensions = [(extension.value, extension.critical) for extension in old.extensions]
         path.write_bytes(self._sign(old.subject, old.public_key(), extensions, -30))
 
 
 @pytest.mark.every_engine
-def test_expired_certificates_are_replaced_and_the_worker_keeps_its_labels(site, tmp_path):
+def test_a_restore_replaces_expired_certificates_and_keeps_worker_labels(site, tmp_path):
     authority, (worker,), archive = Authority(tmp_path), site.hosts("worker"), tmp_path / "archive"
     files = (f"--ca-cert={tmp_path}/ca.crt", f"--ca-key={tmp_path}/ca.key")
     site.docker(site.manager(), "swarm", "ca", "--rotate", "--quiet", *files, timeout=240)

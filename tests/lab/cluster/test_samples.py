@@ -1,4 +1,4 @@
-"""Real tasks are measured on their nodes, read by managers alone, and made bigger by `advise`."""
+"""Real tasks are sampled on their nodes, readable only by managers, and resized by `advise`."""
 
 from __future__ import annotations
 
@@ -27,12 +27,12 @@ SERVES = "echo jobs 7 >/var/www/metrics; httpd -p 9100 -h /var/www"
 METRIC = "http://:9100/metrics jobs value 5"
 SPINS = "while :; do :; done"
 OUTGROWS = "tail /dev/zero; exec sleep 100000"
-"""Its first program is ended for memory, and the task lives on."""
+"""Its first process is OOM-killed, and the task keeps running."""
 
 
 @contextmanager
 def service(shared: Witness, name: str, script: str, *options: str, replicas: int = 1) -> Iterator[None]:
-    words = [
+    arguments = [
         "--name",
         name,
         "-d",
@@ -41,7 +41,7 @@ def service(shared: Witness, name: str, script: str, *options: str, replicas: in
         f"--replicas={replicas}",
     ]
     shared.docker(
-        shared.manager(), "service", "create", *words, *options, shared.push_image(), "sh", "-c", script
+        shared.manager(), "service", "create", *arguments, *options, shared.push_image(), "sh", "-c", script
     )
     try:
         eventually(lambda: shared.running(name).total() >= replicas)
@@ -52,7 +52,7 @@ def service(shared: Witness, name: str, script: str, *options: str, replicas: in
 
 @pytest.fixture(scope="module")
 def measured(shared: Witness) -> Iterator[tuple[HostState, dict[str, Any]]]:
-    """Yields the host and the task of a service that is at both of its limits, on an overlay."""
+    """Yield the host and task of a service on an overlay that reaches its CPU and memory limits."""
     options = ["--limit-cpu=0.1", "--limit-memory=32M", "--network=measured"]
     shared.docker(shared.manager(), "network", "create", "-d", "overlay", "measured")
     try:
@@ -61,7 +61,7 @@ def measured(shared: Witness) -> Iterator[tuple[HostState, dict[str, Any]]]:
                 shared.manager(), "/tasks", service=["measured"], **{"desired-state": ["running"]}
             )
             (name,) = [
-                one["Description"]["Hostname"] for one in shared.nodes() if one["ID"] == task["NodeID"]
+                node["Description"]["Hostname"] for node in shared.nodes() if node["ID"] == task["NodeID"]
             ]
             yield shared.lab.host(name), task
     finally:
@@ -69,23 +69,23 @@ def measured(shared: Witness) -> Iterator[tuple[HostState, dict[str, Any]]]:
 
 
 def collect(shared: Witness) -> SampleRound:
-    """Makes a round of the leader's from a manager's place in the network, as if services had a metric."""
+    """Collect samples as the leader does, from a manager's network, with a metric on every service."""
     engine = Engine(shared.manager(), 60)
     labels = {"quorate.scale.metric": METRIC}
-    services = [replace(one, spec={**one.spec, "Labels": labels}) for one in engine.services()]
+    services = [replace(listed, spec={**listed.spec, "Labels": labels}) for listed in engine.services()]
     seen = engine.nodes(), services, engine.tasks()
     manager = next(host for host in shared.lab.hosts() if host.role == "manager")
     return namespaces.inside(shared.lab.names.netns(manager.instance_id), lambda: collect_round(*seen, 2.0))
 
 
 def page(shared: Witness, host: HostState) -> str:
-    """Reads a node's text from a manager, as a Prometheus would."""
-    manager = next(one for one in shared.lab.hosts() if one.role == "manager")
+    """Scrape a node's metrics from a manager, as Prometheus would."""
+    manager = next(candidate for candidate in shared.lab.hosts() if candidate.role == "manager")
     script = f"exec 3<>/dev/tcp/{host.address}/9377; printf 'GET /metrics HTTP/1.0\\r\\n\\r\\n' >&3; cat <&3"
     return shared.lab.exec(manager.name, ["bash", "-c", script]).stdout
 
 
-def test_a_manager_gets_a_task_s_cpu_memory_and_own_metric_as_its_engine_counts_them(
+def test_sampled_cpu_memory_and_custom_metric_match_the_engine_statistics(
     shared: Witness, measured: tuple[HostState, dict[str, Any]]
 ) -> None:
     host, task = measured
@@ -101,7 +101,7 @@ def test_a_manager_gets_a_task_s_cpu_memory_and_own_metric_as_its_engine_counts_
         (total,) = re.findall(
             rf'quorate_task_cpu_seconds_total{{service="measured",task="{task["ID"]}"}} (.+)', text
         )
-        used = [one["cpu_stats"]["cpu_usage"]["total_usage"] / 1e9 for one in (before, after)]
+        used = [reading["cpu_stats"]["cpu_usage"]["total_usage"] / 1e9 for reading in (before, after)]
         assert used[0] - 1e-6 <= float(total) <= used[1] + 1e-6
         assert sample.cpu and sample.cpu <= 0.15 and sample.throttled and sample.metric == 7, sample
         memory = after["memory_stats"]
@@ -111,7 +111,7 @@ def test_a_manager_gets_a_task_s_cpu_memory_and_own_metric_as_its_engine_counts_
     eventually(agrees, pause=0.5, retry_on=[KeyError, ValueError])  # until the task is first sampled
 
 
-def test_a_container_reads_no_samples_of_its_own_node(
+def test_a_container_cannot_read_the_samples_of_its_own_node(
     shared: Witness, measured: tuple[HostState, dict[str, Any]]
 ) -> None:
     host, task = measured
@@ -125,33 +125,31 @@ def test_a_container_reads_no_samples_of_its_own_node(
 
 
 @pytest.mark.part("autoscaling")
-def test_the_leader_scales_a_service_by_its_own_metric(shared: Witness) -> None:
-    labels = [f"--label=quorate.scale.{one}" for one in (f"metric={METRIC}", "max=2")]
+def test_the_leader_scales_a_service_by_its_custom_metric(shared: Witness) -> None:
+    labels = [f"--label=quorate.scale.{label}" for label in (f"metric={METRIC}", "max=2")]
     with service(shared, "queue", f"{SERVES}; exec sleep 100000", *labels):
         eventually(lambda: shared.running("queue").total() == 2)
 
 
-def advice(operator: Operator, name: str, *words: str) -> dict[str, Any]:
-    done = operator.cluster("advise", name, "--json", *words)
-    assert done.returncode == 0, done.stderr
-    (found,) = json.loads(done.stdout)["services"]
+def advice(operator: Operator, name: str, *arguments: str) -> dict[str, Any]:
+    result = operator.cluster("advise", name, "--json", *arguments)
+    assert result.returncode == 0, result.stderr
+    (found,) = json.loads(result.stdout)["services"]
     return found
 
 
 def advised(shared: Witness, operator: Operator, name: str, resource: str) -> dict[str, Any]:
     """Waits for advice about this resource of a service, and returns that."""
 
-    def look() -> dict[str, Any]:
-        collect(shared)  # else the nodes look in fifteen seconds
-        return next(one for one in advice(operator, name)["advice"] if one["resource"] == resource)
+    def find_advice() -> dict[str, Any]:
+        collect(shared)  # otherwise the nodes would sample only after fifteen seconds
+        return next(entry for entry in advice(operator, name)["advice"] if entry["resource"] == resource)
 
-    return eventually(look, pause=3.0, retry_on=[StopIteration, ValueError])
+    return eventually(find_advice, pause=3.0, retry_on=[StopIteration, ValueError])
 
 
 @pytest.mark.usefixtures("measured")
-def test_an_operator_is_advised_more_memory_for_a_task_that_was_ended_for_it(
-    shared: Witness, operator: Operator
-) -> None:
+def test_advise_recommends_more_memory_for_an_oom_killed_task(shared: Witness, operator: Operator) -> None:
     found = advised(shared, operator, "measured", "memory")
 
     assert (found["present"]["limit"], found["suggested"]["limit"]) == (32 * MIB, 48 * MIB)
@@ -175,12 +173,12 @@ def never_fewer(shared: Witness, name: str, replicas: int) -> Iterator[None]:
     assert min(counts) == replicas
 
 
-def but_for_resources(spec: dict[str, Any]) -> dict[str, Any]:
+def without_resources(spec: dict[str, Any]) -> dict[str, Any]:
     return {**spec, "TaskTemplate": {**spec["TaskTemplate"], "Resources": None}}
 
 
 @pytest.mark.part("autoscaling")
-def test_throttled_tasks_are_made_bigger_and_none_is_missing_meanwhile(
+def test_advise_raises_the_cpu_limit_of_throttled_tasks_without_downtime(
     shared: Witness, operator: Operator
 ) -> None:
     with service(shared, "throttled", SPINS, "--limit-cpu=0.02", replicas=3):
@@ -193,7 +191,7 @@ def test_throttled_tasks_are_made_bigger_and_none_is_missing_meanwhile(
             assert advice(operator, "throttled", "--apply")["outcome"] == "applied"
 
         assert eventually(lambda: limits(shared, "throttled") == [{"NanoCPUs": 50_000_000}] * 3)
-        assert but_for_resources(spec(shared, "throttled")) == but_for_resources(before)
+        assert without_resources(spec(shared, "throttled")) == without_resources(before)
 
 
 @pytest.mark.part("autoscaling")
@@ -205,16 +203,16 @@ def test_the_steward_completes_a_resize_whose_command_was_interrupted(
         advised(shared, operator, "killed", "memory")
 
         with never_fewer(shared, "killed", 3):
-            code, said = operator.interrupt("advise", "killed", "--apply")
-            assert code == 130 and "Swarm continues" in said, said
+            code, stderr = operator.interrupt("advise", "killed", "--apply")
+            assert code == 130 and "Swarm continues" in stderr, stderr
             assert "quorate.moving" in spec(shared, "killed")["Labels"]
-            eventually(lambda: but_for_resources(spec(shared, "killed")) == but_for_resources(before))
+            eventually(lambda: without_resources(spec(shared, "killed")) == without_resources(before))
 
         assert limits(shared, "killed") == [{"MemoryBytes": 48 * MIB}] * 3
 
 
 @pytest.mark.part("autoscaling")
-def test_a_resize_that_finds_no_room_is_refused_and_if_forced_taken_back(
+def test_a_resize_without_capacity_is_refused_and_rolled_back_if_forced(
     shared: Witness, operator: Operator
 ) -> None:
     with service(shared, "full", OUTGROWS, "--limit-memory=32M", "--replicas-max-per-node=1", replicas=3):

@@ -1,4 +1,4 @@
-"""Pools with `autoscale` follow the load on real engines, with the rights that the program gives."""
+"""Pools with `autoscale` follow the load on real engines, with the permissions that the stack grants."""
 
 from __future__ import annotations
 
@@ -27,8 +27,8 @@ from .test_scaled_services import recording, replicas, scaling
 pytestmark = pytest.mark.part("autoscaling")
 
 POOL = {"min": 1, "max": 6, "instanceTypes": ["t3.small"], "autoscale": True, "unneededSeconds": 10}
-# Every host of a lab reports the machine's own processors, so room is bounded by one task a node.
-ONE_A_NODE = """
+# Every lab host reports the machine's CPUs, so capacity is limited to one task per node instead.
+ONE_PER_NODE = """
 version: "3.8"
 services:
   web:
@@ -48,12 +48,12 @@ def with_pools(*pools: dict[str, Any]) -> dict[str, str]:
 
 
 def size(cluster: Witness, pool: str) -> tuple[int, int]:
-    """Returns the group's desired capacity and the number of its instances, as AWS has them."""
+    """Return the group's desired capacity and instance count, according to AWS."""
     group = cluster.groups()[f"{CLUSTER}-worker-{pool}"]
     return group["DesiredCapacity"], len(group["Instances"])
 
 
-def test_under_ab_a_pool_goes_from_two_nodes_to_four_and_back_and_no_request_fails(
+def test_a_pool_scales_from_two_to_four_nodes_and_back_without_a_failed_request(
     empty: Lab, tmp_path: Path
 ) -> None:
     config = with_pools({**POOL, "name": "general", "desired": 2})
@@ -68,7 +68,7 @@ def test_under_ab_a_pool_goes_from_two_nodes_to_four_and_back_and_no_request_fai
     )
     protect(InstanceIds=[worker.instance_id, other.instance_id], ProtectedFromScaleIn=True)
     engine, image = cluster.manager(), empty.image("web")
-    (tmp_path / "scaled.yaml").write_text(ONE_A_NODE)
+    (tmp_path / "scaled.yaml").write_text(ONE_PER_NODE)
     deploy_ingress(engine, image)
     deploy_stack(engine, "web", "web/compose.yaml", str(tmp_path / "scaled.yaml"), WEB_IMAGE=image)
     wait_running(engine, "ingress_proxy", 2)
@@ -78,21 +78,23 @@ def test_under_ab_a_pool_goes_from_two_nodes_to_four_and_back_and_no_request_fai
     requests: Counter[str] = Counter()
     desired: list[int] = []
 
-    def ask(path: str, count: int, at_once: int) -> int:
-        done = run_ab(f"http://{worker.address}{path}", requests=count, concurrency=at_once, prefix=inside)
-        requests.update(complete=done.complete, failed=done.failed)
-        return done.failed
+    def send(path: str, count: int, concurrency: int) -> int:
+        result = run_ab(
+            f"http://{worker.address}{path}", requests=count, concurrency=concurrency, prefix=inside
+        )
+        requests.update(complete=result.complete, failed=result.failed)
+        return result.failed
 
-    eventually(lambda: not ask("/who", 1, 1))
+    eventually(lambda: not send("/who", 1, 1))
     requests.clear()
     record = tmp_path / "scaling.jsonl"
     with (
         operator_of(cluster, empty.deploy(config)["operatorPolicy"]) as operator,
         recording(operator, record),
-        BackgroundLoop(lambda: ask("/who", 2, 1), 0.2),
+        BackgroundLoop(lambda: send("/who", 2, 1), 0.2),
         BackgroundLoop(lambda: desired.append(size(cluster, "general")[0]), 1.0),
     ):
-        with BackgroundLoop(lambda: ask("/", 100, 8), 0.0):
+        with BackgroundLoop(lambda: send("/", 100, 8), 0.0):
             eventually(lambda: size(cluster, "general") == (4, 4), pause=1)
             wait_running(engine, "web_web", 4)
             assert {change.action for change in empty.preview(config) if change.custom} == {"same"}
@@ -104,7 +106,11 @@ def test_under_ab_a_pool_goes_from_two_nodes_to_four_and_back_and_no_request_fai
             retry_on=[IndexError],
             pause=3,
         )
-        decisions = [one["text"] for one in scaling(operator)["decisions"] if one["about"] == "pool general"]
+        decisions = [
+            decision["text"]
+            for decision in scaling(operator)["decisions"]
+            if decision["about"] == "pool general"
+        ]
         eventually(lambda: json.loads(record.read_text().splitlines()[-1])["pools"][0]["nodes"] == 2)
         print(requests, operator.cluster("status", "--scaling").stdout, record.read_text(), sep="\n")
     assert requests["failed"] == 0 and requests["complete"] > 500
@@ -122,7 +128,7 @@ def test_under_ab_a_pool_goes_from_two_nodes_to_four_and_back_and_no_request_fai
     assert "quorate.moving" not in engine_api.ask(engine, "/services/web_web")["Spec"]["Labels"]
 
 
-def test_a_launch_that_fails_falls_over_to_the_next_pool_and_an_operator_holds_that_one(empty: Lab) -> None:
+def test_a_failed_launch_falls_back_to_the_next_pool_which_an_operator_can_hold(empty: Lab) -> None:
     cheap = {**POOL, "name": "cheap", "min": 0, "zones": ["use1-az4"], "prices": {"t3.small": 0.001}}
     config = with_pools(cheap, {**POOL, "name": "general", "zones": ["use1-az1"]})
     empty.start()
@@ -140,11 +146,11 @@ def test_a_launch_that_fails_falls_over_to_the_next_pool_and_an_operator_holds_t
     wait_running(engine, "two", 2)
     eventually(lambda: (size(cluster, "cheap"), size(cluster, "general")) == ((0, 0), (2, 2)), pause=1)
     with operator_of(cluster, empty.deploy(config)["operatorPolicy"]) as operator:
-        said = eventually(
+        status = eventually(
             lambda: out if "1 -> 0 nodes" in (out := operator.cluster("status", "--scaling").stdout) else ""
         )
-        assert "pool cheap: 0 -> 1 nodes" in said and "do not have sufficient capacity" in said
-        assert "service huge: 1 task pending: needs 4000 CPUs, the largest pool's nodes have 2" in said
+        assert "pool cheap: 0 -> 1 nodes" in status and "do not have sufficient capacity" in status
+        assert "service huge: 1 task pending: needs 4000 CPUs, the largest pool's nodes have 2" in status
 
         refused = operator.cluster("scale", "general=3")
         assert refused.returncode == 1 and "Pass --hold" in refused.stderr
@@ -155,7 +161,7 @@ def test_a_launch_that_fails_falls_over_to_the_next_pool_and_an_operator_holds_t
             retry_on=[IndexError],
             pause=1,
         )
-        time.sleep(20)  # twice the time after which it would be given back
+        time.sleep(20)  # twice the scale-in delay
         assert size(cluster, "general") == (3, 3)
         assert operator.cluster("scale", "general=3", "--hold", "0").returncode == 0
         eventually(lambda: size(cluster, "general") == (2, 2), pause=1)

@@ -1,4 +1,4 @@
-"""Services with scale labels follow their load on real engines, and an operator sees why."""
+"""Services with scale labels follow their load on real engines, and status explains each decision."""
 
 from __future__ import annotations
 
@@ -29,8 +29,8 @@ SMALL = {
     "quorate:survive": "none",
     "quorate:workers": '[{"name": "general", "min": 1, "max": 1, "instanceTypes": ["t3.small"]}]',
 }
-MOST, PORT = 4, 8000
-# A tenth of a core, so that all replicas together get theirs on a busy machine too.
+MAX_REPLICAS, PORT = 4, 8000
+# A tenth of a core, so that all replicas get their share even on a busy machine.
 SCALED = f"""
 version: "3.8"
 services:
@@ -40,7 +40,7 @@ services:
       resources: {{limits: {{cpus: "0.1"}}}}
       labels:
         quorate.scale.cpu: 60%
-        quorate.scale.max: "{MOST}"
+        quorate.scale.max: "{MAX_REPLICAS}"
         quorate.scale.down-window: 45s
 """
 
@@ -50,14 +50,14 @@ def replicas(engine: str, service: str) -> int:
 
 
 def scaling(operator: Operator) -> dict[str, Any]:
-    done = operator.cluster("status", "--scaling", "--json")
-    assert done.returncode == 0, done.stderr
-    report = json.loads(done.stdout)["scaling"]
+    result = operator.cluster("status", "--scaling", "--json")
+    assert result.returncode == 0, result.stderr
+    report = json.loads(result.stdout)["scaling"]
     assert report, "the leader has not reported yet"
     return report
 
 
-def test_a_count_is_restored_a_wrong_label_is_named_and_an_operator_reads_both_with_that_policy_alone(
+def test_scaling_status_shows_a_restored_count_and_an_invalid_scale_label(
     shared: Witness, operator: Operator
 ) -> None:
     engine, image = shared.manager(), shared.push_image()
@@ -70,14 +70,14 @@ def test_a_count_is_restored_a_wrong_label_is_named_and_an_operator_reads_both_w
         eventually(lambda: replicas(engine, "scaled") == 2)
         shared.docker(engine, "service", "scale", "--detach", "scaled=3")
         eventually(lambda: replicas(engine, "scaled") == 2)
-        said = eventually(
+        status = eventually(
             lambda: out if "3 -> 2" in (out := operator.cluster("status", "--scaling").stdout) else ""
         )
-        assert "service scaled: 1 -> 2 replicas: no sample of cpu" in said
-        assert "service scaled: 3 -> 2 replicas: another client changed the count from 2 to 3" in said
+        assert "service scaled: 1 -> 2 replicas: no sample of cpu" in status
+        assert "service scaled: 3 -> 2 replicas: another client changed the count from 2 to 3" in status
         assert (
             "service mistyped is not scaled: its label quorate.scale.cpu is '70': expected a percentage"
-            in said
+            in status
         )
         assert replicas(engine, "mistyped") == 1
     finally:
@@ -97,7 +97,7 @@ def recording(operator: Operator, file: Path) -> Iterator[None]:
 
 
 @pytest.mark.part("autoscaling")
-def test_a_service_under_ab_goes_from_one_replica_to_four_and_back_and_no_request_fails(
+def test_a_service_scales_from_one_to_four_replicas_and_back_without_failures(
     empty: Lab, tmp_path: Path
 ) -> None:
     empty.up(SMALL)
@@ -116,11 +116,11 @@ def test_a_service_under_ab_goes_from_one_replica_to_four_and_back_and_no_reques
     inside = ["nsenter", f"--net=/run/netns/{empty.names.netns(worker.instance_id)}"]
     requests: Counter[str] = Counter()
 
-    def ask(path: str, count: int, at_once: int) -> None:
-        done = run_ab(
-            f"http://{worker.address}:{PORT}{path}", requests=count, concurrency=at_once, prefix=inside
+    def send(path: str, count: int, concurrency: int) -> None:
+        result = run_ab(
+            f"http://{worker.address}:{PORT}{path}", requests=count, concurrency=concurrency, prefix=inside
         )
-        requests.update(complete=done.complete, failed=done.failed)
+        requests.update(complete=result.complete, failed=result.failed)
 
     eventually(
         lambda: (
@@ -131,17 +131,17 @@ def test_a_service_under_ab_goes_from_one_replica_to_four_and_back_and_no_reques
     with (
         operator_of(cluster, empty.deploy(SMALL)["operatorPolicy"]) as operator,
         recording(operator, record),
-        # These ask all along, also while replicas go, and cost next to nothing.
-        BackgroundLoop(lambda: ask("/who", 2, 1), 0.2),
+        # This light load runs throughout, including during scale-in.
+        BackgroundLoop(lambda: send("/who", 2, 1), 0.2),
     ):
         eventually(lambda: "cpu" in scaling(operator)["services"][0]["load"], pause=3, retry_on=[IndexError])
         assert replicas(engine, "web_web") == 1
-        with BackgroundLoop(lambda: ask("/", 100, 8), 0.0):
-            eventually(lambda: replicas(engine, "web_web") == MOST, pause=1)
-            wait_running(engine, "web_web", MOST)
-            deploy()  # its file says one replica
+        with BackgroundLoop(lambda: send("/", 100, 8), 0.0):
+            eventually(lambda: replicas(engine, "web_web") == MAX_REPLICAS, pause=1)
+            wait_running(engine, "web_web", MAX_REPLICAS)
+            deploy()  # its file specifies one replica
             eventually(lambda: " to 1; " in json.dumps(scaling(operator)["decisions"]), pause=3)
-            wait_running(engine, "web_web", MOST)
+            wait_running(engine, "web_web", MAX_REPLICAS)
         eventually(lambda: replicas(engine, "web_web") == 1, pause=1)
         wait_running(engine, "web_web", 1)
         eventually(lambda: json.loads(record.read_text().splitlines()[-1])["services"][0]["replicas"] == 1)
@@ -152,6 +152,6 @@ def test_a_service_under_ab_goes_from_one_replica_to_four_and_back_and_no_reques
     assert requests["failed"] == 0 and requests["complete"] > 500
     reports = [json.loads(line) for line in record.read_text().splitlines()]
     counts = [report["services"][0]["replicas"] for report in reports]
-    assert (counts[0], max(counts), counts[-1]) == (1, MOST, 1)
+    assert (counts[0], max(counts), counts[-1]) == (1, MAX_REPLICAS, 1)
     assert "cpu is " in replayed.stdout and replayed.returncode == 0, replayed.stderr
     assert ElementTree.parse(tmp_path / "scaling.svg").getroot().tag.endswith("svg")

@@ -1,4 +1,4 @@
-"""Services on the workers: the labels are there before a node may run anything."""
+"""Workers get their labels before they can run any task."""
 
 from __future__ import annotations
 
@@ -16,14 +16,14 @@ def by_zone(shared: Witness, service: str) -> Counter[str]:
     return counted
 
 
-def test_a_service_spreads_over_the_zones_also_over_a_node_that_joins_later(shared: Witness):
+def test_a_service_spreads_across_zones_including_a_node_that_joins_later(shared: Witness):
     image = shared.push_image()
     pool = "quorate-lab-worker-general"
     engine = shared.manager()
-    words = "--placement-pref spread=node.labels.quorate.zone --endpoint-mode dnsrr --detach"
+    options = "--placement-pref spread=node.labels.quorate.zone --endpoint-mode dnsrr --detach"
     try:
         shared.docker(
-            *(engine, "service", "create", "--name", "spread", "--replicas", "6", *words.split()),
+            *(engine, "service", "create", "--name", "spread", "--replicas", "6", *options.split()),
             *(image, "sleep", "100000"),
         )
         eventually(lambda: by_zone(shared, "spread") == {"use1-az1": 2, "use1-az2": 2, "use1-az4": 2})

@@ -13,15 +13,15 @@ from .conftest import Witness
 @pytest.mark.parametrize(
     "start", [1, *(pytest.param(again, marks=pytest.mark.part("boots")) for again in (2, 3))]
 )
-def test_a_clean_start_of_five_managers_at_once_makes_one_cluster_spread_2_2_1(empty: Lab, start: int):
+def test_five_managers_that_start_together_form_one_cluster_in_a_2_2_1_layout(empty: Lab, start: int):
     empty.up()
-    seen = Witness(empty)
-    assert len(seen.cluster_ids()) == 1
-    assert seen.zones() == {"use1-az1": 2, "use1-az2": 2, "use1-az4": 1}
-    eventually(lambda: all(n["ManagerStatus"]["Reachability"] == "reachable" for n in seen.managers()))
+    witness = Witness(empty)
+    assert len(witness.cluster_ids()) == 1
+    assert witness.zones() == {"use1-az1": 2, "use1-az2": 2, "use1-az4": 1}
+    eventually(lambda: all(n["ManagerStatus"]["Reachability"] == "reachable" for n in witness.managers()))
 
 
-def test_labels_say_what_aws_says_of_the_instance_at_a_nodes_address(shared: Witness):
+def test_node_labels_match_the_ec2_instance_at_the_node_address(shared: Witness):
     zones = {
         subnet["SubnetId"]: subnet["AvailabilityZoneId"]
         for subnet in shared.aws("ec2").describe_subnets()["Subnets"]
@@ -51,14 +51,14 @@ def test_managers_are_drained_and_workers_active(shared: Witness):
         assert node["Spec"]["Availability"] == expected
 
 
-def test_overlays_come_from_the_declared_pool(shared: Witness):
+def test_overlay_subnets_come_from_the_configured_address_pool(shared: Witness):
     import ipaddress
     import json
 
     engine = shared.manager()
     shared.docker(engine, "network", "create", "--driver", "overlay", "probe")
     try:
-        # the leader hands the range out a moment after it has taken the order
+        # The leader allocates the subnet shortly after it accepts the request.
         config = eventually(
             lambda: json.loads(shared.docker(engine, "network", "inspect", "probe"))[0]["IPAM"]["Config"]
         )

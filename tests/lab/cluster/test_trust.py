@@ -1,4 +1,4 @@
-"""A node gets no rights by its own words, and a secret stays where it belongs."""
+"""A node gains no privileges from its own claims, and secrets do not leak."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ def test_a_worker_whose_user_data_claims_to_be_a_manager_is_never_promoted(share
 
 
 def restore_pool(shared: Witness, before: set[str]) -> None:
-    """Ends what was launched meanwhile and waits for the eight nodes of before."""
+    """Terminate the extra instances, and wait for the original eight nodes."""
     scaling = shared.aws("autoscaling")
     for instance in shared.groups()["quorate-lab-worker-general"]["Instances"]:
         if instance["InstanceId"] not in before and not instance["LifecycleState"].startswith("Terminating"):
@@ -63,33 +63,33 @@ def restore_pool(shared: Witness, before: set[str]) -> None:
     eventually(lambda: shared.lab.status().healthy)
 
 
-def test_no_token_is_in_state_table_user_data_tags_or_logs_also_after_a_refresh(shared: Witness):
+def test_no_join_token_is_in_state_table_user_data_tags_or_logs_after_a_refresh(shared: Witness):
     engine = shared.manager()
     tokens = [shared.docker(engine, "swarm", "join-token", "-q", role) for role in ("worker", "manager")]
     stored = shared.aws("ssm").get_parameter(Name="/quorate-lab/worker-token", WithDecryption=True)
     assert stored["Parameter"]["Value"] == tokens[0], "the search below would find nothing"
 
     shared.lab.refresh()
-    looked = {"state.json": (shared.lab.directory / "state.json").read_bytes()}
-    looked |= {str(log): log.read_bytes() for log in shared.lab.directory.rglob("*.log")}
-    assert len(looked) > 20
-    looked["table"] = repr(shared.aws("dynamodb").scan(TableName="quorate-lab")["Items"]).encode()
-    looked["tags"] = repr(shared.aws("ec2").describe_tags()["Tags"]).encode()
+    contents = {"state.json": (shared.lab.directory / "state.json").read_bytes()}
+    contents |= {str(log): log.read_bytes() for log in shared.lab.directory.rglob("*.log")}
+    assert len(contents) > 20
+    contents["table"] = repr(shared.aws("dynamodb").scan(TableName="quorate-lab")["Items"]).encode()
+    contents["tags"] = repr(shared.aws("ec2").describe_tags()["Tags"]).encode()
     for template in shared.aws("ec2").describe_launch_templates()["LaunchTemplates"]:
         versions = shared.aws("ec2").describe_launch_template_versions(
             LaunchTemplateId=template["LaunchTemplateId"]
         )["LaunchTemplateVersions"]
         for version in versions:
-            looked[template["LaunchTemplateName"]] = base64.b64decode(
+            contents[template["LaunchTemplateName"]] = base64.b64decode(
                 version["LaunchTemplateData"]["UserData"]
             )
-    for place, content in looked.items():
+    for place, content in contents.items():
         assert not TOKEN.search(content), place
         for token in tokens:
             assert token.split("-")[-1].encode() not in content, place
 
 
-def test_a_manager_token_is_nowhere_on_aws(shared: Witness):
+def test_the_manager_token_is_not_stored_in_parameter_store(shared: Witness):
     token = shared.docker(shared.manager(), "swarm", "join-token", "-q", "manager")
     ssm = shared.aws("ssm")
     for parameter in ssm.describe_parameters()["Parameters"]:
@@ -97,12 +97,12 @@ def test_a_manager_token_is_nowhere_on_aws(shared: Witness):
         assert token not in value
 
 
-def test_no_command_line_on_the_machine_holds_a_token(shared: Witness):
+def test_no_process_command_line_contains_a_join_token(shared: Witness):
     from pathlib import Path
 
     for process in Path("/proc").glob("[0-9]*/cmdline"):
         try:
-            words = process.read_bytes()
+            command_line = process.read_bytes()
         except OSError:
             continue
-        assert not TOKEN.search(words), process
+        assert not TOKEN.search(command_line), process

@@ -14,23 +14,23 @@ RECORDED_IMAGE = "ami-785db401"
 
 
 @pytest.mark.part("replacements")
-def test_an_older_stack_is_brought_up_to_date_and_keeps_its_members() -> None:
+def test_an_older_stack_is_upgraded_and_keeps_its_members() -> None:
     with folder() as directory:
         lab = Lab(directory)
         lab.start()
         install_released_agent(lab.names.image(RECORDED_IMAGE), "87ab50c")
         provision("87ab50c", directory / "state.json", lab.endpoint, lab.daemon.nonce)
         lab.wait_healthy()
-        life = Witness(lab)
-        before, hosts = life.nodes(), {host.instance_id for host in lab.hosts()}
+        witness = Witness(lab)
+        before, hosts = witness.nodes(), {host.instance_id for host in lab.hosts()}
         assert not {change.action for change in lab.preview()} & {Action.REPLACE, Action.DELETE}
 
-        with members_seen(life.manager()) as looks:
+        with members_seen(witness.manager()) as polls:
             lab.up()
 
-        assert {(look.members, look.reachable) for look in looks} == {(5, 5)}
-        assert {node["ID"] for node in life.nodes()} == {node["ID"] for node in before}
+        assert {(poll.members, poll.reachable) for poll in polls} == {(5, 5)}
+        assert {node["ID"] for node in witness.nodes()} == {node["ID"] for node in before}
         assert {host.instance_id for host in lab.hosts()} == hosts
-        managers = [group for name, group in life.groups().items() if "-manager-" in name]
+        managers = [group for name, group in witness.groups().items() if "-manager-" in name]
         assert all("InstanceLifecyclePolicy" in group for group in managers)
         assert {change.action for change in lab.preview()} == {Action.SAME}

@@ -109,9 +109,9 @@ class UpgradeSite(Witness):
             while not done.wait(0.5):
                 with suppress(*TRANSIENT):
                     voters = set(self.voters())
-                    for one in voters - has_log:
-                        if ".snap" in self.lab.exec(one, ["ls", "-R", "/var/lib/docker/swarm/raft"]).stdout:
-                            has_log.add(one)
+                    for voter in voters - has_log:
+                        if ".snap" in self.lab.exec(voter, ["ls", "-R", "/var/lib/docker/swarm/raft"]).stdout:
+                            has_log.add(voter)
                     seen.append(voters & has_log)
 
         thread = threading.Thread(target=watch)

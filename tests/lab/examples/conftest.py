@@ -1,4 +1,4 @@
-"""Gives a test of an example a cluster of its own."""
+"""Gives each example test its own cluster."""
 
 from __future__ import annotations
 

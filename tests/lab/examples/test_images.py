@@ -10,7 +10,7 @@ from quorate_lab.hosts.example_images import example_rootfs
 @pytest.mark.parametrize(
     ("name", "megabytes"), [("web", 100), pytest.param("all", 500, marks=pytest.mark.part("examples"))]
 )
-def test_an_image_stays_below_its_size_and_is_built_once(name: str, megabytes: int):
+def test_an_example_image_stays_below_its_size_limit_and_is_built_only_once(name: str, megabytes: int):
     built = example_rootfs(name).stat()
 
     assert built.st_size <= megabytes * 10**6

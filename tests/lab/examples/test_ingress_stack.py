@@ -1,4 +1,4 @@
-"""The ingress stack itself: its health answer, and an update under load."""
+"""The ingress stack's health check, and an update under load."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def test_a_node_is_healthy_only_while_its_own_proxy_runs(hosts: ThreeHosts):
     hosts.site.wait_healthy(count=3)
 
 
-def test_all_proxies_get_another_image_without_a_failed_request(hosts: ThreeHosts):
+def test_all_proxies_update_to_a_new_image_without_a_failed_request(hosts: ThreeHosts):
     image = hosts.lab.image("web")
     # The lab's load balancer needs two checks, five seconds apart, to drop a node or to take it back.
     times = {"INGRESS_LINGER": "25s", "INGRESS_UPDATE_DELAY": "20s"}

@@ -1,4 +1,4 @@
-"""The example `local-proxy`: each node's port 9000 follows its targets, by DNS and by the engines' events."""
+"""The example `local-proxy`: port 9000 on each node tracks its targets through DNS and engine events."""
 
 from __future__ import annotations
 
@@ -15,23 +15,23 @@ pytestmark = pytest.mark.part("examples")
 
 FILE, EVENTS = "local-proxy/compose.yaml", "local-proxy/events.yaml"
 NEVER = 86400
-"""Seconds between two look-ups that no test waits for."""
+"""A DNS lookup interval, in seconds, that no test waits for."""
 QUICK_LOOKUPS_SECONDS = 15
-"""More than the look-ups that follow a proxy's start."""
+"""Longer than the burst of lookups after a proxy starts."""
 
 
-def answering(hosts: ThreeHosts) -> list[set[str]]:
-    """Returns for each host the tasks that answer six connections to its own port."""
+def serving_tasks(hosts: ThreeHosts) -> list[set[str]]:
+    """Return, for each host, the tasks that serve six connections to its own port."""
     curl = ["curl", "--silent", "--fail", "-H", "Connection: close", "http://127.0.0.1:9000/who?[1-6]"]
-    answers = [hosts.lab.exec(host.name, curl).stdout.splitlines() for host in hosts.lab.hosts()]
-    assert [len(lines) for lines in answers] == [6, 6, 6]
-    return [{json.loads(line)["task"] for line in lines} for lines in answers]
+    responses = [hosts.lab.exec(host.name, curl).stdout.splitlines() for host in hosts.lab.hosts()]
+    assert [len(lines) for lines in responses] == [6, 6, 6]
+    return [{json.loads(line)["task"] for line in lines} for lines in responses]
 
 
 def servers(hosts: ThreeHosts) -> list[set[str]]:
     """Returns the addresses that each HAProxy has as its servers."""
-    ask = "echo show servers state | socat - /tmp/haproxy.sock"
-    tables = [hosts.at_task(task, "exec", "sh", "-c", ask) for task in hosts.tasks("local_proxy")]
+    command = "echo show servers state | socat - /tmp/haproxy.sock"
+    tables = [hosts.at_task(task, "exec", "sh", "-c", command) for task in hosts.tasks("local_proxy")]
     return [{line.split()[4] for line in table.splitlines()[2:] if line} for table in tables]
 
 
@@ -39,23 +39,23 @@ def scale_and_wait_until_followed(hosts: ThreeHosts, replicas: int) -> None:
     hosts.scale("local_target", replicas)
     targets = wait_running(hosts.engine, "local_target", replicas)
     eventually(lambda: servers(hosts) == 3 * [{address_of(task) for task in targets}])
-    eventually(lambda: answering(hosts) == 3 * [{task["ID"] for task in targets}])
+    eventually(lambda: serving_tasks(hosts) == 3 * [{task["ID"] for task in targets}])
 
 
-def test_every_node_s_port_follows_the_targets_by_dns_alone_and_by_events_alone(hosts: ThreeHosts):
+def test_the_local_proxy_tracks_its_targets_through_either_dns_or_events_alone(hosts: ThreeHosts):
     image = hosts.lab.image("all")
     hosts.deploy("local", FILE, PROXY_IMAGE=image, LOOKUP_SECONDS=2)
     for replicas in (1, 3, 1):
         scale_and_wait_until_followed(hosts, replicas)
 
-    # Without either, a new target stays unknown: so in the last step it is the events that tell of them.
+    # With neither, a new target stays unknown, so the last step can only succeed through events.
     hosts.deploy("local", FILE, PROXY_IMAGE=image, LOOKUP_SECONDS=NEVER)
     first = hosts.task_ids("local_target")
     time.sleep(QUICK_LOOKUPS_SECONDS)
     hosts.scale("local_target", 2)
     wait_running(hosts.engine, "local_target", 2)
     hosts.deploy("local", FILE, EVENTS, PROXY_IMAGE=image, LOOKUP_SECONDS=NEVER, TARGETS=2)
-    assert answering(hosts) == 3 * [first]
+    assert serving_tasks(hosts) == 3 * [first]
 
     for replicas in (3, 1):
         scale_and_wait_until_followed(hosts, replicas)

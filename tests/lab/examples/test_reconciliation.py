@@ -1,4 +1,4 @@
-"""The example `reconciliation`: declared counts are reached by the fewest steps."""
+"""The example `reconciliation`: declared replica counts are reached with the fewest changes."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from .three_hosts import ThreeHosts
 pytestmark = pytest.mark.part("examples")
 
 
-def test_two_services_reach_each_declared_state_and_nothing_else_is_touched(hosts: ThreeHosts):
+def test_services_reach_each_declared_count_without_replacing_other_tasks(hosts: ThreeHosts):
     image = hosts.lab.image("web")
     create = "service create --detach --name bystander --replicas 2 --endpoint-mode dnsrr"
     docker(hosts.engine, *create.split(), image, "sleep", "1d")

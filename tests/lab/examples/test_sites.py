@@ -20,7 +20,7 @@ def proxy_processes(hosts: ThreeHosts) -> dict[str, str]:
     }
 
 
-def test_each_name_reaches_its_own_service_and_no_proxy_is_reloaded_while_replicas_change(hosts: ThreeHosts):
+def test_host_names_route_to_their_services_and_scaling_reloads_no_proxy(hosts: ThreeHosts):
     image, client, url = hosts.lab.image("web"), hosts.site.client, hosts.site.url(path="/who")
     hosts.deploy_ingress(image, INGRESS_ROUTES="../sites/routes.cfg", INGRESS_REVISION="sites")
     hosts.deploy("sites", "sites/compose.yaml", WEB_IMAGE=image)
@@ -41,6 +41,6 @@ def test_each_name_reaches_its_own_service_and_no_proxy_is_reloaded_while_replic
 
     for service, tally in (("sites_blog", blog.tally()), ("sites_shop", shop.tally())):
         assert not tally.failures, str(tally)
-        assert {json.loads(answer)["service"] for answer in tally.answers} == {service}
+        assert {json.loads(body)["service"] for body in tally.answers} == {service}
     assert client.get(url, headers={"Host": "other.example.com"})[0] == 404
     assert proxy_processes(hosts) == processes

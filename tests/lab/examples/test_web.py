@@ -25,7 +25,9 @@ def serving() -> Iterator[ThreeHosts]:
         ids = [zone["SubnetId"] for zone in balancer["AvailabilityZones"]]
         subnets = hosts.site.witness.aws("ec2").describe_subnets(SubnetIds=ids)["Subnets"]
         image = hosts.lab.image("web")
-        deploy_ingress(hosts.engine, image, INGRESS_PROXY_FROM=" ".join(one["CidrBlock"] for one in subnets))
+        deploy_ingress(
+            hosts.engine, image, INGRESS_PROXY_FROM=" ".join(subnet["CidrBlock"] for subnet in subnets)
+        )
         deploy_web(hosts.engine, image)
         wait_running(hosts.engine, "web_web", 1)
         hosts.site.wait_healthy(count=3)
@@ -33,11 +35,11 @@ def serving() -> Iterator[ThreeHosts]:
         yield hosts
 
 
-def test_the_service_sees_the_address_in_the_proxy_header_whatever_the_client_claims(serving: ThreeHosts):
+def test_the_service_sees_the_proxy_header_address_despite_a_forged_forwarded_for(serving: ThreeHosts):
     assert serving.page(**{"X-Forwarded-For": FORGED})["client"] == serving.site.client.address
 
 
-def test_a_proxy_header_that_a_task_forges_is_not_believed(serving: ThreeHosts):
+def test_a_proxy_header_forged_by_a_task_is_rejected(serving: ThreeHosts):
     (task,) = serving.tasks("web_web")
     send = (
         "import socket, sys; link = socket.create_connection((sys.argv[1], int(sys.argv[2])), 60);"
@@ -47,19 +49,19 @@ def test_a_proxy_header_that_a_task_forges_is_not_believed(serving: ThreeHosts):
     version_1 = f"PROXY TCP4 {FORGED} 10.0.0.1 12345 80\r\n".encode()
     version_2 = b"\r\n\r\n\0\r\nQUIT\n\x21\x11\x00\x0c" + addresses
 
-    def answer(address: str, port: int, header: bytes) -> str:
+    def send_request(address: str, port: int, header: bytes) -> str:
         command = [*serving.enter_network_of(task), "/usr/bin/python3", "-c", send, address, str(port)]
         request = header + b"GET /who HTTP/1.0\r\n\r\n"
         return subprocess.run(command, input=request, capture_output=True, check=True).stdout.decode()
 
     over_the_overlay = (address_of(serving.tasks("ingress_proxy")[0]), 8080)
     at_its_own_node = (serving.host_of(task).address, 80)
-    for way in (over_the_overlay, at_its_own_node):
-        statuses = [answer(*way, header).split()[1] for header in (b"", version_1, version_2)]
-        assert statuses == ["200", "400", "400"], way
+    for destination in (over_the_overlay, at_its_own_node):
+        statuses = [send_request(*destination, header).split()[1] for header in (b"", version_1, version_2)]
+        assert statuses == ["200", "400", "400"], destination
 
 
-def test_replicas_go_from_one_to_five_and_back_without_a_failed_request(serving: ThreeHosts):
+def test_scaling_from_one_to_five_replicas_and_back_fails_no_request(serving: ThreeHosts):
     site = serving.site
 
     with site.load(path="/who", rate=50) as load:
@@ -76,7 +78,7 @@ def test_replicas_go_from_one_to_five_and_back_without_a_failed_request(serving:
 
 
 @pytest.mark.part("examples")
-def test_ab_loses_nothing_at_one_five_and_one_replicas_on_hosts_with_a_cpu_limit(hosts: ThreeHosts):
+def test_ab_has_no_failures_at_one_and_five_replicas_on_cpu_limited_hosts(hosts: ThreeHosts):
     image = hosts.lab.image("web")
     hosts.deploy_ingress(image)
     for host in hosts.lab.hosts():
@@ -92,11 +94,11 @@ def test_ab_loses_nothing_at_one_five_and_one_replicas_on_hosts_with_a_cpu_limit
 
 
 @pytest.mark.part("examples")
-def test_five_replicas_are_back_as_three_and_two_after_a_worker_is_shut_down(hosts: ThreeHosts):
+def test_five_replicas_are_rescheduled_on_two_hosts_after_a_worker_shuts_down(hosts: ThreeHosts):
     image = hosts.lab.image("web")
     hosts.deploy_ingress(image)
     hosts.deploy("web", "web/compose.yaml", WEB_IMAGE=image, WEB_REPLICAS=5)
-    # Auto Scaling would bring another worker before Swarm misses this one.
+    # Otherwise Auto Scaling would launch a replacement before Swarm notices the loss.
     hosts.site.witness.aws("autoscaling").suspend_processes(AutoScalingGroupName=POOL)
     worker = next(host for host in hosts.lab.hosts() if host.role == "worker")
     others = {task["ID"] for task in hosts.tasks("web_web") if hosts.host_of(task).name != worker.name}

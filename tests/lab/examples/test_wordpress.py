@@ -40,7 +40,7 @@ class Blog:
         return self.hosts.lab
 
     def deploy(self, members: int) -> list[Task]:
-        """Returns the tasks of the database, once so many stand."""
+        """Deploy the stack, and return the database tasks once `members` of them are running."""
         variables = {"WORDPRESS_IMAGE": self.image, "DB_REPLICAS": members, "DB_ENDPOINT_MODE": "dnsrr"}
         self.hosts.deploy("wordpress", "wordpress/compose.yaml", **variables)
         return list(wait_running(self.hosts.engine, DATABASE, members))
@@ -55,7 +55,7 @@ class Blog:
         return self.hosts.at_task(task, "exec", *CLIENT, statement)
 
     def state(self, task: Task) -> tuple[str, ...]:
-        """Returns what Galera says of a member: whether it has a quorum, its state, the number of members."""
+        """Return a member's Galera status: whether it has quorum, its state, and the cluster size."""
         status = dict(line.partition("\t")[::2] for line in self.sql(task, "SHOW STATUS").splitlines())
         return tuple(
             status.get(f"wsrep_{key}", "")
@@ -63,18 +63,18 @@ class Blog:
         )
 
     def wait_synced(self, members: int) -> list[Task]:
-        def look() -> list[Task]:
+        def poll() -> list[Task]:
             tasks = self.hosts.tasks(DATABASE)
             assert [self.state(task) for task in tasks] == members * [("Primary", "Synced", str(members))]
             return list(tasks)
 
-        return eventually(look)
+        return eventually(poll)
 
     def request(self, path: str, *curl: str) -> str:
         command = ["curl", "--silent", "--show-error", "--fail", *curl, self.hosts.site.url(path=path)]
-        done = self.hosts.site.client.run(command, timeout=120)
-        assert done.returncode == 0, done.stderr
-        return done.stdout
+        result = self.hosts.site.client.run(command, timeout=120)
+        assert result.returncode == 0, result.stderr
+        return result.stdout
 
     def install(self) -> None:
         """Fills in WordPress's own form."""
@@ -101,14 +101,14 @@ def blog(hosts: ThreeHosts) -> Iterator[Blog]:
     yield Blog(hosts, image, secrets.token_hex())
 
 
-def test_the_front_waits_for_its_database_and_a_post_outlives_one_three_and_one_members(blog: Blog):
+def test_wordpress_waits_for_its_database_and_posts_survive_scaling_it(blog: Blog):
     hosts = blog.hosts
     blog.deploy(0)
     fronts = wait_running(hosts.engine, FRONT, 2)
 
-    def all_fronts_log(words: str) -> None:
+    def all_fronts_log(text: str) -> None:
         eventually(
-            lambda: all(words in blog.log(task).splitlines()[-1] for task in fronts), retry_on=[IndexError]
+            lambda: all(text in blog.log(task).splitlines()[-1] for task in fronts), retry_on=[IndexError]
         )
 
     all_fronts_log("the name is unknown")
@@ -120,7 +120,7 @@ def test_the_front_waits_for_its_database_and_a_post_outlives_one_three_and_one_
     blog.post("Written at one")
     titles = ["Written at one"]
 
-    # WordPress redirects a request whose host has a port, be it 80.
+    # WordPress redirects a request whose Host header has a port, even 80.
     with hosts.site.load(rate=1, headers={"Host": hosts.site.dns_name}, timeout=60) as load:
         for members in (2, 3, 2, 1):
             blog.deploy(members)
@@ -139,7 +139,7 @@ def test_the_front_waits_for_its_database_and_a_post_outlives_one_three_and_one_
     assert hosts.task_ids(FRONT) == {task["ID"] for task in fronts}
 
 
-def test_only_the_marker_founds_and_one_member_of_three_refuses_until_the_others_are_back(blog: Blog):
+def test_galera_bootstraps_only_on_the_marker_and_rejects_writes_without_quorum(blog: Blog):
     hosts = blog.hosts
     tasks = blog.deploy(3)
     assert [blog.log(task).count("member: ") for task in tasks if WAITING in blog.log(task)] == [1, 1, 1]
@@ -150,13 +150,13 @@ def test_only_the_marker_founds_and_one_member_of_three_refuses_until_the_others
     blog.install()
     blog.post("Before the loss")
 
-    # The founder is among the lost two. Their nodes take no new task for now.
+    # The bootstrap member is one of the two lost. Their nodes accept no new tasks for now.
     third, *lost = tasks
     for task in lost:
         docker(hosts.engine, "node", "update", "--availability", "pause", task["NodeID"])
     kills = [(str(hosts.host_of(task).docker_host), "kill", container_of(task)) for task in lost]
     with ThreadPoolExecutor() as pool:
-        list(pool.map(lambda words: docker(*words), kills))
+        list(pool.map(lambda arguments: docker(*arguments), kills))
     eventually(lambda: blog.state(third)[0] == "non-Primary")
     write = (container_of(third), *CLIENT, "DELETE FROM wordpress.wp_posts")
     assert (
@@ -170,7 +170,7 @@ def test_only_the_marker_founds_and_one_member_of_three_refuses_until_the_others
     assert not any("member: founding" in blog.log(task) for task in blog.wait_synced(3))
     assert "Before the loss" in blog.request("/")
 
-    # With all members gone, a task that has the data still waits for a person.
+    # With all members gone, a task that has the data still waits for an operator.
     blog.deploy(0)
     (alone,) = blog.deploy(1)
     assert blog.log(alone).startswith(WAITING) and "founding" not in blog.log(alone)

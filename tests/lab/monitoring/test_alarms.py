@@ -55,7 +55,7 @@ class Alarms:
 
     def raised(self):
         history = self.client.describe_alarm_history()["AlarmHistoryItems"]
-        return [one["AlarmName"] for one in history if one["HistorySummary"].endswith("to ALARM")]
+        return [item["AlarmName"] for item in history if item["HistorySummary"].endswith("to ALARM")]
 
 
 @pytest.fixture(scope="module")
@@ -85,7 +85,7 @@ def without_capacity(site, zone):
         urlopen(Request(url, method="DELETE")).close()
 
 
-def test_a_lost_zone_and_then_a_lost_quorum(site, alarms):
+def test_losing_a_zone_and_then_quorum_raises_alarms_that_clear_after_recovery(site, alarms):
     expected = MANAGER_MISSING | {"unresponsive-workers"}
     try:
         site.lab.switches.zone_down(ZONES[0])
@@ -98,7 +98,7 @@ def test_a_lost_zone_and_then_a_lost_quorum(site, alarms):
     alarms.become()
 
 
-def test_a_slot_without_capacity_and_a_failing_backup(site, alarms):
+def test_failed_manager_launches_and_failed_backups_raise_their_alarms(site, alarms):
     leader = eventually(site.leader)
     follower = next(host for host in site.hosts("manager") if host.instance_id != leader)
     with without_capacity(site, follower.zone), site.fault(kind="error", action="s3:PutObject"):
@@ -129,7 +129,10 @@ def test_prometheus_scrapes_the_values_that_cloudwatch_has(site, alarms, prometh
             '{cluster!=""}',
         ]
         found = json.loads(subprocess.check_output([*inside, *query]))
-        scraped, now = {one["metric"]["__name__"]: float(one["value"][1]) for one in found}, datetime.now(UTC)
+        scraped, now = (
+            {series["metric"]["__name__"]: float(series["value"][1]) for series in found},
+            datetime.now(UTC),
+        )
         for metric in Metric:
             points = alarms.client.get_metric_statistics(
                 Namespace=site.outputs["monitoring"]["namespace"],
@@ -140,7 +143,12 @@ def test_prometheus_scrapes_the_values_that_cloudwatch_has(site, alarms, prometh
                 Statistics=["Maximum"],
             )["Datapoints"]
             assert scraped.get(metric.series) in {point["Maximum"] for point in points}, metric
-        assert {key for one in found for key in one["metric"]} == {"__name__", "cluster", "instance", "job"}
+        assert {key for series in found for key in series["metric"]} == {
+            "__name__",
+            "cluster",
+            "instance",
+            "job",
+        }
         return True
 
     options = [
@@ -155,7 +163,7 @@ def test_prometheus_scrapes_the_values_that_cloudwatch_has(site, alarms, prometh
             server.kill()
 
 
-def test_a_first_up_a_drain_and_an_upgrade_raise_none(site, alarms):
+def test_creation_a_drain_and_an_upgrade_raise_no_alarm(site, alarms):
     assert site.raised_by_up == []
     alarms.set_delays(short=False)
     before, old = alarms.raised(), {host.instance_id for host in site.lab.hosts()}
@@ -168,7 +176,7 @@ def test_a_first_up_a_drain_and_an_upgrade_raise_none(site, alarms):
     assert alarms.raised() == before and not alarms.not_ok()
 
 
-def test_missing_data_reports_that_all_managers_are_gone(site, alarms):
+def test_missing_metrics_raise_the_no_leader_alarm_when_all_managers_are_down(site, alarms):
     managers = [host.instance_id for host in site.hosts("manager")]
     try:
         for manager in managers:

@@ -19,11 +19,13 @@ ALARMS = alarms_of(Settings.model_validate(STACK))
 def case(changed, firing, follower="_"):
     """`changed` overrides healthy series. `firing` gives the only alert at each minute, or None."""
     values = {alarm.metric: f"{alarm.threshold}+0x30" for alarm in ALARMS} | changed
-    series = {f'{metric.series}{{cluster="shop",instance="a"}}': one for metric, one in values.items()}
+    series = {
+        f'{metric.series}{{cluster="shop",instance="a"}}': samples for metric, samples in values.items()
+    }
     series['quorate_leader_present{cluster="shop",instance="b"}'] = follower
     return {
         "interval": "1m",
-        "input_series": [{"series": name, "values": one} for name, one in series.items()],
+        "input_series": [{"series": name, "values": samples} for name, samples in series.items()],
         "promql_expr_test": [
             {
                 "expr": 'count by (alertname) (ALERTS{alertstate="firing"})',
@@ -35,7 +37,7 @@ def case(changed, firing, follower="_"):
     }
 
 
-def test_the_rules_match_the_alarms(prometheus, tmp_path):
+def test_prometheus_alert_rules_match_the_cloudwatch_alarms(prometheus, tmp_path):
     assert {alarm.metric for alarm in ALARMS} == set(Metric)
     cases = [
         case({}, {20: None}, follower="0+0x30"),

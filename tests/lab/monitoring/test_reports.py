@@ -43,7 +43,7 @@ def events(site, reason):
     return [event for event in found if event["reason"] == reason]
 
 
-def test_the_steward_restores_the_count_that_an_interrupted_redeploy_has_reduced(site):
+def test_the_steward_restores_a_count_reduced_by_an_interrupted_redeploy(site):
     options = ("--detach", "--name=web", "--replicas=5", "--replicas-max-per-node=1", "--stop-signal=KILL")
     site.docker(site.manager(), "service", "create", *options, site.lab.image(), "sleep", "100000")
     engine = Engine(site.manager(), 30)
@@ -69,7 +69,7 @@ def test_a_failed_launch_appears_in_events(site):
     assert event["subject"] == group and "capacity" in event["message"]
 
 
-def test_a_leader_that_cannot_read_the_table_publishes_that(site):
+def test_a_leader_that_cannot_read_the_table_publishes_an_aws_access_of_zero(site):
     def becomes(value):
         began = datetime.now(UTC)
 
@@ -93,7 +93,7 @@ def test_a_leader_that_cannot_read_the_table_publishes_that(site):
     assert becomes(1)
 
 
-def test_replacing_the_leader_contradicts_no_report(site):
+def test_status_reports_no_stopped_manager_while_the_leader_is_replaced(site):
     leader, seen = site.lab.host(eventually(site.led)).instance_id, []
     with ThreadPoolExecutor() as threads:
         replacement = threads.submit(site.operator.cluster, "replace", leader)
