@@ -21,6 +21,7 @@ from typing import Any
 from urllib.parse import parse_qs
 
 from quorate.agent.disk_usage import disk_percent
+from quorate.agent.memory_usage import memory_percent
 from quorate.agent.metrics_file import MetricsFile
 from quorate.agent.sampler.engine_poll import ENGINE_SECONDS, EngineLook
 from quorate.agent.sampler.history_file import HistoryFile
@@ -29,7 +30,7 @@ from quorate.agent.sampler.metrics import samples_text
 from quorate.agent.sampler.take_samples import Sampler
 from quorate.contract.bridge_pools import BRIDGE_POOLS
 from quorate.contract.inventory import INVENTORY_PATH, write_inventory
-from quorate.contract.metrics import DISK_PATH
+from quorate.contract.metrics import DISK_PATH, MEMORY_PATH
 from quorate.contract.samples import METRICS_PATH, read_question
 from quorate.contract.usage_periods import HISTORY_PATH
 from quorate.errors import Unknown
@@ -100,7 +101,7 @@ class _Handler(BaseHTTPRequestHandler):
 
     def do_GET(self) -> None:
         path, _, query = self.path.partition("?")
-        if path not in {METRICS_PATH, HISTORY_PATH, INVENTORY_PATH, DISK_PATH}:
+        if path not in {METRICS_PATH, HISTORY_PATH, INVENTORY_PATH, DISK_PATH, MEMORY_PATH}:
             self._refuse(HTTPStatus.NOT_FOUND, f"the samples are at {METRICS_PATH}")
         elif path == METRICS_PATH and not query:
             cluster = self.server.cluster_metrics
@@ -124,6 +125,8 @@ class _Handler(BaseHTTPRequestHandler):
             self._send(HTTPStatus.OK, CONTENT_TYPE, samples_text(tasks).encode())
         elif path == DISK_PATH:
             self._send(HTTPStatus.OK, "text/plain", str(disk_percent()).encode())
+        elif path == MEMORY_PATH:
+            self._send(HTTPStatus.OK, "text/plain", str(memory_percent()).encode())
         elif path == INVENTORY_PATH:
             if self.server.inventory is None:
                 raise Unknown("this sampler has no inventory")

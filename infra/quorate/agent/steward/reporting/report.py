@@ -15,7 +15,7 @@ from quorate.agent.journal import Journal
 from quorate.agent.steward.apply import Leadership
 from quorate.agent.steward.ingress.targets_view import TargetsView
 from quorate.agent.steward.isolation import Isolation
-from quorate.agent.steward.reporting.service_warnings import BELOW_COUNT, service_warnings
+from quorate.agent.steward.reporting.service_warnings import BELOW_COUNT, CRASH_LOOP, service_warnings
 from quorate.agent.steward.state.decision import Decision
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.compatibility import READER
@@ -56,6 +56,7 @@ class Reporter:
     _services_due: float = float("-inf")
     _service_warnings: tuple[ReportedWarning, ...] = ()
     services_below_count: int | None = None
+    crash_looping_services: int | None = None
     writable: bool = True
     reports: bool = True
     _probed_at: float = float("-inf")
@@ -123,10 +124,12 @@ class Reporter:
         # If the read fails, it is not repeated at once and its old findings are not reported as current.
         self._service_warnings, self._services_due = (), began + 3 * SERVICES_SECONDS
         self.services_below_count, self._fragile = None, FragileServices()
+        self.crash_looping_services = None
         demand = snapshot.demand or self.leadership.engine.demand()
         self._fragile = find_fragile(demand.occupancy, snapshot.utc)
         self._service_warnings = service_warnings(demand)
         self.services_below_count = sum(one.code == BELOW_COUNT for one in self._service_warnings)
+        self.crash_looping_services = sum(warning.code == CRASH_LOOP for warning in self._service_warnings)
         self._services_due = began + max(SERVICES_SECONDS, (self.clock() - began) / SHARE_OF_TIME)
 
 
