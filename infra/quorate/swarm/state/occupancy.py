@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable, Mapping
 from typing import Any
 
@@ -37,6 +38,7 @@ def read_node(raw: Raw) -> NodeInfo:
         arch=platform.get("Architecture", "x86_64"),
         labels=labels,
         engine_labels=description.get("Engine", {}).get("Labels") or {},
+        generic_resources=_generic_resources(resources),
     )
 
 
@@ -64,6 +66,7 @@ def read_service(raw: Raw) -> Service:
         ),
         host_ports=frozenset(_host_ports(spec.get("EndpointSpec") or {})),
         max_per_node=placement.get("MaxReplicas", 0),
+        memory_limit=((template.get("Resources") or {}).get("Limits") or {}).get("MemoryBytes", 0),
     )
 
 
@@ -74,6 +77,16 @@ def read_tasks(raw: Iterable[Raw]) -> list[Task]:
         for task in raw
         if task.get("NodeID") and task.get("ServiceID")
     ]
+
+
+def _generic_resources(resources: Raw) -> dict[str, int]:
+    amounts = Counter[str]()
+    for resource in resources.get("GenericResources") or ():
+        if named := resource.get("NamedResourceSpec"):
+            amounts[named.get("Kind", "")] += 1
+        elif discrete := resource.get("DiscreteResourceSpec"):
+            amounts[discrete.get("Kind", "")] += discrete.get("Value", 0)
+    return dict(amounts)
 
 
 def _replicas(mode: Raw) -> int | None:

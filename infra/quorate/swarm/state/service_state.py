@@ -176,6 +176,9 @@ def has_failed(service: SwarmService, task: ServiceTask) -> bool:
 
 def task_error(task: ServiceTask) -> str:
     """Return why a task failed or is pending, on one line."""
+    if task.state == "new":
+        # Swarm stores no error for these, and only its address allocator moves a task out of this state.
+        return "the task is waiting for a network address; `status` names any network that is full"
     fallback = "the process exited with code 0" if task.state == "complete" else f"the task is {task.state}"
     return " ".join(task.error.split())[:500] or fallback
 

@@ -13,7 +13,7 @@ from unittest.mock import patch
 from quorate.agent import dissolve_without_leader, forced_engine
 from quorate.agent.backup import leader_watch
 from quorate.agent.join import __main__ as join_main
-from quorate.agent.join import boot, init_claim, joining, launch_hook
+from quorate.agent.join import boot, ingress_network, init_claim, joining, launch_hook
 from quorate.agent.join.cluster_id_check import NodeCertificate
 from quorate.agent.join.context import JoinContext
 from quorate.agent.steward import failures, follower, leader, observe
@@ -307,7 +307,7 @@ def installed(world: World) -> ExitStack:
             Backoff=backoff,
             Deadline=deadline,
         )
-        for module in (boot, joining, launch_hook):
+        for module in (boot, ingress_network, joining, launch_hook):
             use(module, Backoff=backoff, Deadline=deadline)
         use(joining, listening=lambda addresses, seconds: addresses)
         use(leader_watch, LEADERLESS_SECONDS=1e9)  # the model has no `cluster recover`

@@ -231,6 +231,24 @@ class Host:
             if not self.world.services[swarm.id].update(service, version, spec):
                 raise EngineSaid(500, "rpc error: update out of sequence")
 
+    def networks(self) -> list[dict[str, Any]]:
+        swarm, _, _ = self._led()
+        ingress = {"Name": "ingress", "Scope": "swarm", "Driver": "overlay", "Ingress": True}
+        pools = {"Config": [{"Subnet": swarm.ingress}]}
+        return [{**ingress, "Id": swarm.ingress, "IPAM": pools}] if swarm.ingress else []
+
+    def remove_network(self, network: str) -> None:
+        swarm, _, _ = self._led()
+        if network != swarm.ingress:
+            raise EngineSaid(404, f"network {network} not found")
+        swarm.ingress = None
+
+    def _create_ingress(self, spec: dict[str, Any]) -> None:
+        swarm, _, _ = self._led()
+        if swarm.ingress:
+            raise EngineSaid(409, "network with name ingress already exists")
+        swarm.ingress = spec["IPAM"]["Config"][0]["Subnet"]
+
     def _leave(self) -> None:
         if self.swarm is not None and self.manages:
             swarm = self.world.swarms[self.swarm]
@@ -246,6 +264,8 @@ class Host:
         assert body is not None
         if path.startswith("/swarm/update"):
             return self._update_swarm(int(path.partition("=")[2]), body)
+        if path == "/networks/create":
+            return self._create_ingress(body)
         if path.startswith("/services/"):
             _, _, service, update = path.split("/")
             return self._update_service(service, int(update.partition("=")[2]), body)

@@ -88,6 +88,8 @@ class Swarm:
     """Whether its CA has a key: an init cut short by a power cut leaves one without."""
     spec: dict[str, Any] = field(default_factory=lambda: {"Labels": {}, "Raft": {"SnapshotInterval": 10000}})
     spec_version: int = 0
+    ingress: str | None = "10.128.0.0/24"
+    """The subnet of its ingress network, which also serves as that network's ID."""
 
     @property
     def frozen(self) -> bool:

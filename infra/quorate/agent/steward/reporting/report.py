@@ -144,10 +144,10 @@ def compose(
         if not node.member:
             workers[node.labels.get(LABEL_POOL, "")].append(node)
     resting = [
-        (node.hostname_or_id, node.state if not node.ready else node.availability)
+        (node.hostname_or_id, reason)
         for there in workers.values()
         for node in there
-        if not _takes_tasks(node)
+        if (reason := _unschedulable_reason(snapshot, node))
     ]
     return Report(
         at=snapshot.utc,
@@ -169,7 +169,9 @@ def compose(
             if node.member
         ),
         pools=tuple(
-            ReportedPool(pool, {node.instance or node.id: _takes_tasks(node) for node in there})
+            ReportedPool(
+                pool, {node.instance or node.id: not _unschedulable_reason(snapshot, node) for node in there}
+            )
             for pool, there in sorted(workers.items())
         ),
         resting=dict(sorted(resting)[:MOST_NAMES]),
@@ -219,5 +221,9 @@ def find_fragile(now: Occupancy, utc: float) -> FragileServices:
     return FragileServices(utc, shortened_texts(one_replica), shortened_texts(one_zone))
 
 
-def _takes_tasks(node: Node) -> bool:
-    return node.ready and node.availability == "active"
+def _unschedulable_reason(snapshot: Snapshot, node: Node) -> str:
+    if not node.ready:
+        return node.state
+    if node.availability != "active":
+        return node.availability
+    return "no ingress network" if snapshot.lacks_ingress(node) else ""
