@@ -81,6 +81,17 @@ class FragileServices:
 
 
 @dataclass(frozen=True)
+class ReportedIngress:
+    """The ingress network's addresses. `size` is 0 if there is no such network, or it was not counted."""
+
+    size: int = 0
+    services: int = 0
+    """The addresses that tasks and virtual IPs hold."""
+    nodes: int = 0
+    """The addresses that nodes need."""
+
+
+@dataclass(frozen=True)
 class Report(Record):
     """The cluster's state at the Unix time `at`, according to the leader's clock.
 
@@ -111,6 +122,8 @@ class Report(Record):
     versions: tuple[ReportedVersions, ...] = ()
     note_codes: tuple[str, ...] = ()
     """The reason code of each of `notes`, or an empty string."""
+    ingress: ReportedIngress | None = None
+    """None from an older leader."""
 
     _name = "report"
     _remedy = "The leader replaces it within a minute"
