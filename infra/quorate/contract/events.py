@@ -30,6 +30,7 @@ class EventKind(StrEnum):
     DRAIN = "drain"
     SCALING = "scaling"
     BACKUP = "backup"
+    SERVICE = "service"
 
 
 @dataclass(frozen=True)

@@ -35,6 +35,19 @@ class ServiceForecast:
 
 
 @dataclass(frozen=True)
+class GlobalHealth:
+    """The global services on the nodes of a check, by name.
+
+    `required`: those that a successor of these nodes has to run.
+    `waiting`, `failed`: why a service is not healthy on these nodes yet, or cannot start there.
+    """
+
+    required: tuple[str, ...] = ()
+    waiting: Mapping[str, str] = field(default_factory=dict)
+    failed: Mapping[str, str] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
 class DrainForecast(Record):
     """The result of a check.
 
@@ -66,6 +79,8 @@ class DrainForecast(Record):
     active: tuple[str, ...] = ()
     """The chosen instances whose nodes are currently schedulable."""
     protocol: int = PROTOCOL
+    global_health: GlobalHealth | None = None
+    """Part of a roll or terminate check, unless the leader has an older agent."""
 
     _name = "check result"
     _remedy = "Run the check again to replace it"
@@ -88,6 +103,9 @@ def shortened(forecast: DrainForecast) -> DrainForecast:
         refused = f"{refused[: MOST_BYTES // 2]} ... (shortened) ... {refused[-MOST_BYTES // 2 :]}"
     if len(notes) < len(forecast.notes):
         notes.append(f"and {len(forecast.notes) - len(notes)} more lines")
+    if health := forecast.global_health:
+        waiting, failed = (dict(_fitting(tuple(texts.items()))) for texts in (health.waiting, health.failed))
+        forecast = replace(forecast, global_health=replace(health, waiting=waiting, failed=failed))
     return replace(
         forecast,
         services=services,
