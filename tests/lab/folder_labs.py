@@ -1,7 +1,7 @@
-"""Keeps a lab for the tests of one folder, and ends it when its process goes on to another folder.
+"""Shares a lab among the tests of one folder, and stops it when the run moves to another folder.
 
-A session's fixture would live to the end of the run, and eight idle hosts take a tenth of a core.
-pytest's scope "package" needs an `__init__.py` in every folder.
+A session fixture would last for the whole run, and eight idle hosts use a tenth of a core. pytest's "package"
+scope needs an `__init__.py` in every folder.
 """
 
 from __future__ import annotations
@@ -17,13 +17,13 @@ _started: dict[object, Any] = {}
 
 
 def lab_of_folder(start: Callable[[], AbstractContextManager[T]]) -> T:
-    """Returns what `start` has yielded, and calls it unless this folder's tests have."""
+    """Return the value that `start` yields, calling it only once per folder."""
     if start not in _started:
         _started[start] = _running.enter_context(start())
     return _started[start]
 
 
 def end_labs_of_folder() -> None:
-    """Takes them all down. May be repeated."""
+    """Take down all labs of the current folder. Safe to repeat."""
     _started.clear()
     _running.close()

@@ -1,6 +1,6 @@
-"""Takes down the labs that a test run leaves behind when it is killed, or interrupted while one starts.
+"""Takes down the labs that a test run leaves behind if it is killed, or interrupted while one starts.
 
-This is a process of its own. It reads the folders of labs, one a line, and begins when their writer is gone.
+It runs as a separate process, reads one lab directory per line, and cleans up when its input closes.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 
 def watch(patch: pytest.MonkeyPatch) -> Callable[[], None]:
-    """Guards every lab that this process makes from now on; returns a function that ends the guard."""
+    """Guard every lab that this process creates from now on. Return a function that stops the guard."""
     guard = subprocess.Popen(
         [sys.executable, __file__],
         stdin=subprocess.PIPE,
@@ -33,8 +33,8 @@ def watch(patch: pytest.MonkeyPatch) -> Callable[[], None]:
     assert guard.stdin is not None
     folders, initialize = guard.stdin, Lab.__init__
 
-    def guarded(lab: Lab, *words: Any, **more: Any) -> None:
-        initialize(lab, *words, **more)
+    def guarded(lab: Lab, *args: Any, **kwargs: Any) -> None:
+        initialize(lab, *args, **kwargs)
         folders.write(f"{lab.directory}\n")
         folders.flush()
 
@@ -50,7 +50,7 @@ def watch(patch: pytest.MonkeyPatch) -> Callable[[], None]:
 def main() -> None:
     folders = [line.rstrip("\n") for line in sys.stdin]
     for folder in dict.fromkeys(folders):
-        with suppress(Exception):  # the others are taken down all the same
+        with suppress(Exception):  # continue with the other labs
             if find(Names.of(folder)):
                 Lab(folder).down()
 

@@ -25,7 +25,7 @@ POOL = f"{CLUSTER}-worker-general"
 
 
 def stack_config(client_address: str) -> dict[str, str]:
-    """Returns the keys. In one zone `ab`, which looks a name up once, reaches every host."""
+    """Return the stack configuration. It has one zone, because `ab` resolves a name only once."""
     pool = {"name": "general", "min": 2, "max": 2, "desired": 2, "instanceTypes": ["t3.small"]}
     return {
         "quorate:managers": "1",
@@ -39,33 +39,33 @@ def stack_config(client_address: str) -> dict[str, str]:
 
 @dataclass
 class ThreeHosts:
-    """The cluster as a user has it, and its tasks as their engines show them."""
+    """Operates the cluster as a user would, and inspects its tasks through the engines."""
 
     site: IngressSite
     engine: str
-    """The manager's."""
+    """The manager's engine."""
 
     @property
     def lab(self) -> Lab:
         return self.site.lab
 
-    def cluster(self, verb: str, *words: str, stdin: str = "", **variables: object) -> str:
-        """Runs `scripts/cluster`, which has to succeed, with a docker CLI that lets it check a file."""
+    def cluster(self, subcommand: str, *arguments: str, stdin: str = "", **variables: object) -> str:
+        """Run `scripts/cluster` with a Docker CLI that can validate files, and assert that it succeeds."""
         environment = os.environ | self.lab.environment() | {k: str(v) for k, v in variables.items()}
         environment["PATH"] = f"{debian_13.cli_folder()}:{environment['PATH']}"
-        command = [REPOSITORY / "scripts/cluster", verb, "--cluster", CLUSTER, *words]
-        done = subprocess.run(
+        command = [REPOSITORY / "scripts/cluster", subcommand, "--cluster", CLUSTER, *arguments]
+        result = subprocess.run(
             command, env=environment, input=stdin, capture_output=True, text=True, check=False
         )
-        assert done.returncode == 0, done.stdout + done.stderr
-        return done.stdout
+        assert result.returncode == 0, result.stdout + result.stderr
+        return result.stdout
 
     def deploy(self, stack: str, *files: str, **variables: object) -> None:
-        """Deploys files of examples/ as their pages say; returns when every service stands."""
+        """Deploy files from examples/ as documented, and wait until every service has converged."""
         self.cluster("deploy", stack, *(str(EXAMPLES / file) for file in files), **variables)
 
     def deploy_ingress(self, image: str, **variables: object) -> None:
-        """Returns when the load balancer counts all three hosts healthy."""
+        """Deploy the ingress stack, and wait until all three hosts are healthy targets."""
         self.deploy("ingress", "ingress/compose.yaml", **{"INGRESS_IMAGE": image, **HURRIED, **variables})
         self.site.wait_healthy(count=3)
 
@@ -87,37 +87,37 @@ class ThreeHosts:
             engine_api.ask(self.engine, f"/nodes/{task['NodeID']}")["Description"]["Hostname"]
         )
 
-    def at_task(self, task: Mapping[str, Any], verb: str, *words: str) -> str:
-        """Runs `docker VERB CONTAINER WORDS…` at the engine that has the task."""
-        return docker(str(self.host_of(task).docker_host), verb, container_of(task), *words)
+    def at_task(self, task: Mapping[str, Any], subcommand: str, *arguments: str) -> str:
+        """Run `docker SUBCOMMAND CONTAINER ARGUMENTS…` on the engine that runs the task."""
+        return docker(str(self.host_of(task).docker_host), subcommand, container_of(task), *arguments)
 
     def enter_network_of(self, task: Mapping[str, Any]) -> list[str]:
-        """Returns the words before a program of this machine that is to have a task's addresses."""
+        """Return the command prefix that runs a local program in a task's network namespace."""
         host = self.host_of(task)
         container = engine_api.ask(str(host.docker_host), f"/containers/{container_of(task)}/json")
-        words = ["nsenter", f"--net={container['NetworkSettings']['SandboxKey']}"]
-        return self.lab.exec_argv(host.name, words)[0]
+        arguments = ["nsenter", f"--net={container['NetworkSettings']['SandboxKey']}"]
+        return self.lab.exec_argv(host.name, arguments)[0]
 
     def page(self, **headers: str) -> dict[str, str]:
-        """Returns the answer of the example `web` to a client outside."""
+        """Return the response of the example `web` to an external client."""
         status, text = self.site.client.get(self.site.url(path="/who"), headers=headers)
         assert status == 200, text
         return json.loads(text)
 
     def wait_proxies_answer(self, name: str = "any") -> None:
-        """Returns once the proxy of each host has found a task for this host name."""
+        """Wait until the proxy on each host has found a task for this host name."""
         curl = ["curl", "--silent", "--fail", "-H", f"Host: {name}", "http://127.0.0.1/who"]
         eventually(lambda: all(self.lab.exec(host.name, curl).returncode == 0 for host in self.lab.hosts()))
 
     def wait_answering(self, service: str, **headers: str) -> None:
-        """Returns once every task of a service has answered a client outside."""
-        silent = self.task_ids(service)
+        """Wait until every task of a service has served an external client."""
+        unseen = self.task_ids(service)
 
-        def look() -> bool:
-            silent.discard(self.page(**headers)["task"])
-            return not silent
+        def poll() -> bool:
+            unseen.discard(self.page(**headers)["task"])
+            return not unseen
 
-        eventually(look, pause=0.02)
+        eventually(poll, pause=0.02)
 
 
 def container_of(task: Mapping[str, Any]) -> str:

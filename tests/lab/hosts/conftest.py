@@ -1,4 +1,4 @@
-"""Makes hosts with real engines in a folder of each test's own, and leaves nothing behind."""
+"""Creates hosts with real engines in a per-test directory, and leaves nothing behind."""
 
 from __future__ import annotations
 
@@ -24,11 +24,11 @@ from ..waiting import PATIENCE, eventually
 
 
 def found_by_others(names: Names) -> dict[str, list[str]]:
-    """Finds everything that carries the lab's id, by other programs than the lab's own search."""
+    """Find every resource with the lab's ID, using system tools instead of the lab's own search."""
 
     def lines(script: str) -> list[str]:
-        done = subprocess.run(["sh", "-c", script], capture_output=True, text=True, check=False)
-        return done.stdout.split("\n")[:-1]
+        result = subprocess.run(["sh", "-c", script], capture_output=True, text=True, check=False)
+        return result.stdout.split("\n")[:-1]
 
     return {
         "namespaces": lines(f"ip netns list | grep '^{names.prefix}'"),
@@ -40,10 +40,10 @@ def found_by_others(names: Names) -> dict[str, list[str]]:
 
 
 class BareHosts:
-    """Makes a fabric and hosts with engines on it, without a cloud."""
+    """Creates a network fabric and hosts with engines, without the simulated cloud."""
 
     def __init__(self, folder: Path) -> None:
-        self.names = Lab(folder).names  # by which the run's guard knows of the folder
+        self.names = Lab(folder).names  # registers the directory with the test run's guard
         self.fabric = Fabric(self.names)
         self.off = threading.Event()
         self._hosts: list[Host] = []
@@ -65,17 +65,17 @@ class BareHosts:
         return host
 
     def engines(self, *hosts: Host, **options: object) -> list[Dockerd]:
-        """Switches hosts on, all at once, and returns their engines once each answers."""
+        """Power on hosts in parallel, and return their engines once all respond."""
         engines = [self.started(host, **options) for host in hosts]
         for engine in engines:
             assert engine.up.wait(PATIENCE), (engine.host.log / "engine.log").read_text()[-2000:]
         return engines
 
     def started(self, host: Host, **options: object) -> Dockerd:
-        """Switches a host on and returns its engine, which may not answer yet."""
+        """Power on a host, and return its engine, which may not respond yet."""
         if former := self._threads.get(host.spec.name):
             former.join(PATIENCE)
-            # two engines would take each other's socket away
+            # Two engines would compete for the same socket.
             assert not former.is_alive(), f"{host.spec.name} still has an engine"
         if not host.is_on:
             host.power_on()
@@ -85,9 +85,9 @@ class BareHosts:
         self._threads[host.spec.name] = thread
         return engine
 
-    def docker(self, host: Host, *words: str) -> str:
-        """Runs the docker CLI at the host's engine from outside; returns its output."""
-        return docker_cli.docker(f"unix://{host.socket}", *words)
+    def docker(self, host: Host, *arguments: str) -> str:
+        """Run the Docker CLI against the host's engine from outside, and return its output."""
+        return docker_cli.docker(f"unix://{host.socket}", *arguments)
 
     def inside(self, host: Host, script: str) -> str:
         """Returns the output of a shell script that runs inside the host."""
@@ -125,19 +125,19 @@ def left_behind() -> Callable[[Names], list[str]]:
 
 @pytest.fixture
 def new_ground() -> Iterator[Callable[[Path], BareHosts]]:
-    """Gives a function that makes a fabric in a folder; everything made is gone at the end."""
-    made: list[BareHosts] = []
+    """Yield a function that creates a fabric in a directory. Everything is removed afterwards."""
+    created: list[BareHosts] = []
 
     def make(folder: Path) -> BareHosts:
-        made.append(BareHosts(folder))
-        return made[-1]
+        created.append(BareHosts(folder))
+        return created[-1]
 
     try:
         yield make
     finally:
-        for ground in made:
+        for ground in created:
             ground.close()
-    for ground in made:
+    for ground in created:
         assert not any(found_by_others(ground.names).values()), found_by_others(ground.names)
 
 

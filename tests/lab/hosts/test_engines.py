@@ -1,4 +1,4 @@
-"""Engines that do not behave, storage, and the lab's registry."""
+"""Misbehaving engines, storage drivers, and the lab's registry."""
 
 from __future__ import annotations
 
@@ -31,24 +31,24 @@ exec dockerd "$@"
     [(HANGS_ONCE, "did not respond within 8 s"), (FAILS_ONCE, "the engine exited with code 1")],
     ids=["hangs", "ends"],
 )
-def test_an_engine_that_hangs_or_ends_at_its_first_start_is_started_again(ground, script, said):
-    host, heard = ground.host(1), []
+def test_an_engine_that_hangs_or_exits_at_its_first_start_is_restarted(ground, script, said):
+    host, messages = ground.host(1), []
     host.power_on()
     (host.disk / "var/lib/engine").write_text(script)
 
-    def hear(line: str) -> None:
-        heard.append(line)
+    def record(line: str) -> None:
+        messages.append(line)
         engine.patience = PATIENCE  # only the first start is to run out of time
 
-    engine = ground.started(host, command=("sh", "/var/lib/engine"), patience=8.0, say=hear)
+    engine = ground.started(host, command=("sh", "/var/lib/engine"), patience=8.0, say=record)
     assert engine.up.wait(PATIENCE)
 
     assert engine.starts == 2
-    assert len(heard) == 1 and said in heard[0] and "ip-10-20-0-11" in heard[0]
+    assert len(messages) == 1 and said in messages[0] and "ip-10-20-0-11" in messages[0]
     assert "sleep 1000" not in ground.inside(host, "ps ax")
 
 
-def test_an_engine_that_is_killed_later_is_started_again(ground, eventually):
+def test_an_engine_that_is_killed_after_startup_is_restarted(ground, eventually):
     host = ground.host(1)
     [engine] = ground.engines(host)
 
@@ -67,7 +67,7 @@ def memory(tmp_path: Path) -> Iterator[Path]:
     subprocess.run(["umount", folder], check=True)
 
 
-def test_an_engine_stores_its_layers_also_where_the_folder_is_in_memory(memory, new_ground):
+def test_an_engine_starts_with_a_working_storage_driver_on_tmpfs(memory, new_ground):
     ground = new_ground(memory / "lab")
     driver = storage_driver(ground.names.hosts)
     host = ground.host(1)
@@ -78,7 +78,7 @@ def test_an_engine_stores_its_layers_also_where_the_folder_is_in_memory(memory, 
     assert ground.docker(host, "info", "--format", "{{.Driver}}") == driver
 
 
-def test_storage_falls_back_where_an_overlay_cannot_be_mounted(tmp_path, monkeypatch):
+def test_storage_falls_back_to_vfs_if_an_overlay_cannot_be_mounted(tmp_path, monkeypatch):
     monkeypatch.setattr("quorate_lab.hosts.dockerd.attempt", lambda _: False)
 
     assert storage_driver(tmp_path / "hosts") == "vfs"
@@ -86,20 +86,20 @@ def test_storage_falls_back_where_an_overlay_cannot_be_mounted(tmp_path, monkeyp
 
 
 def test_an_image_pushed_by_one_engine_runs_on_another(ground):
-    one, other = ground.host(1, subnet=1), ground.host(2, subnet=2)
+    first, other = ground.host(1, subnet=1), ground.host(2, subnet=2)
     registry = Registry(ground.names, ground.fabric)
     registry.start()
     try:
-        ground.engines(one, other)
-        name = push_test_image(f"unix://{one.socket}", "hello")
+        ground.engines(first, other)
+        name = push_test_image(f"unix://{first.socket}", "hello")
 
-        words = ("run", "--rm", "--network", "none", name, "echo", "hello")
-        assert ground.docker(other, *words) == "hello"
+        command = ("run", "--rm", "--network", "none", name, "echo", "hello")
+        assert ground.docker(other, *command) == "hello"
     finally:
         registry.stop()
 
 
-def test_a_container_s_control_group_lies_below_its_lab_s(ground):
+def test_a_container_cgroup_is_nested_under_the_cgroup_of_its_lab(ground):
     host = ground.host(1)
     ground.engines(host)
     _load(host, "busybox:test")
@@ -111,7 +111,7 @@ def test_a_container_s_control_group_lies_below_its_lab_s(ground):
     assert all(f"/{ground.names.prefix}/" in str(path) for path in found)
 
 
-def test_an_engine_takes_its_bridges_from_the_image_s_pools_and_from_nowhere_else(ground, eventually):
+def test_an_engine_allocates_bridge_subnets_only_from_the_configured_pools(ground, eventually):
     host = ground.host(1)
     ground.engines(host)
 
@@ -121,11 +121,11 @@ def test_an_engine_takes_its_bridges_from_the_image_s_pools_and_from_nowhere_els
 
     subnet = "{{(index .IPAM.Config 0).Subnet}}"
     found = ground.docker(host, "network", "inspect", "-f", subnet, "bridge", "docker_gwbridge", "third")
-    # left to itself the engine gives the third 172.19.0.0/16, which a VPC may have
+    # By default, the engine would give the third 172.19.0.0/16, which a VPC may use.
     assert found.split() == ["172.17.0.0/16", "172.18.0.0/21", "172.18.8.0/21"]
 
 
-def test_a_busybox_that_needs_libraries_is_refused_with_the_package_to_install(tmp_path):
+def test_a_dynamically_linked_busybox_is_refused_with_the_package_to_install(tmp_path):
     dynamic = tmp_path / "busybox"
     dynamic.write_bytes(b"\x7fELF...../lib64/ld-linux-x86-64.so.2.....")
 
@@ -133,7 +133,7 @@ def test_a_busybox_that_needs_libraries_is_refused_with_the_package_to_install(t
         busybox_rootfs(dynamic)
 
 
-def test_the_test_image_holds_busybox_and_its_names():
+def test_the_test_image_contains_busybox_and_its_applet_links():
     with tarfile.open(fileobj=io.BytesIO(busybox_rootfs())) as archive:
         names = archive.getnames()
 

@@ -1,4 +1,4 @@
-"""Programs that a fork server runs, beside the same programs started anew."""
+"""Compares programs run by the fork server with the same programs started normally."""
 
 from __future__ import annotations
 
@@ -39,7 +39,9 @@ def server() -> Iterator[ForkServer]:
     started.close()
 
 
-def test_a_forked_program_finds_what_a_started_one_finds(ground, server, tmp_path: Path) -> None:
+def test_a_forked_program_sees_the_same_environment_as_a_normally_started_one(
+    ground, server, tmp_path: Path
+) -> None:
     host = ground.host(1)
     host.power_on()
     (host.disk / "opt/probe.py").write_text(PROBE)
@@ -59,13 +61,15 @@ def test_a_forked_program_finds_what_a_started_one_finds(ground, server, tmp_pat
     assert forked == started
 
 
-def test_a_forked_program_that_is_killed_or_loses_its_host_says_so(ground, server, tmp_path: Path) -> None:
+def test_a_forked_program_reports_sigkill_when_killed_or_when_its_host_loses_power(
+    ground, server, tmp_path: Path
+) -> None:
     host = ground.host(1)
     host.power_on()
     (host.disk / "opt/sleeper.py").write_text("import time; print('awake', flush=True); time.sleep(100)")
     with (tmp_path / "output").open("wb") as log:
-        one, other = (host.fork(server, "sleeper", log, {"PYTHONPATH": "/opt"}) for _ in range(2))
-        host.signal(one, signal.SIGKILL)
-        assert one.wait() == -9
+        first, other = (host.fork(server, "sleeper", log, {"PYTHONPATH": "/opt"}) for _ in range(2))
+        host.signal(first, signal.SIGKILL)
+        assert first.wait() == -9
         host.power_off()
         assert other.wait() == -9

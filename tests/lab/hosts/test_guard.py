@@ -26,9 +26,9 @@ input()
 def test_a_test_run_that_is_killed_leaves_no_lab(tmp_path: Path, eventually, left_behind) -> None:
     folder = tmp_path / "lab"
     environment = os.environ | {"PYTHONPATH": os.pathsep.join([*sys.path, str(Path(__file__).parents[2])])}
-    words = [sys.executable, "-c", RUN.format(folder=str(folder))]
+    command = [sys.executable, "-c", RUN.format(folder=str(folder))]
     with subprocess.Popen(
-        words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env=environment
+        command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env=environment
     ) as run:
         assert run.stdout is not None
         assert run.stdout.readline() == "started\n"

@@ -1,4 +1,4 @@
-"""Hosts made by hand: their network, their disks, power cuts and reboots, with real engines."""
+"""Hosts without the simulated cloud: networking, disks, power cuts and reboots, with real engines."""
 
 from __future__ import annotations
 
@@ -24,19 +24,19 @@ def test_hosts_in_different_subnets_form_a_swarm_over_the_fabric(ground, eventua
     token = ground.docker(first, "swarm", "join-token", "-q", "worker")
     ground.docker(second, "swarm", "join", "--token", token, "10.20.1.11:2377")
 
-    words = ("node", "ls", "--format", "{{.Hostname}} {{.Status}}")
-    whole = ["ip-10-20-1-11 Ready", "ip-10-20-2-12 Ready"]
-    eventually(lambda: sorted(ground.docker(first, *words).splitlines()) == whole)
+    command = ("node", "ls", "--format", "{{.Hostname}} {{.Status}}")
+    expected = ["ip-10-20-1-11 Ready", "ip-10-20-2-12 Ready"]
+    eventually(lambda: sorted(ground.docker(first, *command).splitlines()) == expected)
 
 
-def test_a_subnets_router_keeps_its_hardware_address_while_hosts_come_and_go(ground):
-    """Else neighbours send to an address that nobody has any more, for as long as they remember it."""
+def test_a_subnet_router_keeps_its_mac_address_as_hosts_start_and_stop(ground):
+    """Otherwise neighbours would send to a stale address until their ARP entries expire."""
     hosts = [ground.host(number, subnet=1) for number in range(1, 6)]
 
     def router() -> str:
         bridge = hosts[0].spec.plug.bridge
-        words = ("ip", "-n", ground.fabric.netns, "-o", "link", "show", bridge)
-        line = subprocess.run(words, capture_output=True, text=True, check=True).stdout
+        command = ("ip", "-n", ground.fabric.netns, "-o", "link", "show", bridge)
+        line = subprocess.run(command, capture_output=True, text=True, check=True).stdout
         return line.partition("link/ether ")[2].split()[0]
 
     seen = []
@@ -49,8 +49,8 @@ def test_a_subnets_router_keeps_its_hardware_address_while_hosts_come_and_go(gro
     assert len(seen) == 9 and len(set(seen)) == 1
 
 
-def test_a_power_cut_is_silent_and_a_reboot_keeps_the_disk_and_nothing_of_run(ground, eventually):
-    # given a swarm's only manager, with something written to its disk and to /run
+def test_a_power_cut_sends_no_packets_and_a_reboot_keeps_the_disk_but_clears_run(ground, eventually):
+    # Start a swarm's only manager, and write to its disk and to /run.
     host, neighbour = ground.host(1, subnet=1), ground.host(2, subnet=1)
     neighbour.power_on()
     ground.engines(host)
@@ -58,38 +58,38 @@ def test_a_power_cut_is_silent_and_a_reboot_keeps_the_disk_and_nothing_of_run(gr
     ground.inside(host, "echo kept > /var/lib/kept; echo lost > /run/lost")
     processes = _processes_in(host.netns)
     with _connection(neighbour, "10.20.1.11", 2377) as open_connection:
-        # when its power is cut
+        # Cut its power.
         host.power_off()
 
-        # then no process of it lives, and whoever spoke with it hears nothing, not even a farewell
+        # All its processes are gone, and its peers receive nothing, not even a reset.
         assert processes and not [pid for pid in processes if _alive(pid)]
         open_connection.settimeout(1.0)
         with pytest.raises(TimeoutError):
             open_connection.recv(1)
 
-    # and when it is started again, it is the manager that it was, with an empty /run
+    # After a restart it is the same manager, with an empty /run.
     ground.engines(host)
     eventually(lambda: "Leader" in ground.docker(host, "node", "ls"))
     assert ground.inside(host, "cat /var/lib/kept; ls /run/lost 2>/dev/null || true") == "kept\n"
 
 
-def test_a_host_has_its_own_paths_and_sees_no_disk_of_another(ground):
-    one, other = ground.host(1), ground.host(2)
-    one.power_on()
+def test_each_host_has_private_paths_and_cannot_see_the_disk_of_another(ground):
+    first, other = ground.host(1), ground.host(2)
+    first.power_on()
     other.power_on()
 
-    ground.inside(one, "echo one > /etc/quorate/environment; mkdir /opt/quorate; echo one > /tmp/mine")
+    ground.inside(first, "echo one > /etc/quorate/environment; mkdir /opt/quorate; echo one > /tmp/mine")
 
-    assert ground.inside(one, "hostname; cat /etc/hostname") == "ip-10-20-0-11\nip-10-20-0-11\n"
+    assert ground.inside(first, "hostname; cat /etc/hostname") == "ip-10-20-0-11\nip-10-20-0-11\n"
     for theirs in ("/etc/quorate/environment", "/opt/quorate", "/tmp/mine"):
         assert ground.inside(other, f"ls -d {theirs} 2>/dev/null || true") == ""
     assert not Path("/opt/quorate").exists()
-    assert ground.inside(one, f"ls {ground.names.directory} 2>/dev/null || true") == ""
-    assert int(ground.inside(one, "ls /proc | grep -c '^[0-9]'")) < 10
+    assert ground.inside(first, f"ls {ground.names.directory} 2>/dev/null || true") == ""
+    assert int(ground.inside(first, "ls /proc | grep -c '^[0-9]'")) < 10
 
 
-def test_an_engine_behind_a_deep_folder_can_still_be_reached_from_outside(new_ground, tmp_path):
-    # given a folder whose sockets' paths no unix socket address can hold
+def test_an_engine_is_reachable_even_if_its_socket_path_is_too_long(new_ground, tmp_path):
+    # The socket paths in this directory exceed the limit of a Unix socket address.
     ground = new_ground(tmp_path / ("deep-" * 12) / ("deeper-" * 12))
     host = ground.host(1)
     assert len(os.fsencode(host.run / "docker.sock")) > 108
@@ -99,14 +99,14 @@ def test_an_engine_behind_a_deep_folder_can_still_be_reached_from_outside(new_gr
     assert ground.docker(host, "info", "--format", "{{.Name}}") == "ip-10-20-0-11"
 
 
-def test_a_host_that_is_off_says_so(ground):
+def test_running_a_command_on_a_powered_off_host_gives_a_clear_error(ground):
     host = ground.host(1)
 
     with pytest.raises(Failed, match="host ip-10-20-0-11 is switched off"):
         host.start(["true"], subprocess.DEVNULL)
 
 
-def test_a_mount_of_another_lab_that_ends_while_a_host_is_switched_on_is_no_failure(ground, monkeypatch):
+def test_a_host_powers_on_even_if_a_mount_of_another_lab_disappears_meanwhile(ground, monkeypatch):
     host = ground.host(1)
     listed = namespaces.mount_points()
     ended = f"/run/netns/{ground.names.prefix}-ended"
@@ -115,7 +115,7 @@ def test_a_mount_of_another_lab_that_ends_while_a_host_is_switched_on_is_no_fail
     assert ground.inside(host, "hostname").strip() == "ip-10-20-0-11"
 
 
-def test_removal_takes_the_disk_and_keeps_the_logs(ground):
+def test_removing_a_host_deletes_its_disk_and_keeps_its_logs(ground):
     host = ground.host(1)
     ground.engines(host)
     assert Path(f"/run/netns/{host.netns}").exists()
@@ -130,7 +130,7 @@ def test_removal_takes_the_disk_and_keeps_the_logs(ground):
     assert not Path(f"/run/netns/{host.netns}").exists()
 
 
-def test_the_bridge_of_a_subnet_goes_with_its_last_host(ground):
+def test_a_subnet_bridge_is_deleted_with_its_last_host(ground):
     hosts = [ground.host(1, subnet=1), ground.host(2, subnet=1)]
     for host in hosts:
         host.power_on()
@@ -146,9 +146,7 @@ def test_the_bridge_of_a_subnet_goes_with_its_last_host(ground):
     assert bridges() == []
 
 
-def test_a_host_with_a_process_that_was_stopped_in_its_tracks_loses_its_power_all_the_same(
-    ground, eventually
-):
+def test_a_host_with_a_suspended_process_can_still_be_powered_off(ground, eventually):
     host = ground.host(1)
     host.power_on()
     process = host.start(["sleep", "1000"], subprocess.DEVNULL)
@@ -168,8 +166,8 @@ def _connection(host: Host, address: str, port: int) -> socket.socket:
 
 
 def _processes_in(netns: str) -> list[int]:
-    done = subprocess.run(["ip", "netns", "pids", netns], capture_output=True, text=True, check=True)
-    return [int(word) for word in done.stdout.split()]
+    result = subprocess.run(["ip", "netns", "pids", netns], capture_output=True, text=True, check=True)
+    return [int(word) for word in result.stdout.split()]
 
 
 def _alive(pid: int) -> bool:

@@ -1,4 +1,4 @@
-"""A lab's life: started, crashed, started clean, taken down in any state, beside others."""
+"""A lab's lifecycle: start, crash, clean restart, teardown from any state, and parallel labs."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ IMAGE = "ami-0abcdef1234567890"
 
 @pytest.fixture
 def lab(tmp_path: Path, left_behind) -> Iterator[Lab]:
-    """Gives the test a lab in a folder of its own, and takes it down whatever the test did to it."""
+    """Yield a lab in its own directory, and take it down whatever the test did to it."""
     lab = Lab(tmp_path / "lab")
     try:
         yield lab
@@ -41,11 +41,11 @@ def subnet(lab: Lab) -> str:
 
 
 def launch(lab: Lab, count: int = 1, group: bool = False) -> None:
-    """Launches instances whose user-data no node accepts: their engines run, their join fails."""
-    where, user_data = subnet(lab), json.dumps({"role": "worker"})
+    """Launch instances with invalid user data: their engines run, but their join fails."""
+    subnet_id, user_data = subnet(lab), json.dumps({"role": "worker"})
     if not group:
         lab.aws.client("ec2").run_instances(
-            ImageId=IMAGE, MinCount=count, MaxCount=count, SubnetId=where, UserData=user_data
+            ImageId=IMAGE, MinCount=count, MaxCount=count, SubnetId=subnet_id, UserData=user_data
         )
         return
     lab.aws.client("ec2").create_launch_template(
@@ -60,7 +60,7 @@ def launch(lab: Lab, count: int = 1, group: bool = False) -> None:
         AutoScalingGroupName="group",
         MinSize=count,
         MaxSize=count,
-        VPCZoneIdentifier=where,
+        VPCZoneIdentifier=subnet_id,
         LaunchTemplate={"LaunchTemplateName": "template"},
     )
 
@@ -82,7 +82,7 @@ class RecordedNotes:
         self.notes.append(line)
 
 
-def test_starting_twice_is_one_lab_and_down_can_be_repeated(lab):
+def test_starting_and_stopping_a_lab_are_idempotent(lab):
     lab.start()
     first = lab.daemon
 
@@ -98,7 +98,7 @@ def test_starting_twice_is_one_lab_and_down_can_be_repeated(lab):
         lab.hosts()
 
 
-def test_a_launched_instance_gets_an_engine_and_a_terminated_one_loses_power_and_is_replaced(lab, eventually):
+def test_a_launched_instance_gets_an_engine_and_a_terminated_one_is_replaced(lab, eventually):
     lab.start()
     launch(lab, group=True)
     eventually(lambda: [host.state for host in lab.hosts()] == ["failed"] and engines(lab) == 1)
@@ -137,7 +137,7 @@ def test_an_instance_that_is_stopped_and_started_keeps_its_disk(lab, eventually)
     assert lab.exec(host.name, ["cat", "/var/lib/kept"]).stdout == "kept\n"
 
 
-def test_after_a_crash_of_its_cloud_a_lab_says_that_it_is_dead_and_starts_clean(lab, eventually):
+def test_a_lab_whose_cloud_crashed_reports_it_and_restarts_from_scratch(lab, eventually):
     lab.start()
     launch(lab)
     eventually(lambda: engines(lab) == 1)
@@ -147,10 +147,10 @@ def test_after_a_crash_of_its_cloud_a_lab_says_that_it_is_dead_and_starts_clean(
     with pytest.raises(Failed, match=r"has crashed.*Start from scratch with `scripts/lab up"):
         lab.status()
 
-    heard = RecordedNotes()
-    lab.start(heard)
+    progress = RecordedNotes()
+    lab.start(progress)
 
-    assert heard.notes == [
+    assert progress.notes == [
         "the previous lab has crashed and its cloud's state is lost; starting from scratch",
     ]
     assert lab.daemon.nonce != before.nonce
@@ -161,7 +161,7 @@ def test_after_a_crash_of_its_cloud_a_lab_says_that_it_is_dead_and_starts_clean(
 @pytest.mark.parametrize(
     "damage", ["the cloud killed", "the folder deleted", "the cloud stopped in its tracks"]
 )
-def test_down_finds_everything_in_any_state(lab, eventually, left_behind, damage):
+def test_lab_down_cleans_up_everything_from_any_state(lab, eventually, left_behind, damage):
     lab.start()
     launch(lab, count=2)
     eventually(lambda: engines(lab) == 2)
@@ -179,7 +179,7 @@ def test_down_finds_everything_in_any_state(lab, eventually, left_behind, damage
     assert left_behind(lab.names) == []
 
 
-def test_a_start_that_was_killed_half_way_is_taken_up_again(lab):
+def test_a_lab_starts_after_an_earlier_start_was_killed_halfway(lab):
     starting = subprocess.Popen(
         [sys.executable, "-c", f"from quorate_lab.lab import Lab; Lab({str(lab.directory)!r}).start()"],
         env={**os.environ, "PYTHONPATH": PYTHON_PATH},
@@ -194,7 +194,7 @@ def test_a_start_that_was_killed_half_way_is_taken_up_again(lab):
     assert lab.hosts() == ()
 
 
-def test_two_commands_at_once_are_refused_with_the_name_of_the_first(lab):
+def test_a_concurrent_lab_command_is_refused_with_the_name_of_the_lock_holder(lab):
     lab.start()
     with (lab.directory / "lock").open("r+") as other:
         fcntl.flock(other, fcntl.LOCK_EX)
@@ -209,7 +209,7 @@ def test_two_commands_at_once_are_refused_with_the_name_of_the_first(lab):
             lab.down()
 
 
-def test_a_folder_with_something_else_in_it_is_refused_and_left_alone(tmp_path):
+def test_a_non_empty_foreign_directory_is_refused_and_left_untouched(tmp_path):
     folder = tmp_path / "documents"
     folder.mkdir()
     (folder / "thesis.txt").write_text("two years of work")
@@ -221,7 +221,7 @@ def test_a_folder_with_something_else_in_it_is_refused_and_left_alone(tmp_path):
     assert (folder / "thesis.txt").read_text() == "two years of work"
 
 
-def test_two_labs_live_side_by_side_and_one_goes_without_the_other(lab, tmp_path, eventually):
+def test_two_labs_run_side_by_side_and_stop_independently(lab, tmp_path, eventually):
     other = Lab(tmp_path / "other")
     try:
         lab.start()
@@ -238,7 +238,7 @@ def test_two_labs_live_side_by_side_and_one_goes_without_the_other(lab, tmp_path
         other.down()
 
 
-def test_the_environment_for_a_shell_leads_to_this_lab_alone(lab):
+def test_the_shell_environment_points_only_to_this_lab(lab):
     lab.start()
 
     environment = lab.environment()

@@ -40,10 +40,10 @@ def swarm(ground):
     return hosts
 
 
-def ask(host, *words):
+def planner(host, *arguments):
     environment = {**os.environ, "DOCKER_HOST": f"unix://{host.socket}"}
     return subprocess.run(
-        [ROOT / "scripts/quorum-layout", *words],
+        [ROOT / "scripts/quorum-layout", *arguments],
         capture_output=True,
         text=True,
         timeout=120,
@@ -56,21 +56,21 @@ def zones():
     return [word for zone in ZONES for word in ("--zone", zone)]
 
 
-def _without_the_second(asked):
-    """Returns the document of a swarm whose second zone is missed, and nothing else."""
-    assert asked.stdout, asked.stderr
-    document = json.loads(asked.stdout)
-    return document if asked.returncode == 1 and document["reachable"] == [1, 0, 1] else None
+def _without_the_second(result):
+    """Return the document if only the second zone's manager is unreachable, otherwise None."""
+    assert result.stdout, result.stderr
+    document = json.loads(result.stdout)
+    return document if result.returncode == 1 and document["reachable"] == [1, 0, 1] else None
 
 
 def _is_reachable(ground, host, node):
-    """Says whether Swarm itself calls a member reachable."""
+    """Return whether Swarm itself lists a member as reachable."""
     form = "{{.ManagerStatus.Reachability}}"
     return ground.docker(host, "node", "inspect", "--format", form, node) == "reachable"
 
 
 def _join_again(ground, first, second, eventually):
-    """Has the second manager leave by force and join again; returns its former node, which Swarm reaches."""
+    """Make the second manager force-leave and rejoin. Return its old node, which stays reachable."""
     former = ground.docker(second, "info", "--format", "{{.Swarm.NodeID}}")
     token = ground.docker(first, "swarm", "join-token", "-q", "manager")
     own, other = (str(host.spec.plug.address) for host in (second, first))
@@ -83,34 +83,36 @@ def _join_again(ground, first, second, eventually):
     return former
 
 
-def test_a_living_swarm_is_judged_followed_and_asked_what_may_still_fail(ground, swarm, eventually, tmp_path):
+def test_planner_commands_evaluate_a_live_swarm_through_rejoins_and_outages(
+    ground, swarm, eventually, tmp_path
+):
     first, second, _, worker = swarm
 
-    # whole: the goal holds, and nothing differs from the plan
-    eventually(lambda: ask(first, "live").returncode == 0)
-    found = json.loads(ask(first, "live", "--layout", "1,1,1", *zones(), "--json").stdout)
+    # A healthy swarm meets the goal and matches the plan.
+    eventually(lambda: planner(first, "live").returncode == 0)
+    found = json.loads(planner(first, "live", "--layout", "1,1,1", *zones(), "--json").stdout)
     assert found["schema"] == 1
     assert (found["zones"], found["layout"], found["reachable"]) == (list(ZONES), [1, 1, 1], [1, 1, 1])
     assert found["tolerates"] == {"nodes": 1, "zones": 1, "zone_plus_nodes": 0}
     assert (found["meets_goal"], found["differences"]) == (True, [])
-    planned = ask(first, "live", "--layout", "2,1,1", *zones())
+    planned = planner(first, "live", "--layout", "2,1,1", *zones())
     assert "zone use1-az1 has 1, planned 2" in planned.stdout
 
-    # an engine that left by force and joined again is listed twice, and has one vote
+    # An engine that force-left and rejoined is listed twice, but has one vote.
     former = _join_again(ground, first, second, eventually)
-    found = json.loads(ask(first, "live", "--json").stdout)
+    found = json.loads(planner(first, "live", "--json").stdout)
     assert (found["layout"], found["reachable"]) == ([1, 2, 1], [1, 1, 1])
     assert found["tolerates"] == {"nodes": 0, "zones": 0, "zone_plus_nodes": 0}
     listed = tmp_path / "nodes.json"
     listed.write_text(
         ground.docker(first, "node", "inspect", *ground.docker(first, "node", "ls", "-q").split())
     )
-    found = json.loads(ask(first, "live", "--members", listed, "--json").stdout)
+    found = json.loads(planner(first, "live", "--members", listed, "--json").stdout)
     assert (found["layout"], found["unreachable"]) == ([1, 2, 1], [former])
     ground.docker(first, "node", "demote", former)
     eventually(lambda: ground.docker(first, "node", "rm", "--force", former))
 
-    # services: what is pinned to the lost zone waits, what is not fits
+    # Tasks constrained to the lost zone stay pending, and the others fit.
     ground.docker(
         first,
         "service",
@@ -137,40 +139,40 @@ def test_a_living_swarm_is_judged_followed_and_asked_what_may_still_fail(ground,
         "2",
         "nowhere/none",
     )
-    away = ask(first, "live", "--zone-lost", "use1-az1", "--json")
+    away = planner(first, "live", "--zone-lost", "use1-az1", "--json")
     assert away.stdout, away.stderr
     fates = {fate["service"]: fate for fate in json.loads(away.stdout)["services"]}
     assert (fates["pinned"]["waiting"], fates["roams"]["waiting"]) == (2, 0)
     assert away.returncode == 1
     assert "services that would not fit: pinned" in away.stderr
-    assert ask(first, "live", "--zone-lost", "use1-az9").returncode == 2
-    assert "fewer than two zones have eligible workers for pinned:" in ask(first, "pool", *zones()).stderr
+    assert planner(first, "live", "--zone-lost", "use1-az9").returncode == 2
+    assert "fewer than two zones have eligible workers for pinned:" in planner(first, "pool", *zones()).stderr
 
-    # a plan is followed: the first step may go, the swarm is not yet at the second
+    # A move plan allows its first step, but the swarm is not ready for the second.
     plan = tmp_path / "move.json"
-    ask(first, "move", "1,1,1", "2,2,1", *zones(), "--spare-zone", "--out", str(plan))
-    step = json.loads(ask(first, "move", "--verify", str(plan), "--json").stdout)
+    planner(first, "move", "1,1,1", "2,2,1", *zones(), "--spare-zone", "--out", str(plan))
+    step = json.loads(planner(first, "move", "--verify", str(plan), "--json").stdout)
     assert (step["allowed"], step["done"], step["next"]["slot"]) == (True, 0, "manager-spare-1")
-    ahead = ask(first, "move", "--verify", str(plan), "--step", "2")
+    ahead = planner(first, "move", "--verify", str(plan), "--step", "2")
     assert ahead.returncode == 1
     assert "before step 2 the plan has 1,1,1,1, the swarm has 1,1,1,0" in ahead.stderr
 
-    # a worker cannot list nodes, and says so
-    assert "the engine is a worker" in ask(worker, "live").stderr
+    # A worker cannot list nodes, and the error says so.
+    assert "the engine is a worker" in planner(worker, "live").stderr
 
-    # one zone away for real
+    # Lose one zone.
     name = ground.docker(second, "info", "--format", "{{.Name}}")
     second.power_off()
-    found = eventually(lambda: _without_the_second(ask(first, "live", "--json")))
+    found = eventually(lambda: _without_the_second(planner(first, "live", "--json")))
     assert found["tolerates"] == {"nodes": 0, "zones": 0, "zone_plus_nodes": 0}
     assert found["unreachable"] == [name]
     assert found["failures"][0]["fatal"] is True
-    assert "1 of 3 managers are unreachable" in ask(first, "move", "--verify", str(plan)).stderr
-    # Swarm's rule lets the dead one go and no other
-    assert ask(first, "gate", "--node", name).returncode == 0
+    assert "1 of 3 managers are unreachable" in planner(first, "move", "--verify", str(plan)).stderr
+    # Swarm's quorum rule allows removing only the dead manager.
+    assert planner(first, "gate", "--node", name).returncode == 0
     other = ground.docker(first, "info", "--format", "{{.Name}}")
-    assert ask(first, "gate", "--node", other).returncode == 1
+    assert planner(first, "gate", "--node", other).returncode == 1
 
-    # the majority away
+    # Lose the majority.
     swarm[2].power_off()
-    eventually(lambda: "did not respond" in (said := ask(first, "live").stderr) or "leader" in said)
+    eventually(lambda: "did not respond" in (stderr := planner(first, "live").stderr) or "leader" in stderr)

@@ -1,4 +1,4 @@
-"""The command line on a whole cluster: interrupted at several moments, run again, read, taken down."""
+"""The lab CLI on a full cluster: interrupted at several steps, rerun, queried and taken down."""
 
 from __future__ import annotations
 
@@ -28,9 +28,9 @@ def folder(tmp_path: Path, left_behind) -> Iterator[Path]:
     assert left_behind(Lab(folder).names) == []
 
 
-def call(folder: Path, *words: str) -> subprocess.CompletedProcess[str]:
+def call(folder: Path, *arguments: str) -> subprocess.CompletedProcess[str]:
     return subprocess.run(
-        [COMMAND, *words[:1], "--directory", str(folder), *words[1:]],
+        [COMMAND, *arguments[:1], "--directory", str(folder), *arguments[1:]],
         capture_output=True,
         text=True,
         timeout=240,
@@ -39,7 +39,7 @@ def call(folder: Path, *words: str) -> subprocess.CompletedProcess[str]:
 
 
 def interrupted(folder: Path, after: str) -> tuple[int, str]:
-    """Interrupts `up` as soon as the step `after` is done; returns exit code and later output."""
+    """Interrupt `up` once the step `after` is done. Return the exit code and the remaining output."""
     before = signal.signal(signal.SIGINT, signal.default_int_handler)  # a shell's background job ignores it
     try:
         running = subprocess.Popen(
@@ -55,29 +55,29 @@ def interrupted(folder: Path, after: str) -> tuple[int, str]:
         if after in line:
             break
     os.kill(running.pid, signal.SIGINT)
-    said = running.stderr.read()
-    return running.wait(timeout=120), said
+    stderr = running.stderr.read()
+    return running.wait(timeout=120), stderr
 
 
-def test_up_can_be_interrupted_at_any_moment_and_run_again_to_a_whole_cluster(folder):
+def test_lab_up_can_be_interrupted_at_any_step_and_rerun_to_a_healthy_cluster(folder):
     for step in ("local cloud", "Pulumi program", "engines"):
-        code, said = interrupted(folder, after=step)
+        code, stderr = interrupted(folder, after=step)
         assert code != 0
-        assert "interrupted" in said
-        assert "Traceback" not in said
+        assert "interrupted" in stderr
+        assert "Traceback" not in stderr
 
-    done = call(folder, "up")
+    result = call(folder, "up")
 
-    assert done.returncode == 0, done.stderr
-    steps = [line for line in done.stderr.splitlines() if "Docker Engine" not in line]
+    assert result.returncode == 0, result.stderr
+    steps = [line for line in result.stderr.splitlines() if "Docker Engine" not in line]
     assert [line.split("  ")[1] for line in steps] == [
         *("local cloud", "Pulumi program", "engines", "joined", "managers reachable", "workers active"),
     ]
     engine = call(folder, "exec", "ip-10-20-0-4", "--", "dockerd", "--version").stdout
-    assert ("default node image has" in done.stderr) == (f"version {IMAGE_ENGINE}." not in engine)
-    assert "quorate-lab  healthy  5 managers 2-2-1, 3 workers" in done.stdout
-    assert "may fail: any one zone / 2 nodes" in done.stdout
-    assert max(map(len, done.stdout.partition("up in")[0].splitlines())) <= 80
+    assert ("default node image has" in result.stderr) == (f"version {IMAGE_ENGINE}." not in engine)
+    assert "quorate-lab  healthy  5 managers 2-2-1, 3 workers" in result.stdout
+    assert "may fail: any one zone / 2 nodes" in result.stdout
+    assert max(map(len, result.stdout.partition("up in")[0].splitlines())) <= 80
     _documents_are_as_promised(folder)
     _commands_run_inside_hosts(folder)
     _a_second_run_changes_nothing(folder)
@@ -123,7 +123,7 @@ def _a_second_run_changes_nothing(folder: Path) -> None:
     assert "manager" in preview.stdout and "none were applied" in preview.stdout
 
 
-def test_a_lab_without_cluster_says_what_to_do_next(folder):
+def test_lab_status_without_a_cluster_names_the_next_step(folder):
     assert call(folder, "start").returncode == 0
 
     status = call(folder, "status")
@@ -145,8 +145,8 @@ def test_a_lab_without_cluster_says_what_to_do_next(folder):
         (["deploy", "--config", "managers"], "--config 'managers': expected KEY=VALUE"),
     ],
 )
-def test_bad_words_get_one_line_and_exit_code_2(folder, words, said):
-    done = call(folder, *words)
+def test_invalid_lab_arguments_give_one_error_line_and_exit_code_2(folder, words, said):
+    result = call(folder, *words)
 
-    assert (done.returncode, done.stdout, done.stderr.count("\n")) == (2, "", 1)
-    assert said in done.stderr
+    assert (result.returncode, result.stdout, result.stderr.count("\n")) == (2, "", 1)
+    assert said in result.stderr

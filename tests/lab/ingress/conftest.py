@@ -1,4 +1,4 @@
-"""Shares one cluster behind a load balancer among the tests that leave it as it was."""
+"""Shares one cluster behind a load balancer among the tests that leave it unchanged."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Starts a lab whose stack has `ingress`, with a client outside that asks its load balancer."""
+"""Starts a lab whose stack has `ingress`, with an external client for its load balancer."""
 
 from __future__ import annotations
 
@@ -23,12 +23,12 @@ SMALL = {
     "quorate:ingress": json.dumps([{"name": "http", "port": 80}]),
     "quorate:deregistrationDelay": "5",
 }
-"""Over Pulumi.lab.yaml, which has a worker in each of three zones."""
+"""Overrides for Pulumi.lab.yaml, which has a worker in each of three zones."""
 
 
 @dataclass
 class IngressSite:
-    """A whole cluster behind its load balancer. `config` is what `lab.deploy` needs to change nothing."""
+    """A healthy cluster behind its load balancer. `config` is the currently deployed configuration."""
 
     lab: Lab
     witness: Witness
@@ -44,7 +44,7 @@ class IngressSite:
         return f"http://{self.dns_name}:{port}{path}"
 
     def targets(self, port: int = 80) -> dict[str, str]:
-        """Returns the state of each target of a listener by its instance id, as AWS's API tells it."""
+        """Return the state of each of a listener's targets by instance ID, from the AWS API."""
         elb = self.lab.aws.client("elbv2")
         (group,) = (
             listener["DefaultActions"][0]["TargetGroupArn"]
@@ -53,16 +53,16 @@ class IngressSite:
             if listener["Port"] == port
         )
         found = elb.describe_target_health(TargetGroupArn=group)["TargetHealthDescriptions"]
-        return {one["Target"]["Id"]: one["TargetHealth"]["State"] for one in found}
+        return {target["Target"]["Id"]: target["TargetHealth"]["State"] for target in found}
 
     def wait_healthy(self, port: int = 80, count: int | None = None) -> set[str]:
-        """Returns the healthy targets of a listener once there are `count`, or else once all are."""
+        """Wait until `count` targets of a listener, or by default all, are healthy, and return them."""
 
         def healthy() -> set[str]:
             targets = self.targets(port)
             found = {instance for instance, state in targets.items() if state == "healthy"}
             assert len(found) == (len(targets) if count is None else count), targets
-            # The nodes forward a moment after the API has told it, and DNS follows the nodes.
+            # Load balancer nodes start forwarding shortly after the API reports it, and DNS follows.
             zones = {host.zone for host in self.lab.hosts() if host.instance_id in found}
             for balancer in self.lab.balancers()["balancers"]:
                 if [listener["port"] for listener in balancer["listeners"]] == [port]:
@@ -73,7 +73,7 @@ class IngressSite:
         return eventually(healthy, pause=0.3)
 
     def serve_web(self, replicas: int = 1, **ingress_variables: object) -> str:
-        """Deploys the stacks `ingress` and `web`, and returns their image once every zone answers."""
+        """Deploy the stacks `ingress` and `web`, and return their image once every zone responds."""
         engine = self.witness.manager()
         image = push_example_image(engine, "web")
         deploy_ingress(engine, image, **ingress_variables)
@@ -81,25 +81,25 @@ class IngressSite:
         wait_running(engine, "web_web", replicas)
         self.wait_healthy()
 
-        def answered() -> bool:
+        def all_zones_respond() -> bool:
             nodes = self.client.resolve(self.dns_name)
-            return bool(nodes) and all(self.client.get(f"http://{one}/who")[0] == 200 for one in nodes * 5)
+            return bool(nodes) and all(self.client.get(f"http://{node}/who")[0] == 200 for node in nodes * 5)
 
-        eventually(answered)
+        eventually(all_zones_respond)
         return image
 
     def load(self, port: int = 80, path: str = "/", rate: float = 100.0, **more: Any) -> SteadyLoad:
-        """Returns requests at a rate, for a `with` block; `more` are further arguments of `SteadyLoad`."""
+        """Return a context manager that sends requests at `rate`. `more` is passed to `SteadyLoad`."""
         return SteadyLoad(self.client, self.url(port, path), rate, **more)
 
 
 @contextmanager
 def ingress_lab(config: Mapping[str, str] | None = None) -> Iterator[IngressSite]:
-    """Yields a lab of its own, laid out by `config` over `SMALL`. No service runs in it yet."""
-    whole = {**SMALL, **(config or {})}
+    """Yield a private lab provisioned with `SMALL` and `config`, without any services."""
+    merged = {**SMALL, **(config or {})}
     with folder() as directory:
         lab = Lab(directory)
         lab.start()
-        outputs = lab.deploy(whole)
+        outputs = lab.deploy(merged)
         lab.wait_healthy(PATIENCE)
-        yield IngressSite(lab, Witness(lab), OutsideClient(lab.names), whole, outputs)
+        yield IngressSite(lab, Witness(lab), OutsideClient(lab.names), merged, outputs)

@@ -1,6 +1,6 @@
-"""A fabric with its packet filter and load balancers, and three instances that are namespaces and no more.
+"""A fabric with packet filters, load balancers, and three instances that are only network namespaces.
 
-Their servers are threads of the test. Everything is created by AWS's own calls, and no engine is started.
+Their servers are threads of the test. Everything is created through AWS calls, and no engine is started.
 """
 
 from __future__ import annotations
@@ -31,22 +31,22 @@ from ..waiting import eventually
 
 ZONES = ("use1-az1", "use1-az2")
 ZONE_OF = {"a1": 0, "a2": 0, "b": 1}
-"""The targets' names, each with the number of its zone."""
+"""The zone index of each target, by name."""
 PROMPT = BalancerTiming(initial=0, after_deregistration=0)
 
 
 @dataclass
 class Server:
-    """Answers each line or datagram with `NAME SOURCE`, followed by the client that a PROXY header names.
+    """Replies to each line or datagram with `NAME SOURCE`, plus the client from any PROXY header.
 
-    A request by HTTP is a health check, and gets `status`.
+    An HTTP request is a health check, and gets `status`.
     """
 
     name: str
     proxy_protocol: bool
     status: int = 200
     checks: list[tuple[str, str, bytes]] = field(default_factory=list)
-    """Source, client of the header and first line of each health check."""
+    """The source, PROXY header client and request line of each health check."""
 
     def accept(self, listener: socket.socket) -> None:
         with suppress(OSError):
@@ -82,14 +82,14 @@ def _read_proxy_header(stream: Any) -> str:
 
 
 def ask(connection: socket.socket) -> list[str]:
-    """Returns the words of a server's answer; none where it has closed the connection."""
+    """Return the fields of a server's reply, or an empty list if it closed the connection."""
     connection.sendall(b"who\n")
     return connection.recv(200).decode().split()
 
 
 @dataclass
 class Way:
-    """A load balancer of its own with one listener on port 80, and the servers behind that."""
+    """A load balancer with one listener on port 80, and the servers behind it."""
 
     site: PlainSite
     dns_name: str
@@ -98,7 +98,7 @@ class Way:
     target_port: int
     servers: dict[str, Server]
     nodes: list[str]
-    """The addresses that clients reach, by the number of their zone."""
+    """The client-facing addresses, by zone index."""
     private_nodes: list[str]
 
     def health(self) -> dict[str, str]:
@@ -110,7 +110,7 @@ class Way:
         }
 
     def hasten(self, name: str, *, healthy: bool) -> None:
-        """Lets a server answer its checks so, and spares the test the seconds until they have come."""
+        """Set a server's health, and record the check results at once instead of waiting for them."""
         self.servers[name].status = 200 if healthy else 503
 
         def counted() -> bool:
@@ -122,7 +122,7 @@ class Way:
         eventually(counted)
 
     def reached(self, zone: int) -> set[str]:
-        """Returns who answers forty connections to a zone's node; a target is missed once in 10**7 times."""
+        """Return the targets that serve forty connections to a zone's node. One is missed 1 in 10**7 runs."""
         names = set()
         for _ in range(40):
             with self.site.client.connect(self.nodes[zone], 80) as connection:
@@ -132,7 +132,7 @@ class Way:
         return names
 
     def connection_to(self, name: str) -> socket.socket:
-        """Returns an open connection that this target has answered."""
+        """Return an open connection to this target."""
 
         def attempt() -> socket.socket | None:
             connection = self.site.client.connect(self.nodes[ZONE_OF[name]], 80, timeout=30)
@@ -149,7 +149,7 @@ class Way:
 
 
 class PlainSite:
-    """The VPC with its instances, whose security group lets nothing in and everything out."""
+    """The VPC and its instances, whose security group allows all egress and no ingress."""
 
     def __init__(self, cloud: Cloud, fabric: Fabric, stack: ExitStack) -> None:
         self.cloud, self.fabric, self.stack = cloud, fabric, stack
@@ -178,8 +178,10 @@ class PlainSite:
 
     def _launch(self, name: str, subnet: dict[str, Any]) -> None:
         place = {"SubnetId": subnet["SubnetId"], "SecurityGroupIds": [self.group]}
-        (made,) = self.ec2.run_instances(ImageId="ami-785db401", MinCount=1, MaxCount=1, **place)["Instances"]
-        instance, address = made["InstanceId"], made["PrivateIpAddress"]
+        (created,) = self.ec2.run_instances(ImageId="ami-785db401", MinCount=1, MaxCount=1, **place)[
+            "Instances"
+        ]
+        instance, address = created["InstanceId"], created["PrivateIpAddress"]
         mac = f"02:00:00:00:00:{len(self.instances) + 1:02}"
         self.fabric.plug_in(
             Plug(instance, subnet["SubnetId"], IPv4Network(subnet["CidrBlock"]), address, mac)
@@ -214,7 +216,7 @@ class PlainSite:
         hasten: bool = True,
         **listener: Any,
     ) -> Way:
-        """Creates a load balancer that lets `source` in, with the rules for its way to the targets."""
+        """Create a load balancer that admits `source`, with the rules that it needs to reach the targets."""
         port, elb, attributes = next(self._ports), self.elb, attributes or {}
         listener = {"Protocol": "TCP", "Port": 80, **listener}
         transport = "udp" if listener["Protocol"] == "UDP" else "tcp"
@@ -235,13 +237,21 @@ class PlainSite:
         forward = [{"Type": "forward", "TargetGroupArn": group}]
         elb.create_listener(LoadBalancerArn=arn, DefaultActions=forward, **listener)
         found = self.ec2.describe_network_interfaces(Filters=[{"Name": "group-id", "Values": [own]}])
-        interfaces = sorted(found["NetworkInterfaces"], key=lambda one: subnets.index(one["SubnetId"]))
-        private = [one["PrivateIpAddress"] for one in interfaces]
-        nodes = private if scheme == "internal" else [one["Association"]["PublicIp"] for one in interfaces]
+        interfaces = sorted(
+            found["NetworkInterfaces"], key=lambda interface: subnets.index(interface["SubnetId"])
+        )
+        private = [interface["PrivateIpAddress"] for interface in interfaces]
+        nodes = (
+            private
+            if scheme == "internal"
+            else [interface["Association"]["PublicIp"] for interface in interfaces]
+        )
         way = Way(self, balancer["DNSName"], own, group, port, servers, nodes, private)
         for name in ZONE_OF if hasten else ():
             way.hasten(name, healthy=True)
-        eventually(lambda: self.client.resolve(way.dns_name) and all(one.checks for one in servers.values()))
+        eventually(
+            lambda: self.client.resolve(way.dns_name) and all(server.checks for server in servers.values())
+        )
         return way
 
     def _firewall(self, transport: str, port: int, source: str) -> str:
@@ -258,17 +268,17 @@ class PlainSite:
         return own
 
     def _target_group(self, transport: str, port: int, attributes: dict[str, str]) -> str:
-        (made,) = self.elb.create_target_group(
+        (created,) = self.elb.create_target_group(
             **{"Name": f"way-{port}", "Protocol": transport.upper(), "Port": port, "VpcId": self.vpc},
             **{"HealthCheckProtocol": "HTTP", "HealthCheckPath": "/up"},
             **{"HealthCheckIntervalSeconds": 5, "HealthCheckTimeoutSeconds": 4},
             **{"HealthyThresholdCount": 2, "UnhealthyThresholdCount": 2},
         )["TargetGroups"]
-        arn = made["TargetGroupArn"]
+        arn = created["TargetGroupArn"]
         pairs = [{"Key": key, "Value": value} for key, value in attributes.items()]
         self.elb.modify_target_group_attributes(TargetGroupArn=arn, Attributes=pairs)
         self.elb.register_targets(
-            TargetGroupArn=arn, Targets=[{"Id": one} for one in self.instances.values()]
+            TargetGroupArn=arn, Targets=[{"Id": instance} for instance in self.instances.values()]
         )
         return arn
 
@@ -291,7 +301,7 @@ def _end(own: socket.socket) -> None:
 
 @contextmanager
 def plain_site(directory: Path) -> Iterator[PlainSite]:
-    """Yields the site of a lab's folder; whoever made the folder takes that lab down."""
+    """Yield the site in a lab directory. The caller must take that lab down."""
     fabric = Fabric(Lab(directory).names)
     fabric.create()
     with Cloud(timing=Timing(balancer=PROMPT)) as cloud, ExitStack() as stack:

@@ -1,4 +1,4 @@
-"""Finds the ports that give a client any answer at all, by packets of its own making (RFC 793, RFC 792)."""
+"""Finds the ports that respond to a client in any way, using raw packets (RFC 793, RFC 792)."""
 
 from __future__ import annotations
 
@@ -14,15 +14,15 @@ OWN_PORT = 20123
 SYN = 0x02
 FORCED_BUFFER = 33  # SO_RCVBUFFORCE
 LAST_WAIT = 1.0
-"""Seconds for late answers. The kernel forwards a packet, and answers it, before `sendto` returns."""
+"""Seconds to wait for late replies. The kernel forwards and replies before `sendto` returns."""
 
 
 def scan(
     client: OutsideClient, addresses: Collection[str], ports: Collection[int]
 ) -> set[tuple[str, int, str]]:
-    """Sends a SYN and a datagram to each port, and returns address, port and kind of every answer.
+    """Send a SYN and a datagram to each port, and return (address, port, kind) for every reply.
 
-    The kinds are `open` and `refused` of TCP, `udp`, and `icmp`, which has the port 0.
+    The kinds are `open` and `refused` for TCP, `udp`, and `icmp`, which has port 0.
     """
     with ExitStack() as stack:
         tcp, udp, icmp = (
@@ -41,7 +41,7 @@ def scan(
         }
         found |= {(source, int.from_bytes(data[:2]), "udp") for source, data in _received(udp, 0)}
         found |= {(source, 0, "icmp") for source, _ in _received(icmp, 0)}
-    return {answer for answer in found if answer[0] in addresses}
+    return {reply for reply in found if reply[0] in addresses}
 
 
 def _raw(protocol: int) -> socket.socket:
@@ -57,7 +57,7 @@ def _syn(source: str, target: str, port: int) -> bytes:
 
 
 def _received(raw: socket.socket, seconds: float) -> Iterator[tuple[str, bytes]]:
-    """Yields the sender of each packet with what follows its IP header, until none comes for `seconds`."""
+    """Yield the source and IP payload of each packet, until none arrives for `seconds`."""
     raw.settimeout(seconds)
     with suppress(TimeoutError, BlockingIOError):
         while True:

@@ -1,4 +1,4 @@
-"""Steps of an operator while a client outside sends 100 requests a second."""
+"""Operator actions while an external client sends 100 requests a second."""
 
 from __future__ import annotations
 
@@ -15,12 +15,12 @@ from ..waiting import eventually
 from .ingress_lab import IngressSite
 
 TIMEOUT = 60.0
-"""Seconds for which a request waits: a busy machine makes it slow, and only a failure counts."""
+"""The request timeout in seconds. A busy machine makes requests slow, and only failures count."""
 
 
 @contextmanager
 def asking(site: IngressSite, step: str, *, lost: list[RequestTally] | None = None) -> Iterator[None]:
-    """Sends requests from before a step until after it. None may fail, unless `lost` takes the count."""
+    """Send requests throughout a step. None may fail, unless `lost` is given to collect the tally."""
     with site.load(path="/who", timeout=TIMEOUT) as load:
         yield
         sent = load.tally().sent
@@ -33,11 +33,11 @@ def asking(site: IngressSite, step: str, *, lost: list[RequestTally] | None = No
         lost.append(tally)
 
 
-def run(operator: Operator, verb: str, *words: str) -> str:
+def run(operator: Operator, subcommand: str, *arguments: str) -> str:
     """Runs `scripts/cluster` with the stack's `operatorPolicy`; returns its progress."""
-    done = operator.cluster(verb, *words)
-    assert done.returncode == 0, done.stdout + done.stderr
-    return done.stderr
+    result = operator.cluster(subcommand, *arguments)
+    assert result.returncode == 0, result.stdout + result.stderr
+    return result.stderr
 
 
 def workers(site: IngressSite) -> dict[str, dict[str, Any]]:

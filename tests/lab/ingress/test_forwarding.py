@@ -1,4 +1,4 @@
-"""Tests the lab's load balancers with real packets. Servers say whom they see; no engine takes part."""
+"""Tests the lab's load balancers with real packets and no engines. Servers echo the source they see."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from .port_scan import scan
 PRESERVE, PROXY = "preserve_client_ip.enabled", "proxy_protocol_v2.enabled"
 CROSS_ZONE = "load_balancing.cross_zone.enabled"
 SILENCE = 0.3
-"""Seconds without an answer that count as none. A busy machine can only make more ports look closed."""
+"""Seconds after which a port counts as silent. A busy machine can only make more ports look closed."""
 
 
 @pytest.fixture(scope="module")
@@ -42,7 +42,7 @@ def plain(_plain: PlainSite) -> Iterator[PlainSite]:
 
 
 def silent(connect: Callable[[], object]) -> bool:
-    """Says whether a connection is neither made nor refused."""
+    """Return whether a connection attempt times out instead of succeeding or being refused."""
     try:
         connect()
     except OSError as error:
@@ -60,7 +60,7 @@ def is_reset(connection: socket.socket) -> bool:
 
 @pytest.mark.parametrize("preserve", ["true", "false"])
 @pytest.mark.parametrize("proxy", ["true", "false"])
-def test_a_target_sees_the_client_or_the_node_and_a_proxy_header_names_the_client(
+def test_a_target_sees_the_client_address_only_if_preserved_or_in_a_proxy_header(
     plain: PlainSite, preserve: str, proxy: str
 ) -> None:
     way = plain.way({PRESERVE: preserve, PROXY: proxy})
@@ -75,7 +75,7 @@ def test_a_target_sees_the_client_or_the_node_and_a_proxy_header_names_the_clien
     assert set(way.servers["b"].checks) == {checked}
 
 
-def test_a_tls_listener_shows_the_certificate_of_acm_and_its_target_reads_plain_text(
+def test_a_tls_listener_serves_the_acm_certificate_and_forwards_plain_text(
     plain: PlainSite, tmp_path: Path
 ) -> None:
     certificate, key = self_signed(tmp_path, "192.0.2.200")
@@ -89,7 +89,7 @@ def test_a_tls_listener_shows_the_certificate_of_acm_and_its_target_reads_plain_
         assert ask(connection) == ["b", "198.51.100.7"]
 
 
-def test_datagrams_keep_their_source_and_their_target_until_it_is_drained(plain: PlainSite) -> None:
+def test_a_udp_flow_keeps_its_source_and_its_target_until_deregistration(plain: PlainSite) -> None:
     way = plain.way({"deregistration_delay.timeout_seconds": "0"}, Protocol="UDP")
 
     with plain.client.open_socket(socket.SOCK_DGRAM) as flow:
@@ -102,7 +102,7 @@ def test_datagrams_keep_their_source_and_their_target_until_it_is_drained(plain:
         eventually(lambda: {first, ask(flow)[0]} == {"a1", "a2"})
 
 
-def test_a_node_sends_to_its_own_zone_unless_cross_zone_is_on(plain: PlainSite) -> None:
+def test_a_load_balancer_node_forwards_within_its_zone_unless_cross_zone_is_on(plain: PlainSite) -> None:
     zonal, everywhere = plain.way(), plain.way({CROSS_ZONE: "true"})
 
     assert (zonal.reached(0), zonal.reached(1)) == ({"a1", "a2"}, {"b"})
@@ -124,7 +124,7 @@ def test_a_zone_without_a_healthy_target_leaves_dns_and_fails_open(plain: PlainS
     assert plain.client.resolve("no-" + way.dns_name) == []
 
 
-def test_an_unhealthy_target_gets_new_connections_for_as_long_as_the_nodes_lag(plain: PlainSite) -> None:
+def test_an_unhealthy_target_gets_new_connections_until_the_change_propagates(plain: PlainSite) -> None:
     way = plain.way({CROSS_ZONE: "true"})
 
     plain.cloud.balancers.timing = replace(PROMPT, after_unhealthy=3600)
@@ -136,7 +136,7 @@ def test_an_unhealthy_target_gets_new_connections_for_as_long_as_the_nodes_lag(p
 
 
 @pytest.mark.part("ingress")
-def test_checks_alone_make_a_target_healthy_that_answers_well_and_one_unhealthy_that_does_not(
+def test_health_checks_mark_targets_healthy_or_unhealthy_by_their_status_code(
     plain: PlainSite,
 ) -> None:
     way = plain.way(hasten=False)
@@ -147,7 +147,7 @@ def test_checks_alone_make_a_target_healthy_that_answers_well_and_one_unhealthy_
 
 
 @pytest.mark.parametrize("proxy", ["true", "false"])
-def test_connections_of_an_unhealthy_target_are_reset_unless_its_group_says_otherwise(
+def test_connections_to_an_unhealthy_target_are_reset_unless_that_is_disabled(
     plain: PlainSite, proxy: str
 ) -> None:
     spare = {"target_health_state.unhealthy.connection_termination.enabled": "false"}
@@ -165,7 +165,7 @@ def test_connections_of_an_unhealthy_target_are_reset_unless_its_group_says_othe
         assert (ask(spared)[0], ask(other)[0]) == ("a1", "a2")
 
 
-def test_a_deregistered_target_gets_new_connections_for_a_while_whatever_the_delay_says(
+def test_a_deregistered_target_briefly_gets_new_connections_even_with_no_delay(
     plain: PlainSite,
 ) -> None:
     way = plain.way({"deregistration_delay.timeout_seconds": "0"})
@@ -181,7 +181,7 @@ def test_a_deregistered_target_gets_new_connections_for_a_while_whatever_the_del
         assert ask(old)[0] == "a2"
 
 
-def test_security_groups_decide_who_reaches_a_node_and_whether_it_reaches_its_targets(
+def test_security_groups_filter_traffic_to_the_load_balancer_and_to_its_targets(
     plain: PlainSite,
 ) -> None:
     way = plain.way(source="198.51.100.0/24")
@@ -194,20 +194,20 @@ def test_security_groups_decide_who_reaches_a_node_and_whether_it_reaches_its_ta
 
     inward = {"GroupId": plain.group, "IpPermissions": [rule("tcp", way.target_port, way.security_group)]}
     outward = {"GroupId": way.security_group, "IpPermissions": [rule("tcp", way.target_port, plain.group)]}
-    for direction, taken in (("ingress", inward), ("egress", outward)):
-        getattr(plain.ec2, f"revoke_security_group_{direction}")(**taken)
+    for direction, permission in (("ingress", inward), ("egress", outward)):
+        getattr(plain.ec2, f"revoke_security_group_{direction}")(**permission)
         plain.update_filters()
         assert silent(lambda: client.connect(way.nodes[1], 80, SILENCE)), direction
-        getattr(plain.ec2, f"authorize_security_group_{direction}")(**taken)
+        getattr(plain.ec2, f"authorize_security_group_{direction}")(**permission)
 
-    # The target's own group was all that stood between it and the client.
+    # Only the target's own security group was blocking the client.
     opened = {"IpProtocol": "tcp", "FromPort": way.target_port, "ToPort": way.target_port}
     plain.ec2.authorize_security_group_ingress(GroupId=plain.group, CidrIp="198.51.100.7/32", **opened)
     plain.update_filters()
     client.connect(plain.addresses["b"], way.target_port, 30).close()
 
 
-def test_a_scan_finds_the_listener_and_whatever_a_rule_lets_through_to_an_instance(plain: PlainSite) -> None:
+def test_a_port_scan_finds_the_listener_and_any_port_that_a_rule_exposes(plain: PlainSite) -> None:
     way = plain.way()
     client = OutsideClient(plain.fabric.names, "10.20.255.9")
     target, port = plain.addresses["b"], way.target_port
@@ -224,7 +224,7 @@ def test_a_scan_finds_the_listener_and_whatever_a_rule_lets_through_to_an_instan
 
 
 @pytest.mark.part("ingress")
-def test_a_health_check_that_no_rule_lets_in_is_named_with_the_rule_that_it_lacks(plain: PlainSite) -> None:
+def test_a_blocked_health_check_is_reported_with_the_missing_rule(plain: PlainSite) -> None:
     way = plain.way()
     plain.elb.modify_target_group(TargetGroupArn=way.target_group, HealthCheckPort="9")
 
@@ -233,9 +233,7 @@ def test_a_health_check_that_no_rule_lets_in_is_named_with_the_rule_that_it_lack
 
 
 @pytest.mark.parametrize("preserve", ["true", "false"])
-def test_a_target_that_calls_itself_through_an_internal_node_hangs_if_its_address_is_preserved(
-    plain: PlainSite, preserve: str
-) -> None:
+def test_hairpin_connections_hang_if_the_client_address_is_preserved(plain: PlainSite, preserve: str) -> None:
     way = plain.way({PRESERVE: preserve}, scheme="internal", source="10.20.0.0/16")
 
     def call(caller: str, seconds: float) -> list[str]:
@@ -251,7 +249,7 @@ def test_a_target_that_calls_itself_through_an_internal_node_hangs_if_its_addres
         assert call("b", 30) == ["b", way.private_nodes[1]]
 
 
-def test_the_node_of_a_lost_zone_falls_silent_and_leaves_dns_with_its_zone_s_targets(
+def test_the_load_balancer_node_of_a_lost_zone_goes_silent_and_leaves_dns(
     plain: PlainSite,
 ) -> None:
     way = plain.way({CROSS_ZONE: "true"})
@@ -265,21 +263,21 @@ def test_the_node_of_a_lost_zone_falls_silent_and_leaves_dns_with_its_zone_s_tar
     eventually(lambda: way.reached(0) == {"a1", "a2"})
 
 
-def test_a_steady_load_counts_every_request_and_names_those_that_failed(plain: PlainSite) -> None:
+def test_a_steady_load_counts_every_request_and_lists_the_failures(plain: PlainSite) -> None:
     way = plain.way({"target_health_state.unhealthy.connection_termination.enabled": "false"})
-    way.servers["b"].status = 302  # good enough for a check, and no answer for a client
+    way.servers["b"].status = 302  # passes a health check, but is a failure for a client
 
     with SteadyLoad(plain.client, f"http://{way.dns_name}/load", timeout=60) as load:
         eventually(lambda: load.tally().sent >= 60)
 
     tally = load.tally()
-    seen = {name: sum(b"/load" in line for *_, line in one.checks) for name, one in way.servers.items()}
+    seen = {name: sum(b"/load" in line for *_, line in server.checks) for name, server in way.servers.items()}
     assert (tally.sent, len(tally.failures)) == (sum(seen.values()), seen["b"])
-    assert {(one.address, one.error) for one in tally.failures} == {(way.nodes[1], "status 302")}
+    assert {(failure.address, failure.error) for failure in tally.failures} == {(way.nodes[1], "status 302")}
     assert str(tally).startswith(f"{seen['b']} of {tally.sent} requests failed")
 
 
 @pytest.mark.parametrize("address", ["10.20.0.99", "127.0.0.1", "169.254.171.1", "somebody"])
-def test_a_client_outside_cannot_have_an_address_of_the_lab(plain: PlainSite, address: str) -> None:
+def test_an_outside_client_cannot_use_an_address_of_the_lab(plain: PlainSite, address: str) -> None:
     with pytest.raises(UsageError, match=address):
         OutsideClient(plain.fabric.names, address).open_socket()

@@ -1,4 +1,4 @@
-"""Listeners are added, changed and removed by `up` while clients ask through one that stays."""
+"""`up` adds, changes and removes listeners while clients use one that stays."""
 
 from __future__ import annotations
 
@@ -18,11 +18,11 @@ pytestmark = pytest.mark.part("ingress")
 STAYING = {"name": "http", "port": 80}
 
 
-def test_a_listener_comes_changes_and_goes_and_the_one_beside_it_loses_no_request(site: IngressSite) -> None:
+def test_adding_changing_and_removing_a_listener_loses_no_request_on_another(site: IngressSite) -> None:
     site.wait_healthy()
     nodes, hosts = site.client.resolve(site.dns_name), {host.instance_id for host in site.lab.hosts()}
-    # A scan ends when its client has heard nothing for a second, so neither is the one that sends the load.
-    office, visitor = (OutsideClient(site.lab.names, one) for one in ("203.0.113.9", "198.51.100.8"))
+    # A scan ends after a second of silence, so neither client may be the one that sends the load.
+    office, visitor = (OutsideClient(site.lab.names, address) for address in ("203.0.113.9", "198.51.100.8"))
 
     def up(*further: dict[str, Any]) -> None:
         outputs = site.lab.deploy(site.config | {"quorate:ingress": json.dumps([STAYING, *further])})

@@ -1,4 +1,4 @@
-"""A client outside sends 100 requests a second while tasks move and nodes come and go: none of them fails."""
+"""No request fails, at 100 a second from an external client, while tasks move and nodes are replaced."""
 
 from __future__ import annotations
 
@@ -19,9 +19,9 @@ from .steps_under_load import asking, drain_and_undrain, run, worker_with_task, 
 pytestmark = pytest.mark.part("ingress-order")
 
 LATE = BalancerTiming(initial=5, after_deregistration=8, after_unhealthy=4)
-"""A load balancer that learns late enough for each missing step of a drain to cost hundreds of requests."""
+"""Propagation delays long enough that any skipped drain step loses hundreds of requests."""
 ACROSS_ZONES = {"quorate:crossZone": "true"}
-"""Without it a zone leaves DNS with its only target, and the client is gone before any delay matters."""
+"""Without this, a zone leaves DNS with its only target, and clients move before any delay matters."""
 
 
 def change_tasks(site: IngressSite, image: str) -> None:
@@ -90,7 +90,7 @@ def lose_a_zone(site: IngressSite) -> None:
 
 
 def drain_by_docker(site: IngressSite) -> None:
-    """Shows that these requests notice a drain without the steward's order; the target follows its node."""
+    """Show that a plain Docker drain does lose requests, and that the target is still deregistered."""
     instance, node = next(iter(workers(site).items()))
     update = (site.witness.manager(), "node", "update", node["ID"], "--availability")
     lost: list[RequestTally] = []
@@ -103,7 +103,7 @@ def drain_by_docker(site: IngressSite) -> None:
 
 
 @pytest.mark.timeout(1200)
-def test_no_request_fails_while_tasks_change_or_a_zone_returns_and_some_do_in_its_power_cut() -> None:
+def test_requests_fail_during_a_zone_outage_but_not_during_updates_or_recovery() -> None:
     with ingress_lab({"quorate:managers": "3", "quorate:survive": "zone"}) as site:
         image = site.serve_web()
         site.lab.set_balancer_timing(LATE)
@@ -124,7 +124,7 @@ def test_no_request_fails_while_workers_are_drained_rolled_and_replaced() -> Non
         drain_by_docker(site)
 
 
-def test_at_the_times_of_aws_no_request_fails_when_ec2_takes_a_spot_instance_back() -> None:
+def test_a_spot_interruption_fails_no_request_with_real_aws_delays() -> None:
     pool = {"name": "general", "min": 2, "max": 2, "spot": True, "instanceTypes": ["t3.small", "t3a.small"]}
     config = {"quorate:workers": json.dumps([pool]), "quorate:deregistrationDelay": "180"}
     with ingress_lab(config | ACROSS_ZONES) as site:
@@ -134,5 +134,5 @@ def test_at_the_times_of_aws_no_request_fails_when_ec2_takes_a_spot_instance_bac
         with asking(site, "a spot interruption"):
             site.lab.switches.host_interrupt(instance)
             eventually(
-                lambda: instance not in {one["InstanceId"] for one in site.witness.instances()}, pause=2
+                lambda: instance not in {listed["InstanceId"] for listed in site.witness.instances()}, pause=2
             )

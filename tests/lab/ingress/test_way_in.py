@@ -1,4 +1,4 @@
-"""Comes to a cluster from outside: whose address a service sees, what else answers, what a drain costs."""
+"""A cluster seen from outside: the client address, the exposed ports, and requests during a drain."""
 
 from __future__ import annotations
 
@@ -16,11 +16,11 @@ from .port_scan import scan
 from .steps_under_load import asking, drain_and_undrain, worker_with_task
 
 NEIGHBOUR = "10.20.255.9"
-"""An address of the VPC that is no node's."""
+"""A VPC address that belongs to no node."""
 
 
 def who(client: OutsideClient, address: str) -> dict[str, str]:
-    """Returns what the service `web` says of a request that claims to be from somebody else."""
+    """Return the response of `web` to a request with a forged X-Forwarded-For header."""
     status, text = client.get(f"http://{address}/who", {"X-Forwarded-For": "203.0.113.66"}, timeout=30)
     assert status == 200, text
     return {key: value.strip() for key, value in json.loads(text).items()}
@@ -28,8 +28,8 @@ def who(client: OutsideClient, address: str) -> dict[str, str]:
 
 def listening(site: IngressSite) -> set[int]:
     """Returns the ports on which any host listens."""
-    said = "".join(site.lab.exec(host.name, ["ss", "-Hlntu"]).stdout for host in site.lab.hosts())
-    return {int(line.split()[4].rpartition(":")[2]) for line in said.splitlines()}
+    output = "".join(site.lab.exec(host.name, ["ss", "-Hlntu"]).stdout for host in site.lab.hosts())
+    return {int(line.split()[4].rpartition(":")[2]) for line in output.splitlines()}
 
 
 def test_the_service_sees_the_address_of_each_client_through_every_zone(site: IngressSite) -> None:
@@ -42,7 +42,7 @@ def test_the_service_sees_the_address_of_each_client_through_every_zone(site: In
 
 
 @pytest.mark.parametrize("every_port", [False, pytest.param(True, marks=pytest.mark.part("ingress"))])
-def test_nothing_but_the_listed_port_answers_and_no_node_directly(
+def test_only_the_listener_port_is_open_and_no_node_is_directly_reachable(
     site: IngressSite, every_port: bool
 ) -> None:
     workers = {host.instance_id for host in site.lab.hosts() if host.role == "worker"}
@@ -58,7 +58,7 @@ def test_nothing_but_the_listed_port_answers_and_no_node_directly(
         assert scan(client, addresses, ports) == {(node, 80, "open") for node in nodes}
 
 
-def test_the_worker_with_the_only_task_is_drained_and_comes_back_and_no_request_fails(
+def test_draining_and_undraining_the_worker_with_the_only_task_fails_no_request(
     site: IngressSite,
 ) -> None:
     site.wait_healthy()
@@ -67,12 +67,14 @@ def test_the_worker_with_the_only_task_is_drained_and_comes_back_and_no_request_
             drain_and_undrain(site, operator, worker_with_task(site))
         checked = operator.cluster("ingress", "--json")
     assert (checked.returncode, checked.stderr) == (0, "")
-    assert [one["services"] for one in json.loads(checked.stdout)["listeners"]] == [["ingress_proxy"]]
+    assert [listener["services"] for listener in json.loads(checked.stdout)["listeners"]] == [
+        ["ingress_proxy"]
+    ]
 
 
-def test_the_lab_s_commands_show_the_load_balancer_and_ask_it_from_outside(site: IngressSite) -> None:
-    def lab(*words: str) -> subprocess.CompletedProcess[str]:
-        command = [ROOT / "scripts/lab", "--directory", site.lab.directory, *words]
+def test_lab_commands_show_the_load_balancer_and_query_it_from_outside(site: IngressSite) -> None:
+    def lab(*arguments: str) -> subprocess.CompletedProcess[str]:
+        command = [ROOT / "scripts/lab", "--directory", site.lab.directory, *arguments]
         return subprocess.run(command, capture_output=True, text=True, check=False)
 
     site.wait_healthy()
@@ -80,19 +82,21 @@ def test_the_lab_s_commands_show_the_load_balancer_and_ask_it_from_outside(site:
         shown = lab("balancer", "--times", "aws").stdout
     finally:
         document = json.loads(lab("balancer", "--times", "short", "--json").stdout)
-    asked = lab("outside", "--address", "203.0.113.5", "--", "busybox", "wget", "-qO-", site.url(path="/who"))
+    fetched = lab(
+        "outside", "--address", "203.0.113.5", "--", "busybox", "wget", "-qO-", site.url(path="/who")
+    )
     refused = lab("outside", "--address", "nobody", "--", "true")
 
     assert site.dns_name in shown
     assert shown.count(" healthy\n") == 3
     assert "initial for 180 s" in shown
     assert (document["balancers"][0]["dns_name"], document["timing"]["initial"]) == (site.dns_name, 1)
-    assert json.loads(asked.stdout)["client"].strip() == "203.0.113.5"
+    assert json.loads(fetched.stdout)["client"].strip() == "203.0.113.5"
     assert (refused.returncode, len(refused.stderr.splitlines())) == (2, 1)
 
 
 @pytest.mark.part("ingress")
-def test_a_manager_that_runs_tasks_is_a_target_and_haproxy_reads_the_client_from_the_proxy_header() -> None:
+def test_a_schedulable_manager_is_a_target_and_haproxy_reads_the_proxy_header() -> None:
     listener = {"name": "http", "port": 80, "clientAddress": "proxy-protocol", "from": "198.51.100.0/24"}
     config = {
         "quorate:managersSchedulable": "true",
@@ -107,7 +111,7 @@ def test_a_manager_that_runs_tasks_is_a_target_and_haproxy_reads_the_client_from
         ports = {*listening(site), 80, 8404, 8405}
 
         assert site.targets() == {manager.instance_id: "healthy"}
-        answer = who(site.client, node)
-        assert (answer["client"], answer["node"]) == (site.client.address, manager.name)
+        response = who(site.client, node)
+        assert (response["client"], response["node"]) == (site.client.address, manager.name)
         assert scan(site.client, [node, manager.address], ports) == {(node, 80, "open")}
         assert scan(stranger, [node, manager.address], ports) == set()

@@ -1,4 +1,4 @@
-"""Cuts the power of a zone under requests from outside. `benchmarks/zone_lost.py` measures the same."""
+"""Cuts a zone's power under external load. `benchmarks/zone_lost.py` measures the same scenario."""
 
 from __future__ import annotations
 
@@ -11,16 +11,16 @@ from .ingress_lab import ingress_lab
 
 
 @pytest.mark.part("ingress")
-def test_requests_fail_after_a_zone_s_power_cut_until_its_node_has_left_dns_and_none_at_its_return() -> None:
+def test_requests_to_a_lost_zone_fail_only_until_its_address_leaves_dns() -> None:
     with ingress_lab() as site:
         site.serve_web()
         hosts = site.lab.hosts()
-        # The zone has neither the manager nor the task, so that the load balancer alone decides what fails.
+        # The zone has neither the manager nor the task, so only the load balancer determines failures.
         with_task = site.client.get(site.url(path="/who"))[1]
         spared = {host.zone for host in hosts if host.role == "manager" or f'"{host.name}' in with_task}
         zone = min({host.zone for host in hosts} - spared)
         (balancer,) = site.lab.balancers()["balancers"]
-        (node,) = (one["address"] for one in balancer["nodes"] if one["zone"] == zone)
+        (node,) = (entry["address"] for entry in balancer["nodes"] if entry["zone"] == zone)
 
         with site.load(path="/who") as load:
             cut_at = time.time()

@@ -7,5 +7,5 @@ def shipped(logs, source, stream=""):
     """Return the lines of all streams whose name starts with `stream`, as one string."""
     pages = logs.get_paginator("filter_log_events").paginate(logGroupName=PREFIX + source)
     return "\n".join(
-        one["message"] for one in pages.search("events") if one["logStreamName"].startswith(stream)
+        event["message"] for event in pages.search("events") if event["logStreamName"].startswith(stream)
     )

@@ -36,20 +36,20 @@ def cluster():
         for host in lab.hosts():
             daemon = json.loads(lab.exec(host.name, ["cat", "/etc/docker/daemon.json"]).stdout)
             assert daemon["log-opts"]["awslogs-endpoint"].startswith(f"http://{AWS_ADDRESS}:")
-        seen = OutageWitness(lab)
-        with operator_of(seen, lab.deploy(CONFIG)["operatorPolicy"]) as seen.user:
-            seen.logs, seen.image = seen.user.aws("logs"), lab.image()
-            yield seen
+        witness = OutageWitness(lab)
+        with operator_of(witness, lab.deploy(CONFIG)["operatorPolicy"]) as witness.user:
+            witness.logs, witness.image = witness.user.aws("logs"), lab.image()
+            yield witness
 
 
 def wait(condition):
     return eventually(condition, 150, pause=3)
 
 
-def run(cluster, *words):
-    done = cluster.user.cluster(*words)
-    assert done.returncode == 0, done.stdout + done.stderr
-    return done.stdout
+def run(cluster, *arguments):
+    result = cluster.user.cluster(*arguments)
+    assert result.returncode == 0, result.stdout + result.stderr
+    return result.stdout
 
 
 def events(cluster, **wanted):
@@ -123,7 +123,7 @@ def test_a_drain_completes_while_events_are_denied_and_is_recorded_later(cluster
     run(cluster, "undrain", instance)
 
 
-def test_the_history_survives_the_leader_and_is_readable_without_a_quorum(cluster):
+def test_the_event_history_survives_the_leader_and_is_readable_without_quorum(cluster):
     wait(lambda: events(cluster, kind="backup", action="store", reason="scheduled"))
     assert len(events(cluster, action="promote", reason="slot-vacant")) == 2
     before, old = events(cluster), cluster.lab.host(eventually(cluster.led))

@@ -1,4 +1,4 @@
-"""Takes down zones and hosts of whole clusters, and watches them through Docker's and AWS's own APIs."""
+"""Takes down zones and hosts of complete clusters, and observes them through the Docker and AWS APIs."""
 
 from __future__ import annotations
 
@@ -25,16 +25,18 @@ from ..folder_labs import lab_of_folder
 from ..waiting import PATIENCE, eventually
 
 ZONES = ("use1-az1", "use1-az2", "use1-az4")
-ANSWER = 5.0
-"""Seconds that an engine has for an answer: one without a leader takes long to say so."""
+TIMEOUT_SECONDS = 5.0
+"""The timeout for engine requests. An engine without a leader is slow to fail."""
 
 NEVER = datetime.min.replace(tzinfo=UTC)
 REGISTERED_AGO = timedelta(seconds=20)
-"""After which a registration shows in the list of nodes, if it ever does."""
+"""The time within which a node's registration appears in the node list, if it ever does."""
 
 QUICK = ("swarm", "update", "--dispatcher-heartbeat", "3s")
-"""So that Swarm misses a node, and moves its tasks, after ten seconds and not half a minute. With less than
-three a busy machine's nodes are missed that are there (docs/reference/limits.md)."""
+"""Makes Swarm detect a dead node and move its tasks after ten seconds instead of thirty.
+
+Below three seconds, a busy machine's healthy nodes are marked down (docs/reference/limits.md).
+"""
 
 
 CHANGES = {
@@ -43,27 +45,27 @@ CHANGES = {
     "a network": "network create --driver overlay change",
     "a node": "node update --label-add change=made NODE",
 }
-"""Commands that change the swarm, one of each kind; NODE is the manager that is asked.
+"""One command for each kind of swarm change. NODE is the manager that receives it.
 
 A swarm without a leader refuses all of them.
 """
 LEADERLESS = ("does not have a leader", "DeadlineExceeded")
-"""How an engine says so: the second where it still hopes for one."""
+"""The errors of an engine without a leader. It returns the second while it still waits for one."""
 
 
 @dataclass
 class OutageWitness(Witness):
-    """Looks at a cluster through the hosts that are outside the lost zones."""
+    """Inspects a cluster through the hosts outside the lost zones."""
 
     def heads(self, *lost: str) -> list[tuple[str, int]]:
-        """Returns (leader's address, reachable managers) as each manager outside the lost zones lists them.
+        """Return (leader address, reachable managers) according to each manager outside the lost zones.
 
-        An engine without a leader takes long to say so: all are asked at once, and none for long.
+        An engine without a leader is slow to fail, so all are queried in parallel with a short timeout.
         """
 
         def head(engine: str) -> tuple[str, int]:
             with suppress(OSError, AssertionError):
-                listed = engine_api.ask(engine, "/nodes", ANSWER)
+                listed = engine_api.ask(engine, "/nodes", TIMEOUT_SECONDS)
                 members = [node["ManagerStatus"] for node in listed if "ManagerStatus" in node]
                 leader = next((m["Addr"].partition(":")[0] for m in members if m.get("Leader")), "")
                 return leader, sum(m["Reachability"] == "reachable" for m in members)
@@ -84,14 +86,14 @@ class OutageWitness(Witness):
         return None
 
     def leaderless(self, *lost: str) -> bool:
-        """Says whether in two looks no engine outside the lost zones names a leader."""
+        """Return whether no engine outside the lost zones names a leader in two polls."""
         return not any(leader for _ in range(2) for leader, _ in self.heads(*lost))
 
     def zone_of(self, address: str) -> str:
         return next(host.zone for host in self.lab.hosts() if host.address == address)
 
     def at_work(self, service: str, *lost: str) -> int:
-        """Counts the running tasks of a service outside the lost zones; 0 while no manager answers."""
+        """Count a service's running tasks outside the lost zones. Return 0 if no manager responds."""
         try:
             zone = {node["ID"]: node["Spec"]["Labels"].get("quorate.zone") for node in self.nodes_now()}
             return sum(
@@ -100,20 +102,20 @@ class OutageWitness(Witness):
         except (AssertionError, OSError):
             return 0
 
-    def answers_now(self, timeout: float = ANSWER) -> list[tuple[str, list[dict[str, Any]]]]:
+    def answers_now(self, timeout: float = TIMEOUT_SECONDS) -> list[tuple[str, list[dict[str, Any]]]]:
         return super().answers_now(timeout)
 
     def changes_refused(self, engine: str, *kinds: str) -> set[str]:
-        """Tries changes of these kinds, or of all, at a manager's engine, and returns those that it refuses.
+        """Try these kinds of change (by default all) on a manager, and return those that it refuses.
 
-        What was changed is undone.
+        Successful changes are undone.
         """
         node = engine_api.ask(engine, "/info")["Swarm"]["NodeID"]
 
-        def refused(words: str) -> bool:
-            said = run_docker(engine, *words.replace("NODE", node).split(), timeout=60)
-            assert said.returncode == 0 or any(word in said.stderr for word in LEADERLESS), said.stderr
-            return said.returncode != 0
+        def refused(command: str) -> bool:
+            result = run_docker(engine, *command.replace("NODE", node).split(), timeout=60)
+            assert result.returncode == 0 or any(word in result.stderr for word in LEADERLESS), result.stderr
+            return result.returncode != 0
 
         kinds = kinds or tuple(CHANGES)
         with ThreadPoolExecutor(len(kinds)) as pool:
@@ -125,7 +127,7 @@ class OutageWitness(Witness):
         ):
             if found.get(kind) is False:
                 self.docker(engine, *undo.split())
-        return {kind for kind, no in found.items() if no}
+        return {kind for kind, is_refused in found.items() if is_refused}
 
     def engines(self, role: str | None = None) -> list[str]:
         """Returns the engines of hosts that are neither off nor cut off."""
@@ -137,18 +139,18 @@ class OutageWitness(Witness):
         return {n["ID"]: (n["Spec"]["Role"], n["Status"]["Addr"], n["Status"]["State"]) for n in self.nodes()}
 
     def regains(self, shape: dict[str, Any]) -> None:
-        """Waits until the same nodes are there in the same roles, each in its former state."""
-        seen: dict[str, Any] = {}
+        """Wait until the same nodes exist in the same roles and states as in `shape`."""
+        current: dict[str, Any] = {}
 
         def regained() -> bool:
-            nonlocal seen
-            seen = self.shape()
-            return seen == shape
+            nonlocal current
+            current = self.shape()
+            return current == shape
 
         with suppress(AssertionError):
             eventually(regained)
-        # Not looked at again: nodes are unknown for a moment after each election.
-        assert seen == shape
+        # Do not poll again: node states are briefly unknown after each election.
+        assert current == shape
 
     def whole(self) -> bool:
         """Says whether every node is Ready and every manager reachable."""
@@ -171,15 +173,15 @@ class OutageWitness(Witness):
         self._wait_for(self.whole, "not whole", seconds)
 
     def serves(self, service: str, tasks: int, *lost: str) -> None:
-        """Waits until so many tasks run outside the lost zones; a failure shows all tasks and log lines."""
+        """Wait until `tasks` tasks run outside the lost zones. A failure shows all tasks and logs."""
         self._wait_for(
             lambda: self.at_work(service, *lost) == tasks, f"{service} lacks tasks", PATIENCE, *lost
         )
 
     def _wait_for(self, state: Callable[[], bool], failure: str, seconds: float, *lost: str) -> None:
-        """Waits for a state of the swarm. `failure` says what is so without it; `lost`: zones that are down.
+        """Wait for a swarm state. `failure` is the error text, and `lost` lists the zones that are down.
 
-        Engines that Swarm has lost (docs/reference/limits.md) are restarted, with a warning.
+        Engines that Swarm has lost track of (docs/reference/limits.md) are restarted, with a warning.
         """
 
         def reached() -> bool:
@@ -211,9 +213,9 @@ class OutageWitness(Witness):
         ]
 
     def lost_by_swarm(self) -> list[HostState]:
-        """Finds hosts that are listed as down although the leader has registered their engines.
+        """Find hosts that are listed as down although the leader has registered their engines.
 
-        SwarmKit loses a node that registers while its grace ends; it stays lost until its engine restarts.
+        SwarmKit loses a node that registers just as its grace period ends, until its engine restarts.
         """
         try:
             nodes = self.nodes_now()
@@ -235,15 +237,15 @@ class OutageWitness(Witness):
                     lost.append(host)
         return lost
 
-    def _last(self, host: HostState, words: str) -> datetime:
-        """Returns the time of the last line with these words in an engine's log; NEVER without one."""
+    def _last(self, host: HostState, text: str) -> datetime:
+        """Return the time of the last engine log line that contains this text, or NEVER."""
         path = self.lab.names.hosts / host.instance_id / "log/engine.log"
         lines = path.read_text(errors="replace").splitlines() if path.exists() else []
-        said = [line for line in lines if words in line and line.startswith('time="')]
-        return datetime.fromisoformat(said[-1][6:25]).replace(tzinfo=UTC) if said else NEVER
+        matches = [line for line in lines if text in line and line.startswith('time="')]
+        return datetime.fromisoformat(matches[-1][6:25]).replace(tzinfo=UTC) if matches else NEVER
 
     def mend(self) -> None:
-        """Brings all zones and hosts up again and waits until the cluster is whole."""
+        """Bring all zones and hosts back up, and wait until the cluster is healthy."""
         for host in self.lab.hosts():
             self.lab.switches.zone_up(host.zone)
         for host in self.lab.hosts():
@@ -261,16 +263,18 @@ def _cluster_with_web() -> Iterator[OutageWitness]:
     with folder() as directory:
         lab = Lab(directory)
         lab.up()
-        seen = OutageWitness(lab)
-        seen.docker(seen.manager(), *QUICK)
-        image = seen.push_image()
-        words = "--replicas 3 --placement-pref spread=node.labels.quorate.zone --endpoint-mode dnsrr --detach"
-        seen.docker(
-            *(seen.manager(), "service", "create", "--name", "web", *words.split(), image),
+        witness = OutageWitness(lab)
+        witness.docker(witness.manager(), *QUICK)
+        image = witness.push_image()
+        options = (
+            "--replicas 3 --placement-pref spread=node.labels.quorate.zone --endpoint-mode dnsrr --detach"
+        )
+        witness.docker(
+            *(witness.manager(), "service", "create", "--name", "web", *options.split(), image),
             *("sleep", "100000"),
         )
-        eventually(lambda: seen.running("web").total() == 3)
-        yield seen
+        eventually(lambda: witness.running("web").total() == 3)
+        yield witness
 
 
 @pytest.fixture(scope="module")
@@ -281,7 +285,7 @@ def cluster() -> OutageWitness:
 
 @pytest.fixture
 def five(cluster: OutageWitness) -> Iterator[OutageWitness]:
-    """Gives the test that cluster whole, and restores it afterwards."""
+    """Yield the shared cluster once it is healthy, and restore it afterwards."""
     cluster.becomes_whole()
     try:
         yield cluster

@@ -1,6 +1,7 @@
 """Run the commands of the maintenance and troubleshooting pages as an operator would.
 
-Those of `# on your machine` run here, by the real AWS CLI against the lab's AWS; all others inside of a host.
+Blocks marked `# on your machine` run locally, with the real AWS CLI against the lab. All others run on a
+host.
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ from quorate_lab.lab import Lab
 
 PAGES = (ROOT / "docs/operations/maintenance.md", ROOT / "docs/operations/troubleshooting.md")
 HERE = "# on your machine"
-WHOLE = "Check cluster health"
+HEALTH_SECTION = "Check cluster health"
 CLUSTER = "quorate-lab"
 
 
@@ -73,10 +74,10 @@ class Operator:
         program.chmod(0o755)
 
     def run(self, block: str, host: str | None = None, timeout: float = 600, **variables: str) -> str:
-        """Runs a block with these shell variables and returns its output; on `host` unless it is for here."""
+        """Run a block with these shell variables, on `host` unless it is local, and return its output."""
         assert block.startswith(HERE) == (host is None), f"the page runs this elsewhere: {block}"
         if host is None:
-            done = subprocess.run(
+            result = subprocess.run(
                 ["bash", "-euc", block],
                 env=self._environment() | variables,
                 capture_output=True,
@@ -85,19 +86,19 @@ class Operator:
                 check=False,
             )
         else:
-            words = [f"{name}={value}" for name, value in variables.items()]
-            done = self.lab.exec(host, ["env", *words, "bash", "-euc", block], timeout)
-        assert done.returncode == 0, f"{block}\n{done.stdout}{done.stderr}"
-        return done.stdout
+            assignments = [f"{name}={value}" for name, value in variables.items()]
+            result = self.lab.exec(host, ["env", *assignments, "bash", "-euc", block], timeout)
+        assert result.returncode == 0, f"{block}\n{result.stdout}{result.stderr}"
+        return result.stdout
 
     def _environment(self) -> dict[str, str]:
         environment = {**os.environ, **self.lab.environment(), "cluster": CLUSTER, "AWS_PAGER": ""}
-        # The CLI's first version reads this one.
+        # Version 1 of the AWS CLI reads this variable.
         environment["AWS_DEFAULT_REGION"] = environment["AWS_REGION"]
         return environment | {"PATH": f"{self.folder}{os.pathsep}{environment['PATH']}"}
 
     def sees_whole_cluster(self, host: str) -> bool:
-        """Asks as the page says whether the cluster is whole, and compares with the page's own answer."""
-        (answer,) = re.findall(r"^```text\n(.*?)^```", section(WHOLE), re.DOTALL | re.MULTILINE)
-        (question,) = commands(WHOLE)
-        return self.run(question, host) == answer
+        """Run the documented health check, and compare its output with the documented output."""
+        (expected,) = re.findall(r"^```text\n(.*?)^```", section(HEALTH_SECTION), re.DOTALL | re.MULTILINE)
+        (command,) = commands(HEALTH_SECTION)
+        return self.run(command, host) == expected

@@ -1,4 +1,4 @@
-"""Security groups as packet filters: what no rule lets through is dropped, and named."""
+"""Security groups act as packet filters: traffic that no rule allows is dropped and reported."""
 
 from __future__ import annotations
 
@@ -13,23 +13,23 @@ from .conftest import OutageWitness
 REACHED, DROPPED = 0, 124
 
 
-def knock(five: OutageWitness, source: str, address: str, port: int) -> int:
-    """Connects by TCP from inside a host; returns 0 if connected, 1 if refused, 124 if nothing answered."""
-    words = f"timeout 4 bash -c '</dev/tcp/{address}/{port}'"
-    return five.lab.exec(source, ["sh", "-c", words]).returncode
+def probe(five: OutageWitness, source: str, address: str, port: int) -> int:
+    """Connect by TCP from inside a host. Return 0 if connected, 1 if refused, and 124 on a timeout."""
+    script = f"timeout 4 bash -c '</dev/tcp/{address}/{port}'"
+    return five.lab.exec(source, ["sh", "-c", script]).returncode
 
 
-def knocks(five: OutageWitness, source: str, *doors: tuple[str, int]) -> list[int]:
-    """Connects to many at once, since each that is closed takes its whole wait."""
-    with ThreadPoolExecutor(len(doors)) as pool:
-        return list(pool.map(lambda door: knock(five, source, *door), doors))
+def probe_all(five: OutageWitness, source: str, *endpoints: tuple[str, int]) -> list[int]:
+    """Connect to many endpoints in parallel, because each blocked one takes the full timeout."""
+    with ThreadPoolExecutor(len(endpoints)) as pool:
+        return list(pool.map(lambda endpoint: probe(five, source, *endpoint), endpoints))
 
 
 def hosts(five: OutageWitness, role: str) -> list[Any]:
     return [host for host in five.lab.hosts() if host.role == role]
 
 
-def test_a_worker_reaches_what_the_rules_open_and_nothing_else(five: OutageWitness):
+def test_a_worker_reaches_only_the_ports_that_the_security_groups_allow(five: OutageWitness):
     worker, other = hosts(five, "worker")[:2]
     manager = hosts(five, "manager")[0]
     neighbour = next(host for host in hosts(five, "manager") if host.zone == worker.zone)
@@ -37,18 +37,18 @@ def test_a_worker_reaches_what_the_rules_open_and_nothing_else(five: OutageWitne
     opened = [(member, port) for member in members for port in (2377, 7946)]
     opened += [(other.address, 7946), ("169.254.171.1", 4615)]
     closed = [(member, port) for member in members for port in (22, 2375, 2376, 4789, 9323, 9377)]
-    closed += [(other.address, 2377), ("169.254.171.1", 22)]  # 2377 is open on managers alone
+    closed += [(other.address, 2377), ("169.254.171.1", 22)]  # 2377 is open only on managers
     closed += [(other.address, 9377)]  # samples are for managers
-    doors = opened + closed
-    found = dict(zip(doors, knocks(five, worker.name, *doors), strict=True))
-    assert found == {door: REACHED if door in opened else DROPPED for door in doors}
-    assert knock(five, manager.name, worker.address, 2377) == DROPPED
-    said = [line for line in five.lab.status().trouble if "denied: tcp 2377" in line]
-    assert any(f"from {worker.name} to {other.name}" in line for line in said)
-    assert any("no egress rule of quorate-lab-nodes" in line for line in said)
+    endpoints = opened + closed
+    found = dict(zip(endpoints, probe_all(five, worker.name, *endpoints), strict=True))
+    assert found == {endpoint: REACHED if endpoint in opened else DROPPED for endpoint in endpoints}
+    assert probe(five, manager.name, worker.address, 2377) == DROPPED
+    denials = [line for line in five.lab.status().trouble if "denied: tcp 2377" in line]
+    assert any(f"from {worker.name} to {other.name}" in line for line in denials)
+    assert any("no egress rule of quorate-lab-nodes" in line for line in denials)
 
 
-def test_a_host_that_sends_from_another_s_address_is_not_heard(five: OutageWitness):
+def test_packets_with_a_spoofed_source_address_are_dropped(five: OutageWitness):
     worker = hosts(five, "worker")[0]
     neighbour = next(host for host in hosts(five, "manager") if host.zone == worker.zone)
     free = f"{worker.address.rpartition('.')[0]}.200"
@@ -66,9 +66,7 @@ def test_a_host_that_sends_from_another_s_address_is_not_heard(five: OutageWitne
 
 
 @pytest.mark.parametrize("side", ["egress", "ingress"])
-def test_a_rule_that_is_removed_keeps_a_worker_out_and_is_named_until_it_is_back(
-    five: OutageWitness, side: str
-):
+def test_a_removed_rule_blocks_a_worker_and_is_reported_until_it_is_restored(five: OutageWitness, side: str):
     ec2 = five.aws("ec2")
     named = "quorate-lab-managers" if side == "ingress" else "quorate-lab-nodes"
     group = ec2.describe_security_groups(Filters=[{"Name": "group-name", "Values": [named]}])

@@ -1,4 +1,4 @@
-"""Single hosts: power cut, powered off in order, started again; and the words of the commands."""
+"""Single hosts: power cuts, clean shutdowns and restarts, and the output of the lab's commands."""
 
 from __future__ import annotations
 
@@ -16,10 +16,10 @@ from ..write_stream import SPLIT_VOTE_SECONDS, steady_writes
 from .conftest import OutageWitness
 
 
-def lab(five: OutageWitness, *words: str) -> subprocess.CompletedProcess[str]:
+def lab(five: OutageWitness, *arguments: str) -> subprocess.CompletedProcess[str]:
     program = ROOT / "scripts/lab"
     return subprocess.run(
-        [program, *words, "--directory", five.lab.directory],
+        [program, *arguments, "--directory", five.lab.directory],
         capture_output=True,
         text=True,
         timeout=120,
@@ -28,9 +28,7 @@ def lab(five: OutageWitness, *words: str) -> subprocess.CompletedProcess[str]:
 
 
 @pytest.mark.parametrize("how", ["kill", pytest.param("stop", marks=pytest.mark.part("outages"))])
-def test_a_leader_switched_off_is_followed_by_another_and_boots_from_its_own_disk(
-    five: OutageWitness, how: str
-):
+def test_a_powered_off_leader_is_succeeded_and_later_reboots_from_its_own_disk(five: OutageWitness, how: str):
     before = five.shape()
     old = eventually(five.led)
     host = five.lab.host(old)
@@ -52,9 +50,9 @@ def test_a_leader_switched_off_is_followed_by_another_and_boots_from_its_own_dis
     assert ("Processing signal 'terminated'" in engine) == (how == "stop") or how == "kill"
 
 
-def test_five_tasks_on_three_hosts_stand_three_and_two_when_one_of_them_is_shut_down(five: OutageWitness):
-    words = "service create --name figures --replicas 5 --endpoint-mode dnsrr --detach"
-    five.docker(five.manager(), *words.split(), IMAGE, "sleep", "100000")
+def test_five_tasks_on_three_hosts_are_rescheduled_on_two_when_one_shuts_down(five: OutageWitness):
+    arguments = "service create --name figures --replicas 5 --endpoint-mode dnsrr --detach"
+    five.docker(five.manager(), *arguments.split(), IMAGE, "sleep", "100000")
     try:
         eventually(lambda: sorted(five.running("figures").values()) == [1, 2, 2])
         node, _ = min(five.running("figures").items(), key=itemgetter(1))
@@ -65,7 +63,7 @@ def test_five_tasks_on_three_hosts_stand_three_and_two_when_one_of_them_is_shut_
         five.docker(five.manager(), "service", "rm", "figures")
 
 
-def test_words_that_name_nothing_are_answered_with_what_there_is(five: OutageWitness):
+def test_an_unknown_zone_or_host_is_rejected_with_the_valid_names(five: OutageWitness):
     zone = lab(five, "zone", "down", "use1-az9")
     assert (zone.returncode, zone.stdout) == (2, "")
     assert "use1-az9" in zone.stderr
@@ -78,7 +76,7 @@ def test_words_that_name_nothing_are_answered_with_what_there_is(five: OutageWit
     five.becomes_whole()
 
 
-def test_a_zone_down_and_up_by_command_says_who_is_in_it_and_may_be_repeated(five: OutageWitness):
+def test_zone_down_and_up_list_the_affected_hosts_and_are_idempotent(five: OutageWitness):
     worker = next(h for h in five.lab.hosts() if h.role == "worker" and h.zone == "use1-az2")
     down = lab(five, "zone", "down", "use1-az2")
     assert (down.returncode, worker.name in down.stdout) == (0, True)

@@ -1,4 +1,4 @@
-"""Other layouts than 2-2-1, whose managers run the tasks: each figure beside what the engines do."""
+"""Layouts other than 2-2-1, with schedulable managers: predicted tolerance against real engines."""
 
 from __future__ import annotations
 
@@ -25,8 +25,8 @@ ALL_TEN_PAIRS = ("01", "02", "03", "04", "14", "13", "12", "23", "24", "34")
 
 
 @contextmanager
-def managers_alone(spread: Mapping[str, int], survive: str) -> Iterator[OutageWitness]:
-    """Starts so many managers in each zone, which run tasks too, and a service `web` of three tasks."""
+def managers_only(spread: Mapping[str, int], survive: str) -> Iterator[OutageWitness]:
+    """Start schedulable managers in this layout, and a service `web` with three tasks."""
     with folder() as directory:
         lab = Lab(directory)
         lab.up(
@@ -39,67 +39,67 @@ def managers_alone(spread: Mapping[str, int], survive: str) -> Iterator[OutageWi
                 "quorate:workers": "[]",
             }
         )
-        seen = OutageWitness(lab)
-        seen.docker(seen.manager(), *QUICK)
-        image = seen.push_image()
-        words = "service create --name web --replicas 3 --endpoint-mode dnsrr --detach"
-        seen.docker(seen.manager(), *words.split(), image, "sleep", "100000")
-        eventually(lambda: seen.running("web").total() == 3)
-        yield seen
+        witness = OutageWitness(lab)
+        witness.docker(witness.manager(), *QUICK)
+        image = witness.push_image()
+        arguments = "service create --name web --replicas 3 --endpoint-mode dnsrr --detach"
+        witness.docker(witness.manager(), *arguments.split(), image, "sleep", "100000")
+        eventually(lambda: witness.running("web").total() == 3)
+        yield witness
 
 
-def led_and_served(seen: OutageWitness, *lost: str) -> None:
-    eventually(lambda: seen.led(*lost))
-    seen.serves("web", 3, *lost)
+def led_and_served(witness: OutageWitness, *lost: str) -> None:
+    eventually(lambda: witness.led(*lost))
+    witness.serves("web", 3, *lost)
 
 
-def drill(seen: OutageWitness, *words: str) -> dict[str, str]:
-    """Runs the drill as a command; returns what it saw for each loss, once all was as it predicted."""
-    done = subprocess.run(
-        [ROOT / "scripts/lab", "drill", "--json", *words, "--directory", seen.lab.directory],
+def drill(witness: OutageWitness, *arguments: str) -> dict[str, str]:
+    """Run the drill command, assert that it matched its predictions, and return each loss's outcome."""
+    result = subprocess.run(
+        [ROOT / "scripts/lab", "drill", "--json", *arguments, "--directory", witness.lab.directory],
         capture_output=True,
         text=True,
         timeout=1200,
         check=False,
     )
-    assert done.returncode == 0, done.stdout + done.stderr
-    return {row["lost"]: row["seen"] for row in json.loads(done.stdout)["outages"]}
+    assert result.returncode == 0, result.stdout + result.stderr
+    return {row["lost"]: row["seen"] for row in json.loads(result.stdout)["outages"]}
 
 
-def test_three_over_three_lose_any_one_zone():
+def test_three_managers_in_three_zones_survive_the_loss_of_any_zone():
     with (
-        managers_alone(dict.fromkeys(FIVE_ZONES[:3], 1), "zone") as seen,
-        steady_writes(seen.lab, SPLIT_VOTE_SECONDS),
+        managers_only(dict.fromkeys(FIVE_ZONES[:3], 1), "zone") as witness,
+        steady_writes(witness.lab, SPLIT_VOTE_SECONDS),
     ):
-        before = seen.shape()
+        before = witness.shape()
         for zone in FIVE_ZONES[:3]:
-            seen.lab.switches.zone_down(zone)
-            led_and_served(seen, zone)
-            seen.lab.switches.zone_up(zone)
-            seen.becomes_whole()
-        seen.regains(before)
+            witness.lab.switches.zone_down(zone)
+            led_and_served(witness, zone)
+            witness.lab.switches.zone_up(zone)
+            witness.becomes_whole()
+        witness.regains(before)
 
 
-def test_three_and_two_live_through_the_loss_of_the_small_zone_and_die_with_the_big_one():
+def test_a_3_2_layout_survives_losing_the_small_zone_but_not_the_large_one():
     big, small = FIVE_ZONES[:2]
-    with managers_alone({big: 3, small: 2}, "none") as seen:
-        assert drill(seen, "--only", "zones") == {f"zone {big}": "no leader", f"zone {small}": "leader"}
+    with managers_only({big: 3, small: 2}, "none") as witness:
+        assert drill(witness, "--only", "zones") == {f"zone {big}": "no leader", f"zone {small}": "leader"}
 
-        # Now both live, and the link between them is cut.
-        seen.lab.switches.zone_cut(small)
-        eventually(lambda: seen.leaderless(big))
-        eventually(lambda: seen.led(small))
-        engines = {host.zone: host.docker_host for host in seen.lab.hosts()}
-        assert seen.changes_refused(engines[small]) == set(CHANGES)
-        assert seen.changes_refused(engines[big]) == set()
-        seen.mend()
+        # Now both zones run, and the link between them is cut.
+        witness.lab.switches.zone_cut(small)
+        eventually(lambda: witness.leaderless(big))
+        eventually(lambda: witness.led(small))
+        engines = {host.zone: host.docker_host for host in witness.lab.hosts()}
+        assert witness.changes_refused(engines[small]) == set(CHANGES)
+        assert witness.changes_refused(engines[big]) == set()
+        witness.mend()
 
 
-def test_two_and_three_ones_live_through_three_of_their_six_pairs_of_zones():
+def test_a_2_1_1_1_layout_survives_three_of_its_six_two_zone_outages():
     double, *single = FIVE_ZONES[:4]
-    with managers_alone({double: 2, **dict.fromkeys(single, 1)}, "zone") as seen:
+    with managers_only({double: 2, **dict.fromkeys(single, 1)}, "zone") as witness:
         first, second, third = single
-        assert drill(seen, "--pairs") == {
+        assert drill(witness, "--pairs") == {
             f"zone {double} + {first}": "no leader",
             f"zone {double} + {second}": "no leader",
             f"zone {double} + {third}": "no leader",
@@ -109,23 +109,23 @@ def test_two_and_three_ones_live_through_three_of_their_six_pairs_of_zones():
         }
 
 
-def test_five_over_five_lose_any_zone_and_a_second_one_and_not_a_third():
-    with managers_alone(dict.fromkeys(FIVE_ZONES, 1), "2-zones") as seen:
-        before = seen.shape()
+def test_five_managers_in_five_zones_survive_losing_two_zones_but_not_three():
+    with managers_only(dict.fromkeys(FIVE_ZONES, 1), "2-zones") as witness:
+        before = witness.shape()
         lost: set[str] = set()
         for pair in ALL_TEN_PAIRS:
             next_lost = {FIVE_ZONES[int(number)] for number in pair}
             for zone in lost - next_lost:
-                seen.lab.switches.zone_up(zone)
-                led_and_served(seen, *lost & next_lost)
+                witness.lab.switches.zone_up(zone)
+                led_and_served(witness, *lost & next_lost)
             for zone in sorted(next_lost - lost):
-                seen.lab.switches.zone_down(zone)
-            led_and_served(seen, *next_lost)
+                witness.lab.switches.zone_down(zone)
+            led_and_served(witness, *next_lost)
             lost = next_lost
 
-        seen.lab.switches.zone_down(FIVE_ZONES[0])
-        eventually(lambda: seen.leaderless(*lost, FIVE_ZONES[0]))
-        seen.lab.switches.zone_up(FIVE_ZONES[3])
-        led_and_served(seen, FIVE_ZONES[0], FIVE_ZONES[4])
-        seen.mend()
-        seen.regains(before)
+        witness.lab.switches.zone_down(FIVE_ZONES[0])
+        eventually(lambda: witness.leaderless(*lost, FIVE_ZONES[0]))
+        witness.lab.switches.zone_up(FIVE_ZONES[3])
+        led_and_served(witness, FIVE_ZONES[0], FIVE_ZONES[4])
+        witness.mend()
+        witness.regains(before)

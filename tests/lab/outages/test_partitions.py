@@ -1,4 +1,4 @@
-"""Zones that are cut off and go on running: one side leads, and what is done is done once."""
+"""Partitioned zones that keep running: only one side leads, and no action happens twice."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from ..write_stream import SPLIT_VOTE_SECONDS, steady_writes
 from .conftest import CHANGES, ZONES, OutageWitness
 
 
-def test_the_leaders_zone_cut_off_loses_the_lead_and_a_worker_lost_meanwhile_is_replaced_once(
+def test_a_partitioned_leader_is_succeeded_and_a_lost_worker_is_replaced_once(
     five: OutageWitness,
 ):
     clusters = five.cluster_ids()
@@ -48,7 +48,7 @@ def test_the_leaders_zone_cut_off_loses_the_lead_and_a_worker_lost_meanwhile_is_
 
 
 @pytest.mark.part("outages")
-def test_the_side_of_two_refuses_every_change_and_the_side_of_three_goes_on(five: OutageWitness):
+def test_the_minority_side_of_a_partition_refuses_changes_and_the_majority_works(five: OutageWitness):
     before = five.shape()
     leader = eventually(five.led)
     cut = next(zone for zone in ZONES if zone != five.zone_of(leader))
@@ -63,8 +63,8 @@ def test_the_side_of_two_refuses_every_change_and_the_side_of_three_goes_on(five
     assert five.changes_refused(five.lab.host(leader).docker_host) == set()
 
     def reaches(address: str, port: int) -> bool:
-        words = f"timeout 3 bash -c '</dev/tcp/{address}/{port}'"
-        return five.lab.exec(inside[0].name, ["sh", "-c", words]).returncode == 0
+        script = f"timeout 3 bash -c '</dev/tcp/{address}/{port}'"
+        return five.lab.exec(inside[0].name, ["sh", "-c", script]).returncode == 0
 
     assert reaches(inside[1].address, 7946), "inside of the zone everything goes on"
     assert not reaches(leader, 2377)

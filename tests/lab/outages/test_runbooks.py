@@ -1,4 +1,4 @@
-"""The runbooks of docs/operations, carried out as they are written."""
+"""The runbooks in docs/operations, executed exactly as written."""
 
 from __future__ import annotations
 
@@ -50,12 +50,12 @@ def tasks(five: OutageWitness, name: str) -> set[str]:
 def instances_in(five: OutageWitness, state: str) -> list[str]:
     """Returns the instances that Auto Scaling lists in a lifecycle state."""
     listed = five.aws("autoscaling").describe_auto_scaling_instances()["AutoScalingInstances"]
-    return [one["InstanceId"] for one in listed if one["LifecycleState"] == state]
+    return [instance["InstanceId"] for instance in listed if instance["LifecycleState"] == state]
 
 
 @contextmanager
 def short_termination_hooks(five: OutageWitness) -> Iterator[None]:
-    """Has termination hooks time out after half a minute, and not after a quarter of an hour."""
+    """Make termination hooks time out after 30 seconds instead of 15 minutes."""
     scaling = five.aws("autoscaling")
 
     def set_seconds(seconds: int) -> None:
@@ -75,7 +75,7 @@ def short_termination_hooks(five: OutageWitness) -> Iterator[None]:
 
 @contextmanager
 def running_destroy(lab: Lab) -> Iterator[subprocess.Popen[bytes]]:
-    """Destroys the lab's stack in a process of its own, which ends with the block."""
+    """Destroy the lab's stack in a separate process, which is killed when the block ends."""
     program = f"from quorate_lab.lab import Lab; Lab({str(lab.directory)!r}).destroy()"
     packages = os.pathsep.join(str(ROOT / name) for name in ("infra", "lab"))
     environment = {**os.environ, "PYTHONPATH": packages}
@@ -86,25 +86,25 @@ def running_destroy(lab: Lab) -> Iterator[subprocess.Popen[bytes]]:
             destroy.kill()
 
 
-def test_a_lost_claim_is_seen_and_written_again_by_the_leader(five: OutageWitness, operator: Operator):
-    look, *_ = commands("The claim is missing")
+def test_a_deleted_claim_is_rewritten_by_the_leader(five: OutageWitness, operator: Operator):
+    inspect, *_ = commands("The claim is missing")
     (cluster,) = five.cluster_ids()
-    assert operator.run(look).split() == ["READY", cluster]
+    assert operator.run(inspect).split() == ["READY", cluster]
     five.aws("dynamodb").delete_item(TableName=CLUSTER, Key={"id": {"S": "claim"}})
-    eventually(lambda: operator.run(look).split() == ["READY", cluster], pause=1)
+    eventually(lambda: operator.run(inspect).split() == ["READY", cluster], pause=1)
 
 
-def test_a_claim_that_an_operator_writes_is_the_one_that_the_leader_writes(
+def test_a_claim_written_by_an_operator_is_accepted_and_completed_by_the_leader(
     five: OutageWitness, operator: Operator
 ):
-    look, ask, write = commands("The claim is missing")
-    words = operator.run(ask, hosts(five, "manager")[0].instance_id).split()
-    assert words.pop(0) == "export"
-    variables = dict(word.split("=") for word in words)
+    inspect, read_variables, write = commands("The claim is missing")
+    arguments = operator.run(read_variables, hosts(five, "manager")[0].instance_id).split()
+    assert arguments.pop(0) == "export"
+    variables = dict(word.split("=") for word in arguments)
     (cluster,) = five.cluster_ids()
     five.aws("dynamodb").delete_item(TableName=CLUSTER, Key={"id": {"S": "claim"}})
     operator.run(write, **variables)
-    assert operator.run(look).split() == ["READY", cluster]
+    assert operator.run(inspect).split() == ["READY", cluster]
     eventually(lambda: len(claimed_addresses(five)) == 5)
 
 
@@ -116,18 +116,18 @@ def claimed_addresses(five: OutageWitness) -> list[str]:
 
 
 @long
-def test_a_worker_is_drained_without_a_gap_and_gets_its_share_back(five: OutageWitness, operator: Operator):
-    drain, give_back = commands("Drain a node")
+def test_the_drain_runbook_moves_tasks_off_a_worker_and_back(five: OutageWitness, operator: Operator):
+    drain, undrain = commands("Drain a node")
     engine = five.manager()
-    words = "service create --detach --name moving --replicas 4 --constraint node.role==worker"
-    five.docker(engine, *words.split(), five.push_image(), "sleep", "100000")
+    arguments = "service create --detach --name moving --replicas 4 --constraint node.role==worker"
+    five.docker(engine, *arguments.split(), five.push_image(), "sleep", "100000")
     try:
         eventually(lambda: five.running("moving").total() == 4)
         node = five.running("moving").most_common(1)[0][0]
         operator.run(drain, cluster=CLUSTER, node=node)
         assert five.running("moving").total() == 4 and not five.running("moving")[node]
-        operator.run(give_back, cluster=CLUSTER, node=node)
-        (back,) = (one for one in five.nodes() if one["ID"] == node)
+        operator.run(undrain, cluster=CLUSTER, node=node)
+        (back,) = (listed for listed in five.nodes() if listed["ID"] == node)
         assert back["Spec"]["Availability"] == "active"
         eventually(lambda: five.running("moving")[node] == 1)
     finally:
@@ -137,7 +137,7 @@ def test_a_worker_is_drained_without_a_gap_and_gets_its_share_back(five: OutageW
 def test_a_manager_stays_while_its_zone_has_no_capacity_for_its_successor(
     five: OutageWitness, operator: Operator
 ) -> None:
-    (look,) = commands("A zone has no capacity")
+    (inspect,) = commands("A zone has no capacity")
     leader = five.led()
     leaving = next(host for host in hosts(five, "manager") if host.address != leader)
     closed = f"{five.lab.endpoint}/quorate-lab/zones/{leaving.zone}"
@@ -146,7 +146,7 @@ def test_a_manager_stays_while_its_zone_has_no_capacity_for_its_successor(
         five.aws("autoscaling").terminate_instance_in_auto_scaling_group(
             InstanceId=leaving.instance_id, ShouldDecrementDesiredCapacity=False
         )
-        eventually(lambda: "do not have sufficient capacity" in " ".join(operator.run(look).split()))
+        eventually(lambda: "do not have sufficient capacity" in " ".join(operator.run(inspect).split()))
         assert leaving.address in {node["Status"]["Addr"] for node in five.managers()}
     finally:
         urlopen(Request(closed, method="DELETE")).close()
@@ -155,7 +155,7 @@ def test_a_manager_stays_while_its_zone_has_no_capacity_for_its_successor(
 
 
 @long
-def test_a_pool_becomes_larger_and_as_small_as_it_was(five: OutageWitness, operator: Operator) -> None:
+def test_the_scale_runbook_grows_a_pool_and_shrinks_it_again(five: OutageWitness, operator: Operator) -> None:
     (scale,) = commands("Scale a pool")
     before = len(hosts(five, "worker"))
     for size in (before + 1, before):
@@ -165,7 +165,7 @@ def test_a_pool_becomes_larger_and_as_small_as_it_was(five: OutageWitness, opera
 
 
 @long
-def test_every_node_of_a_pool_gets_another_image(five: OutageWitness, operator: Operator) -> None:
+def test_the_roll_runbook_replaces_every_node_of_a_pool(five: OutageWitness, operator: Operator) -> None:
     (roll,) = commands("Roll a pool")
     before = {host.instance_id for host in hosts(five, "worker")}
     five.lab.deploy({"quorate:workerImage": "ami-0900d0900d0900d09"})
@@ -209,14 +209,14 @@ def test_every_manager_gets_a_new_image_and_no_request_fails(five: OutageWitness
 
 
 @long
-def test_a_quorum_lost_for_good_is_restored_from_one_survivor(five: OutageWitness, operator: Operator):
+def test_a_permanently_lost_quorum_is_recovered_from_one_survivor(five: OutageWitness, operator: Operator):
     (recover,) = commands("Quorum is lost")
     policy = five.lab.deploy()["recoveryPolicy"]
     clusters = five.cluster_ids()
     managers = [host.instance_id for host in hosts(five, "manager")]
-    ended = managers[:3]
-    five.aws("ec2").terminate_instances(InstanceIds=ended)
-    eventually(lambda: not {host.instance_id for host in five.lab.hosts()} & set(ended))
+    terminated = managers[:3]
+    five.aws("ec2").terminate_instances(InstanceIds=terminated)
+    eventually(lambda: not {host.instance_id for host in five.lab.hosts()} & set(terminated))
     eventually(five.leaderless)
 
     # The survivors report the outage within a minute.
@@ -233,7 +233,7 @@ def test_a_quorum_lost_for_good_is_restored_from_one_survivor(five: OutageWitnes
 
 
 @long
-def test_a_cluster_whose_instances_were_all_stopped_for_long_is_started_and_whole_again(
+def test_a_cluster_whose_instances_were_all_stopped_is_restarted_and_recovers(
     five: OutageWitness, operator: Operator
 ):
     (start,) = commands("All instances were stopped")
@@ -252,59 +252,61 @@ def test_a_cluster_whose_instances_were_all_stopped_for_long_is_started_and_whol
 
 
 @long
-def test_a_leader_that_aws_does_not_answer_is_seen_and_another_one_takes_the_lead(
+def test_the_runbook_detects_a_leader_without_aws_and_hands_over_leadership(
     five: OutageWitness, operator: Operator
 ):
-    look, hand_over = commands("The leader cannot reach AWS")
+    inspect, hand_over = commands("The leader cannot reach AWS")
     clusters, leader = five.cluster_ids(), five.lab.host(eventually(five.led))
     with five.fault(kind="error", principal=f"*/{leader.instance_id}"):
-        seen = eventually(
-            lambda: (said := operator.run(look, leader.name)).count("AWS did not return the plan") and said
+        observed = eventually(
+            lambda: (
+                (output := operator.run(inspect, leader.name)).count("AWS did not return the plan") and output
+            )
         )
-        assert json.loads(seen)["troubles"]
+        assert json.loads(observed)["troubles"]
         operator.run(hand_over, leader.name)
         successor = five.lab.host(eventually(lambda: led if (led := five.led()) != leader.address else None))
         # The key is missing until the successor's first pass as the leader.
-        eventually(lambda: json.loads(operator.run(look, successor.name)).get("troubles") == [])
+        eventually(lambda: json.loads(operator.run(inspect, successor.name)).get("troubles") == [])
         eventually(lambda: operator.sees_whole_cluster(successor.name))
     eventually(lambda: five.lab.status().healthy)
     assert five.cluster_ids() == clusters
 
 
 @long
-def test_a_worker_promoted_by_hand_is_found_and_replaced(five: OutageWitness, operator: Operator):
+def test_a_manually_promoted_worker_is_detected_and_replaced(five: OutageWitness, operator: Operator):
     (find,) = commands("A worker was promoted manually")
     manager, worker = hosts(five, "manager")[0], hosts(five, "worker")[0]
 
-    def strangers() -> list[list[str]]:
+    def promoted_workers() -> list[list[str]]:
         found = [line.split() for line in operator.run(find, manager.name).splitlines()]
         return [line for line in found if not line[1].startswith("manager-")]
 
-    assert strangers() == []
+    assert promoted_workers() == []
     five.docker(five.manager(), "node", "promote", worker.name)
-    eventually(lambda: strangers() == [[worker.name, "general"]])
-    eventually(lambda: strangers() == [])
+    eventually(lambda: promoted_workers() == [[worker.name, "general"]])
+    eventually(lambda: promoted_workers() == [])
     eventually(lambda: five.lab.status().healthy)
     assert worker.instance_id not in {host.instance_id for host in hosts(five, "worker")}
     assert operator.sees_whole_cluster(manager.name)
 
 
 @long
-def test_a_lost_table_is_created_again_by_the_command_that_status_names(
+def test_a_deleted_table_is_recreated_by_the_command_that_status_names(
     five: OutageWitness, operator: Operator
 ):
     (create,) = commands("The table is missing")
     before, clusters = five.shape(), five.cluster_ids()
     five.aws("dynamodb").delete_table(TableName=CLUSTER)
-    (said,) = eventually(lambda: [line for line in five.lab.status().trouble if "no plan" in line])
-    assert said.endswith("`quorate lab deploy --refresh`")
+    (output,) = eventually(lambda: [line for line in five.lab.status().trouble if "no plan" in line])
+    assert output.endswith("`quorate lab deploy --refresh`")
     leader = five.lab.host(eventually(five.led))
     eventually(lambda: "pulumi up --refresh" in five.lab.exec(leader.name, ["cat", STEWARD_FILE]).stdout)
 
     operator.run(create)
 
-    look, *_ = commands("The claim is missing")
-    eventually(lambda: operator.run(look).split() == ["READY", *clusters], pause=1)
+    inspect, *_ = commands("The claim is missing")
+    eventually(lambda: operator.run(inspect).split() == ["READY", *clusters], pause=1)
     eventually(lambda: five.lab.status().healthy)
     five.regains(before)
 
@@ -331,21 +333,21 @@ def test_a_locked_manager_is_unlocked_and_autolock_is_switched_off(five: OutageW
 
 
 @long
-def test_a_destroy_that_no_leader_helps_is_ended_by_the_stacks_output(tmp_path: Path):
-    look, end = commands("pulumi destroy hangs")
+def test_the_runbook_unblocks_a_destroy_that_hangs_without_a_leader(tmp_path: Path):
+    inspect, end = commands("pulumi destroy hangs")
     with folder() as directory:
         lab = Lab(directory)
         lab.start()
         operator = Operator(lab, tmp_path, lab.deploy({"quorate:managers": "3"}))
         lab.wait_healthy()
-        seen = OutageWitness(lab)
-        off = [host.instance_id for host in hosts(seen, "manager")[:2]]
+        observed = OutageWitness(lab)
+        off = [host.instance_id for host in hosts(observed, "manager")[:2]]
         for instance in off:
             lab.switches.host_stop(instance)
-        eventually(seen.leaderless)
-        with short_termination_hooks(seen), running_destroy(lab) as destroy:
-            eventually(lambda: sorted(operator.run(look).split()) == sorted(off))
+        eventually(observed.leaderless)
+        with short_termination_hooks(observed), running_destroy(lab) as destroy:
+            eventually(lambda: sorted(operator.run(inspect).split()) == sorted(off))
             assert destroy.poll() is None
             operator.run(end)
             assert destroy.wait(300) == 0
-        assert seen.groups() == {}
+        assert observed.groups() == {}

@@ -1,4 +1,4 @@
-"""A service and its pool follow the load on real engines while one leader is killed and the next cut off."""
+"""A service and its pool follow the load while one leader is killed and the next is partitioned."""
 
 from __future__ import annotations
 
@@ -27,14 +27,14 @@ CONFIG = {
     "quorate:workers": json.dumps([POOL]),
     "quorate:metricsFrom": json.dumps([f"{PROMETHEUS}/32"]),
 }
-JOBS_A_REPLICA = 5
-LABELS = {"metric": f"http://:9100/metrics jobs value {JOBS_A_REPLICA}", "min": "3", "max": "8"}
+JOBS_PER_REPLICA = 5
+LABELS = {"metric": f"http://:9100/metrics jobs value {JOBS_PER_REPLICA}", "min": "3", "max": "8"}
 SERVES = "echo jobs 0 >/var/www/metrics; exec httpd -f -p 9100 -h /var/www"
 
 
 @pytest.fixture(scope="module")
 def swarm() -> Iterator[OutageWitness]:
-    """Three managers, and three workers with a task of `queue` each: a further task needs a further node."""
+    """Three managers, and three workers with one `queue` task each, so each new task needs a new node."""
     with folder() as directory:
         lab = Lab(directory)
         lab.up(CONFIG)
@@ -49,7 +49,7 @@ def swarm() -> Iterator[OutageWitness]:
 
 
 def replicas(swarm: OutageWitness) -> int:
-    """Returns the service's count. During an election no engine tells it: the answer is waited for."""
+    """Return the service's replica count, waiting out any election."""
     spec = eventually(lambda: engine_api.ask(swarm.manager(), "/services/queue"))["Spec"]
     return int(spec["Mode"]["Replicated"]["Replicas"])
 
@@ -59,8 +59,8 @@ def group(swarm: OutageWitness) -> dict[str, Any]:
 
 
 def need(swarm: OutageWitness, count: int, *, but: str = "") -> None:
-    """Has one task outside the zone `but` report the work of so many replicas, and all others there none."""
-    jobs = count * JOBS_A_REPLICA
+    """Make one task outside the zone `but` report the load of `count` replicas, and the others none."""
+    jobs = count * JOBS_PER_REPLICA
     for host in swarm.lab.hosts():
         if host.role == "worker" and host.zone != but and host.docker_host:
             for task in swarm.docker(host.docker_host, "ps", "-q", "--filter=name=queue").split():
@@ -71,7 +71,7 @@ def need(swarm: OutageWitness, count: int, *, but: str = "") -> None:
     assert not jobs
 
 
-def test_the_address_in_metrics_from_reads_a_worker_s_samples_and_its_neighbour_does_not(
+def test_only_addresses_in_metrics_from_can_scrape_a_worker(
     swarm: OutageWitness,
 ) -> None:
     worker = next(host for host in swarm.lab.hosts() if host.role == "worker")
@@ -83,7 +83,7 @@ def test_the_address_in_metrics_from_reads_a_worker_s_samples_and_its_neighbour_
 
 
 @pytest.mark.timeout(1200)
-def test_nothing_is_bought_twice_after_a_killed_leader_and_a_zone_cut_off_with_the_next_is_made_up_for(
+def test_autoscaling_survives_a_killed_and_a_partitioned_leader_without_extra_nodes(
     swarm: OutageWitness,
 ) -> None:
     policy, lab = swarm.lab.deploy(CONFIG)["operatorPolicy"], swarm.lab
@@ -93,36 +93,36 @@ def test_nothing_is_bought_twice_after_a_killed_leader_and_a_zone_cut_off_with_t
         def report() -> str:
             return operator.cluster("status", "--scaling").stdout
 
-        # when the leader is killed at the moment at which it has asked for a node
+        # Kill the leader just after it has requested a node.
         need(swarm, 4)
         eventually(lambda: group(swarm)["DesiredCapacity"] == 4)
         killed = eventually(swarm.led)
         lab.switches.host_kill(killed)
 
-        # then its successor, once it may buy, counts on that node
+        # After its warm-up, the successor counts that node instead of launching another.
         eventually(lambda: swarm.at_work("queue") == 4)
         lab.switches.host_start(killed)
         eventually(lambda: "the leader was elected less than 60 s ago" in report(), pause=2)
-        eventually(lambda: "pool general" in (said := report()) and "was elected" not in said, pause=3)
+        eventually(lambda: "pool general" in (status := report()) and "was elected" not in status, pause=3)
         assert (replicas(swarm), group(swarm)["DesiredCapacity"]) == (4, 4)
         swarm.becomes_whole()
 
-        # when the zone of this leader is cut off, with the samples of its tasks, and the load rises
+        # Partition this leader's zone, including the samples of its tasks, and raise the load.
         lost = swarm.zone_of(eventually(swarm.led))
         lab.switches.zone_cut(lost)
         need(swarm, 5, but=lost)
 
-        # then the third leader adds a replica, buys in the other zones, and gives nothing back
+        # The third leader adds a replica, launches nodes in the other zones, and does not scale in.
         eventually(lambda: replicas(swarm) == 5)
         eventually(lambda: swarm.at_work("queue", lost) == 5, seconds=480, pause=1)
         eventually(lambda: f"scale-in is paused: zone {lost} is unavailable" in report(), pause=3)
         outside = [host for host in lab.hosts() if host.role == "worker" and host.zone != lost]
         assert len(outside) == 5, report()
 
-        # and the leader that was cut off undoes nothing of it when it is back
+        # The partitioned leader reverts none of this when it returns.
         lab.switches.zone_up(lost)
         eventually(lambda: [reachable for _, reachable in swarm.heads()] == [3] * 3, pause=1)
-        eventually(lambda: "pool general" in (said := report()) and "is unavailable" not in said, pause=3)
+        eventually(lambda: "pool general" in (status := report()) and "is unavailable" not in status, pause=3)
         eventually(lambda: swarm.at_work("queue") == 5)
         print(report())
     assert counts == sorted(counts) and counts[-1] == 5

@@ -1,4 +1,4 @@
-"""Zones without power: what a layout of 2-2-1 promises is what happens."""
+"""Zone power outages: a 2-2-1 layout tolerates exactly what it promises."""
 
 from __future__ import annotations
 
@@ -14,23 +14,23 @@ from .conftest import ZONES, OutageWitness
 
 
 @pytest.mark.part("outages")
-def test_a_zone_may_be_lost_and_with_a_second_one_nobody_leads_until_the_first_returns(five: OutageWitness):
+def test_losing_a_second_zone_leaves_no_leader_until_the_first_returns(five: OutageWitness):
     first, second, _ = ZONES
     with steady_writes(five.lab, SPLIT_VOTE_SECONDS):
         five.lab.switches.zone_down(first)
-    lose_the_next_and_let_it_return(five, first, second)
+    lose_second_zone_then_restore_first(five, first, second)
 
 
 @pytest.mark.part("outages")
-def test_every_zone_may_be_lost_no_two_may_and_each_return_brings_a_leader_back(five: OutageWitness):
-    # A walk through all single zones and all pairs: lose one, lose the next beside it, the first returns.
+def test_a_2_2_1_layout_survives_any_one_zone_loss_but_no_two_and_recovers(five: OutageWitness):
+    # Cover every zone and every pair: lose one, lose the next as well, then restore the first.
     first, second, third = ZONES
     before = five.shape()
     clusters = five.cluster_ids()
     five.lab.switches.zone_down(first)
-    lose_the_next_and_let_it_return(five, first, second)
-    lose_the_next_and_let_it_return(five, second, third)
-    lose_the_next_and_let_it_return(five, third, first)
+    lose_second_zone_then_restore_first(five, first, second)
+    lose_second_zone_then_restore_first(five, second, third)
+    lose_second_zone_then_restore_first(five, third, first)
     five.lab.switches.zone_up(first)
     five.becomes_whole()
     five.regains(before)
@@ -38,7 +38,7 @@ def test_every_zone_may_be_lost_no_two_may_and_each_return_brings_a_leader_back(
     eventually(lambda: five.lab.status().healthy)
 
 
-def lose_the_next_and_let_it_return(five: OutageWitness, lost: str, other: str) -> None:
+def lose_second_zone_then_restore_first(five: OutageWitness, lost: str, other: str) -> None:
     eventually(lambda: five.led(lost))
     five.serves("web", 3, lost)
 
@@ -51,12 +51,12 @@ def lose_the_next_and_let_it_return(five: OutageWitness, lost: str, other: str) 
 
 
 @pytest.mark.part("outages")
-def test_a_drill_loses_a_zone_finds_what_it_predicted_and_leaves_the_cluster_whole(five: OutageWitness):
+def test_a_zone_drill_matches_its_prediction_and_leaves_the_cluster_healthy(five: OutageWitness):
     before = five.shape()
     eventually(lambda: five.lab.status().healthy)
     results = drill(five.lab, "zones", SilentListener())
     first = next(results)
-    results.close()  # two zones are left, which take as long
+    results.close()  # skip the other two zones, which take just as long
     assert (first.lost, first.predicted, first.seen) == (f"zone {ZONES[0]}", "leader", "leader")
     assert first.as_predicted
     assert 0 <= first.failed_requests < first.requests

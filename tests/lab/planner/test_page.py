@@ -1,4 +1,4 @@
-"""The page of `quorum-layout --html` in headless Chromium: its counting against Python's, and its keys."""
+"""The `quorum-layout --html` page in headless Chromium: its results against Python's, and keyboard use."""
 
 from __future__ import annotations
 
@@ -44,37 +44,37 @@ class Browser:
         self.root = f"http://127.0.0.1:{port}"
         options = {"args": [*FLAGS, f"--user-data-dir={profile}", *flags]}
         wanted = {"capabilities": {"alwaysMatch": {"goog:chromeOptions": options}}}
-        self.session = self._ask("POST", "/session", wanted)["sessionId"]
+        self.session = self._request("POST", "/session", wanted)["sessionId"]
 
-    def _ask(self, method, path, body=None):
+    def _request(self, method, path, body=None):
         data = None if body is None else json.dumps(body).encode()
         request = Request(self.root + path, data, {"Content-Type": "application/json"}, method=method)
-        with urlopen(request, timeout=60) as answer:
-            return json.load(answer)["value"]
+        with urlopen(request, timeout=60) as response:
+            return json.load(response)["value"]
 
-    def ask(self, method, path, body=None):
-        return self._ask(method, f"/session/{self.session}{path}", body)
+    def command(self, method, path, body=None):
+        return self._request(method, f"/session/{self.session}{path}", body)
 
     def open(self, file):
-        self.ask("POST", "/url", {"url": f"file://{file}"})
+        self.command("POST", "/url", {"url": f"file://{file}"})
 
     def run(self, script, *arguments):
-        return self.ask("POST", "/execute/sync", {"script": script, "args": list(arguments)})
+        return self.command("POST", "/execute/sync", {"script": script, "args": list(arguments)})
 
     def press(self, element, keys):
-        found = self.ask("POST", "/element", {"using": "css selector", "value": element})
-        self.ask("POST", f"/element/{next(iter(found.values()))}/value", {"text": keys})
+        found = self.command("POST", "/element", {"using": "css selector", "value": element})
+        self.command("POST", f"/element/{next(iter(found.values()))}/value", {"text": keys})
 
     def text(self, element):
         return self.run("return document.querySelector(arguments[0]).textContent", element)
 
     def close(self):
-        self.ask("DELETE", "")
+        self.command("DELETE", "")
 
 
 @pytest.fixture
 def port():
-    """Reserves a port: the kernel hands a bound one to nobody, yet a server that names it may listen."""
+    """Reserve a port: the kernel does not assign a bound port, but a server can still bind it by number."""
     with socket.socket() as reserved:
         reserved.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         reserved.bind(("127.0.0.1", 0))
@@ -84,7 +84,7 @@ def port():
 @pytest.fixture
 def browsers(tmp_path, port):
     assert shutil.which("chromedriver"), "chromedriver is missing: scripts/setup system installs it"
-    # With --port=0 it takes a port that is free on ::1, and ends if that one is in use on 127.0.0.1.
+    # With --port=0 it picks a port that is free on ::1, and exits if that port is in use on 127.0.0.1.
     with subprocess.Popen(["chromedriver", f"--port={port}"], stdout=subprocess.PIPE, text=True) as driver:
         assert any("started successfully" in line for line in driver.stdout), "chromedriver ended at once"
         opened = []
@@ -101,31 +101,31 @@ def browsers(tmp_path, port):
 
 @pytest.fixture
 def page(tmp_path):
-    def write(*words, zones=ZONES):
+    def write(*arguments, zones=ZONES):
         file = tmp_path / "page.html"
         named = [
             word
             for z in zones
-            for word in ("--zone", f"{z.name}={z.outage}" if words[0] != "move" else z.name)
+            for word in ("--zone", f"{z.name}={z.outage}" if arguments[0] != "move" else z.name)
         ]
-        done = subprocess.run(
-            [ROOT / "scripts/quorum-layout", *words, *named, "--html", file],
+        result = subprocess.run(
+            [ROOT / "scripts/quorum-layout", *arguments, *named, "--html", file],
             capture_output=True,
             text=True,
             check=False,
             env={k: v for k, v in os.environ.items() if k != "PYTHONPATH"},
         )
-        assert done.returncode in (0, 1), done.stderr
+        assert result.returncode in (0, 1), result.stderr
         return file
 
     return write
 
 
-def judged(browser, layouts):
+def evaluate(browser, layouts):
     return browser.run("return arguments[0].map(layout => window.quorate.check(layout))", layouts)
 
 
-def assert_as_python(found, layout, zones):
+def assert_matches_python(found, layout, zones):
     expected = check(layout, zones)
     index = {zone.name: place for place, zone in enumerate(zones)}
     assert found["quorum"] == expected.quorum
@@ -137,27 +137,27 @@ def assert_as_python(found, layout, zones):
     assert found["advice"] == list(expected.advice)
 
 
-def test_the_page_computes_as_python_does_for_every_layout(browsers, page):
+def test_the_html_page_matches_python_for_every_small_layout(browsers, page):
     browser = browsers()
     browser.open(page("plan", "--managers", "3-5"))
     layouts = [layout for layout in itertools.product(range(10), repeat=3) if 1 <= sum(layout) <= 9]
-    for layout, found in zip(layouts, judged(browser, layouts), strict=True):
-        assert_as_python(found, layout, ZONES)
+    for layout, found in zip(layouts, evaluate(browser, layouts), strict=True):
+        assert_matches_python(found, layout, ZONES)
 
 
-def test_the_page_computes_as_python_does_for_large_layouts_and_random_outages(browsers, page):
-    chance = random.Random(20)
-    zones = [Zone(f"z{number}", round(chance.uniform(0, 0.3), 4)) for number in range(7)]
+def test_the_html_page_matches_python_for_large_layouts_and_random_outages(browsers, page):
+    rng = random.Random(20)
+    zones = [Zone(f"z{number}", round(rng.uniform(0, 0.3), 4)) for number in range(7)]
     browser = browsers()
     browser.open(page("check", "3,2,2,2,2,2,2", zones=zones))
     layouts = []
     for _ in range(300):
-        stand = [chance.randrange(7) for _ in range(chance.randint(1, 15))]
-        layouts.append([stand.count(zone) for zone in range(7)])
-    for layout, found in zip(layouts, judged(browser, layouts), strict=True):
-        assert_as_python(found, layout, zones)
+        placement = [rng.randrange(7) for _ in range(rng.randint(1, 15))]
+        layouts.append([placement.count(zone) for zone in range(7)])
+    for layout, found in zip(layouts, evaluate(browser, layouts), strict=True):
+        assert_matches_python(found, layout, zones)
 
-    states = [(layout, [chance.randint(0, count) for count in layout]) for layout in layouts]
+    states = [(layout, [rng.randint(0, count) for count in layout]) for layout in layouts]
     lives = browser.run("return arguments[0].map(([layout, up]) => window.quorate.live(layout, up))", states)
     for (layout, up), now in zip(states, lives, strict=True):
         members = [
@@ -173,13 +173,13 @@ def test_the_page_computes_as_python_does_for_large_layouts_and_random_outages(b
             assert now["fatalNodes"] == any(" " in name for name in fatal)
 
 
-def test_managers_are_moved_and_switched_by_keyboard(browsers, page):
+def test_managers_can_be_moved_and_switched_off_with_the_keyboard(browsers, page):
     browser = browsers()
     browser.open(page("plan", "--managers", "5"))
     assert browser.text("#fact-layout") == "2,1,2"
     assert browser.text("#answer") == "2,1,2 keeps its quorum through the loss of any one zone."
 
-    browser.press("#m-1-0", RIGHT)  #  moves the only manager of az2 on
+    browser.press("#m-1-0", RIGHT)  # moves az2's only manager to the next zone
     assert browser.text("#fact-layout") == "2,0,3"
     assert "does not survive" in browser.text("#answer")
     assert browser.run("return document.activeElement.id") == "m-2-2"
@@ -191,7 +191,7 @@ def test_managers_are_moved_and_switched_by_keyboard(browsers, page):
     assert browser.text("#now") == "Quorum available: 4 of 5 managers are reachable, 3 are needed."
     assert browser.run("return document.getElementById('m-0-0').getAttribute('aria-pressed')") == "true"
 
-    browser.press("#m-0-0", RIGHT)  # what is off stays off where it goes
+    browser.press("#m-0-0", RIGHT)  # a manager that is off stays off when it moves
     assert browser.text("#fact-layout") == "1,1,3"
     assert browser.text("#now") == "Quorum available: 4 of 5 managers are reachable, 3 are needed."
     browser.press("#m-0-0", " ")
@@ -203,7 +203,7 @@ def test_managers_are_moved_and_switched_by_keyboard(browsers, page):
     assert browser.text("#fact-layout") == "2,1,2"
 
 
-def test_the_link_brings_back_the_state_and_the_command_its_figures(browsers, page):
+def test_the_page_link_restores_its_state_and_its_command_gives_the_same_figures(browsers, page):
     browser = browsers()
     file = page("plan", "--managers", "5")
     browser.open(file)
@@ -215,23 +215,23 @@ def test_the_link_brings_back_the_state_and_the_command_its_figures(browsers, pa
     browser.open(f"{file}{link}")
     assert browser.text("#now") == shown == "Quorum available: 3 of 5 managers are reachable, 3 are needed."
 
-    words = shlex.split(browser.text("#command"))
+    arguments = shlex.split(browser.text("#command"))
     ran = subprocess.run(
-        [ROOT / "scripts" / words[0], *words[1:]], capture_output=True, text=True, check=True
+        [ROOT / "scripts" / arguments[0], *arguments[1:]], capture_output=True, text=True, check=True
     )
     assert browser.text("#fact-no-quorum").split("(")[1] in ran.stdout
 
 
-def test_names_that_look_like_markup_are_shown_and_not_run(browsers, page):
+def test_zone_names_that_look_like_markup_are_escaped(browsers, page):
     browser = browsers()
     names = ["<!--<script>", "</script><b>", "'\"&amp;"]
     browser.open(page("check", "2,2,1", zones=[Zone(name) for name in names]))
     assert browser.run("return [...document.querySelectorAll('.zone h3')].map(e => e.textContent)") == names
 
 
-def test_a_narrow_screen_never_scrolls_sideways(browsers, page):
+def test_the_page_does_not_scroll_horizontally_on_a_narrow_screen(browsers, page):
     browser = browsers()
-    browser.ask(
+    browser.command(
         "POST",
         "/goog/cdp/execute",
         {
@@ -239,12 +239,12 @@ def test_a_narrow_screen_never_scrolls_sideways(browsers, page):
             "params": {"width": 400, "height": 800, "deviceScaleFactor": 1, "mobile": True},
         },
     )
-    for words in (("plan", "--managers", "3-9"), ("move", "1,1,1", "2,2,1", "--replace-all")):
-        browser.open(page(*words))
+    for arguments in (("plan", "--managers", "3-9"), ("move", "1,1,1", "2,2,1", "--replace-all")):
+        browser.open(page(*arguments))
         assert browser.run("return document.documentElement.scrollWidth") <= 400
 
 
-def test_the_steps_of_a_move_are_shown_on_the_board(browsers, page):
+def test_the_page_shows_each_step_of_a_move(browsers, page):
     browser = browsers()
     browser.open(page("move", "1,1,1", "2,2,1", "--spare-zone"))
     rows = "return [...document.querySelectorAll('#steps tr')].map(row => row.cells[2].textContent)"
@@ -253,7 +253,7 @@ def test_the_steps_of_a_move_are_shown_on_the_board(browsers, page):
     assert browser.text("#fact-layout") == "2,1,1,1"
 
 
-def test_the_page_asks_nobody_for_anything_and_reports_no_error(browsers, page):
+def test_the_page_loads_no_external_resources(browsers, page):
     file = page("plan", "--managers", "3-7")
     outside = r"""(src|href)=(?!"#)|@import|url\(|fetch\(|https?://(?!www\.w3\.org)"""
     assert not re.search(outside, file.read_text())
@@ -264,10 +264,10 @@ def test_the_page_asks_nobody_for_anything_and_reports_no_error(browsers, page):
 
 
 @pytest.mark.parametrize("scheme", ["light", "dark"])
-def test_words_stand_out_in_light_and_dark(browsers, page, scheme):
+def test_text_has_enough_contrast_in_light_and_dark_mode(browsers, page, scheme):
     browser = browsers(*(["--force-dark-mode"] if scheme == "dark" else []))
     browser.open(page("plan", "--managers", "5"))
-    browser.ask(
+    browser.command(
         "POST",
         "/goog/cdp/execute",
         {
@@ -284,11 +284,11 @@ def test_words_stand_out_in_light_and_dark(browsers, page, scheme):
         " return [what, getComputedStyle(e).color, paint(b)]; })",
         shown,
     )
-    for what, word, ground in pairs:
-        assert contrast(word, ground) >= 4.5, (what, word, ground)
+    for selector, foreground, background in pairs:
+        assert contrast(foreground, background) >= 4.5, (selector, foreground, background)
 
 
-def contrast(one, other):
+def contrast(first, other):
     """Returns the contrast ratio of two CSS colours by WCAG 2.1."""
 
     def light(colour):
@@ -296,19 +296,19 @@ def contrast(one, other):
         linear = [part / 12.92 if part <= 0.04045 else ((part + 0.055) / 1.055) ** 2.4 for part in parts]
         return 0.2126 * linear[0] + 0.7152 * linear[1] + 0.0722 * linear[2]
 
-    bright, dark = sorted((light(one), light(other)), reverse=True)
+    bright, dark = sorted((light(first), light(other)), reverse=True)
     return (bright + 0.05) / (dark + 0.05)
 
 
-def test_printed_it_keeps_the_answer_and_drops_the_buttons(browsers, page):
+def test_the_printed_page_keeps_the_result_and_hides_the_controls(browsers, page):
     browser = browsers()
     browser.open(page("plan", "--managers", "5"))
-    browser.ask(
+    browser.command(
         "POST", "/goog/cdp/execute", {"cmd": "Emulation.setEmulatedMedia", "params": {"media": "print"}}
     )
     shown = "return getComputedStyle(document.querySelector(arguments[0])).display"
     assert browser.run(shown, ".row") == "none"
     assert browser.run(shown, ".keys") == "none"
     assert browser.run(shown, "#answer") != "none"
-    printed = browser.ask("POST", "/print", {})
+    printed = browser.command("POST", "/print", {})
     assert len(printed) > 1000
