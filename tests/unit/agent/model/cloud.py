@@ -1,7 +1,7 @@
-"""The model's AWS: instances, groups with hooks, one table, one parameter. Each method is a call by its name.
+"""The model's AWS: instances, groups with hooks, a table and a parameter, with one method per API call.
 
-The agent's own gateway runs on top of it from its lowest method upwards, so paging, the check that an answer
-includes the asker, and the reading of answers are the real ones.
+The agent's own gateway runs on top of it, so paging, response parsing and the check that a response includes
+the calling instance are the real code.
 """
 
 from __future__ import annotations
@@ -14,8 +14,8 @@ from typing import Any
 ZONES = ("use1-az1", "use1-az2", "use1-az4")
 CLUSTER = "q"
 LAUNCH_SECONDS, TERMINATION_SECONDS = 600.0, 900.0
-INTERRUPTION_SECONDS = 120.0  # between the end of a spot request and that of its instance
-SHUTDOWN_SECONDS = 10.0  # between an instance's end and the state `terminated`
+INTERRUPTION_SECONDS = 120.0  # from the spot interruption notice to the termination
+SHUTDOWN_SECONDS = 10.0  # from `shutting-down` to `terminated`
 
 
 @dataclass
@@ -34,7 +34,7 @@ class Instance:
     detached: bool = False
     protected: bool = False
     request: str = "fulfilled"  # the status code of its spot request
-    taken_at: float | None = None  # when EC2 takes its capacity back
+    taken_at: float | None = None  # when EC2 reclaims its capacity
     shutting_since: float | None = None
 
     @property
@@ -65,14 +65,14 @@ class Group:
 
 
 def selection(arguments):
-    """Return what an EC2 call asks for, as a filter."""
+    """Return the instances that an EC2 call selects, as a filter."""
     ids = arguments.get("InstanceIds")
     return {"Name": "instance-id", "Values": ids} if ids else arguments["Filters"][0]
 
 
 @dataclass
 class Refusal(Exception):
-    """Raised where AWS answers with an error of this code."""
+    """Raised where AWS returns an error with this code."""
 
     code: str
     message: str = ""
@@ -80,14 +80,14 @@ class Refusal(Exception):
 
 @dataclass
 class Cloud:
-    """One cluster's AWS. `reuse`: a new instance takes the lowest free address, perhaps a dead one's."""
+    """One cluster's AWS. With `reuse`, a new instance may get the address of a terminated one."""
 
     cluster: str
     reuse: bool = False
     linger: bool = False  # an instance that was terminated still goes through its termination hook
-    retain: bool = False  # managers' groups keep an instance whose termination hook ran out
+    retain: bool = False  # manager groups retain an instance whose termination hook times out
     deregistration: float = 0.0  # seconds in Terminating, as behind a load balancer, before the hook
-    timeouts: int = 100  # for which heartbeats can keep a hook waiting
+    timeouts: int = 100  # how many hook timeouts heartbeats can extend a wait for
     instances: dict[str, Instance] = field(default_factory=dict)
     groups: dict[str, Group] = field(default_factory=dict)
     table: dict[str, dict[str, Any]] = field(default_factory=dict)
@@ -95,36 +95,44 @@ class Cloud:
     zones_without_launches: set[str] = field(default_factory=set)
     _born: int = 0
 
-    # Auto Scaling by itself
+    # Auto Scaling's own activity
 
     def tick(self, now: float) -> list[Instance]:
-        """Let hooks run out, end instances, launch missing ones; return the instances launched."""
-        for one in self.instances.values():
-            if one.state == "shutting-down":
-                one.shutting_since = now if one.shutting_since is None else one.shutting_since
-                one.state = "terminated" if now - one.shutting_since >= SHUTDOWN_SECONDS else one.state
-            if one.taken_at is not None and now >= one.taken_at and not one.ended:
-                self.terminate(one.id, now)
-            if one.lifecycle == "Terminating" and now >= one.waits_since:
-                one.lifecycle = "Terminating:Wait"
-            elif one.lifecycle == "Pending:Wait" and now >= one.hook_ends:
-                self._abandon_launch(one, now)
-            elif one.lifecycle == "Terminating:Wait" and now >= one.hook_ends:
-                self._abandon_termination(one)
-            elif one.lifecycle == "InService" and (not one.healthy or one.state == "stopped"):
-                self.begin_end(one.id, now)
+        """Time out hooks, terminate instances and launch missing ones. Return the launched instances."""
+        for instance in self.instances.values():
+            if instance.state == "shutting-down":
+                instance.shutting_since = now if instance.shutting_since is None else instance.shutting_since
+                instance.state = (
+                    "terminated" if now - instance.shutting_since >= SHUTDOWN_SECONDS else instance.state
+                )
+            if instance.taken_at is not None and now >= instance.taken_at and not instance.ended:
+                self.terminate(instance.id, now)
+            if instance.lifecycle == "Terminating" and now >= instance.waits_since:
+                instance.lifecycle = "Terminating:Wait"
+            elif instance.lifecycle == "Pending:Wait" and now >= instance.hook_ends:
+                self._abandon_launch(instance, now)
+            elif instance.lifecycle == "Terminating:Wait" and now >= instance.hook_ends:
+                self._abandon_termination(instance)
+            elif instance.lifecycle == "InService" and (not instance.healthy or instance.state == "stopped"):
+                self.begin_end(instance.id, now)
         for group in self.groups.values():
             self._scale_in(group, now)
         return [self._launch(group, now) for group in self.groups.values() if self._short(group)]
 
     def _scale_in(self, group: Group, now: float) -> None:
-        there = [one for one in self.instances.values() if one.group == group.name and one.counts]
-        for one in there[group.desired :]:
-            self.begin_end(one.id, now)
+        members = [
+            instance
+            for instance in self.instances.values()
+            if instance.group == group.name and instance.counts
+        ]
+        for instance in members[group.desired :]:
+            self.begin_end(instance.id, now)
 
     def _short(self, group: Group) -> bool:
-        there = sum(one.group == group.name and one.counts for one in self.instances.values())
-        return there < group.desired and self._zone_for(group) is not None
+        members = sum(
+            instance.group == group.name and instance.counts for instance in self.instances.values()
+        )
+        return members < group.desired and self._zone_for(group) is not None
 
     def _zone_for(self, group: Group) -> str | None:
         zones = [zone for zone in group.zones if zone not in self.zones_without_launches]
@@ -136,61 +144,67 @@ class Cloud:
         self._born += 1
         group.launched += 1
         subnet = f"10.0.{sorted(self._all_zones()).index(zone)}"
-        taken = {one.address for one in self.instances.values() if not (self.reuse and one.ended)}
+        taken = {
+            instance.address for instance in self.instances.values() if not (self.reuse and instance.ended)
+        }
         address = next(f"{subnet}.{n}" for n in range(4, 250) if f"{subnet}.{n}" not in taken)
-        one = Instance(f"i-{self._born:02}", group.name, zone, address)
-        one.waits_since, one.hook_ends = now, now + LAUNCH_SECONDS
-        self.instances[one.id] = one
-        return one
+        instance = Instance(f"i-{self._born:02}", group.name, zone, address)
+        instance.waits_since, instance.hook_ends = now, now + LAUNCH_SECONDS
+        self.instances[instance.id] = instance
+        return instance
 
     def _all_zones(self) -> set[str]:
         return {zone for group in self.groups.values() for zone in group.zones}
 
     def terminate(self, instance: str, now: float) -> None:
-        """End an instance at once, through EC2."""
-        one = self.instances[instance]
-        one.state = "shutting-down"
-        if one.lifecycle is not None and self.linger:
-            one.lifecycle, one.hook_ends, one.healthy = "Terminating:Wait", now + TERMINATION_SECONDS, False
-            one.waits_since = now
+        """Terminate an instance immediately through EC2."""
+        machine = self.instances[instance]
+        machine.state = "shutting-down"
+        if machine.lifecycle is not None and self.linger:
+            machine.lifecycle, machine.hook_ends, machine.healthy = (
+                "Terminating:Wait",
+                now + TERMINATION_SECONDS,
+                False,
+            )
+            machine.waits_since = now
         else:
-            one.lifecycle = None
+            machine.lifecycle = None
 
     def begin_end(self, instance: str, now: float) -> None:
-        """End an instance in order, through its group and the termination hook."""
-        one = self.instances[instance]
-        one.waits_since, one.ending_since = now + self.deregistration, now
-        one.lifecycle = "Terminating" if self.deregistration else "Terminating:Wait"
-        one.hook_ends = one.waits_since + TERMINATION_SECONDS
+        """Terminate an instance gracefully, through its group and the termination hook."""
+        machine = self.instances[instance]
+        machine.waits_since, machine.ending_since = now + self.deregistration, now
+        machine.lifecycle = "Terminating" if self.deregistration else "Terminating:Wait"
+        machine.hook_ends = machine.waits_since + TERMINATION_SECONDS
 
     def interrupt(self, instance: str, code: str, now: float) -> None:
-        """Take a spot instance's capacity back: its request says so, and it runs on for two minutes."""
-        one = self.instances[instance]
-        one.request = code
+        """Interrupt a spot instance: its request shows the code, and it runs for two more minutes."""
+        machine = self.instances[instance]
+        machine.request = code
         # Another code for the same interruption gives the instance no more time.
-        one.taken_at = one.taken_at or now + INTERRUPTION_SECONDS
+        machine.taken_at = machine.taken_at or now + INTERRUPTION_SECONDS
 
-    def _abandon_launch(self, one: Instance, now: float) -> None:
-        """End an instance that never came into service: where instances are retained, by its other hook."""
+    def _abandon_launch(self, instance: Instance, now: float) -> None:
+        """Terminate an instance that never entered service. With retention, its termination hook runs."""
         if self.retain:
-            self.begin_end(one.id, now)
+            self.begin_end(instance.id, now)
         else:
-            self.terminate(one.id, now)
+            self.terminate(instance.id, now)
 
-    def _abandon_termination(self, one: Instance) -> None:
-        if self.retain and self.groups[one.group].role == "manager":
-            one.lifecycle = "Terminating:Retained"
+    def _abandon_termination(self, instance: Instance) -> None:
+        if self.retain and self.groups[instance.group].role == "manager":
+            instance.lifecycle = "Terminating:Retained"
         else:
-            self._end(one)
+            self._end(instance)
 
-    def _end(self, one: Instance) -> None:
-        one.state, one.lifecycle = "shutting-down", None
+    def _end(self, instance: Instance) -> None:
+        instance.state, instance.lifecycle = "shutting-down", None
 
     def detach(self, instance: str) -> None:
-        """Take an instance in service out of its group; it runs on."""
-        one = self.instances[instance]
-        if one.lifecycle == "InService":
-            one.lifecycle, one.detached = None, True
+        """Detach an in-service instance from its group. It keeps running."""
+        machine = self.instances[instance]
+        if machine.lifecycle == "InService":
+            machine.lifecycle, machine.detached = None, True
 
     # Calls
 
@@ -199,8 +213,8 @@ class Cloud:
         return {"ConsumedCapacity": {}} | ({} if item is None else {"Item": dict(item)})
 
     def batch_get_item(self, RequestItems: Mapping[str, Any], **_: Any) -> dict[str, Any]:
-        ((table, asked),) = RequestItems.items()
-        keys = [key["id"]["S"] for key in asked["Keys"]]
+        ((table, request),) = RequestItems.items()
+        keys = [key["id"]["S"] for key in request["Keys"]]
         found = [dict(self.table[key]) for key in keys if key in self.table]
         return {"ConsumedCapacity": [], "Responses": {table: found}, "UnprocessedKeys": {}}
 
@@ -241,33 +255,35 @@ class Cloud:
             },
             "Instances": [
                 {
-                    "InstanceId": one.id,
-                    "LifecycleState": one.lifecycle,
-                    "HealthStatus": "Healthy" if one.healthy else "Unhealthy",
-                    "ProtectedFromScaleIn": one.protected,
-                    "AvailabilityZone": f"n{one.zone}",
+                    "InstanceId": instance.id,
+                    "LifecycleState": instance.lifecycle,
+                    "HealthStatus": "Healthy" if instance.healthy else "Unhealthy",
+                    "ProtectedFromScaleIn": instance.protected,
+                    "AvailabilityZone": f"n{instance.zone}",
                 }
-                for one in self.instances.values()
-                if one.group == group.name and one.lifecycle is not None
+                for instance in self.instances.values()
+                if instance.group == group.name and instance.lifecycle is not None
             ],
         }
 
     def describe_instances(self, **arguments: Any) -> dict[str, Any]:
         wanted = selection(arguments)
-        visible = {one.id for one in self.instances.values() if one.visible}
-        if unknown := [one for one in arguments.get("InstanceIds", ()) if one not in visible]:
+        visible = {instance.id for instance in self.instances.values() if instance.visible}
+        if unknown := [
+            instance_id for instance_id in arguments.get("InstanceIds", ()) if instance_id not in visible
+        ]:
             raise Refusal(
                 "InvalidInstanceID.NotFound", f"The instance IDs '{', '.join(unknown)}' do not exist"
             )
         found = []
-        for one in self.instances.values():
-            address = None if one.ended else one.address
-            value = one.id if wanted["Name"] == "instance-id" else address
-            if one.visible and value in wanted["Values"]:
+        for instance in self.instances.values():
+            address = None if instance.ended else instance.address
+            value = instance.id if wanted["Name"] == "instance-id" else address
+            if instance.visible and value in wanted["Values"]:
                 raw = {
-                    "InstanceId": one.id,
-                    "State": {"Name": one.state},
-                    "Placement": {"AvailabilityZone": f"n{one.zone}"},
+                    "InstanceId": instance.id,
+                    "State": {"Name": instance.state},
+                    "Placement": {"AvailabilityZone": f"n{instance.zone}"},
                 }
                 found.append(raw if address is None else {**raw, "PrivateIpAddress": address})
         return {"Reservations": [{"Instances": found}]}
@@ -275,19 +291,21 @@ class Cloud:
     def describe_spot_instance_requests(self, Filters: list[dict[str, Any]], **_: Any) -> dict[str, Any]:
         (wanted,) = Filters
         assert wanted["Name"] == "instance-id"
-        found = [one for one in self.instances.values() if one.id in wanted["Values"]]
+        found = [instance for instance in self.instances.values() if instance.id in wanted["Values"]]
         return {
-            "SpotInstanceRequests": [{"InstanceId": one.id, "Status": {"Code": one.request}} for one in found]
+            "SpotInstanceRequests": [
+                {"InstanceId": instance.id, "Status": {"Code": instance.request}} for instance in found
+            ]
         }
 
     def complete_lifecycle_action(self, now: float, **call: Any) -> None:
-        one = self._waiting(**call)
+        instance = self._waiting(**call)
         if call["LifecycleHookName"] == "quorate-termination":
-            self._end(one)
+            self._end(instance)
         elif call["LifecycleActionResult"] == "CONTINUE":
-            one.lifecycle = "InService"
+            instance.lifecycle = "InService"
         else:
-            self._abandon_launch(one, now)
+            self._abandon_launch(instance, now)
 
     def terminate_instance_in_auto_scaling_group(
         self, now: float, InstanceId: str, **_: Any
@@ -296,19 +314,19 @@ class Cloud:
         return {"Activity": {}}
 
     def record_lifecycle_action_heartbeat(self, now: float, **call: Any) -> None:
-        one = self._waiting(**call)
+        instance = self._waiting(**call)
         launch = call["LifecycleHookName"] == "quorate-launch"
         timeout = LAUNCH_SECONDS if launch else TERMINATION_SECONDS
-        one.hook_ends = min(now + timeout, one.waits_since + self.timeouts * timeout)
+        instance.hook_ends = min(now + timeout, instance.waits_since + self.timeouts * timeout)
 
     def _waiting(
         self, LifecycleHookName: str, AutoScalingGroupName: str, InstanceId: str, **_: Any
     ) -> Instance:
-        one = self.instances.get(InstanceId)
+        instance = self.instances.get(InstanceId)
         state = "Pending:Wait" if LifecycleHookName == "quorate-launch" else "Terminating:Wait"
-        if one is None or one.group != AutoScalingGroupName or one.lifecycle != state:
+        if instance is None or instance.group != AutoScalingGroupName or instance.lifecycle != state:
             raise Refusal("ValidationError", f"No active Lifecycle Action found with instance {InstanceId}")
-        return one
+        return instance
 
     def set_instance_health(self, InstanceId: str, **_: Any) -> None:
         self.instances[InstanceId].healthy = False
@@ -318,37 +336,37 @@ def holds(
     condition: str, item: Mapping[str, Any] | None, names: Mapping[str, str], values: Mapping[str, Any]
 ) -> bool:
     """Evaluate a condition of DynamoDB: attribute_not_exists, `=`, `<=` of numbers, AND, OR, parentheses."""
-    words = re.findall(r"attribute_not_exists\(\w+\)|[()]|AND|OR|<=|=|[#:]?\w+", condition)
+    tokens = re.findall(r"attribute_not_exists\(\w+\)|[()]|AND|OR|<=|=|[#:]?\w+", condition)
 
-    def either() -> bool:
-        found = both()
-        while words and words[0] == "OR":
-            words.pop(0)
-            found = both() or found
+    def parse_or() -> bool:
+        found = parse_and()
+        while tokens and tokens[0] == "OR":
+            tokens.pop(0)
+            found = parse_and() or found
         return found
 
-    def both() -> bool:
-        found = one()
-        while words and words[0] == "AND":
-            words.pop(0)
-            found = one() and found
+    def parse_and() -> bool:
+        found = parse_term()
+        while tokens and tokens[0] == "AND":
+            tokens.pop(0)
+            found = parse_term() and found
         return found
 
-    def one() -> bool:
-        word = words.pop(0)
-        if word == "(":
-            found = either()
-            assert words.pop(0) == ")"
+    def parse_term() -> bool:
+        token = tokens.pop(0)
+        if token == "(":
+            found = parse_or()
+            assert tokens.pop(0) == ")"
             return found
-        if word.startswith("attribute_not_exists"):
+        if token.startswith("attribute_not_exists"):
             return item is None
-        comparison, wanted = words.pop(0), values[words.pop(0)]
-        found = item.get(names.get(word, word)) if item is not None else None
+        comparison, wanted = tokens.pop(0), values[tokens.pop(0)]
+        found = item.get(names.get(token, token)) if item is not None else None
         if comparison == "<=":
             return found is not None and int(found["N"]) <= int(wanted["N"])
         assert comparison == "="
         return found == wanted
 
-    found = either()
-    assert not words, condition
+    found = parse_or()
+    assert not tokens, condition
     return found

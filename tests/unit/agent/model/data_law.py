@@ -1,4 +1,4 @@
-"""No call of a steward deletes a disk that holds known data or is protected, or that it has not checked."""
+"""Invariant: no steward call deletes a disk that has known data, is protected, or was not checked."""
 
 from dataclasses import dataclass, field
 
@@ -13,46 +13,48 @@ FRESH_SECONDS = 90.0  # an inventory's limit, plus a pass in which every call ti
 
 @dataclass
 class DataLaw:
-    """Judges each call by the inventories that its caller received, and by those that leaders stored."""
+    """Checks each call against the inventories that its caller received or that leaders stored."""
 
     polled_at: dict = field(default_factory=dict)
     reported: dict = field(default_factory=dict)
 
     def polled(self, world, addresses, reachable):
-        asker = world.running_host().instance
+        caller = world.running_host().instance
         for address in addresses:
-            self.polled_at[asker, address] = world.clock.now
+            self.polled_at[caller, address] = world.clock.now
             if address in reachable:
-                self.reported[asker, reachable[address].instance] = reachable[address].mounts
+                self.reported[caller, reachable[address].instance] = reachable[address].mounts
 
-    def check(self, world, look, operation, arguments):
-        one = world.cloud.instances[arguments["InstanceId"]]
-        if not self._deletes_disk(world, look, one, operation, arguments):
+    def check(self, world, poll, operation, arguments):
+        instance = world.cloud.instances[arguments["InstanceId"]]
+        if not self._deletes_disk(world, poll, instance, operation, arguments):
             return
-        host, asker = world.hosts[one.id], world.running_host().instance
-        if (listing := look.listing(one.id)) and listing[1]["ProtectedFromScaleIn"]:
-            raise Violation(f"{one.id} is terminated though protected ({operation})")
+        host, caller = world.hosts[instance.id], world.running_host().instance
+        if (listing := poll.listing(instance.id)) and listing[1]["ProtectedFromScaleIn"]:
+            raise Violation(f"{instance.id} is terminated though protected ({operation})")
         item = world.cloud.table.get(INVENTORY_ITEM)
-        stored = decode(item[DOCUMENT]["S"]).get(one.id) if item else None
-        known = self.reported.get((asker, one.id), stored and stored.data)
+        stored = decode(item[DOCUMENT]["S"]).get(instance.id) if item else None
+        known = self.reported.get((caller, instance.id), stored and stored.data)
         if known and host.mounts and not self._has_consent(world, host):
-            raise Violation(f"{one.id} is terminated with its volume ({operation})")
-        age = world.clock.now - self.polled_at.get((asker, one.address), float("-inf"))
-        seen_running = look.ec2.get(one.id, {}).get("State") == {"Name": "running"}
+            raise Violation(f"{instance.id} is terminated with its volume ({operation})")
+        age = world.clock.now - self.polled_at.get((caller, instance.address), float("-inf"))
+        seen_running = poll.ec2.get(instance.id, {}).get("State") == {"Name": "running"}
         if operation == "complete_lifecycle_action" and seen_running and age > FRESH_SECONDS:
-            raise Violation(f"{one.id} is terminated without a fresh inventory")
+            raise Violation(f"{instance.id} is terminated without a fresh inventory")
 
     @staticmethod
-    def _deletes_disk(world, look, one, operation, arguments):
+    def _deletes_disk(world, poll, instance, operation, arguments):
         """Return whether the call decides the fate of a disk that AWS would otherwise keep."""
-        slots = [group for name, group in look.groups.items() if "-manager-" in name]
-        if one.ended or not any(group["DesiredCapacity"] for group in slots):
+        slots = [group for name, group in poll.groups.items() if "-manager-" in name]
+        if instance.ended or not any(group["DesiredCapacity"] for group in slots):
             return False
-        manager = world.cloud.groups[one.group].role == "manager"
+        manager = world.cloud.groups[instance.group].role == "manager"
         if operation == "complete_lifecycle_action":
             return manager and arguments["LifecycleHookName"] == "quorate-termination"
         if operation == "set_instance_health":
-            return not (manager and world.cloud.retain) or look.listing(one.id)[1]["ProtectedFromScaleIn"]
+            return (
+                not (manager and world.cloud.retain) or poll.listing(instance.id)[1]["ProtectedFromScaleIn"]
+            )
         return operation == "terminate_instance_in_auto_scaling_group"
 
     @staticmethod

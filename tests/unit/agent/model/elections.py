@@ -1,4 +1,4 @@
-"""The swarm's own part in the model: it elects, hears who answers, and carries out changes of role."""
+"""Swarm's own behaviour in the model: elections, heartbeats and role changes."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
 
 class Elections:
-    """Plays the swarm's own part in every swarm of one world."""
+    """Simulates Swarm's behaviour for every swarm in one world."""
 
     def __init__(self, world: World) -> None:
         self._world = world
@@ -40,11 +40,11 @@ class Elections:
                 swarm.cut_off(leader.id, now)
             else:
                 swarm.leader, swarm.leaderless_since = None, now
-        able = [node for node in swarm.members() if self._carries(swarm, node)]
-        again = [node for node in able if node.id in swarm.beliefs]
+        candidates = [node for node in swarm.members() if self._carries(swarm, node)]
+        again = [node for node in candidates if node.id in swarm.beliefs]
         long_ago = swarm.leaderless_since is None or now - swarm.leaderless_since >= ELECTION_SECONDS
-        if again or (able and long_ago):
-            chosen = again[0] if again else able[swarm.rotations % len(able)]
+        if again or (candidates and long_ago):
+            chosen = again[0] if again else candidates[swarm.rotations % len(candidates)]
             swarm.leader = chosen.id
             swarm.beliefs.pop(chosen.id, None)
 
@@ -53,7 +53,7 @@ class Elections:
         return host is not None and host.on
 
     def _carries(self, swarm: Swarm, node: Node) -> bool:
-        """Whether the node is a member that hears a majority, itself included."""
+        """Return whether the node is a member that reaches a majority, including itself."""
         host = self._world.host_of(node)
         return (
             node.raft
@@ -68,14 +68,14 @@ class Elections:
         if swarm.leader is not None:
             views.append((swarm.nodes, swarm.leader))
         for nodes, listener in views:
-            ear = self._world.host_of(nodes[listener])
+            observer = self._world.host_of(nodes[listener])
             for node in nodes.values():
-                heard = ear is not None and self._world.hear(ear, node)
+                heard = observer is not None and self._world.hear(observer, node)
                 if heard:
                     node.lost = None
                 elif node.lost is None:
                     node.lost = self._world.clock.now
-                if node.lost is not None:  # whoever was heard still is, for a while
+                if node.lost is not None:  # a node stays ready for a while after its last heartbeat
                     heard = node.heard and self._world.clock.now - node.lost < SILENT_SECONDS
                 if heard != node.heard:
                     node.heard, node.version = heard, node.version + 1
@@ -83,18 +83,18 @@ class Elections:
     def _change_roles(self, swarm: Swarm) -> None:
         if swarm.leader is None:
             return
-        ear = self._world.host_of(swarm.nodes[swarm.leader])
-        assert ear is not None
+        observer = self._world.host_of(swarm.nodes[swarm.leader])
+        assert observer is not None
         for node in list(swarm.nodes.values()):
-            heard = self._world.hear(ear, node)
+            heard = self._world.hear(observer, node)
             due = self._world.clock.now - node.since >= ROLE_SECONDS
             if node.role == "manager" and not node.raft and heard and due and self._is_managers(node):
                 node.raft, node.has_log, node.version = True, False, node.version + 1
             elif node.role == "worker" and node.raft and due:
-                self._take_out(swarm, node, ear)
+                self._take_out(swarm, node, observer)
             node.has_log = node.has_log or (heard and swarm.sends_log(node))
         for host in self._world.hosts.values():
-            if host.swarm == swarm.id and self._world.connected(ear, host):
+            if host.swarm == swarm.id and self._world.connected(observer, host):
                 known = swarm.nodes.get(host.node or "")
                 host.removed = known is None
                 host.heard_leader = host.heard_leader or known is not None
@@ -104,12 +104,12 @@ class Elections:
             self._elect(swarm)
 
     def _is_managers(self, node: Node) -> bool:
-        """Say whether the node's security groups let others in for raft."""
+        """Return whether the node's security groups admit Raft traffic."""
         host = self._world.host_of(node)
         return host is not None and host.user_data.manages
 
-    def _take_out(self, swarm: Swarm, node: Node, ear: Host) -> None:
-        """Take a node out of raft if the others that answer are a majority of the rest, as SwarmKit does."""
-        others = [one for one in swarm.members() if one.id != node.id]
-        if sum(self._world.hear(ear, one) for one in others) >= len(others) // 2 + 1:
+    def _take_out(self, swarm: Swarm, node: Node, observer: Host) -> None:
+        """Remove a node from Raft if the remaining members still have a quorum, as SwarmKit does."""
+        others = [member for member in swarm.members() if member.id != node.id]
+        if sum(self._world.hear(observer, member) for member in others) >= len(others) // 2 + 1:
             node.raft, node.version = False, node.version + 1

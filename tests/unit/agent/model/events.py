@@ -1,4 +1,4 @@
-"""Events that change a world from outside, by the names that the files of runs use."""
+"""External events that change a world, named as in the trace files."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ class Events:
         self._world.workers = self._world.cloud.groups[f"{CLUSTER}-worker-general"].desired = workers
 
     def plan(self, layout: Sequence[int]) -> None:
-        """Plan another layout over the same zones: groups come, and others are emptied."""
+        """Plan another layout over the same zones. New groups are added, and others scaled to zero."""
         swarm = self._world.cluster()
         self._world.most = max(sum(layout), len(swarm.members()) if swarm else 0)
         self._world._write_plan(tuple(layout))
@@ -43,13 +43,13 @@ class Events:
                 group.desired = int(group.assignment in self._world.slots)
 
     def destroy(self) -> None:
-        """Close every group, as `pulumi destroy` does."""
+        """Scale every group to zero, as `pulumi destroy` does."""
         self._world.destroyed = True
         for group in self._world.cloud.groups.values():
             group.desired = group.largest = 0
 
     def close(self, what: str) -> None:
-        """Close the groups of all managers, of all workers, or of one slot."""
+        """Scale to zero the groups of all managers, of all workers, or of one slot."""
         groups = self._world.cloud.groups.values()
         for group in groups:
             if what in {group.role, group.assignment}:
@@ -75,7 +75,7 @@ class Events:
             process.kill()
 
     def step(self, unit: str, where: str, calls: int) -> None:
-        """Run a process up to its next calls, and leave it there."""
+        """Run a process for this many external calls, and pause it there."""
         host = self._world.in_slot(where)
         process = getattr(host, unit) if host else None
         if process is not None and not process.ended and not process.frozen:
@@ -125,14 +125,14 @@ class Events:
                 self._world.cloud.instances[host.instance].state = "stopped"
 
     def start_all(self) -> None:
-        """Start every instance that was stopped and has not ended since."""
+        """Start every stopped instance that has not been terminated."""
         for host in self._world.hosts.values():
             instance = self._world.cloud.instances[host.instance]
             if instance.state == "stopped":
                 host.powered, instance.state = True, "running"
 
     def image(self, image: str) -> None:
-        """Have instances launched from another image from now on: see `Host`."""
+        """Launch instances from another image from now on. See `Host` for the values."""
         self._world.image = image
 
     def engine(self, version: str) -> None:
@@ -142,13 +142,15 @@ class Events:
     def roll_managers(self, **options: object) -> None:
         """Request the replacement of every manager in service, unless a request is open."""
         instances = self._world.cloud.instances.values()
-        managers = tuple(one.id for one in instances if one.stays and "-manager-" in one.group)
+        managers = tuple(
+            instance.id for instance in instances if instance.stays and "-manager-" in instance.group
+        )
         if self._open_request() is None:
             self._asked += 1
             self._post(replace(Request(f"r{self._asked}", ROLL_MANAGERS, managers), **options))
 
     def cut_init(self) -> None:
-        """Have the next init cut short by a loss of power: its swarm's CA has no key."""
+        """Interrupt the next swarm init with a power cut, which leaves its CA without a key."""
         self._world.cuts_init = True
 
     def hosts_start(self) -> None:
@@ -166,15 +168,15 @@ class Events:
             self._world.cloud.begin_end(host.instance, self._world.clock.now)
 
     def interrupt(self, where: str, code: str) -> None:
-        """Have EC2 take a spot instance's capacity back."""
+        """Interrupt a spot instance."""
         host = self._world.in_slot(where)
         if host is not None and self._world.spot and not host.user_data.manages:
             self._world.cloud.interrupt(host.instance, code, self._world.clock.now)
 
     def forget(self) -> None:
-        """Have EC2 stop describing terminated instances."""
-        for one in self._world.cloud.instances.values():
-            one.visible = not one.ended
+        """Make EC2 stop describing terminated instances."""
+        for instance in self._world.cloud.instances.values():
+            instance.visible = not instance.ended
 
     def fault(self, service: str, kind: str, where: str | None = None) -> None:
         host = self._world.in_slot(where) if where else None
@@ -197,7 +199,7 @@ class Events:
                 swarm.rotate()
 
     def deploy(self, replicas: int) -> None:
-        """Have an operator create a service."""
+        """Create a service, as an operator would."""
         swarm = self._world.cluster()
         if swarm is not None and swarm.leader is not None:
             self._world.services[swarm.id].deploy(replicas)
@@ -237,9 +239,9 @@ class Events:
             self._world.cloud.table[CHECK_ITEM] = {"id": {"S": CHECK_ITEM}, DOCUMENT: {"S": check.to_json()}}
 
     def ask(self, kind: str = "drain", where: str | None = None) -> None:
-        """Post a request if none is open: of a host's node, or of one that nobody knows.
+        """Post a request, unless one is open, for a host's node or for an unknown node.
 
-        The steward refuses the latter: the leader looks at the swarm at once, and answers.
+        The steward refuses the latter, which makes the leader poll immediately and write a result.
         """
         if self._open_request() is not None:
             return
@@ -255,7 +257,7 @@ class Events:
         self._post(Request(f"r{self._asked}", kind, nodes=(host.instance if host else "nobody",)))
 
     def cancel(self) -> None:
-        """Take the open request back."""
+        """Cancel the open request."""
         request = self._open_request()
         if request is not None:
             self._post(replace(request, cancel=True))
@@ -270,10 +272,10 @@ class Events:
             DOCUMENT: {"S": request.to_json()},
         }
 
-    # What an operator does by mistake
+    # Operator mistakes
 
     def lose_claim(self) -> None:
-        """Delete the table's item that says that there is a swarm."""
+        """Delete the claim, the table item that records that a swarm exists."""
         self._world.cloud.table.pop("claim", None)
 
     def lose_table(self) -> None:
@@ -288,7 +290,7 @@ class Events:
             node.role, node.since, node.version = "manager", self._world.clock.now, node.version + 1
 
     def remove_by_hand(self, where: str) -> None:
-        """Take a node that is no member off the swarm's list."""
+        """Remove a node that is not a Raft member from the swarm."""
         node, swarm = self._node(where), self._world.cluster()
         if node is not None and swarm is not None and node.role == "worker" and not node.raft:
             del swarm.nodes[node.id]
@@ -304,22 +306,22 @@ class Events:
             node.availability, node.drained, node.version = "drain", True, node.version + 1
 
     def join_again(self, where: str) -> None:
-        """Have a follower's engine leave by force and join as a manager: it is then listed twice."""
+        """Make a follower's engine force-leave and rejoin as a manager, so that it is listed twice."""
         node, swarm, host = self._node(where), self._world.cluster(), self._world.in_slot(where)
         if node is None or swarm is None or host is None or not node.raft or node.id == swarm.leader:
             return
-        others = [one for one in swarm.members() if one.heard and one.id != node.id]
+        others = [member for member in swarm.members() if member.heard and member.id != node.id]
         if host.on and node.heard and len(others) >= swarm.majority:
             host.post("/swarm/leave", None)
             host.post(
                 "/swarm/join",
-                {"RemoteAddrs": [f"{one.address}:2377" for one in others], "JoinToken": swarm.token},
+                {"RemoteAddrs": [f"{member.address}:2377" for member in others], "JoinToken": swarm.token},
             )
             again = swarm.nodes[host.node or ""]
             again.role, again.raft, host.manages = "manager", True, True
 
     def lose_address(self, where: str) -> None:
-        """Have the managers not know a node's address until all is well again."""
+        """Make the managers lose a node's address until `heal`."""
         node = self._node(where)
         if node is not None:
             node.unaddressed, node.version = True, node.version + 1
@@ -329,12 +331,12 @@ class Events:
         node, swarm = self._node(where), self._world.cluster()
         if node is None or swarm is None or not node.raft or node.role != "manager":
             return
-        others = [one for one in swarm.members() if one.id != node.id]
-        if sum(one.heard for one in others) >= len(others) // 2 + 1:
+        others = [member for member in swarm.members() if member.id != node.id]
+        if sum(member.heard for member in others) >= len(others) // 2 + 1:
             node.role, node.since, node.version = "worker", self._world.clock.now, node.version + 1
 
     def leave_by_hand(self, where: str) -> None:
-        """Have an engine leave the swarm by force: its node stays on the list, and nobody is behind it."""
+        """Make an engine force-leave the swarm. Its node stays listed, without an engine."""
         host = self._world.in_slot(where)
         if host is not None and host.on and host.swarm is not None:
             host.post("/swarm/leave", None)
@@ -357,11 +359,11 @@ class Events:
             self._world.cloud.groups[host.user_data.group].desired = 0
 
     def end_detached(self) -> None:
-        """Terminate each detached instance that is no member any more, as an operator does."""
+        """Terminate each detached instance that is no longer a member, as an operator would."""
         members = {node.instance for swarm in self._world.swarms.values() for node in swarm.members()}
-        for one in self._world.cloud.instances.values():
-            if one.detached and not one.ended and one.id not in members:
-                self._world.cloud.terminate(one.id, self._world.clock.now)
+        for instance in self._world.cloud.instances.values():
+            if instance.detached and not instance.ended and instance.id not in members:
+                self._world.cloud.terminate(instance.id, self._world.clock.now)
 
     def _node(self, where: str) -> Node | None:
         """Return the node of a host in the one swarm, if an operator can reach it there."""

@@ -1,4 +1,4 @@
-"""The agent's gateways on the model's world: each real class, with its lowest method answered in memory."""
+"""The agent's real gateway classes, with their lowest-level method served by the in-memory model."""
 
 from __future__ import annotations
 
@@ -77,7 +77,7 @@ class ModelAws(Aws):
             return {}
         extra = {"now": world.clock.now} if operation in TIMED else {}
         try:
-            answer = getattr(world.cloud, operation)(**arguments, **extra)
+            response = getattr(world.cloud, operation)(**arguments, **extra)
         except Refusal as refusal:
             if refusal.code == "ConditionalCheckFailedException":
                 raise ConditionFailed("somebody else wrote first") from refusal
@@ -88,19 +88,21 @@ class ModelAws(Aws):
                 raise Unknown(f"{refusal.code}: {refusal.message}") from refusal
             assert NO_ACTION in refusal.message
             raise Unknown(refusal.message) from refusal
-        world.witness.answered(operation, arguments, answer)
+        world.witness.answered(operation, arguments, response)
         if kind == "lost":
             _running(world).sleep(TIMEOUT_SECONDS)
             raise Unknown(f"{service} {operation}: AWS did not answer")
-        if operation == "get_parameter" and answer["Parameter"]["Value"] == "absent":
+        if operation == "get_parameter" and response["Parameter"]["Value"] == "absent":
             raise Absent("ParameterNotFound")
-        return answer
+        return response
 
     def _is_about_a_lost_zone(self, arguments: Any) -> bool:
-        """Say whether a call asks EC2 about a zone whose loss took EC2's answers for it as well."""
+        """Return whether a call asks EC2 about a zone whose outage also affects the EC2 API."""
         world, wanted = self._world, selection(arguments)
-        lost = [one for one in world.cloud.instances.values() if one.zone in world.down]
-        return world.blind and any({one.id, one.address} & set(wanted["Values"]) for one in lost)
+        lost = [instance for instance in world.cloud.instances.values() if instance.zone in world.down]
+        return world.blind and any(
+            {instance.id, instance.address} & set(wanted["Values"]) for instance in lost
+        )
 
 
 class ModelEngine(Engine):
@@ -113,24 +115,24 @@ class ModelEngine(Engine):
         process = _running(self._world)
         process.call()
         try:
-            answer = call(self._host)
-        except EngineSaid as said:
-            raise EngineRefused(what, said.status, str(said)) from said
-        except NoAnswer as nothing:
-            process.sleep(nothing.seconds)
-            raise Unknown(f"{what}: the engine did not answer") from nothing
+            response = call(self._host)
+        except EngineSaid as error:
+            raise EngineRefused(what, error.status, str(error)) from error
+        except NoAnswer as timeout:
+            process.sleep(timeout.seconds)
+            raise Unknown(f"{what}: the engine did not answer") from timeout
         if self._host.lose_answer:
             self._host.lose_answer = False
             process.sleep(5.0)
             raise Unknown(f"{what}: the engine did not answer")
-        return answer
+        return response
 
     def _post(self, what: str, path: str, body: Any, timeout: float, headers: Any = None) -> Any:
         return self._ask(what, lambda host: host.post(path, body))
 
 
 class ModelObserver(Observer):
-    """Tells the witness when a look begins and ends."""
+    """Tells the witness when a poll starts and ends."""
 
     witness: Any = None
 
@@ -143,7 +145,7 @@ class ModelObserver(Observer):
 
 
 class ModelEvents:
-    """Node events: the model sends none, so every look comes when its time is up."""
+    """Node events. The model sends none, so every poll waits for its timer."""
 
     def __init__(self, world: World, docker_host: str) -> None:
         self._world = world
@@ -172,8 +174,8 @@ class ModelMetadata:
         return "vpc-1"
 
     def must_terminate(self) -> bool:
-        one = self._world.cloud.instances[self.endpoint]
-        return one.lifecycle is not None and one.lifecycle.startswith("Terminat")
+        instance = self._world.cloud.instances[self.endpoint]
+        return instance.lifecycle is not None and instance.lifecycle.startswith("Terminat")
 
 
 def _ask_http(world: World, docker_host: str, path: str, timeout: float = 5.0) -> tuple[int, Any]:
@@ -183,8 +185,8 @@ def _ask_http(world: World, docker_host: str, path: str, timeout: float = 5.0) -
         if path == "/info":
             return 200, host.info()
         return 200, host.inspect_node(path.rpartition("/")[2])
-    except EngineSaid as said:
-        return said.status, {"message": str(said)}
+    except EngineSaid as error:
+        return error.status, {"message": str(error)}
 
 
 def _issued(world: World, certificate: Path) -> NodeCertificate | None:
@@ -220,7 +222,7 @@ def _stored_version(world: World, manager: str, root: Path, node: str) -> int | 
 
 
 class InstantThread:
-    """A thread whose work takes no time: it is done when it has been started."""
+    """A fake thread that runs its target synchronously in `start`."""
 
     def __init__(self, target: Callable[[], None], *, daemon: bool) -> None:
         self.start = target
@@ -246,8 +248,8 @@ class ModelServiceRecord:
 
 def _powered(world: World, addresses: Sequence[str], seconds: float) -> tuple[str, ...]:
     host = world.running_host()
-    there = {f"{other.address}:7946" for other in world.hosts.values() if world.connected(host, other)}
-    return tuple(address for address in addresses if address in there)
+    reachable = {f"{other.address}:7946" for other in world.hosts.values() if world.connected(host, other)}
+    return tuple(address for address in addresses if address in reachable)
 
 
 def _fetch_inventories(world: World, addresses: Sequence[str]) -> list[FetchedPage]:
@@ -263,7 +265,7 @@ def _fetch_inventories(world: World, addresses: Sequence[str]) -> list[FetchedPa
 
 
 def _report_unexpected(world: World, error: Exception) -> str:
-    """Fail the run for a broken law or a real bug, which the steward's isolation would otherwise hide."""
+    """Fail the run for a violated invariant or a real bug, which the steward would otherwise contain."""
     if not isinstance(error, InjectedBug):
         process = _running(world)
         process.trouble = process.trouble or error
@@ -271,9 +273,9 @@ def _report_unexpected(world: World, error: Exception) -> str:
 
 
 def installed(world: World) -> ExitStack:
-    """Give the agent's modules the gateways and clocks of this world, until the stack is closed."""
+    """Patch the agent's modules with this world's gateways and clocks, until the stack is closed."""
     clock = world.clock
-    backoff = partial(Backoff, sleep=clock.sleep, draw=lambda least, most: most)
+    backoff = partial(Backoff, sleep=clock.sleep, draw=lambda low, high: high)
     deadline = partial(Deadline, clock=clock.monotonic)
     aws, engine = partial(ModelAws, world=world), partial(ModelEngine, world=world)
     observer = type("Observer", (ModelObserver,), {"witness": world.witness})
@@ -345,7 +347,7 @@ def installed(world: World) -> ExitStack:
             ask=partial(_ask_http, world),
             answers=lambda docker: world.hosts[docker].image != "engine fails",
             NodeEvents=partial(ModelEvents, world),
-            random=SimpleNamespace(uniform=lambda least, most: (least + most) / 2),
+            random=SimpleNamespace(uniform=lambda low, high: (low + high) / 2),
         )
     except BaseException:
         stack.close()

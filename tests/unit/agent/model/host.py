@@ -26,7 +26,7 @@ class EngineSaid(Exception):
 
 
 class NoAnswer(Exception):
-    """Raised where the engine gives no answer within so many seconds."""
+    """Raised where the engine does not respond within `seconds`."""
 
     def __init__(self, seconds: float = 5.0) -> None:
         super().__init__(seconds)
@@ -45,11 +45,11 @@ class Lines(Journal):
 
 @dataclass
 class Host:
-    """`swarm` and `node`: its disk's membership; `heard_leader`: it has heard a leader since it started.
+    """A host with its disk, engine and agent processes.
 
-    `removed`: the swarm has no such node any more. The engine does not say so, as a real one does not.
-    `served`: its disk says that AWS has put the instance into service. `image`: "works", "engine fails", or
-    "no agent" where nothing of ours runs.
+    `swarm` and `node`: the membership on its disk. `heard_leader`: it has reached a leader since it started.
+    `removed`: the swarm no longer has its node, which the engine, like a real one, does not report. `served`:
+    its disk records that AWS put it in service. `image`: "works", "engine fails" or "no agent".
     """
 
     world: World
@@ -100,7 +100,7 @@ class Host:
     def journal(self, unit: str) -> Lines:
         return self.journals.setdefault(unit, Lines(unit, quiet=True))
 
-    # What its engine answers
+    # The engine API
 
     def info(self) -> dict[str, Any]:
         active = self.state == "active"
@@ -115,7 +115,7 @@ class Host:
         }
 
     def _led(self) -> tuple[Swarm, dict[str, Node], str | None]:
-        """Return the swarm, its nodes, and the leader; None is a leader that only believes that it leads."""
+        """Return the swarm, its nodes and its leader, which is None for a stale, partitioned leader."""
         if self.swarm is None or self.state != "active" or not self.manages:
             raise EngineSaid(503, "This node is not a swarm manager")
         swarm = self.world.swarms[self.swarm]
@@ -164,19 +164,19 @@ class Host:
             raise NoAnswer
         if node not in nodes:
             raise EngineSaid(404, f"node {node} not found")
-        there = nodes[node]
-        if there.version != version:
+        stored = nodes[node]
+        if stored.version != version:
             raise EngineSaid(500, "rpc error: update out of sequence")
-        if there.role == "manager" and spec["Role"] == "worker" and not there.raft:
+        if stored.role == "manager" and spec["Role"] == "worker" and not stored.raft:
             raise EngineSaid(404, "can't find manager in raft memberlist")
-        self.world.witness.committed(swarm, there, spec)
-        with self.world.witness.checking_tasks(swarm, there):
+        self.world.witness.committed(swarm, stored, spec)
+        with self.world.witness.checking_tasks(swarm, stored):
             self.world.services[swarm.id].write_node(node, spec["Availability"])
-        if spec["Role"] != there.role:
-            there.role, there.since = spec["Role"], self.world.clock.now
-        there.availability, there.labels = spec["Availability"], dict(spec["Labels"])
-        there.name = spec["Name"]
-        there.version += 1
+        if spec["Role"] != stored.role:
+            stored.role, stored.since = spec["Role"], self.world.clock.now
+        stored.availability, stored.labels = spec["Availability"], dict(spec["Labels"])
+        stored.name = spec["Name"]
+        stored.version += 1
 
     def remove_node(self, node: str, force: bool = False) -> None:
         swarm, nodes, leader = self._led()
@@ -210,9 +210,9 @@ class Host:
         services = self.world.services[swarm.id]
         filters = {key: [value] if isinstance(value, str) else value for key, value in filters.items()}
         for kind, existing in (("node", nodes), ("service", services.wanted)):
-            for one in filters.get(kind, ()):
-                if one not in existing:
-                    raise EngineSaid(404, f"{kind} {one} not found")
+            for name in filters.get(kind, ()):
+                if name not in existing:
+                    raise EngineSaid(404, f"{kind} {name} not found")
         if "service" in filters:
             self.world.witness.heard_tasks(swarm)
         return services.tasks(filters)

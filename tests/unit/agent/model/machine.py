@@ -1,4 +1,4 @@
-"""Hypothesis lets anything happen to a cluster, in any order, and in the end the cluster has to be whole."""
+"""Hypothesis applies any events to a cluster in any order, after which the cluster must become healthy."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ WORDS = (
 
 
 class Life(RuleBasedStateMachine):
-    """Every rule is one event of the world, so that a run is a trace."""
+    """Each rule is one event in the world, so that a run can be recorded as a trace."""
 
     world: World
 
@@ -84,8 +84,8 @@ class Life(RuleBasedStateMachine):
         self.do(**({"do": "expect whole"} if birth == "whole" else {"do": "wait", "seconds": 2.5}))
 
     def _where(self, data: st.DataObject) -> str:
-        here = [one for one in ANYWHERE if self.world.in_slot(one) is not None]
-        return data.draw(st.sampled_from(here or ["leader"]), label="where")
+        present = [place for place in ANYWHERE if self.world.in_slot(place) is not None]
+        return data.draw(st.sampled_from(present or ["leader"]), label="where")
 
     def _then(self, seconds: float) -> None:
         if seconds:
@@ -137,18 +137,18 @@ class Life(RuleBasedStateMachine):
         self._then(then)
 
     def _is_needed(self, where: str) -> bool:
-        """Say whether the quorum would be gone for good without it."""
+        """Return whether quorum would be permanently lost without this host."""
         host, swarm = self.world.in_slot(where), self.world.cluster()
         if host is None or swarm is None:
             return False
-        there = [
+        survivors = [
             n
             for n in swarm.members()
             if self.world.host_of(n)
             and not self.world.cloud.instances[n.instance].ended
             and n.instance != host.instance
         ]
-        return len(there) < swarm.majority
+        return len(survivors) < swarm.majority
 
     @rule(data=st.data(), then=THEN)
     def a_group_ends_an_instance(self, data: st.DataObject, then: float) -> None:

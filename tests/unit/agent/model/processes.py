@@ -1,7 +1,7 @@
-"""Processes of the agent that run one at a time on a clock of their own, and may stop at any call outside.
+"""Agent processes that run one at a time on a virtual clock, and can be paused at any external call.
 
-Each is a greenlet, so that only one of them runs at any moment. The real code is called as it is, loops and
-pauses included; the world decides whose turn it is.
+Each is a greenlet, so only one runs at any moment. The real code runs unmodified, including its loops and
+sleeps, and the world schedules the processes.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ class Killed(BaseException):
 
 
 class Violation(AssertionError):
-    """Raised when a law is broken. The agent must not be able to catch it."""
+    """Raised when an invariant is violated. The agent must not be able to catch it."""
 
 
 class InjectedBug(Exception):
@@ -24,7 +24,7 @@ class InjectedBug(Exception):
 
 
 class Process:
-    """One life of one process. `due`: when it wants to run next; `frozen`: it gets no turn until thawed."""
+    """One run of one process. `due`: when it next wants to run. `frozen`: unscheduled until thawed."""
 
     def __init__(self, name: str, clock: Clock, main: Callable[[], int]) -> None:
         self.name, self.clock = name, clock
@@ -46,7 +46,7 @@ class Process:
     # Called by the world
 
     def turn(self, calls: int | None = None) -> None:
-        """Run until it sleeps, ends, or is about to make its `calls`-th call outside."""
+        """Run until the process sleeps, exits, or has made `calls` external calls."""
         if self.ended:
             return
         self._calls = calls
@@ -59,7 +59,7 @@ class Process:
             raise trouble
 
     def kill(self) -> None:
-        """End the process where it is."""
+        """Kill the process where it is."""
         self._killed = True
         if not self._life:
             self.code = -9
@@ -85,7 +85,7 @@ class Process:
             self._in_thread = False
 
     def call(self) -> None:
-        """Mark that the process is about to make a call outside: it may be stopped here."""
+        """Mark that the process is about to make an external call, where it may be paused or killed."""
         if self._killed:
             raise Killed
         if self._calls is not None and not self._in_thread:

@@ -1,7 +1,7 @@
-"""The model's swarms: a member list that a majority agrees on, a leader, and the answers of each engine.
+"""The model's swarms: a member list that a majority agrees on, a leader, and each engine's responses.
 
-A leader that is cut off goes on believing in itself for a while: it answers from what it had, and can write
-nothing. A change of role takes a moment, and needs the node.
+A partitioned leader keeps acting as the leader for a while: it serves stale reads and cannot write. A role
+change takes a moment, and requires the node to be reachable.
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ import copy
 from dataclasses import dataclass, field
 from typing import Any
 
-SILENT_SECONDS = 10.0  # until a node that does not answer is called down
+SILENT_SECONDS = 10.0  # until an unresponsive node is marked down
 ELECTION_SECONDS = 10.0
 BELIEF_SECONDS = 19.0
 ROLE_SECONDS = 1.0
@@ -19,8 +19,9 @@ OLD_ENGINE, NEW_ENGINE = "20.10.24", "28.5.2"
 
 @dataclass
 class Node:
-    """`raft`: it is a member. `since`: when its role was last changed; `lost`: since when it is not heard.
+    """A swarm node.
 
+    `raft`: it is a member. `since`: when its role last changed. `lost`: when it became unreachable.
     `drained`: an operator has drained it. `unaddressed`: the managers do not know its address.
     """
 
@@ -68,7 +69,7 @@ class Node:
 
 @dataclass
 class Belief:
-    """The view of a leader that was cut off, and until when it believes in it."""
+    """The stale view of a partitioned leader, and the time until which it still acts as the leader."""
 
     until: float
     nodes: dict[str, Node]
@@ -85,7 +86,7 @@ class Swarm:
     born: int = 0
     rotations: int = 0
     signs: bool = True
-    """Whether its CA has a key: an init cut short by a power cut leaves one without."""
+    """Whether its CA has a key. An init that a power cut interrupts leaves it without one."""
     spec: dict[str, Any] = field(default_factory=lambda: {"Labels": {}, "Raft": {"SnapshotInterval": 10000}})
     spec_version: int = 0
     ingress: str | None = "10.128.0.0/24"

@@ -1,7 +1,7 @@
-"""The law of automatic replacement, checked against the world's own state and across leaders.
+"""The invariant of automatic replacement, checked against the world's own state and across leaders.
 
-No steward replaces a worker that an operator drained, or one whose pool is still short of the successor of
-the last worker that a steward replaced.
+No steward replaces a worker that an operator drained, or one whose pool still awaits the successor of the
+last worker that a steward replaced.
 """
 
 from dataclasses import dataclass, field
@@ -23,10 +23,12 @@ class ReplacementLaw:
             return
         if any(node.drained and node.availability == "drain" and node.name for node in own):
             raise Violation(f"{instance} was drained by an operator, and is replaced")
-        pool = [one for one in world.cloud.instances.values() if one.group == group.name]
-        serving = {one.id for one in pool if one.lifecycle == "InService" and one.healthy} | {instance}
+        pool = [member for member in world.cloud.instances.values() if member.group == group.name]
+        serving = {member.id for member in pool if member.lifecycle == "InService" and member.healthy} | {
+            instance
+        }
         previous, before = self.last.get(group.name, (instance, set()))
-        joined = {one.id for one in pool if one.id in world.hosts and world.hosts[one.id].node}
+        joined = {member.id for member in pool if member.id in world.hosts and world.hosts[member.id].node}
         if previous != instance and len(serving) < group.desired and not (joined | serving) - before:
             raise Violation(f"{instance} is replaced before a successor of {previous} has joined")
-        self.last[group.name] = instance, serving | {one.id for one in pool if not one.counts}
+        self.last[group.name] = instance, serving | {member.id for member in pool if not member.counts}

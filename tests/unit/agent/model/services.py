@@ -1,4 +1,4 @@
-"""The services of one of the model's swarms, on the small scheduler that the tests of drains have."""
+"""The services of one model swarm, on the scheduler from the drain tests."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from .raft import Node
 
 
 class Services:
-    """Answers for services and tasks as an engine does; `wanted`: their specs as operators wrote them."""
+    """Serves services and tasks as an engine does. `wanted` has the specs as operators wrote them."""
 
     def __init__(self) -> None:
         self._scheduler = Scheduler({}, seed=1)
@@ -37,7 +37,7 @@ class Services:
                 task["DesiredState"] = "remove"
 
     def tick(self, nodes: Collection[Node]) -> None:
-        """Let a second pass for a swarm that has a leader; tasks on nodes that it does not hear are lost."""
+        """Advance a swarm that has a leader by one second. Tasks on unreachable nodes are lost."""
         if not self:
             return
         heard = {node.id: node.availability for node in nodes if node.heard}
@@ -57,42 +57,46 @@ class Services:
             self._scheduler.write_node(node, availability)
 
     def update(self, service: str, version: int, spec: dict[str, Any]) -> bool:
-        """Store a service's spec unless another version is there; return whether it was stored."""
+        """Store a service's spec if the version matches, and return whether it did."""
         return self._scheduler.write_service(service, version, spec)
 
     def _all(self) -> list[Deployed]:
         return list(self._scheduler.services.values())
 
-    # What a witness counts
+    # Queries for the witness
 
     def running(self) -> dict[str, int]:
-        return {one.id: one.running() for one in self._all()}
+        return {service.id: service.running() for service in self._all()}
 
     def being_replaced(self) -> dict[str, int]:
         """Count by service the slots that have two tasks."""
-        return {one.id: len(one.tasks) - len(one.slots()) for one in self._all()}
+        return {service.id: len(service.tasks) - len(service.slots()) for service in self._all()}
 
     def stops_first(self, service: str) -> bool:
-        """Say whether it has one replica, which stops with its node before the next one starts elsewhere."""
+        """Return whether the service has one replica, which stops before its replacement starts."""
         return bool(self.wanted[service]["Mode"]["Replicated"]["Replicas"] == 1)
 
     def troubles(self) -> list[str]:
-        """List the services that are not as operators wrote them."""
-        return [f"{one.id} has settings of ours" for one in self._all() if one.spec != self.wanted[one.id]]
+        """List the services whose specs differ from what operators wrote."""
+        return [
+            f"{service.id} has settings of ours"
+            for service in self._all()
+            if service.spec != self.wanted[service.id]
+        ]
 
-    # What an engine lists
+    # The engine API
 
     def services(self, filters: Mapping[str, Any] | None) -> list[dict[str, Any]]:
         label = (filters or {}).get("label")
         return [
             {
-                "ID": one.id,
-                "Version": {"Index": one.version},
-                "Spec": deepcopy(one.spec),
-                "UpdateStatus": {"State": one.update},
+                "ID": service.id,
+                "Version": {"Index": service.version},
+                "Spec": deepcopy(service.spec),
+                "UpdateStatus": {"State": service.update},
             }
-            for one in self._all()
-            if label is None or label in one.spec["Labels"]
+            for service in self._all()
+            if label is None or label in service.spec["Labels"]
         ]
 
     def tasks(self, filters: Mapping[str, Any]) -> list[dict[str, Any]]:
@@ -107,12 +111,12 @@ class Services:
         return [
             {
                 "ID": task.id,
-                "ServiceID": one.id,
+                "ServiceID": service.id,
                 "NodeID": task.node,
                 "Slot": task.slot,
                 "Status": {"State": "running" if task.runs else "starting"},
                 "DesiredState": "running",
             }
-            for one in self._all()
-            for task in one.tasks
+            for service in self._all()
+            for task in service.tasks
         ]

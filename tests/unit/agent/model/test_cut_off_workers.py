@@ -21,19 +21,19 @@ def world():
         yield world
 
 
-def test_a_cut_off_fleet_loses_one_worker_whoever_leads_and_then_heals(world):
-    fleet = [one for one in world.cloud.instances.values() if "worker" in one.group]
+def test_partitioned_workers_cause_only_one_replacement_across_a_leader_change(world):
+    fleet = [instance for instance in world.cloud.instances.values() if "worker" in instance.group]
     world.do(do="wait", seconds=200)
-    assert sum(one.ended for one in fleet) == 1
+    assert sum(instance.ended for instance in fleet) == 1
     world.do(do="terminate", where="leader")
     world.do(do="wait", seconds=300)
     assert '"replacement-paused"' in world.cloud.table["report"]["document"]["S"]
     del world.connected
     world.do(do="expect whole")
-    assert sum(one.ended for one in fleet) == 1
+    assert sum(instance.ended for instance in fleet) == 1
 
 
-def test_the_law_catches_a_steward_without_the_brake(world, monkeypatch):
+def test_the_model_detects_a_steward_that_replaces_workers_without_pausing(world, monkeypatch):
     monkeypatch.setattr(ReplacementBrake, "reason_to_wait", lambda *_: None)
     with pytest.raises(Violation, match="before a successor"):
         world.do(do="wait", seconds=300)

@@ -1,4 +1,4 @@
-"""A cluster that is destroyed ends soon, in whichever order and with whatever delays its groups close."""
+"""A destroyed cluster terminates promptly, whatever the order and delay of its group deletions."""
 
 from __future__ import annotations
 
@@ -17,8 +17,10 @@ ORDERS = [
 
 @pytest.mark.parametrize("delay", [0.0, 1.0, 10.0, 60.0, 400.0])
 @pytest.mark.parametrize("order", ORDERS, ids="-".join)
-def test_a_destroyed_cluster_waits_out_no_hook(order: tuple[str, ...], delay: float) -> None:
-    """Pulumi deletes groups side by side, and AWS takes its time with each."""
+def test_destroying_a_cluster_never_waits_for_a_hook_to_time_out(
+    order: tuple[str, ...], delay: float
+) -> None:
+    """Pulumi deletes groups in parallel, and AWS is slow with each."""
     world = new_world({"layout": (2, 2, 1), "workers": 2})
     try:
         world.do(do="launch")
@@ -32,7 +34,7 @@ def test_a_destroyed_cluster_waits_out_no_hook(order: tuple[str, ...], delay: fl
         world.close()
 
 
-def test_behind_load_balancers_it_ends_within_a_minute_after_they_have_let_go() -> None:
+def test_a_destroy_finishes_within_a_minute_of_load_balancer_deregistration() -> None:
     world = new_world({"layout": (1, 1, 1), "deregistration": 300.0})
     try:
         world.do(do="launch")

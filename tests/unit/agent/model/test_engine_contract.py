@@ -18,8 +18,8 @@ class DirectEngine(ModelEngine):
     def _ask(self, what, call):
         try:
             return call(self._host)
-        except EngineSaid as said:
-            raise EngineRefused(what, said.status, str(said)) from said
+        except EngineSaid as error:
+            raise EngineRefused(what, error.status, str(error)) from error
 
 
 class ModelSwarm:

@@ -1,4 +1,4 @@
-"""The termination gate holds across a change of leader, and the model notices if the gate is removed."""
+"""The data gate holds across a leader change, and the model notices if the gate is removed."""
 
 import pytest
 
@@ -9,7 +9,7 @@ from .traces import replay
 
 
 @pytest.mark.parametrize(("event", "law"), [("write volume", "with its volume"), ("protect", "protected")])
-def test_a_new_leader_spares_an_unreachable_worker_only_because_of_the_gate(monkeypatch, event, law):
+def test_the_data_gate_stops_a_new_leader_from_replacing_a_worker_with_data(monkeypatch, event, law):
     events = [
         {"do": "launch"},
         {"do": "expect whole"},

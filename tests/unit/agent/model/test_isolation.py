@@ -57,7 +57,7 @@ def crash(*_, **__):
     raise InjectedBug
 
 
-def test_removing_a_service_with_a_task_on_a_dead_worker_disturbs_nothing(world):
+def test_a_removed_service_with_a_task_on_a_dead_worker_does_not_block_repair(world):
     worker_node(world).labels["quorate.drain-until"] = "1"
     world.do(do="host stop", where="worker")
     world.pass_by(40)
@@ -68,7 +68,7 @@ def test_removing_a_service_with_a_task_on_a_dead_worker_disturbs_nothing(world)
 
 @pytest.mark.parametrize("listing", ["services", "tasks"])
 @pytest.mark.parametrize("kind", ["error", "timeout", "bug"])
-def test_an_unreadable_workload_is_reported_and_does_not_stop_repair(world, listing, kind):
+def test_an_unreadable_workload_is_reported_and_does_not_block_repair(world, listing, kind):
     world.do(do="workload fault", listing=listing, kind=kind)
     world.do(do="check", where="worker")
     wait_until(world, lambda: "drains" in warnings(world), 30)
@@ -106,7 +106,9 @@ def test_a_bug_in_one_feature_skips_only_that_feature(world, monkeypatch, owner,
 def test_a_service_that_cannot_be_moved_keeps_running_while_the_others_move(world, monkeypatch):
     moved_spec = apply.moved_spec
     monkeypatch.setattr(
-        apply, "moved_spec", lambda one, *a, **k: crash() if one.name == "web0" else moved_spec(one, *a, **k)
+        apply,
+        "moved_spec",
+        lambda service, *a, **k: crash() if service.name == "web0" else moved_spec(service, *a, **k),
     )
     world.do(do="deploy", replicas=6)
     world.do(do="ask", kind="drain", where="worker")
@@ -163,7 +165,7 @@ def test_the_timer_for_a_hung_manager_restarts_after_a_long_outage(world):
     wait_until(world, lambda: not world.cloud.instances[hung.instance].stays, 60)
 
 
-def test_an_abandoned_check_expires_and_the_next_one_is_answered(world):
+def test_an_abandoned_drain_check_expires_and_the_next_one_is_served(world):
     world.do(do="workload fault", listing="tasks", kind="timeout")
     world.do(do="check", where="worker")
     world.pass_by(130)

@@ -39,12 +39,16 @@ def instance(world, where):
     return world.cloud.instances[world.in_slot(where).instance]
 
 
-def node(world, one):
-    return world.cluster().nodes[world.hosts[one.id].node]
+def node(world, machine):
+    return world.cluster().nodes[world.hosts[machine.id].node]
 
 
 def kept(world):
-    return {one.subject: one.message for one in report(world).warnings if one.code == "manager-kept"}
+    return {
+        warning.subject: warning.message
+        for warning in report(world).warnings
+        if warning.code == "manager-kept"
+    }
 
 
 def stop_and_start(world, event="write volume"):
@@ -94,7 +98,7 @@ def test_a_retained_manager_with_data_or_protection_is_kept(start, event, remedy
     assert old.ended
 
 
-def test_the_remedy_survives_a_list_of_volumes_that_the_report_truncates(start):
+def test_the_suggested_command_survives_truncation_of_a_long_volume_list(start):
     world = start()
     old = instance(world, "leader")
     world.hosts[old.id].mounts = tuple(LocalMount(MountKind.VOLUME, f"shop_{n}") for n in range(40))
@@ -103,7 +107,7 @@ def test_the_remedy_survives_a_list_of_volumes_that_the_report_truncates(start):
     assert "--delete-volumes" in kept(world)[old.id] and "holds volume shop_0" in kept(world)[old.id]
 
 
-def test_replace_releases_a_kept_manager_only_with_consent_to_its_volume(start):
+def test_replace_releases_a_kept_manager_only_with_consent_to_delete_its_volume(start):
     world = start()
     old = stop_and_start(world)
     assert replace(world, old, delete_volumes=["other"]).code == "holds-data" and not old.ended
@@ -157,11 +161,11 @@ def test_a_paused_manager_is_reactivated_when_no_other_node_is_left(start):
     assert node(world, old).availability == "active"
 
 
-def test_a_paused_manager_is_reactivated_for_a_new_service_that_only_it_can_run(start, monkeypatch):
+def test_a_paused_manager_is_reactivated_for_a_service_that_only_it_can_run(start, monkeypatch):
     world = start(workers=1)
     old = fail_roll(world)
     # The model's scheduler knows no roles, so this stands for the constraint node.role==manager.
-    monkeypatch.setattr(pause_departing, "may_run_on", lambda _, one: one.role == "manager")
+    monkeypatch.setattr(pause_departing, "may_run_on", lambda _, candidate: candidate.role == "manager")
     world.pass_by(20)
     assert node(world, old).availability == "pause"
     world.do(do="deploy", replicas=1)
@@ -169,7 +173,7 @@ def test_a_paused_manager_is_reactivated_for_a_new_service_that_only_it_can_run(
     assert node(world, old).availability == "active"
 
 
-def test_a_group_that_does_not_retain_is_held_off_and_the_warning_says_so(start):
+def test_termination_of_a_manager_with_data_is_delayed_if_its_group_cannot_retain(start):
     world = start(retain=False)
     old = instance(world, "leader")
     world.do(do="write volume", where=old.id)
@@ -183,8 +187,8 @@ def test_quorum_repair_waits_neither_for_data_nor_for_a_kept_manager(start):
     first, second = instance(world, FOLLOWER), instance(world, LAST_FOLLOWER)
     world.do(do="write volume", where=first.id)
     world.pass_by(40)
-    for one in (first, second):
-        world.do(do="host stop", where=one.id)
+    for machine in (first, second):
+        world.do(do="host stop", where=machine.id)
         world.pass_by(170)
         assert world.managers_healthy()
     assert (first.ended, second.ended, list(kept(world))) == (False, True, [first.id])
@@ -200,10 +204,14 @@ def test_destroying_the_cluster_releases_a_kept_manager(start):
 
 @pytest.mark.parametrize("enforced", [True, False])
 @pytest.mark.parametrize("retained", [True, False], ids=["retained", "hook"])
-def test_the_last_step_keeps_the_disk_when_a_rule_forgets_the_gate(start, monkeypatch, retained, enforced):
+def test_the_final_clearance_check_keeps_a_disk_even_if_a_rule_skips_the_gate(
+    start, monkeypatch, retained, enforced
+):
     world = start()
     old = instance(world, "leader")
-    monkeypatch.setattr(terminating_nodes, "release_verdict", lambda _, one, __: Verdict(one.id, one.id))
+    monkeypatch.setattr(
+        terminating_nodes, "release_verdict", lambda _, machine, __: Verdict(machine.id, machine.id)
+    )
 
     def run():
         if retained:
@@ -215,14 +223,14 @@ def test_the_last_step_keeps_the_disk_when_a_rule_forgets_the_gate(start, monkey
 
     if enforced:
         run()
-        assert not old.ended and any("no clearance" in one.message for one in report(world).warnings)
+        assert not old.ended and any("no clearance" in warning.message for warning in report(world).warnings)
     else:
         monkeypatch.setattr(apply, "require_clearance", lambda *_: None)
         with pytest.raises(Violation, match="with its volume"):
             run()
 
 
-def test_an_instance_that_never_joined_is_polled_before_its_release(start):
+def test_an_instance_that_never_joined_is_inventoried_before_it_is_terminated(start):
     world = start()
     world.cloud.deregistration = 5.0
     world.do(do="image", image="no agent")
@@ -235,7 +243,7 @@ def test_an_instance_that_never_joined_is_polled_before_its_release(start):
     assert not new.ended and new.id in kept(world)
 
 
-def test_the_model_notices_a_release_without_a_fresh_inventory(start, monkeypatch):
+def test_the_model_detects_a_termination_without_a_fresh_inventory(start, monkeypatch):
     world = start()
     world.pass_by(40)
     monkeypatch.setattr(collector, "poll", lambda known, *_: known)

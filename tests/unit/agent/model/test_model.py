@@ -1,7 +1,7 @@
-"""Join and steward in a world of their own: no run of events breaks a law, and every run ends well.
+"""Join and the steward on the fault model: no sequence of events violates an invariant or stays broken.
 
-`make test-all PART=properties` looks further, at runs that were not looked at before. What breaks is cut
-down to a few events and printed as JSON, in the form of the files in ../traces.
+`make test-all PART=properties` searches further, with new random runs. A failure is shrunk to a few events
+and printed as JSON, in the format of the files in ../traces.
 """
 
 from __future__ import annotations
@@ -31,12 +31,12 @@ class Written(Life):
 
 
 @pytest.mark.hypothesis
-def test_no_run_of_events_breaks_a_law_and_every_run_ends_well() -> None:
-    """Given any layout, birth and clocks, when anything that may happen does, in any order."""
+def test_random_faults_violate_no_invariant_and_the_cluster_recovers() -> None:
+    """Covers any layout, boot conditions and clock skew, with any events in any order."""
     search = settings(
         max_examples=RUNS,
         stateful_step_count=40,
-        # A small search looks at the same runs each time, so that no change fails by another's chance.
+        # A small search is deterministic, so that an unrelated change cannot fail by chance.
         derandomize=RUNS < 100,
         database=None,
         deadline=None,

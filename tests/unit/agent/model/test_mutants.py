@@ -1,4 +1,4 @@
-"""The model can fail: the agent with one of its rules taken out breaks the law that the rule is for."""
+"""Mutation tests: removing one of the agent's rules violates the invariant that the rule protects."""
 
 from __future__ import annotations
 
@@ -34,8 +34,8 @@ from .machine import Life
 from .processes import Violation
 from .traces import replay
 
-LAUNCH, WHOLE = {"do": "launch"}, {"do": "expect whole"}
-Taken = Callable[[], AbstractContextManager[Any]]
+LAUNCH, HEALTHY = {"do": "launch"}, {"do": "expect whole"}
+Mutation = Callable[[], AbstractContextManager[Any]]
 
 
 def allow(*_: Any, **__: Any) -> Verdict:
@@ -47,17 +47,17 @@ def write_anyway(self: Any, item: Mapping[str, Any], *_: Any) -> bool:
     return True
 
 
-def believe_any_answer(self: Any, asker: str, name: str, own: str, values: Any, **_: Any) -> Any:
+def trust_any_response(self: Any, asker: str, name: str, own: str, values: Any, **_: Any) -> Any:
     filters = [{"Name": name, "Values": [own, *values]}]
-    answer = self._call("ec2", "describe_instances", Filters=filters)
-    there = [raw for entry in answer["Reservations"] for raw in entry["Instances"]]
-    return {raw["InstanceId"]: read_instance(raw) for raw in there}
+    response = self._call("ec2", "describe_instances", Filters=filters)
+    instances = [raw for entry in response["Reservations"] for raw in entry["Instances"]]
+    return {raw["InstanceId"]: read_instance(raw) for raw in instances}
 
 
 _init = Founding._init
 
 
-def trust_what_is_there(self: Founding) -> None:
+def trust_existing_swarm(self: Founding) -> None:
     found = self.context.engine.membership()
     if found.state == "inactive":
         _init(self)
@@ -74,17 +74,17 @@ def only_over_a_claim(snapshot: Any, draft: Any) -> None:
 
 
 def match_no_address(view: ClusterView, assignment: Assignment) -> list[Node]:
-    """Compare addresses as if having none were one."""
-    there = [node for node in view.snapshot.nodes if node.address == (assignment.address or "")]
-    return [*view.nodes_labelled.get(assignment.id, []), *(node for node in there if node.instance is None)]
+    """Compare addresses as if a missing address were a value that can match."""
+    matches = [node for node in view.snapshot.nodes if node.address == (assignment.address or "")]
+    return [*view.nodes_labelled.get(assignment.id, []), *(node for node in matches if node.instance is None)]
 
 
 def wait(seconds: float) -> dict[str, Any]:
     return {"do": "wait", "seconds": seconds}
 
 
-# The rule that is taken out, and what its law then says: hypothesis finds the way there itself.
-FOUND: dict[str, tuple[Taken, str]] = {
+# Each entry has a mutation and its expected violation. Hypothesis finds the events itself.
+FOUND: dict[str, tuple[Mutation, str]] = {
     "the proof of leadership": (
         lambda: patch.object(apply.Leadership, "prove", lambda self, node_id: None),
         "without proof of leadership",
@@ -105,8 +105,8 @@ def life() -> Iterator[type[Life]]:
 
 
 @pytest.mark.parametrize("rule", FOUND)
-def test_without_a_rule_some_run_breaks_its_law(rule: str, life: type[Life]) -> None:
-    taken, law = FOUND[rule]
+def test_random_search_finds_a_violation_when_an_agent_rule_is_removed(rule: str, life: type[Life]) -> None:
+    mutate, violation_pattern = FOUND[rule]
     search = settings(
         max_examples=100,
         stateful_step_count=30,
@@ -116,23 +116,23 @@ def test_without_a_rule_some_run_breaks_its_law(rule: str, life: type[Life]) -> 
         phases=[Phase.generate],
         suppress_health_check=list(HealthCheck),
     )
-    with taken(), pytest.raises(Violation, match=law):
+    with mutate(), pytest.raises(Violation, match=violation_pattern):
         run_state_machine_as_test(life, settings=search)
 
 
 # A cluster whose workers run services
 SERVING = {"layout": (1, 1, 1), "workers": 3}
-SERVED = [LAUNCH, WHOLE, {"do": "deploy", "replicas": 9}, {"do": "deploy", "replicas": 2}, wait(10)]
+SERVED = [LAUNCH, HEALTHY, {"do": "deploy", "replicas": 9}, {"do": "deploy", "replicas": 2}, wait(10)]
 
-# The same for rules that seldom matter: the run in which they do is given.
-GIVEN: dict[str, tuple[Taken, str, dict[str, Any], list[dict[str, Any]]]] = {
+# The same for rules that rarely matter, with an explicit sequence of events.
+GIVEN: dict[str, tuple[Mutation, str, dict[str, Any], list[dict[str, Any]]]] = {
     "layout's gate before a demotion": (
         lambda: patch.object(quorum, "may_remove", allow),
         "would be left",
         {"layout": (3,), "survive": "none", "hold": 300.0},
         [
             LAUNCH,
-            WHOLE,
+            HEALTHY,
             {"do": "terminate", "where": "manager-use1-az1-3"},
             {"do": "fault", "service": "ec2", "kind": "error"},
             {"do": "end in order", "where": "manager-use1-az1-2"},
@@ -160,7 +160,7 @@ GIVEN: dict[str, tuple[Taken, str, dict[str, Any], list[dict[str, Any]]]] = {
         [
             LAUNCH,
             wait(1),
-            # It has made its swarm by then, and not published it.
+            # By now it has created its swarm, but not published it.
             {"do": "step", "unit": "join", "where": "manager-use1-az1-1", "calls": 12},
             {"do": "freeze", "unit": "join", "where": "owner"},
             wait(200),
@@ -172,7 +172,7 @@ GIVEN: dict[str, tuple[Taken, str, dict[str, Any], list[dict[str, Any]]]] = {
         {"layout": (1, 1, 1)},
         [
             LAUNCH,
-            WHOLE,
+            HEALTHY,
             {"do": "freeze", "unit": "steward", "where": "leader"},
             {"do": "lose claim"},
             {"do": "terminate", "where": "manager-use1-az4-1"},
@@ -187,7 +187,7 @@ GIVEN: dict[str, tuple[Taken, str, dict[str, Any], list[dict[str, Any]]]] = {
         {"layout": (2, 2, 1)},
         [
             LAUNCH,
-            WHOLE,
+            HEALTHY,
             {"do": "terminate", "where": "manager-use1-az4-1"},
             {"do": "host stop", "where": "leader"},
             wait(60),
@@ -199,7 +199,7 @@ GIVEN: dict[str, tuple[Taken, str, dict[str, Any], list[dict[str, Any]]]] = {
         {"layout": (2, 2, 1)},
         [
             LAUNCH,
-            WHOLE,
+            HEALTHY,
             wait(15),
             {"do": "fault", "service": "ssm", "kind": "timeout"},
             {"do": "rotate"},
@@ -213,7 +213,7 @@ GIVEN: dict[str, tuple[Taken, str, dict[str, Any], list[dict[str, Any]]]] = {
         {"layout": (2, 2, 1)},
         [
             LAUNCH,
-            WHOLE,
+            HEALTHY,
             {"do": "zone down", "zone": "use1-az4"},
             {"do": "terminate", "where": "manager-use1-az4-1"},
             {"do": "forget"},
@@ -221,12 +221,12 @@ GIVEN: dict[str, tuple[Taken, str, dict[str, Any], list[dict[str, Any]]]] = {
         ],
     ),
     "that an answer includes who asked": (
-        lambda: patch.object(Aws, "_instances", believe_any_answer),
+        lambda: patch.object(Aws, "_instances", trust_any_response),
         "not gone twice",
         {"layout": (2, 2, 1), "workers": 1},
         [
             LAUNCH,
-            WHOLE,
+            HEALTHY,
             {"do": "host stop", "where": "worker"},
             wait(20),
             {"do": "terminate", "where": "worker"},
@@ -235,7 +235,7 @@ GIVEN: dict[str, tuple[Taken, str, dict[str, Any], list[dict[str, Any]]]] = {
         ],
     ),
     "that only an init that answered is trusted": (
-        lambda: patch.object(Founding, "_init", trust_what_is_there),
+        lambda: patch.object(Founding, "_init", trust_existing_swarm),
         "not whole|timed out joining",
         {"layout": (1, 1, 1)},
         [{"do": "cut init"}, LAUNCH, wait(10), {"do": "hosts start"}],
@@ -244,37 +244,37 @@ GIVEN: dict[str, tuple[Taken, str, dict[str, Any], list[dict[str, Any]]]] = {
         lambda: patch.object(promote_and_demote, "STEADY_SECONDS", 0.0),
         "not fit twice",
         {"layout": (2, 2, 1)},
-        [LAUNCH, WHOLE, {"do": "fault", "service": "*", "kind": "error", "where": "leader"}, wait(400)],
+        [LAUNCH, HEALTHY, {"do": "fault", "service": "*", "kind": "error", "where": "leader"}, wait(400)],
     ),
     "that a hand-over needs another manager's answer": (
         lambda: patch.object(handover, "_answering", lambda others, nonce: others),
         "AWS answered no other manager",
         {"layout": (2, 2, 1)},
-        [LAUNCH, WHOLE, {"do": "fault", "service": "*", "kind": "error"}, wait(400)],
+        [LAUNCH, HEALTHY, {"do": "fault", "service": "*", "kind": "error"}, wait(400)],
     ),
     "that a successor counts before its predecessor leaves": (
         lambda: patch.object(promote_and_demote, "_reason_to_stay", lambda view, node, draft: None),
         "given up before its successor",
         {"layout": (2, 2, 1)},
-        [LAUNCH, WHOLE, {"do": "end in order", "where": "manager-use1-az4-1"}, wait(60)],
+        [LAUNCH, HEALTHY, {"do": "end in order", "where": "manager-use1-az4-1"}, wait(60)],
     ),
     "that a lost claim is written again": (
         lambda: patch.object(decide, "publish_addresses", only_over_a_claim),
         r"published addresses are set\(\)",
         {"layout": (1, 1, 1)},
-        [LAUNCH, WHOLE, {"do": "lose claim"}, wait(60)],
+        [LAUNCH, HEALTHY, {"do": "lose claim"}, wait(60)],
     ),
     "that a zone whose host answers is no outage": (
         lambda: patch.object(observe, "_powered_in_silent_zones", lambda *_: frozenset()),
         "not whole",
         {"layout": (1, 1, 1), "workers": 0},
-        [LAUNCH, WHOLE, {"do": "leave by hand", "where": "manager-use1-az4-1"}, wait(30)],
+        [LAUNCH, HEALTHY, {"do": "leave by hand", "where": "manager-use1-az4-1"}, wait(30)],
     ),
     "that a worker promoted by hand is given up": (
         lambda: patch.object(role_changes, "STUCK_SECONDS", 1e9),
         "has not changed its role yet",
         {"layout": (1, 1, 1), "workers": 1},
-        [LAUNCH, WHOLE, {"do": "promote by hand", "where": "worker"}, wait(60)],
+        [LAUNCH, HEALTHY, {"do": "promote by hand", "where": "worker"}, wait(60)],
     ),
     "that no address matches nothing": (
         lambda: patch.object(ClusterView, "nodes_of", match_no_address),
@@ -282,7 +282,7 @@ GIVEN: dict[str, tuple[Taken, str, dict[str, Any], list[dict[str, Any]]]] = {
         {"layout": (1, 1, 1), "linger": True},
         [
             LAUNCH,
-            WHOLE,
+            HEALTHY,
             {"do": "scale", "workers": 2},
             wait(3),
             {"do": "lose address", "where": "worker"},
@@ -297,7 +297,7 @@ GIVEN: dict[str, tuple[Taken, str, dict[str, Any], list[dict[str, Any]]]] = {
         {"layout": (1, 1, 1)},
         [
             LAUNCH,
-            WHOLE,
+            HEALTHY,
             {"do": "drain by hand", "where": "worker"},
             {"do": "lose labels", "where": "worker"},
             wait(30),
@@ -309,7 +309,7 @@ GIVEN: dict[str, tuple[Taken, str, dict[str, Any], list[dict[str, Any]]]] = {
         {"layout": (2, 2, 1)},
         [
             LAUNCH,
-            WHOLE,
+            HEALTHY,
             {"do": "end in order", "where": "manager-use1-az1-1"},
             {"do": "end in order", "where": "manager-use1-az4-1"},
             wait(120),
@@ -319,7 +319,7 @@ GIVEN: dict[str, tuple[Taken, str, dict[str, Any], list[dict[str, Any]]]] = {
         lambda: patch.object(aws, "ENDING_REQUESTS", ""),
         "is emptied, and i-04 is to stay",
         {"layout": (1, 1, 1), "spot": True},
-        [LAUNCH, WHOLE, wait(30)],
+        [LAUNCH, HEALTHY, wait(30)],
     ),
     "that tasks have moved before their node is drained": (
         lambda: patch.object(move_tasks.Moves, "_reasons_to_wait", lambda moves, node: []),
@@ -351,7 +351,7 @@ GIVEN: dict[str, tuple[Taken, str, dict[str, Any], list[dict[str, Any]]]] = {
         {"layout": (3,), "survive": "none"},
         [
             LAUNCH,
-            WHOLE,
+            HEALTHY,
             {"do": "zone down", "zone": "use1-az1"},
             {"do": "fault", "service": "dynamodb", "kind": "error"},
             wait(5),
@@ -370,15 +370,15 @@ def impatient(self: Boot, done: Callable[[], bool], trouble: str, **_: Any) -> N
 
 
 @pytest.mark.parametrize("rule", GIVEN)
-def test_without_a_rule_a_given_run_breaks_its_law(rule: str) -> None:
-    taken, law, kind, events = GIVEN[rule]
+def test_a_scripted_run_violates_an_invariant_when_an_agent_rule_is_removed(rule: str) -> None:
+    mutate, violation_pattern, kind, events = GIVEN[rule]
     replay(kind, events)
-    with taken(), pytest.raises(AssertionError, match=law):
+    with mutate(), pytest.raises(AssertionError, match=violation_pattern):
         replay(kind, events)
 
 
-# Rules that matter only between two calls: somebody is stopped before each of its calls in turn.
-STOPPED: dict[str, tuple[Taken, str, list[dict[str, Any]], list[dict[str, Any]]]] = {
+# Rules that matter only between two calls: a process is paused before each of its calls in turn.
+STOPPED: dict[str, tuple[Mutation, str, list[dict[str, Any]], list[dict[str, Any]]]] = {
     "the condition on the claim": (
         lambda: patch.object(CoordinationTable, "_put", write_anyway),
         "READY was written|managers at the same time",
@@ -388,7 +388,7 @@ STOPPED: dict[str, tuple[Taken, str, list[dict[str, Any]], list[dict[str, Any]]]
     "the condition on the epoch": (
         lambda: patch.object(CoordinationTable, "_put", write_anyway),
         "writes epoch",
-        [LAUNCH, WHOLE, wait(30), {"do": "rotate"}, {"do": "ask"}],
+        [LAUNCH, HEALTHY, wait(30), {"do": "rotate"}, {"do": "ask"}],
         [
             {"do": "freeze", "unit": "steward", "where": "leader"},
             {"do": "zone partition", "zone": "leader"},
@@ -402,17 +402,17 @@ CALLS = range(1, 16)
 
 
 @pytest.mark.parametrize("rule", STOPPED)
-def test_stopped_before_any_of_its_calls_a_process_breaks_no_law_but_without_a_rule(rule: str) -> None:
-    taken, law, before, after = STOPPED[rule]
+def test_pausing_before_any_call_is_safe_only_with_conditional_table_writes(rule: str) -> None:
+    mutate, violation_pattern, before, after = STOPPED[rule]
     unit, where = after[0]["unit"], after[0]["where"]
     broken = []
     for calls in CALLS:
         step = {"do": "step", "unit": unit, "where": where, "calls": calls}
         events = [*before, step, *after]
         replay({"layout": (2, 2, 1)}, events)
-        with taken():
+        with mutate():
             try:
                 replay({"layout": (2, 2, 1)}, events, healed=False)
             except Violation as violation:
                 broken.append(str(violation))
-    assert any(re.search(law, text) for text in broken), broken
+    assert any(re.search(violation_pattern, text) for text in broken), broken

@@ -1,4 +1,4 @@
-"""Managers' groups retain instances for whose termination nobody has vouched, and the steward ends them."""
+"""Manager groups retain instances whose termination was not approved, and the steward terminates them."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ HOOK_SECONDS = 900.0
 
 @pytest.fixture
 def world() -> Iterator[World]:
-    """Gives a whole cluster of three managers and a worker."""
+    """Yield a healthy cluster of three managers and a worker."""
     made = new_world({"layout": (1, 1, 1), "workers": 1, "retain": True})
     try:
         made.do(do="launch")
@@ -25,10 +25,14 @@ def world() -> Iterator[World]:
 
 
 def retained(world: World) -> list[str]:
-    return [one.id for one in world.cloud.instances.values() if one.lifecycle == "Terminating:Retained"]
+    return [
+        instance.id
+        for instance in world.cloud.instances.values()
+        if instance.lifecycle == "Terminating:Retained"
+    ]
 
 
-def test_managers_that_were_stopped_for_longer_than_their_hooks_come_back_and_hand_their_slots_over(
+def test_managers_stopped_past_their_hook_timeout_return_and_are_then_replaced(
     world: World,
 ) -> None:
     before = set(world.cloud.instances)
@@ -43,8 +47,10 @@ def test_managers_that_were_stopped_for_longer_than_their_hooks_come_back_and_ha
 
 
 @pytest.mark.parametrize("order", [("manager", "worker"), ("worker", "manager")], ids="-".join)
-def test_a_cluster_with_retained_managers_ends_where_one_leads(world: World, order: tuple[str, ...]) -> None:
-    """Given managers that came back, when the cluster is destroyed before their successors have arrived."""
+def test_a_cluster_with_retained_managers_and_a_leader_can_be_destroyed(
+    world: World, order: tuple[str, ...]
+) -> None:
+    """The managers return, and the cluster is destroyed before their successors have joined."""
     world.do(do="stop all")
     world.do(do="wait", seconds=HOOK_SECONDS + 100)
     world.do(do="image", image="no agent")
@@ -59,9 +65,7 @@ def test_a_cluster_with_retained_managers_ends_where_one_leads(world: World, ord
 
 
 @pytest.mark.parametrize("image", ["engine fails", "no agent"])
-def test_ten_launches_of_each_slot_with_an_image_that_never_joins_leave_no_retained_instance(
-    world: World, image: str
-) -> None:
+def test_repeated_launches_of_a_broken_image_leave_no_retained_instance(world: World, image: str) -> None:
     groups = [group for group in world.cloud.groups.values() if group.role == "manager"]
     before = sum(group.launched for group in groups)
     world.do(do="image", image=image)
@@ -74,8 +78,8 @@ def test_ten_launches_of_each_slot_with_an_image_that_never_joins_leave_no_retai
     assert len(world.swarms["s1"].members()) == 3
 
 
-def test_new_managers_whose_hooks_end_while_all_old_ones_are_stopped_are_not_retained(world: World) -> None:
-    """AWS lets a launch hook wait for 100 timeouts, here for two, and then replaces the new ones."""
+def test_new_managers_that_time_out_while_the_old_are_stopped_are_not_retained(world: World) -> None:
+    """AWS lets a launch hook wait for 100 timeouts, here two, and then replaces the new instances."""
     world.cloud.timeouts = 2
     old = set(world.cloud.instances)
     world.do(do="stop all")
@@ -87,7 +91,7 @@ def test_new_managers_whose_hooks_end_while_all_old_ones_are_stopped_are_not_ret
     assert (len(world.swarms), retained(world)) == (1, [])
 
 
-def test_an_image_that_never_joins_leaves_nothing_where_there_is_no_leader_yet() -> None:
+def test_a_broken_image_leaves_no_retained_instance_before_the_first_leader() -> None:
     world = new_world({"layout": (1, 1, 1), "workers": 0, "retain": True})
     try:
         world.do(do="image", image="engine fails")

@@ -1,4 +1,4 @@
-"""Runs that were written down: each breaks no law and ends whole, or lost where its file says so."""
+"""Recorded traces: each violates no invariant, and ends healthy unless its file marks it as lost."""
 
 from __future__ import annotations
 
@@ -15,14 +15,14 @@ LAB |= {"zone down", "zone partition", "zones up", "fault"}
 
 
 @pytest.mark.parametrize("path", TRACES, ids=lambda path: path.stem)
-def test_a_run_that_was_written_down_breaks_no_law_and_ends_as_it_says(path: Path) -> None:
+def test_a_recorded_trace_violates_no_invariant_and_ends_in_its_expected_state(path: Path) -> None:
     trace = json.loads(path.read_text())
     world = replay(trace["world"], trace["events"])
     assert world.lost() == trace.get("lost", False)
     assert len(world.witness.published) == 1
 
 
-def test_a_founder_that_cannot_publish_goes_on_with_the_one_swarm_that_it_has_made() -> None:
+def test_a_first_manager_that_cannot_publish_its_swarm_creates_no_second_one() -> None:
     events = [
         {"do": "fault", "service": "ssm", "kind": "error"},
         {"do": "launch"},
@@ -33,7 +33,7 @@ def test_a_founder_that_cannot_publish_goes_on_with_the_one_swarm_that_it_has_ma
     assert len(world.swarms) == 1
 
 
-def test_runs_for_the_lab_hold_only_what_a_lab_can_do() -> None:
+def test_traces_marked_for_the_lab_use_only_events_that_the_lab_supports() -> None:
     labs = [trace for trace in map(json.loads, (path.read_text() for path in TRACES)) if trace["lab"]]
     assert len(labs) >= 3
     assert {event["do"] for trace in labs for event in trace["events"]} <= LAB

@@ -52,7 +52,7 @@ def run_until(world, condition=lambda answer: answer.finished, *, full=True):
     for _ in range(1000):
         world.pass_by(1.0)
         assert not full or len(voters(world)) >= len(world.slots)
-        assert sum(not world.cloud.instances[one].stays for one in voters(world)) <= 2 - full
+        assert sum(not world.cloud.instances[voter].stays for voter in voters(world)) <= 2 - full
         requests = TableItems(world.cloud.table).requests()
         if requests.answer and requests.answer.request == requests.request.id and condition(requests.answer):
             return requests.answer
@@ -66,7 +66,7 @@ def assert_upgraded(world):
 
 
 @pytest.mark.parametrize("crash", ["never", "snapshot after every entry"])
-def test_automatic_replacement_upgrades_a_lone_manager_and_restores_its_settings(start, crash):
+def test_replacing_a_single_manager_upgrades_it_and_restores_its_raft_settings(start, crash):
     world = start((1,))
     world.do(do="kill when", unit="steward", says=crash)
     world.do(do="end in order", where="leader")
@@ -74,7 +74,7 @@ def test_automatic_replacement_upgrades_a_lone_manager_and_restores_its_settings
 
 
 @pytest.mark.parametrize("proof", [True, False])
-def test_only_the_proof_keeps_a_manager_whose_successor_lacks_the_log(start, monkeypatch, proof):
+def test_the_log_check_keeps_a_manager_whose_successor_lacks_the_raft_log(start, monkeypatch, proof):
     world = start()
     before = voters(world)
     monkeypatch.setattr(mixed_engines, "_needs_snapshot", lambda *_: False)
@@ -83,7 +83,11 @@ def test_only_the_proof_keeps_a_manager_whose_successor_lacks_the_log(start, mon
         world.pass_by(30)
         assert "awaiting-log" in report(world).note_codes
         world.pass_by(60)
-        assert voters(world) == before == {one.instance for one in report(world).managers if one.reachable}
+        assert (
+            voters(world)
+            == before
+            == {manager.instance for manager in report(world).managers if manager.reachable}
+        )
     else:
         with monkeypatch.context() as patch, pytest.raises(Violation, match="holds the log"):
             patch.setattr(check_voters, "stored_version", lambda *_: 10**9)

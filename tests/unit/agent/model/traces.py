@@ -1,4 +1,4 @@
-"""Replays a recorded run, and cuts one down to the events that matter."""
+"""Replays a recorded run, and shrinks it to the events that matter."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from .world import World
 
 HEALING_SECONDS = 4000.0
 ENDING_SECONDS = 300.0  # for a destroyed cluster that has its quorum
-HOOK_SECONDS = 1100.0  # and for one that has not: the hooks end its instances in any case
+HOOK_SECONDS = 1100.0  # for one without quorum, whose instances terminate when their hooks time out
 
 
 def new_world(kind: dict[str, Any]) -> World:
@@ -18,7 +18,7 @@ def new_world(kind: dict[str, Any]) -> World:
 
 
 def heal(world: World) -> None:
-    """End every fault. The cluster has to become whole, or be lost with the reason in a journal."""
+    """Clear every fault. The cluster must become healthy, or be lost with the reason in a journal."""
     world.do(do="heal")
     if world.workload_faults:
         _repair_without_workload(world)
@@ -46,13 +46,13 @@ def _undrain_departed(world: World) -> None:
 
 def _release_retained(world: World) -> None:
     """Follow the runbook for a `pulumi destroy` that hangs because no leader is left."""
-    for one in world.cloud.instances.values() if world.destroyed and world.lost() else ():
-        if one.lifecycle == "Terminating:Retained":
-            one.state, one.lifecycle = one.state if one.ended else "shutting-down", None
+    for instance in world.cloud.instances.values() if world.destroyed and world.lost() else ():
+        if instance.lifecycle == "Terminating:Retained":
+            instance.state, instance.lifecycle = instance.state if instance.ended else "shutting-down", None
 
 
 def _repair_without_workload(world: World) -> None:
-    """Check the law that membership is repaired even if services and tasks cannot be read."""
+    """Check that membership is repaired even if services and tasks cannot be read."""
     deadline = world.clock.now + HEALING_SECONDS
     while not (world.managers_healthy() or world.destroyed or world.lost()):
         assert world.clock.now < deadline, f"a workload fault stops membership repair: {world.troubles()}"
@@ -60,16 +60,16 @@ def _repair_without_workload(world: World) -> None:
 
 
 def bound(world: World) -> float:
-    """Return the seconds after which the cluster must be whole, or gone if it was destroyed."""
+    """Return the seconds within which the cluster must be healthy, or gone if it was destroyed."""
     if not world.destroyed:
         return HEALING_SECONDS
     ending = HOOK_SECONDS if world.lost() or world.cluster() is None else ENDING_SECONDS
-    # No hook can be completed, or run out, before the load balancers have let go of its instance.
+    # No hook can complete or time out before the load balancers have deregistered its instance.
     return world.cloud.deregistration + ending
 
 
 def replay(kind: dict[str, Any], events: Sequence[dict[str, Any]], *, healed: bool = True) -> World:
-    """Return the closed world after these events; raise for a broken law and for an end that is not whole."""
+    """Replay events and return the closed world. Raise on a violation or an unhealthy end state."""
     world = new_world(kind)
     try:
         for event in events:
@@ -90,7 +90,7 @@ def trouble_of(kind: dict[str, Any], events: Sequence[dict[str, Any]]) -> str | 
 
 
 def shortest(kind: dict[str, Any], events: Sequence[dict[str, Any]]) -> list[dict[str, Any]]:
-    """Take events away for as long as something still breaks, and return the rest."""
+    """Remove events for as long as the run still fails, and return the rest."""
     left = list(events)
     size = max(1, len(left) // 2)
     while size:

@@ -1,4 +1,4 @@
-"""The units of every host: join once per boot and again if it was killed, then the steward, for ever."""
+"""Each host's units: join runs once per boot and restarts if killed, and then the steward runs."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ BOOT_SECONDS = 1.0
 
 
 class NoStatusFile:
-    """Takes the place of the status file, which nobody reads here."""
+    """Replaces the status file, which the model does not read."""
 
     def follows(self, *_: object) -> None: ...
     def leads(self, *_: object) -> None: ...
@@ -29,7 +29,7 @@ class NoStatusFile:
 
 @dataclass
 class Kill:
-    """Kill a unit as soon as it has said these words; of a slot, or of everybody, once each."""
+    """Kill a unit once per host as soon as it logs `word`, in one slot or in all."""
 
     unit: str
     word: str
@@ -38,7 +38,7 @@ class Kill:
 
 
 class Units:
-    """Starts, ends and kills the units of every host of one world, as systemd would."""
+    """Starts, stops and kills the units of every host in one world, as systemd would."""
 
     def __init__(self, world: World) -> None:
         self._world = world
@@ -64,7 +64,7 @@ class Units:
             host.steward, host.steward_due = self._new_steward(host), None
 
     def reap(self) -> None:
-        """Do what units do about processes that have ended, and carry out kills whose word was said."""
+        """Schedule restarts of exited processes, and perform the kills whose log message has appeared."""
         for host in self._world.hosts.values():
             for kill in self.kills:
                 self._strike(kill, host)
@@ -121,6 +121,6 @@ class Units:
 
 
 def _environment(instance: str) -> Environment:
-    """Names everything of a host by its instance's id, by which the model's gateways find it."""
+    """Name a host's paths and endpoints after its instance ID, so that the model's gateways find it."""
     disk = Path(instance)
     return Environment(instance, instance, run=disk, state=disk, certificate=disk / "swarm-node.crt")

@@ -1,11 +1,17 @@
-"""The witness raises when something happens that never may. It sees calls and answers, not decisions.
+"""The witness raises when an invariant is violated. It sees calls and responses, not decisions.
 
-The laws: one cluster ever; nobody's own act takes the quorum; nobody is promoted who was not seen fit twice;
-nobody is taken for gone who was not seen gone twice, and is gone; nothing outside the swarm is changed
-without a fresh proof of leadership; no leader gives up the lead unless AWS answers another manager; nobody
-makes a node active that an operator has drained; no worker is emptied whose instance is to stay and that no
-operator wants drained; no write of a steward ends a task that runs, but for one that is being replaced; the
-poll for membership reads no service and no task; no call deletes a disk with known data or protection.
+The invariants:
+
+- Only one cluster is ever created, and no steward action loses quorum.
+- A node is promoted only after two polls showed it eligible.
+- A node is treated as gone only after two polls showed it gone, and only if it really is.
+- Nothing outside the swarm changes without a fresh proof of leadership.
+- A leader steps down only if another manager has AWS access.
+- No node that an operator drained is activated.
+- No worker is drained unless its instance is leaving or an operator requested it.
+- No steward write stops a running task, except one that is being replaced.
+- The membership poll reads no services or tasks.
+- No call deletes a disk with known data or protection.
 """
 
 from __future__ import annotations
@@ -29,11 +35,11 @@ if TYPE_CHECKING:
 
 STAYS = {"Pending:Wait", "InService"}
 LEAVES = {"Terminating:Wait", "Terminating:Retained"}
-ENDS = {*LEAVES, "Terminating"}  # in the last one load balancers still let go of it
-ANSWER_SECONDS = 180.0  # for which another manager's answer from AWS may be on its way to the leader
+ENDS = {*LEAVES, "Terminating"}  # in the last state, load balancers are still deregistering it
+ANSWER_SECONDS = 180.0  # how long another manager's proof of AWS access may take to reach the leader
 HANDOVER_SECONDS = 1800.0
-LAST_SECONDS = 15.0  # of a spot instance, in which its last tasks stop
-PROOF_SECONDS = 6.0  # a successor of a leader that was cut off needs ten at least
+LAST_SECONDS = 15.0  # a spot instance's final seconds, in which its last tasks stop
+PROOF_SECONDS = 6.0  # the successor of a partitioned leader needs at least ten
 
 
 def majority(members: int) -> int:
@@ -46,13 +52,13 @@ def law(held: bool, text: str) -> None:
 
 
 def instance_of(raw: Mapping[str, Any]) -> str | None:
-    """Return the instance in a node's label; if that was removed, in the name that came with it."""
+    """Return the instance from a node's label, or from its name if the label was removed."""
     return raw["Spec"]["Labels"].get("quorate.instance") or raw["Spec"]["Name"] or None
 
 
 @dataclass
 class Look:
-    """The answers that one look of a process got. `asked`: ids in answers of EC2 that included the asker."""
+    """The responses of one poll. `asked`: IDs queried in EC2 calls whose response included the caller."""
 
     at: float
     nodes: dict[str, dict[str, Any]] = field(default_factory=dict)
@@ -73,16 +79,16 @@ class Look:
         return [i for i, raw in self.ec2.items() if raw.get("PrivateIpAddress") == address]
 
     def fit(self, node: str) -> bool:
-        """Say whether a node is Ready and alone at the address of one running instance that is to stay."""
+        """Return whether a node is Ready and alone at the address of one running, remaining instance."""
         raw = self.nodes.get(node)
         if raw is None or raw["Status"]["State"] != "ready":
             return False
         address = raw["Status"]["Addr"]
         ready = [n for n in self.nodes.values() if n["Status"] == raw["Status"]]
-        there = [i for i in self.at_address(address) if self.ec2[i]["State"]["Name"] == "running"]
-        if len(ready) != 1 or len(there) != 1:
+        running = [i for i in self.at_address(address) if self.ec2[i]["State"]["Name"] == "running"]
+        if len(ready) != 1 or len(running) != 1:
             return False
-        found = self.listing(there[0])
+        found = self.listing(running[0])
         return (
             found is not None
             and "-manager-" in found[0]
@@ -108,19 +114,19 @@ class Look:
         name = next((n for n in self.groups if n.endswith(f"-{slot}" if slot else f"-worker-{pool}")), None)
         if name is None or self.listing(instance) is not None:
             return False
-        here = [
+        staying = [
             line
             for line in self.groups[name]["Instances"]
             if line["LifecycleState"] in STAYS and line["HealthStatus"] == "Healthy"
         ]
-        return bool(here) or slot is None or self.groups[name]["DesiredCapacity"] == 0
+        return bool(staying) or slot is None or self.groups[name]["DesiredCapacity"] == 0
 
     def is_in(self, states: set[str], node: str) -> bool:
-        """Say whether its instance is in one of these states, by its group's own listing."""
+        """Return whether the node's group lists its instance in one of these states."""
         raw = self.nodes[node]
         instance = instance_of(raw)
         held = [instance] if instance else self.at_address(raw["Status"]["Addr"])
-        found = [self.listing(one) for one in held]
+        found = [self.listing(candidate) for candidate in held]
         return any(line is not None and line[1]["LifecycleState"] in states for line in found)
 
     def superseded(self, node: str) -> bool:
@@ -134,9 +140,9 @@ class Look:
 
 @dataclass
 class ProcessRecord:
-    """The record of one process: its looks since it began to lead, and when it last proved that it does.
+    """One process's polls since it became the leader, and when it last proved its leadership.
 
-    `held`: it was stopped after its proof, between two calls; no proof holds against that.
+    `held`: it was paused between two calls after its proof, which no proof can protect against.
     """
 
     looks: list[Look] = field(default_factory=list)
@@ -154,7 +160,7 @@ class Witness:
     published: list[str] = field(default_factory=list)
     epochs: dict[int, str] = field(default_factory=dict)
     changes: int = 0
-    listed: dict[str, float] = field(default_factory=dict)  # when AWS last listed an instance that asked
+    listed: dict[str, float] = field(default_factory=dict)  # when AWS last listed each calling instance
     handovers: list[float] = field(default_factory=list)
     replacements: ReplacementLaw = field(default_factory=ReplacementLaw)
     data: DataLaw = field(default_factory=DataLaw)
@@ -170,7 +176,7 @@ class Witness:
     def hold(self, process: Process) -> None:
         self.records.setdefault(id(process), ProcessRecord()).held = True
 
-    # Looks
+    # Polls
 
     def begins(self) -> None:
         self.record.looks.append(Look(self.world.clock.now))
@@ -186,27 +192,31 @@ class Witness:
         if self._process is not None and self.record.looking:
             self.record.looks[-1].nodes = {raw["ID"]: raw for raw in raws}
 
-    def answered(self, operation: str, arguments: Mapping[str, Any], answer: Any) -> None:
-        """Note a call that has taken effect, whatever answer the caller gets."""
+    def answered(self, operation: str, arguments: Mapping[str, Any], response: Any) -> None:
+        """Record a call that has taken effect, whatever response the caller gets."""
         if operation == "put_item":
             self._wrote(arguments["Item"])
         if operation == "set_instance_health" and not self.record.held:
             self.replacements.marked(self.world, arguments["InstanceId"])
         if operation == "describe_auto_scaling_groups":
             own = self.world.running_host().instance
-            if any(line["InstanceId"] == own for g in answer["AutoScalingGroups"] for line in g["Instances"]):
+            if any(
+                line["InstanceId"] == own for g in response["AutoScalingGroups"] for line in g["Instances"]
+            ):
                 self.listed[own] = self.world.clock.now
         if not self.record.looking:
             return
-        look = self.record.looks[-1]
+        poll = self.record.looks[-1]
         if operation == "describe_auto_scaling_groups":
-            look.groups |= {group["AutoScalingGroupName"]: group for group in answer["AutoScalingGroups"]}
+            poll.groups |= {group["AutoScalingGroupName"]: group for group in response["AutoScalingGroups"]}
         elif operation == "describe_instances":
-            found = {raw["InstanceId"]: raw for entry in answer["Reservations"] for raw in entry["Instances"]}
-            look.ec2 |= found
+            found = {
+                raw["InstanceId"]: raw for entry in response["Reservations"] for raw in entry["Instances"]
+            }
+            poll.ec2 |= found
             wanted = selection(arguments)
             if wanted["Name"] == "instance-id" and self.world.running_host().instance in found:
-                look.asked |= set(wanted["Values"])
+                poll.asked |= set(wanted["Values"])
 
     def not_found(self, ids):
         """Note that EC2 has reported these instances as unknown."""
@@ -249,26 +259,26 @@ class Witness:
         if spec["Role"] == node.role:
             return
         self.changes += 1
-        looks = self.record.looks
+        polls = self.record.looks
         under_way = [n.id for n in swarm.nodes.values() if (n.role == "manager") != n.raft]
         law(under_way in ([], [node.id]), f"{node.id} is changed while {under_way} still change")
         if spec["Role"] == "manager":
-            self._promoted(looks, node)
+            self._promoted(polls, node)
         else:
-            self._demoted(looks, node)
+            self._demoted(polls, node)
 
     @staticmethod
-    def _count(look: Look) -> tuple[int, int]:
-        members = [raw["ManagerStatus"] for raw in look.nodes.values() if "ManagerStatus" in raw]
-        return len(members), sum(one["Reachability"] == "reachable" for one in members)
+    def _count(poll: Look) -> tuple[int, int]:
+        members = [raw["ManagerStatus"] for raw in poll.nodes.values() if "ManagerStatus" in raw]
+        return len(members), sum(member["Reachability"] == "reachable" for member in members)
 
-    def _promoted(self, looks: list[Look], node: Node) -> None:
+    def _promoted(self, polls: list[Look], node: Node) -> None:
         if node.raft:
-            return  # a demotion that is taken back
-        fit = list(takewhile(lambda look: look.fit(node.id), reversed(looks)))
+            return  # a demotion that is being reverted
+        fit = list(takewhile(lambda poll: poll.fit(node.id), reversed(polls)))
         law(len(fit) > 1, f"{node.id}: not fit twice")
         law(fit[0].at > fit[-1].at, f"{node.id}: seen in one moment alone")
-        members, reachable = self._count(looks[-1])
+        members, reachable = self._count(polls[-1])
         safe = reachable >= majority(members + 1) or (members, reachable) == (1, 1)
         law(safe, f"{node.id} promoted with {reachable} of {members} reachable")
         law(
@@ -276,42 +286,44 @@ class Witness:
             f"{node.id} promoted: {members + 1} members, and {self.world.most} planned",
         )
 
-    def _demoted(self, looks: list[Look], node: Node) -> None:
-        members, reachable = self._count(looks[-1])
+    def _demoted(self, polls: list[Look], node: Node) -> None:
+        members, reachable = self._count(polls[-1])
         if not node.raft:
-            return  # a promotion that is taken back
+            return  # a promotion that is being reverted
         others = reachable - node.heard
         law(others >= majority(members - 1), f"{node.id} demoted: {others} of {members - 1} would be left")
-        if looks[-1].is_in(ENDS, node.id):
-            self._is_followed(looks[-1], node)
-        elif looks[-1].listing(node.instance) is None and self._successors(looks[-1], node):
-            return  # it is in no group, and one too many
+        if polls[-1].is_in(ENDS, node.id):
+            self._is_followed(polls[-1], node)
+        elif polls[-1].listing(node.instance) is None and self._successors(polls[-1], node):
+            return  # it is in no group, and is surplus
         elif node.id == self.world.running_host().node:
             self._handed_over(node)
         elif self.world.hosts[node.instance].node == node.id:
-            self._is_gone(looks, node)  # else its engine is another node by now, and never votes as this one
+            self._is_gone(polls, node)  # otherwise its engine has a new node ID, and never votes as this one
 
-    def _is_followed(self, look: Look, node: Node) -> None:
-        """Check that a living member of a slot whose group stays has a successor that counts."""
+    def _is_followed(self, poll: Look, node: Node) -> None:
+        """Check that a running member of a remaining slot has a successor that is a working voter."""
         slot = node.labels.get("quorate.slot")
-        group = look.groups.get(f"{CLUSTER}-{slot}", {"MaxSize": 0})
+        group = poll.groups.get(f"{CLUSTER}-{slot}", {"MaxSize": 0})
         since = self.world.cloud.instances[node.instance].ending_since
         held_off = since is not None and self.world.clock.now - since < self.world.hold
         held_off = held_off or self.world.cloud.retain
         if slot not in self.world.slots or not group["MaxSize"] or not node.heard or not held_off:
             return
         law(
-            bool(self._successors(look, node)), f"{node.id} is given up before its successor in {slot} counts"
+            bool(self._successors(poll, node)), f"{node.id} is given up before its successor in {slot} counts"
         )
         nodes = self.world.cluster().nodes
-        has_log = any(nodes[one].has_log for one in self._successors(look, node) if one in nodes)
+        has_log = any(
+            nodes[successor].has_log for successor in self._successors(poll, node) if successor in nodes
+        )
         law(has_log or not node.has_log, f"{node.id} is demoted before its successor holds the log")
 
     @staticmethod
-    def _successors(look: Look, node: Node) -> list[str]:
+    def _successors(poll: Look, node: Node) -> list[str]:
         return [
             raw["ID"]
-            for raw in look.nodes.values()
+            for raw in poll.nodes.values()
             if raw["ID"] != node.id
             and raw["Spec"]["Labels"].get("quorate.slot") == node.labels.get("quorate.slot")
             and raw.get("ManagerStatus", {}).get("Reachability") == "reachable"
@@ -327,18 +339,18 @@ class Witness:
         )
         self.handovers.append(now)
 
-    def _is_gone(self, looks: list[Look], node: Node) -> None:
-        law(len(looks) > 1 and all(look.gone(node.id) for look in looks[-2:]), f"{node.id}: not gone twice")
+    def _is_gone(self, polls: list[Look], node: Node) -> None:
+        law(len(polls) > 1 and all(poll.gone(node.id) for poll in polls[-2:]), f"{node.id}: not gone twice")
         law(self.world.cloud.instances[node.instance].ended, f"{node.id}: {node.instance} lives")
 
     def removed(self, swarm: Swarm, node: Node) -> None:
-        looks = self.record.looks
+        polls = self.record.looks
         if node.role == "manager":
-            # It was promoted and never arrived: Swarm refuses to remove a member of raft.
+            # It was promoted but never joined Raft. Swarm refuses to remove a Raft member.
             law(not node.raft, f"{node.id}: given up, and a member")
             return
-        if not looks[-1].is_in(LEAVES, node.id) and not looks[-1].superseded(node.id):
-            self._is_gone(looks, node)
+        if not polls[-1].is_in(LEAVES, node.id) and not polls[-1].superseded(node.id):
+            self._is_gone(polls, node)
 
     # Services
 
@@ -358,7 +370,7 @@ class Witness:
 
     @contextmanager
     def checking_tasks(self, swarm: Swarm, node: Node | None = None) -> Iterator[None]:
-        """Check that a write to a service, or to a node, costs no service a running task."""
+        """Check that a write to a service or a node stops no running task."""
         services = self.world.services[swarm.id]
         if not services or not self._process or not self._process.name.startswith("steward"):
             yield
@@ -370,15 +382,15 @@ class Witness:
         for service, count in services.running().items():
             if services.stops_first(service):
                 continue
-            least = min(before[service], services.wanted[service]["Mode"]["Replicated"]["Replicas"])
+            minimum = min(before[service], services.wanted[service]["Mode"]["Replicated"]["Replicas"])
             ran = f"{service} ran {before[service]} tasks, and {count}"
-            law(count >= least - replaced[service], f"{ran} after a write to {node.id if node else 'it'}")
+            law(count >= minimum - replaced[service], f"{ran} after a write to {node.id if node else 'it'}")
 
     def _is_out_of_time(self, node: Node) -> bool:
-        """Say whether AWS ends the node's instance so soon that its tasks stop with it in any case."""
-        one, now = self.world.cloud.instances[node.instance], self.world.clock.now
-        taken = one.taken_at is not None and now >= one.taken_at - LAST_SECONDS
-        return taken or (one.ending_since is not None and now - one.ending_since >= DRAIN_SECONDS)
+        """Return whether AWS terminates the node's instance so soon that its tasks stop anyway."""
+        instance, now = self.world.cloud.instances[node.instance], self.world.clock.now
+        taken = instance.taken_at is not None and now >= instance.taken_at - LAST_SECONDS
+        return taken or (instance.ending_since is not None and now - instance.ending_since >= DRAIN_SECONDS)
 
     # Outside the swarm
 
@@ -404,7 +416,7 @@ class Witness:
         )
 
     def _ends_itself(self, operation: str, arguments: Mapping[str, Any]) -> bool:
-        """Say whether a host completes its own hook at the end of a cluster without a leader."""
+        """Return whether a host completes its own hook during the teardown of a leaderless cluster."""
         groups = self.world.cloud.groups.values()
         ending = all(group.desired == 0 for group in groups if group.role == "manager")
         own = arguments.get("InstanceId") == self.world.running_host().instance
@@ -423,12 +435,12 @@ class Witness:
         }
         return operation if operation in changing else None
 
-    # At every moment
+    # Continuous checks
 
     def check(self) -> None:
-        living = {
+        active_swarms = {
             host.swarm
             for host in self.world.hosts.values()
             if host.manages and not self.world.cloud.instances[host.instance].ended
         }
-        law(len(living) <= 1, f"swarms {living} have managers at the same time")
+        law(len(active_swarms) <= 1, f"swarms {active_swarms} have managers at the same time")

@@ -1,7 +1,7 @@
-"""The model's world: hosts in zones, their swarm, AWS, the processes of the agent, and the events.
+"""The model's world: hosts in zones, their swarm, AWS, the agent's processes, and events.
 
-Everything that happens from outside is an event, a small JSON object, so that a run can be written down and
-replayed: here, and where the lab can do the same, on real engines.
+Every external influence is an event, a small JSON object, so that a run can be recorded and replayed, both
+here and, where the lab supports it, on real engines.
 """
 
 from __future__ import annotations
@@ -29,11 +29,11 @@ TICK_SECONDS = 1.0
 
 
 class World:
-    """`layout`: managers per zone of ZONES; `skews`: the clocks of instances, in the order of their birth.
+    """A simulated cluster.
 
-    `hold`: seconds for which AWS can be held off from ending a manager. `spot`: the pool runs on spot
-    capacity. `deregistration`: seconds until load balancers have let go of an instance that ends.
-    `schedulable`: managers run tasks.
+    `layout`: managers per zone of ZONES. `skews`: the instances' clock offsets, in launch order. `hold`: how
+    many seconds a manager's termination can be delayed. `spot`: the pool uses spot capacity.
+    `deregistration`: the load balancers' deregistration delay. `schedulable`: managers run tasks.
     """
 
     def __init__(
@@ -68,8 +68,8 @@ class World:
         self.cuts_init = False
         self.nonces = 0
         self.destroyed = False
-        self.blind = blind  # EC2 has no answer for what is in a zone that is down
-        self.broken = False  # the last event did not come to its end
+        self.blind = blind  # EC2 calls fail for instances in a zone that is down
+        self.broken = False  # the last event did not finish
         self.trace: list[dict[str, Any]] = []
         self.witness = Witness(self)
         self.units, self._elections, self._events = Units(self), Elections(self), Events(self)
@@ -83,7 +83,7 @@ class World:
         self._installed = installed(self)
 
     def close(self) -> None:
-        """End every process, and give the agent its own gateways back."""
+        """Kill every process, and restore the agent's real gateways."""
         for host in self.hosts.values():
             for process in host.processes():
                 process.kill()
@@ -120,14 +120,14 @@ class World:
         name = f"{CLUSTER}-worker-general"
         self.cloud.groups.setdefault(name, Group(name, "worker", "general", self.zones, 0))
 
-    # Who hears whom
+    # Connectivity
 
-    def connected(self, one: Host, other: Host) -> bool:
-        if not (one.on and other.on):
+    def connected(self, first: Host, other: Host) -> bool:
+        if not (first.on and other.on):
             return False
-        if self.workers_cut_off and one.user_data.manages != other.user_data.manages:
+        if self.workers_cut_off and first.user_data.manages != other.user_data.manages:
             return False
-        return one.zone == other.zone or not ({one.zone, other.zone} & self.cut.keys())
+        return first.zone == other.zone or not ({first.zone, other.zone} & self.cut.keys())
 
     def host_of(self, node: Node) -> Host | None:
         host = self.hosts.get(node.instance)
@@ -153,7 +153,7 @@ class World:
     # Time
 
     def pass_by(self, seconds: float) -> None:
-        """Let so many seconds pass, everybody running as they are due."""
+        """Advance the clock by this many seconds, running each process when it is due."""
         end = self.clock.now + seconds
         self.tick()
         while True:
@@ -174,11 +174,11 @@ class World:
         self.witness.check()
 
     def tick(self) -> None:
-        """Let the world go on by itself for one tick."""
+        """Advance AWS, Swarm and the units by one tick."""
         self._next_tick = self.clock.now + TICK_SECONDS
         self.cloud.zones_without_launches = set(self.down)
-        for one in self.cloud.tick(self.clock.now):
-            self._born(one.id)
+        for instance in self.cloud.tick(self.clock.now):
+            self._born(instance.id)
         self._elections.tick()
         self._events.end_detached()
         for host in self.hosts.values():
@@ -188,8 +188,8 @@ class World:
     _next_tick = 0.0
 
     def _born(self, instance: str) -> None:
-        one = self.cloud.instances[instance]
-        group = self.cloud.groups[one.group]
+        machine = self.cloud.instances[instance]
+        group = self.cloud.groups[machine.group]
         manages = group.role == "manager"
         document = {
             "schema": 1,
@@ -199,14 +199,16 @@ class World:
             "table": CLUSTER,
             "token_parameter": "/q/worker-token",
             "token_key": "arn:key" if manages else None,
-            "group": one.group,
+            "group": machine.group,
             "slot": group.assignment if manages else None,
             "pool": None if manages else group.assignment,
             "launch_hook": "quorate-launch",
             "termination_hook": "quorate-termination",
             "overlay_cidr": "10.128.0.0/12",
         }
-        host = Host(self, instance, one.address, one.zone, read_user_data(json.dumps(document).encode()))
+        host = Host(
+            self, instance, machine.address, machine.zone, read_user_data(json.dumps(document).encode())
+        )
         host.skew = self._skews[len(self.hosts) % len(self._skews)]
         host.join_due, host.image = self.clock.now + BOOT_SECONDS, self.image
         host.engine = self.engine
@@ -215,11 +217,11 @@ class World:
     # Events
 
     def do(self, **event: Any) -> None:
-        """Carry out one event, and write it down."""
+        """Apply one event, and record it in the trace."""
         self.trace.append(event)
         self.broken = True
-        words = {key: value for key, value in event.items() if key != "do"}
-        getattr(self._events, event["do"].replace(" ", "_"))(**words)
+        arguments = {key: value for key, value in event.items() if key != "do"}
+        getattr(self._events, event["do"].replace(" ", "_"))(**arguments)
         self.units.reap()
         self.tick()
         self.broken = False
@@ -227,8 +229,8 @@ class World:
     def in_slot(self, where: str) -> Host | None:
         """Return the host of a slot (`manager-…`), of the leader, of the claim's owner, or of a worker."""
         claim = self.cloud.table.get("claim", {})
-        living = [host for host in self.hosts.values() if not self.cloud.instances[host.instance].ended]
-        for host in reversed(living):
+        running = [host for host in self.hosts.values() if not self.cloud.instances[host.instance].ended]
+        for host in reversed(running):
             if where in {host.user_data.slot, host.instance}:
                 return host
             if where == "owner" and claim.get("owner", {}).get("S") == host.instance:
@@ -239,25 +241,27 @@ class World:
                 return host
         return None
 
-    # How it stands
+    # State queries
 
     def cluster(self) -> Swarm | None:
         """Return the swarm that was published."""
         return self.swarms[self.witness.published[0]] if self.witness.published else None
 
     def lost(self) -> bool:
-        """Say whether a majority of the members is gone for good."""
+        """Return whether a majority of the members is permanently gone."""
         swarm = self.cluster()
         if swarm is None:
             return False
-        there = [n for n in swarm.members() if self.host_of(n) and not self.cloud.instances[n.instance].ended]
-        return len(there) < swarm.majority
+        survivors = [
+            n for n in swarm.members() if self.host_of(n) and not self.cloud.instances[n.instance].ended
+        ]
+        return len(survivors) < swarm.majority
 
     def reasons(self) -> list[str]:
         """Return the lines of joins and stewards about a swarm without a leader."""
-        said = [line for h in self.hosts.values() for j in h.journals.values() for line in j.lines]
+        lines = [line for h in self.hosts.values() for j in h.journals.values() for line in j.lines]
         reasons = RECOVERY_HINT, "cannot reach a leader", "Refusing to create a second swarm"
-        return [line for line in said if any(reason in line for reason in reasons)]
+        return [line for line in lines if any(reason in line for reason in reasons)]
 
     def managers_healthy(self) -> bool:
         """Return whether each slot has exactly one voter, which responds and whose instance is in service."""
@@ -270,9 +274,13 @@ class World:
         )
 
     def troubles(self) -> list[str]:
-        """List what keeps the cluster from being whole, or from being gone if it was destroyed."""
+        """List what keeps the cluster from being healthy, or from being gone if it was destroyed."""
         if self.destroyed:
-            return [f"{one.id} is {one.lifecycle}" for one in self.cloud.instances.values() if one.lifecycle]
+            return [
+                f"{instance.id} is {instance.lifecycle}"
+                for instance in self.cloud.instances.values()
+                if instance.lifecycle
+            ]
         swarm = self.cluster()
         if swarm is None or swarm.leader is None:
             return ["there is no leader"]
@@ -291,20 +299,24 @@ class World:
         if len(workers) != self.workers or any(not self._is_as_asked(node) for node in workers):
             found.append(f"workers: {workers}")
         found += self.services[swarm.id].troubles()
-        listed = [one for one in self.cloud.instances.values() if one.lifecycle is not None]
-        found += [f"{one.id} is {one.lifecycle}" for one in listed if one.lifecycle != "InService"]
+        listed = [instance for instance in self.cloud.instances.values() if instance.lifecycle is not None]
+        found += [
+            f"{instance.id} is {instance.lifecycle}"
+            for instance in listed
+            if instance.lifecycle != "InService"
+        ]
         for node in swarm.nodes.values():
             if self.cloud.instances[node.instance].lifecycle != "InService":
                 found.append(f"{node.id} is {node.instance}")
         if self.cloud.parameter != swarm.token:
             found.append("the published token is not the swarm's")
         claim = self.cloud.table.get("claim", {})
-        addresses = {one["S"] for one in claim["addresses"]["L"]} if "addresses" in claim else set()
+        addresses = {address["S"] for address in claim["addresses"]["L"]} if "addresses" in claim else set()
         if addresses != {f"{n.address}:2377" for n in swarm.members() if n.heard}:
             found.append(f"published addresses are {addresses}")
         return found
 
     def _is_as_asked(self, node: Node) -> bool:
-        """Say whether a worker takes tasks, or an operator has wanted it drained."""
-        asked = node.drained or node.instance in self.to_be_drained
-        return node.availability == "active" or (asked and node.availability == "drain")
+        """Return whether a worker is active, or was drained at an operator's request."""
+        requested = node.drained or node.instance in self.to_be_drained
+        return node.availability == "active" or (requested and node.availability == "drain")
