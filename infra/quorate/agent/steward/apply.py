@@ -1,6 +1,8 @@
-"""Applies the actions chosen by `decide.py`. AWS writes first require a proof of leadership.
+"""Makes all of the leader's changes to the swarm and to AWS. Reports and telemetry are written elsewhere.
 
-A write that lets a disk be deleted also requires a clearance (see `data/clearance.py`).
+`Applier` applies the actions chosen by `decide.py`. Features that also run between passes call the `update_*`
+functions. AWS writes first require a proof of leadership, and a write that lets a disk be deleted also
+requires a clearance (see `data/clearance.py`).
 
 The proof is a Raft write committed in the same pass, followed by a conditional write of the epoch item. A
 partitioned leader considers itself the leader for about 19 s, but it cannot commit, so it can neither start
@@ -21,6 +23,7 @@ from quorate.agent.steward.data.clearance import require_clearance
 from quorate.agent.steward.failures import describe_error
 from quorate.agent.steward.isolation import Isolation
 from quorate.agent.steward.observe import Observer
+from quorate.agent.steward.state.action_text import describe
 from quorate.agent.steward.state.actions import (
     LABEL_DEPARTING,
     AbandonLaunch,
@@ -78,6 +81,11 @@ from quorate.swarm.backup.requests import BackupRequests
 from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.cloud.dynamodb import CoordinationTable
 from quorate.swarm.docker.client import Engine
+from quorate.swarm.docker.home_store import HomeStore
+from quorate.swarm.docker.pending_tasks import remove_pending_tasks
+from quorate.swarm.state.homes import Home
+from quorate.swarm.state.registry_login import RegistryLogin
+from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.snapshot import Claim, Node, Snapshot
 from quorate.swarm.state.start_first import moved_spec, restored_spec, widened_spec
 
@@ -173,19 +181,10 @@ class Applier:
     def _carry_out(self, action: Action, snapshot: Snapshot) -> None:
         if isinstance(action, NodeAction):
             node = next(node for node in snapshot.nodes if node.id == action.node)
-            self._update_node(action, node)
+            _update_node(self.engine, action, node)
         elif isinstance(action, ServiceAction):
             service = snapshot.workload.service(action.service)
-            match action:
-                case MoveService(_, nodes, tasks, at_once, mode):
-                    spec = moved_spec(service, nodes, tasks, at_once=at_once, mode=mode)
-                    self.engine.update_service(service, spec)
-                case WidenService():
-                    self.engine.update_service(service, widened_spec(service))
-                case RestoreService():
-                    self.engine.update_service(service, restored_spec(service))
-                case _:
-                    assert_never(action)
+            update_service(self.engine, service, _spec_for(action, service))
         elif isinstance(action, ForceSnapshots):
             self.engine.update_swarm(snapshot.swarm_spec.with_forced_snapshots())
         elif isinstance(action, RestoreSnapshots):
@@ -194,40 +193,6 @@ class Applier:
             self.leadership.table.write_forecast(action.forecast)
         else:
             self._call_aws(action, snapshot)
-
-    def _update_node(self, action: NodeAction, node: Node) -> None:
-        match action:
-            case Label(_, labels, availability):
-                # No Docker CLI command renames a node, so the name identifies the instance if labels are
-                # lost.
-                name = labels.get(LABEL_INSTANCE)
-                self.engine.update_node(node, labels=labels, availability=availability, name=name)
-            case Promote() | Demote():
-                role = "manager" if isinstance(action, Promote) else "worker"
-                self.engine.update_node(node, role=role)
-            case HandOver(_, at):
-                self.engine.update_node(node, role="worker", labels={LABEL_HANDED_OVER: at})
-            case Drain():
-                self.engine.update_node(node, availability="drain")
-            case Pause(_, until):
-                labels = {LABEL_DRAIN_UNTIL: f"{until:.0f}"}
-                self.engine.update_node(node, availability="pause", labels=labels)
-            case Activate():
-                marks = (LABEL_DRAIN_UNTIL, LABEL_DEPARTING)
-                self.engine.update_node(node, availability="active", without_labels=marks)
-            case EnterIngress():
-                labels = {LABEL_INGRESS: INGRESS_IN}
-                self.engine.update_node(node, labels=labels, without_labels=(LABEL_INGRESS_LEFT,))
-            case LeaveIngress(_, since):
-                labels = {LABEL_INGRESS_LEFT: f"{since:.0f}"}
-                self.engine.update_node(node, labels=labels, without_labels=(LABEL_INGRESS,))
-            case MarkUnneeded():
-                mark = {LABEL_UNNEEDED: "true"} if action.unneeded else {}
-                self.engine.update_node(node, labels=mark, without_labels=(LABEL_UNNEEDED,))
-            case Remove():
-                self.engine.remove_node(node.id)
-            case _:
-                assert_never(action)
 
     def _call_aws(self, action: AwsAction, snapshot: Snapshot) -> None:  # noqa: PLR0912 - one per action
         require_clearance(action, snapshot)
@@ -284,69 +249,69 @@ class Applier:
         self.observer.token_was_published(token)
 
 
-def describe(action: Action) -> str:  # noqa: PLR0912, PLR0915 - one branch per action
-    """Describe an action for the log and the status file. Actions never contain secrets."""
+def _update_node(engine: Engine, action: NodeAction, node: Node) -> None:
     match action:
-        case Label(node, labels, availability):
-            named = " ".join(f"{key}={value}" for key, value in sorted(labels.items()))
-            words = f"label {node}: {named}{f', {availability}' if availability else ''}"
-        case Promote(node) | Demote(node) | Drain(node) | Remove(node):
-            words = f"{type(action).__name__.lower()} {node}"
-        case Pause(node, _):
-            words = f"pause {node}"
-        case Activate(node):
-            words = f"activate {node}"
-        case EnterIngress(node):
-            words = f"label {node}: {LABEL_INGRESS}={INGRESS_IN}"
-        case LeaveIngress(node, _):
-            words = f"remove the label {LABEL_INGRESS} from {node}"
-        case RegisterTarget(target_group, instance):
-            words = f"register {instance} with {target_group}"
-        case DeregisterTarget(target_group, instance):
-            words = f"deregister {instance} from {target_group}"
-        case MoveService(service, leaving, tasks, at_once, mode):
-            how = (" in parallel" if at_once else "") + (f" ({mode})" if mode else "")
-            words = f"move {tasks} tasks of service {service} away from {', '.join(leaving)}{how}"
-        case WidenService(service):
-            words = f"add a temporary replica to rebalance service {service}"
-        case RestoreService(service):
-            words = f"restore the settings of service {service}"
-        case WriteAnswer(answer):
-            words = f"respond to request {answer.request}: {answer.state}"
-        case WriteForecast(forecast):
-            words = f"respond to check {forecast.request}"
-        case HandOver(node, _):
-            words = f"hand over: demote the leader {node}"
-        case PublishAddresses(addresses):
-            words = f"publish addresses {', '.join(addresses)}"
-        case PublishToken():
-            words = "publish the worker token"
-        case CompleteHook(group, instance):
-            words = f"complete the termination hook of {instance} in {group}"
-        case CompleteLaunch(group, instance):
-            words = f"complete the launch hook of {instance} in {group}"
-        case AbandonLaunch(group, instance):
-            words = f"abandon the launch of {instance} in {group}"
-        case Heartbeat(group, instance):
-            words = f"extend the termination hook of {instance} in {group}"
-        case MarkUnhealthy(instance):
-            words = f"mark {instance} unhealthy"
-        case EndRetained(instance):
-            words = f"terminate retained instance {instance}"
-        case SetDesired(_, group, count):
-            words = f"set the desired capacity of {group} to {count}"
-        case EndInstance(_, instance, replaced):
-            words = f"terminate {instance} and {'keep' if replaced else 'decrement'} the desired capacity"
-        case ForceSnapshots():
-            words = "take a Raft snapshot after every entry"
-        case RestoreSnapshots():
-            words = "restore the Raft snapshot interval"
-        case ReplaceManager(instance):
-            words = f"replace manager {instance}"
-        case RequestBackup():
-            words = "request a backup"
-        case MarkUnneeded(_, node, unneeded):
-            words = f"mark {node} as {'unneeded' if unneeded else 'needed'}"
+        case Label(_, labels, availability):
+            # No Docker CLI command renames a node, so the name identifies the instance if labels are lost.
+            name = labels.get(LABEL_INSTANCE)
+            engine.update_node(node, labels=labels, availability=availability, name=name)
+        case Promote() | Demote():
+            role = "manager" if isinstance(action, Promote) else "worker"
+            engine.update_node(node, role=role)
+        case HandOver(_, at):
+            engine.update_node(node, role="worker", labels={LABEL_HANDED_OVER: at})
+        case Drain():
+            engine.update_node(node, availability="drain")
+        case Pause(_, until):
+            labels = {LABEL_DRAIN_UNTIL: f"{until:.0f}"}
+            engine.update_node(node, availability="pause", labels=labels)
+        case Activate():
+            marks = (LABEL_DRAIN_UNTIL, LABEL_DEPARTING)
+            engine.update_node(node, availability="active", without_labels=marks)
+        case EnterIngress():
+            labels = {LABEL_INGRESS: INGRESS_IN}
+            engine.update_node(node, labels=labels, without_labels=(LABEL_INGRESS_LEFT,))
+        case LeaveIngress(_, since):
+            labels = {LABEL_INGRESS_LEFT: f"{since:.0f}"}
+            engine.update_node(node, labels=labels, without_labels=(LABEL_INGRESS,))
+        case MarkUnneeded():
+            mark = {LABEL_UNNEEDED: "true"} if action.unneeded else {}
+            engine.update_node(node, labels=mark, without_labels=(LABEL_UNNEEDED,))
+        case Remove():
+            engine.remove_node(node.id)
         case _:
             assert_never(action)
-    return words
+
+
+def update_service(
+    engine: Engine,
+    service: SwarmService,
+    spec: Raw,
+    login: RegistryLogin | None = None,
+    *,
+    recreate_pending: bool = False,
+) -> None:
+    """Replace a service's spec. `recreate_pending` keeps its pending tasks schedulable."""
+    if recreate_pending:
+        service = remove_pending_tasks(engine, service)
+    engine.update_service(service, spec, login)
+
+
+def update_home(store: HomeStore, service: str, home: Home | None) -> None:
+    """Store a service's home, or remove it if `home` is None."""
+    if home is None:
+        store.remove(service)
+    else:
+        store.save(home)
+
+
+def _spec_for(action: ServiceAction, service: SwarmService) -> Raw:
+    match action:
+        case MoveService(_, nodes, tasks, at_once, mode):
+            return moved_spec(service, nodes, tasks, at_once=at_once, mode=mode)
+        case WidenService():
+            return widened_spec(service)
+        case RestoreService():
+            return restored_spec(service)
+        case _:
+            assert_never(action)

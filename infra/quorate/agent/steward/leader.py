@@ -15,7 +15,7 @@ from functools import partial
 from quorate.agent.environment import Environment
 from quorate.agent.journal import Journal
 from quorate.agent.metadata import InstanceIdentity, Metadata
-from quorate.agent.steward.apply import Applier, Leadership, describe
+from quorate.agent.steward.apply import Applier, Leadership
 from quorate.agent.steward.autoscale.autoscaler import Autoscaler
 from quorate.agent.steward.autoscale.collect_samples import SampleCollector
 from quorate.agent.steward.autoscale.pool_scaler import PoolScaler
@@ -34,6 +34,7 @@ from quorate.agent.steward.pins.keeper import PinKeeper
 from quorate.agent.steward.registry.renew_logins import LoginRenewal
 from quorate.agent.steward.reporting.report import Reporter
 from quorate.agent.steward.reporting.status_file import StatusFile
+from quorate.agent.steward.state.action_text import describe
 from quorate.agent.steward.state.actions import HandOver, MoveService, Promote
 from quorate.agent.steward.state.decision import Decision, Draft, Tone
 from quorate.agent.steward.state.memory import Memory

@@ -10,8 +10,8 @@ import time
 from collections.abc import Callable, Collection
 from dataclasses import dataclass, field, replace
 
-from quorate.agent.steward.apply import describe
 from quorate.agent.steward.autoscale.scaling_report import DecisionLog
+from quorate.agent.steward.state.action_text import describe
 from quorate.agent.steward.state.actions import Action, PoolAction
 from quorate.agent.steward.state.decision import Decision
 from quorate.contract.plan import Plan

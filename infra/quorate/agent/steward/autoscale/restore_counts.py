@@ -10,11 +10,11 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 
 from quorate.agent.journal import Journal
+from quorate.agent.steward import apply
 from quorate.contract.events import EventKind
 from quorate.contract.labels import LABEL_REDUCED
 from quorate.errors import Failed
 from quorate.swarm.docker.client import Engine
-from quorate.swarm.docker.pending_tasks import remove_pending_tasks
 from quorate.swarm.state.reduced_count import intended_count, unreduced_spec
 from quorate.swarm.state.services import HALTED, UPDATING, SwarmService, in_flight
 
@@ -47,7 +47,7 @@ class CountRestorer:
         try:
             if in_flight(self.engine.tasks(services=[service.id], wanted="running")):
                 return
-            self.engine.update_service(remove_pending_tasks(self.engine, service), unreduced_spec(service))
+            apply.update_service(self.engine, service, unreduced_spec(service), recreate_pending=True)
         except Failed as refusal:
             self.journal.warning(f"cannot restore the count of {name}: {refusal}", once=f"count {name}")
             return

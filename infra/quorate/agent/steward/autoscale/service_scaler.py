@@ -13,6 +13,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 
+from quorate.agent.steward import apply
 from quorate.agent.steward.autoscale.blockers import reason_to_leave
 from quorate.agent.steward.autoscale.collect_samples import SampleCollector
 from quorate.agent.steward.autoscale.restore_counts import CountRestorer
@@ -26,7 +27,7 @@ from quorate.scaling.replica_count import ScaleHistory, decide_replicas
 from quorate.scaling.scale_labels import ScaleRule, WrongLabel
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.docker.local_socket import ServiceEvents
-from quorate.swarm.docker.pending_tasks import count_unschedulable, remove_pending_tasks
+from quorate.swarm.docker.pending_tasks import count_unschedulable
 from quorate.swarm.state.reduced_count import intended_count
 from quorate.swarm.state.services import ServiceTask, SwarmService
 from quorate.swarm.state.snapshot import Node
@@ -205,11 +206,10 @@ class ServiceScaler:
             self._look_soon()
             return f"queued behind {MOST_WRITES} other services"
         spec = {**one.service.spec, "Mode": {"Replicated": {"Replicas": replicas}}}
-        service, pending = one.service, count_unschedulable(one.tasks)
+        pending = count_unschedulable(one.tasks)
+        needs_pending = pending > 0 and replicas > len(one.tasks) - pending
         try:
-            if pending and replicas > len(one.tasks) - pending:
-                service = remove_pending_tasks(self.engine, service)
-            self.engine.update_service(service, spec)
+            apply.update_service(self.engine, one.service, spec, recreate_pending=needs_pending)
         except Failed as refusal:
             # Usually a version conflict. One service must not block the others.
             return str(refusal)

@@ -14,6 +14,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
 
 from quorate.agent.journal import Journal
+from quorate.agent.steward import apply
 from quorate.agent.steward.failures import describe_error
 from quorate.agent.steward.pins.home_rules import is_available, is_gone, next_home
 from quorate.agent.steward.pins.local_data import unpinned, why_not_pinnable
@@ -99,7 +100,7 @@ class PinKeeper:
         self._seen, self._poll_at, self.warnings = None, math.inf, []
         if self._state is not None:
             for service in self._store.load():
-                self._store.remove(service)
+                apply.update_home(self._store, service, None)
             self._state = None
 
     def _reconcile(self, view: ClusterView) -> None:
@@ -152,10 +153,10 @@ class PinKeeper:
             # The inventory that lists none of its mounts may be older than they are.
             since = self._obsolete.setdefault(name, self.clock())
             if is_gone(view, before.place) or self.clock() - since >= OBSOLETE_SECONDS:
-                self._store.remove(name)
+                apply.update_home(self._store, name, None)
                 del homes[name], self._obsolete[name]
         elif home is not None and home != before:
-            self._store.save(home)
+            apply.update_home(self._store, name, home)
             homes[name] = home
             if home.released and not (before and before.released):
                 self.journal.info(f"service {name}: released its pin to {home.place}")
@@ -167,7 +168,7 @@ class PinKeeper:
         if not has_pin(live.spec, pin):
             self._write_pin(view, live, tasks, pin)
         elif rollback_undoes_pin(live) and not live.touched:
-            self.engine.update_service(live, live.spec)
+            apply.update_service(self.engine, live, live.spec)
         elif pin is not None:
             self._retry_pending(view, live, tasks, pin)
 
@@ -178,7 +179,7 @@ class PinKeeper:
         if reason := reason_to_wait(service, tasks, {node.id for node in nodes if not node.down}):
             self._postpone(service.name, reason)
             return
-        self.engine.update_service(service, with_pin(service.spec, pin))
+        apply.update_service(self.engine, service, with_pin(service.spec, pin))
         self._unsettled = True
         done = f"pinned to {pin.value}" if pin else "removed its pin"
         self.journal.info(f"service {service.name}: {done}", service=service.id)
@@ -198,7 +199,7 @@ class PinKeeper:
                 self._unsettled = True
                 since = self._waiting[task.id] = min(self._waiting[task.id], self.clock())
                 if self.clock() - since >= STUCK_SECONDS and not service.touched:
-                    self.engine.update_service(service, with_respelled_pin(service.spec, pin))
+                    apply.update_service(self.engine, service, with_respelled_pin(service.spec, pin))
                     del self._waiting[task.id]
 
     def _postpone(self, service: str, reason: str) -> None:

@@ -12,6 +12,7 @@ from dataclasses import dataclass, field, replace
 from typing import assert_never
 
 from quorate.agent.journal import Journal
+from quorate.agent.steward import apply
 from quorate.agent.steward.failures import describe_error
 from quorate.agent.steward.registry.login_rules import (
     GivenLogin,
@@ -123,7 +124,7 @@ class LoginRenewal:
             if step is not LoginStep.RESTORE:
                 login = carried = login or self.aws.registry_login(self.registry)
             try:
-                self.engine.update_service(service, _spec_for(service, step), carried)
+                apply.update_service(self.engine, service, _spec_for(service, step), carried)
             except Unknown:
                 raise
             except Exception as error:  # noqa: BLE001 - usually a version conflict; skips only this service

@@ -379,7 +379,7 @@ class PlayedPools:
         if member.availability == "active":
             assert all(task.app.suits(member) for task in member.tasks), "the write ends tasks at once"
 
-    def update_service(self, service: SwarmService, spec: dict[str, Any]) -> None:
+    def update_service(self, service: SwarmService, spec: dict[str, Any], _login: None = None) -> None:
         self.prove_leadership(service.id)
         self.swarm.apps[service.id].spec, self.swarm.changed = spec, True
 

@@ -178,7 +178,7 @@ class PlayedSwarm:
         self.calls.append("tasks")
         return [played.task for played in self._tasks.values() if played.task.service in services]
 
-    def _update(self, service: SwarmService, spec: dict[str, Any]) -> None:
+    def _update(self, service: SwarmService, spec: dict[str, Any], _login: None = None) -> None:
         if self.cut:
             raise Unknown("service update: the engine did not answer")
         if service.version != self.services[service.id].version:

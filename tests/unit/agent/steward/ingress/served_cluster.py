@@ -245,7 +245,7 @@ class ServedCluster:
         self.memory, self.due = self.decision.memory, self.now + pause
         engine = SimpleNamespace(
             update_node=self._update_node,
-            update_service=lambda service, spec: self.swarm.write_service(service.id, service.version, spec),
+            update_service=lambda old, spec, _login: self.swarm.write_service(old.id, old.version, spec),
             remove_node=lambda node: self.set_host(node.removeprefix("n-"), node=None),
         )
         aws = SimpleNamespace(

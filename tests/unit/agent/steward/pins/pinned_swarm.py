@@ -177,7 +177,7 @@ class PinnedSwarm:
             ),
         )
 
-    def update_service(self, service, spec):
+    def update_service(self, service, spec, _login=None):
         if service.version != self.listed[service.id].version:
             raise EngineRefused("service update", 500, "update out of sequence")
         self.updates.append(service.id)
