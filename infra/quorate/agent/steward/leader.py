@@ -35,7 +35,7 @@ from quorate.agent.steward.registry.renew_logins import LoginRenewal
 from quorate.agent.steward.reporting.report import Reporter
 from quorate.agent.steward.reporting.status_file import StatusFile
 from quorate.agent.steward.state.action_text import describe
-from quorate.agent.steward.state.actions import HandOver, MoveService, Promote
+from quorate.agent.steward.state.actions import Action, HandOver, MoveService, Promote
 from quorate.agent.steward.state.decision import Decision, Draft, Tone
 from quorate.agent.steward.state.memory import Memory
 from quorate.agent.steward.state.poll_gaps import MAX_GAP_SECONDS, without_confirmations
@@ -163,34 +163,37 @@ class Leader:
         with_workload = self._repair_membership(snapshot, draft)
         done, began = list(self._applier.applied), time.monotonic()
         if began < self._yield_until and _is_repairing(snapshot, draft.after):
-            # A repair takes several passes, and each would wait for the slow reads.
-            draft.keep_unwritten_memory()
-            self._memory = draft.after
-            time.sleep(min(draft.look_again, FAILED_WRITE_SECONDS))
+            self._yield_to_repair(draft)
             return
         if with_workload:
             snapshot = self._manage_workload(snapshot, draft)
             done += self._applier.applied
         self._memory = draft.after
-        requested, epoch = draft.refresh_inventories, self._applier.leadership.epoch
-        self._isolation.run("volume inventories", lambda: self._inventories.step(snapshot, requested, epoch))
-        self._isolation.run("the scaling log", lambda: self._pools.record(draft.decision(), done))
-        self._renew_logins(snapshot)
-        draft.notes += self._logins.notes
-        draft.warnings += (*self._pins.warnings, *self._isolation.warnings)
+        self._run_features(snapshot, draft, done)
         report_due = self._publish(snapshot, draft.decision(), list(map(describe, done)))
         self._update_monitor(snapshot)
-        pause = draft.look_again
-        if len(done) < len(draft.actions):
-            pause = max(pause, FAILED_WRITE_SECONDS)
-        if self._autoscale(snapshot):
-            pause = min(pause, SCALED_SECONDS)
+        pause = _pause_after(draft, done, needs_pass=self._autoscale(snapshot))
         if time.monotonic() - began > SLOW_WORKLOAD_SECONDS:
             self._yield_until = time.monotonic() + MAX_YIELD_SECONDS
         if draft.actions:
             events.wait(0.0)  # discard the events of this pass's own writes and proofs
         # Wake up for the next report: commands that wait for a new node depend on it.
         self._wait(min(pause, report_due), events, snapshot)
+
+    def _yield_to_repair(self, draft: Draft) -> None:
+        """Skip the workload stage: a repair takes several passes, and each would wait for its slow reads."""
+        draft.keep_unwritten_memory()
+        self._memory = draft.after
+        time.sleep(min(draft.look_again, FAILED_WRITE_SECONDS))
+
+    def _run_features(self, snapshot: Snapshot, draft: Draft, done: Sequence[Action]) -> None:
+        """Run the features that keep their own state, and add their notes and warnings to the draft."""
+        requested, epoch = draft.refresh_inventories, self._applier.leadership.epoch
+        self._isolation.run("volume inventories", lambda: self._inventories.step(snapshot, requested, epoch))
+        self._isolation.run("the scaling log", lambda: self._pools.record(draft.decision(), done))
+        self._renew_logins(snapshot)
+        draft.notes += self._logins.notes
+        draft.warnings += (*self._pins.warnings, *self._isolation.warnings)
 
     def _repair_membership(self, snapshot: Snapshot, draft: Draft) -> bool:
         """Decide and apply membership. Return whether the workload stage can follow."""
@@ -315,6 +318,13 @@ class Leader:
         while time.monotonic() < end and self._pending.update(self._engine.nodes()):
             if events.wait(CHANGE_LOOK_SECONDS):
                 time.sleep(BURST_SECONDS)
+
+
+def _pause_after(draft: Draft, done: Sequence[Action], *, needs_pass: bool) -> float:
+    """Return the seconds until the next pass. `needs_pass` means that the autoscaler has requested one."""
+    failed = len(done) < len(draft.actions)
+    pause = max(draft.look_again, FAILED_WRITE_SECONDS) if failed else draft.look_again
+    return min(pause, SCALED_SECONDS) if needs_pass else pause
 
 
 def _is_repairing(snapshot: Snapshot, memory: Memory) -> bool:
