@@ -31,11 +31,22 @@ from quorate.agent.restore.steadiness import Steadiness
 from quorate.agent.restore.task_placer import TaskPlacer
 from quorate.swarm.docker.recovery_client import RecoveryEngine
 from quorate.swarm.retry import Deadline
-from quorate.swarm.state.services import SwarmService
+from quorate.swarm.state.service_state import Phase, service_state
+from quorate.swarm.state.services import ServiceTask, SwarmService
 
 ASSIGN_SECONDS = 30.0  # how long a task may wait for its node
 RELEASE_SECONDS = 10.0  # how long all released tasks together may wait for their nodes
 WATCH_SECONDS = 1.0  # poll interval while tasks are held on their nodes
+
+
+def _needs_hold(service: SwarmService, tasks: Iterable[ServiceTask]) -> bool:
+    """Return whether to scale the service down and up, which would run finished work again.
+
+    A periodic service with local data runs early, because its next run could start on another node.
+    """
+    state = service_state(service, tasks)
+    unfinished = any(not slot.ended for slot in state.slots)
+    return unfinished or (state.count(Phase.WAITING) > 0 and is_stateful(service))
 
 
 class SchedulingHold:
@@ -53,9 +64,9 @@ class SchedulingHold:
         self._swarm = HeldSwarm(engine, heartbeat, clock, sleep, ASSIGN_SECONDS)
         self._nodes = {node.id: node for node in engine.nodes() if node.id != own_node}
         self._tasks = engine.tasks(wanted="running ready")
-        # Scaling a finished one-off service down and up would run it again.
-        running = {task.service for task in self._tasks}
-        self._services = [one for one in engine.services() if one.replicas and one.id in running]
+        self._services = [
+            service for service in engine.services() if service.replicas and _needs_hold(service, self._tasks)
+        ]
         self._held: list[SwarmService] = []
         self._availability: dict[str, str] = {}  # the final availability, by node ID
         self._rejoined: dict[str, str] = {}  # the current node ID, by instance

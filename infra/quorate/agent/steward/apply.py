@@ -83,6 +83,7 @@ from quorate.swarm.cloud.dynamodb import CoordinationTable
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.docker.home_store import HomeStore
 from quorate.swarm.docker.pending_tasks import remove_pending_tasks
+from quorate.swarm.docker.rerun_guard import require_no_rerun
 from quorate.swarm.state.homes import Home
 from quorate.swarm.state.registry_login import RegistryLogin
 from quorate.swarm.state.services import Raw, SwarmService
@@ -291,7 +292,11 @@ def update_service(
     *,
     recreate_pending: bool = False,
 ) -> None:
-    """Replace a service's spec. `recreate_pending` keeps its pending tasks schedulable."""
+    """Replace a service's spec, or raise Failed if that could run finished work again.
+
+    `recreate_pending` keeps its pending tasks schedulable.
+    """
+    require_no_rerun(engine, service, spec, new_login=login is not None)
     if recreate_pending:
         service = remove_pending_tasks(engine, service)
     engine.update_service(service, spec, login)

@@ -15,7 +15,9 @@ from quorate.operations.deploy.leader_calls import LeaderCalls
 from quorate.operations.waiting import polls
 from quorate.placement import Occupancy, with_services
 from quorate.swarm.docker.client import Engine
+from quorate.swarm.docker.rerun_guard import require_no_rerun
 from quorate.swarm.retry import Deadline
+from quorate.swarm.state.reruns import rerun_reason
 from quorate.swarm.state.services import (
     HALTED,
     UPDATING,
@@ -29,7 +31,6 @@ from quorate.swarm.state.services import (
     same_resources,
 )
 from quorate.swarm.state.start_first import resized_spec, restored_spec
-from quorate.swarm.state.task_progress import completed_slots
 
 LOOK_SECONDS = 1.0
 BACK_SECONDS = 300.0  # rollback timeout after a failed resize
@@ -44,8 +45,8 @@ def _obstacle(advice: ServiceAdvice, tasks: Sequence[ServiceTask], occupancy: Oc
             f"its tasks cannot be replaced without downtime, because {reason}. Run the update command "
             "manually"
         )
-    if completed_slots(service, tasks):
-        return "an update would run its completed tasks again. Change its Compose file instead"
+    if reason := rerun_reason(service, tasks, resized_spec(service, advice.resources)):
+        return f"{reason}. Change its Compose file instead"
     if service.update in HALTED:
         return "its last update failed and is paused. Roll it back, or deploy it again"
     if service.touched or service.update in UPDATING or in_flight(tasks):
@@ -128,7 +129,7 @@ class ServiceResize:
                 replace(advice, service=service), tasks, None if self.force else engine.occupancy()
             )
             if reason is None and not self.check:
-                engine.update_service(service, resized_spec(service, advice.resources))
+                _resize(engine, service, advice.resources)
             return reason
 
         return self.leader.ask(attempt)
@@ -197,6 +198,15 @@ class ServiceResize:
         return f"{progress} after {self.seconds:g} s{errors}"
 
 
+def _resize(engine: Engine, service: SwarmService, resources: Raw) -> None:
+    spec = resized_spec(service, resources)
+    try:
+        require_no_rerun(engine, service, spec)
+    except Failed as refusal:
+        raise Failed(f"cannot resize {service.name}: {refusal}. Deploy its Compose file instead") from None
+    engine.update_service(service, spec)
+
+
 def _look(engine: Engine, named: SwarmService) -> tuple[SwarmService, list[ServiceTask]]:
     for service in engine.services():
         if service.id == named.id:
@@ -215,5 +225,5 @@ def _turn_back(engine: Engine, named: SwarmService) -> Raw | None:
         raise Failed(f"{named.name} was changed by another client. Run `quorate cluster advise` again")
     if in_flight(tasks):
         return None
-    engine.update_service(service, resized_spec(service, former))
+    _resize(engine, service, former)
     return former

@@ -15,7 +15,6 @@ from quorate.agent.steward.pins.local_data import (
     data_mounts,
     find_copies,
     first_home,
-    has_finished,
     task_instance,
     unpinned,
     why_not_pinnable,
@@ -35,6 +34,7 @@ from quorate.swarm.state.homes import Home
 from quorate.swarm.state.inventories import NodeInventory
 from quorate.swarm.state.occupancy import read_service
 from quorate.swarm.state.pins import Pin, pin_of, starts_first, with_pin
+from quorate.swarm.state.reruns import finished_slots
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
 from quorate.swarm.state.snapshot import Node
 from quorate.swarm.state.stacks import StackState
@@ -121,7 +121,9 @@ class _Planner:
             if (service.replicas is not None or service.is_job) and (self.pinning.plan or self.homes):
                 result.warnings.append(f"{name} cannot be pinned to its data: {reason}")
         elif (
-            live and has_finished(live, tasks) and not replaces_tasks(service.spec, live.spec, self.networks)
+            live
+            and finished_slots(live, tasks)
+            and not replaces_tasks(service.spec, live.spec, self.networks)
         ):
             # A change of its placement could run it again.
             result.pins |= {name: pin} if pin else {}

@@ -25,12 +25,12 @@ class Scheduler:
         self._services, self._tasks, self._started, self._avoid = {}, {}, {}, {}
         self.fails_until, self.completes, self.runs = {}, set(), []
 
-    def add(self, spec, *nodes):
+    def add(self, spec, *nodes, **fields):
         """Add a service to the backup, with a task on each of these nodes."""
         name = spec["Name"]
         self._services[name] = SwarmService(name, 1, spec)
         for slot, node in enumerate(nodes, start=1):
-            self._tasks[name, slot] = ServiceTask(f"old-{name}-{slot}", name, node, slot)
+            self._tasks[name, slot] = ServiceTask(f"old-{name}-{slot}", name, node, slot, **fields)
 
     def placement(self, service):
         return [task.node for (name, _), task in sorted(self._tasks.items()) if name == service]

@@ -124,6 +124,15 @@ def test_neither_a_steady_nor_a_completed_task_runs_twice(swarm):
     assert [task.service for task in swarm.runs] == ["db", "migrate"]
 
 
+@pytest.mark.parametrize(("volume", "runs"), [(None, []), ("rows", ["b"])])
+def test_a_waiting_periodic_service_runs_early_only_to_stay_with_its_data(swarm, volume, runs):
+    report = spec("report", volume)
+    report["TaskTemplate"]["RestartPolicy"] = {"Delay": 3600 * 10**9}
+    swarm.add(report, "b", state="ready", wanted="ready")
+    restore(swarm)
+    assert [task.node for task in swarm.runs] == runs
+
+
 @pytest.mark.parametrize(
     "service", [spec("db"), spec("db", ""), spec("db", "cache", **{LABEL_DISPOSABLE: "true"}), pinned("b")]
 )

@@ -55,14 +55,6 @@ def why_not_pinnable(service: SwarmService) -> str:
     return next((reason for applies, reason in obstacles if applies), "")
 
 
-def has_finished(service: SwarmService, tasks: Sequence[ServiceTask]) -> bool:
-    """Return whether Swarm has stopped restarting the service's task. An update could start it again."""
-    # A task's desired state changes only shortly after it has completed.
-    final = () if service.restart_condition == "any" else ("complete",)
-    live = any(one.wanted in {"ready", "running"} and one.state not in final for one in tasks)
-    return bool(service.replicas and tasks) and not live
-
-
 def task_instance(tasks: Iterable[ServiceTask], nodes: Iterable[Node]) -> str | None:
     """Return the instance that runs the service's task or is about to, if there is exactly one."""
     assigned = {task.node for task in tasks if task.alive and task.wanted in {"ready", "running"}}

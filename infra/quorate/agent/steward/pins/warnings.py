@@ -6,18 +6,19 @@ from collections.abc import Iterator
 
 from quorate.agent.steward.data.specs import may_run_on
 from quorate.agent.steward.pins.home_rules import is_available, is_gone
-from quorate.agent.steward.pins.local_data import has_finished, unpinned
+from quorate.agent.steward.pins.local_data import unpinned
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.reports import ReportedWarning
 from quorate.swarm.state.homes import PinState
 from quorate.swarm.state.pins import pin_of
+from quorate.swarm.state.reruns import finished_slots
 
 
 def stopped_services(view: ClusterView, state: PinState) -> Iterator[ReportedWarning]:
     """Name each pinned service that is stopped because of its pin, with the command that starts it."""
     for name, service in state.services.items():
         pin, tasks = pin_of(service.spec), state.tasks.get(name, ())
-        if pin is None or not service.replicas or has_finished(service, tasks):
+        if pin is None or not service.replicas or finished_slots(service, tasks):
             continue
         instance, nodes = pin.value, view.nodes_labelled.get(pin.value, [])
         stopped, unpin = f"{name} is stopped: it is pinned to {instance}", f"`quorate cluster unpin {name}`"

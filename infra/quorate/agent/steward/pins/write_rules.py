@@ -8,15 +8,15 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
-from quorate.agent.steward.pins.local_data import has_finished
 from quorate.swarm.state.pins import pin_of, with_pin
+from quorate.swarm.state.reruns import finished_slots
 from quorate.swarm.state.services import HALTED, START_FIRST, UPDATING, ServiceTask, SwarmService, in_flight
 from quorate.swarm.state.stacks import by_path, container_settings
 
 
 def may_run_again(service: SwarmService, tasks: Sequence[ServiceTask]) -> bool:
     """Return whether an update could repeat work that is meant to run once."""
-    return service.is_job or service.restart_condition == "none" or has_finished(service, tasks)
+    return service.is_job or service.restart_condition == "none" or bool(finished_slots(service, tasks))
 
 
 def rollback_undoes_pin(service: SwarmService) -> bool:

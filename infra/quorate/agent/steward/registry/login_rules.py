@@ -7,6 +7,9 @@ leader renews all credentials.
 Swarm keeps a running task if only its credentials or only its constraints change, but replaces it if both
 differ (`IsTaskDirty` in SwarmKit's orchestrator/task.go). Tasks moved by a drain are affected, because they
 still have the drain constraint.
+
+A task that finishes with outdated credentials runs again at the next update or leader change. A service that
+may finish is therefore renewed only when none of its tasks can be affected, or when one cannot pull.
 """
 
 from __future__ import annotations
@@ -16,6 +19,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 
+from quorate.swarm.state.reruns import may_finish, rerun_reason, was_rejected
+from quorate.swarm.state.service_state import Phase, ServiceState, is_outdated, is_periodic, service_state
 from quorate.swarm.state.services import (
     HALTED,
     UPDATING,
@@ -26,10 +31,11 @@ from quorate.swarm.state.services import (
     fate_on_drain,
     image_of,
 )
-from quorate.swarm.state.task_progress import completed_slots
 
 PULLED = frozenset({"ready", "starting", "running"})
 """Task states after the image pull. New credentials make Swarm replace tasks in earlier states."""
+LONG_RUN_SECONDS = 3600.0
+"""How long a task must run before its service counts as a server, although its policy lets it finish."""
 
 
 @dataclass(frozen=True)
@@ -50,9 +56,22 @@ class LoginStep(StrEnum):
 
 @dataclass(frozen=True)
 class LoginWait:
-    """The reason that a due renewal is postponed."""
+    """The reason that a due renewal is postponed. `on_demand` means until a task cannot pull its image."""
 
     reason: str
+    on_demand: bool = False
+
+
+@dataclass(frozen=True)
+class RenewalContext:
+    """What the renewal of a service that may finish depends on, apart from its tasks.
+
+    `utc` is the Unix time. `on_demand` means that this leader has postponed the renewal until it is needed.
+    """
+
+    utc: float = 0.0
+    long_run_seconds: float = LONG_RUN_SECONDS
+    on_demand: bool = False
 
 
 def lies_in(image: str, registry: str) -> bool:
@@ -66,9 +85,14 @@ def is_due(service: SwarmService, given: GivenLogin | None, now: float) -> bool:
 
 
 def next_step(
-    service: SwarmService, tasks: Sequence[ServiceTask], registry: str, *, expiring: bool
+    service: SwarmService,
+    tasks: Sequence[ServiceTask],
+    registry: str,
+    *,
+    expiring: bool,
+    context: RenewalContext = RenewalContext(),
 ) -> LoginStep | LoginWait | None:
-    """Return the next renewal step, or None while the service's tasks are being replaced.
+    """Return the next renewal step, or None if there is nothing to do or report yet.
 
     `expiring` means the credentials are unknown or past half their lifetime. Otherwise only the image
     changed.
@@ -78,16 +102,50 @@ def next_step(
     misplaced = any(task.template.get("Placement") != service.template.get("Placement") for task in pulled)
     if service.renews_login:
         return _while_replacing(service, tasks, misplaced=misplaced, outdated=outdated, expiring=expiring)
-    if service.is_job or (completed_slots(service, tasks) and not any(task.stays for task in tasks)):
-        what = "is a job" if service.is_job else "has finished"
-        return LoginWait(f"it {what}, and an update would rerun it: deploy it with --with-registry-auth")
+    if service.is_job:
+        return LoginWait("it is a job, and an update would rerun it: deploy it with --with-registry-auth")
     if service.touched:
         return LoginWait("its tasks are being moved")
-    if _failed_to_enter(service, tasks, registry):
+    if reason := _rerun_risk(service, tasks, context):
+        wait = LoginWait(f"{reason}. They are renewed when a task needs them", on_demand=True)
+        return wait if expiring else None
+    if _paused_without_login(service, tasks, registry, on_demand=context.on_demand):
         return LoginStep.WRITE
-    if wait := _update_in_the_way(service, tasks, outdated=outdated, expiring=expiring):
-        return wait
-    return _for_misplaced(service, tasks) if misplaced else LoginStep.WRITE
+    step = _for_misplaced(service, tasks) if misplaced else LoginStep.WRITE
+    return _update_in_the_way(service, tasks, outdated=outdated, expiring=expiring) or step
+
+
+def _rerun_risk(service: SwarmService, tasks: Sequence[ServiceTask], context: RenewalContext) -> str:
+    """Return why new credentials could repeat work, now or after a task finishes, or an empty string."""
+    reason = rerun_reason(service, tasks, service.spec, new_login=True)
+    if reason or not may_finish(service) or service.replicas == 0:
+        return reason
+    state = service_state(service, tasks)
+    completed = [task for task in tasks if task.state == "complete"]
+    is_server = not completed and any(
+        (context.utc if task.stays else task.changed) - task.created >= context.long_run_seconds
+        for task in tasks
+        if task.state in {"running", "shutdown"}
+    )
+    if _cannot_pull(state):
+        runs = [task.changed for task in completed if not is_outdated(service, task)]
+        if is_periodic(service) and runs and context.utc < max(runs) + service.restart_delay:
+            return "an update would start its next run early"
+        # With other policies, the running tasks are more likely the replicas of a server.
+        safe = is_server or service.restart_condition != "none" or not state.count(Phase.RUNNING)
+    else:
+        waiting = bool(state.slots) and state.count(Phase.WAITING) == len(state.slots)
+        # Swarm never replaces a task whose restart condition is none, so it needs no credentials.
+        safe = waiting or (is_server and service.restart_condition != "none")
+    return "" if safe else "a task that finishes after an update could run again"
+
+
+def _cannot_pull(state: ServiceState) -> bool:
+    """Return whether a slot's last attempt was rejected, and its successor does not have the image yet."""
+    return any(
+        slot.failures and was_rejected(slot.failures[-1]) and slot.task.state not in PULLED
+        for slot in state.slots
+    )
 
 
 def _update_in_the_way(
@@ -107,14 +165,16 @@ def _update_in_the_way(
     return None
 
 
-def _failed_to_enter(service: SwarmService, tasks: Sequence[ServiceTask], registry: str) -> bool:
-    """Return whether an update from another registry to this one paused for lack of credentials.
+def _paused_without_login(
+    service: SwarmService, tasks: Sequence[ServiceTask], registry: str, *, on_demand: bool
+) -> bool:
+    """Return whether an update paused because the service is new to this registry, or was not renewed.
 
-    Writing credentials resumes it. This happens only once, because the previous spec then uses this registry.
+    Writing credentials resumes it. This happens only once, because the write ends both conditions.
     """
     return (
         service.update == "paused"
-        and not lies_in(service.former_image, registry)
+        and (on_demand or not lies_in(service.former_image, registry))
         and not _two_in_one_place(tasks)
         and any(task.state == "rejected" and image_of(task.template) == service.image for task in tasks)
     )

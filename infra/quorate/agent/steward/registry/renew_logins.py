@@ -15,9 +15,11 @@ from quorate.agent.journal import Journal
 from quorate.agent.steward import apply
 from quorate.agent.steward.failures import describe_error
 from quorate.agent.steward.registry.login_rules import (
+    LONG_RUN_SECONDS,
     GivenLogin,
     LoginStep,
     LoginWait,
+    RenewalContext,
     is_due,
     lies_in,
     next_step,
@@ -58,6 +60,9 @@ class LoginRenewal:
     _given: dict[str, GivenLogin] = field(default_factory=dict)
     _look_at: float = float("-inf")
     _retry_at: float = float("-inf")
+    wall_clock: Callable[[], float] = time.time
+    _on_demand: set[str] = field(default_factory=set)
+    _long_run_seconds: float = LONG_RUN_SECONDS
 
     def renew(self) -> None:
         """Renew due credentials. No calls are made unless a service changed or a timer expired."""
@@ -79,6 +84,7 @@ class LoginRenewal:
         services = [one for one in self.engine.services() if lies_in(one.image, self.registry)]
         self._given = {one.id: self._after_rollback(one, now) for one in services if one.id in self._given}
         due = [one for one in services if is_due(one, self._given.get(one.id), now)]
+        self._on_demand &= {service.id for service in due}
         steps, notes = self._decide(due, now)
         notes += self._carry_out(steps[:MOST_WRITES])
         self.notes = tuple(notes)
@@ -97,18 +103,24 @@ class LoginRenewal:
     def _decide(
         self, due: Sequence[SwarmService], now: float
     ) -> tuple[list[tuple[SwarmService, LoginStep]], list[Note]]:
-        tasks = self.engine.tasks(services=[one.id for one in due]) if due else []
+        # A job is never renewed, and its history grows with every run.
+        renewable = [service.id for service in due if not service.is_job]
+        tasks = self.engine.tasks(services=renewable) if renewable else []
         steps, notes = [], []
         for service in due:
             given = self._given.get(service.id)
             own = [task for task in tasks if task.service == service.id]
+            expiring = given is None or now >= given.renew_at
+            context = RenewalContext(self.wall_clock(), self._long_run_seconds, service.id in self._on_demand)
             try:
-                step = next_step(service, own, self.registry, expiring=given is None or now >= given.renew_at)
+                step = next_step(service, own, self.registry, expiring=expiring, context=context)
             except Exception as error:  # noqa: BLE001 - skips only this service
                 notes.append(self._note(service, Tone.UNKNOWN, describe_error(error)))
                 continue
             if isinstance(step, LoginWait):
                 notes.append(self._note(service, Tone.WAITS, step.reason))
+                if step.on_demand:
+                    self._on_demand.add(service.id)
             elif step is not None:
                 steps.append((service, step))
         return steps, notes
@@ -132,6 +144,8 @@ class LoginRenewal:
                 continue
             if carried is not None:
                 self._given[service.id] = GivenLogin(service.image, self.clock() + carried.seconds / 2)
+                self._long_run_seconds = min(LONG_RUN_SECONDS, carried.seconds / 2)
+                self._on_demand.discard(service.id)
             self.journal.info(f"service {service.name}: {_MESSAGES[step]}", service=service.id)
         return notes
 

@@ -126,7 +126,8 @@ def test_pinning_waits_for_an_update_that_already_runs_on_the_node_with_the_data
 @pytest.mark.parametrize("state", ["complete", "failed"])
 def test_a_service_that_has_finished_is_never_updated(state):
     swarm = pinned_swarm()
-    swarm.deploy(spec_of(RestartPolicy=ON_FAILURE), on="w2", state=state, wanted="shutdown")
+    policy = ON_FAILURE | {"MaxAttempts": 1}
+    swarm.deploy(spec_of(RestartPolicy=policy), on="w2", state=state, wanted="shutdown")
     swarm.run_pass()
     swarm.terminate("w1")
     assert not any(code.startswith("pin") for code in swarm.run_pass())

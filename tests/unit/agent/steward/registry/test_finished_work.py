@@ -1,0 +1,232 @@
+"""No update by the steward runs finished work again. tests/lab/cluster/test_aging.py uses real engines."""
+
+from dataclasses import replace
+
+import pytest
+
+from quorate.agent.journal import Journal
+from quorate.agent.steward import apply
+from quorate.agent.steward.registry.renew_logins import LoginRenewal
+from quorate.errors import Failed
+from quorate.swarm.state.pins import Pin, with_pin
+from quorate.swarm.state.reduced_count import counted_spec, reduced_spec, unreduced_spec
+from quorate.swarm.state.registry_login import RegistryLogin
+from quorate.swarm.state.service_state import EVICTED
+from quorate.swarm.state.services import ServiceTask, SwarmService
+from quorate.swarm.state.start_first import MoveMode, moved_spec, resized_spec, restored_spec, widened_spec
+
+ECR = "123456789012.dkr.ecr.us-east-1.amazonaws.com"
+HOUR = 3600.0
+NOW = 100 * HOUR
+NEVER = {"Condition": "none"}
+ON_FAILURE = {"Condition": "on-failure"}
+THREE_ATTEMPTS = {"Condition": "on-failure", "MaxAttempts": 3}
+HOURLY = {"Condition": "any", "Delay": int(HOUR * 1e9)}
+
+
+def service(policy, replicas=1, image="app:1", **fields):
+    template = {"ContainerSpec": {"Image": f"{ECR}/{image}"}, "RestartPolicy": policy, "Placement": {}}
+    spec = {"Name": "app", "Mode": {"Replicated": {"Replicas": replicas}}, "TaskTemplate": template}
+    return SwarmService("app", 1, spec, **fields)
+
+
+def task(owner, state, *, wanted=None, slot=1, age=60.0, **fields):
+    wanted = wanted or ("running" if state in {"running", "preparing"} else "shutdown")
+    fields = {"template": owner.template, "created": NOW - age, "changed": NOW - age} | fields
+    return ServiceTask(f"{state}{slot}{age}", "app", "n1", slot, state, wanted, **fields)
+
+
+def between_runs(owner, state="ready"):
+    return [task(owner, "complete", age=61), task(owner, state, wanted="ready")]
+
+
+class Swarm:
+    """The engine, its events and ECR for one service. `after_read` has the tasks of the following reads."""
+
+    def __init__(self, current, tasks, after_read=None):
+        self.service, self.history, self.after_read = current, tasks, after_read
+        self.now, self.writes = NOW, 0
+        journal = Journal("test", quiet=True)
+        self.renewal = LoginRenewal(self, self, self, journal, ECR, self.clock, wall_clock=self.clock)
+
+    def clock(self):
+        return self.now
+
+    def renews(self, after=0.0):
+        self.now += after
+        before = self.writes
+        self.renewal.renew()
+        return self.writes > before
+
+    @property
+    def notes(self):
+        return " ".join(note.text for note in self.renewal.notes)
+
+    def wait(self, _seconds):
+        return True
+
+    def registry_login(self, registry):
+        return RegistryLogin(registry, "AWS", "token", 12 * HOUR)
+
+    def services(self):
+        return [self.service]
+
+    def tasks(self, services):
+        tasks, self.history = self.history, self.after_read or self.history
+        return tasks
+
+    def update_service(self, current, spec, _login):
+        self.writes += 1
+        self.service = replace(current, spec=spec, update="")
+
+
+@pytest.mark.parametrize(
+    ("policy", "state", "error"),
+    [
+        (NEVER, "complete", ""),
+        (NEVER, "failed", "exit 1"),
+        (NEVER, "rejected", EVICTED),
+        (ON_FAILURE, "complete", ""),
+        (THREE_ATTEMPTS, "failed", "exit 1"),
+    ],
+)
+def test_renewal_of_a_finished_service_is_postponed_and_reported(policy, state, error):
+    app = service(policy)
+    swarm = Swarm(app, [task(app, state, error=error)])
+    assert not swarm.renews() and not swarm.renews(after=24 * HOUR)
+    assert "service app: it has finished" in swarm.notes
+
+
+def test_one_finished_replica_postpones_renewal_while_another_runs():
+    app = service(ON_FAILURE, replicas=2)
+    assert not Swarm(app, [task(app, "complete"), task(app, "running", slot=2, age=9 * HOUR)]).renews()
+
+
+def test_a_server_is_renewed_although_one_replica_has_used_up_its_attempts():
+    app = service(THREE_ATTEMPTS, replicas=2)
+    assert Swarm(app, [task(app, "failed"), task(app, "running", slot=2, age=9 * HOUR)]).renews()
+
+
+def test_a_running_task_that_may_finish_is_renewed_only_after_an_hour():
+    app = service(ON_FAILURE)
+    swarm = Swarm(app, [task(app, "running")])
+    assert not swarm.renews() and "could run again" in swarm.notes
+    assert swarm.renews(after=HOUR)
+
+
+@pytest.mark.parametrize(("policy", "earlier"), [(NEVER, []), (ON_FAILURE, ["complete"])])
+def test_a_long_run_of_a_one_shot_service_is_never_renewed(policy, earlier):
+    app = service(policy)
+    history = [task(app, state, age=48 * HOUR) for state in earlier]
+    assert not Swarm(app, [*history, task(app, "running", age=9 * HOUR)]).renews()
+
+
+def test_an_externally_scheduled_service_is_renewed_only_while_no_run_can_repeat():
+    swarm = Swarm(service(NEVER, replicas=0), [])
+    assert swarm.renews()
+    app = swarm.service = service(NEVER)
+    swarm.history = [task(app, "complete")]
+    assert not swarm.renews(after=13 * HOUR)
+
+    swarm.history.append(task(app, "rejected", age=1, error="No such image"))
+    swarm.service = replace(app, update="paused", former_image=app.image)
+
+    assert swarm.renews(after=5)
+    assert not swarm.renews(after=5)
+
+
+def test_an_update_that_a_postponed_renewal_paused_is_resumed_only_once():
+    old = service(ON_FAILURE, replicas=2, image="app:0")
+    swarm = Swarm(old, [task(old, "running"), task(old, "running", slot=2)])
+    assert not swarm.renews()
+    paused = swarm.service = service(ON_FAILURE, replicas=2, update="paused", former_image=old.image)
+    swarm.history = [task(old, "running"), task(paused, "rejected", slot=2)]
+
+    assert swarm.renews(after=5)
+    swarm.service = paused
+    assert not swarm.renews(after=7 * HOUR) and not swarm.renews(after=5)
+
+
+def test_a_periodic_service_is_renewed_once_its_next_task_has_the_image():
+    app = service(HOURLY)
+    swarm = Swarm(app, [task(app, "running")])
+    assert not swarm.renews()
+    swarm.history = between_runs(app, "preparing")
+    assert not swarm.renews(after=5) and "start early" in swarm.notes
+    swarm.history = between_runs(app)
+    assert swarm.renews(after=5)
+
+
+def test_a_periodic_task_that_could_not_pull_is_replaced_when_its_run_is_due():
+    app = service(HOURLY)
+    swarm = Swarm(app, between_runs(app, "rejected"))
+    assert not swarm.renews()
+    assert swarm.renews(after=HOUR)
+
+
+def test_a_waiting_task_with_other_constraints_postpones_renewal():
+    app = service(HOURLY)
+    pinned = replace(app, spec=with_pin(app.spec, Pin("quorate.instance", "i-1")))
+    assert not Swarm(pinned, between_runs(app)).renews()
+
+
+def test_a_task_that_finishes_between_the_decision_and_the_write_is_not_rerun():
+    app = service(ON_FAILURE)
+    swarm = Swarm(app, [task(app, "running", age=2 * HOUR)], after_read=[task(app, "complete")])
+    assert not swarm.renews() and "it has finished" in swarm.notes
+
+
+UPDATES = {
+    "move": lambda app: moved_spec(app, ["n1"], 1),
+    "rebalance": widened_spec,
+    "pin": lambda app: with_pin(app.spec, Pin("quorate.instance", "i-1")),
+    "scale": lambda app: counted_spec(app, 3),
+    "resize": lambda app: resized_spec(app, {"Limits": {"NanoCPUs": 1}}),
+    "rewrite": lambda app: app.spec,
+}
+
+
+@pytest.mark.parametrize("update", UPDATES)
+def test_every_update_of_a_service_with_a_finished_task_is_refused(update):
+    app = service(ON_FAILURE, replicas=2)
+    swarm = Swarm(app, [task(app, "complete"), task(app, "running", slot=2)])
+    with pytest.raises(Failed, match="would rerun it"):
+        apply.update_service(swarm, app, UPDATES[update](app), recreate_pending=True)
+    assert swarm.writes == 0
+
+
+def test_a_job_is_never_updated():
+    job = SwarmService("app", 1, {**service(NEVER).spec, "Mode": {"ReplicatedJob": {}}})
+    with pytest.raises(Failed, match="it is a job"):
+        apply.update_service(Swarm(job, []), job, job.spec)
+
+
+@pytest.mark.parametrize(
+    ("update", "allowed"), [("move", False), ("resize", False), ("pin", True), ("scale", True)]
+)
+def test_a_periodic_service_gets_only_updates_that_keep_its_waiting_task(update, allowed):
+    app = service(HOURLY)
+    swarm = Swarm(app, between_runs(app))
+    if allowed:
+        apply.update_service(swarm, app, UPDATES[update](app))
+    else:
+        with pytest.raises(Failed, match="start early"):
+            apply.update_service(swarm, app, UPDATES[update](app))
+    assert swarm.writes == allowed
+
+
+@pytest.mark.parametrize(
+    ("change", "undo"),
+    [
+        (UPDATES["move"], restored_spec),
+        (UPDATES["move"], lambda app: moved_spec(app, ["n1"], 1, mode=MoveMode.ABORT)),
+        (lambda app: reduced_spec(app, 1), unreduced_spec),
+    ],
+    ids=["restore settings", "abort a move", "restore the count"],
+)
+def test_a_temporary_change_is_undone_although_a_task_has_finished(change, undo):
+    app = service(ON_FAILURE, replicas=2)
+    changed = replace(app, spec=change(app))
+    swarm = Swarm(changed, [task(app, "complete")])
+    apply.update_service(swarm, changed, undo(changed))
+    assert swarm.service.spec == undo(changed) != changed.spec
