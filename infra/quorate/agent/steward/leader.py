@@ -32,6 +32,7 @@ from quorate.agent.steward.monitoring.monitor import Monitor
 from quorate.agent.steward.observe import Observer
 from quorate.agent.steward.pins.keeper import PinKeeper
 from quorate.agent.steward.registry.renew_logins import LoginRenewal
+from quorate.agent.steward.reporting.job_warnings import JobWarnings
 from quorate.agent.steward.reporting.report import Reporter
 from quorate.agent.steward.reporting.status_file import StatusFile
 from quorate.agent.steward.state.action_text import describe
@@ -114,6 +115,7 @@ class Leader:
         self._reporter = Reporter(leadership, journal)
         self._logins = LoginRenewal(self._engine, aws, ServiceEvents(docker), journal)
         self._pins = PinKeeper(StackEngine(docker), ServiceEvents(docker), journal, time.monotonic)
+        self._jobs = JobWarnings(self._engine, docker, time.monotonic)
         log = DecisionLog(journal)
         services = ServiceScaler(self._engine, ServiceEvents(docker), SampleCollector(), log)
         self._pools = PoolScaler(self._engine, aws, leadership.table, log)
@@ -138,6 +140,7 @@ class Leader:
 
     def lead(self, node_id: str, events: NodeEvents, stopped: Callable[[], bool]) -> None:
         """Run passes until this node loses leadership or `stopped` returns True."""
+        self._jobs.note_election()
         with self._logins.events, self._pins.events, self._autoscaler.services.events:
             self._make_passes(node_id, events, stopped)
 
@@ -192,8 +195,9 @@ class Leader:
         self._isolation.run("volume inventories", lambda: self._inventories.step(snapshot, requested, epoch))
         self._isolation.run("the scaling log", lambda: self._pools.record(draft.decision(), done))
         self._renew_logins(snapshot)
+        self._isolation.run("job warnings", lambda: self._jobs.step(snapshot.nodes))
         draft.notes += self._logins.notes
-        draft.warnings += (*self._pins.warnings, *self._isolation.warnings)
+        draft.warnings += (*self._pins.warnings, *self._jobs.warnings, *self._isolation.warnings)
 
     def _repair_membership(self, snapshot: Snapshot, draft: Draft) -> bool:
         """Decide and apply membership. Return whether the workload stage can follow."""

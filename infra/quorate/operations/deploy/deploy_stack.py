@@ -18,6 +18,7 @@ from quorate.operations.deploy.content_names import unused_versions, with_conten
 from quorate.operations.deploy.convergence import Convergence, ServiceProgress, found_whole
 from quorate.operations.deploy.convert import convert
 from quorate.operations.deploy.deploy_lock import DeployLock
+from quorate.operations.deploy.jobs import plan_jobs
 from quorate.operations.deploy.leader_calls import LeaderCalls
 from quorate.operations.deploy.pinning import Pinning, plan_pins
 from quorate.operations.deploy.prepare import Prepared, prepare
@@ -201,7 +202,11 @@ class StackDeploy:
         counts = present_counts(labels, current, time.time())
         for name, count in sorted(counts.items()):
             self.say(name, f"keeping the autoscaled replica count of {count}")
-        specs = specs.with_counts(counts)
+        rollback = isinstance(source, Revision)
+        jobs = self._ask(
+            partial(plan_jobs, specs=specs.with_counts(counts), before=before, rollback=rollback)
+        )
+        specs = jobs.specs
         if isinstance(source, Revision):
             changes = [change_by_spec(one, current.get(name)) for name, one in sorted(specs.services.items())]
         else:
@@ -216,8 +221,8 @@ class StackDeploy:
             pins = self._ask(partial(plan, specs=specs.services))
         check = partial(prepare, stack=self.stack, prune=self.prune, pools=self._offers, pins=pins)
         prepared = self._ask(partial(check, specs=specs, current=current, changes=changes, existing=existing))
-        self.outcome.preview = prepared.preview
-        return prepared
+        self.outcome.preview = replace(prepared.preview, warnings=(*prepared.preview.warnings, *jobs.notes))
+        return replace(prepared, preview=self.outcome.preview, removed=(*prepared.removed, *jobs.recreated))
 
     def _convert(self, files: ComposeFiles) -> StackSpecs:
         options = ["--with-registry-auth"] * files.with_registry_auth

@@ -1,0 +1,62 @@
+"""Keep a stack's jobs from evicting other tasks. See `quorate.swarm.state.job_reservations`."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+
+from quorate.operations.deploy.stack_specs import StackSpecs
+from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.job_reservations import (
+    counts_finished_jobs,
+    has_reservations,
+    holds_reservations,
+    without_reservations,
+)
+from quorate.swarm.state.services import SwarmService
+from quorate.swarm.state.stacks import StackState, by_path
+
+
+@dataclass(frozen=True)
+class JobPlan:
+    """The specs to deploy, the IDs of the jobs to remove before they are written, and notes on both."""
+
+    specs: StackSpecs
+    recreated: tuple[str, ...] = ()
+    notes: tuple[str, ...] = ()
+
+
+def plan_jobs(engine: StackEngine, specs: StackSpecs, before: StackState, *, rollback: bool) -> JobPlan:
+    """Drop the jobs' reservations, and recreate each job whose earlier runs still hold some."""
+    jobs = [
+        job for name, spec in sorted(specs.services.items()) if (job := SwarmService(name, 0, spec)).is_job
+    ]
+    if not jobs or not counts_finished_jobs(engine.nodes()):
+        return JobPlan(specs)
+    services, recreated, notes = dict(specs.services), [], []
+    existing = {service.name: service for service in before.services}
+    for job in jobs:
+        if has_reservations(job.template):
+            services[job.name] = without_reservations(job.spec)
+            notes.append(
+                f"{job.name} is deployed without its reservations: this Docker Engine counts them after a "
+                "job has finished, and then evicts running tasks"
+            )
+        live = existing.get(job.name)
+        # Swarm itself removes the earlier runs of a global job.
+        if live is None or live.is_global or not any(map(holds_reservations, before.tasks_of(live))):
+            continue
+        if rollback and by_path(live.spec) == by_path(services[job.name]):
+            continue  # A rollback does not run an unchanged job.
+        # A new service does not inherit the stored registry credentials.
+        if specs.logins.get(job.name) or engine.digest(job.image):
+            recreated.append(live.id)
+            notes.append(
+                f"{job.name} is recreated, which deletes the logs of its earlier runs: their reservations "
+                "can evict running tasks"
+            )
+        else:
+            notes.append(
+                f"earlier runs of {job.name} hold reservations that can evict running tasks. To remove "
+                "them, deploy with --with-registry-auth"
+            )
+    return JobPlan(replace(specs, services=services), tuple(recreated), tuple(notes))

@@ -1,0 +1,100 @@
+"""Deployed jobs hold no reservations, and the steward warns about those that do."""
+
+from types import SimpleNamespace
+
+import pytest
+
+from quorate.agent.steward.reporting import job_warnings
+from quorate.operations.deploy.jobs import plan_jobs
+from quorate.operations.deploy.stack_specs import StackSpecs
+from quorate.swarm.state.services import ServiceTask, SwarmService
+from quorate.swarm.state.snapshot import Node
+from quorate.swarm.state.stacks import StackState
+
+RESERVED = {"NanoCPUs": 10**9, "MemoryBytes": 2**30}
+LIMITS = {"MemoryBytes": 2**31}
+
+
+def spec(mode="ReplicatedJob", reservations=RESERVED):
+    resources = {"Reservations": reservations, "Limits": LIMITS}
+    template = {"ContainerSpec": {"Image": "app"}, "Resources": resources}
+    return {"Name": "migrate", "Mode": {mode: {}}, "TaskTemplate": template}
+
+
+def managers(*versions):
+    return [
+        Node(f"n{number}", "", role="manager", engine=version, leader=not number)
+        for number, version in enumerate(versions)
+    ]
+
+
+def after_a_run(live, ran=None):
+    template = (ran or live)["TaskTemplate"]
+    task = ServiceTask("t", "id", "n0", 0, "complete", "complete", template=template)
+    return StackState((SwarmService("id", 1, live),), (task,))
+
+
+def plan(wanted, before=None, *, versions=("26.1.5",), public=True, login="", rollback=False):
+    engine = SimpleNamespace(
+        nodes=lambda: managers(*versions), digest=lambda _: "sha256:1" if public else None
+    )
+    specs = StackSpecs({"migrate": wanted}, logins={"migrate": login})
+    return plan_jobs(engine, specs, before or StackState(), rollback=rollback)
+
+
+@pytest.mark.parametrize("rollback", [False, True])
+@pytest.mark.parametrize("mode", ["ReplicatedJob", "GlobalJob"])
+def test_a_job_loses_its_reservations_with_a_note_and_keeps_its_limits(mode, rollback):
+    result = plan(spec(mode), rollback=rollback)
+    assert result.specs.services == {"migrate": spec(mode, {})}
+    assert len(result.notes) == 1 and "migrate is deployed without its reservations" in result.notes[0]
+
+
+@pytest.mark.parametrize(
+    ("wanted", "versions", "dropped"),
+    [
+        (spec("Replicated"), ["26.1.5"], False),
+        (spec(), ["30.0.0"], False),
+        (spec(), ["30.0.0", "28.5.2"], True),
+        (spec(), ["dev"], True),
+    ],
+)
+def test_only_jobs_on_engines_that_may_be_affected_lose_reservations(wanted, versions, dropped):
+    result = plan(wanted, versions=versions)
+    assert (result.specs.services["migrate"] != wanted) == bool(result.notes) == dropped
+
+
+@pytest.mark.parametrize(
+    ("options", "recreated"),
+    [({}, True), ({"public": False, "login": "x"}, True), ({"public": False}, False)],
+)
+def test_a_job_whose_runs_hold_reservations_is_recreated_if_it_can_still_pull(options, recreated):
+    result = plan(spec(reservations={}), after_a_run(spec()), **options)
+    assert result.recreated == (("id",) if recreated else ())
+    assert ("is recreated" if recreated else "--with-registry-auth") in result.notes[0]
+
+
+def test_a_job_is_not_recreated_needlessly():
+    plain = spec(reservations={})
+    assert not plan(spec(), after_a_run(plain)).recreated
+    assert not plan(spec("GlobalJob"), after_a_run(spec("GlobalJob"))).recreated
+    assert not plan(plain, after_a_run(plain, ran=spec()), rollback=True).recreated
+
+
+@pytest.mark.parametrize(
+    ("stack", "version", "orchestrators", "codes"),
+    [
+        (after_a_run(spec()), "28.5.2", 1, ["job-reservations"]),
+        (after_a_run(spec(reservations={}), ran=spec()), "28.5.2", 1, ["job-reservations"]),
+        (after_a_run(spec(reservations={})), "28.5.2", 1, []),
+        (after_a_run(spec()), "30.0.0", 2, ["duplicate-job-runs"]),
+        (after_a_run(spec("Replicated")), "28.5.2", 2, []),
+    ],
+)
+def test_the_steward_warns_about_jobs_that_can_run_again(monkeypatch, stack, version, orchestrators, codes):
+    monkeypatch.setattr(job_warnings, "count_job_orchestrators", lambda _: orchestrators)
+    engine = SimpleNamespace(services=lambda: stack.services, tasks=lambda services: stack.tasks)
+    jobs = job_warnings.JobWarnings(engine, "")
+    jobs.step(managers(version))
+    assert [warning.code for warning in jobs.warnings] == codes
+    assert all(len(warning.message) <= 300 for warning in jobs.warnings)
