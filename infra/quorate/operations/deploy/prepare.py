@@ -5,8 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence, Set
 from dataclasses import dataclass, replace
 
+from quorate.operations.deploy.addresses import check_addresses
 from quorate.operations.deploy.capacity import Offers, check_capacity
 from quorate.operations.deploy.data_warnings import data_warnings
+from quorate.operations.deploy.host_needs import resource_problems
 from quorate.operations.deploy.pinning import StackPins
 from quorate.operations.deploy.ports import write_order
 from quorate.operations.deploy.preview import DeployPreview, ServiceChange, preview, replaces_tasks
@@ -70,16 +72,26 @@ def prepare(
         and replaces_tasks(wanted[one.service], current[one.service], existing["network"])
     }
     capacity = check_capacity(now, wanted, removed.keys(), replaced, pools)
+    addresses = check_addresses(
+        engine.count_addresses,
+        now,
+        specs,
+        removed=removed.keys(),
+        replaced=replaced,
+        new_nodes=sum(capacity.growth.values()),
+    )
     arriving = [read_service({"ID": name, "Spec": spec}) for name, spec in sorted(wanted.items())]
     explained = {one.subject for one in pins.problems}
     found = replace(
         preview(now, arriving, changes, prune=prune, stack=list(current)),
         unplaced=capacity.unplaced,
-        warnings=(*warnings, *pins.warnings, *network_warnings(specs, existing)),
+        warnings=(*warnings, *pins.warnings, *network_warnings(specs, existing), *addresses.warnings),
         problems=tuple(problems),
         placement_problems=(
             *pins.problems,
             *(one for one in capacity.problems if one.subject not in explained),
+            *resource_problems(wanted, now.nodes),
+            *addresses.problems,
         ),
         pins={name: pin.value for name, pin in pins.pins.items()},
         growth=capacity.growth,

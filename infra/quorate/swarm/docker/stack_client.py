@@ -9,7 +9,9 @@ from http import HTTPStatus
 from typing import Any
 
 from quorate.errors import Failed
+from quorate.placement.addresses import NetworkUse
 from quorate.swarm.docker.client import Engine, EngineRefused, _Client
+from quorate.swarm.docker.networks import Networks
 from quorate.swarm.state.services import Raw, SwarmService, read_service
 from quorate.swarm.state.stacks import LABEL_STACK, StackState, read_stack
 
@@ -125,6 +127,9 @@ class StackEngine(Engine):
             if refusal.status != HTTPStatus.NOT_FOUND:
                 raise
         return None
+
+    def count_addresses(self) -> tuple[NetworkUse, ...]:
+        return Networks(self).count()
 
     def has_plugin(self, name: str) -> bool:
         plugins = self._call("plugin list", lambda api: api.plugins()) or ()
