@@ -5,16 +5,16 @@ from __future__ import annotations
 from typing import Any, ClassVar
 
 CREDENTIALS: dict[str, Any] = {"aws_access_key_id": "quorate-lab", "aws_secret_access_key": "not-a-secret"}
-"""moto takes any; these say where they came from."""
+"""moto accepts any credentials. These identify the lab as their source."""
 
 REGION = "us-east-1"
 
 
 class OperatorClients:
-    """One boto3 client for each service that was asked for."""
+    """Creates and caches one boto3 client per service, connected to the lab's endpoint."""
 
     _session: ClassVar[Any] = None
-    """One for all labs of a process: it reads the model of each service once."""
+    """Shared by all labs in a process, so that each service model is loaded only once."""
 
     def __init__(self, endpoint: str, region: str = REGION) -> None:
         self.endpoint = endpoint
@@ -22,7 +22,7 @@ class OperatorClients:
         self._clients: dict[str, Any] = {}
 
     def client(self, service: str) -> Any:
-        """Returns a client that reaches the lab, whatever profiles or proxies the environment names."""
+        """Return a boto3 client for a service such as `ec2`. Ignores configured endpoints and proxies."""
         import boto3
         from botocore.config import Config
 

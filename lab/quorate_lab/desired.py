@@ -15,14 +15,14 @@ from quorate.contract.plan import Plan, read_plan
 
 @dataclass(frozen=True)
 class DesiredCluster:
-    """One cluster as it is laid out. `workers` is the sum of its pools' desired counts."""
+    """The provisioned cluster's desired state. `workers` is the sum of its pools' desired capacities."""
 
     plan: Plan
     workers: int
 
     @classmethod
     def of(cls, document: Mapping[str, Any]) -> DesiredCluster | None:
-        """Reads what `read_documents` returned; None when nothing is laid out."""
+        """Parse the result of `read_documents`. Return None if no cluster is provisioned."""
         if document["plan"] is None:
             return None
         plan = read_plan(document["plan"])
@@ -30,7 +30,7 @@ class DesiredCluster:
 
 
 def read_documents() -> dict[str, Any]:
-    """Reads the PLAN item's document and every group's desired count; works in the daemon's process alone."""
+    """Read the plan document and each group's desired capacity from moto. Works only inside the daemon."""
     from moto.autoscaling.models import autoscaling_backends
     from moto.dynamodb.models import dynamodb_backends
     from moto.dynamodb.models.dynamo_type import DynamoType

@@ -15,11 +15,11 @@ from quorate.errors import Refused
 MARK = "lab"
 LOCK = "lock"
 REMAINING = frozenset({MARK, LOCK, "log"})
-"""Names that stay when a lab is down: the mark, the lock, and the logs of its last run."""
+"""The entries kept after `down`: the marker file, the lock file and the logs of the last run."""
 
 
 def claim(directory: Path) -> None:
-    """Makes the folder a lab's. Raises Refused when there is something in it that no lab has put there."""
+    """Create and mark a lab directory. Raises Refused if the path is a file or has other contents."""
     if directory.exists() and not directory.is_dir():
         raise Refused(
             str(directory),
@@ -39,12 +39,12 @@ def claim(directory: Path) -> None:
 
 
 def is_lab(directory: Path) -> bool:
-    """Says whether a lab has marked the folder as its own."""
+    """Return whether the directory has a lab's marker file."""
     return (directory / MARK).is_file()
 
 
 def erase(directory: Path) -> None:
-    """Deletes what the lab has put there; never from a folder that is no lab's."""
+    """Delete a lab directory's contents, except `REMAINING`. Does nothing in an unmarked directory."""
     if not is_lab(directory):
         return
     for entry in directory.iterdir():
@@ -57,14 +57,14 @@ def erase(directory: Path) -> None:
 
 
 LOCK_SECONDS = 1.0
-"""Seconds in which the last child of a killed command may still hold its lock, until it executes."""
+"""How long to wait for the lock. A killed command's forked child can hold it until it calls exec."""
 
 
 @contextmanager
 def exclusive(directory: Path, verb: str) -> Iterator[None]:
-    """Locks the folder for one command.
+    """Lock the lab directory for the subcommand `verb`.
 
-    Raises Refused while another holds it; a killed command holds nothing.
+    Raises Refused if another command holds the lock. The lock is released if its holder is killed.
     """
     handle = os.open(directory / LOCK, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
     try:

@@ -31,16 +31,16 @@ if TYPE_CHECKING:
     from quorate_lab.cloud import Cloud
 
 LOOK_SECONDS = 0.2
-"""Between two looks at the cloud's load balancers; `IDLE_SECONDS` as long as it has none."""
+"""The interval between polls of the cloud's load balancers. `IDLE_SECONDS` applies while there are none."""
 IDLE_SECONDS = 1.0
 
 log = logging.getLogger(__name__)
 
 
 class BalancerService:
-    """All load balancers of one cloud. Its thread, and every thread and program of that, is in the fabric.
+    """Runs all of a cloud's load balancers, in a thread inside the lab's network namespace (the fabric).
 
-    `lost_zones` returns the ids of the zones whose nodes answer nobody.
+    `lost_zones` returns the IDs of the failed zones, whose load balancer nodes drop all traffic.
     """
 
     def __init__(
@@ -61,16 +61,16 @@ class BalancerService:
         )
 
     def start(self) -> None:
-        """Begins to follow the cloud. The fabric gets no rule until there is a load balancer."""
+        """Start syncing with the cloud. No iptables rules are added until a load balancer exists."""
         self._thread.start()
 
     def close(self) -> None:
-        """Ends checks, relays and the name server; the rules go with the fabric."""
+        """Stop the health checks, relays and DNS server. The iptables rules are deleted with the fabric."""
         self._over = True
         self._thread.join()
 
     def addresses_in_dns(self, dns_name: str) -> Sequence[str]:
-        """Returns the addresses that a load balancer's name has now."""
+        """Return the addresses that a load balancer's DNS name currently resolves to."""
         return self._name_server.addresses.get(dns_name, ())
 
     async def _serve(self) -> None:
@@ -98,10 +98,12 @@ class BalancerService:
         await asyncio.to_thread(self._give_addresses, balancers)
         await relays.follow(port for balancer in balancers for port in node_ports(balancer))
         await asyncio.to_thread(self._apply_rules, balancers, lost)
-        # Last, so that no client learns of a node before that forwards.
+        # Update DNS last, so that clients do not resolve a node before it forwards traffic.
         aliases = await asyncio.to_thread(self._cloud.balancers.aliases)
-        names = {one.dns_name: addresses_in_dns(one, lost) for one in balancers}
-        self._name_server.addresses = names | {name: names[to] for name, to in aliases.items() if to in names}
+        names = {balancer.dns_name: addresses_in_dns(balancer, lost) for balancer in balancers}
+        self._name_server.addresses = names | {
+            name: names[target] for name, target in aliases.items() if target in names
+        }
         checker.follow(balancers, lost)
 
     def _give_addresses(self, balancers: Sequence[BalancerView]) -> None:
@@ -121,19 +123,19 @@ class BalancerService:
             run(["ip", "rule", "add", "fwmark", str(TO_RELAY), "lookup", str(TO_RELAY)])
             self._applied = ""
         instances = [
-            InstanceClient(one.private_ip, one.security_groups)
-            for one in self._cloud.instances()
-            if one.private_ip
+            InstanceClient(instance.private_ip, instance.security_groups)
+            for instance in self._cloud.instances()
+            if instance.private_ip
         ]
         text = render_forwarding(balancers, security_groups.read(), instances, lost)
         if text != self._applied:
             _restore(text)
             self._applied = text
         ports = (port for balancer in balancers for port in node_ports(balancer))
-        ending = {flow_mark(port, target) for port in ports for target in port.to_reset}
-        for mark in ending - self._forgotten:
+        to_reset = {flow_mark(port, target) for port in ports for target in port.to_reset}
+        for mark in to_reset - self._forgotten:
             forget_flows(mark)
-        self._forgotten = ending
+        self._forgotten = to_reset
 
 
 def _restore(text: str) -> None:

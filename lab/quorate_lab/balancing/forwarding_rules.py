@@ -17,7 +17,7 @@ from quorate_lab.packet_filter.iptables import node_mark
 from quorate_lab.packet_filter.security_groups import ANYWHERE, SecurityGroups
 
 TO_RELAY = 1
-"""The mark of a target's answer to a relay that has connected with the client's address."""
+"""The packet mark for a target's replies to a relay that connected from the client's address."""
 
 NEW = "-m conntrack --ctstate NEW"
 
@@ -31,21 +31,21 @@ COMMIT
 -A PREROUTING -j TARGETS
 COMMIT
 """
-"""Applied once. The chains are the load balancers' own, since VMs have rules in `nat` as well."""
+"""Installed once. Load balancers use separate chains because VMs also have rules in the `nat` table."""
 
 
 @dataclass(frozen=True)
 class InstanceClient:
-    """An instance as a client of load balancers: its own security groups have to let it out."""
+    """An instance as a load balancer client. Its security groups must allow the outbound connection."""
 
     address: str
     groups: tuple[str, ...]
 
 
 def flow_mark(port: NodePort, target: TargetView) -> int:
-    """Returns the number by which the kernel knows the connections from this port to this target; never 0."""
-    way = f"{port.node.address}:{port.listener.port} {target.address}:{target.port}"
-    return zlib.crc32(way.encode()) or 1
+    """Return the nonzero conntrack mark for connections from this listener port to this target."""
+    flow = f"{port.node.address}:{port.listener.port} {target.address}:{target.port}"
+    return zlib.crc32(flow.encode()) or 1
 
 
 def render_forwarding(
@@ -54,7 +54,7 @@ def render_forwarding(
     instances: Sequence[InstanceClient],
     lost_zones: Collection[str],
 ) -> str:
-    """Returns the chains of `HOOKS`, whole. Connections that exist go on as they began."""
+    """Render the full contents of the chains in `HOOKS`. Established connections are not affected."""
     ports = [port for balancer in balancers for port in node_ports(balancer)]
     admit = [rule for balancer in balancers for rule in _admit(balancer, groups, instances, lost_zones)]
     if any(port.relayed and port.listener.preserves_address for port in ports):
@@ -82,10 +82,10 @@ def _admit(
         for port in (NodePort(node, listener) for listener in balancer.listeners):
             for transport in port.listener.transports if port.receivers else ():
                 new = f"-d {node.address} -p {transport} --dport {port.listener.port} {NEW}"
-                shut_in, sources = _clients(balancer, port, transport, groups, instances)
-                yield from (f"-s {address} {new} -j DROP" for address in shut_in)
+                blocked, sources = _clients(balancer, port, transport, groups, instances)
+                yield from (f"-s {address} {new} -j DROP" for address in blocked)
                 yield from (f"-s {source} {new} -j MARK --set-mark {mark}" for source in sources)
-        # Without an answer, as on AWS. The fabric would reset a whole connection for one invalid packet.
+        # Drop silently, as AWS does. Otherwise one invalid packet would make the fabric reset the connection.
         for address in dict.fromkeys((node.address, node.private_address)):
             yield f"-d {address} {NEW},INVALID -m mark ! --mark {mark} -j DROP"
 
@@ -97,20 +97,26 @@ def _clients(
     groups: SecurityGroups,
     instances: Sequence[InstanceClient],
 ) -> tuple[list[str], list[str]]:
-    """Returns the addresses of instances that may not go out to a port, and the sources that it lets in."""
+    """Return the instance addresses whose egress rules block a port, and the sources that it allows."""
     number, address = port.listener.port, port.node.address
-    # A rule that names a group holds between private addresses alone.
+    # A rule that references a security group applies only between private addresses.
     private = address == port.node.private_address
-    own = balancer.security_groups if private else ()
-    shut_in = [
-        one.address for one in instances if not groups.lets_out(one.groups, transport, number, address, own)
+    balancer_groups = balancer.security_groups if private else ()
+    blocked = [
+        instance.address
+        for instance in instances
+        if not groups.lets_out(instance.groups, transport, number, address, balancer_groups)
     ]
     if not balancer.security_groups:
-        return shut_in, [ANYWHERE]
+        return blocked, [ANYWHERE]
     rules = [rule for group in groups.of(balancer.security_groups) for rule in group.ingress]
     rules = [rule for rule in rules if rule.allows(transport, number)]
-    members = [one.address for one in instances if private and any(r.group in one.groups for r in rules)]
-    return shut_in, [*(rule.cidr for rule in rules if rule.cidr), *members]
+    members = [
+        instance.address
+        for instance in instances
+        if private and any(r.group in instance.groups for r in rules)
+    ]
+    return blocked, [*(rule.cidr for rule in rules if rule.cidr), *members]
 
 
 def _translate(port: NodePort) -> Iterator[str]:
@@ -118,11 +124,11 @@ def _translate(port: NodePort) -> Iterator[str]:
     for transport in port.listener.transports:
         if port.relayed and transport == "tcp":
             continue
-        # The rest of a forgotten connection finds no target, and so the fabric resets it.
+        # Later packets of a connection deleted from conntrack match no target, so the fabric resets it.
         first = " --syn" if transport == "tcp" else ""
         new = f"-A TARGETS -d {port.node.address} -p {transport} --dport {port.listener.port}{first}"
         for index, target in enumerate(receivers):
-            mark, left = flow_mark(port, target), len(receivers) - index
-            share = f" -m statistic --mode random --probability {1 / left:.6f}" if left > 1 else ""
+            mark, remaining = flow_mark(port, target), len(receivers) - index
+            share = f" -m statistic --mode random --probability {1 / remaining:.6f}" if remaining > 1 else ""
             yield f"{new}{share} -j CONNMARK --set-mark {mark}"
             yield f"{new} -m connmark --mark {mark} -j DNAT --to-destination {target.address}:{target.port}"

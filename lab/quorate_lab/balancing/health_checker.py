@@ -16,23 +16,25 @@ _Target = tuple[str, str, int]
 
 
 class HealthChecker:
-    """The checks of all targets. Lives in an event loop whose thread is in the fabric's namespace."""
+    """Runs the health checks of all targets, in an event loop inside the fabric's network namespace."""
 
     def __init__(self, balancers: BalancerAccess, checked: Callable[[], None]) -> None:
-        """`checked` is called in the loop whenever the cloud has got a result."""
+        """`checked` is called in the event loop after each result has been recorded in the cloud."""
         self._balancers = balancers
         self._checked = checked
         self._wanted: dict[_Target, tuple[NodePort, TargetView]] = {}
         self._tasks: dict[_Target, asyncio.Task[None]] = {}
 
     def follow(self, balancers: Iterable[BalancerView], lost_zones: Collection[str]) -> None:
-        """Checks the targets that the nodes of these load balancers know from now on, and no others."""
+        """Start checking the targets that these load balancers' nodes know, and stop checking all others."""
         self._wanted = {}
         for balancer in balancers:
             nodes = [node for node in balancer.nodes if node.zone_id not in lost_zones] or balancer.nodes
             for listener in balancer.listeners:
-                for target in (one for one in listener.targets if one.known):
-                    node = next((one for one in nodes if one.zone_id == target.zone_id), nodes[0])
+                for target in (candidate for candidate in listener.targets if candidate.known):
+                    node = next(
+                        (candidate for candidate in nodes if candidate.zone_id == target.zone_id), nodes[0]
+                    )
                     key = (listener.target_group, target.instance_id, target.port)
                     self._wanted[key] = NodePort(node, listener), target
         for key in self._tasks.keys() - self._wanted.keys():
@@ -44,23 +46,23 @@ class HealthChecker:
         clock = asyncio.get_running_loop().time
         while True:
             port, target = self._wanted[key]
-            following = clock() + port.listener.check.interval
+            next_check = clock() + port.listener.check.interval
             passed = await _passes(port, target)
             await asyncio.to_thread(self._balancers.record_check, *key, passed=passed)
             self._checked()
-            await asyncio.sleep(following - clock())
+            await asyncio.sleep(next_check - clock())
 
 
 async def _passes(port: NodePort, target: TargetView) -> bool:
     try:
         async with asyncio.timeout(port.listener.check.timeout):
-            return await _ask(port, target)
+            return await _probe(port, target)
     except (OSError, ValueError):
         return False
 
 
-async def _ask(port: NodePort, target: TargetView) -> bool:
-    """Makes one check. Raises OSError without an answer, ValueError for one that is not HTTP."""
+async def _probe(port: NodePort, target: TargetView) -> bool:
+    """Run one health check. Raise OSError if the connection fails, or ValueError for invalid HTTP."""
     node, listener = port.node, port.listener
     reader, writer = await connect_from(node, target.address, target.health_port)
     try:
@@ -73,12 +75,12 @@ async def _ask(port: NodePort, target: TargetView) -> bool:
             "User-Agent: ELB-HealthChecker/2.0\r\nConnection: close\r\n\r\n".encode()
         )
         version, status, *_ = (await reader.readline()).split()
-        return version.startswith(b"HTTP/1.") and _is_among(int(status), listener.check.codes)
+        return version.startswith(b"HTTP/1.") and _status_matches(int(status), listener.check.codes)
     finally:
         writer.close()
 
 
-def _is_among(status: int, codes: str) -> bool:
-    """Says whether a status is one of `200,202` or `200-399`."""
+def _status_matches(status: int, codes: str) -> bool:
+    """Return whether an HTTP status matches a code list such as `200,202` or `200-399`."""
     ranges = (part.split("-") for part in codes.split(","))
-    return any(int(ends[0]) <= status <= int(ends[-1]) for ends in ranges)
+    return any(int(bounds[0]) <= status <= int(bounds[-1]) for bounds in ranges)

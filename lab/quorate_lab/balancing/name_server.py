@@ -15,11 +15,11 @@ AUTHORITATIVE_ANSWER, RECURSION_DESIRED, RECURSION_AVAILABLE, NO_SUCH_NAME = 0x8
 ADDRESS_IN_INTERNET = struct.pack(">HH", 1, 1)
 NAME_OF_QUESTION = struct.pack(">H", 0xC000 | HEADER.size)
 TIME_TO_LIVE = 0
-"""Seconds for which an answer may be remembered. AWS says 60."""
+"""The TTL of DNS responses, in seconds. AWS uses 60."""
 
 
 class NameServer(asyncio.DatagramProtocol):
-    """Answers over UDP from `addresses`, which has the nodes' addresses by their load balancer's name."""
+    """Serves DNS over UDP from `addresses`, which maps load balancer names to their nodes' addresses."""
 
     def __init__(self) -> None:
         self.addresses: Mapping[str, Sequence[str]] = {}
@@ -30,24 +30,24 @@ class NameServer(asyncio.DatagramProtocol):
 
     def datagram_received(self, data: bytes, addr: tuple[str | Any, int]) -> None:
         try:
-            answer = _answer(data, self.addresses)
+            response = _build_response(data, self.addresses)
         except (IndexError, UnicodeDecodeError, struct.error):
-            return  # no question that could be answered
-        self._transport.sendto(answer, addr)
+            return  # Ignore malformed queries.
+        self._transport.sendto(response, addr)
 
 
-def _answer(message: bytes, addresses: Mapping[str, Sequence[str]]) -> bytes:
-    number, asked_flags, *_ = HEADER.unpack_from(message)
-    labels, at = [], HEADER.size
-    while length := message[at]:
-        labels.append(message[at + 1 : at + 1 + length].decode("ascii").lower())
-        at += 1 + length
-    question = message[HEADER.size : at + 5]
+def _build_response(message: bytes, addresses: Mapping[str, Sequence[str]]) -> bytes:
+    query_id, query_flags, *_ = HEADER.unpack_from(message)
+    labels, offset = [], HEADER.size
+    while length := message[offset]:
+        labels.append(message[offset + 1 : offset + 1 + length].decode("ascii").lower())
+        offset += 1 + length
+    question = message[HEADER.size : offset + 5]
     names = [".".join(labels), *(".".join(["*", *labels[start:]]) for start in range(1, len(labels)))]
     found = next((addresses[name] for name in names if name in addresses), None)
-    given = list(found or ()) if question.endswith(ADDRESS_IN_INTERNET) else []
-    random.shuffle(given)
-    flags = AUTHORITATIVE_ANSWER | RECURSION_AVAILABLE | asked_flags & RECURSION_DESIRED
-    head = HEADER.pack(number, flags | (NO_SUCH_NAME if found is None else 0), 1, len(given), 0, 0)
+    records = list(found or ()) if question.endswith(ADDRESS_IN_INTERNET) else []
+    random.shuffle(records)
+    flags = AUTHORITATIVE_ANSWER | RECURSION_AVAILABLE | query_flags & RECURSION_DESIRED
+    head = HEADER.pack(query_id, flags | (NO_SUCH_NAME if found is None else 0), 1, len(records), 0, 0)
     record = NAME_OF_QUESTION + ADDRESS_IN_INTERNET + struct.pack(">IH", TIME_TO_LIVE, 4)
-    return head + question + b"".join(record + socket.inet_aton(address) for address in given)
+    return head + question + b"".join(record + socket.inet_aton(address) for address in records)

@@ -13,20 +13,20 @@ Streams = tuple[asyncio.StreamReader, asyncio.StreamWriter]
 
 
 async def connect_from(node: BalancerNode, address: str, port: int, client: str | None = None) -> Streams:
-    """Connects from the node's private address, or in a client's name from that one's. Raises OSError.
+    """Connect from the node's private address, or from the `client` address if given. Raises OSError.
 
-    Either way the packet filter judges the connection by the security groups of the node.
+    In both cases, the packet filter applies the node's security groups to the connection.
     """
-    own = socket.socket()
+    sock = socket.socket()
     try:
-        own.setblocking(False)
-        own.setsockopt(
+        sock.setblocking(False)
+        sock.setsockopt(
             socket.SOL_SOCKET, socket.SO_MARK, node_mark(node.private_address).to_bytes(4, sys.byteorder)
         )
-        own.setsockopt(socket.SOL_IP, socket.IP_TRANSPARENT, client is not None)
-        own.bind((client or node.private_address, 0))
-        await asyncio.get_running_loop().sock_connect(own, (address, port))
-        return await asyncio.open_connection(sock=own)
+        sock.setsockopt(socket.SOL_IP, socket.IP_TRANSPARENT, client is not None)
+        sock.bind((client or node.private_address, 0))
+        await asyncio.get_running_loop().sock_connect(sock, (address, port))
+        return await asyncio.open_connection(sock=sock)
     except BaseException:
-        own.close()
+        sock.close()
         raise

@@ -10,10 +10,12 @@ LOCAL, PROXY = 0x20, 0x21
 TCP_OVER_IPV4 = 0x11
 
 WITHOUT_CLIENT = SIGNATURE + struct.pack(">BBH", LOCAL, 0, 0)
-"""The header of a health check, which names no client ("Target groups", "Health check connections")."""
+"""The header for health checks, which has no client address ("Health check connections")."""
 
 
 def proxy_header(client: tuple[str, int], node: tuple[str, int]) -> bytes:
-    """Returns the header of a connection from a client to a node, each given as address and port."""
-    ends = socket.inet_aton(client[0]) + socket.inet_aton(node[0]) + struct.pack(">HH", client[1], node[1])
-    return SIGNATURE + struct.pack(">BBH", PROXY, TCP_OVER_IPV4, len(ends)) + ends
+    """Return the PROXY header for a connection from `client` to `node`, each an (address, port) pair."""
+    addresses = (
+        socket.inet_aton(client[0]) + socket.inet_aton(node[0]) + struct.pack(">HH", client[1], node[1])
+    )
+    return SIGNATURE + struct.pack(">BBH", PROXY, TCP_OVER_IPV4, len(addresses)) + addresses

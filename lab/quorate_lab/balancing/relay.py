@@ -18,46 +18,48 @@ from quorate_lab.balancing.target_choice import NodePort
 
 CONNECT_SECONDS = 10.0
 BACKLOG = 1024
-RESET_AT_CLOSE = struct.pack("ii", 1, 0)  # SO_LINGER: on, for no time
+RESET_AT_CLOSE = struct.pack("ii", 1, 0)  # SO_LINGER enabled, with a timeout of zero.
 
-_Place = tuple[str, int, bytes | None]
+_Binding = tuple[str, int, bytes | None]
 """The address, the port and the certificate of one listening socket."""
 
 
 class Relays:
-    """The relayed ports of all nodes. Lives in an event loop whose thread is in the fabric's namespace."""
+    """The TCP relays of all load balancer nodes. Runs in an event loop inside the fabric's namespace."""
 
     def __init__(self) -> None:
-        self._ports: dict[_Place, NodePort] = {}
-        self._servers: dict[_Place, asyncio.Server] = {}
+        self._ports: dict[_Binding, NodePort] = {}
+        self._servers: dict[_Binding, asyncio.Server] = {}
         self._connections: dict[asyncio.Task[None], tuple[str, int, str]] = {}
-        """Each with its node's address, its listener's port and its target's instance."""
+        """The node address, listener port and target instance of each open connection."""
 
     async def follow(self, ports: Iterable[NodePort]) -> None:
-        """Listens on the relayed ones of these ports and on no others, and resets what is to end."""
+        """Listen on exactly the ports that need a relay, and reset connections to targets in `to_reset`."""
         self._ports = {
             (port.node.address, port.listener.port, port.listener.certificate): port
             for port in ports
             # Without its certificate a TLS listener would take plain text.
             if port.relayed and (port.listener.certificate or port.listener.protocol != "TLS")
         }
-        for place in self._servers.keys() - self._ports.keys():
-            self._servers.pop(place).close()
-        for place in self._ports.keys() - self._servers.keys():
-            self._servers[place] = await self._listen(place)
-        ending = {
-            (*place[:2], one.instance_id) for place, port in self._ports.items() for one in port.to_reset
+        for binding in self._servers.keys() - self._ports.keys():
+            self._servers.pop(binding).close()
+        for binding in self._ports.keys() - self._servers.keys():
+            self._servers[binding] = await self._listen(binding)
+        to_reset = {
+            (*binding[:2], target.instance_id)
+            for binding, port in self._ports.items()
+            for target in port.to_reset
         }
-        for connection, way in self._connections.items():
-            if way in ending:
+        for connection, flow in self._connections.items():
+            if flow in to_reset:
                 connection.cancel()
 
-    async def _listen(self, place: _Place) -> asyncio.Server:
-        address, number, certificate = place
+    async def _listen(self, binding: _Binding) -> asyncio.Server:
+        address, number, certificate = binding
 
         async def serve(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
             try:
-                await self._carry(self._ports.get(place), (reader, writer))
+                await self._carry(self._ports.get(binding), (reader, writer))
             except (OSError, asyncio.CancelledError):
                 _reset(writer)
             else:
@@ -93,7 +95,7 @@ class Relays:
 
 
 async def _copy(source: Streams, sink: Streams) -> None:
-    """Copies one direction to its end, and passes the end on."""
+    """Copy data in one direction until EOF, then forward the EOF."""
     reader, writer = source[0], sink[1]
     while data := await reader.read(1 << 16):
         writer.write(data)
@@ -101,21 +103,21 @@ async def _copy(source: Streams, sink: Streams) -> None:
     if writer.can_write_eof():
         writer.write_eof()
     else:
-        writer.close()  # TLS has no half of a connection
+        writer.close()  # TLS does not support half-closed connections.
 
 
 def _reset(writer: asyncio.StreamWriter) -> None:
-    own = writer.get_extra_info("socket") if not writer.is_closing() else None
-    if own is not None:
+    sock = writer.get_extra_info("socket") if not writer.is_closing() else None
+    if sock is not None:
         with suppress(OSError):
-            own.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, RESET_AT_CLOSE)
+            sock.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, RESET_AT_CLOSE)
     writer.transport.abort()
 
 
 @lru_cache
 def _tls_context(certificate: bytes) -> ssl.SSLContext:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    with tempfile.NamedTemporaryFile() as file:  # the library reads keys from files alone
+    with tempfile.NamedTemporaryFile() as file:  # The ssl module loads keys only from files.
         file.write(certificate)
         file.flush()
         context.load_cert_chain(file.name)

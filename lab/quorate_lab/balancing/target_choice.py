@@ -20,28 +20,30 @@ class NodePort:
 
     @property
     def relayed(self) -> bool:
-        """Whether its TCP connections change in more than their destination, and so pass the relay."""
+        """Whether TCP connections need the relay, for TLS, a PROXY header or source address translation."""
         listener = self.listener
         changed = listener.protocol == "TLS" or listener.proxy_protocol or not listener.preserves_address
         return changed and "tcp" in listener.transports
 
     @property
     def reachable(self) -> tuple[TargetView, ...]:
-        """The targets of its own zone, or with cross-zone load balancing those of all."""
-        targets, everywhere = self.listener.targets, self.listener.cross_zone
-        return tuple(one for one in targets if everywhere or one.zone_id == self.node.zone_id)
+        """The targets in this node's zone, or in all zones with cross-zone load balancing."""
+        targets, cross_zone = self.listener.targets, self.listener.cross_zone
+        return tuple(target for target in targets if cross_zone or target.zone_id == self.node.zone_id)
 
     @property
     def receivers(self) -> tuple[TargetView, ...]:
-        """The targets that get new connections: the healthy ones, and all if none is (it fails open)."""
-        known = tuple(one for one in self.reachable if one.known)
-        return tuple(one for one in known if one.trusted) or known
+        """The targets that get new connections: the healthy ones, or all if none is (fail open)."""
+        known = tuple(target for target in self.reachable if target.known)
+        return tuple(target for target in known if target.trusted) or known
 
     @property
     def to_reset(self) -> tuple[TargetView, ...]:
-        """The targets whose connections end; not those of a target that still gets new ones."""
+        """The targets whose connections must be reset. Excludes targets that still receive new ones."""
         receivers = self.receivers
-        return tuple(one for one in self.reachable if one.ends_connections and one not in receivers)
+        return tuple(
+            target for target in self.reachable if target.ends_connections and target not in receivers
+        )
 
 
 def node_ports(balancer: BalancerView) -> list[NodePort]:
@@ -49,13 +51,14 @@ def node_ports(balancer: BalancerView) -> list[NodePort]:
 
 
 def addresses_in_dns(balancer: BalancerView, lost_zones: Collection[str]) -> tuple[str, ...]:
-    """Returns the addresses of the nodes that have a healthy target for every listener; else of all nodes."""
+    """Return the addresses of nodes with a healthy target for every listener, or of all if there are none."""
 
     def healthy(port: NodePort) -> bool:
-        # A lost node is missed together with the targets of its zone, whatever it could reach before.
+        # A failed node leaves DNS when its own zone's targets become unhealthy, even with cross-zone
+        # balancing.
         lost = port.node.zone_id in lost_zones
-        targets = (one for one in port.reachable if not lost or one.zone_id == port.node.zone_id)
-        return any(one.registered and one.trusted for one in targets)
+        targets = (target for target in port.reachable if not lost or target.zone_id == port.node.zone_id)
+        return any(target.registered and target.trusted for target in targets)
 
     failed = {port.node for port in node_ports(balancer) if not healthy(port)}
     nodes = [node for node in balancer.nodes if node not in failed] or balancer.nodes

@@ -17,7 +17,7 @@ HEADER = struct.Struct("=IHHII")
 
 
 def forget_flows(mark: int) -> None:
-    """Forgets the connections with this mark in the calling thread's network namespace. Raises OSError."""
+    """Delete the conntrack entries with this mark in the thread's network namespace. Raises OSError."""
     body = struct.pack("=BBH", socket.AF_INET, 0, 0)
     for attribute, value in ((CTA_MARK, mark), (CTA_MARK_MASK, 0xFFFFFFFF)):
         body += struct.pack("=HH", 8, attribute) + value.to_bytes(4, "big")

@@ -46,26 +46,32 @@ def balancer(lab: Lab, arguments: argparse.Namespace) -> int:
 
     if arguments.times:
         lab.set_balancer_timing(AWS_BALANCER_TIMING if arguments.times == "aws" else BalancerTiming())
-    found = lab.balancers()
+    report = lab.balancers()
     if arguments.json:
-        print_json({"schema": 1, **found})
+        print_json({"schema": 1, **report})
         return 0
-    for one in found["balancers"]:
-        print(f"{one['dns_name']} ({one['scheme']})")
-        for node in one["nodes"]:
+    for entry in report["balancers"]:
+        print(f"{entry['dns_name']} ({entry['scheme']})")
+        for node in entry["nodes"]:
             print(f"  {node['zone']}  {node['address']}{'' if node['in_dns'] else '  not in DNS'}")
         rows = [("  PORT", "TARGET", "ZONE", "INSTANCE", "STATE")]
-        for listener in one["listeners"]:
+        for listener in entry["listeners"]:
             port = f"  {listener['protocol'].lower()} {listener['port']}"
             rows += [
-                (port, f"{each['address']}:{each['port']}", each["zone"], each["instance_id"], each["state"])
-                for each in listener["targets"]
+                (
+                    port,
+                    f"{target['address']}:{target['port']}",
+                    target["zone"],
+                    target["instance_id"],
+                    target["state"],
+                )
+                for target in listener["targets"]
             ] or [(port, "none", "", "", "")]
         print_table(rows)
-    if not found["balancers"]:
+    if not report["balancers"]:
         print(f"no load balancer: the stack has no `ingress`. See `{lab.command('balancer')} --help`")
     print(
         "targets stay initial for {initial:g} s, and get new connections for {after_deregistration:g} s "
-        "after deregistration and {after_unhealthy:g} s after becoming unhealthy".format(**found["timing"])
+        "after deregistration and {after_unhealthy:g} s after becoming unhealthy".format(**report["timing"])
     )
     return 0

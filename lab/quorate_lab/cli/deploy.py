@@ -62,9 +62,11 @@ def preview(lab: Lab, config: dict[str, str]) -> int:
     from quorate.cli.progress import Steps
 
     with Steps() as steps:
-        changes = [one for one in lab.preview(config, steps) if one.custom and one.action != "same"]
+        changes = [
+            change for change in lab.preview(config, steps) if change.custom and change.action != "same"
+        ]
     for change in changes:
-        why = f" ({', '.join(change.properties)})" if change.properties else ""
-        print(f"{change.action:<9}{change.type}  {change.name}{why}")
+        properties = f" ({', '.join(change.properties)})" if change.properties else ""
+        print(f"{change.action:<9}{change.type}  {change.name}{properties}")
     print(f"{len(changes)} changes; none were applied" if changes else "no changes")
     return 0

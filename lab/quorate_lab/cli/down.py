@@ -26,10 +26,10 @@ def run(argv: Sequence[str]) -> int:
 
 
 def down(lab: Lab, _: argparse.Namespace) -> int:
-    found = lab.down()
+    removed = lab.down()
     print(
-        f"the lab in {lab.directory} is down: removed {found}"
-        if found
+        f"the lab in {lab.directory} is down: removed {removed}"
+        if removed
         else f"no lab is running in {lab.directory}"
     )
     return 0

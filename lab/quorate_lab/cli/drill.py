@@ -37,11 +37,11 @@ def parser() -> Parser:
 
 def add_arguments(verb: argparse.ArgumentParser) -> None:
     add_json(verb)
-    lost = verb.add_mutually_exclusive_group()
-    lost.add_argument(
+    scope = verb.add_mutually_exclusive_group()
+    scope.add_argument(
         "--only", choices=("all", "zones", "hosts"), default="all", help="Failures to test (default: all)"
     )
-    lost.add_argument(
+    scope.add_argument(
         "--pairs",
         dest="only",
         action="store_const",
@@ -62,16 +62,19 @@ def drill(lab: Lab, arguments: argparse.Namespace) -> int:
     interrupt_on_sigterm()
     with Steps() as steps:
         results = list(rehearse(lab, arguments.only, steps))
-    holds = all(result.as_predicted for result in results)
+    as_predicted = all(result.as_predicted for result in results)
     if arguments.json:
         rows = [result.to_json() for result in results]
-        print_json({"schema": 1, "holds": holds, "outages": rows})
+        print_json({"schema": 1, "holds": as_predicted, "outages": rows})
     else:
         print_table(table_of(results))
     for result in results:
         if not result.as_predicted:
-            print(f"lab: {result.lost}: predicted {result.predicted}, {_fell_short(result)}", file=sys.stderr)
-    return 0 if holds else 1
+            print(
+                f"lab: {result.lost}: predicted {result.predicted}, {_describe_mismatch(result)}",
+                file=sys.stderr,
+            )
+    return 0 if as_predicted else 1
 
 
 def table_of(results: Sequence[DrillResult]) -> list[tuple[str, ...]]:
@@ -93,7 +96,7 @@ def table_of(results: Sequence[DrillResult]) -> list[tuple[str, ...]]:
     return rows
 
 
-def _fell_short(result: DrillResult) -> str:
+def _describe_mismatch(result: DrillResult) -> str:
     if result.predicted == result.seen:
         return "which was correct, but the service did not converge"
     return f"observed {result.seen}"

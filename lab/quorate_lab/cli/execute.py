@@ -32,12 +32,12 @@ def run(argv: Sequence[str]) -> int:
 
 
 def execute(lab: Lab, arguments: argparse.Namespace) -> int:
-    words = arguments.words[1:] if arguments.words[:1] == ["--"] else arguments.words
-    if not words:
+    command = arguments.words[1:] if arguments.words[:1] == ["--"] else arguments.words
+    if not command:
         raise UsageError(
             f"exec {arguments.host}: no command given. Example: quorate lab exec HOST -- docker ps"
         )
-    argv, environment = lab.exec_argv(arguments.host, words)
+    argv, environment = lab.exec_argv(arguments.host, command)
     if "TERM" in os.environ:
         environment["TERM"] = os.environ["TERM"]
     sys.stdout.flush()

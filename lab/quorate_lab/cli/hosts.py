@@ -28,11 +28,11 @@ def run(argv: Sequence[str]) -> int:
 
 
 def hosts(lab: Lab, arguments: argparse.Namespace) -> int:
-    found = lab.hosts()
+    lab_hosts = lab.hosts()
     if arguments.json:
-        print_json([{"schema": 1, **host.to_json()} for host in found])
+        print_json([{"schema": 1, **host.to_json()} for host in lab_hosts])
         return 0
     rows = [("NAME", "ROLE", "ZONE", "ADDRESS", "STATE", "INSTANCE")]
-    rows += [(h.name, h.role, h.zone, h.address, h.state, h.instance_id) for h in found]
+    rows += [(h.name, h.role, h.zone, h.address, h.state, h.instance_id) for h in lab_hosts]
     print_table(rows)
     return 0

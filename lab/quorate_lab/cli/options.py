@@ -48,9 +48,9 @@ def add_config(parser: argparse.ArgumentParser) -> None:
 def overrides(words: Sequence[str]) -> dict[str, str]:
     """Parse the values of --config: `managers=3` -> {"quorate:managers": "3"}."""
     config = {}
-    for word in words:
-        key, found, value = word.partition("=")
-        if not found or not key:
-            raise UsageError(f"invalid --config {word!r}: expected KEY=VALUE, such as managers=3")
+    for pair in words:
+        key, separator, value = pair.partition("=")
+        if not separator or not key:
+            raise UsageError(f"invalid --config {pair!r}: expected KEY=VALUE, such as managers=3")
         config[key if ":" in key else f"quorate:{key}"] = value
     return config

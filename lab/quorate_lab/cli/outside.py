@@ -41,11 +41,11 @@ def run(argv: Sequence[str]) -> int:
 
 
 def outside(lab: Lab, arguments: argparse.Namespace) -> int:
-    words = arguments.words[1:] if arguments.words[:1] == ["--"] else arguments.words
-    if not words:
+    command = arguments.words[1:] if arguments.words[:1] == ["--"] else arguments.words
+    if not command:
         raise UsageError("outside: no command given. Example: quorate lab outside -- curl http://NAME/")
     client = OutsideClient(lab.names, arguments.address)
     lab.require_daemon()
-    argv = client.argv(words)
+    argv = client.argv(command)
     sys.stdout.flush()
     os.execvp(argv[0], argv)  # noqa: S606 - no shell is wanted

@@ -17,7 +17,7 @@ NUMBERS = {1: "one", 2: "two", 3: "three", 4: "four"}
 
 
 def show(status: Status, stream: TextIO | None = None) -> None:
-    """Prints the tree, at most 80 columns wide; colours on a terminal only."""
+    """Print the cluster tree, at most 80 columns wide. Colours are used only on a terminal."""
     from rich.console import Console
     from rich.text import Text
     from rich.tree import Tree
@@ -31,7 +31,7 @@ def show(status: Status, stream: TextIO | None = None) -> None:
     if not status.nodes:
         for zone in sorted({host.zone for host in status.hosts}):
             branch = tree.add(Text(zone, "bold"))
-            for host in (one for one in status.hosts if one.zone == zone):
+            for host in (candidate for candidate in status.hosts if candidate.zone == zone):
                 branch.add(Text(f"{host.name:<18}{host.role:<9}host {host.state:<9}{host.address}"))
     console.print(tree)
     console.print(f"may fail: {may_fail(status)}")
@@ -43,16 +43,16 @@ def show(status: Status, stream: TextIO | None = None) -> None:
 
 def may_fail(status: Status) -> str:
     """Describe the fault tolerance of the reachable managers, such as `any one zone / 2 nodes`."""
-    spare = status.tolerates
+    tolerance = status.tolerates
     if status.leader is None:
         return "quorum is not available"
-    words = []
-    if spare["zones"]:
-        plural = "s" if spare["zones"] > 1 else ""
-        words.append(f"any {NUMBERS.get(spare['zones'], spare['zones'])} zone{plural}")
-    if spare["nodes"]:
-        words.append(_count(spare["nodes"], "node"))
-    return " / ".join(words) or "no manager: another failure loses quorum"
+    parts = []
+    if tolerance["zones"]:
+        plural = "s" if tolerance["zones"] > 1 else ""
+        parts.append(f"any {NUMBERS.get(tolerance['zones'], tolerance['zones'])} zone{plural}")
+    if tolerance["nodes"]:
+        parts.append(_count(tolerance["nodes"], "node"))
+    return " / ".join(parts) or "no manager: another failure loses quorum"
 
 
 def _heading(status: Status) -> str:
@@ -65,8 +65,8 @@ def _heading(status: Status) -> str:
     return f"[bold]{name}[/bold]  {health}  {managers}, {_count(len(status.workers), 'worker')}"
 
 
-def _count(number: int, what: str) -> str:
-    return f"{number or 'no'} {what}{'' if number == 1 else 's'}"
+def _count(number: int, noun: str) -> str:
+    return f"{number or 'no'} {noun}{'' if number == 1 else 's'}"
 
 
 def _by_zone(status: Status) -> Iterator[tuple[str, list[Node]]]:
@@ -81,11 +81,11 @@ def _row(node: Node) -> Text:
     role = "manager" if node.reachability is not None else "worker"
     if role == "manager":
         condition = "leader" if node.leader else str(node.reachability)
-        well = node.reachable
+        healthy = node.reachable
     else:
         condition = node.state if node.availability == "active" else f"{node.state}, {node.availability}"
-        well = node.ready
+        healthy = node.ready
     row = Text(f"{node.hostname:<18}{role:<9}")
-    row.append(f"{condition:<14}", "green" if well else "red")
+    row.append(f"{condition:<14}", "green" if healthy else "red")
     row.append(node.address, "dim")
     return row

@@ -10,13 +10,13 @@ from quorate_lab.cloud.timing import BalancerTiming
 
 
 class BalancerAccess:
-    """The load balancers of a cloud that runs. Methods may be called from any thread."""
+    """Thread-safe access to the load balancers of a running cloud."""
 
     def __init__(self, lock: RLock) -> None:
         self._lock = lock
 
     def views(self) -> tuple[BalancerView, ...]:
-        """Returns all load balancers as they are now."""
+        """Return a snapshot of all load balancers."""
         from quorate_lab.cloud.elb.balancer_reader import read_balancers
 
         with self._lock:
@@ -30,7 +30,7 @@ class BalancerAccess:
             return public_aliases()
 
     def record_check(self, target_group: str, instance_id: str, port: int, *, passed: bool) -> None:
-        """Counts one health check of the target that takes traffic at `port`; `target_group` is an ARN."""
+        """Record a health check result for the target with traffic port `port`. `target_group` is an ARN."""
         from quorate_lab.cloud.elb.balancer_reader import backends_in_use
 
         with self._lock:
@@ -40,7 +40,7 @@ class BalancerAccess:
 
     @property
     def timing(self) -> BalancerTiming:
-        """The times of whatever happens to a target from now on."""
+        """The delays that apply to future changes in target state."""
         from quorate_lab.cloud.elb.instance_targets import InstanceTargetGroup
 
         return InstanceTargetGroup.timing.balancer

@@ -7,18 +7,18 @@ from dataclasses import dataclass, field
 
 @dataclass(frozen=True)
 class BalancerNode:
-    """The part of a load balancer that is in one zone."""
+    """A load balancer's node in one Availability Zone."""
 
     zone_id: str
     address: str
-    """The address that clients reach: a public one where the load balancer faces the internet."""
+    """The address that clients connect to. It is public for an internet-facing load balancer."""
     private_address: str
-    """The address in its subnet, from which it asks targets."""
+    """The node's address in its subnet, from which it connects to targets."""
 
 
 @dataclass(frozen=True)
 class TargetView:
-    """One running instance that is registered in a target group, or was."""
+    """A running instance that is or was registered in a target group."""
 
     instance_id: str
     zone_id: str
@@ -26,23 +26,23 @@ class TargetView:
     port: int
     health_port: int
     state: str
-    """The API's word: initial, healthy, unhealthy, draining, and unused when the draining is over."""
+    """The API's target state: initial, healthy, unhealthy, draining, or unused once draining has finished."""
     registered: bool
     known: bool
-    """Whether the nodes take it for registered, which they do for a while after its deregistration."""
+    """Whether load balancer nodes treat the target as registered. This lags behind deregistration."""
     trusted: bool
-    """Whether the nodes take it for healthy, which they do for a while after it no longer is."""
+    """Whether load balancer nodes treat the target as healthy. This lags behind failed health checks."""
     ends_connections: bool
-    """Whether the connections that it has are to be reset."""
+    """Whether the target's existing connections must be reset."""
 
 
 @dataclass(frozen=True)
 class HealthCheckView:
-    """The check of a target group: by HTTP where it has a `path`, else by TCP. Times are seconds."""
+    """A target group's health check: HTTP if `path` is set, otherwise TCP. Times are in seconds."""
 
     path: str | None
     codes: str
-    """The good statuses as AWS writes them: `200,202`, `200-399`."""
+    """The HTTP status codes that count as success, in AWS's format: `200,202` or `200-399`."""
     interval: float
     timeout: float
 
@@ -55,7 +55,7 @@ class ListenerView:
     protocol: str
     """TCP, TLS, UDP or TCP_UDP."""
     target_group: str
-    """The ARN."""
+    """The target group's ARN."""
     preserves_address: bool
     proxy_protocol: bool
     cross_zone: bool
@@ -66,7 +66,7 @@ class ListenerView:
 
     @property
     def transports(self) -> tuple[str, ...]:
-        """The protocols of its packets: `tcp`, `udp` or both."""
+        """The listener's transport protocols: `tcp`, `udp` or both."""
         return tuple(self.protocol.replace("TLS", "TCP").lower().split("_"))
 
 

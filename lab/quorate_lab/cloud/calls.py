@@ -32,8 +32,8 @@ _QUERY_READS = ("Describe", "Get", "List", "Lookup", "Simulate", "Search", "Batc
 class Call:
     """One request to an AWS API.
 
-    `parameters` is its JSON document, or the flat form of the query protocols. `from_vpc`: it came from
-    the network of the lab's hosts, and not from the machine's loopback, which stands for the world.
+    `parameters` is the JSON document, or the flattened form fields of a query protocol. `from_vpc` is true
+    for calls from the hosts' network, and false for calls from loopback, which represents the internet.
     """
 
     service: str
@@ -48,17 +48,17 @@ class Call:
 
     @property
     def name(self) -> str:
-        """Service and action as policies write them: `ssm:GetParameter`."""
+        """The service and action in IAM policy format, such as `ssm:GetParameter`."""
         return f"{self.service}:{self.action}"
 
     @property
     def reads(self) -> bool:
-        """Whether the call changes nothing, by the name of its action."""
+        """Whether the call is read-only, based on its action name."""
         return self.action.startswith(_QUERY_READS)
 
 
 def parse(environ: Mapping[str, Any], body: bytes) -> Call | None:
-    """Reads the call from a signed request. Returns None for a request without a signature."""
+    """Parse the AWS call in a signed HTTP request. Return None if the request is unsigned."""
     scope = _SCOPE.match(environ.get("HTTP_AUTHORIZATION", ""))
     if scope is None:
         return None
@@ -92,10 +92,10 @@ def parse(environ: Mapping[str, Any], body: bytes) -> Call | None:
 
 
 def ambiguous(call: Call, environ: Mapping[str, Any]) -> bool:
-    """Tells whether moto might read another action or other parameters from the request than `parse` does.
+    """Return whether moto might parse a different action or different parameters than `parse` does.
 
-    moto takes an action from the form, the URL, the body as a form, the headers, whichever comes first: a
-    caller must not be judged by one reading and served by another.
+    moto takes the first action that it finds in the form, the URL, the body or the headers. A request must
+    not be authorized as one call and executed as another.
     """
     if call.service == "s3":
         return False  # Any unlisted query parameter makes it an operation that the judge denies.
@@ -121,7 +121,7 @@ def _json_object(body: bytes) -> dict[str, Any]:
 
 @dataclass(frozen=True)
 class Answer:
-    """An HTTP answer of the lab's own, not of moto."""
+    """An HTTP response."""
 
     status: int
     body: bytes
@@ -130,7 +130,7 @@ class Answer:
 
 
 def error(call: Call | None, code: str, message: str, status: int = 400) -> Answer:
-    """Writes an AWS error in the call's protocol, in the query protocol where there is no call."""
+    """Build an AWS error response in the call's protocol, or in the query protocol if `call` is None."""
     request_id = str(uuid4())
     headers = (("x-amzn-RequestId", request_id),)
     protocol = call.protocol if call else "query"
@@ -156,7 +156,7 @@ def error(call: Call | None, code: str, message: str, status: int = 400) -> Answ
 
 
 def denied(call: Call, message: str) -> Answer:
-    """Answers that access is denied, with the error code of the call's protocol."""
+    """Build an access-denied response, with the error code of the call's protocol."""
     code, status = {
         "ec2": ("UnauthorizedOperation", 403),
         "query": ("AccessDenied", 403),
@@ -166,7 +166,7 @@ def denied(call: Call, message: str) -> Answer:
 
 
 def throttled(call: Call) -> Answer:
-    """Answers that there were too many requests, with the error code of the call's protocol."""
+    """Build a throttling response, with the error code of the call's protocol."""
     code, status = {
         "ec2": ("RequestLimitExceeded", 503),
         "query": ("Throttling", 400),
@@ -181,7 +181,7 @@ its time stamp."""
 
 
 def seconds_off(environ: Mapping[str, Any], now: datetime) -> float:
-    """Returns by how many seconds a request's time stamp is ahead of `now`, 0 where it has none."""
+    """Return how many seconds a request's timestamp is ahead of `now`, or 0 if it has none."""
     try:
         stamp = datetime.strptime(environ.get("HTTP_X_AMZ_DATE", ""), "%Y%m%dT%H%M%SZ")
     except ValueError:
@@ -190,7 +190,7 @@ def seconds_off(environ: Mapping[str, Any], now: datetime) -> float:
 
 
 def signed_at_another_time(call: Call, off: float) -> Answer:
-    """Answers a request whose time stamp is `off` seconds from now, which AWS does not accept."""
+    """Build the error response for a signature whose timestamp is `off` seconds from the current time."""
     when = "Signature not yet current" if off > 0 else "Signature expired"
     message = f"{when}: the request is signed {abs(off):.0f} s off; at most 300 s are accepted"
     code, status = {
@@ -202,7 +202,7 @@ def signed_at_another_time(call: Call, off: float) -> Answer:
 
 
 def unusable_credentials(call: Call, code: str) -> Answer:
-    """Answers a call with credentials that have expired or do not belong together."""
+    """Build the error response for expired credentials or a mismatched session token."""
     message = {
         "ExpiredToken": "The security token included in the request is expired",
         "InvalidClientTokenId": "The security token included in the request is invalid.",
@@ -217,7 +217,7 @@ def unusable_credentials(call: Call, code: str) -> Answer:
 
 
 def empty(call: Call) -> Answer:
-    """Answers a call successfully with an empty result."""
+    """Build a successful response with an empty result."""
     request_id = str(uuid4())
     if call.protocol == "json":
         return Answer(200, b"{}", "application/x-amz-json-1.1", (("x-amzn-RequestId", request_id),))

@@ -30,11 +30,11 @@ class ValidatedCertificate(moto_acm.CertBundle):
         options = self.describe()["Certificate"]["DomainValidationOptions"]
         required = [option["ResourceRecord"] for option in options]
         published = {
-            (one.name, canonical_name(one.records[0]))
-            for one in public_records()
-            if one.type == "CNAME" and one.records
+            (record.name, canonical_name(record.records[0]))
+            for record in public_records()
+            if record.type == "CNAME" and record.records
         }
-        if all((one["Name"], canonical_name(one["Value"])) in published for one in required):
+        if all((record["Name"], canonical_name(record["Value"])) in published for record in required):
             self.status = "ISSUED"
 
 
@@ -52,7 +52,9 @@ class CertificateBackend(moto_acm.AWSCertificateManagerBackend):
 
     def delete_certificate(self, arn: str) -> None:
         balancers = elbv2_backends[self.account_id][self.region_name].load_balancers.values()
-        if any(listener.certificate == arn for one in balancers for listener in one.listeners.values()):
+        if any(
+            listener.certificate == arn for balancer in balancers for listener in balancer.listeners.values()
+        ):
             raise CertificateInUse(f"Certificate {arn} in account {self.account_id} is in use.")
         super().delete_certificate(arn)
 

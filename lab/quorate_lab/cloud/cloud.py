@@ -31,15 +31,15 @@ if TYPE_CHECKING:
 
 LOOPBACK = "127.0.0.1"
 
-_one_at_a_time = Lock()
+_single_cloud_lock = Lock()
 
 
 class Cloud:
-    """Serves AWS's APIs on 127.0.0.1, and on the listening sockets that it is given.
+    """Serves the simulated AWS APIs on 127.0.0.1 and on any additional listening sockets.
 
-    Use it as a context manager or call `start` and `stop`. A process can run one at a time, since moto keeps
-    its state in module-level names. A stopped cloud has forgotten everything, and every cloud has another
-    `nonce`.
+    Use it as a context manager, or call `start` and `stop`. A process can run only one cloud at a time,
+    because moto keeps its state in module globals. Stopping a cloud deletes all its resources. Each cloud has
+    a unique `nonce`.
 
         cloud = Cloud(port=4615)
         cloud.start([fabric_socket])
@@ -49,11 +49,11 @@ class Cloud:
             seen = cloud.wait_for_change(seen, timeout=5)
 
     Args:
-        port: the loopback endpoint's port; 0 takes a free one.
-        region: the AWS region that the lab stands for.
-        timing: the waits and the clock.
-        judge: returns for each call why it is denied, or None. Without one, an instance's calls are judged by
-            its role's policies. It can be replaced while the cloud runs.
+        port: The port of the loopback endpoint, or 0 for any free port.
+        region: The simulated AWS region.
+        timing: The simulated delays and the clock.
+        judge: Authorizes each call, returning a denial or None. By default, an instance's calls are checked
+            against its role's policies. It can be replaced while the cloud runs.
     """
 
     def __init__(
@@ -97,17 +97,17 @@ class Cloud:
 
     @property
     def endpoint(self) -> str:
-        """The URL of AWS on this machine's loopback."""
+        """The URL of the simulated AWS APIs on loopback."""
         return f"http://{LOOPBACK}:{self.port}"
 
     def start(self, listeners: Sequence[socket.socket] = ()) -> None:
-        """Starts to serve on loopback and on these bound sockets, which may be in other network namespaces.
+        """Start serving on loopback and on these bound sockets, which may be in other network namespaces.
 
-        Returns when calls are answered. Raises Failed when the port is taken or this process already runs a
-        cloud.
+        Returns once the cloud is ready for calls. Raises Failed if the port is in use or this process already
+        runs a cloud.
         """
         loopback = _bind(self._wanted_port)
-        if not _one_at_a_time.acquire(blocking=False):
+        if not _single_cloud_lock.acquire(blocking=False):
             loopback.close()
             raise Failed("a lab cloud is already running in this process; stop it first")
         try:
@@ -152,30 +152,30 @@ class Cloud:
         self._preload.start()
 
     def serve(self, listener: socket.socket) -> None:
-        """Serves AWS's APIs to the lab's hosts on one more bound socket.
+        """Serve the AWS APIs to the lab's hosts on an additional bound socket.
 
-        It has no control paths there, and accepts only credentials that `credentials` gave out. The socket is
-        duplicated, so the caller may close its own. `stop` ends both.
+        This socket has no control API, and accepts only credentials issued by `credentials`. It is
+        duplicated, so the caller may close its copy. `stop` shuts down both.
         """
         self._serve(listener, operator=False)
 
     def serve_ecr(self, listener: socket.socket, images: str) -> None:
-        """Serves pulls from ECR on a bound socket; `images` is the URL of the registry that has them."""
+        """Serve ECR pulls on a bound socket. `images` is the URL of the registry that stores the images."""
         from quorate_lab.cloud.http_listener import Server
 
         server = Server(listener, self.ecr.gate(images))
         server.start()
         self._servers.append(server)
 
-    def _judge_pull(self, asker: Principal, call: Call) -> CallDenial | None:
+    def _judge_pull(self, principal: Principal, call: Call) -> CallDenial | None:
         with self._lock:
-            denial = self.judge(asker, call)
+            denial = self.judge(principal, call)
         if denial is not None:
-            self.denials.record(asker.name, call.name, denial)
+            self.denials.record(principal.name, call.name, denial)
         return denial
 
     def stop(self) -> None:
-        """Ends every connection and forgets everything. Does nothing when the cloud is stopped already."""
+        """Close all connections and delete all resources. Does nothing if the cloud is already stopped."""
         if self._pipeline is not None:
             self._end()
 
@@ -196,7 +196,7 @@ class Cloud:
             self._instances = ()
             self._version += 1
             self._changed.notify_all()
-        _one_at_a_time.release()
+        _single_cloud_lock.release()
 
     def __enter__(self) -> Cloud:
         self.start()
@@ -207,15 +207,15 @@ class Cloud:
 
     @property
     def version(self) -> int:
-        """A number that grows with every change of `instances()`."""
+        """A counter that increases whenever `instances()` changes."""
         return self._version
 
     def instances(self) -> tuple[InstanceView, ...]:
-        """Returns all instances in order of launch, terminated ones too until they vanish. Never waits."""
+        """Return all instances in launch order, including recently terminated ones. Never blocks."""
         return self._instances
 
     def instance(self, instance_id: str) -> InstanceView | None:
-        """Returns one instance, None when it is not, or no longer, known."""
+        """Return an instance, or None if EC2 does not know it or no longer lists it."""
         return next((i for i in self._instances if i.id == instance_id), None)
 
     def wait_for_change(self, since: int, timeout: float | None = None) -> int:
@@ -225,17 +225,17 @@ class Cloud:
             return self._version
 
     def credentials(self, instance_id: str) -> Credentials | None:
-        """Returns temporary credentials of the instance's role.
+        """Return temporary credentials for the instance's role.
 
-        They stay the same until half of their life is over.
-        Returns None when the instance is not running or its profile has no role.
+        They are reused for half of their lifetime. Returns None if the instance is not running or its profile
+        has no role.
         """
         view = self.instance(instance_id)
         if view is None or not view.running or view.role_name is None or self._pipeline is None:
             return None
-        held = self._issued.current(instance_id, view.role_name)
-        if held is not None:
-            return held
+        current = self._issued.current(instance_id, view.role_name)
+        if current is not None:
+            return current
         from quorate_lab.cloud import moto_backends
 
         with self._lock:
@@ -247,38 +247,38 @@ class Cloud:
         return issued
 
     def ssh_keys(self, instance_id: str, user: str) -> str | None:
-        """Returns the keys that EC2 Instance Connect has put on an instance, as its metadata has them."""
+        """Return a user's active EC2 Instance Connect keys, as the instance's metadata serves them."""
         return self.sessions.active_keys(instance_id, user)
 
     def expire_credentials(self, instance_id: str) -> None:
-        """Refuses the instance's present credentials from now on. It gets new ones when it asks."""
+        """Expire the instance's current credentials. Its next metadata request gets new ones."""
         self._issued.expire(instance_id)
 
     def calls(self) -> dict[tuple[str, str], int]:
-        """Counts the calls by principal (`role/instance` or `operator`) and name (`ssm:GetParameter`)."""
+        """Count API calls by principal (`role/instance` or `operator`) and action (`ssm:GetParameter`)."""
         return self._pipeline.counts() if self._pipeline else {}
 
     def closed_zones(self) -> tuple[ZoneId, ...]:
-        """Returns the ids of the zones in which launches fail."""
+        """Return the IDs of the zones in which instance launches fail."""
         return tuple(sorted(self._closed_zones))
 
     def close_zone(self, zone_id: ZoneId) -> None:
-        """Lets every launch in a zone fail from now on. Instances that run there go on."""
+        """Make all instance launches in a zone fail. Running instances are not affected."""
         with self._lock:
             self._closed_zones.add(zone_id)
         self.wake()
 
     def open_zone(self, zone_id: ZoneId) -> None:
-        """Lets launches in a zone succeed again."""
+        """Allow instance launches in a zone again."""
         with self._lock:
             self._closed_zones.discard(zone_id)
         self.wake()
 
     def interrupt(self, instance_id: str, *, marked: bool, seconds: float) -> bool:
-        """Takes the capacity of a spot instance back; returns False if that was said before.
+        """Interrupt a Spot Instance. Return False if it already has an interruption notice.
 
-        Its request says so at once, and the instance runs on for `seconds`. `marked`: the request says only
-        that the instance is marked for termination, and stays active.
+        The Spot request shows the interruption immediately, and the instance is terminated after `seconds`.
+        With `marked`, the request stays active with the status `marked-for-termination`.
         """
         from quorate_lab.cloud import moto_backends
         from quorate_lab.cloud.ec2.spot_requests import Interruption
@@ -300,7 +300,7 @@ class Cloud:
         return True
 
     def delay_launch_hooks(self, pending: float, early_answers: int) -> None:
-        """Sets `pending` and `early_answers` of `Timing` for launches from now on."""
+        """Set `Timing.pending` and `Timing.early_answers` for future launches."""
         from quorate_lab.cloud.scaling.group import ReconciledGroup
 
         with self._lock:
@@ -309,7 +309,7 @@ class Cloud:
             )
 
     def wake(self) -> None:
-        """Lets Auto Scaling look at its groups now, for instance after a test has moved the clock."""
+        """Make Auto Scaling reconcile its groups now, for example after a test has advanced the clock."""
         if self._reconciler is not None:
             self._reconciler.wake()
 
@@ -328,10 +328,7 @@ class Cloud:
         self.wake()
 
     def _publish(self) -> None:
-        """Publishes the present instances.
-
-        The caller holds the lock, so that no instance changes meanwhile.
-        """
+        """Update the snapshot of instances and notify waiters. The caller must hold the cloud's lock."""
         if self._instance_reader is None:
             return
         instances = self._instance_reader.instances()

@@ -56,9 +56,9 @@ def _problem(alarm: Mapping[str, Any]) -> str:
 def _advance(backend: Any, alarm: Any, evaluation: Evaluation) -> None:
     metric = (alarm.namespace, alarm.metric_name, alarm.dimensions)
     samples = [
-        (one.timestamp.replace(tzinfo=UTC).timestamp(), one.value)
-        for one in backend.metric_data
-        if (one.namespace, one.name, one.dimensions) == metric and hasattr(one, "value")
+        (datum.timestamp.replace(tzinfo=UTC).timestamp(), datum.value)
+        for datum in backend.metric_data
+        if (datum.namespace, datum.name, datum.dimensions) == metric and hasattr(datum, "value")
     ]
     evaluation.advance(samples, time.time())
     alarm.state_value = evaluation.state
@@ -69,7 +69,7 @@ def _advance(backend: Any, alarm: Any, evaluation: Evaluation) -> None:
 
 
 def _history(call: Call, evaluations: Mapping[str, Evaluation]) -> Answer:
-    changes = [(*change, name) for name, one in evaluations.items() for change in one.history]
+    changes = [(*change, name) for name, evaluation in evaluations.items() for change in evaluation.history]
     items = [
         {
             "AlarmName": name,

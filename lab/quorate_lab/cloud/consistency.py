@@ -79,8 +79,8 @@ class Consistency:
             return page
         if mode is None or pages is None:
             return execute()
-        answer = self._possibly_stale(call, execute, mode.seconds)
-        return pages.split(call, answer) if mode.short_pages else answer
+        response = self._possibly_stale(call, execute, mode.seconds)
+        return pages.split(call, response) if mode.short_pages else response
 
     def _possibly_stale(self, call: Call, execute: Callable[[], Answer], seconds: float) -> Answer:
         """After a write, alternate between an earlier response and the current one, like two replicas."""
@@ -97,9 +97,9 @@ class Consistency:
         if earlier and earlier.outdated_at is not None and now - earlier.outdated_at < seconds:
             earlier.repeats += 1
             return earlier.answer if earlier.repeats % 2 else execute()
-        answer = execute()
-        self._reads[key] = _Read(answer, now)
-        return answer
+        response = execute()
+        self._reads[key] = _Read(response, now)
+        return response
 
 
 def _is_consistent(call: Call) -> bool:

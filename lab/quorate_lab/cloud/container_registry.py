@@ -24,7 +24,7 @@ from quorate_lab.cloud.principals import Principal
 
 TOKEN_SECONDS = 12 * 3600.0
 ACCOUNT = "123456789012"
-"""moto's, which is not imported for it."""
+"""moto's default account ID, repeated here to avoid importing moto."""
 PULL = re.compile(r"/v2/(?P<repository>.+)/(?P<kind>manifests|blobs)/[^/]+")
 ACTIONS = {"manifests": "BatchGetImage", "blobs": "GetDownloadUrlForLayer"}
 
@@ -37,9 +37,9 @@ class _Token:
 
 
 class ContainerRegistry:
-    """The tokens that were given out. `seconds` is the life of those to come.
+    """Issues ECR authorization tokens and checks pulls. `seconds` is the lifetime of new tokens.
 
-    `judge` returns why the principal is denied the call, or None.
+    `judge` authorizes a principal's call, returning a denial or None.
     """
 
     def __init__(self, judge: Callable[[Principal, Call], CallDenial | None]) -> None:
@@ -48,7 +48,7 @@ class ContainerRegistry:
         self._tokens: dict[str, _Token] = {}
 
     def issue(self, asker: Principal, call: Call) -> Answer:
-        """Answers GetAuthorizationToken, with another token each time."""
+        """Respond to GetAuthorizationToken with a new token."""
         token = base64.b64encode(f"AWS:{token_urlsafe(48)}".encode()).decode()
         self._tokens[token] = issued = _Token(asker, call.region, time.time() + self.seconds)
         data = {
@@ -59,15 +59,15 @@ class ContainerRegistry:
         return Answer(200, json.dumps({"authorizationData": [data]}).encode(), "application/x-amz-json-1.1")
 
     def gate(self, images: str) -> Callable[[dict[str, Any], Any], Iterable[bytes]]:
-        """Returns the registry as a WSGI application; `images` is the URL of the one that has the images."""
+        """Return a WSGI application that authorizes pulls and redirects them to the registry at `images`."""
 
         def serve(environ: dict[str, Any], start_response: Any) -> Iterable[bytes]:
-            asked = environ["REQUEST_METHOD"], environ["PATH_INFO"], environ.get("HTTP_AUTHORIZATION", "")
-            answer = self._answer(*asked, images)
-            length = ("Content-Length", str(len(answer.body)))
-            headers = [("Content-Type", answer.content_type), length, *answer.headers]
-            start_response(f"{answer.status} {HTTPStatus(answer.status).phrase}", headers)
-            return [answer.body]
+            request = environ["REQUEST_METHOD"], environ["PATH_INFO"], environ.get("HTTP_AUTHORIZATION", "")
+            response = self._answer(*request, images)
+            length = ("Content-Length", str(len(response.body)))
+            headers = [("Content-Type", response.content_type), length, *response.headers]
+            start_response(f"{response.status} {HTTPStatus(response.status).phrase}", headers)
+            return [response.body]
 
         return serve
 
@@ -75,19 +75,19 @@ class ContainerRegistry:
         token = self._tokens.get(authorization.removeprefix("Basic "))
         if token is None:
             challenge = ("WWW-Authenticate", 'Basic realm="ecr"')
-            return _refusal(401, "UNAUTHORIZED", "Not Authorized", challenge)
+            return _error_response(401, "UNAUTHORIZED", "Not Authorized", challenge)
         if time.time() >= token.ends:
-            return _refusal(
+            return _error_response(
                 403, "DENIED", "Your authorization token has expired. Reauthenticate and try again."
             )
         if path == "/v2/":
             return Answer(200, b"{}", "application/json")
         pull = PULL.fullmatch(path)
         if pull is None or method not in {"GET", "HEAD"}:
-            return _refusal(
+            return _error_response(
                 405, "UNSUPPORTED", "the lab's ECR supports only pulls: push to the lab's registry"
             )
-        named = {"repositoryName": pull["repository"]}
+        parameters = {"repositoryName": pull["repository"]}
         call = Call(
             "ecr",
             ACTIONS[pull["kind"]],
@@ -95,14 +95,14 @@ class ContainerRegistry:
             token.asker.access_key_id,
             "json",
             None,
-            named,
+            parameters,
             from_vpc=True,
         )
         if denial := self._judge(token.asker, call):
-            return _refusal(403, "DENIED", denial.message)
+            return _error_response(403, "DENIED", denial.message)
         return Answer(307, b"", "text/plain", (("Location", f"{images}{path}"),))
 
 
-def _refusal(status: int, code: str, message: str, *headers: tuple[str, str]) -> Answer:
+def _error_response(status: int, code: str, message: str, *headers: tuple[str, str]) -> Answer:
     body = json.dumps({"errors": [{"code": code, "message": message}]}).encode()
     return Answer(status, body, "application/json", headers)

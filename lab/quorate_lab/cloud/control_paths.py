@@ -35,7 +35,7 @@ from quorate_lab.cloud.views import InstanceView
 
 
 class ControlledCloud(Protocol):
-    """The part of a cloud that the control paths show and change."""
+    """The parts of `Cloud` that the control API reads and changes."""
 
     @property
     def nonce(self) -> str: ...
@@ -56,7 +56,7 @@ class ControlledCloud(Protocol):
 
 
 class Control:
-    """Answers the requests to one cloud's control paths, each by method, path and body."""
+    """Handles requests to a cloud's control API, given their method, path and body."""
 
     def __init__(self, cloud: ControlledCloud) -> None:
         self._cloud = cloud
@@ -69,8 +69,8 @@ class Control:
 
     def __call__(self, method: str, path: str, body: bytes) -> Answer:  # noqa: PLR0911 (one per route)
         match [method, *path.strip("/").split("/")[1:]]:
-            case ["GET", what] if what in self._shown:
-                return _json(self._shown[what]())
+            case ["GET", resource] if resource in self._shown:
+                return _json(self._shown[resource]())
             case [_, "faults", *rest]:
                 return self._faults(method, rest, body)
             case [_, "zones", *rest]:
@@ -84,19 +84,19 @@ class Control:
         return _json({"error": f"{method} {path}: there is no such control path"}, 404)
 
     def _faults(self, method: str, rest: Sequence[str], body: bytes) -> Answer:
-        in_force = self._cloud.faults
+        active = self._cloud.faults
         match [method, *rest]:
             case ["GET"]:
-                return _json(in_force.to_json())
+                return _json(active.to_json())
             case ["POST"]:
                 try:
-                    return _json({"id": in_force.add(faults.parse(_document(body)))})
-                except QuorateError as refusal:
-                    return _json({"error": str(refusal)}, 400)
+                    return _json({"id": active.add(faults.parse(_document(body)))})
+                except QuorateError as error:
+                    return _json({"error": str(error)}, 400)
             case ["DELETE"]:
-                in_force.clear()
+                active.clear()
                 return _json({})
-            case ["DELETE", number] if number.isdigit() and in_force.remove(int(number)):
+            case ["DELETE", number] if number.isdigit() and active.remove(int(number)):
                 return _json({})
         return _json({"error": f"{method} faults/{'/'.join(rest)}: there is no such fault"}, 404)
 
@@ -114,24 +114,24 @@ class Control:
 
     def _launches(self, body: bytes) -> Answer:
         try:
-            wanted = _document(body)
-            self._cloud.delay_launch_hooks(float(wanted["pending"]), int(wanted["early_answers"]))
-        except (QuorateError, KeyError, TypeError, ValueError) as refusal:
-            return _json({"error": f"launches: pending and early_answers are required ({refusal!r})"}, 400)
+            settings = _document(body)
+            self._cloud.delay_launch_hooks(float(settings["pending"]), int(settings["early_answers"]))
+        except (QuorateError, KeyError, TypeError, ValueError) as error:
+            return _json({"error": f"launches: pending and early_answers are required ({error!r})"}, 400)
         return _json({})
 
     def _consistency(self, method: str, body: bytes) -> Answer:
         try:
             self._cloud.consistency.set(Mode(**_document(body or b"{}")) if method == "PUT" else None)
-        except (QuorateError, TypeError) as refusal:
-            return _json({"error": f"consistency: {refusal}"}, 400)
+        except (QuorateError, TypeError) as error:
+            return _json({"error": f"consistency: {error}"}, 400)
         return _json({})
 
     def _token_life(self, body: bytes) -> Answer:
         try:
             self._cloud.ecr.seconds = float(_document(body)["seconds"])
-        except (QuorateError, KeyError, TypeError, ValueError) as refusal:
-            return _json({"error": f"ecr: seconds is required ({refusal!r})"}, 400)
+        except (QuorateError, KeyError, TypeError, ValueError) as error:
+            return _json({"error": f"ecr: seconds is required ({error!r})"}, 400)
         return _json({})
 
 

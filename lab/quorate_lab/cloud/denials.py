@@ -12,19 +12,19 @@ from typing import Any
 log = logging.getLogger(__name__)
 
 RECENT = timedelta(seconds=30)
-"""A denial older than this is no longer reported: a node that needs the call repeats it sooner."""
+"""Older denials are not reported. A node that still needs the call repeats it within this time."""
 MOST = 1000
-"""How many different denials are remembered. The oldest are dropped first."""
+"""The maximum number of distinct denials to keep. The oldest are dropped first."""
 
 
 @dataclass(frozen=True)
 class CallDenial:
-    """Why one call is denied.
+    """The reason that an AWS call was denied.
 
-    `action` and `resource` name the missing permission. It may be another than the call's own: reading a
-    SecureString needs kms:Decrypt. `kind` is `implicit` (nothing allows it), `explicit` (a Deny), `unjudged`
-    (the lab cannot tell) or `credentials` (AWS would not accept them). `reason` is for a person, `message` is
-    AWS's own sentence.
+    `action` and `resource` identify the missing permission, which may differ from the call: reading a
+    SecureString needs kms:Decrypt. `kind` is `implicit` (no Allow), `explicit` (a Deny), `unjudged` (the lab
+    cannot evaluate it) or `credentials` (invalid credentials). `reason` is the lab's explanation, and
+    `message` is the error text that AWS would return.
     """
 
     action: str
@@ -36,7 +36,7 @@ class CallDenial:
 
 @dataclass(frozen=True)
 class CountedDenial:
-    """A denial of one principal's call, with how often it came, first and last."""
+    """A denial of one principal's call, with its count and the times of its first and last occurrence."""
 
     principal: str
     call: str
@@ -53,22 +53,21 @@ class CountedDenial:
 
 
 class Denials:
-    """The denials of one cloud, in the order in which they last came.
-
-    Each is logged once and then counted.
-    """
+    """A cloud's denied calls, ordered by last occurrence. Each is logged once and then counted."""
 
     def __init__(self) -> None:
         self._lock = Lock()
         self._seen: OrderedDict[tuple[str, str, CallDenial], CountedDenial] = OrderedDict()
 
     def record(self, principal: str, call: str, denial: CallDenial) -> None:
-        """Adds a denial, or counts it again."""
+        """Add a denial, or increment its count."""
         now = datetime.now(UTC)
         with self._lock:
             before = self._seen.pop((principal, call, denial), None)
-            seen = replace(before, count=before.count + 1, last=now) if before else None
-            self._seen[principal, call, denial] = seen or CountedDenial(principal, call, denial, 1, now, now)
+            counted = replace(before, count=before.count + 1, last=now) if before else None
+            self._seen[principal, call, denial] = counted or CountedDenial(
+                principal, call, denial, 1, now, now
+            )
             if len(self._seen) > MOST:
                 self._seen.popitem(last=False)
         if before is None:
@@ -79,13 +78,13 @@ class Denials:
             return tuple(self._seen.values())
 
     def news(self) -> list[str]:
-        """Returns a line for each reason for which a policy, or the lack of one, lately denied calls."""
+        """Return one line per reason for which calls were recently denied, excluding invalid credentials."""
         since = datetime.now(UTC) - RECENT
-        lately: Counter[str] = Counter()
-        for seen in self.all():
-            if seen.last >= since and seen.denial.kind != "credentials":
-                lately[seen.denial.reason] += seen.count
-        return [f"denied: {reason} ({count} x)" for reason, count in lately.items()]
+        recent: Counter[str] = Counter()
+        for counted in self.all():
+            if counted.last >= since and counted.denial.kind != "credentials":
+                recent[counted.denial.reason] += counted.count
+        return [f"denied: {reason} ({count} x)" for reason, count in recent.items()]
 
     def clear(self) -> None:
         with self._lock:

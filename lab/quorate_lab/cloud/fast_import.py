@@ -16,17 +16,17 @@ moto.settings.DISABLE_GLOBAL_CORS = True  # CORS is for browsers, and costs a ho
 
 
 def _import_with_one_session() -> None:
-    several = boto3.Session
-    one = several()
-    boto3.Session = lambda: one  # type: ignore[assignment,misc]
+    session_class = boto3.Session
+    session = session_class()
+    boto3.Session = lambda: session  # type: ignore[assignment,misc]
     try:
         import_module("moto.ec2.models")
     finally:
-        boto3.Session = several  # type: ignore[misc]
+        boto3.Session = session_class  # type: ignore[misc]
 
 
 def without_images() -> None:
-    """Lets moto start without its table of public images."""
+    """Stop moto from loading its list of public AMIs."""
     moto.settings.ec2_load_default_amis = lambda: False
 
 

@@ -25,12 +25,12 @@ KINDS = ("error", "throttle", "latency", "empty", "cut")
 
 @dataclass(frozen=True)
 class Fault:
-    """Says which calls fail, and in which way.
+    """A failure to inject, and the AWS calls that it applies to.
 
-    `action` is a pattern over `service:Action` (`ec2:Describe*`), `principal` one over `role/instance` or
-    `operator`, `containing` a text in the request's body (a zone, a name). `seconds` is the wait before the
-    answer, for any kind. `times` is for how many calls, None for all until it is cleared. `probability` is
-    drawn for each call. Requests whose body contains `unless` are not affected.
+    `action` is a glob for `service:Action`, such as `ec2:Describe*`. `principal` is a glob for
+    `role/instance` or `operator`. The request body must contain `containing`, such as a zone or a name, and
+    must not contain `unless`. `seconds` delays the response, for any kind of fault. `times` limits the number
+    of affected calls; None means until the fault is removed. `probability` applies to each call.
     """
 
     kind: str
@@ -56,7 +56,7 @@ class Fault:
             raise UsageError(f"invalid seconds {self.seconds}: the delay cannot be negative")
 
     def matches(self, principal: Principal, call: Call) -> bool:
-        """Tells whether the fault is meant for this call."""
+        """Return whether the fault applies to this call."""
         if call.service == METADATA and not self.action.startswith(f"{METADATA}:"):
             return False
         return (
@@ -67,7 +67,7 @@ class Fault:
         )
 
     def answer(self, call: Call) -> Answer | None:
-        """Returns the answer that replaces AWS's, None where the call still reaches AWS."""
+        """Return the response to send instead of AWS's, or None if the call should still be executed."""
         if self.kind == "error":
             return calls.error(call, self.code, self.message, self.status)
         if self.kind == "throttle":
@@ -78,7 +78,7 @@ class Fault:
 
 
 def parse(document: object) -> Fault:
-    """Reads a fault from its JSON form. Raises UsageError for a key or value that a fault does not have."""
+    """Parse a fault from a JSON object. Raises UsageError for an unknown key or an invalid value."""
     if not isinstance(document, Mapping):
         raise UsageError("a fault must be a JSON object, such as {'kind': 'throttle', 'action': 'ssm:*'}")
     known = Fault.__dataclass_fields__
@@ -92,7 +92,7 @@ def parse(document: object) -> Fault:
 
 
 class Faults:
-    """The faults in force, in the order in which they were added."""
+    """The active faults, in the order in which they were added."""
 
     def __init__(self, seed: int | None = None) -> None:
         self._lock = Lock()
@@ -101,14 +101,14 @@ class Faults:
         self._random = random.Random(seed)  # noqa: S311
 
     def add(self, fault: Fault) -> int:
-        """Adds a fault and returns its number, by which `remove` knows it."""
+        """Add a fault, and return its ID for `remove`."""
         with self._lock:
             number = next(self._ids)
             self._faults[number] = fault
             return number
 
     def remove(self, number: int) -> bool:
-        """Removes a fault. Returns whether there was one of this number."""
+        """Remove a fault by its ID. Return whether it existed."""
         with self._lock:
             return self._faults.pop(number, None) is not None
 
@@ -124,7 +124,7 @@ class Faults:
             }
 
     def strike(self, principal: Principal, call: Call) -> Fault | None:
-        """Returns the first fault that matches the call and is drawn, and counts its `times` down."""
+        """Return the first matching fault that fires, given its probability, and decrement its `times`."""
         if not self._faults:
             return None
         with self._lock:

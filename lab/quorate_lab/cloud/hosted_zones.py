@@ -45,7 +45,7 @@ class ZoneBackend(Route53Backend):
     def change_resource_record_sets(self, zoneid: str, change_list: list[dict[str, Any]]) -> None:
         """Apply all changes or none."""
         zone = self.get_hosted_zone(zoneid)
-        records = {(one.name, one.type, one.set_identifier): one for one in zone.rrsets}
+        records = {(record.name, record.type, record.set_identifier): record for record in zone.rrsets}
         for change in change_list:
             new = _parse_record(change["ResourceRecordSet"])
             key, label = (new.name, new.type, new.set_identifier), f"[name='{new.name}', type='{new.type}']"
@@ -60,7 +60,7 @@ class ZoneBackend(Route53Backend):
                 raise _invalid(f"Tried to create resource record set {label} but it already exists")
             if not f".{new.name}".endswith(f".{zone.name}"):
                 raise _invalid(f"RRSet with DNS name {new.name} is not permitted in zone {zone.name}")
-            types = {new.type, *(one.type for one in records.values() if one.name == new.name)}
+            types = {new.type, *(record.type for record in records.values() if record.name == new.name)}
             if "CNAME" in types and len(types) > 1:
                 raise _invalid(f"RRSet {label} conflicts with other records with the same DNS name")
             if new.alias_target and not _is_load_balancer(new.alias_target):
@@ -74,25 +74,27 @@ def public_records() -> Iterator[RecordSet]:
     backends: list[Any] = [backend for _account, _partition, backend in route53_backends.iter_backends()]
     zones = [zone for backend in backends for zone in backend.zones.values() if not zone.private_zone]
     for zone in zones:
-        delegated = {canonical_name(one.name) for one in zone.rrsets if one.type == "NS"}
+        delegated = {canonical_name(record.name) for record in zone.rrsets if record.type == "NS"}
         delegated.discard(canonical_name(zone.name))
         yield from (
-            one for one in zone.rrsets if delegated.isdisjoint(enclosing_names(canonical_name(one.name)))
+            record
+            for record in zone.rrsets
+            if delegated.isdisjoint(enclosing_names(canonical_name(record.name)))
         )
 
 
 def public_aliases() -> dict[str, str]:
     """Return the load balancer name behind each public alias record."""
     return {
-        canonical_name(one.name): canonical_name(one.alias_target["DNSName"])
-        for one in public_records()
-        if one.type == "A" and one.alias_target
+        canonical_name(record.name): canonical_name(record.alias_target["DNSName"])
+        for record in public_records()
+        if record.type == "A" and record.alias_target
     }
 
 
-def _parse_record(given: dict[str, Any]) -> RecordSet:
-    record = RecordSet({**given, "Name": _stored_name(given["Name"])})  # type: ignore[abstract]
-    record.records = [one["Value"] for one in record.records or ()]
+def _parse_record(fields: dict[str, Any]) -> RecordSet:
+    record = RecordSet({**fields, "Name": _stored_name(fields["Name"])})  # type: ignore[abstract]
+    record.records = [entry["Value"] for entry in record.records or ()]
     if {bool(record.records), record.ttl is not None} != {not record.alias_target}:
         raise Route53ClientError("InvalidInput", "Expected either AliasTarget, or TTL and ResourceRecords")
     if record.alias_target:
@@ -106,9 +108,10 @@ def _stored_name(name: str) -> str:
 
 def _is_load_balancer(alias: dict[str, Any]) -> bool:
     return any(
-        (f"{one.dns_name}.", one.canonical_hosted_zone_id) == (alias["DNSName"], alias["HostedZoneId"])
+        (f"{balancer.dns_name}.", balancer.canonical_hosted_zone_id)
+        == (alias["DNSName"], alias["HostedZoneId"])
         for backend in backends_in_use()
-        for one in backend.balancers()
+        for balancer in backend.balancers()
     )
 
 

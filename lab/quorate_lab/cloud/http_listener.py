@@ -12,7 +12,7 @@ from werkzeug.serving import ThreadedWSGIServer
 
 
 class _Handler(MotoRequestHandler):
-    """Logs no line per request, and does not wait for an acknowledgement between headers and body."""
+    """A request handler that does not log requests, and disables Nagle's algorithm to avoid delays."""
 
     disable_nagle_algorithm = True
     wbufsize = -1
@@ -29,7 +29,7 @@ class _Handler(MotoRequestHandler):
 
 
 class Server(ThreadedWSGIServer):
-    """Serves a WSGI application on one listening socket, and can be stopped at once."""
+    """Serves a WSGI application on a listening socket, and can be stopped immediately."""
 
     def __init__(self, listener: socket.socket, app: Any) -> None:
         listener.listen(256)
@@ -57,7 +57,7 @@ class Server(ThreadedWSGIServer):
         super().shutdown_request(request)
 
     def stop(self) -> None:
-        """Accepts no further connection and ends the open ones. The caller's own socket is shut down, too."""
+        """Stop accepting connections and close the open ones. This also shuts down the caller's socket."""
         with contextlib.suppress(OSError):
             self.socket.shutdown(socket.SHUT_RDWR)
         self.socket.close()

@@ -46,15 +46,15 @@ class InstanceSource(Protocol):
 
 
 class MetadataService:
-    """Answers one instance's metadata requests until it is closed.
+    """Serves one instance's metadata until it is closed.
 
     Args:
-        listener: a bound socket, which gets the host's calls to 169.254.169.254:80. It is duplicated, so the
-            caller may close its own.
-        source: the cloud.
-        instance_id: the instance. One that the cloud no longer knows gets 404.
-        clock: measures the lifetime of tokens.
-        faults: the cloud's faults, of which those for `metadata:` apply here.
+        listener: A bound socket that receives the host's requests to 169.254.169.254:80. It is duplicated, so
+            the caller may close its copy.
+        source: The cloud.
+        instance_id: The instance. Requests return 404 once the cloud no longer lists it.
+        clock: Measures the lifetime of tokens.
+        faults: The cloud's faults. Only those for `metadata:` actions apply here.
     """
 
     def __init__(
@@ -80,7 +80,7 @@ class MetadataService:
         self._thread.start()
 
     def close(self) -> None:
-        """Stops to answer and ends open connections. Can be repeated."""
+        """Stop serving and close open connections. Safe to call more than once."""
         with contextlib.suppress(OSError):
             self._listener.shutdown(socket.SHUT_RDWR)
         self._listener.close()
@@ -91,11 +91,11 @@ class MetadataService:
                 connection.shutdown(socket.SHUT_RDWR)
 
     def view(self) -> InstanceView | None:
-        """Returns the instance as the cloud has it now."""
+        """Return the instance's current state."""
         return self._source.instance(self._instance_id)
 
     def fault(self, method: str, path: str) -> Fault | None:
-        """Returns the fault that applies to this request, after the wait that the fault asks for."""
+        """Return the fault that applies to this request, if any, after sleeping for its delay."""
         view = self.view()
         role = view.role_name if view is not None else None
         call = Call(METADATA, f"{method} {path}", view.region if view else "", "", METADATA)
@@ -114,7 +114,7 @@ class MetadataService:
         return token
 
     def accepts(self, token: str | None) -> bool:
-        """Tells whether a request's session token is valid."""
+        """Return whether a request's session token is valid."""
         with self._lock:
             return token is not None and self._tokens.get(token, 0.0) > self._clock()
 
@@ -203,7 +203,7 @@ class _Handler(BaseHTTPRequestHandler):
     do_HEAD = do_GET
 
     def _apply_fault(self) -> bool:
-        """Applies a fault to the request. Returns whether it has replaced the answer."""
+        """Apply any matching fault. Return True if it replaced the normal response."""
         fault = self._service.fault(self.command, self.path)
         match fault.kind if fault is not None else None:
             case None | "latency":
@@ -248,7 +248,7 @@ class _Handler(BaseHTTPRequestHandler):
 
 
 def _tree(view: InstanceView) -> Mapping[str, str]:
-    """Lists every leaf under /latest/ by its path (EC2 User Guide, "Instance metadata categories")."""
+    """Return every metadata value under /latest/ by path (EC2 User Guide, "Instance metadata categories")."""
     meta = {
         "ami-id": view.image_id,
         "ami-launch-index": "0",
@@ -293,10 +293,10 @@ def _tree(view: InstanceView) -> Mapping[str, str]:
 
 
 def _lookup(tree: Mapping[str, str], path: str) -> str | None:
-    wanted = path.strip("/")
-    if wanted in tree:
-        return tree[wanted]
-    listing = sorted(set(_children(tree, f"{wanted}/" if wanted else "")))
+    key = path.strip("/")
+    if key in tree:
+        return tree[key]
+    listing = sorted(set(_children(tree, f"{key}/" if key else "")))
     return "\n".join(listing) if listing else None
 
 
@@ -315,7 +315,7 @@ def _hostname(view: InstanceView) -> str:
 
 
 def _identity(view: InstanceView) -> str:
-    """Writes the identity document (EC2 User Guide, "Instance identity documents")."""
+    """Build the instance identity document (EC2 User Guide, "Instance identity documents")."""
     return json.dumps(
         {
             "accountId": view.account,

@@ -43,9 +43,9 @@ PARTITION = "aws"
 
 
 def create(timing: Timing, closed_zones: set[ZoneId]) -> DomainDispatcherApplication:
-    """Creates an empty AWS as a WSGI application.
+    """Create an empty simulated AWS, and return its WSGI application.
 
-    moto keeps its state in module-level names, so there can be one at a time in a process.
+    moto keeps its state in module globals, so a process can have only one at a time.
     """
     fast_import.without_images()
     clear()
@@ -57,17 +57,17 @@ def create(timing: Timing, closed_zones: set[ZoneId]) -> DomainDispatcherApplica
     parameter_store.install()
     service_quotas.install()
     tag_listings.install()
-    # The lab's account has had a group before, as most have.
+    # Like most accounts, the lab's already has Auto Scaling's service-linked role.
     iam_backends[ACCOUNT][PARTITION].create_service_linked_role("autoscaling.amazonaws.com", "", "")
     return _application()
 
 
 @cache
 def _application() -> DomainDispatcherApplication:
-    """Creates moto's WSGI application: once in a process, as the state is in the backends alone.
+    """Create moto's WSGI application. One per process is enough, because all state is in the backends.
 
-    For each request moto lists its folders to find the service, and all members of the class that answers to
-    find the call. Neither changes, so the first answer is kept.
+    On every request, moto lists its directories to find the service, and the handler class's members to find
+    the action. Neither changes, so both lookups are cached.
     """
     application = DomainDispatcherApplication(create_backend_app)
     application.get_backend_for_host = lru_cache(application.get_backend_for_host)  # type: ignore[method-assign]
@@ -76,16 +76,16 @@ def _application() -> DomainDispatcherApplication:
 
 
 def clear() -> None:
-    """Forgets every resource that was created."""
+    """Delete all resources."""
     BackendDict.reset()
-    # A reset of Auto Scaling makes an EC2 backend anew, which moto does not count among those in use.
+    # Resetting Auto Scaling creates a new EC2 backend that moto does not track as in use.
     ec2_backends.clear()
     reset_model_data()
 
 
 def preload(application: DomainDispatcherApplication, lock: RLock) -> None:
-    """Loads the services, so that their first callers do not wait for that."""
-    for service in (each for each in AWS_SERVICES if each not in RARE_SERVICES):
+    """Load the common services in advance, so that their first calls are fast."""
+    for service in (name for name in AWS_SERVICES if name not in RARE_SERVICES):
         scope = f"AWS4-HMAC-SHA256 Credential=none/20000101/us-east-1/{service}/aws4_request"
         with lock:
             application.get_application(
@@ -102,7 +102,7 @@ def ec2_in_use() -> Iterator[ec2.ComputeBackend]:
 
 
 def spot_request(instance_id: str) -> ec2.SpotRequest | None:
-    """Returns the request that got a spot instance, None for any other instance."""
+    """Return a Spot Instance's request, or None for any other instance."""
     return next(
         (
             backend.spot_requests[instance_id]
@@ -114,7 +114,7 @@ def spot_request(instance_id: str) -> ec2.SpotRequest | None:
 
 
 def members() -> Iterator[Any]:
-    """Yields every instance of an Auto Scaling group or its warm pool, as the group has it."""
+    """Yield Auto Scaling's record of every instance in a group or warm pool."""
     for _account, _region, backend in autoscaling_backends.iter_backends():
         assert isinstance(backend, GroupBackend)
         for group in backend.groups():

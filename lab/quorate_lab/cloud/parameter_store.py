@@ -10,11 +10,11 @@ from moto.ssm.models import Parameter, SimpleSystemManagerBackend, ssm_backends
 from moto.ssm.responses import SimpleSystemManagerResponse
 
 DEFAULT_KEY = "alias/aws/ssm"
-"""The key of a call that names none, even where the version before had another ("PutParameter")."""
+"""The key used when PutParameter names none, even if the previous version used another key."""
 
 
 class InvalidKeyId(SSMException):
-    """AWS's refusal of a key that does not exist or cannot be used."""
+    """The error that AWS returns for a KMS key that does not exist or cannot be used."""
 
     code = "InvalidKeyId"
 
@@ -23,7 +23,7 @@ class InvalidKeyId(SSMException):
 
 
 class ParameterBackend(SimpleSystemManagerBackend):
-    """moto's Systems Manager, with the key that AWS takes for a call without KeyId."""
+    """moto's Systems Manager, extended to validate KeyId and to default it as AWS does."""
 
     @property
     def _url_module(self) -> Any:
@@ -68,5 +68,5 @@ class _Urls:
 
 
 def install() -> None:
-    """Puts this backend in the place of moto's. Call it before moto creates its first one."""
+    """Replace moto's SSM backend. Call this before moto creates its first backend."""
     ssm_backends.backend = ParameterBackend

@@ -14,4 +14,4 @@ __all__ = ["control_paths", "http_listener", "metadata_service", "request_pipeli
 
 moto_backends.preload(moto_backends.create(Timing(), set()), RLock())
 moto_backends.clear()
-os.register_at_fork(after_in_child=mock_random.seed)  # each cloud draws ids of its own
+os.register_at_fork(after_in_child=mock_random.seed)  # Each forked cloud must generate different IDs.

@@ -13,7 +13,7 @@ from quorate_lab.cloud.denials import CallDenial
 
 @dataclass(frozen=True)
 class Credentials:
-    """Temporary credentials of a role, as the metadata service hands them to an instance."""
+    """A role's temporary credentials, as an instance receives them from the metadata service."""
 
     access_key_id: str
     secret_access_key: str
@@ -28,9 +28,9 @@ class Credentials:
 
 @dataclass(frozen=True)
 class Principal:
-    """The signer of a call.
+    """The identity that signed an AWS call.
 
-    The lab's operator, whose keys are of no instance, has neither instance nor role.
+    For the lab's operator, `instance_id` and `role_name` are None.
     """
 
     access_key_id: str
@@ -52,7 +52,7 @@ Judge = Callable[[Principal, Call], CallDenial | None]
 
 
 def allow(_principal: Principal, _call: Call) -> CallDenial | None:
-    """Lets every call through."""
+    """Allow every call."""
     return None
 
 
@@ -63,7 +63,7 @@ class _Issued:
 
 
 class IssuedCredentials:
-    """Remembers the credentials that instances were given, by access key."""
+    """Tracks the credentials issued to instances, by access key."""
 
     def __init__(self) -> None:
         self._lock = Lock()
@@ -71,7 +71,7 @@ class IssuedCredentials:
         self._current: dict[str, _Issued] = {}
 
     def record(self, instance_id: str, credentials: Credentials) -> None:
-        """Makes these the instance's present credentials. Its earlier ones stay valid until they expire."""
+        """Set the instance's current credentials. Its earlier ones stay valid until they expire."""
         principal = Principal(credentials.access_key_id, instance_id, credentials.role_name)
         issued = _Issued(credentials, principal)
         with self._lock:
@@ -79,23 +79,23 @@ class IssuedCredentials:
             self._current[instance_id] = issued
 
     def current(self, instance_id: str, role_name: str) -> Credentials | None:
-        """Returns the instance's credentials, None once half their life is over or its role has changed."""
+        """Return the instance's credentials, or None after half their lifetime or if its role has changed."""
         with self._lock:
             issued = self._current.get(instance_id)
         if issued is None or issued.credentials.role_name != role_name:
             return None
-        life = issued.credentials.expiration - issued.credentials.last_updated
-        used = datetime.now(UTC) - issued.credentials.last_updated
-        return issued.credentials if used < life / 2 else None
+        lifetime = issued.credentials.expiration - issued.credentials.last_updated
+        age = datetime.now(UTC) - issued.credentials.last_updated
+        return issued.credentials if age < lifetime / 2 else None
 
     def principal(self, access_key_id: str) -> Principal:
-        """Returns the signer with this access key; a key of no instance is the operator's."""
+        """Return the principal for an access key. Keys not issued to an instance belong to the operator."""
         with self._lock:
             issued = self._by_key.get(access_key_id)
         return issued.principal if issued else Principal(access_key_id)
 
     def refuses(self, call: Call) -> str | None:
-        """Returns AWS's error code for an instance's credentials that expired or lack their token."""
+        """Return AWS's error code if an instance's credentials have expired or have the wrong token."""
         with self._lock:
             issued = self._by_key.get(call.access_key_id)
         if issued is None:
@@ -107,13 +107,13 @@ class IssuedCredentials:
         return None
 
     def expire(self, instance_id: str) -> None:
-        """Lets the instance's present credentials expire now."""
+        """Expire the instance's current credentials immediately."""
         with self._lock:
             issued = self._current.pop(instance_id, None)
             if issued is None:
                 return
             past = datetime.now(UTC) - timedelta(seconds=1)
-            ended = Credentials(
+            expired = Credentials(
                 issued.credentials.access_key_id,
                 issued.credentials.secret_access_key,
                 issued.credentials.token,
@@ -121,4 +121,4 @@ class IssuedCredentials:
                 issued.credentials.last_updated,
                 issued.credentials.role_name,
             )
-            self._by_key[ended.access_key_id] = _Issued(ended, issued.principal)
+            self._by_key[expired.access_key_id] = _Issued(expired, issued.principal)

@@ -15,11 +15,11 @@ from quorate_lab.cloud.timing import Timing
 log = logging.getLogger(__name__)
 
 _RETRY_SECONDS = 1.0
-"""Seconds until the next try with a group whose pass failed."""
+"""The delay before retrying a group whose reconciliation failed."""
 
 
 class Reconciler:
-    """Brings every group to its desired capacity, ends interrupted instances, and lets ended ones vanish."""
+    """Keeps Auto Scaling groups at their desired capacity, and handles Spot and terminated instances."""
 
     def __init__(self, lock: RLock, timing: Timing, publish: Callable[[], None]) -> None:
         self._lock = lock
@@ -60,26 +60,26 @@ class Reconciler:
                     return
 
     def _pass(self, now: float) -> float | None:
-        """Ends what is interrupted for long enough, and then reconciles every group once.
+        """Terminate Spot Instances whose notice has expired, then reconcile every group once.
 
-        Returns when the next pass is due, None when only a change calls for one.
+        Returns when the next pass is due, or None if no pass is needed until something changes.
         """
         due = [at for backend in moto_backends.ec2_in_use() for at in backend.end_interrupted(now)]
         for _account, _region, backend in list(autoscaling_backends.iter_backends()):
             assert isinstance(backend, GroupBackend)
             for group in backend.groups():
                 try:
-                    following = group.reconcile(now)
+                    next_due = group.reconcile(now)
                 except Exception:
                     log.exception("failed to reconcile group %s", group.name)
-                    following = now + _RETRY_SECONDS
-                if following is not None:
-                    due.append(following)
+                    next_due = now + _RETRY_SECONDS
+                if next_due is not None:
+                    due.append(next_due)
         due.extend(self._vanish(now))
         return min(due, default=None)
 
     def _vanish(self, now: float) -> list[float]:
-        """Removes the instances that were terminated long enough ago, and returns when the others are due.
+        """Remove instances that were terminated long enough ago. Return the removal times of the others.
 
         On AWS, too, a terminated instance stays visible for a while (EC2 User Guide).
         """

@@ -35,19 +35,16 @@ log = logging.getLogger(__name__)
 
 WSGIApp = Callable[[dict[str, Any], Any], Iterable[bytes]]
 ControlHandler = Callable[[str, str, bytes], Answer]
-"""Answers a request under /quorate-lab by its method, path and body."""
+"""Handles a request under /quorate-lab, given its method, path and body."""
 
 CONTROL_PATH = "/quorate-lab/"
 _CHANGING_INSTANCES = frozenset({"ec2", "autoscaling", "elasticloadbalancing", "iam"})
-"""The services whose calls can change an instance or give Auto Scaling something to do."""
+"""The services whose calls can change an instance or require Auto Scaling to reconcile."""
 _NOT_SERVED = ("/moto-api", "/latest/", "/favicon.ico")
 
 
 class RequestPipeline:
-    """The cloud's two WSGI applications:
-
-    `for_operator` on this machine's loopback, `for_hosts` for the nodes.
-    """
+    """The cloud's two WSGI applications: `for_operator` on loopback, and `for_hosts` for the nodes."""
 
     def __init__(
         self,
@@ -84,14 +81,14 @@ class RequestPipeline:
             return dict(self._counts)
 
     def for_hosts(self, environ: dict[str, Any], start_response: Any) -> Iterable[bytes]:
-        """Serves AWS to the lab's hosts: without control paths, and for credentials of instances alone."""
+        """Serve AWS to the lab's hosts. Accepts only instance credentials, and has no control API."""
         body = _body(environ)
         if environ.get("PATH_INFO", "/").startswith(CONTROL_PATH):
             return _send(_not_found(), start_response)
         return self._aws(environ, body, start_response, any_key=False)
 
     def for_operator(self, environ: dict[str, Any], start_response: Any) -> Iterable[bytes]:
-        """Serves AWS with any keys, and the control paths under /quorate-lab."""
+        """Serve AWS to the operator. Accepts any access key, and serves the control API under /quorate-lab."""
         body = _body(environ)
         path = environ.get("PATH_INFO", "/")
         if path.startswith(CONTROL_PATH):
@@ -113,51 +110,53 @@ class RequestPipeline:
         with self._counts_lock:
             self._counts[principal.name, call.name] += 1
         fault = self._faults.strike(principal, call)
-        if fault is not None and (stopped := _apply_fault(fault, call, environ)) is not None:
-            return _send(stopped, start_response)
-        refusal = self._untimely(principal, call, environ) or self._unusable(principal, call, any_key)
-        if refusal is None and principal.is_instance and calls.ambiguous(call, environ):
-            refusal = calls.error(call, "MalformedRequest", f"{call.name}: ambiguous request", 400)
-        if refusal is not None:
-            return _send(refusal, start_response)
+        if fault is not None and (injected := _apply_fault(fault, call, environ)) is not None:
+            return _send(injected, start_response)
+        rejection = self._untimely(principal, call, environ) or self._unusable(principal, call, any_key)
+        if rejection is None and principal.is_instance and calls.ambiguous(call, environ):
+            rejection = calls.error(call, "MalformedRequest", f"{call.name}: ambiguous request", 400)
+        if rejection is not None:
+            return _send(rejection, start_response)
         with self._lock:
             denial = self._judge()(principal, call)
             if denial is None:
-                answer = validate(call, environ) or self._consistency.serve(
+                response = validate(call, environ) or self._consistency.serve(
                     call, lambda: self._forward(environ, call)
                 )
-                return _send(answer, start_response)
+                return _send(response, start_response)
         self._denials.record(principal.name, call.name, denial)
         return _send(calls.denied(call, denial.message), start_response)
 
     def _unsigned(self, environ: dict[str, Any], any_key: bool) -> Answer:
         text = "Request is missing Authentication Token"
         if not any_key:
-            what = f"{environ['REQUEST_METHOD']} {environ.get('PATH_INFO', '/')}"
-            self._denials.record("nobody", what, CallDenial(what, None, "credentials", text, text))
+            request_line = f"{environ['REQUEST_METHOD']} {environ.get('PATH_INFO', '/')}"
+            self._denials.record(
+                "nobody", request_line, CallDenial(request_line, None, "credentials", text, text)
+            )
         return calls.error(None, "MissingAuthenticationToken", text, 403)
 
     def _untimely(self, principal: Principal, call: Call, environ: dict[str, Any]) -> Answer | None:
-        """Refuses a call that an instance signed with a clock that is far off."""
-        off = calls.seconds_off(environ, datetime.now(UTC)) if principal.is_instance else 0.0
-        if abs(off) <= calls.SIGNATURE_SECONDS:
+        """Return an error response if an instance signed the call with too much clock skew."""
+        skew = calls.seconds_off(environ, datetime.now(UTC)) if principal.is_instance else 0.0
+        if abs(skew) <= calls.SIGNATURE_SECONDS:
             return None
-        reason = f"the clock of {principal.name} is {abs(off):.0f} s {'ahead' if off > 0 else 'behind'}"
+        reason = f"the clock of {principal.name} is {abs(skew):.0f} s {'ahead' if skew > 0 else 'behind'}"
         self._denials.record(
             principal.name, call.name, CallDenial(call.name, None, "credentials", reason, reason)
         )
-        return calls.signed_at_another_time(call, off)
+        return calls.signed_at_another_time(call, skew)
 
     def _unusable(self, principal: Principal, call: Call, any_key: bool) -> Answer | None:
-        """Refuses credentials that AWS would not accept: expired, without their token, or of no instance."""
+        """Return an error response for expired credentials, a wrong session token or an unknown key."""
         code = self._issued.refuses(call)
         if not any_key and not principal.is_instance:
             code = "InvalidClientTokenId"
         if code is None:
             return None
-        who = principal.name if principal.is_instance else "unknown"
-        reason = f"the credentials of {who} were rejected: {code}"
-        self._denials.record(who, call.name, CallDenial(call.name, None, "credentials", reason, reason))
+        caller = principal.name if principal.is_instance else "unknown"
+        reason = f"the credentials of {caller} were rejected: {code}"
+        self._denials.record(caller, call.name, CallDenial(call.name, None, "credentials", reason, reason))
         return calls.unusable_credentials(call, code)
 
     def _forward(self, environ: dict[str, Any], call: Call) -> Answer:
@@ -168,10 +167,10 @@ class RequestPipeline:
             return corrected
         if call.name == "ecr:GetAuthorizationToken":
             return self._ecr.issue(self._issued.principal(call.access_key_id), call)
-        answered: list[Any] = []
+        response_head: list[Any] = []
 
         def capture(status: str, headers: Sequence[tuple[str, str]], _exc_info: Any = None) -> None:
-            answered[:] = [status, headers]
+            response_head[:] = [status, headers]
 
         with self._lock:
             try:
@@ -186,7 +185,7 @@ class RequestPipeline:
             finally:
                 if call.service in _CHANGING_INSTANCES and not call.reads:
                     self._changed()
-        status, headers = answered
+        status, headers = response_head
         content_type = next((value for name, value in headers if name.lower() == "content-type"), "text/xml")
         return Answer(int(status.split()[0]), body, content_type, tuple(headers))
 
@@ -214,9 +213,9 @@ def _not_found() -> Answer:
     return Answer(404, b"", "text/plain")
 
 
-def _send(answer: Answer, start_response: Any) -> Iterable[bytes]:
-    given = {name.lower() for name, _ in answer.headers}
-    defaults = [("Content-Type", answer.content_type), ("Content-Length", str(len(answer.body)))]
-    headers = [*(header for header in defaults if header[0].lower() not in given), *answer.headers]
-    start_response(f"{answer.status} {HTTPStatus(answer.status).phrase}", headers)
-    return [answer.body]
+def _send(response: Answer, start_response: Any) -> Iterable[bytes]:
+    present = {name.lower() for name, _ in response.headers}
+    defaults = [("Content-Type", response.content_type), ("Content-Length", str(len(response.body)))]
+    headers = [*(header for header in defaults if header[0].lower() not in present), *response.headers]
+    start_response(f"{response.status} {HTTPStatus(response.status).phrase}", headers)
+    return [response.body]

@@ -59,6 +59,6 @@ def answer(call: Call) -> Answer | None:
 def _tag_new_bucket(call: Call) -> None:
     """Store the tags of a CreateBucket request, which moto ignores."""
     elements = ElementTree.fromstring(call.body).iterfind(".//{*}Tag")  # noqa: S314 - only lab clients connect
-    tags = [{"Key": one.findtext("{*}Key"), "Value": one.findtext("{*}Value")} for one in elements]
+    tags = [{"Key": tag.findtext("{*}Key"), "Value": tag.findtext("{*}Value")} for tag in elements]
     arn = f"arn:{PARTITION}:s3:::{call.parameters['Bucket']}"
     _backends()[ACCOUNT][PARTITION].tagger.tag_resource(arn, tags)

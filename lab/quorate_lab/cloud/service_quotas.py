@@ -19,9 +19,9 @@ DEFAULTS = {
     "L-DB2E81BA": ("Running On-Demand G and VT instances", 0),
     "L-3819A6DF": ("All G and VT Spot Instance Requests", 0),
 }
-"""Name and default by code. The lab does not know the others."""
+"""The name and default value of each supported quota, by quota code."""
 APPLIED = {"L-1216C47A": 1152, "L-34B43A08": 1152}
-"""The lab's account has been in use: AWS has raised its vCPUs of standard instances."""
+"""Raised vCPU quotas for standard instances, as in an account that has been in use for a while."""
 
 
 class QuotaBackend(ServiceQuotasBackend):
@@ -37,7 +37,7 @@ class QuotaBackend(ServiceQuotasBackend):
 
 
 class QuotaApi(ServiceQuotasResponse):
-    """The calls about one quota of EC2. A request for another value is granted at once, also a lower one."""
+    """The Service Quotas actions for EC2. Every change request is approved immediately, even a decrease."""
 
     def get_aws_default_service_quota(self) -> str:
         code = self._code()
@@ -62,10 +62,10 @@ class QuotaApi(ServiceQuotasResponse):
         return self.backend.applied
 
     def _code(self) -> str:
-        asked = json.loads(self.body)
-        if asked.get("ServiceCode") != "ec2" or asked.get("QuotaCode") not in DEFAULTS:
+        request = json.loads(self.body)
+        if request.get("ServiceCode") != "ec2" or request.get("QuotaCode") not in DEFAULTS:
             raise NoSuchResource
-        return str(asked["QuotaCode"])
+        return str(request["QuotaCode"])
 
     def _quota(self, code: str, value: int) -> dict[str, Any]:
         return {
@@ -83,5 +83,5 @@ class _Urls:
 
 
 def install() -> None:
-    """Puts this backend in the place of moto's. Call it before moto creates its first one."""
+    """Replace moto's Service Quotas backend. Call this before moto creates its first backend."""
     servicequotas_backends.backend = QuotaBackend

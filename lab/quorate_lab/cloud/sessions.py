@@ -37,10 +37,10 @@ KEY_TYPES = ("ssh-ed25519 ", "ssh-rsa ")
 
 
 class SsmAgents(Protocol):
-    """The hosts' side of sessions."""
+    """The SSM agents on the lab's hosts."""
 
     def stream_url(self, instance_id: str) -> str | None:
-        """Returns where a session to this instance is carried; None while its agent cannot reach AWS."""
+        """Return the stream URL for a session to this instance, or None if its agent cannot reach AWS."""
 
 
 @dataclass(frozen=True)
@@ -52,13 +52,13 @@ class _SentKey:
 
 
 class Sessions:
-    """The keys that instances have at the moment, and the sessions that nobody has opened yet."""
+    """Tracks the SSH keys sent to instances, and the sessions that are started but not yet connected."""
 
     def __init__(
         self, instance: Callable[[str], InstanceView | None], judge: Callable[[], Judge], clock: Clock
     ) -> None:
         self.agents: SsmAgents | None = None
-        """Without them no instance is connected."""
+        """While this is None, StartSession fails with TargetNotConnected."""
         self._instance = instance
         self._judge = judge
         self._clock = clock
@@ -67,21 +67,21 @@ class Sessions:
         self._started: dict[str, tuple[str, int]] = {}
 
     def answer(self, call: Call) -> Answer | None:
-        """Answers a call that was allowed, with the cloud's lock held; None if it is neither of the two."""
+        """Handle an authorized SendSSHPublicKey or StartSession, or return None. Needs the cloud's lock."""
         if call.name == SEND_KEY:
             return self._send_key(call)
         return self._start(call) if call.name == START_SESSION else None
 
     def active_keys(self, instance_id: str, user: str) -> str | None:
-        """Returns the metadata item with a user's keys; None while there is no key."""
+        """Return the metadata value that lists a user's active SSH keys, or None if there are none."""
         now = self._clock()
         with self._lock:
             self._keys = [key for key in self._keys if key.until > now]
-            found = [key.entry for key in self._keys if (key.instance_id, key.user) == (instance_id, user)]
-        return "".join(found) or None
+            entries = [key.entry for key in self._keys if (key.instance_id, key.user) == (instance_id, user)]
+        return "".join(entries) or None
 
     def redeem(self, token: str) -> tuple[str, int] | None:
-        """Returns the instance and port of the session with this token, once."""
+        """Consume a session token, and return its instance ID and port. Return None for an unknown token."""
         with self._lock:
             return self._started.pop(token, None)
 
@@ -97,7 +97,8 @@ class Sessions:
         if not key.startswith(KEY_TYPES) or "\n" in key.strip():
             return calls.error(call, "InvalidArgsException", "The key is no public key of RSA or ED25519.")
         request = str(uuid4())
-        # As AWS's own key command reads it: four comments, the key, and a signature, which here is noise.
+        # The format that AWS's key command reads: four comments, the key, and a signature (random bytes
+        # here).
         fields = {"Timestamp": int(time.time()) + KEY_SECONDS, "Instance": instance_id}
         fields |= {"Caller": call.access_key_id, "Request": request}
         lines = [*(f"#{name}={value}" for name, value in fields.items()), key.strip()]
@@ -126,11 +127,11 @@ class Sessions:
         if view is None or not view.running or view.role_name is None:
             return False
         agent = Principal("", instance_id, view.role_name)
-        asked = (
+        agent_calls = (
             Call(service, action, view.region, "", "json", from_vpc=True)
             for service, action in _agent_calls()
         )
-        return all(self._judge()(agent, call) is None for call in asked)
+        return all(self._judge()(agent, call) is None for call in agent_calls)
 
 
 def _agent_calls() -> list[list[str]]:

@@ -7,19 +7,19 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 Clock = Callable[[], float]
-"""Returns seconds that only grow: `time.monotonic`, unless a test moves time by hand."""
+"""Returns monotonic seconds. This is `time.monotonic` unless a test controls the time."""
 
 
 @dataclass(frozen=True)
 class BalancerTiming:
-    """The seconds by which a load balancer lags behind its targets; by default far fewer than AWS's."""
+    """How many seconds a load balancer lags behind its targets. The defaults are much shorter than AWS's."""
 
     initial: float = 1.0
-    """The time for which a new target is `initial` at least, however many checks it has passed."""
+    """The minimum time that a new target stays `initial`, regardless of its health checks."""
     after_deregistration: float = 2.0
-    """The time for which a deregistered target still gets new connections, whatever the delay says."""
+    """How long a deregistered target still gets new connections, regardless of the deregistration delay."""
     after_unhealthy: float = 0.0
-    """The time for which a target still gets new connections after its checks have made it unhealthy."""
+    """How long a target still gets new connections after it becomes unhealthy."""
 
 
 AWS_BALANCER_TIMING = BalancerTiming(initial=180.0, after_deregistration=120.0, after_unhealthy=20.0)
@@ -28,19 +28,19 @@ AWS_BALANCER_TIMING = BalancerTiming(initial=180.0, after_deregistration=120.0, 
 
 @dataclass(frozen=True)
 class Timing:
-    """The cloud's waits in seconds, shorter than AWS's minutes, and its clock."""
+    """The cloud's clock and its simulated delays in seconds, which are shorter than on AWS."""
 
     health_check: float = 0.5
-    """The time until Auto Scaling notices that an instance of a group no longer runs."""
+    """How long Auto Scaling takes to notice that an instance is no longer running."""
     vanish: float = 120.0
-    """The time for which a terminated instance stays visible (AWS: about an hour)."""
+    """How long a terminated instance stays visible (about an hour on AWS)."""
     launch_backoff: float = 1.0
-    """The wait after a launch that failed or was abandoned. It doubles with every further one."""
+    """The delay after a failed or abandoned launch. It doubles with each consecutive failure."""
     launch_backoff_limit: float = 30.0
     pending: float = 0.0
-    """The time for which a launched instance is Pending before a launch hook holds it in Pending:Wait."""
+    """How long a new instance stays Pending before a launch hook moves it to Pending:Wait."""
     early_answers: int = 0
-    """How many answers to a hook are refused as if nothing waited, though its wait state has begun."""
+    """How many completions or heartbeats fail with "No active Lifecycle Action" after a wait state begins."""
     credentials: int = 6 * 3600
     """The lifetime of a role's temporary credentials."""
     balancer: BalancerTiming = BalancerTiming()

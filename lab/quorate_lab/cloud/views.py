@@ -24,14 +24,14 @@ class MetadataOptions:
 class InstanceView:
     """One EC2 instance.
 
-    `private_ip` is None once it is terminated; zone and subnet are those of its launch.
+    `private_ip` is None after termination. The zone and subnet remain those of the launch.
     """
 
     id: str
     launch_index: int
-    """The instance's number in order of launch, from 1. No two instances of a cloud have the same."""
+    """The instance's unique position in launch order, starting at 1."""
     state: str
-    """EC2's word: pending, running, stopped, terminated."""
+    """The EC2 state: pending, running, stopped or terminated."""
     image_id: str
     instance_type: str
     lifecycle: str
@@ -53,15 +53,15 @@ class InstanceView:
     role_name: str | None
     metadata: MetadataOptions
     vpc_cidrs: tuple[str, ...] = ()
-    """The IPv4 ranges that its VPC had at its launch."""
+    """The VPC's IPv4 CIDR blocks when the instance was launched."""
     group: str | None = None
     """The instance's Auto Scaling group, while it belongs to one."""
     lifecycle_state: str | None = None
-    """Auto Scaling's word: Pending:Wait, InService, Terminating:Wait, ..."""
+    """The Auto Scaling lifecycle state, such as Pending:Wait, InService or Terminating:Wait."""
     health: str | None = None
     tags: Mapping[str, str] = field(default_factory=dict)
     termination_time: str | None = None
-    """When EC2 ends a spot instance whose capacity it takes back, in UTC."""
+    """When EC2 will terminate this interrupted Spot Instance, in UTC."""
 
     @property
     def running(self) -> bool:
@@ -69,11 +69,11 @@ class InstanceView:
 
     @property
     def target_lifecycle_state(self) -> str | None:
-        """The lifecycle state that the instance is on its way to, as its own metadata shows it.
+        """The lifecycle state that the instance is moving to, as its metadata reports it.
 
         The path is autoscaling/target-lifecycle-state. Source: EC2 Auto Scaling User Guide, "Retrieve the
-        target lifecycle state through instance metadata". The item is absent until AWS has first written it;
-        how soon after the launch that is, the page does not say.
+        target lifecycle state through instance metadata". The item is absent until AWS first writes it, and
+        AWS does not document how soon after launch that happens.
         """
         if self.lifecycle_state is None or self.lifecycle_state in {"Pending", "Warmed:Pending"}:
             return None
@@ -86,7 +86,7 @@ class InstanceView:
         return self.lifecycle_state
 
     def to_json(self) -> dict[str, Any]:
-        """Returns everything but the user-data, which may be long, for people and scripts."""
+        """Return the instance as a JSON object, without the user data, which can be long."""
         document = asdict(self)
         del document["user_data"]
         document["launch_time"] = self.launch_time.isoformat()

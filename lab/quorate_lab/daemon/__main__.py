@@ -23,7 +23,7 @@ from quorate_lab.hosts.names import LAB_VARIABLE, Names
 
 
 def detach() -> None:
-    """Ends the caller's process; its child goes on in a session of its own and ignores SIGINT and SIGHUP."""
+    """Daemonize: fork, exit the parent, start a new session, and ignore SIGINT and SIGHUP."""
     if os.fork():
         os._exit(0)
     os.setsid()
@@ -32,7 +32,7 @@ def detach() -> None:
 
 
 def fork_server(names: Names, descriptor: int | None) -> ForkServer:
-    """Returns what the lab's agents are forked by: the caller's server, or else one of the lab's own."""
+    """Return the fork server for the lab's agents: the caller's if `descriptor` is given, or a new one."""
     if descriptor is not None:
         return ForkServer(socket.socket(fileno=descriptor))
     return ForkServer.start(AGENTS, {LAB_VARIABLE: names.lab_id})
@@ -41,7 +41,8 @@ def fork_server(names: Names, descriptor: int | None) -> ForkServer:
 def main() -> None:
     """Starts the lab and serves until the process is killed.
 
-    One JSON object goes to the descriptor `--ready`: the daemon's process, or `error` with the reason.
+    Writes one JSON object to the `--ready` descriptor: the `DaemonProcess` fields, or `error` with the
+    reason.
     """
     parser = argparse.ArgumentParser(description="The lab's daemon; `quorate lab start` starts it.")
     parser.add_argument("--directory", type=Path, required=True)
@@ -61,7 +62,7 @@ def main() -> None:
             log.error("cannot start: %s", error)
             ready.write(json.dumps({"error": str(error)}))
             sys.exit(1)
-        except Exception as error:  # noqa: BLE001 - logged, and told to the command that waits
+        except Exception as error:  # noqa: BLE001 - logged and reported to the waiting command
             log.exception("cannot start")
             ready.write(json.dumps({"error": f"the lab's daemon failed: {error!r}"}))
             sys.exit(1)

@@ -15,8 +15,8 @@ from quorate_lab.daemon.control_socket import Route
 
 def balancer_routes(balancers: BalancerAccess, service: BalancerService) -> dict[tuple[str, str], Route]:
     def show(_: Mapping[str, Any]) -> Mapping[str, Any]:
-        found = [_balancer(one, service) for one in balancers.views()]
-        return {"balancers": found, "timing": asdict(balancers.timing)}
+        described = [_balancer(view, service) for view in balancers.views()]
+        return {"balancers": described, "timing": asdict(balancers.timing)}
 
     def set_timing(request: Mapping[str, Any]) -> Mapping[str, Any]:
         balancers.timing = BalancerTiming(**{name: float(seconds) for name, seconds in request.items()})
@@ -35,7 +35,7 @@ def _balancer(balancer: BalancerView, service: BalancerService) -> dict[str, Any
             {"zone": node.zone_id, "address": node.address, "in_dns": node.address in listed}
             for node in balancer.nodes
         ],
-        "listeners": [_listener(one) for one in balancer.listeners],
+        "listeners": [_listener(listener) for listener in balancer.listeners],
     }
 
 

@@ -19,15 +19,15 @@ from quorate.swarm.docker.local_socket import UnixHTTPConnection
 
 SOCKET = "control.sock"
 FULL_PAUSE = 0.02
-"""Seconds between two tries to reach a daemon whose queue of connections is full."""
+"""The delay between connection attempts while the daemon's listen queue is full, in seconds."""
 
 Route = Callable[[Mapping[str, Any]], Mapping[str, Any]]
-"""Answers one kind of request: takes the JSON object of its body and returns that of the answer."""
+"""A request handler. It takes the request's JSON object and returns the response's."""
 
 
 @contextlib.contextmanager
 def short_path(directory: Path) -> Iterator[str]:
-    """Yields the socket's path through a descriptor of its folder: a deep folder's would be too long."""
+    """Yield a path to the socket through /proc/self/fd, to stay within the Unix socket path limit."""
     handle = os.open(directory, os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC)
     try:
         yield f"/proc/self/fd/{handle}/{SOCKET}"
@@ -38,7 +38,7 @@ def short_path(directory: Path) -> Iterator[str]:
 class _Server(socketserver.ThreadingMixIn, socketserver.UnixStreamServer):
     daemon_threads = True
     request_queue_size = 128
-    """Connections that may wait while the daemon is busy: socketserver's own five are soon full."""
+    """The listen backlog. socketserver's default of five fills quickly while the daemon is busy."""
 
     def __init__(self, path: str, routes: Mapping[tuple[str, str], Route]) -> None:
         self.routes = routes
@@ -80,9 +80,9 @@ class _Handler(BaseHTTPRequestHandler):
 
 
 class ControlServer:
-    """Serves the routes on the folder's socket, each request in a thread of its own, until it is stopped.
+    """Serves the routes on the lab directory's socket, with one thread per request, until it is stopped.
 
-    A QuorateError of a route is answered by 409 and its text, any other exception by 500.
+    A route that raises QuorateError returns status 409 with the message. Any other exception returns 500.
     """
 
     def __init__(self, directory: Path, routes: Mapping[tuple[str, str], Route]) -> None:
@@ -124,20 +124,19 @@ def _connect(directory: Path, timeout: float) -> UnixHTTPConnection:
 def ask(
     directory: Path, method: str, path: str, document: Mapping[str, Any] | None = None, timeout: float = 30.0
 ) -> dict[str, Any]:
-    """Asks the daemon and returns its answer.
+    """Send a request to the daemon and return its JSON response.
 
-    Raises Unknown when none comes within `timeout` seconds, and Failed with the daemon's reason when it
-    refuses.
+    Raises Unknown if it does not respond within `timeout` seconds, and Failed if it returns an error.
     """
     try:
         with contextlib.closing(_connect(directory, timeout)) as connection:
             connection.request(method, path, body=json.dumps(document) if document is not None else None)
             response = connection.getresponse()
-            answer: dict[str, Any] = json.loads(response.read())
+            result: dict[str, Any] = json.loads(response.read())
     except (OSError, http.client.HTTPException, ValueError) as error:
         raise Unknown(
             f"the lab's daemon did not respond to {path}: {error or type(error).__name__}"
         ) from error
     if response.status != http.HTTPStatus.OK:
-        raise Failed(str(answer.get("error", f"{path}: {response.status}")))
-    return answer
+        raise Failed(str(result.get("error", f"{path}: {response.status}")))
+    return result

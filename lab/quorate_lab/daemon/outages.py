@@ -29,7 +29,7 @@ ZONE_LOST = Fault(
     message="The server is overloaded and can't handle the request.",
     status=503,
 )
-"""EC2's answer for what is in a lost zone (EC2 API Reference, "Error codes", server errors)."""
+"""EC2's error for resources in a failed zone (EC2 API Reference, "Error codes", server errors)."""
 
 
 def disrupt_ec2(cloud: Cloud, zone: ZoneId) -> list[int]:
@@ -44,7 +44,7 @@ def disrupt_ec2(cloud: Cloud, zone: ZoneId) -> list[int]:
 
 
 class OutageController:
-    """Carries out outages, one after the other, in the cloud, on the hosts and in the packet filters."""
+    """Applies outages, one at a time, to the cloud, the hosts and the packet filters."""
 
     def __init__(self, cloud: Cloud, inventory: Inventory, update_filters: Callable[[], None]) -> None:
         self._cloud = cloud
@@ -138,14 +138,14 @@ class OutageController:
         return True
 
     def _known(self) -> frozenset[str]:
-        """The instances that have a host now: one that is gone may not stay switched off for ever."""
+        """Return the IDs of instances that still have a host, so that deleted ones leave `switched_off`."""
         return frozenset(host.instance_id for host in self._inventory.states())
 
     def to_json(self) -> dict[str, list[str]]:
-        """Describes the outages in force for `quorate lab status`: ids of zones and instances."""
-        now = self.in_force
+        """Return the zone and instance IDs of the current outages, for `quorate lab status`."""
+        outages = self.in_force
         return {
-            "unpowered": sorted(now.unpowered),
-            "cut_off": sorted(now.cut_off),
-            "switched_off": sorted(now.switched_off & self._known()),
+            "unpowered": sorted(outages.unpowered),
+            "cut_off": sorted(outages.cut_off),
+            "switched_off": sorted(outages.switched_off & self._known()),
         }

@@ -13,22 +13,22 @@ FILE = "daemon.json"
 
 @dataclass(frozen=True)
 class DaemonProcess:
-    """The daemon's process, which cannot be mistaken for a later one of the same number, and its cloud."""
+    """Identifies the daemon's process, even if its PID is reused, and the cloud that it serves."""
 
     lab_id: str
     pid: int
     started: int
-    """In the kernel's ticks since boot (proc(5), stat, field 22)."""
+    """The process start time in clock ticks since boot (field 22 of /proc/PID/stat)."""
     boot: str
-    """The kernel's id of the machine's boot (random(4))."""
+    """The kernel's boot ID (see random(4))."""
     port: int
-    """Where the lab's AWS answers on 127.0.0.1."""
+    """The port of the lab's AWS endpoint on 127.0.0.1."""
     nonce: str
-    """Names this cloud and no other: the lab's provider compares it before it changes anything."""
+    """A unique ID of this cloud. The lab's Pulumi provider verifies it before changing anything."""
 
     @classmethod
     def own(cls, lab_id: str, port: int, nonce: str) -> DaemonProcess:
-        """Describes the process that calls this."""
+        """Describe the calling process."""
         pid = os.getpid()
         started = start_ticks(pid)
         assert started is not None
@@ -36,14 +36,14 @@ class DaemonProcess:
 
     @property
     def alive(self) -> bool:
-        """True while this very process runs."""
+        """Whether this process is still running. A later process with the same PID does not count."""
         return self.boot == boot_id() and start_ticks(self.pid) == self.started
 
     def to_json(self) -> dict[str, Any]:
         return {"schema": 1, **asdict(self)}
 
     def write(self, directory: Path) -> None:
-        """Writes daemon.json whole or not at all, for its owner's eyes: the nonce opens the provider."""
+        """Write daemon.json atomically. Only its owner can read it, as the nonce unlocks the provider."""
         draft = directory / f"{FILE}.new"
         draft.touch(mode=0o600)
         draft.write_text(json.dumps(self.to_json(), indent=2) + "\n")
@@ -51,7 +51,7 @@ class DaemonProcess:
 
     @classmethod
     def read(cls, directory: Path) -> DaemonProcess | None:
-        """Reads daemon.json; None when there is none, or nothing that can be read."""
+        """Read daemon.json. Return None if it is missing or invalid."""
         try:
             document = json.loads((directory / FILE).read_text())
             return cls(**{key: document[key] for key in cls.__dataclass_fields__})
@@ -60,7 +60,7 @@ class DaemonProcess:
 
 
 def start_ticks(pid: int) -> int | None:
-    """Returns when a process started; None when there is none or only its exit code is left."""
+    """Return a process's start time in clock ticks, or None if it does not exist or is a zombie."""
     try:
         fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
     except (FileNotFoundError, ProcessLookupError):
@@ -69,5 +69,5 @@ def start_ticks(pid: int) -> int | None:
 
 
 def boot_id() -> str:
-    """Reads the id that is another one after every boot of the machine (random(4))."""
+    """Return the kernel's boot ID, which changes on every boot (see random(4))."""
     return Path("/proc/sys/kernel/random/boot_id").read_text().strip()

@@ -40,16 +40,16 @@ if TYPE_CHECKING:
 AWS_PORT = 4615
 ECR_PORT = 80
 RULES_SECONDS = 0.5
-"""Between two looks at the security groups when no instance changes."""
+"""The interval between polls of the security groups while no instance changes."""
 
 log = logging.getLogger("quorate_lab")
 
 
 class RunningLab:
-    """Starts every part of a lab and connects them; the parts run in threads of this process."""
+    """Starts and connects a lab's components, which run in threads of the daemon process."""
 
     def __init__(self, names: Names, port: int, fork_server: ForkServer) -> None:
-        """`port` is where AWS is to answer on the machine's loopback; 0 takes a free one."""
+        """`port` is the loopback port for the AWS endpoint, or 0 for any free port."""
         self.names = names
         self._fork_server = fork_server
         self._wanted_port = port
@@ -62,10 +62,7 @@ class RunningLab:
         self.outages: OutageController | None = None
 
     def start(self) -> DaemonProcess:
-        """Starts everything; no instance is launched yet.
-
-        The answer is what commands need to find the lab.
-        """
+        """Start all components, without launching instances. Return the details that clients need."""
         self.fabric.create()
         self.filters.install()
         self.registry.start()
@@ -99,18 +96,18 @@ class RunningLab:
         return process
 
     def _start_cloud(self) -> Cloud:
-        """Takes another port where the wanted one is taken by something else on the machine."""
+        """Start the cloud, falling back to a free port if the requested one is in use."""
         from quorate_lab.cloud import Cloud, Timing
 
-        # As on AWS no launch hook waits yet when an instance is launched; no host boots as fast as that.
+        # As on AWS, the launch hook is not yet waiting right after a launch. No host boots faster than this.
         timing = Timing(pending=0.5, early_answers=1)
         cloud = Cloud(port=self._wanted_port, timing=timing)
         try:
             cloud.start()
-        except Failed as taken:
+        except Failed as error:
             if not self._wanted_port:
                 raise
-            log.warning("%s; using another port", taken)
+            log.warning("%s; using another port", error)
             cloud = Cloud(timing=timing)
             cloud.start()
         return cloud
@@ -128,7 +125,7 @@ class RunningLab:
         while True:
             before, seen = seen, self.cloud.wait_for_change(seen, RULES_SECONDS)
             try:
-                # filters first, so that no host starts without its own
+                # Update the filters first, so that no host starts unfiltered.
                 self._update_filters()
                 if seen != before:
                     self.inventory.follow(self.cloud.instances())
@@ -136,7 +133,7 @@ class RunningLab:
                 log.exception("failed to sync the hosts with the cloud's instances")
 
     def _update_filters(self) -> None:
-        """Applies the security groups and the partitions that are in force at this moment."""
+        """Apply the current security groups and zone partitions."""
         assert self.cloud is not None and self.inventory is not None
         self.filters.follow(
             self.cloud.instances(), self.inventory.outages.cut_off, self.cloud.balancers.views()
@@ -160,6 +157,6 @@ class RunningLab:
         return {
             "hosts": [asdict(host) for host in self.inventory.states()],
             "outages": self.outages.to_json(),
-            "denied": [each.to_json() for each in self.filters.denials()],
+            "denied": [denial.to_json() for denial in self.filters.denials()],
             "denied_calls": self.cloud.denials.news(),
         }

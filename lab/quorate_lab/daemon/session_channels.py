@@ -20,12 +20,12 @@ LONGEST_TOKEN = 200
 
 
 class SessionChannels:
-    """Listens on the machine's loopback from the first session on.
+    """Relays Session Manager sessions to hosts. It starts listening on loopback at the first session.
 
     Args:
-        redeem: returns instance and port for a session's token, once.
-        reachable: returns an instance's host while it has power and network.
-        say: takes why a session could not be opened.
+        redeem: Consumes a session token, and returns its instance ID and port.
+        reachable: Returns an instance's host if it is powered on and not partitioned.
+        say: Receives an error message when a session cannot be opened.
     """
 
     def __init__(
@@ -41,7 +41,7 @@ class SessionChannels:
         self._starting = threading.Lock()
 
     def stream_url(self, instance_id: str) -> str | None:
-        """Returns where the plugin connects; None while the host is off or cut off. One caller at a time."""
+        """Return the URL for the plugin, or None if the host is off or partitioned. Not thread-safe."""
         if self._reachable(instance_id) is None:
             return None
         if self._listener is None:
@@ -76,7 +76,7 @@ class SessionChannels:
             plugin.shutdown(socket.SHUT_RDWR)
 
     def _carry(self, plugin: socket.socket, node: socket.socket, instance_id: str) -> None:
-        """Copies in both directions until one side ends or the host is out of reach."""
+        """Copy data in both directions until either side closes or the host becomes unreachable."""
         for side in (plugin, node):
             side.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
 

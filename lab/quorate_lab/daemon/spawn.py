@@ -21,15 +21,15 @@ from quorate_lab.hosts.names import LAB_VARIABLE, Names
 
 MODULE = "quorate_lab.daemon"
 START_SECONDS = 60.0
-"""The time that a daemon has to say whether it has started."""
+"""How long to wait for the daemon's startup result."""
 
 
 fork_server: ForkServer | None = None
-"""Forks the daemon where it is set, as tests do that start many labs: importing moto takes seconds."""
+"""If set, forks the daemon. Tests that start many labs use it, because importing moto takes seconds."""
 
 
 def spawn(names: Names, port: int) -> StartingDaemon:
-    """Starts the daemon without waiting for it, with fresh logs; `port` 0 takes a free one."""
+    """Clear the logs and start the daemon without waiting for it. `port` 0 selects a free port."""
     shutil.rmtree(names.logs, ignore_errors=True)
     names.logs.mkdir(parents=True)
     reader, writer = os.pipe()
@@ -39,17 +39,17 @@ def spawn(names: Names, port: int) -> StartingDaemon:
         "PYTHONPATH": PYTHON_PATH,
         LAB_VARIABLE: names.lab_id,
     }
-    words = ["--directory", str(names.directory), "--port", str(port)]
+    arguments = ["--directory", str(names.directory), "--port", str(port)]
     try:
         with names.daemon_log.open("wb") as log:
             if fork_server is not None:
                 shared = {"--ready": writer, "--fork-server": fork_server.fileno()}
                 fork_server.run(
-                    MODULE, *words, log=log.fileno(), environment=environment, descriptors=shared
+                    MODULE, *arguments, log=log.fileno(), environment=environment, descriptors=shared
                 ).wait()
             else:
                 subprocess.Popen(
-                    [sys.executable, "-m", MODULE, *words, "--ready", str(writer)],
+                    [sys.executable, "-m", MODULE, *arguments, "--ready", str(writer)],
                     stdin=subprocess.DEVNULL,
                     stdout=log,
                     stderr=log,
@@ -65,17 +65,14 @@ def spawn(names: Names, port: int) -> StartingDaemon:
 
 @dataclass
 class StartingDaemon:
-    """A daemon that runs, or one whose first answer is still to come on the descriptor `reader`."""
+    """A daemon that is already running, or that will write its startup result to the descriptor `reader`."""
 
     process: DaemonProcess | None = None
     reader: int = -1
     log: Path = Path()
 
     def wait(self) -> DaemonProcess:
-        """Returns the process when the lab has started.
-
-        Raises Failed with the daemon's reason when it cannot.
-        """
+        """Wait for startup and return the daemon's process. Raises Failed if the daemon cannot start."""
         if self.process is None:
             self.process = self._read_answer()
         return self.process
@@ -83,15 +80,15 @@ class StartingDaemon:
     def _read_answer(self) -> DaemonProcess:
         deadline = time.monotonic() + START_SECONDS
         with os.fdopen(self.reader, "rb", buffering=0) as reader:
-            answer = b""
-            while left := max(0.0, deadline - time.monotonic()):
-                if select.select([reader], [], [], left)[0]:
-                    more = reader.read(65536)
-                    if not more:
+            output = b""
+            while remaining := max(0.0, deadline - time.monotonic()):
+                if select.select([reader], [], [], remaining)[0]:
+                    chunk = reader.read(65536)
+                    if not chunk:
                         break
-                    answer += more
+                    output += chunk
         with suppress(ValueError, KeyError):
-            document = json.loads(answer)
+            document = json.loads(output)
             if "error" in document:
                 raise Failed(document["error"])
             return DaemonProcess(**{key: document[key] for key in DaemonProcess.__dataclass_fields__})

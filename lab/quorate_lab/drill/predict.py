@@ -1,4 +1,4 @@
-"""List the outages of a drill, each with what `quorate.layout` predicts for it."""
+"""List a drill's outages, each with the outcome that `quorate.layout` predicts."""
 
 from __future__ import annotations
 
@@ -12,21 +12,21 @@ from quorate_lab.hosts.states import MANAGER, HostState
 
 @dataclass(frozen=True)
 class Loss:
-    """One outage: whole zones, or one host (its instance id), taken down at once."""
+    """An outage of either several zones at once, or one host, given by its instance ID."""
 
     name: str
     zones: tuple[str, ...]
     host: str | None
     keeps_quorum: bool
-    """The prediction: a leader again, and the service back at its count; or no leader."""
+    """The prediction. If true, a leader is elected and the service recovers; if false, there is no leader."""
 
     def takes(self, host: HostState) -> bool:
-        """Says whether the host has no power in this outage."""
+        """Return whether this outage powers off the host."""
         return host.zone in self.zones or host.instance_id == self.host
 
 
 def zone_losses(spread: dict[str, int]) -> Iterator[Loss]:
-    """Yields every single zone; then every pair, where the layout promises that any two may be lost.
+    """Yield an outage for each zone, then for each pair of zones if the layout tolerates losing two.
 
     `spread` is the number of managers by zone id.
     """
@@ -36,7 +36,7 @@ def zone_losses(spread: dict[str, int]) -> Iterator[Loss]:
 
 
 def pair_losses(spread: dict[str, int]) -> Iterator[Loss]:
-    """Yields every pair of zones, whatever the layout promises."""
+    """Yield an outage for each pair of zones, even if the layout does not tolerate it."""
     yield from _zones_at_once(spread, 2)
 
 
@@ -48,7 +48,7 @@ def _zones_at_once(spread: dict[str, int], number: int) -> Iterator[Loss]:
 
 
 def host_losses(spread: dict[str, int], hosts: Sequence[HostState]) -> Iterator[Loss]:
-    """Yields every single host."""
+    """Yield an outage for each host."""
     counts = tuple(spread.values())
     for host in hosts:
         lost = int(host.role == MANAGER)

@@ -22,18 +22,18 @@ if TYPE_CHECKING:
 
 LEADER, NO_LEADER = "leader", "no leader"
 PREDICTION_SECONDS = 120.0
-"""The time that a prediction has to come true."""
+"""The timeout for a predicted recovery."""
 NO_LEADER_SECONDS = 45.0
-"""The time without a leader after which the quorum counts as lost: an election takes less."""
+"""Quorum counts as lost after this long without a leader. An election takes less time."""
 POLL_SECONDS = 0.25
 
 
 @dataclass(frozen=True)
 class DrillResult:
-    """One outage: what was predicted, and what was seen.
+    """The predicted and observed outcome of one outage.
 
-    The seconds run from the outage to a leader, and to the service at its full count; None if that never
-    came.
+    The durations run from the outage until a leader is elected, and until the service has all its replicas
+    again. Each is None if that did not happen.
     """
 
     lost: str
@@ -46,7 +46,7 @@ class DrillResult:
 
     @property
     def as_predicted(self) -> bool:
-        """True when the leader is as predicted and, where there is one, the service is back at its count."""
+        """Whether the leader outcome matches the prediction and, if there is a leader, the service recovered."""
         if self.predicted != self.seen:
             return False
         return self.seen == NO_LEADER or self.seconds_to_full_count is not None
@@ -56,11 +56,10 @@ class DrillResult:
 
 
 def drill(lab: Lab, only: str, progress: ProgressListener) -> Iterator[DrillResult]:
-    """Rehearses `zones`, `hosts`, `all` (both) or `pairs`; yields the result of each outage as it comes.
+    """Run the outages selected by `only` (`zones`, `hosts`, `all` or `pairs`), and yield each result.
 
-    Raises Refused unless the cluster is whole, and leaves it whole.
-
-    However it ends, what it took down is up again and its service is removed.
+    Raises Refused unless the cluster is healthy at the start. Even after an error or an interrupt, the failed
+    zones and hosts are restored and the drill's service is removed.
     """
     with folder.exclusive(lab.directory, "drill"):
         status = lab.status()
@@ -90,16 +89,16 @@ def drill(lab: Lab, only: str, progress: ProgressListener) -> Iterator[DrillResu
 
 
 def role_that_runs_tasks(status: Status) -> str | None:
-    """Returns the role of the nodes for the drill's service; None where the cluster runs no task at all."""
+    """Return the node role that runs the drill's service, or None if no node can run tasks."""
     if status.workers:
         return WORKER
     return MANAGER if status.desired and status.desired.plan.managers_schedulable else None
 
 
 class Rehearsal:
-    """One cluster with the drill's service on it, `replicas` tasks on nodes of one role.
+    """Runs outages on a cluster whose drill service has `replicas` tasks on nodes of one role.
 
-    Where nothing runs tasks there is no service, `replicas` is 0, and only the quorum is rehearsed.
+    If no node can run tasks, there is no service, `replicas` is 0, and only quorum is tested.
     """
 
     def __init__(self, lab: Lab, replicas: int, role: str | None, progress: ProgressListener) -> None:
@@ -109,7 +108,7 @@ class Rehearsal:
         self._progress = progress
 
     def wait_whole(self) -> None:
-        """Waits until the cluster is whole, the service is at its count and every client is answered."""
+        """Wait until the cluster is healthy, all replicas are running and every client gets responses."""
         self._lab.wait_healthy()
         hosts = self._lab.hosts()
         if self._wait_for(lambda: self._at_full_count(hosts, frozenset())) is None:
@@ -119,16 +118,16 @@ class Rehearsal:
             raise Failed("the drill's clients received no responses on the healthy cluster")
 
     def rehearse(self, loss: Loss) -> DrillResult:
-        """Takes the loss down, watches, brings it back and waits until all is whole."""
+        """Start an outage, observe the outcome, end the outage, and wait for the cluster to recover."""
         self._progress.begin(loss.name)
         hosts = self._lab.hosts()
         labelled = {node.instance: node.id for node in self._lab.status().nodes}
         lost = frozenset(labelled.get(host.instance_id, "") for host in hosts if loss.takes(host))
-        rest = [host for host in hosts if not loss.takes(host)]
-        began, at = time.monotonic(), time.time()
+        survivors = [host for host in hosts if not loss.takes(host)]
+        start, wall_start = time.monotonic(), time.time()
         try:
             self._take_down(loss)
-            result = self._watch(loss, rest, lost, began, at)
+            result = self._watch(loss, survivors, lost, start, wall_start)
         finally:
             self._bring_back(loss)
         self._progress.tell(f"{result.seen}, predicted {result.predicted}")
@@ -149,36 +148,42 @@ class Rehearsal:
             self._lab.switches.host_start(loss.host)
 
     def _watch(
-        self, loss: Loss, rest: Sequence[HostState], lost: frozenset[str], began: float, at: float
+        self,
+        loss: Loss,
+        survivors: Sequence[HostState],
+        lost: frozenset[str],
+        start: float,
+        wall_start: float,
     ) -> DrillResult:
-        led = self._wait_for(
-            lambda: self._leader(rest, lost), PREDICTION_SECONDS if loss.keeps_quorum else NO_LEADER_SECONDS
+        leader_at = self._wait_for(
+            lambda: self._leader(survivors, lost),
+            PREDICTION_SECONDS if loss.keeps_quorum else NO_LEADER_SECONDS,
         )
-        to_leader = None if led is None else led - began
-        full = None
-        runners = self._runners(rest)
-        if led is not None and (runners or self._role is None):
-            full = self._wait_for(lambda: self._at_full_count(rest, lost))
-        requests = service.requests(runners, at, time.time())
+        to_leader = None if leader_at is None else leader_at - start
+        recovered_at = None
+        runners = self._runners(survivors)
+        if leader_at is not None and (runners or self._role is None):
+            recovered_at = self._wait_for(lambda: self._at_full_count(survivors, lost))
+        requests = service.requests(runners, wall_start, time.time())
         return DrillResult(
             lost=loss.name,
             predicted=LEADER if loss.keeps_quorum else NO_LEADER,
-            seen=NO_LEADER if led is None else LEADER,
+            seen=NO_LEADER if leader_at is None else LEADER,
             seconds_to_leader=None if to_leader is None else round(to_leader, 1),
-            seconds_to_full_count=None if full is None else round(full - began, 1),
+            seconds_to_full_count=None if recovered_at is None else round(recovered_at - start, 1),
             failed_requests=len(requests.failed),
             requests=requests.sent,
         )
 
     def _runners(self, hosts: Sequence[HostState]) -> list[HostState]:
-        """Returns those hosts that run the service and its clients."""
+        """Return the hosts that run the service and its clients."""
         return [host for host in hosts if host.role == self._role]
 
-    def _leader(self, rest: Sequence[HostState], lost: frozenset[str]) -> str | None:
-        """Finds a manager's engine that lists a leader outside the loss and a quorum of managers."""
+    def _leader(self, survivors: Sequence[HostState], lost: frozenset[str]) -> str | None:
+        """Return the Docker address of a manager that sees a surviving leader and quorum, or None."""
         from quorate.swarm.docker.client import Engine
 
-        for host in rest:
+        for host in survivors:
             if host.role != MANAGER or host.docker_host is None:
                 continue
             with suppress(Failed, Unknown):
@@ -189,11 +194,11 @@ class Rehearsal:
                     return host.docker_host
         return None
 
-    def _at_full_count(self, rest: Sequence[HostState], lost: frozenset[str]) -> bool:
+    def _at_full_count(self, survivors: Sequence[HostState], lost: frozenset[str]) -> bool:
         from docker.errors import DockerException
         from requests import RequestException
 
-        engine = self._leader(rest, lost)
+        engine = self._leader(survivors, lost)
         if engine is None:
             return False
         if not self._replicas:
@@ -204,7 +209,7 @@ class Rehearsal:
             return False
 
     def _wait_for(self, condition: Callable[[], object], seconds: float = PREDICTION_SECONDS) -> float | None:
-        """Returns when (monotonic seconds) the condition was first true; None if it was not in time."""
+        """Return the monotonic time at which the condition became true, or None on timeout."""
         deadline = time.monotonic() + seconds
         while time.monotonic() < deadline:
             if condition():

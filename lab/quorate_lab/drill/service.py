@@ -23,15 +23,15 @@ ASK = """while :; do
   then echo "ok $at"; else echo "failed ${at:-no-address}"; fi
   sleep 0.2
 done"""
-"""Sends one request after the other, each to whichever task the engine's name server lists first, and prints
-how it ended and the task's address.
+"""The client script. It repeatedly requests the first task that Docker's DNS lists, and prints the outcome
+and the task's address.
 
-To be filled in: the service, the seconds until a request is given up, and those until a connection is.
+Its format arguments are the service name, the request timeout and the connection timeout, in seconds.
 """
 
 
 def client(docker_host: str) -> Any:
-    """Connects to an engine that has five seconds for each answer."""
+    """Return a Docker API client with a five-second request timeout."""
     from docker.api.client import APIClient
 
     return APIClient(base_url=docker_host, version="auto", timeout=5)
@@ -41,10 +41,10 @@ def client(docker_host: str) -> Any:
 def running(
     manager: Callable[[], str], image: str, replicas: int, role: str, *, patience: int = 1
 ) -> Iterator[None]:
-    """Runs the service and its clients on nodes of one role, `manager` or `worker`; removes them at the end.
+    """Run the service and its clients on `manager` or `worker` nodes, and remove them after the block.
 
-    `manager` returns the engine of a manager that answers; it is asked again at the end. `patience`: the
-    seconds for which a client waits for an answer.
+    `manager` returns the Docker address of a responsive manager, and is called again for the removal.
+    `patience` is the clients' response timeout in seconds.
     """
     from docker.types import EndpointSpec, Placement, PlacementPreference, RestartPolicy, ServiceMode
 
@@ -81,9 +81,9 @@ def running(
 
 
 def remove(docker_host: str, seconds: float = 30) -> None:
-    """Removes services and network; the network can go only after the last of its tasks.
+    """Remove the drill's services, and then its network once their last task has stopped.
 
-    Raises Failed when it is still there after `seconds`.
+    Raises Failed if they still exist after `seconds`.
     """
     from docker.errors import DockerException, NotFound
     from requests import RequestException
@@ -106,15 +106,16 @@ def remove(docker_host: str, seconds: float = 30) -> None:
 
 
 def count(docker_host: str, lost_nodes: frozenset[str]) -> int:
-    """Counts running tasks of the service on nodes that are not lost, as this manager lists them."""
+    """Count the service's running tasks outside `lost_nodes`, as listed by this manager."""
     tasks = client(docker_host).tasks(filters={"service": WEB, "desired-state": "running"})
     return sum(t["Status"]["State"] == "running" and t.get("NodeID") not in lost_nodes for t in tasks)
 
 
 class AskedRequests(NamedTuple):
-    """The requests of clients in some time: how many they sent, and which tasks answered them, by address.
+    """The clients' requests during a period: the number sent, the failures, and the tasks that responded.
 
-    Of each that failed `failed` says when, from where, and to which address.
+    Each entry of `failed` gives the time, the client's host and the task's address. `answering` holds task
+    addresses.
     """
 
     sent: int
@@ -132,25 +133,25 @@ def requests(hosts: Sequence[HostState], since: float, until: float) -> AskedReq
         label = {"label": f"com.docker.swarm.service.name={CLIENT}"}
         for container in engine.containers(all=True, filters=label):
             lines = engine.logs(container["Id"], since=since, until=until, stderr=False, timestamps=True)
-            answers = [line.split() for line in lines.decode().splitlines()]
-            sent += len(answers)
-            failed += [f"{at} {host.name} to {task}" for at, end, task in answers if end == "failed"]
-            answering |= {task for _, end, task in answers if end == "ok"}
+            outcomes = [line.split() for line in lines.decode().splitlines()]
+            sent += len(outcomes)
+            failed += [f"{at} {host.name} to {task}" for at, outcome, task in outcomes if outcome == "failed"]
+            answering |= {task for _, outcome, task in outcomes if outcome == "ok"}
     return AskedRequests(sent, tuple(sorted(failed)), frozenset(answering))
 
 
 def answered(hosts: Sequence[HostState], since: float, replicas: int) -> bool:
-    """Says whether each client has been answered by all tasks, and for three seconds without a failure.
+    """Return whether each client has reached every task, and has had no failure for three seconds.
 
-    `since`: epoch seconds. Some seconds after a task runs, each node gets its name and the way to its
-    address, one by one and in any order. Until then a client that asks for it fails.
+    `since` is in epoch seconds. A task's DNS record and route reach each node a few seconds after it starts,
+    in any order. Until then, that node's requests to it fail.
     """
     now = time.time()
     if now - since < 3:
         return False
     try:
         recent = [requests([host], now - 3, now) for host in hosts]
-        if not all(one.sent and not one.failed for one in recent):
+        if not all(window.sent and not window.failed for window in recent):
             return False
         return all(len(requests([host], since, now).answering) >= replicas for host in hosts)
     except (QuorateError, OSError):

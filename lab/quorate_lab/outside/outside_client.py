@@ -23,16 +23,16 @@ from quorate_lab.hosts.namespaces import RUN_NETNS
 from quorate_lab.hosts.subprocesses import attempt, run
 
 DEFAULT_ADDRESS = "198.51.100.7"
-"""An address of a range for documentation (RFC 5737)."""
+"""An address from a range reserved for documentation (RFC 5737)."""
 
 _WITH_RESOLVER = 'mount --bind "$0" /etc/resolv.conf && exec "$@"'
 
 
 class OutsideClient:
-    """The client of one address. Its namespace is made at the first use, and ends with the lab.
+    """An external client with one IP address. Its namespace is created on first use and lasts until `down`.
 
-    A public address stands for the internet; a private one for a peered network, or for a part of the VPC.
-    Raises UsageError for an address that no client can have.
+    A public address represents the internet, and a private one a peered network or another part of the VPC.
+    Raises UsageError for an invalid or unroutable address.
     """
 
     def __init__(self, names: Names, address: str = DEFAULT_ADDRESS) -> None:
@@ -52,13 +52,13 @@ class OutsideClient:
 
     @cached_property
     def netns(self) -> str:
-        """The name of its network namespace, which exists from then on."""
+        """The name of the client's network namespace, which is created if necessary."""
         netns = f"{self._names.prefix}-{self._link}"
         with self._resolver.open("a+") as resolver:
             fcntl.flock(resolver, fcntl.LOCK_EX)
             if not resolver.tell():
                 resolver.write(f"nameserver {NAME_SERVER_ADDRESS}\noptions attempts:3\n")
-            # The route is the last step: whatever an interrupted first use has left is made anew.
+            # The route is added last, so an interrupted setup is detected and redone.
             route = run(["ip", "-n", self._names.fabric, "route", "show", f"{self.address}/32"])
             if not route or not (RUN_NETNS / netns).exists():
                 self._plug_in(netns)
@@ -81,15 +81,15 @@ class OutsideClient:
         run(
             [*fabric, "link", "add", self._link, "up", "type", "veth", "peer", "name", "eth0", "netns", netns]
         )
-        own = (
+        commands = (
             *("link set lo up", f"addr add {self.address}/32 dev eth0", "link set eth0 up"),
             f"route add default via {NAME_SERVER_ADDRESS} dev eth0 onlink",
         )
-        run(["ip", "-n", netns, "-batch", "-"], stdin="".join(f"{line}\n" for line in own))
+        run(["ip", "-n", netns, "-batch", "-"], stdin="".join(f"{line}\n" for line in commands))
         run([*fabric, "route", "add", f"{self.address}/32", "dev", self._link])
 
     def argv(self, argv: Sequence[str]) -> list[str]:
-        """Returns the argv that runs a program of the machine as this client, with the lab's name server."""
+        """Return the argv that runs a local program as this client, using the lab's DNS server."""
         enter = [
             "nsenter",
             f"--net={RUN_NETNS / self.netns}",
@@ -101,20 +101,20 @@ class OutsideClient:
         return [*enter, "sh", "-c", _WITH_RESOLVER, str(self._resolver), "env", "no_proxy=*", *argv]
 
     def run(self, argv: Sequence[str], timeout: float = 60) -> subprocess.CompletedProcess[str]:
-        """Runs a program as this client to its end; its exit code is not judged."""
+        """Run a program as this client and wait for it. A nonzero exit code does not raise an error."""
         return subprocess.run(self.argv(argv), capture_output=True, text=True, timeout=timeout, check=False)
 
     def resolve(self, name: str) -> list[str]:
-        """Returns the addresses of a name as the C library finds them; none for an unknown name."""
+        """Resolve a name to its IPv4 addresses with the C library. Return an empty list if it is unknown."""
         lines = self.run(["getent", "ahostsv4", name]).stdout.splitlines()
         return list(dict.fromkeys(line.split()[0] for line in lines))
 
     def open_socket(self, kind: socket.SocketKind = socket.SOCK_STREAM) -> socket.socket:
-        """Returns a socket of this client, which any thread of this process may use."""
+        """Return a socket in this client's namespace. Any thread of the process may use it."""
         return namespaces.inside(self.netns, lambda: socket.socket(socket.AF_INET, kind))
 
     def connect(self, host: str, port: int, timeout: float = 5.0) -> socket.socket:
-        """Connects by TCP to an address, or to the first one of a name. Raises OSError."""
+        """Open a TCP connection to an address, or to the first address of a name. Raises OSError."""
         addresses = [host] if host.replace(".", "").isdecimal() else self.resolve(host)
         if not addresses:
             raise socket.gaierror(socket.EAI_NONAME, f"{host} has no address")
@@ -130,20 +130,20 @@ class OutsideClient:
     def get(
         self, url: str, headers: Mapping[str, str] | None = None, timeout: float = 5.0
     ) -> tuple[int, str]:
-        """Returns status and text of one request by plain HTTP. Raises OSError without an answer."""
+        """Send a plain HTTP GET, and return the status and body. Raises OSError if there is no response."""
         parts = urlsplit(url)
         connection = HTTPConnection(parts.netloc)
         connection.sock = self.connect(connection.host, connection.port, timeout)
         try:
             path = parts._replace(scheme="", netloc="").geturl() or "/"
             connection.request("GET", path, headers=dict(headers or {}))
-            answer = connection.getresponse()
-            return answer.status, answer.read().decode(errors="replace")
+            response = connection.getresponse()
+            return response.status, response.read().decode(errors="replace")
         finally:
             connection.close()
 
 
 def remove_outside_clients(names: Names) -> None:
-    """Removes the namespaces of all clients of a lab, for a lab that is not swept as a whole."""
+    """Delete the namespaces of a lab's external clients, for callers that do not run the full sweep."""
     for path in RUN_NETNS.glob(f"{names.prefix}-{OUTSIDE_LINK}*"):
         attempt(["ip", "netns", "del", path.name])

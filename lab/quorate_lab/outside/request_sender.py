@@ -20,12 +20,12 @@ from http.client import HTTPConnection, HTTPException
 from urllib.parse import urlsplit
 
 LONGEST_ANSWER = 1000
-"""The number of characters of an answer's first line that are passed on."""
+"""The maximum number of characters reported from a response's first line."""
 
 
 @dataclass
 class RequestSender:
-    """The requests to one URL. Times are seconds."""
+    """Sends requests to one URL at a fixed rate. Times are in seconds."""
 
     url: str
     rate: float
@@ -37,10 +37,10 @@ class RequestSender:
     _output: threading.Lock = field(default_factory=threading.Lock)
 
     def send_all(self) -> None:
-        """Sends until standard input ends. The interpreter waits for the requests that are on their way."""
-        began = time.monotonic()
+        """Send requests until standard input closes. The process then waits for those still in flight."""
+        start = time.monotonic()
         for number in itertools.count():
-            pause = max(0.0, began + number / self.rate - time.monotonic())
+            pause = max(0.0, start + number / self.rate - time.monotonic())
             if select.select([sys.stdin], [], [], pause)[0]:
                 return
             threading.Thread(target=self._send).start()
@@ -53,11 +53,13 @@ class RequestSender:
             try:
                 path = parts._replace(scheme="", netloc="").geturl() or "/"
                 connection.request("GET", path, headers={"Host": parts.netloc, **self.headers})
-                answer = connection.getresponse()
-                text = answer.read().decode(errors="replace").partition("\n")[0][:LONGEST_ANSWER]
+                response = connection.getresponse()
+                text = response.read().decode(errors="replace").partition("\n")[0][:LONGEST_ANSWER]
             finally:
                 connection.close()
-            outcome = {"answer": text} if 200 <= answer.status < 300 else {"error": f"status {answer.status}"}
+            outcome = (
+                {"answer": text} if 200 <= response.status < 300 else {"error": f"status {response.status}"}
+            )
         except (OSError, HTTPException) as error:
             outcome = {"error": repr(error)}
         with self._output:
@@ -67,8 +69,8 @@ class RequestSender:
     def _address_of(self, name: str) -> str:
         addresses = self._addresses
         if time.monotonic() >= self._addresses_until:
-            found = socket.getaddrinfo(name, None, socket.AF_INET, socket.SOCK_STREAM)
-            self._addresses = addresses = [str(one[4][0]) for one in found]
+            entries = socket.getaddrinfo(name, None, socket.AF_INET, socket.SOCK_STREAM)
+            self._addresses = addresses = [str(entry[4][0]) for entry in entries]
             self._addresses_until = time.monotonic() + self.dns_seconds
         return random.choice(addresses)  # noqa: S311 - no secret
 

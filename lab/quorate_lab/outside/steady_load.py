@@ -20,18 +20,18 @@ SENDER = Path(__file__).with_name("request_sender.py")
 
 @dataclass(frozen=True)
 class FailedRequest:
-    """A request without a whole answer, or with a status other than 2xx."""
+    """A request that got no complete response, or a status other than 2xx."""
 
     sent_at: float
     """Seconds since the epoch."""
     address: str
-    """Empty where the name had none."""
+    """The address requested, or empty if the name did not resolve."""
     error: str
 
 
 @dataclass(frozen=True)
 class RequestTally:
-    """The requests that have come to an end. `answers` counts the good ones by their body's first line."""
+    """A summary of completed requests. `answers` counts successful ones by the first line of their body."""
 
     sent: int
     failures: tuple[FailedRequest, ...]
@@ -40,18 +40,22 @@ class RequestTally:
 
     def __str__(self) -> str:
         lines = [f"{len(self.failures)} of {self.sent} requests failed"]
-        for address, error in dict.fromkeys((one.address, one.error) for one in self.failures):
-            times = [one.sent_at for one in self.failures if (one.address, one.error) == (address, error)]
+        for address, error in dict.fromkeys((failure.address, failure.error) for failure in self.failures):
+            times = [
+                failure.sent_at
+                for failure in self.failures
+                if (failure.address, failure.error) == (address, error)
+            ]
             span = f"{times[0] - self.began_at:.2f} s to {times[-1] - self.began_at:.2f} s"
             lines.append(f"  {len(times)} to {address or 'no address'}, sent from {span}: {error}")
         return "\n".join(lines)
 
 
 class SteadyLoad:
-    """Sends `rate` requests a second for the length of a `with` block, from a process of its own.
+    """Sends `rate` requests per second from a subprocess during a `with` block.
 
-    The block begins when the first request has ended, and its end waits for the last. `timeout` is the
-    seconds that a request waits for each step, `dns_seconds` those for which the client remembers addresses.
+    Entering waits for the first request to complete, and exiting waits for the last. `timeout` applies to
+    each socket operation of a request. `dns_seconds` is how long resolved addresses are cached.
     """
 
     def __init__(
@@ -82,7 +86,7 @@ class SteadyLoad:
         return self
 
     def __exit__(self, *_exception: object) -> None:
-        """Raises Failed if the sender has ended by itself: its count would say too little."""
+        """Stop the load. Raises Failed if the sender crashed, because its counts would be incomplete."""
         assert self._sender.stdin is not None
         self._sender.stdin.close()
         self._reader.join()
@@ -95,11 +99,11 @@ class SteadyLoad:
                 self._outcomes.append(json.loads(line))
 
     def tally(self) -> RequestTally:
-        """Counts the requests that have ended so far; after the block, all."""
-        outcomes = sorted(self._outcomes[:], key=lambda one: one["sent_at"])
+        """Summarize the requests that have completed so far. After the `with` block, that is all of them."""
+        outcomes = sorted(self._outcomes[:], key=lambda outcome: outcome["sent_at"])
         return RequestTally(
             sent=len(outcomes),
-            failures=tuple(FailedRequest(**one) for one in outcomes if "error" in one),
-            answers=Counter(one["answer"] for one in outcomes if "answer" in one),
+            failures=tuple(FailedRequest(**outcome) for outcome in outcomes if "error" in outcome),
+            answers=Counter(outcome["answer"] for outcome in outcomes if "answer" in outcome),
             began_at=outcomes[0]["sent_at"] if outcomes else 0.0,
         )

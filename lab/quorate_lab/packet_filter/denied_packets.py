@@ -14,14 +14,14 @@ from quorate_lab.packet_filter.nflog import DeniedPacket
 from quorate_lab.packet_filter.security_groups import SecurityGroups
 
 RECENT_SECONDS = 30.0
-"""Seconds for which a denial is current: a sender that still wants to get through tries again by then."""
+"""How long a denial counts as recent. A sender that still needs the connection retries within this time."""
 MOST_KINDS = 500
-"""The number of kinds that are remembered; the one that was denied longest ago goes first."""
+"""The maximum number of distinct denials to keep. The least recent is dropped first."""
 
 
 @dataclass(frozen=True)
 class PacketDenial:
-    """One kind of packet that was denied, how often, and when last (epoch seconds)."""
+    """A description of denied packets, with their count and the last occurrence in epoch seconds."""
 
     text: str
     count: int
@@ -41,28 +41,30 @@ def explain(
     services: Mapping[str, str],
     groups: SecurityGroups,
 ) -> str | None:
-    """Names the rule that the packet lacked; None when an end of it is neither a host nor a service.
+    """Describe the missing rule, or return None if the source or target is not a known host or service.
 
-    `hosts`, among them the nodes of load balancers, and `services` are given by their address.
+    `hosts`, which includes load balancer nodes, and `services` are keyed by address.
     """
     sender, receiver = hosts.get(packet.source), hosts.get(packet.target)
-    what = packet.protocol if packet.port is None else f"{packet.protocol} {packet.port}"
+    traffic = packet.protocol if packet.port is None else f"{packet.protocol} {packet.port}"
     if packet.where == SPOOFED:
-        return f"{what} to {packet.target} from {packet.source}, which is not its sender's own address"
+        return f"{traffic} to {packet.target} from {packet.source}, which is not its sender's own address"
     if sender is None or (receiver is None and packet.target not in services):
         return None
     if receiver is None:
-        return _to_service(what, services[packet.target], sender, groups)
-    pair = f"{what} from {sender.name} to {receiver.name}"
+        return _to_service(traffic, services[packet.target], sender, groups)
+    pair = f"{traffic} from {sender.name} to {receiver.name}"
     sent_by, received_by = _names(sender, groups), _names(receiver, groups)
     if packet.where == IN:
-        return f"{pair}: no ingress rule of {received_by} allows {what} from {sent_by}"
-    return f"{pair}: no egress rule of {sent_by} allows {what} to {received_by}"
+        return f"{pair}: no ingress rule of {received_by} allows {traffic} from {sent_by}"
+    return f"{pair}: no egress rule of {sent_by} allows {traffic} to {received_by}"
 
 
-def _to_service(what: str, service: str, sender: FilteredHost | FilteredNode, groups: SecurityGroups) -> str:
+def _to_service(
+    traffic: str, service: str, sender: FilteredHost | FilteredNode, groups: SecurityGroups
+) -> str:
     if groups.reaches_aws(sender.groups):
-        return f"{what} to {service} from {sender.name}: only HTTPS is served"
+        return f"{traffic} to {service} from {sender.name}: only HTTPS is served"
     return (
         f"HTTPS to {service} from {sender.name}: no egress rule of {_names(sender, groups)} allows tcp 443 "
         "to it (to any address, a gateway endpoint, or an interface endpoint that accepts it)"
@@ -74,14 +76,14 @@ def _names(host: FilteredHost | FilteredNode, groups: SecurityGroups) -> str:
 
 
 class PacketDenials:
-    """Denials in the order in which they came last; a packet of the same kind is only counted."""
+    """Denied packets, ordered by last occurrence. Packets with the same description share one entry."""
 
     def __init__(self) -> None:
         self._lock = Lock()
         self._denials: OrderedDict[str, PacketDenial] = OrderedDict()
 
     def add(self, text: str) -> bool:
-        """Counts a denied packet; says whether one of its kind was not seen lately."""
+        """Count a denied packet. Return True unless the same denial was seen recently."""
         with self._lock:
             before = self._denials.pop(text, None)
             self._denials[text] = PacketDenial(text, before.count + 1 if before else 1, time.time())

@@ -21,7 +21,7 @@ SERVICES = {AWS_ADDRESS: "AWS", REGISTRY_ADDRESS: "the registry"}
 
 
 class FilteredInstance(Protocol):
-    """An instance, or anything else that has an address in a subnet and the ids of its security groups."""
+    """An instance, or any other resource with a subnet address and security groups."""
 
     @property
     def id(self) -> str: ...
@@ -36,7 +36,7 @@ class FilteredInstance(Protocol):
 
 
 class PacketFilters:
-    """The filters of one lab. Until the first `follow` nothing passes between hosts."""
+    """A lab's packet filters. All traffic between hosts is blocked until the first call to `follow`."""
 
     def __init__(self, fabric: Fabric, services: ServicePorts, *, say: Callable[[str], None]) -> None:
         self._fabric = fabric
@@ -49,7 +49,7 @@ class PacketFilters:
         self._denials = PacketDenials()
 
     def install(self) -> None:
-        """Applies filters without any host, closes IPv6 as in a VPC that has none, and listens to reports."""
+        """Install the initial filters, block IPv6 as in an IPv4-only VPC, and start logging denials."""
         self._restore("ip6tables-restore", "*filter\n:INPUT DROP\n:FORWARD DROP\n:OUTPUT ACCEPT\nCOMMIT\n")
         self._apply((), SecurityGroups(), (), ())
         reports = inside(self._fabric.netns, lambda: nflog.listen(REPORTS))
@@ -60,15 +60,22 @@ class PacketFilters:
     def follow(
         self, instances: Iterable[FilteredInstance], cut: Iterable[str], balancers: Iterable[BalancerView]
     ) -> None:
-        """Applies filters for these instances, load balancers and cut zones, and the groups, in one step.
+        """Atomically apply the current security groups to these instances and load balancers.
 
-        An instance that is being started has its filters when this returns.
+        `cut` lists the partitioned zones. The filters are active when this returns, so a new instance can
+        then be started.
         """
-        hosts = tuple(_filtered_host(one, one.private_ip) for one in instances if one.private_ip is not None)
+        hosts = tuple(
+            _filtered_host(instance, instance.private_ip)
+            for instance in instances
+            if instance.private_ip is not None
+        )
         nodes = tuple(
-            FilteredNode(f"load balancer {one.name}", node.private_address, node.address, one.security_groups)
-            for one in balancers
-            for node in one.nodes
+            FilteredNode(
+                f"load balancer {balancer.name}", node.private_address, node.address, balancer.security_groups
+            )
+            for balancer in balancers
+            for node in balancer.nodes
         )
         self._apply(hosts, security_groups.read(), tuple(cut), nodes)
 
@@ -98,7 +105,7 @@ class PacketFilters:
             try:
                 message = reports.recv(1 << 16)
             except OSError:
-                continue  # reports were lost because too many came at once; the next ones are read
+                continue  # The receive buffer overflowed and some reports were lost.
             for packet in nflog.read(message):
                 text = explain(packet, self._hosts, SERVICES, self._groups)
                 if text is not None and self._denials.add(text):

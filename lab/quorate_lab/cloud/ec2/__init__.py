@@ -19,7 +19,7 @@ __all__ = ["ComputeBackend", "ComputeInstance", "LaunchLocation", "SpotRequest",
 
 
 def install(closed_zones: set[ZoneId]) -> None:
-    """Lets moto use this package's classes. No instance can be launched in a zone of `closed_zones`."""
+    """Replace moto's EC2 classes with this package's. Launches fail in the zones in `closed_zones`."""
     import moto.ec2.models.instances as moto_instances
     import moto.ec2.models.security_groups as moto_security_groups
     import moto.ec2.models.subnets as moto_subnets
@@ -38,13 +38,13 @@ def install(closed_zones: set[ZoneId]) -> None:
     _add_constrained_zone()
     ec2_backends.backend = ComputeBackend
     moto_utils.filter_dict_attribute_mapping["availability-zone-id"] = "placement.availability_zone_id"
-    # moto tags only ids whose prefix it knows
+    # moto can tag only resources whose ID prefix it knows.
     moto_utils.EC2_RESOURCE_TO_PREFIX["placement-group"] = ID_PREFIX
     moto_utils.EC2_PREFIX_TO_RESOURCE[ID_PREFIX] = "placement-group"
 
 
 def _add_constrained_zone() -> None:
-    """Gives Tokyo the zone that only old accounts have, and in which AWS makes no NAT gateway."""
+    """Add Tokyo's constrained zone, which only old accounts have and which does not support NAT gateways."""
     from moto.ec2.models.availability_zones_and_regions import Zone
 
     zones = ComputeBackend.zones["ap-northeast-1"]

@@ -16,25 +16,36 @@ from quorate_lab.cloud.ec2.placement_groups import PlacementGroupApi
 from quorate_lab.cloud.ec2.security_rules import check_description
 
 SPOT_FILTERS: dict[str, Callable[[dict[str, Any]], str]] = {
-    "instance-id": lambda shown: shown["InstanceId"],
-    "spot-instance-request-id": lambda shown: shown["SpotInstanceRequestId"],
-    "state": lambda shown: shown["State"],
-    "status-code": lambda shown: shown["Status"]["Code"],
+    "instance-id": lambda request: request["InstanceId"],
+    "spot-instance-request-id": lambda request: request["SpotInstanceRequestId"],
+    "state": lambda request: request["State"],
+    "status-code": lambda request: request["Status"]["Code"],
 }
 
 
 class ComputeApi(PlacementGroupApi, EC2Response):
-    """moto's EC2 actions. A termination does not notify Auto Scaling: its health check finds it."""
+    """moto's EC2 actions. Termination does not notify Auto Scaling, whose health check detects it instead."""
 
     def describe_instances(self) -> ActionResult:
         """Omit instances that have not propagated yet, and name every unknown ID in the error."""
         cutoff = time.monotonic() - self.ec2_backend.unlisted_seconds
         reservations = self.ec2_backend.reservations.values()
-        known = {one.id for each in reservations for one in each.instances if one.created_at <= cutoff}
-        if unknown := [one for one in self._get_param("InstanceIds", []) if one not in known]:
+        known = {
+            instance.id
+            for reservation in reservations
+            for instance in reservation.instances
+            if instance.created_at <= cutoff
+        }
+        if unknown := [
+            instance_id for instance_id in self._get_param("InstanceIds", []) if instance_id not in known
+        ]:
             raise InvalidInstanceIdError(unknown)
         result: Any = super().describe_instances().result
-        listed = [each for each in result["Reservations"] if any(one.id in known for one in each.instances)]
+        listed = [
+            reservation
+            for reservation in result["Reservations"]
+            if any(instance.id in known for instance in reservation.instances)
+        ]
         return ActionResult({**result, "Reservations": listed})
 
     def terminate_instances(self) -> ActionResult:
@@ -59,62 +70,62 @@ class ComputeApi(PlacementGroupApi, EC2Response):
         return super().modify_security_group_rules()
 
     def register_image(self) -> ActionResult:
-        """Keeps architecture and root device, which moto drops."""
+        """Register an AMI, keeping the architecture and root device name that moto drops."""
         image = self.ec2_backend.register_image(self._get_param("Name"), self._get_param("Description", ""))
-        # the default is AWS's own (EC2 API Reference, RegisterImage)
+        # The default is the same as on AWS (EC2 API Reference, RegisterImage).
         image.architecture = self._get_param("Architecture", "i386")
         image.root_device_name = self._get_param("RootDeviceName", image.root_device_name)
         return ActionResult({"ImageId": image.id})
 
     def describe_spot_instance_requests(self) -> ActionResult:
-        """Shows the requests of groups. A filter that the lab does not know is refused."""
-        wanted = self._filters_from_querystring()
+        """List the Spot requests of Auto Scaling groups. Reject unsupported filters."""
+        filters = self._filters_from_querystring()
         ids = self._get_param("SpotInstanceRequestIds", [])
         if ids:
-            wanted["spot-instance-request-id"] = ids
-        shown = [request.to_answer() for request in self.ec2_backend.spot_requests.values()]
-        for name, values in wanted.items():
+            filters["spot-instance-request-id"] = ids
+        requests = [request.to_answer() for request in self.ec2_backend.spot_requests.values()]
+        for name, values in filters.items():
             if name not in SPOT_FILTERS:
                 raise EC2ClientError("InvalidParameterValue", f"The filter '{name}' is invalid")
-            shown = [one for one in shown if SPOT_FILTERS[name](one) in values]
-        return ActionResult({"SpotInstanceRequests": shown})
+            requests = [request for request in requests if SPOT_FILTERS[name](request) in values]
+        return ActionResult({"SpotInstanceRequests": requests})
 
     def copy_image(self) -> ActionResult:
-        """Gives the copy its source's root device, and its snapshot the named key; moto drops both."""
-        answer = super().copy_image()
-        result: Any = answer.result
+        """Copy an AMI with its root device name and the requested KMS key, both of which moto drops."""
+        response = super().copy_image()
+        result: Any = response.result
         copy = self.ec2_backend.amis[result["ImageId"]]
-        there = ec2_backends[self.current_account][self._get_param("SourceRegion")]
-        copy.root_device_name = there.amis[self._get_param("SourceImageId")].root_device_name
+        source_backend = ec2_backends[self.current_account][self._get_param("SourceRegion")]
+        copy.root_device_name = source_backend.amis[self._get_param("SourceImageId")].root_device_name
         if key := self._get_param("KmsKeyId"):
             copy.ebs_snapshot.encrypted, copy.ebs_snapshot.kms_key_id = True, key
-        return answer
+        return response
 
     def create_launch_template_version(self) -> ActionResult:
-        """Starts a version from its SourceVersion's data.
+        """Create a launch template version that inherits the data of its SourceVersion.
 
         Source: EC2 API Reference, CreateLaunchTemplateVersion.
         """
-        answer = super().create_launch_template_version()
-        result: Any = answer.result
-        made = result["LaunchTemplateVersion"]
-        template = self.ec2_backend.get_launch_template(made["LaunchTemplateId"])
-        version = template.get_version(made["VersionNumber"])
+        response = super().create_launch_template_version()
+        result: Any = response.result
+        created = result["LaunchTemplateVersion"]
+        template = self.ec2_backend.get_launch_template(created["LaunchTemplateId"])
+        version = template.get_version(created["VersionNumber"])
         source = self._get_param("SourceVersion")
         if source:
-            former = template.get_version(source)
+            source_version = template.get_version(source)
             if "TagSpecifications" not in version.data:
-                version.instance_tags = former.instance_tags
-            given = dict(version.data)
-            version.data.update(former.data)
-            version.data.update(given)
+                version.instance_tags = source_version.instance_tags
+            overrides = dict(version.data)
+            version.data.update(source_version.data)
+            version.data.update(overrides)
         if isinstance(version.data.get("UserData"), str):
             version.data["UserData"] = parse_user_data(version.data["UserData"])
-        return answer
+        return response
 
 
 class ComputeUrls:
-    """The URLs of the service and their handlers, as moto asks its backend for them."""
+    """EC2's URL patterns and handlers, in the form that moto expects from a backend."""
 
     url_bases: ClassVar[list[str]] = [r"https?://ec2\.(.+)\.amazonaws\.com(|\.cn)"]
     url_paths: ClassVar[dict[str, Any]] = {"{0}/": ComputeApi.dispatch}

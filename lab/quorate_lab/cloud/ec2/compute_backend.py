@@ -28,14 +28,14 @@ class ComputeBackend(EC2Backend):
     """The EC2 resources of one region."""
 
     closed_zones: ClassVar[set[ZoneId]] = set()
-    """The ids of the zones in which no instance can be launched."""
+    """The IDs of the zones in which instance launches fail."""
     unlisted_seconds: ClassVar[float] = 0.0
-    """How long DescribeInstances does not know a new instance."""
+    """How long DescribeInstances omits a new instance."""
 
     def __init__(self, region_name: str, account_id: str) -> None:
         super().__init__(region_name, account_id)
         self.spot_requests: dict[str, SpotRequest] = {}
-        """Requests by the id of the instance that each has got."""
+        """Spot requests by instance ID."""
         self.placement_groups = PlacementGroups(self)
 
     @property
@@ -55,8 +55,8 @@ class ComputeBackend(EC2Backend):
         tags: dict[str, dict[str, str]] | None = None,
     ) -> Subnet:
         if availability_zone is None and availability_zone_id is not None:
-            here = self.zones.get(self.region_name, [])
-            zones = {ZoneId(zone.zone_id): ZoneName(zone.name) for zone in here}
+            region_zones = self.zones.get(self.region_name, [])
+            zones = {ZoneId(zone.zone_id): ZoneName(zone.name) for zone in region_zones}
             zone_id = ZoneId(availability_zone_id)
             if zone_id not in zones:
                 raise EC2ClientError(
@@ -78,18 +78,18 @@ class ComputeBackend(EC2Backend):
         self, subnet: Any, private_ip_address: Any, *args: Any, **kwargs: Any
     ) -> NetworkInterface:
         owner = self.get_subnet(subnet) if isinstance(subnet, str) else subnet
-        if isinstance(private_ip_address, list):  # as moto's EFS hands the address of a mount target over
+        if isinstance(private_ip_address, list):  # moto's EFS passes a mount target's address as a list.
             (private_ip_address,) = private_ip_address
         inside = private_ip_address and IPv4Address(private_ip_address) in IPv4Network(str(owner.cidr_block))
-        nobody: Any = None
-        address = private_ip_address if inside else owner.get_available_subnet_ip(nobody)
+        no_instance: Any = None
+        address = private_ip_address if inside else owner.get_available_subnet_ip(no_instance)
         return super().create_network_interface(owner, address, *args, **kwargs)
 
     def delete_network_interface(self, eni_id: str) -> None:
         eni = self.enis.get(eni_id)
         super().delete_network_interface(eni_id)
         if eni is not None:
-            _free(eni)
+            _release_addresses(eni)
 
     def run_instances(self, image_id: str, count: int, *args: Any, **kwargs: Any) -> Reservation:
         subnet_id, placement_group = kwargs.get("subnet_id"), kwargs.pop("placement_group", "")
@@ -130,7 +130,7 @@ class ComputeBackend(EC2Backend):
                 )
 
     def end_interrupted(self, now: float) -> list[float]:
-        """Ends the instances whose notice is over, and returns when the others are due."""
+        """Terminate Spot Instances whose notice has expired. Return the termination times of the others."""
         due = []
         for request in self.spot_requests.values():
             if request.interruption is None or request.instance.state == "terminated":
@@ -152,12 +152,14 @@ class ComputeBackend(EC2Backend):
         dependencies.refuse_subnet(self, subnet_id)
         for table in self.route_tables.values():
             # EC2 removes them with the subnet.
-            for association in [key for key, held in table._associations.items() if held == subnet_id]:
+            for association in [
+                key for key, associated in table._associations.items() if associated == subnet_id
+            ]:
                 self.disassociate_route_table(association)
         return super().delete_subnet(subnet_id)
 
     def create_flow_logs(self, *args: Any, **given: Any) -> Any:
-        """Creates flow logs. EC2 finds a log group by its ARN as well, moto only by its name."""
+        """Create flow logs. EC2 also accepts a log group's ARN, whereas moto needs its name."""
         if given.get("log_destination_type") == "cloud-watch-logs" and not given.get("log_group_name"):
             given["log_group_name"] = str(given.get("log_destination")).partition(":log-group:")[2] or None
         return super().create_flow_logs(*args, **given)
@@ -197,8 +199,8 @@ class ComputeBackend(EC2Backend):
         if nat_gateway_id not in self.nat_gateways:
             raise EC2ClientError("NatGatewayNotFound", f"The Nat Gateway {nat_gateway_id} was not found")
         gateway = super().delete_nat_gateway(nat_gateway_id)
-        for held in [a for a in self.addresses if a.eni is not None and a.eni.id == gateway._eni.id]:
-            self.disassociate_address(association_id=held.association_id)
+        for address in [a for a in self.addresses if a.eni is not None and a.eni.id == gateway._eni.id]:
+            self.disassociate_address(association_id=address.association_id)
         if gateway._eni.id in self.enis:
             self.delete_network_interface(gateway._eni.id)
         return gateway
@@ -216,9 +218,10 @@ class ComputeBackend(EC2Backend):
         return endpoint
 
     def modify_vpc_endpoint(self, vpc_id: str, *args: Any, **changes: Any) -> None:
-        """Changes an endpoint, here by its id `vpc_id`.
+        """Modify a VPC endpoint. Despite its name, `vpc_id` is the endpoint's ID.
 
-        A gateway's routes come and go with its tables, an interface endpoint's interfaces with its subnets.
+        Adds and removes routes to match a gateway endpoint's route tables, and network interfaces to match an
+        interface endpoint's subnets.
         """
         (endpoint,) = self.describe_vpc_endpoints([vpc_id])
         before = set(endpoint.route_table_ids or ())
@@ -228,16 +231,18 @@ class ComputeBackend(EC2Backend):
             self.delete_route(table, prefixes)
         for table in after - before:
             self.create_route(table, None, gateway_id=vpc_id, destination_prefix_list_id=prefixes)
-        there = {self.enis[eni_id].subnet.id: eni_id for eni_id in endpoint.network_interface_ids or ()}
-        for subnet_id in there.keys() - set(endpoint.subnet_ids or ()):
-            endpoint.network_interface_ids.remove(there[subnet_id])
-            _free(self.enis.pop(there[subnet_id]))
-        for subnet_id in set(endpoint.subnet_ids or ()) - there.keys() if there else ():
+        eni_by_subnet = {
+            self.enis[eni_id].subnet.id: eni_id for eni_id in endpoint.network_interface_ids or ()
+        }
+        for subnet_id in eni_by_subnet.keys() - set(endpoint.subnet_ids or ()):
+            endpoint.network_interface_ids.remove(eni_by_subnet[subnet_id])
+            _release_addresses(self.enis.pop(eni_by_subnet[subnet_id]))
+        for subnet_id in set(endpoint.subnet_ids or ()) - eni_by_subnet.keys() if eni_by_subnet else ():
             eni = self.create_network_interface(subnet_id, moto_utils.random_private_ip())
             endpoint.network_interface_ids.append(eni.id)
 
     def delete_vpc_endpoints(self, vpce_ids: list[str] | None = None) -> None:
-        held = [
+        interfaces = [
             self.enis[eni_id]
             for vpce_id in vpce_ids or []
             if (endpoint := self.vpc_end_points.get(vpce_id)) is not None
@@ -245,43 +250,45 @@ class ComputeBackend(EC2Backend):
             if eni_id in self.enis
         ]
         super().delete_vpc_endpoints(vpce_ids)
-        for eni in held:
-            _free(eni)
+        for eni in interfaces:
+            _release_addresses(eni)
 
     def create_launch_template(
         self, name: str, description: str, template_data: dict[str, Any], tag_spec: dict[str, Any]
     ) -> LaunchTemplate:
         """Remove the template's own tags from its data, where moto has copied them."""
         specifications = template_data.pop("TagSpecifications", [])
-        if kept := [each for each in specifications if each.get("ResourceType") != "launch-template"]:
+        if kept := [spec for spec in specifications if spec.get("ResourceType") != "launch-template"]:
             template_data["TagSpecifications"] = kept
         return super().create_launch_template(name, description, template_data, tag_spec)
 
     def describe_launch_templates(self, *args: Any, **kwargs: Any) -> list[LaunchTemplate]:
-        """Answers with the tags of now; moto's templates remember those that they were created with."""
+        """List launch templates with their current tags. moto would return the tags from their creation."""
         templates: list[LaunchTemplate] = super().describe_launch_templates(*args, **kwargs)
         for template in templates:
             template.tags = template.get_tags()
         return templates
 
     def describe_tags(self, filters: dict[str, list[str]] | None = None) -> list[dict[str, str]]:
-        """Answers for ids without moto's search, which matches patterns against every tag there is."""
+        """Look up tags directly by resource ID. moto's search matches patterns against every tag."""
         ids = filters.get("resource-id", []) if filters and len(filters) == 1 else []
-        if not ids or any("*" in wanted or "?" in wanted for wanted in ids):
+        if not ids or any("*" in resource_id or "?" in resource_id for resource_id in ids):
             return super().describe_tags(filters)
         return [
             {
-                "resource_id": wanted,
+                "resource_id": resource_id,
                 "key": key,
                 "value": value,
-                "resource_type": moto_utils.EC2_PREFIX_TO_RESOURCE.get(moto_utils.get_prefix(wanted), ""),
+                "resource_type": moto_utils.EC2_PREFIX_TO_RESOURCE.get(
+                    moto_utils.get_prefix(resource_id), ""
+                ),
             }
-            for wanted in ids
-            for key, value in self.tags.get(wanted, {}).items()
+            for resource_id in ids
+            for key, value in self.tags.get(resource_id, {}).items()
         ]
 
     def forget_instance(self, instance_id: str) -> None:
-        """Removes a terminated instance from EC2's answers."""
+        """Remove a terminated instance, so that EC2 no longer lists it."""
         self.tags.pop(instance_id, None)
         self.spot_requests.pop(instance_id, None)
         for reservation_id, reservation in list(self.reservations.items()):
@@ -290,6 +297,6 @@ class ComputeBackend(EC2Backend):
                 del self.reservations[reservation_id]
 
 
-def _free(eni: NetworkInterface) -> None:
+def _release_addresses(eni: NetworkInterface) -> None:
     for address in eni.private_ip_addresses:
         eni.subnet.del_subnet_ip(address["PrivateIpAddress"])

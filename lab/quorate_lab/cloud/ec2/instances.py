@@ -15,7 +15,7 @@ from quorate.contract.zone_types import ZoneId, ZoneName
 
 @dataclass(frozen=True)
 class LaunchLocation:
-    """The zone and subnet in which an instance was launched, also known after its termination."""
+    """The zone and subnet in which an instance was launched. Remains available after termination."""
 
     zone_name: ZoneName
     zone_id: ZoneId
@@ -44,7 +44,9 @@ class ComputeInstance(MotoInstance):
             ),
         )
         self.placement.availability_zone_id = self.launched_in.zone_id  # type: ignore[attr-defined]
-        self._devices = {one["DeviceName"]: one["Ebs"] for one in kwargs.get("block_device_mappings") or ()}
+        self._devices = {
+            mapping["DeviceName"]: mapping["Ebs"] for mapping in kwargs.get("block_device_mappings") or ()
+        }
 
     def add_block_device(  # noqa: PLR0917 (moto's signature)
         self,
@@ -56,8 +58,8 @@ class ComputeInstance(MotoInstance):
         kms_key_id: str | None,
         volume_type: str | None,
     ) -> None:
-        """Gives the volume its IOPS and throughput as well; moto drops them, and then refuses io1 and io2."""
-        wanted = self._devices.get(device_path, {})
+        """Attach a new volume with its IOPS and throughput. moto drops them, and then rejects io1 and io2."""
+        ebs = self._devices.get(device_path, {})
         volume = self.ec2_backend.create_volume(
             size=size,
             zone_name=self.placement.zone,
@@ -65,8 +67,8 @@ class ComputeInstance(MotoInstance):
             encrypted=encrypted,
             kms_key_id=kms_key_id,
             volume_type=volume_type,
-            iops=wanted.get("Iops"),
-            throughput=wanted.get("Throughput"),
+            iops=ebs.get("Iops"),
+            throughput=ebs.get("Throughput"),
         )
         self.ec2_backend.attach_volume(volume.id, self.id, device_path, delete_on_termination)
 

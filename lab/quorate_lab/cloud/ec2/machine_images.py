@@ -22,7 +22,7 @@ PUBLIC_IMAGES = (
 
 
 def add_public_images(backend: Any) -> None:
-    """Gives them to the lab's region, once. Other regions have none, as ids are regional."""
+    """Add the public AMIs to the lab's region if missing. Other regions get none, as AMI IDs are regional."""
     if backend.region_name != REGION:
         return
     for image_id in PUBLIC_IMAGES:

@@ -19,14 +19,14 @@ MOST_PER_ZONE = 7
 
 
 class PlacementGroups:
-    """The placement groups of one region's backend; `ids` has the id of each by its name."""
+    """The placement groups of one region. `ids` maps each group's name to its ID."""
 
     def __init__(self, backend: Any) -> None:
         self._backend = backend
         self.ids: dict[str, str] = {}
 
     def create(self, name: str, tags: dict[str, str]) -> None:
-        """Creates a group, unless its name is taken."""
+        """Create a placement group. Fails if the name is already in use."""
         if name in self.ids:
             raise EC2ClientError(
                 "InvalidPlacementGroup.Duplicate", f"The placement group '{name}' already exists."
@@ -35,7 +35,7 @@ class PlacementGroups:
         self._backend.create_tags([self.ids[name]], tags)
 
     def describe(self, name: str) -> dict[str, Any]:
-        """Returns a group as DescribePlacementGroups shows it."""
+        """Return a placement group in the format of DescribePlacementGroups."""
         backend, id_ = self._backend, self._id(name)
         owner = f"arn:{backend.partition}:ec2:{backend.region_name}:{backend.account_id}"
         return {
@@ -49,7 +49,7 @@ class PlacementGroups:
         }
 
     def delete(self, name: str) -> None:
-        """Deletes a group, unless an instance of it has not ended."""
+        """Delete a placement group. Fails if it has an instance that is not terminated."""
         id_ = self._id(name)
         if any(instance.state != "terminated" for instance in self._instances(name)):
             raise EC2ClientError(
@@ -60,12 +60,14 @@ class PlacementGroups:
         del self.ids[name]
 
     def require_room(self, name: str, zone_name: str, count: int) -> None:
-        """Refuses a launch into a group that does not exist, or has no racks left in the zone."""
+        """Reject a launch if the group does not exist or would exceed its instance limit in the zone."""
         self._id(name)
-        there = [
-            one for one in self._instances(name) if one.state == "running" and one.placement.zone == zone_name
+        running = [
+            instance
+            for instance in self._instances(name)
+            if instance.state == "running" and instance.placement.zone == zone_name
         ]
-        if len(there) + count > MOST_PER_ZONE:
+        if len(running) + count > MOST_PER_ZONE:
             raise EC2ClientError(
                 "InsufficientInstanceCapacity",
                 f"The placement group '{name}' has {MOST_PER_ZONE} running instances in {zone_name}.",
@@ -78,11 +80,13 @@ class PlacementGroups:
 
     def _instances(self, name: str) -> Iterator[Any]:
         for reservation in self._backend.reservations.values():
-            yield from (one for one in reservation.instances if one.placement.group_name == name)
+            yield from (
+                instance for instance in reservation.instances if instance.placement.group_name == name
+            )
 
 
 class PlacementGroupApi(EC2BaseResponse):
-    """The actions on placement groups. A strategy or a filter that the lab does not know is refused."""
+    """The EC2 actions for placement groups. Unsupported strategies and filters are rejected."""
 
     def create_placement_group(self) -> ActionResult:
         if (self._get_param("Strategy"), self._get_param("SpreadLevel", "rack")) != ("spread", "rack"):
@@ -96,8 +100,8 @@ class PlacementGroupApi(EC2BaseResponse):
         if unknown := filters.keys() - {"group-name"}:
             raise EC2ClientError("InvalidParameterValue", f"The filter '{min(unknown)}' is invalid")
         names = self._get_param("GroupNames", []) or groups.ids
-        shown = [groups.describe(name) for name in names if name in filters.get("group-name", names)]
-        return ActionResult({"PlacementGroups": shown})
+        described = [groups.describe(name) for name in names if name in filters.get("group-name", names)]
+        return ActionResult({"PlacementGroups": described})
 
     def delete_placement_group(self) -> ActionResult:
         self.ec2_backend.placement_groups.delete(self._get_param("GroupName"))

@@ -20,7 +20,7 @@ def check_description(description: str | None) -> None:
 
 
 class SecurityRule(SecurityGroupRule):
-    """A rule as "AuthorizeSecurityGroupIngress" accepts it: ESP and the like need no ports."""
+    """A security group rule. As on AWS, only TCP and UDP need ports; protocols such as ESP do not."""
 
     def __init__(  # noqa: PLR0917 (moto's signature)
         self,

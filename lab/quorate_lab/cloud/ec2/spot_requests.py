@@ -20,9 +20,10 @@ MARKED = "marked-for-termination"
 
 @dataclass
 class Interruption:
-    """EC2's notice that it takes capacity back. `code` is the request's while the instance runs on.
+    """A Spot interruption notice. `code` is the request's status code while the instance is still running.
 
-    `at` is the end in the clock's seconds, `time` the same moment for the instance's metadata.
+    `at` is the termination time on the cloud's clock. `time` is the same time, formatted for instance
+    metadata.
     """
 
     code: str
@@ -31,14 +32,14 @@ class Interruption:
 
     @classmethod
     def begin(cls, *, marked: bool, now: float, seconds: float) -> Interruption:
-        """Starts the notice's time."""
+        """Create a notice for a termination `seconds` from now."""
         end = datetime.now(UTC) + timedelta(seconds=seconds)
         return cls(MARKED if marked else NO_CAPACITY, now + seconds, format_timestamp(end))
 
 
 @dataclass
 class SpotRequest:
-    """The one-time request by which a group got an instance."""
+    """The one-time Spot request through which an Auto Scaling group launched an instance."""
 
     instance: Instance
     id: str = field(default_factory=random_spot_request_id)
@@ -48,7 +49,7 @@ class SpotRequest:
     def status(self) -> tuple[str, str]:
         """The request's state and its status code.
 
-        When EC2 takes capacity back it closes the request at once, while the instance still runs.
+        On interruption, EC2 closes the request immediately, while the instance is still running.
         """
         if self.instance.state == "terminated":
             return "closed", NO_CAPACITY if self.interruption else "instance-terminated-by-user"
@@ -57,7 +58,7 @@ class SpotRequest:
         return "active" if self.interruption.code == MARKED else "closed", self.interruption.code
 
     def to_answer(self) -> dict[str, Any]:
-        """Returns the request as DescribeSpotInstanceRequests shows it."""
+        """Return the request in the format of DescribeSpotInstanceRequests."""
         state, code = self.status
         return {
             "SpotInstanceRequestId": self.id,

@@ -13,9 +13,9 @@ RESERVED_AT_START = 4
 
 
 class RoundRobinSubnet(MotoSubnet):
-    """A subnet that hands out a freed address only after all the others.
+    """A subnet that reuses a released address only after all other addresses.
 
-    AWS takes any free address. One that was just freed would look like the old node to its neighbours.
+    AWS picks any free address. Immediate reuse would make a new node look like the old one to its peers.
     """
 
     _last: int | None = None

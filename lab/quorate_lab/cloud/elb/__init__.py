@@ -15,7 +15,7 @@ from quorate_lab.cloud.timing import Timing
 
 
 def install(timing: Timing) -> None:
-    """Lets moto use this package's classes, with these waits and this clock."""
+    """Replace moto's load balancer classes with this package's, using the given delays and clock."""
     import moto.elb.urls as moto_urls
     import moto.elbv2.models as moto_elbv2
 
@@ -26,5 +26,5 @@ def install(timing: Timing) -> None:
     InstanceTargetGroup.timing = timing
     moto_elbv2.FakeTargetGroup = InstanceTargetGroup  # type: ignore[misc]
     moto_elbv2.elbv2_backends.backend = BalancerBackend
-    # Both generations of the API have one host name; this module tells them apart by their version.
+    # Both versions of the ELB API share a hostname. `moto.elb.urls` dispatches by API version.
     moto_urls.ELBV2Response = BalancerApi  # type: ignore[attr-defined]

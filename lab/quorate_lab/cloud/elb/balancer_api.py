@@ -7,10 +7,10 @@ from moto.elbv2.responses import ELBV2Response
 
 
 class BalancerApi(ELBV2Response):
-    """moto's actions on load balancers, and those that the lab replaces."""
+    """moto's Elastic Load Balancing actions, with the lab's overrides."""
 
     def modify_target_group(self) -> ActionResult:
-        """Changes a health check; moto drops the codes of a target group whose own protocol is not HTTP."""
+        """Modify a health check, keeping the HTTP status codes that moto drops for non-HTTP target groups."""
         result = super().modify_target_group()
         group = self.elbv2_backend.target_groups[self._get_param("TargetGroupArn")]
         codes = self._get_param("Matcher.HttpCode")

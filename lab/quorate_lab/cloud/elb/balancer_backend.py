@@ -48,24 +48,26 @@ _TARGET_PROTOCOLS = {
 
 
 class BalancerBackend(ELBv2Backend):
-    """moto's load balancers of one region. The lab has Network Load Balancers with instances as targets."""
+    """The load balancers of one region. Supports only Network Load Balancers with instance targets."""
 
     def balancers(self) -> list[NetworkBalancer]:
-        return [one for one in self.load_balancers.values() if isinstance(one, NetworkBalancer)]
+        return [
+            balancer for balancer in self.load_balancers.values() if isinstance(balancer, NetworkBalancer)
+        ]
 
     def balancer(self, arn: str) -> NetworkBalancer:
         """Returns a load balancer. Raises AWS's LoadBalancerNotFound."""
-        found = self.load_balancers.get(arn)
-        if not isinstance(found, NetworkBalancer):
+        balancer = self.load_balancers.get(arn)
+        if not isinstance(balancer, NetworkBalancer):
             raise LoadBalancerNotFoundError
-        return found
+        return balancer
 
     def target_group(self, arn: str) -> InstanceTargetGroup:
         """Returns a target group. Raises AWS's TargetGroupNotFound."""
-        found = self.target_groups.get(arn)
-        if not isinstance(found, InstanceTargetGroup):
+        group = self.target_groups.get(arn)
+        if not isinstance(group, InstanceTargetGroup):
             raise TargetGroupNotFoundError
-        return found
+        return group
 
     def target_group_of(self, listener: FakeListener) -> InstanceTargetGroup:
         return self._forwarded_to([action.data for action in listener.default_actions])
@@ -83,7 +85,7 @@ class BalancerBackend(ELBv2Backend):
         ip_address_type: str = "ipv4",
         tags: list[dict[str, str]] | None = None,
     ) -> FakeLoadBalancer:
-        """Creates a load balancer; a second call with the same settings returns the first one's."""
+        """Create a load balancer. Repeating the call with the same settings returns the existing one."""
         if loadbalancer_type != "network" or ip_address_type != "ipv4":
             raise ValidationError("the lab has load balancers of the type network, with IPv4 only")
         if not _NAME.fullmatch(name):
@@ -94,10 +96,10 @@ class BalancerBackend(ELBv2Backend):
         scheme = scheme or INTERNET_FACING
         subnets = self._subnets(subnet_ids, subnet_mappings or [])
         self._check_place(scheme, subnets[0].vpc_id, security_groups)
-        wanted = (scheme, {subnet.id for subnet in subnets}, set(security_groups))
+        settings = (scheme, {subnet.id for subnet in subnets}, set(security_groups))
         for other in self.balancers():
             if other.name == name:
-                if (other.scheme, set(other.nodes), set(other.security_groups)) != wanted:
+                if (other.scheme, set(other.nodes), set(other.security_groups)) != settings:
                     raise DuplicateLoadBalancerName
                 return other
         balancer = NetworkBalancer(  # type: ignore[abstract]  # as moto's own: no CloudFormation
@@ -108,11 +110,11 @@ class BalancerBackend(ELBv2Backend):
         return balancer
 
     def _subnets(self, subnet_ids: Sequence[str], mappings: Sequence[dict[str, Any]]) -> list[Subnet]:
-        wanted = [*subnet_ids, *(mapping["SubnetId"] for mapping in mappings)]
-        if not wanted:
+        requested_ids = [*subnet_ids, *(mapping["SubnetId"] for mapping in mappings)]
+        if not requested_ids:
             raise ValidationError("At least one subnet must be specified")
         try:
-            subnets = [self.ec2_backend.get_subnet(subnet_id) for subnet_id in wanted]
+            subnets = [self.ec2_backend.get_subnet(subnet_id) for subnet_id in requested_ids]
         except EC2ClientError:
             raise SubnetNotFoundError from None
         if len({subnet.vpc_id for subnet in subnets}) > 1:
@@ -125,7 +127,9 @@ class BalancerBackend(ELBv2Backend):
 
     def _check_place(self, scheme: str, vpc_id: str, security_groups: Iterable[str]) -> None:
         gateways = self.ec2_backend.internet_gateways.values()
-        if scheme == INTERNET_FACING and not any(one.vpc and one.vpc.id == vpc_id for one in gateways):
+        if scheme == INTERNET_FACING and not any(
+            gateway.vpc and gateway.vpc.id == vpc_id for gateway in gateways
+        ):
             raise ELBClientError("InvalidSubnet", f"VPC {vpc_id} has no internet gateway")
         for group_id in security_groups:
             group = self.ec2_backend.get_security_group_from_id(group_id)
@@ -144,10 +148,10 @@ class BalancerBackend(ELBv2Backend):
     def set_subnets(
         self, arn: str, subnets: list[str], subnet_mappings: list[dict[str, Any]]
     ) -> list[AvailabilityZone]:
-        balancer, found = self.balancer(arn), self._subnets(subnets, subnet_mappings)
-        if found[0].vpc_id != balancer.vpc_id:
+        balancer, new_subnets = self.balancer(arn), self._subnets(subnets, subnet_mappings)
+        if new_subnets[0].vpc_id != balancer.vpc_id:
             raise InvalidConfigurationRequest("All subnets must belong to the same VPC")
-        balancer.occupy(found)
+        balancer.occupy(new_subnets)
         self._link()
         return balancer.availability_zones
 
@@ -167,7 +171,7 @@ class BalancerBackend(ELBv2Backend):
     # target groups
 
     def create_target_group(self, name: str, **kwargs: Any) -> FakeTargetGroup:
-        """Creates a target group; a second call with the same protocol, port and VPC returns the first's."""
+        """Create a target group, or return the existing one with the same name, protocol, port and VPC."""
         protocol = kwargs["protocol"]
         if kwargs["target_type"] != "instance" or protocol not in ("TCP", "UDP", "TCP_UDP"):
             raise ValidationError("the lab has target groups of instances, with TCP, UDP or TCP_UDP only")
@@ -178,9 +182,9 @@ class BalancerBackend(ELBv2Backend):
             raise ValidationError("the lab has health checks by TCP and HTTP only")
         else:
             kwargs["matcher"] = kwargs["matcher"] or {"HttpCode": "200-399"}
-        wanted = (name, protocol, kwargs["port"], kwargs["vpc_id"])
+        settings = (name, protocol, kwargs["port"], kwargs["vpc_id"])
         for other in self.target_groups.values():
-            if (other.name, other.protocol, other.port, other.vpc_id) == wanted:
+            if (other.name, other.protocol, other.port, other.vpc_id) == settings:
                 return other
         return super().create_target_group(name, **kwargs)
 
@@ -194,7 +198,7 @@ class BalancerBackend(ELBv2Backend):
         self.target_group(target_group_arn).modify(attributes)
 
     def delete_target_group(self, target_group_arn: str) -> Any:
-        """Deletes a target group that no listener uses; one that is gone already is no error."""
+        """Delete a target group that no listener uses. Succeeds if it is already deleted."""
         known = target_group_arn in self.target_groups
         return super().delete_target_group(target_group_arn) if known else None
 
@@ -217,7 +221,7 @@ class BalancerBackend(ELBv2Backend):
         alpn_policy: list[str] | None = None,
         tags: list[dict[str, str]] | None = None,
     ) -> FakeListener:
-        """Creates a listener; a second call with the same settings returns the first one's."""
+        """Create a listener. Repeating the call with the same settings returns the existing one."""
         balancer = self.balancer(load_balancer_arn)
         group = self._check_listener(balancer, protocol, certificate, actions)
         if other := _listener_on(balancer, port):
@@ -244,7 +248,7 @@ class BalancerBackend(ELBv2Backend):
         certificates: list[dict[str, Any]] | None = None,
         actions: list[dict[str, Any]] | None = None,
     ) -> FakeListener:
-        """Changes what is given. A listener that leaves TLS loses its certificate and its policy."""
+        """Change the given settings. Switching from TLS removes the certificate and the security policy."""
         listener: Any = self.describe_listeners(None, [arn])[0]
         balancer = self.balancer(listener.load_balancer_arn)
         protocol, port = protocol or listener.protocol, port or listener.port
@@ -257,7 +261,9 @@ class BalancerBackend(ELBv2Backend):
         listener.port, listener.protocol = port, protocol
         listener.certificate, listener.certificates = certificate, [certificate] if certificate else []
         listener.ssl_policy = ssl_policy or listener.ssl_policy if protocol == "TLS" else None
-        listener.default_actions = listener._default_rule[0].actions = [FakeAction(one) for one in actions]
+        listener.default_actions = listener._default_rule[0].actions = [
+            FakeAction(action) for action in actions
+        ]
         self._link()
         return self.describe_listeners(None, [arn])[0]
 
@@ -269,7 +275,7 @@ class BalancerBackend(ELBv2Backend):
     def _check_listener(
         self, balancer: NetworkBalancer, protocol: str, certificate: str | None, actions: list[dict[str, Any]]
     ) -> InstanceTargetGroup:
-        """Returns the target group of a listener that AWS would take."""
+        """Validate a listener's settings as AWS does, and return its target group."""
         if protocol not in _TARGET_PROTOCOLS:
             raise ValidationError(f"Listener protocol '{protocol}' must be one of {list(_TARGET_PROTOCOLS)}")
         if (protocol == "TLS") != (certificate is not None):
@@ -301,7 +307,7 @@ class BalancerBackend(ELBv2Backend):
         return self.target_group(arns[0])
 
     def _link(self) -> None:
-        """Tells each target group which load balancer uses it now; moto never takes one back."""
+        """Update each target group's load balancer and zones. moto never removes an old association."""
         users = {
             self.target_group_of(listener).arn: balancer
             for balancer in self.balancers()
@@ -315,7 +321,7 @@ class BalancerBackend(ELBv2Backend):
     # tags
 
     def add_tags(self, resource_arns: list[str], tags: list[dict[str, str]]) -> None:
-        """Adds tags up to AWS's limit, where moto has ten."""
+        """Add tags, up to AWS's limit. moto allows only ten."""
         for arn, present in self.describe_tags(resource_arns).items():
             if len(present.keys() | {tag["Key"] for tag in tags}) > MOST_TAGS:
                 raise TooManyTagsError
@@ -328,5 +334,7 @@ class BalancerBackend(ELBv2Backend):
 
 
 def _listener_on(balancer: NetworkBalancer, port: str | int) -> FakeListener | None:
-    """Returns the listener of a port, whatever its protocol: TCP and UDP cannot have one each."""
-    return next((one for one in balancer.listeners.values() if int(one.port) == int(port)), None)
+    """Return the listener on a port, regardless of protocol: TCP and UDP listeners cannot share a port."""
+    return next(
+        (listener for listener in balancer.listeners.values() if int(listener.port) == int(port)), None
+    )

@@ -22,7 +22,7 @@ from quorate_lab.cloud.elb.registrations import UNHEALTHY, UNUSED
 
 
 def backends_in_use() -> Iterator[BalancerBackend]:
-    """Yields the load balancers' backend of each region in use."""
+    """Yield the Elastic Load Balancing backend of each region in use."""
     for _account, _region, backend in elbv2_backends.iter_backends():
         assert isinstance(backend, BalancerBackend)
         yield backend
@@ -30,7 +30,9 @@ def backends_in_use() -> Iterator[BalancerBackend]:
 
 def read_balancers() -> tuple[BalancerView, ...]:
     """Returns all load balancers, in the order of their creation."""
-    return tuple(_balancer(backend, one) for backend in backends_in_use() for one in backend.balancers())
+    return tuple(
+        _balancer(backend, balancer) for backend in backends_in_use() for balancer in backend.balancers()
+    )
 
 
 def _balancer(backend: BalancerBackend, balancer: NetworkBalancer) -> BalancerView:
@@ -48,7 +50,7 @@ def _balancer(backend: BalancerBackend, balancer: NetworkBalancer) -> BalancerVi
         scheme=balancer.scheme,
         security_groups=tuple(balancer.security_groups),
         nodes=tuple(nodes),
-        listeners=tuple(_listener(backend, balancer, one) for one in balancer.listeners.values()),
+        listeners=tuple(_listener(backend, balancer, listener) for listener in balancer.listeners.values()),
     )
 
 
@@ -82,7 +84,7 @@ def _targets(group: InstanceTargetGroup) -> Iterator[TargetView]:
         if instance is None or instance.state != "running" or instance.launched_in.zone_id not in group.zones:
             continue
         state = registration.state(now) or UNUSED
-        ending = {UNHEALTHY: attribute.END_UNHEALTHY, UNUSED: attribute.END_DRAINED}.get(state)
+        reset_attribute = {UNHEALTHY: attribute.END_UNHEALTHY, UNUSED: attribute.END_DRAINED}.get(state)
         yield TargetView(
             instance_id=instance_id,
             zone_id=instance.launched_in.zone_id,
@@ -93,12 +95,12 @@ def _targets(group: InstanceTargetGroup) -> Iterator[TargetView]:
             registered=registration.registered,
             known=now < registration.known_until,
             trusted=registration.trusted(now),
-            ends_connections=ending is not None and group.enabled(ending),
+            ends_connections=reset_attribute is not None and group.enabled(reset_attribute),
         )
 
 
 def _certificate(backend: BalancerBackend, arn: str) -> bytes | None:
-    """Returns key and certificate from ACM; None for one that is deleted, or is IAM's."""
+    """Return the key and certificate from ACM, or None for a deleted or IAM certificate."""
     from moto.acm.models import acm_backends
 
     bundle = acm_backends[backend.account_id][backend.region_name]._certificates.get(arn)

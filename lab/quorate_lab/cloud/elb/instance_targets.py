@@ -45,7 +45,7 @@ _FIXED = {
     "target_group_health.unhealthy_state_routing.minimum_healthy_targets.percentage": "off",
     "target_health_state.unhealthy.draining_interval_seconds": "0",
 }
-"""Attributes of which the lab plays the default alone."""
+"""Attributes for which the lab supports only the default value."""
 
 _REASONS = {
     HEALTHY: (None, None),
@@ -57,18 +57,18 @@ _NOT_REGISTERED = ("Target.NotRegistered", "Target is not registered to the targ
 
 
 class InstanceTargetGroup(FakeTargetGroup):
-    """moto's target group, whose targets are as healthy as their checks say."""
+    """A target group whose targets' health comes from real health checks."""
 
     timing: ClassVar[Timing] = Timing()
-    """The clock and the waits of all target groups; `elb.install` sets it."""
+    """The clock and delays of all target groups, set by `elb.install`."""
     attributes: dict[str, Any]
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.registrations: dict[tuple[str, int], TargetRegistration] = {}
-        """By instance id and port; also those whose draining is over."""
+        """Registrations by instance ID and port, including targets that have finished draining."""
         self.zones: frozenset[str] = frozenset()
-        """The ids of the zones of the load balancer that uses it; none without a listener."""
+        """The zone IDs of the load balancer that uses this group. Empty if no listener uses it."""
         self.attributes = {
             DELAY: "300",
             END_DRAINED: "true" if self.carries_udp else "false",
@@ -88,7 +88,7 @@ class InstanceTargetGroup(FakeTargetGroup):
         return bool(self.attributes[attribute] == "true")
 
     def complete_health_check(self) -> None:
-        """Gives a check by HTTP its default path and codes, and takes both from one by TCP."""
+        """Set the default path and status codes for an HTTP health check, or remove both for a TCP check."""
         if self.health_check_protocol == "TCP":
             self.health_check_path = None
             vars(self).pop("matcher", None)
@@ -97,7 +97,7 @@ class InstanceTargetGroup(FakeTargetGroup):
         vars(self).setdefault("matcher", {"HttpCode": "200-399"})
 
     def modify(self, attributes: Mapping[str, str]) -> None:
-        """Changes all of these attributes, or none."""
+        """Change the attributes. If any is invalid, none is changed."""
         for key, value in attributes.items():
             self._check_attribute(key, value)
         self.attributes.update(attributes)
@@ -121,19 +121,19 @@ class InstanceTargetGroup(FakeTargetGroup):
             )
 
     def serve_zones(self, zones: Iterable[str]) -> None:
-        """Records the zones of its load balancer. Checks begin anew in a zone that had none."""
+        """Set the load balancer's zones. Targets in a newly enabled zone return to the initial state."""
         before, self.zones = self.zones, frozenset(zones)
         for key, registration in self.registrations.items():
             if registration.registered and self.zone_of(key[0]) in self.zones - before:
                 self.registrations[key] = self._new_registration()
 
     def zone_of(self, instance_id: str) -> str | None:
-        """Returns the id of an instance's zone; None when EC2 no longer knows the instance."""
+        """Return an instance's zone ID, or None if EC2 no longer lists the instance."""
         instance: Any = self.ec2_backend.get_instance_by_id(instance_id)
         return str(instance.launched_in.zone_id) if instance else None
 
     def register(self, targets: list[dict[str, Any]]) -> None:
-        """Registers all of these, or none. One that is registered already keeps its state."""
+        """Register the targets, or none if any is invalid. Already registered targets keep their state."""
         for target in targets:
             instance = self.ec2_backend.get_instance_by_id(target["Id"])
             if instance is not None and instance.state != "running":
@@ -148,29 +148,29 @@ class InstanceTargetGroup(FakeTargetGroup):
                 self.registrations[key] = self._new_registration()
 
     def deregister(self, targets: list[dict[str, Any]]) -> None:
-        """Begins their draining. One that is not registered is no error (API Reference)."""
+        """Start draining the targets. As on AWS, unregistered targets are ignored."""
         for key in map(self._key, targets):
             if key in self.registrations:
                 delay = float(self.attributes[DELAY])
                 self.registrations[key].deregister(self.timing.clock(), delay, self.timing.balancer)
 
     def deregister_terminated_instances(self, instance_ids: list[str]) -> None:
-        """Does nothing, unlike moto: a terminated instance is `unused` until somebody deregisters it."""
+        """Do nothing, unlike moto: on AWS, a terminated instance stays `unused` until it is deregistered."""
 
     def record_check(self, instance_id: str, port: int, passed: bool) -> None:
-        """Counts one health check of a target; of one that is gone meanwhile, none."""
+        """Record a health check result. Results for unknown targets are ignored."""
         registration = self.registrations.get((instance_id, port))
         if registration is not None:
             thresholds = int(self.healthy_threshold_count), int(self.unhealthy_threshold_count)
             registration.record_check(passed, self.timing.clock(), thresholds, self.timing.balancer)
 
     def draining_until(self, instance_id: str) -> float | None:
-        """Returns when the instance's last draining here ends or has ended; None if there was none."""
+        """Return when the instance's latest draining period ends, or None if it is not deregistered."""
         registration = self.registrations.get(self._key({"Id": instance_id}))
         return registration.draining_until if registration else None
 
     def listed(self) -> list[dict[str, Any]]:
-        """Returns the targets that DescribeTargetHealth lists when it is asked for none by name."""
+        """Return the targets that DescribeTargetHealth lists when the request names none."""
         now = self.timing.clock()
         return [
             {"Id": instance_id, "Port": port}
@@ -179,7 +179,7 @@ class InstanceTargetGroup(FakeTargetGroup):
         ]
 
     def health_port(self, port: int) -> int:
-        """Returns the port at which a target is checked that takes traffic at `port`."""
+        """Return the health check port of a target whose traffic port is `port`."""
         return port if self.health_check_port in (None, "traffic-port") else int(str(self.health_check_port))
 
     def health_for(self, target: dict[str, Any], ec2_backend: EC2Backend) -> FakeHealthStatus:
@@ -193,7 +193,7 @@ class InstanceTargetGroup(FakeTargetGroup):
         return FakeHealthStatus(instance_id, str(port), str(self.health_port(port)), state, *reason or ())
 
     def _unused(self, instance_id: str) -> tuple[str, str] | None:
-        """Returns the code and the words of the reason why a registered target is not checked."""
+        """Return the reason code and description if a registered target is unused, otherwise None."""
         instance = self.ec2_backend.get_instance_by_id(instance_id)
         if instance is None or instance.state != "running":
             return (

@@ -21,11 +21,11 @@ from quorate_lab.cloud.elb.instance_targets import CROSS_ZONE
 INTERNET_FACING = "internet-facing"
 PROTECTION = "deletion_protection.enabled"
 PUBLIC_ADDRESSES = IPv4Network("192.0.2.0/24")
-"""The addresses of nodes that face the internet: a range for documentation (RFC 5737)."""
+"""Addresses for internet-facing nodes, from a range reserved for documentation (RFC 5737)."""
 
 
 class NetworkBalancer(FakeLoadBalancer):
-    """moto's load balancer, with the ARN, the name in DNS and the network interfaces of AWS's."""
+    """moto's load balancer, extended with AWS's ARN format, DNS name and network interfaces."""
 
     def __init__(
         self, ec2: EC2Backend, name: str, scheme: str, subnets: Sequence[Subnet], security_groups: list[str]
@@ -54,7 +54,7 @@ class NetworkBalancer(FakeLoadBalancer):
         }
         self._ec2 = ec2
         self.nodes: dict[str, NetworkInterface] = {}
-        """By the id of their subnet."""
+        """Each node's network interface, by subnet ID."""
         self.occupy(subnets)
 
     @property
@@ -62,7 +62,7 @@ class NetworkBalancer(FakeLoadBalancer):
         return [str(subnet.availability_zone_id) for subnet in self.subnets]
 
     def occupy(self, subnets: Sequence[Subnet]) -> None:
-        """Makes a node in each of these subnets that has none, and removes those of all others."""
+        """Create a node in each of these subnets if it has none, and delete the nodes in other subnets."""
         for subnet in subnets:
             if subnet.id not in self.nodes:
                 self.nodes[subnet.id] = self._make_node(subnet)
@@ -71,7 +71,7 @@ class NetworkBalancer(FakeLoadBalancer):
         self.subnets = list(subnets)
 
     def take_security_groups(self, group_ids: list[str]) -> None:
-        """Gives every node these groups instead of those that it has."""
+        """Replace the security groups of every node."""
         self.security_groups = group_ids
         for node in self.nodes.values():
             node._group_set = [self._ec2.get_security_group_from_id(group_id) for group_id in group_ids]

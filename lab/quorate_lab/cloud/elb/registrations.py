@@ -22,15 +22,15 @@ class TargetRegistration:
 
     initial_until: float
     verdict: str = INITIAL
-    """The state that the checks so far have come to."""
+    """The health state according to the checks so far."""
     passes: int = 0
     failures: int = 0
     trusted_until: float = -math.inf
-    """Until then nodes still take an unhealthy target for healthy."""
+    """Until this time, load balancer nodes still treat an unhealthy target as healthy."""
     draining_until: float | None = None
-    """None as long as it is registered."""
+    """When draining ends, or None while the target is registered."""
     known_until: float = math.inf
-    """Until then nodes still take a deregistered target for registered."""
+    """Until this time, load balancer nodes still treat a deregistered target as registered."""
 
     @property
     def registered(self) -> bool:
@@ -39,9 +39,9 @@ class TargetRegistration:
     def record_check(
         self, passed: bool, now: float, thresholds: tuple[int, int], timing: BalancerTiming
     ) -> None:
-        """Counts one health check; `thresholds` are those to become healthy and unhealthy."""
+        """Record a health check result. `thresholds` is the healthy and the unhealthy threshold count."""
         if passed and not self.registered:
-            # Nodes go on to check a target until they learn of its deregistration, which nothing undoes.
+            # Nodes keep checking until they learn of the deregistration. A passing check does not undo it.
             self.failures = 0
             return
         self.passes, self.failures = (self.passes + 1, 0) if passed else (0, self.failures + 1)
@@ -53,20 +53,20 @@ class TargetRegistration:
             self.verdict = UNHEALTHY
 
     def deregister(self, now: float, delay: float, timing: BalancerTiming) -> None:
-        """Begins the draining; a second call does not begin it again."""
+        """Start draining the target. A second call does not restart the draining period."""
         if not self.registered:
             return
         self.verdict = self.state(now) or INITIAL
         self.draining_until, self.known_until = now + delay, now + timing.after_deregistration
 
     def state(self, now: float) -> str | None:
-        """Returns the state that the API tells; None once the draining is over."""
+        """Return the target state that the API reports, or None once draining has finished."""
         if self.draining_until is not None:
             return DRAINING if now < self.draining_until else None
         return INITIAL if now < self.initial_until else self.verdict
 
     def trusted(self, now: float) -> bool:
-        """Says whether nodes take it for healthy, whatever the API tells."""
+        """Return whether load balancer nodes treat the target as healthy, which can differ from the API."""
         if now >= self.known_until:
             return False
         return now < self.trusted_until or (self.verdict == HEALTHY and now >= self.initial_until)

@@ -13,10 +13,10 @@ from dataclasses import dataclass, field
 class AccessRequest:
     """One permission that a call needs: an action on a resource.
 
-    `resource` is an ARN, `*` for actions that AWS cannot limit to one, or None where the lab cannot say.
-    `context` has the condition keys of the request, in lower case. `known` are the keys of which the lab can
-    tell whether a request has them (`kms:encryptioncontext:*` stands for all that begin so). A condition on
-    any other key cannot be judged.
+    `resource` is an ARN, `*` for actions without resource-level permissions, or None if the lab cannot
+    determine it. `context` holds the request's condition keys, in lower case. `known` lists the keys whose
+    presence or absence the lab can determine; a trailing `*` matches a prefix, as in
+    `kms:encryptioncontext:*`. Conditions on any other key cannot be evaluated.
     """
 
     action: str
@@ -25,14 +25,14 @@ class AccessRequest:
     known: frozenset[str] = frozenset()
 
     def tells(self, key: str) -> bool:
-        """Tells whether the lab knows if the request has this key."""
+        """Return whether the lab can determine if the request has this condition key."""
         key = key.lower()
         if key in self.context or key in self.known:
             return True
         return any(name.endswith("*") and key.startswith(name[:-1]) for name in self.known)
 
     def values(self, key: str) -> tuple[str, ...]:
-        """Returns the request's values of a key, none when it does not have the key."""
+        """Return the request's values for a condition key, or an empty tuple if it lacks the key."""
         return self.context.get(key.lower(), ())
 
 

@@ -27,7 +27,7 @@ class StoredGroup:
 
 @dataclass(frozen=True)
 class StoredKey:
-    """A customer's KMS key, with its policy as JSON."""
+    """A customer managed KMS key, with its policy as JSON."""
 
     arn: str
     policy: str
@@ -35,7 +35,7 @@ class StoredKey:
 
 @dataclass(frozen=True)
 class StoredParameter:
-    """A parameter. `key_id` is None unless it is encrypted under a customer's key."""
+    """An SSM parameter. `key_id` is None unless it is encrypted with a customer managed key."""
 
     name: str
     secure: bool
@@ -44,9 +44,10 @@ class StoredParameter:
 
 @dataclass(frozen=True)
 class StoredRole:
-    """A role or a user. `documents`: inline and attached policies.
+    """An IAM role or user. `documents` holds its inline and attached policies.
 
-    `boundary` is the document of its permissions boundary: None without one, empty where that does not exist.
+    `boundary` is its permissions boundary document: None if it has no boundary, or empty if the boundary
+    policy does not exist.
     """
 
     arn: str
@@ -55,9 +56,9 @@ class StoredRole:
 
 
 class AccountState:
-    """The account's present resources.
+    """Reads the account's current resources for policy evaluation.
 
-    Every method returns None, or nothing, for a resource that is not there.
+    Every method returns None or an empty collection for a resource that does not exist.
     """
 
     id = ACCOUNT
@@ -91,8 +92,8 @@ class AccountState:
 
     def hash_key(self, region: str, table: str) -> str | None:
         """Returns the name of a table's partition key."""
-        found = dynamodb_backends[ACCOUNT][region].tables.get(table)
-        return str(found.hash_key_attr) if found else None
+        stored = dynamodb_backends[ACCOUNT][region].tables.get(table)
+        return str(stored.hash_key_attr) if stored else None
 
     def parameter(self, region: str, name: str) -> StoredParameter | None:
         """Returns the newest version of a parameter."""
@@ -101,23 +102,23 @@ class AccountState:
 
     def parameters_below(self, region: str, path: str) -> tuple[StoredParameter, ...]:
         """Returns the newest versions of all parameters under a path."""
-        found = ssm_backends[ACCOUNT][region]._parameters
-        below = path.rstrip("/") + "/"
-        return tuple(_parameter(v[-1]) for name, v in found.items() if v and name.startswith(below))
+        parameters = ssm_backends[ACCOUNT][region]._parameters
+        prefix = path.rstrip("/") + "/"
+        return tuple(_parameter(v[-1]) for name, v in parameters.items() if v and name.startswith(prefix))
 
     def key(self, region: str, key_id: str) -> StoredKey | None:
-        """Returns a customer's key by its id, ARN or alias."""
+        """Return a customer managed KMS key by its ID, ARN or alias."""
         backend = kms_backends[ACCOUNT][region]
         try:
-            found = backend.keys.get(backend.any_id_to_key_id(key_id))
+            stored = backend.keys.get(backend.any_id_to_key_id(key_id))
         except (KeyError, AttributeError):
             return None
-        return StoredKey(found.arn, found.policy) if found else None
+        return StoredKey(stored.arn, stored.policy) if stored else None
 
     def group(self, region: str, name: str) -> StoredGroup | None:
         """Returns an Auto Scaling group."""
-        found = dict.get(autoscaling_backends[ACCOUNT][region].autoscaling_groups, name)
-        return _group(found) if found else None
+        group = dict.get(autoscaling_backends[ACCOUNT][region].autoscaling_groups, name)
+        return _group(group) if group else None
 
     def group_of(self, region: str, instance_id: str) -> StoredGroup | None:
         """Returns the Auto Scaling group that an instance belongs to."""
@@ -128,8 +129,8 @@ class AccountState:
         return None
 
 
-def _group(found: Any) -> StoredGroup:
-    return StoredGroup(str(found.arn), {tag["Key"]: tag.get("Value", "") for tag in found.tags})
+def _group(group: Any) -> StoredGroup:
+    return StoredGroup(str(group.arn), {tag["Key"]: tag.get("Value", "") for tag in group.tags})
 
 
 def _boundary(role: Any) -> str | None:
@@ -144,6 +145,6 @@ def _document(policy: Any) -> str:
     return next(str(v.document) for v in policy.versions if v.version_id == policy.default_version_id)
 
 
-def _parameter(found: Any) -> StoredParameter:
-    key_id = found.keyid if found.keyid and not found.keyid.startswith("alias/aws/") else None
-    return StoredParameter(found.name, found.parameter_type == "SecureString", key_id)
+def _parameter(parameter: Any) -> StoredParameter:
+    key_id = parameter.keyid if parameter.keyid and not parameter.keyid.startswith("alias/aws/") else None
+    return StoredParameter(parameter.name, parameter.parameter_type == "SecureString", key_id)

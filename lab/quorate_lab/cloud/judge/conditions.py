@@ -15,9 +15,9 @@ from quorate_lab.cloud.judge.access_request import AccessRequest
 
 
 class Tristate(Enum):
-    """The answer to whether something applies.
+    """Whether a condition or statement applies to a request.
 
-    Where the lab cannot tell, an Allow is void and a Deny holds.
+    If the result is UNKNOWN, an Allow does not apply and a Deny does.
     """
 
     YES = "yes"
@@ -27,7 +27,7 @@ class Tristate(Enum):
 
 @dataclass(frozen=True)
 class ConditionResult:
-    """Tells whether conditions hold. `why` names the operator and the key where they do not."""
+    """The result of evaluating conditions. If they are not met, `why` names the operator and the key."""
 
     outcome: Tristate
     why: str = ""
@@ -39,12 +39,12 @@ Match = Callable[[str, str], bool]
 """Compares a value of the policy with a value of the request."""
 
 
-def _equal(wanted: str, given: str) -> bool:
-    return wanted == given
+def _equal(expected: str, given: str) -> bool:
+    return expected == given
 
 
-def _equal_ignoring_case(wanted: str, given: str) -> bool:
-    return wanted.casefold() == given.casefold()
+def _equal_ignoring_case(expected: str, given: str) -> bool:
+    return expected.casefold() == given.casefold()
 
 
 _OPERATORS: dict[str, tuple[Match, bool]] = {
@@ -79,7 +79,7 @@ class Condition:
     def holds(self, request: AccessRequest) -> ConditionResult:
         """Evaluates the condition for a request.
 
-        It is UNKNOWN where the lab does not know the operator or the key.
+        The result is UNKNOWN if the lab does not support the operator or the key.
         """
         if any(patterns.VARIABLE in value for value in self.values):
             values = tuple(patterns.filled(value, request.values) for value in self.values)
@@ -99,7 +99,7 @@ class Condition:
     def _unknown_part(
         self, quantifier: str, name: str, given: tuple[str, ...], request: AccessRequest
     ) -> str:
-        """Says why the lab cannot evaluate the condition, empty where it can."""
+        """Return why the lab cannot evaluate the condition, or an empty string if it can."""
         if not request.tells(self.key):
             return f"the lab does not support the condition key {self.key} for {request.action}"
         if (quantifier, name) not in _KNOWN:
@@ -111,12 +111,12 @@ class Condition:
         return ""
 
     def _compare(self, quantifier: str, match: Match, positive: bool, given: tuple[str, ...]) -> bool:
-        each = [any(match(wanted, value) for wanted in self.values) is positive for value in given]
+        matches = [any(match(expected, value) for expected in self.values) is positive for value in given]
         if quantifier == "forallvalues":
-            return all(each)
+            return all(matches)
         if quantifier == "foranyvalue":
-            return any(each)
-        return each[0] if each else not positive
+            return any(matches)
+        return matches[0] if matches else not positive
 
     def _result(self, holds: bool, given: tuple[str, ...]) -> ConditionResult:
         if holds:
@@ -133,29 +133,29 @@ def _parts(operator: str) -> tuple[str, str, bool]:
 
 
 def hold(conditions: tuple[Condition, ...], request: AccessRequest) -> ConditionResult:
-    """Evaluates all conditions together: one that fails decides, then one that is unknown."""
+    """Evaluate all conditions. Any failed condition gives NO; otherwise any unknown one gives UNKNOWN."""
     unknown = None
     for condition in conditions:
-        held = condition.holds(request)
-        if held.outcome is Tristate.NO:
-            return held
-        if held.outcome is Tristate.UNKNOWN:
-            unknown = held
+        result = condition.holds(request)
+        if result.outcome is Tristate.NO:
+            return result
+        if result.outcome is Tristate.UNKNOWN:
+            unknown = result
     return unknown or YES
 
 
 def read(block: Mapping[str, Mapping[str, object]]) -> tuple[Condition, ...]:
     """Reads the conditions of a statement's Condition block."""
     return tuple(
-        Condition(operator, key, tuple(_word(value) for value in _many(values)))
+        Condition(operator, key, tuple(_as_string(value) for value in _as_list(values)))
         for operator, tests in block.items()
         for key, values in tests.items()
     )
 
 
-def _many(values: object) -> list[object]:
+def _as_list(values: object) -> list[object]:
     return values if isinstance(values, list) else [values]
 
 
-def _word(value: object) -> str:
+def _as_string(value: object) -> str:
     return str(value).lower() if isinstance(value, bool) else str(value)

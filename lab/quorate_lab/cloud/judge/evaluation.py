@@ -21,7 +21,7 @@ ENDPOINT_POLICY = "VPC endpoint policy"
 
 
 class EvalDecision(StrEnum):
-    """The kinds of decision, as IAM's policy simulator has them, and one for what the lab cannot tell."""
+    """The decisions of IAM's policy simulator, plus one for requests that the lab cannot evaluate."""
 
     ALLOWED = "allowed"
     EXPLICIT = "explicit"
@@ -29,14 +29,14 @@ class EvalDecision(StrEnum):
     IMPLICIT = "implicit"
     """No Allow statement applies."""
     UNJUDGED = "unjudged"
-    """The lab cannot tell whether one does."""
+    """The lab cannot determine whether a statement applies."""
 
 
 @dataclass(frozen=True)
 class EvaluationResult:
-    """A decision. `near` is the statement that denies the request or comes nearest to allowing it, if any.
+    """A policy decision. `near` describes the statement that denies the request or nearly allows it.
 
-    `policy_type` is the kind of policy that decided, in AWS's words.
+    `policy_type` is AWS's name for the type of policy that decided.
     """
 
     kind: EvalDecision
@@ -51,7 +51,7 @@ class EvaluationResult:
 
 @dataclass(frozen=True)
 class CallerIdentity:
-    """The caller in the forms in which a policy may name it. An instance has an `instance_arn`."""
+    """The ARNs and account ID by which a policy can refer to the caller. Instances have an `instance_arn`."""
 
     role_arn: str
     session_arn: str
@@ -65,26 +65,26 @@ class CallerIdentity:
 
 
 def decide(statements: Sequence[Statement], request: AccessRequest) -> EvaluationResult:
-    """Decides by the role's own policies, with the statements of all of them together."""
+    """Evaluate a request against the combined statements of a role's identity-based policies."""
     named = [statement for statement in statements if statement.names_action(request.action)]
-    fits = [(statement, statement.fits(request)) for statement in named]
+    matches = [(statement, statement.fits(request)) for statement in named]
     for outcome, kind in ((Tristate.YES, EvalDecision.EXPLICIT), (Tristate.UNKNOWN, EvalDecision.UNJUDGED)):
-        for statement, held in fits:
-            if statement.denies and held.outcome is outcome:
-                return EvaluationResult(kind, held.why or f"statement {statement.name} denies it")
-    allows = [held for statement, held in fits if not statement.denies]
-    if any(held.outcome is Tristate.YES for held in allows):
+        for statement, match in matches:
+            if statement.denies and match.outcome is outcome:
+                return EvaluationResult(kind, match.why or f"statement {statement.name} denies it")
+    allows = [match for statement, match in matches if not statement.denies]
+    if any(match.outcome is Tristate.YES for match in allows):
         return EvaluationResult(EvalDecision.ALLOWED)
-    for held in allows:
-        if held.outcome is Tristate.UNKNOWN:
-            return EvaluationResult(EvalDecision.UNJUDGED, held.why)
-    return EvaluationResult(EvalDecision.IMPLICIT, "; ".join(held.why for held in allows))
+    for match in allows:
+        if match.outcome is Tristate.UNKNOWN:
+            return EvaluationResult(EvalDecision.UNJUDGED, match.why)
+    return EvaluationResult(EvalDecision.IMPLICIT, "; ".join(match.why for match in allows))
 
 
 def decide_key(
     key_policy: Sequence[Statement], own: Sequence[Statement], request: AccessRequest, caller: CallerIdentity
 ) -> EvaluationResult:
-    """Decides about a KMS key: by the key's own policy, which can leave the decision to the role's."""
+    """Evaluate a KMS request against the key policy, which can delegate to the role's policies (`own`)."""
     for_caller, for_account = _split(key_policy, caller)
     by_key = decide([*for_caller, *(s for s in for_account if s.denies)], request)
     by_role = decide(own, request)
@@ -103,14 +103,14 @@ def decide_key(
 
 
 def decide_boundary(boundary: Sequence[Statement], request: AccessRequest) -> EvaluationResult:
-    """Decides by a permissions boundary, which grants nothing and has to allow what a policy grants."""
+    """Evaluate a permissions boundary. It grants nothing itself, but must also allow the request."""
     return replace(decide(boundary, request), policy_type=BOUNDARY)
 
 
 def decide_endpoint(
     policy: Sequence[Statement], request: AccessRequest, caller: CallerIdentity
 ) -> EvaluationResult:
-    """Decides by the policy of a VPC endpoint, which grants nothing and has to allow all that passes."""
+    """Evaluate a VPC endpoint policy. It grants nothing itself, but must also allow the request."""
     for_caller, for_account = _split(policy, caller)
     return replace(decide([*for_caller, *for_account], request), policy_type=ENDPOINT_POLICY)
 

@@ -16,22 +16,22 @@ _VARIABLE = re.compile(r"\$\{([^}]+)\}")
 
 
 def filled(text: str, values: Callable[[str], tuple[str, ...]]) -> str:
-    """Puts the request's value of a condition key in the place of the variable that names it.
+    """Replace each policy variable with the request's value for that condition key.
 
-    A variable of a key that the request does not have, or has several values of, stays as it is.
+    A variable is left unchanged unless the request has exactly one value for its key.
     Source: "IAM policy elements: Variables and tags".
     """
 
-    def value(found: re.Match[str]) -> str:
-        given = values(found[1])
-        return given[0] if len(given) == 1 else found[0]
+    def value(match: re.Match[str]) -> str:
+        given = values(match[1])
+        return given[0] if len(given) == 1 else match[0]
 
     return _VARIABLE.sub(value, text)
 
 
 @lru_cache(maxsize=4096)
 def _text(pattern: str, ignore_case: bool) -> re.Pattern[str]:
-    parts = ({"*": ".*", "?": "."}.get(letter) or re.escape(letter) for letter in pattern)
+    parts = ({"*": ".*", "?": "."}.get(character) or re.escape(character) for character in pattern)
     return re.compile("".join(parts), re.DOTALL | (re.IGNORECASE if ignore_case else 0))
 
 
@@ -39,22 +39,22 @@ def _text(pattern: str, ignore_case: bool) -> re.Pattern[str]:
 def _arn(pattern: str) -> re.Pattern[str]:
     last = len(pattern) - 1
     parts = []
-    for position, letter in enumerate(pattern):
-        if letter == "*":
+    for position, character in enumerate(pattern):
+        if character == "*":
             ends_segment = position == last or pattern[position + 1] == ":"
             parts.append(".*" if ends_segment else "[^:]*")
         else:
-            parts.append("[^:]" if letter == "?" else re.escape(letter))
+            parts.append("[^:]" if character == "?" else re.escape(character))
     return re.compile("".join(parts), re.DOTALL)
 
 
 def like(pattern: str, text: str) -> bool:
-    """Matches as StringLike does, with regard to case."""
+    """Match a string as IAM's StringLike operator does, case-sensitively."""
     return _text(pattern, False).fullmatch(text) is not None
 
 
 def action_matches(pattern: str, action: str) -> bool:
-    """Matches the name of an action, without regard to case."""
+    """Match an action name, ignoring case."""
     return _text(pattern, True).fullmatch(action) is not None
 
 
@@ -67,6 +67,6 @@ def resource_matches(pattern: str, resource: str) -> bool:
 
 
 def arn_like(pattern: str, arn: str) -> bool:
-    """Matches as ArnLike does, each of the six segments by itself."""
-    wanted, given = pattern.split(":", 5), arn.split(":", 5)
-    return len(wanted) == len(given) == 6 and all(map(like, wanted, given))
+    """Match an ARN as IAM's ArnLike operator does, comparing the six segments separately."""
+    pattern_parts, arn_parts = pattern.split(":", 5), arn.split(":", 5)
+    return len(pattern_parts) == len(arn_parts) == 6 and all(map(like, pattern_parts, arn_parts))

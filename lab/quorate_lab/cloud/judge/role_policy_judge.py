@@ -28,9 +28,9 @@ from quorate_lab.cloud.principals import Principal
 
 
 class RolePolicyJudge:
-    """A `Judge` of the calls of every instance and every IAM user.
+    """Authorizes the calls of instances and IAM users against their policies.
 
-    The lab's own operator, whose keys are of neither, may do everything.
+    Any other access key belongs to the lab's operator, who is allowed everything.
     """
 
     def __init__(self, stored: AccountState | None = None) -> None:
@@ -48,8 +48,8 @@ class RolePolicyJudge:
                 AccessRequest(call.name, None),
                 EvaluationResult(EvalDecision.IMPLICIT, "no such role"),
             )
-        place = f"{self._account.partition}:ec2:{call.region}:{self._account.id}"
-        instance = f"arn:{place}:instance/{principal.instance_id}"
+        scope = f"{self._account.partition}:ec2:{call.region}:{self._account.id}"
+        instance = f"arn:{scope}:instance/{principal.instance_id}"
         caller = CallerIdentity(role.arn, self._session(principal), self._account.id, instance)
         return self._judge(role, caller, f"role {principal.role_name}", "AssumedRole", call)
 
@@ -63,13 +63,13 @@ class RolePolicyJudge:
     def _judge(
         self, role: StoredRole, caller: CallerIdentity, name: str, kind: str, call: Call
     ) -> CallDenial | None:
-        """Judges a call by the policies of the role or user; `kind` is what IAM calls such a caller."""
+        """Evaluate a call against a role's or user's policies. `kind` is the value of aws:PrincipalType."""
         common_keys = {
             "aws:principalarn": (caller.role_arn,),
             "aws:principalaccount": (caller.account,),
             "aws:principaltype": (kind,),
             "aws:requestedregion": (call.region,),
-            # The lab's endpoint is plain HTTP, AWS's are not, and a policy may ask for TLS.
+            # The lab uses plain HTTP, but AWS uses TLS, which a policy may require.
             "aws:securetransport": ("true",),
             VIA_SERVICE: ("false",),
         }
@@ -94,7 +94,7 @@ class RolePolicyJudge:
         self, role: StoredRole, caller: CallerIdentity, call: Call, request: AccessRequest
     ) -> EvaluationResult:
         try:
-            own = _statements(role.documents)
+            identity_statements = _statements(role.documents)
             key = self._account.key(call.region, request.resource or "") if _is_key(request) else None
             if key is None and request.resource is None and not named_as_called(call):
                 return EvaluationResult(
@@ -106,8 +106,8 @@ class RolePolicyJudge:
                 if result.kind in (EvalDecision.EXPLICIT, EvalDecision.UNJUDGED):
                     return replace(result, policy_type="resource-based policy")
             if key is None:
-                return decide(own, request)
-            return decide_key(statements.read(key.policy), own, request, caller)
+                return decide(identity_statements, request)
+            return decide_key(statements.read(key.policy), identity_statements, request, caller)
         except (ValueError, TypeError, AttributeError) as failure:
             return EvaluationResult(
                 EvalDecision.UNJUDGED, f"the lab cannot read a policy of the role: {failure}"
@@ -117,12 +117,12 @@ class RolePolicyJudge:
 def _within_limits(
     role: StoredRole, endpoint: StoredEndpoint | None, caller: CallerIdentity, request: AccessRequest
 ) -> EvaluationResult:
-    """Decides a request that the role's policies allow by its boundary, and by the endpoint on its way."""
+    """Check a request that the role allows against its permissions boundary and VPC endpoint policy."""
     result = EvaluationResult(EvalDecision.ALLOWED)
     try:
         if role.boundary is not None:
             result = decide_boundary(statements.read(role.boundary) if role.boundary else (), request)
-        # What a service asks in the caller's name passes no endpoint of the caller's.
+        # Requests that a service makes on the caller's behalf do not use the caller's endpoints.
         if result.allowed and endpoint is not None and request.values("aws:SourceVpce"):
             result = decide_endpoint(statements.read(endpoint.policy), request, caller)
     except (ValueError, TypeError, AttributeError) as failure:
@@ -151,7 +151,7 @@ def _statements(documents: tuple[str, ...]) -> list[Statement]:
 
 
 def _in_aws_words(action: str, result: EvaluationResult) -> str:
-    """Words a denial as AWS does (IAM, "Troubleshoot access denied error messages")."""
+    """Describe a denial in AWS's wording (IAM, "Troubleshoot access denied error messages")."""
     if result.kind is EvalDecision.EXPLICIT:
         return "with an explicit deny in a policy"
     if result.kind is EvalDecision.UNJUDGED:
@@ -160,13 +160,13 @@ def _in_aws_words(action: str, result: EvaluationResult) -> str:
 
 
 def _reason(name: str, call: Call, request: AccessRequest, result: EvaluationResult) -> str:
-    """Says for the person who mends the policy what is missing, and which statement comes nearest."""
-    what = request.action if request.action == call.name else f"{request.action} (for {call.name})"
+    """Explain which permission is missing, and which statement comes closest to allowing it."""
+    permission = request.action if request.action == call.name else f"{request.action} (for {call.name})"
     if request.resource is not None:
-        what += f" on {request.resource}"
+        permission += f" on {request.resource}"
     if result.policy_type != IDENTITY_POLICY:
         name = f"the {result.policy_type} of {name}"
     if result.kind is not EvalDecision.IMPLICIT:
-        return f"{name}: {what}: {result.near}"
-    missing = f"{name} lacks a statement that allows {what}"
+        return f"{name}: {permission}: {result.near}"
+    missing = f"{name} lacks a statement that allows {permission}"
     return f"{missing}; {result.near}" if result.near else missing

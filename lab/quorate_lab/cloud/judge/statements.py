@@ -22,7 +22,7 @@ _ELEMENTS = frozenset(
 
 @dataclass(frozen=True)
 class Statement:
-    """One statement of a policy. `unknown_part` names what in it the lab cannot judge, if anything."""
+    """A policy statement. `unknown_part` names any elements that the lab cannot evaluate."""
 
     name: str
     effect: str
@@ -40,13 +40,13 @@ class Statement:
         return self.effect == "Deny"
 
     def names_action(self, action: str) -> bool:
-        """Tells whether the statement is about this action."""
+        """Return whether the statement's Action or NotAction element covers this action."""
         if self.not_actions:
             return not any(patterns.action_matches(pattern, action) for pattern in self.not_actions)
         return any(patterns.action_matches(pattern, action) for pattern in self.actions)
 
     def fits(self, request: AccessRequest) -> ConditionResult:
-        """Tells whether the statement applies to a request, whose action it must name."""
+        """Return whether the resource and conditions match a request. The caller must check the action."""
         if self.unknown_part:
             return ConditionResult(
                 Tristate.UNKNOWN, f"the lab cannot evaluate {self.unknown_part} in statement {self.name}"
@@ -58,10 +58,10 @@ class Statement:
         if not self._names_resource(request.resource):
             listed = ", ".join(self.resources) or f"all but {', '.join(self.not_resources)}"
             return ConditionResult(Tristate.NO, f"statement {self.name} is for {listed}")
-        held = conditions.hold(self.conditions, request)
-        if held.outcome is Tristate.NO:
-            return ConditionResult(Tristate.NO, f"statement {self.name} is for {held.why}")
-        return held
+        result = conditions.hold(self.conditions, request)
+        if result.outcome is Tristate.NO:
+            return ConditionResult(Tristate.NO, f"statement {self.name} is for {result.why}")
+        return result
 
     def _names_resource(self, resource: str) -> bool:
         if self.not_resources:
@@ -71,15 +71,17 @@ class Statement:
 
 @lru_cache(maxsize=512)
 def read(text: str) -> tuple[Statement, ...]:
-    """Reads the statements of a policy document. Raises ValueError for a text that is none."""
+    """Parse the statements of a policy document. Raises ValueError if the text is not a policy."""
     document = json.loads(text)
     if not isinstance(document, dict) or "Statement" not in document:
         raise ValueError("a policy must be a JSON object with a Statement")
-    return tuple(_statement(number, raw) for number, raw in enumerate(_many(document["Statement"]), start=1))
+    return tuple(
+        _statement(number, raw) for number, raw in enumerate(_as_tuple(document["Statement"]), start=1)
+    )
 
 
 def _statement(number: int, raw: Mapping[str, Any]) -> Statement:
-    resources, not_resources = _many(raw.get("Resource")), _many(raw.get("NotResource"))
+    resources, not_resources = _as_tuple(raw.get("Resource")), _as_tuple(raw.get("NotResource"))
     unknown_part = sorted(set(raw) - _ELEMENTS)
     unknown_part += [value for value in (*resources, *not_resources) if patterns.VARIABLE in value]
     if raw.get("Effect") not in ("Allow", "Deny"):
@@ -88,8 +90,8 @@ def _statement(number: int, raw: Mapping[str, Any]) -> Statement:
         name=raw.get("Sid") or f"number {number}",
         # Anything but Allow could be meant to deny.
         effect="Allow" if raw.get("Effect") == "Allow" else "Deny",
-        actions=_many(raw.get("Action")),
-        not_actions=_many(raw.get("NotAction")),
+        actions=_as_tuple(raw.get("Action")),
+        not_actions=_as_tuple(raw.get("NotAction")),
         resources=resources,
         not_resources=not_resources,
         conditions=conditions.read(raw.get("Condition", {})),
@@ -98,7 +100,7 @@ def _statement(number: int, raw: Mapping[str, Any]) -> Statement:
     )
 
 
-def _many(value: Any) -> tuple[Any, ...]:
+def _as_tuple(value: Any) -> tuple[Any, ...]:
     if value is None:
         return ()
     return tuple(value) if isinstance(value, list) else (value,)

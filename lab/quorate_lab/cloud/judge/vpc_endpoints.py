@@ -14,7 +14,7 @@ from quorate_lab.cloud.calls import Call
 from quorate_lab.cloud.moto_backends import ACCOUNT
 
 _ENDPOINT_NAMES = {"cloudwatch": "monitoring", "ecr": "ecr.api"}
-"""Services whose endpoints have another name than their actions."""
+"""Services whose endpoint name differs from their IAM action prefix."""
 
 
 @dataclass(frozen=True)
@@ -27,31 +27,37 @@ class StoredEndpoint:
 
 
 def endpoint_of(call: Call, instance_id: str) -> StoredEndpoint | None:
-    """Returns the endpoint that carries a call signed by this instance; None where it goes by the internet.
+    """Return the VPC endpoint that this instance's call goes through, or None if it uses the internet.
 
-    A call from the hosts' network is taken to come from the subnet of the instance that signed it.
+    A call from the hosts' network is assumed to come from the subnet of the instance that signed it.
     """
     if not call.from_vpc:
         return None
     backend: Any = ec2_backends[ACCOUNT][call.region]
     name = f"com.amazonaws.{call.region}.{_ENDPOINT_NAMES.get(call.service, call.service)}"
     endpoints = [
-        one
-        for one in backend.vpc_end_points.values()
-        if one.service_name == name and one.state == "available"
+        endpoint
+        for endpoint in backend.vpc_end_points.values()
+        if endpoint.service_name == name and endpoint.state == "available"
     ]
     instance = backend.get_instance_by_id(instance_id) if endpoints else None
-    for one in endpoints:
-        if instance is not None and one.vpc_id == instance.vpc_id and _serves(backend, one, instance):
-            return StoredEndpoint(one.id, one.vpc_id, one.policy_document)
+    for endpoint in endpoints:
+        if (
+            instance is not None
+            and endpoint.vpc_id == instance.vpc_id
+            and _serves(backend, endpoint, instance)
+        ):
+            return StoredEndpoint(endpoint.id, endpoint.vpc_id, endpoint.policy_document)
     return None
 
 
 def _serves(backend: Any, endpoint: Any, instance: Any) -> bool:
     if endpoint.vpc_endpoint_type != "Gateway":
-        # Without private DNS the service's name stands for its public addresses.
+        # Without private DNS, the service's name resolves to its public addresses.
         return bool(endpoint.private_dns_enabled and endpoint.subnet_ids)
     tables = [table for table in backend.route_tables.values() if table.vpc_id == instance.vpc_id]
-    own = [t for t in tables if any(one.get("SubnetId") == instance.subnet_id for one in t.associations)]
-    used = own or [table for table in tables if table.main_association_id]
+    associated = [
+        t for t in tables if any(link.get("SubnetId") == instance.subnet_id for link in t.associations)
+    ]
+    used = associated or [table for table in tables if table.main_association_id]
     return any(table.id in (endpoint.route_table_ids or ()) for table in used)

@@ -14,7 +14,7 @@ from quorate_lab.cloud.timing import Timing
 
 
 def install(timing: Timing) -> None:
-    """Lets moto use this package's classes, with these waits and this clock."""
+    """Replace moto's Auto Scaling classes with this package's, using the given delays and clock."""
     import moto.autoscaling.models as moto_autoscaling
 
     from quorate_lab.cloud.scaling.group import ReconciledGroup

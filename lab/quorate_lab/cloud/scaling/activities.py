@@ -9,7 +9,7 @@ from moto.core.utils import utcnow
 
 
 class Activity:
-    """One launch or termination. The API shows its attributes as they are."""
+    """A launch or termination activity. The API returns its attributes unchanged."""
 
     def __init__(self, group: str, description: str, cause: str) -> None:
         self.activity_id = str(uuid4())
@@ -28,12 +28,12 @@ class Activity:
         return self.end_time is not None
 
     def wait_for_hook(self) -> None:
-        """Records that a lifecycle hook holds the activity."""
+        """Record that the activity is waiting for a lifecycle hook."""
         self.status_code = "MidLifecycleAction"
         self.progress = 60
 
     def wait_for_draining(self) -> None:
-        """Records that a target group holds the activity."""
+        """Record that the activity is waiting for a target group to drain the instance."""
         self.status_code = "WaitingForELBConnectionDraining"
 
     def proceed(self) -> None:

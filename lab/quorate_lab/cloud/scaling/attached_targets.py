@@ -17,29 +17,31 @@ from quorate_lab.cloud.elb.instance_targets import InstanceTargetGroup
 
 
 def find(group: FakeAutoScalingGroup, arns: Iterable[str] | None = None) -> list[InstanceTargetGroup]:
-    """Returns those of these target groups that exist; without `arns`, of the attached ones."""
-    wanted = list(group.target_group_arns if arns is None else arns)
-    if not wanted:
+    """Return the existing target groups among `arns`, which defaults to the group's attached ones."""
+    requested = list(group.target_group_arns if arns is None else arns)
+    if not requested:
         return []
     backend = group.autoscaling_backend
     existing = elbv2_backends[backend.account_id][backend.region_name].target_groups
-    return [one for one in map(existing.get, wanted) if isinstance(one, InstanceTargetGroup)]
+    return [
+        candidate for candidate in map(existing.get, requested) if isinstance(candidate, InstanceTargetGroup)
+    ]
 
 
 def register(target_groups: Iterable[InstanceTargetGroup], instance: Any) -> None:
-    """Registers an instance, unless it has stopped meanwhile."""
+    """Register an instance with the target groups, if it is still running."""
     for target_group in target_groups:
         if instance.state == "running":
             target_group.register([{"Id": instance.id}])
 
 
 def deregister(target_groups: Iterable[InstanceTargetGroup], instance_id: str) -> None:
-    """Begins the draining of an instance wherever it is registered."""
+    """Deregister an instance from the target groups, which starts connection draining."""
     for target_group in target_groups:
         target_group.deregister([{"Id": instance_id}])
 
 
 def draining_until(group: FakeAutoScalingGroup, instance_id: str) -> float:
-    """Returns when the last attached target group has drained the instance; long ago if none does."""
+    """Return when all attached target groups finish draining the instance, or -inf if none drains it."""
     ends = (target_group.draining_until(instance_id) for target_group in find(group))
     return max((end for end in ends if end is not None), default=float("-inf"))

@@ -27,7 +27,7 @@ class GroupSubnet:
 class Candidate:
     """An instance that a scale-in may terminate.
 
-    `launched` orders by age, `version` is that of its template.
+    `launched` is its position in launch order, and `version` is its launch template version.
     """
 
     instance_id: str
@@ -39,7 +39,7 @@ class Candidate:
 
 @dataclass(frozen=True)
 class Purchase:
-    """The purchase option of a new instance. Without an `instance_type` the launch template's holds."""
+    """A new instance's purchase option. Without an `instance_type`, the launch template's type applies."""
 
     instance_type: str | None = None
     spot: bool = False
@@ -49,36 +49,36 @@ class Purchase:
 def choose_subnet(
     subnets: Sequence[GroupSubnet], zones_in_use: Sequence[ZoneName], closed: Collection[ZoneId]
 ) -> GroupSubnet | None:
-    """Returns the subnet whose zone has the fewest of the group's instances, None when every zone is closed.
+    """Return the subnet in the open zone with the fewest instances, or None if every zone is closed.
 
-    Source: "Distribute instances across Availability Zones": where a zone fails, another one takes its
-    instances.
+    Source: "Distribute instances across Availability Zones". When a zone fails, its instances launch in
+    another.
     """
-    filled = Counter(zones_in_use)
-    free = [p for p in subnets if p.zone_id not in closed]
-    return min(free, key=lambda p: filled[p.zone_name], default=None)
+    per_zone = Counter(zones_in_use)
+    available = [p for p in subnets if p.zone_id not in closed]
+    return min(available, key=lambda p: per_zone[p.zone_name], default=None)
 
 
 def choose_terminations(
     candidates: Sequence[Candidate], count: int, policies: Sequence[str]
 ) -> tuple[str, ...]:
-    """Returns the ids of the instances that a scale-in by `count` terminates, never protected ones.
+    """Return the IDs of up to `count` unprotected instances to terminate on scale-in.
 
-    Source: "Termination policies for Amazon EC2 Auto Scaling": first the zone with most instances, there by
-    the first policy. The default is the oldest launch template, then the oldest instance.
+    Source: "Termination policies for Amazon EC2 Auto Scaling". Pick the zone with the most instances, then
+    apply the first policy. The default policy picks the oldest launch template, then the oldest instance.
     """
-    left = list(candidates)
-    gone: list[str] = []
-    while len(gone) < count:
-        filled = Counter(c.zone_name for c in left)
-        free = [c for c in left if not c.protected]
-        if not free:
+    remaining = list(candidates)
+    selected: list[str] = []
+    while len(selected) < count:
+        per_zone = Counter(c.zone_name for c in remaining)
+        unprotected = [c for c in remaining if not c.protected]
+        if not unprotected:
             break
-        most = max(filled[c.zone_name] for c in free)
-        chosen = min((c for c in free if filled[c.zone_name] == most), key=_order(policies))
-        left.remove(chosen)
-        gone.append(chosen.instance_id)
-    return tuple(gone)
+        largest = max(per_zone[c.zone_name] for c in unprotected)
+        chosen = min((c for c in unprotected if per_zone[c.zone_name] == largest), key=_order(policies))
+        remaining.remove(chosen)
+        selected.append(chosen.instance_id)
+    return tuple(selected)
 
 
 def _order(policies: Sequence[str]) -> Any:
@@ -92,11 +92,11 @@ def _order(policies: Sequence[str]) -> Any:
 
 
 def choose_purchase(policy: Mapping[str, Any] | None, on_demand: int, spot: int) -> Purchase:
-    """Returns the purchase option of a group's next instance, by how many it has on demand and as spot.
+    """Return the purchase option of a group's next instance, given its On-Demand and Spot counts.
 
-    Source: "Auto Scaling groups with multiple instance types and purchase options": the base capacity is on
-    demand, and above it the percentage. An instance on demand takes the first override, a spot instance each
-    in turn.
+    Source: "Auto Scaling groups with multiple instance types and purchase options". The base capacity is
+    On-Demand, and the percentage applies above it. On-Demand Instances use the first override, and Spot
+    Instances rotate through all of them.
     """
     if not policy:
         return Purchase()
@@ -105,8 +105,8 @@ def choose_purchase(policy: Mapping[str, Any] | None, on_demand: int, spot: int)
     share = distribution.get("OnDemandPercentageAboveBaseCapacity")
     percentage = 100 if share is None else int(share)
     total = on_demand + spot + 1
-    wanted = min(total, base) + ceil(max(0, total - base) * percentage / 100)
-    as_spot = on_demand >= wanted
+    on_demand_target = min(total, base) + ceil(max(0, total - base) * percentage / 100)
+    as_spot = on_demand >= on_demand_target
     overrides = (policy.get("LaunchTemplate") or {}).get("Overrides") or [{}]
     override = overrides[spot % len(overrides)] if as_spot else overrides[0]
     return Purchase(override.get("InstanceType"), as_spot, override.get("LaunchTemplateSpecification"))

@@ -37,10 +37,10 @@ from quorate_lab.cloud.timing import Timing
 
 log = logging.getLogger(__name__)
 
-_births = count(1)
+_launch_order = count(1)
 
 WARMED = "Warmed:"
-"""Before the state of an instance in a warm pool."""
+"""The prefix of the lifecycle states of warm pool instances."""
 
 
 class GroupMember(InstanceState):
@@ -51,7 +51,7 @@ class GroupMember(InstanceState):
     ) -> None:
         instance.autoscaling_group = group  # type: ignore[attr-defined]
         super().__init__(instance, state, "Healthy", group.new_instances_protected_from_scale_in, group)
-        self.born = next(_births)
+        self.born = next(_launch_order)
         self.availability_zone_id = instance.launched_in.zone_id
         self.zone_name = instance.launched_in.zone_name
         self.image_id = instance.image_id
@@ -72,7 +72,7 @@ class GroupMember(InstanceState):
 
     @property
     def warm(self) -> bool:
-        """Whether the instance is in the group's warm pool, and so in no capacity."""
+        """Whether the instance is in the warm pool, where it does not count toward the desired capacity."""
         return self.lifecycle_state.startswith(WARMED)
 
     @property
@@ -81,7 +81,7 @@ class GroupMember(InstanceState):
         return self.lifecycle_state.removeprefix(WARMED)
 
     def enter(self, stage: str) -> None:
-        """Goes on to the next state of its lifecycle, as an instance of the warm pool or of the group."""
+        """Move to a lifecycle state, keeping the `Warmed:` prefix for a warm pool instance."""
         self.lifecycle_state = f"{WARMED if self.warm else ''}{stage}"
 
     @property
@@ -91,20 +91,20 @@ class GroupMember(InstanceState):
 
     @property
     def terminating(self) -> bool:
-        """Whether the instance is on its way out of the group."""
+        """Whether the instance is terminating. False for a retained instance."""
         return self.stage.startswith("Terminating") and not self.retained
 
     @property
     def retained(self) -> bool:
-        """Whether its termination was abandoned and the group's policy keeps it."""
+        """Whether the termination was abandoned and the group's retention policy keeps the instance."""
         return self.lifecycle_state == "Terminating:Retained"
 
 
 class ReconciledGroup(FakeAutoScalingGroup):
-    """moto's group, which the reconciler brings to its desired capacity."""
+    """moto's Auto Scaling group, extended so that the reconciler maintains its desired capacity."""
 
     timing: ClassVar[Timing] = Timing()
-    """The clock and the waits of all groups; `scaling.install` sets it."""
+    """The clock and delays of all groups, set by `scaling.install`."""
     instance_states: list[Any]
     instance_lifecycle_policy: dict[str, Any] | None = None
     capacity_rebalance: bool = False
@@ -119,12 +119,12 @@ class ReconciledGroup(FakeAutoScalingGroup):
 
     @property
     def members(self) -> list[GroupMember]:
-        """The group's instances, also those that are terminating."""
+        """The group's instances, including terminating ones."""
         return self.instance_states
 
     @property
     def members_and_warm(self) -> list[GroupMember]:
-        """The group's instances, and those of its warm pool, which the API lists apart."""
+        """The group's instances followed by its warm pool's, which the API lists separately."""
         return [*self.members, *self.warm_instances]
 
     @property
@@ -137,7 +137,7 @@ class ReconciledGroup(FakeAutoScalingGroup):
         return None if self.mixed_instances_policy else super().launch_template
 
     def template_names(self) -> dict[str, Any]:
-        """Returns the id and name of the launch template, as its instances show them."""
+        """Return the launch template's ID and name, in the format of an instance's description."""
         template = self.ec2_launch_template
         return {"LaunchTemplateId": template.id, "LaunchTemplateName": template.name} if template else {}
 
@@ -153,7 +153,7 @@ class ReconciledGroup(FakeAutoScalingGroup):
         ]
 
     def set_desired_capacity(self, new_capacity: int | None) -> None:
-        """Sets the number. The next `reconcile` launches or terminates."""
+        """Set the desired capacity. The next `reconcile` launches or terminates instances."""
         self.desired_capacity = self.min_size if new_capacity is None else new_capacity
 
     @property
@@ -163,15 +163,15 @@ class ReconciledGroup(FakeAutoScalingGroup):
         return bool(triggers.get("TerminateHookAbandon") == "retain")
 
     def suspended(self, process: str) -> bool:
-        """Tells whether SuspendProcesses has suspended a process, such as Launch or AZRebalance."""
+        """Return whether a scaling process, such as Launch or AZRebalance, is suspended."""
         return process in self._suspended_processes
 
-    # the steps of one pass
+    # Reconciliation steps
 
     def reconcile(self, now: float) -> float | None:
-        """Makes every transition that is due.
+        """Perform all lifecycle transitions that are due.
 
-        Returns when the next one is, None when only a call can bring one.
+        Returns when the next transition is due, or None if only an API call can cause one.
         """
         self._expire(now)
         self._hold_launched(now)
@@ -192,7 +192,7 @@ class ReconciledGroup(FakeAutoScalingGroup):
                     self.complete(member, action, action.hook.default_result, now)
 
     def _hold_launched(self, now: float) -> None:
-        """Begins the launch hooks of instances that have been Pending for long enough."""
+        """Start the launch hooks of instances whose Pending delay has elapsed."""
         for member in self.members_and_warm:
             if member.stage != "Pending" or member.pending_until > now:
                 continue
@@ -211,7 +211,7 @@ class ReconciledGroup(FakeAutoScalingGroup):
                 self._end(member)
 
     def _rebalance(self, now: float) -> None:
-        """Ends interrupted instances by their hooks, and so replaces them before EC2 takes them.
+        """Start terminating interrupted Spot Instances, so that they are replaced before EC2 reclaims them.
 
         Source: "Use Capacity Rebalancing to handle Amazon EC2 Spot interruptions".
         """
@@ -224,16 +224,16 @@ class ReconciledGroup(FakeAutoScalingGroup):
                 self.begin_termination(member, now, "an EC2 Spot interruption notice")
 
     def _leave_subnets(self, now: float) -> None:
-        """Ends the instances in subnets that are the group's no longer, and so replaces them in the others.
+        """Terminate instances in subnets that were removed from the group, so that they launch elsewhere.
 
         Source: "Update an Auto Scaling group to remove Availability Zones". This is part of AZRebalance
         ("Considerations for suspending processes").
         """
-        there = {subnet.subnet_id for subnet in self.subnets()}
-        if self.suspended("Terminate") or self.suspended("AZRebalance") or not there:
+        subnet_ids = {subnet.subnet_id for subnet in self.subnets()}
+        if self.suspended("Terminate") or self.suspended("AZRebalance") or not subnet_ids:
             return
         for member in list(self.members):
-            if member.counts and member.instance.subnet_id not in there:
+            if member.counts and member.instance.subnet_id not in subnet_ids:
                 self.begin_termination(member, now, "an Availability Zone that was removed from the group")
 
     def _rebalance_zones(self, now: float) -> None:
@@ -248,13 +248,13 @@ class ReconciledGroup(FakeAutoScalingGroup):
         zones = [member.zone_name for member in self.members]
         emptiest = choice.choose_subnet(self.subnets(), zones, ec2.ComputeBackend.closed_zones)
         movable = {member.zone_name for member in self.members if not member.protected_from_scale_in}
-        most = max(map(zones.count, movable), default=0)
-        if emptiest is not None and most - zones.count(emptiest.zone_name) > 1 and self._launch(now):
+        largest = max(map(zones.count, movable), default=0)
+        if emptiest is not None and largest - zones.count(emptiest.zone_name) > 1 and self._launch(now):
             self.rebalancing = self.members[-1]
             self._fill(now)
 
     def _check_health(self, now: float) -> None:
-        """Marks instances that do not run as unhealthy.
+        """Mark instances that are not running as unhealthy.
 
         Source: "Health checks for instances in an Auto Scaling group".
         """
@@ -291,20 +291,20 @@ class ReconciledGroup(FakeAutoScalingGroup):
             missing -= 1
 
     def _fill_warm_pool(self, now: float) -> None:
-        """Ends unhealthy and surplus instances of the warm pool, and launches those that it lacks.
+        """Terminate the warm pool's unhealthy and surplus instances, and launch any that are missing.
 
-        Sources: "Warm pools for Amazon EC2 Auto Scaling" for its size; "View health check status" for warm
-        pools: an instance that somebody reports as unhealthy is replaced.
+        Sources: "Warm pools for Amazon EC2 Auto Scaling" for its size, and "View health check status" for the
+        replacement of an instance that is reported as unhealthy.
         """
         for member in self.warm_instances:
-            ended = member.instance.state == "terminated"
-            if not member.terminating and (ended or member.health_status == "Unhealthy"):
+            terminated = member.instance.state == "terminated"
+            if not member.terminating and (terminated or member.health_status == "Unhealthy"):
                 self.begin_termination(member, now, "an instance of the warm pool was unhealthy")
         staying = [member for member in self.warm_instances if not member.terminating]
-        wanted = self._warm_size()
-        for member in staying[wanted:]:
+        size = self._warm_size()
+        for member in staying[size:]:
             self.begin_termination(member, now, "a warm pool that is larger than it should be")
-        for _ in range(wanted - len(staying)):
+        for _ in range(size - len(staying)):
             if self.next_launch > now or self.suspended("Launch") or not self._launch(now, warm=True):
                 break
 
@@ -313,11 +313,11 @@ class ReconciledGroup(FakeAutoScalingGroup):
         pool = self.warm_pool
         if pool is None:
             return 0
-        least, prepared = int(pool.min_size), pool.max_group_prepared_capacity
-        if prepared is not None and int(prepared) == least:
-            return least
-        most = self.max_size if prepared in (None, -1) else int(prepared)
-        return max(least, (most or 0) - (self.desired_capacity or 0))
+        min_size, prepared = int(pool.min_size), pool.max_group_prepared_capacity
+        if prepared is not None and int(prepared) == min_size:
+            return min_size
+        max_prepared = self.max_size if prepared in (None, -1) else int(prepared)
+        return max(min_size, (max_prepared or 0) - (self.desired_capacity or 0))
 
     def _scale_in(self, surplus: int, now: float) -> None:
         counting = {member.instance_id: member for member in self.members if member.counts}
@@ -344,10 +344,10 @@ class ReconciledGroup(FakeAutoScalingGroup):
         if self.next_launch > now:
             yield self.next_launch
 
-    # launching
+    # Launching
 
     def _start_warm(self, now: float) -> bool:
-        """Starts an instance of the warm pool for the group. Returns whether there was one that is ready."""
+        """Move a stopped warm pool instance into the group and start it. Return False if there is none."""
         ready = [member for member in self.warm_instances if member.stage == "Stopped"]
         if not ready:
             return False
@@ -398,7 +398,7 @@ class ReconciledGroup(FakeAutoScalingGroup):
         return True
 
     def _launched(self, member: GroupMember, now: float) -> None:
-        """Brings an instance into service, or stops it where it is one of the warm pool."""
+        """Finish a launch: put the instance in service, or stop it if it belongs to the warm pool."""
         if not member.warm:
             self._enter_service(member, now)
             return
@@ -408,7 +408,7 @@ class ReconciledGroup(FakeAutoScalingGroup):
             member.activity.end("Successful")
 
     def _launch_failed(self, now: float) -> None:
-        """Delays the next launch, the longer the more have failed.
+        """Delay the next launch, with exponential backoff.
 
         Source: "Amazon EC2 Auto Scaling lifecycle hooks".
         """
@@ -431,10 +431,10 @@ class ReconciledGroup(FakeAutoScalingGroup):
         self.members.append(member)
         self._enter_service(member, now)
 
-    # waiting
+    # Lifecycle hooks
 
     def _wait(self, member: GroupMember, transition: str, now: float) -> bool:
-        """Starts an action for every hook of the transition. Returns whether there is one to wait for."""
+        """Start a lifecycle action for each of the transition's hooks. Return whether there are any."""
         hooks = hooks_of(self.autoscaling_backend, self.name, transition)
         early = self.timing.early_answers
         member.waiting = {hook.name: LifecycleAction.begin(hook, now, early) for hook in hooks}
@@ -445,9 +445,10 @@ class ReconciledGroup(FakeAutoScalingGroup):
     def complete(self, member: GroupMember, action: LifecycleAction, result: str, now: float) -> None:
         """Completes a lifecycle action with CONTINUE or ABANDON.
 
-        A launching instance enters service by CONTINUE once no other hook waits, and is terminated by
-        ABANDON. A terminating one ends either way unless the group retains it, and ABANDON stops its other
-        hooks. Source: "Complete a lifecycle action in an Auto Scaling group".
+        For a launch, CONTINUE puts the instance in service once no other hook is pending, and ABANDON
+        terminates it. A termination proceeds with either result, unless the group retains abandoned
+        instances; ABANDON also cancels its other hooks. Source: "Complete a lifecycle action in an Auto
+        Scaling group".
         """
         del member.waiting[action.hook.name]
         launching = member.stage == "Pending:Wait"
@@ -469,10 +470,10 @@ class ReconciledGroup(FakeAutoScalingGroup):
             if member.activity is not None:
                 member.activity.proceed()
 
-    # terminating
+    # Terminating
 
     def begin_termination(self, member: GroupMember, now: float, why: str) -> Activity:
-        """Starts to terminate an instance. Its hooks apply even if EC2 has ended the instance already."""
+        """Start terminating an instance. Its hooks run even if EC2 has already terminated it."""
         if member.activity is not None and not member.activity.ended:
             member.activity.end("Cancelled", why)
         member.activity = Activity(
@@ -488,7 +489,7 @@ class ReconciledGroup(FakeAutoScalingGroup):
         return member.activity
 
     def _hold_drained(self, member: GroupMember, now: float) -> None:
-        """Begins the termination hooks of an instance that no target group drains any more."""
+        """Start an instance's termination hooks once all target groups have finished draining it."""
         if attached_targets.draining_until(self, member.instance_id) > now:
             if member.activity is not None:
                 member.activity.wait_for_draining()
@@ -509,13 +510,13 @@ class ReconciledGroup(FakeAutoScalingGroup):
             member.activity.end("Successful")
 
     def end_warm_pool(self) -> None:
-        """Terminates the instances of the warm pool at once, without their hooks, and forgets its size."""
+        """Delete the warm pool, terminating its instances immediately without lifecycle hooks."""
         self.warm_pool = None
         for member in list(self.warm_instances):
             self._end(member)
 
     def end_all(self) -> None:
-        """Terminates every instance at once, without its hooks.
+        """Terminate every instance immediately, without lifecycle hooks.
 
         Source: "Delete your Auto Scaling infrastructure".
         """

@@ -28,7 +28,7 @@ _PLAIN = {
     "InstanceMaintenancePolicy": "instance_maintenance_policy",
     "InstanceLifecyclePolicy": "instance_lifecycle_policy",
 }
-"""Parameters that are stored and returned without a change."""
+"""Parameters that are stored and returned unchanged."""
 
 
 class GroupApi(AutoScalingResponse):
@@ -49,16 +49,16 @@ class GroupApi(AutoScalingResponse):
                 "AlreadyExists",
                 f"AutoScalingGroup by this name already exists - A group with the name {name} already exists",
             )
-        smallest, largest = self._get_int_param("MinSize"), self._get_int_param("MaxSize")
+        min_size, max_size = self._get_int_param("MinSize"), self._get_int_param("MaxSize")
         desired = self._get_int_param("DesiredCapacity")
-        _check_bounds(smallest, largest, smallest if desired is None else desired)
+        _check_bounds(min_size, max_size, min_size if desired is None else desired)
         hooks = self._get_param("LifecycleHookSpecificationList", [])
         for parameters in hooks:
             Hook(name, parameters)
         try:
             result = super().create_auto_scaling_group()
-        except EC2ClientError as refusal:
-            raise _template_refused(refusal) from None
+        except EC2ClientError as error:
+            raise _invalid_template(error) from None
         group = self.autoscaling_backend.group(name)
         try:
             self._check_template(group)
@@ -74,17 +74,17 @@ class GroupApi(AutoScalingResponse):
 
     def update_auto_scaling_group(self) -> ActionResult:
         group = self.autoscaling_backend.group(self._get_param("AutoScalingGroupName"))
-        smallest = self._get_int_param("MinSize", group.min_size)
-        largest = self._get_int_param("MaxSize", group.max_size)
+        min_size = self._get_int_param("MinSize", group.min_size)
+        max_size = self._get_int_param("MaxSize", group.max_size)
         desired = self._get_int_param("DesiredCapacity")
         if desired is None:
-            desired = max(smallest or 0, min(group.desired_capacity or 0, largest or 0))
-        _check_bounds(smallest, largest, desired)
+            desired = max(min_size or 0, min(group.desired_capacity or 0, max_size or 0))
+        _check_bounds(min_size, max_size, desired)
         group._set_azs_and_vpcs(
             self._get_param("AvailabilityZones", []), self._get_param("VPCZoneIdentifier"), update=True
         )
         self._replace_template(group)
-        group.min_size, group.max_size = smallest, largest
+        group.min_size, group.max_size = min_size, max_size
         group.set_desired_capacity(desired)
         self._store_plain(group)
         return EmptyResult()
@@ -99,9 +99,9 @@ class GroupApi(AutoScalingResponse):
         try:
             group._set_launch_configuration("", template or {}, policy)
             self._check_template(group)
-        except EC2ClientError as refusal:
+        except EC2ClientError as error:
             group.ec2_launch_template, group.launch_template_version, group.mixed_instances_policy = before
-            raise _template_refused(refusal) from None
+            raise _invalid_template(error) from None
         except ServiceException:
             group.ec2_launch_template, group.launch_template_version, group.mixed_instances_policy = before
             raise
@@ -128,16 +128,16 @@ class GroupApi(AutoScalingResponse):
         return EmptyResult()
 
     def describe_scaling_activities(self) -> ActionResult:
-        found = self.autoscaling_backend.activities(
+        activities = self.autoscaling_backend.activities(
             self._get_param("AutoScalingGroupName"), self._get_param("ActivityIds", [])
         )
-        return ActionResult(self._page("Activities", found, 100))
+        return ActionResult(self._page("Activities", activities, 100))
 
-    def _page(self, key: str, found: list[Any], default_size: int) -> dict[str, Any]:
-        most = self._get_int_param("MaxRecords", default_size)
+    def _page(self, key: str, items: list[Any], default_size: int) -> dict[str, Any]:
+        page_size = self._get_int_param("MaxRecords", default_size)
         start = int(self._get_param("NextToken") or 0)
-        following = str(start + most) if len(found) > start + most else None
-        return {key: found[start : start + most], "NextToken": following}
+        next_token = str(start + page_size) if len(items) > start + page_size else None
+        return {key: items[start : start + page_size], "NextToken": next_token}
 
     # warm pools
 
@@ -200,21 +200,21 @@ class GroupApi(AutoScalingResponse):
 
 
 class GroupUrls:
-    """The URLs of the service and their handlers, as moto asks its backend for them."""
+    """Auto Scaling's URL patterns and handlers, in the form that moto expects from a backend."""
 
     url_bases: ClassVar[list[str]] = [r"https?://autoscaling\.(.+)\.amazonaws\.com"]
     url_paths: ClassVar[dict[str, Any]] = {"{0}/$": GroupApi.dispatch}
 
 
-def _template_refused(refusal: EC2ClientError) -> ValidationError:
-    return ValidationError(f"You must use a valid fully-formed launch template. {refusal.message}")
+def _invalid_template(error: EC2ClientError) -> ValidationError:
+    return ValidationError(f"You must use a valid fully-formed launch template. {error.message}")
 
 
-def _check_bounds(smallest: int | None, largest: int | None, desired: int | None) -> None:
-    low, high, wanted = smallest or 0, largest or 0, desired or 0
+def _check_bounds(min_size: int | None, max_size: int | None, desired: int | None) -> None:
+    low, high, capacity = min_size or 0, max_size or 0, desired or 0
     if low > high:
         raise ValidationError(f"Max bound, {high}, must be greater than or equal to min bound, {low}")
-    if not low <= wanted <= high:
+    if not low <= capacity <= high:
         raise ValidationError(
-            f"Desired capacity:{wanted} must be between the specified min size:{low} and max size:{high}"
+            f"Desired capacity:{capacity} must be between the specified min size:{low} and max size:{high}"
         )

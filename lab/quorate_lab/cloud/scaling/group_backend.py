@@ -24,17 +24,17 @@ WHOLLY_ON_DEMAND = 100  # percent of a group's instances
 
 
 class _Groups(OrderedDict[str, FakeAutoScalingGroup]):
-    """Groups by name. A missing one is reported as the caller's error and not as the lab's."""
+    """Groups by name. Looking up a missing group raises AWS's ValidationError instead of KeyError."""
 
     def __missing__(self, name: str) -> FakeAutoScalingGroup:
         raise ValidationError(f"AutoScalingGroup name not found - AutoScalingGroup '{name}' not found")
 
 
 class GroupBackend(AutoScalingBackend):
-    """moto's Auto Scaling of one region, with wait states, replacement and AWS's refusals."""
+    """moto's Auto Scaling for one region, extended with wait states, replacement and AWS's validation."""
 
     url_module: ClassVar[Any]
-    """Where moto looks for the handlers of the service's requests; `scaling.install` sets it."""
+    """The URL handlers that moto uses for this service, set by `scaling.install`."""
 
     def __init__(self, region_name: str, account_id: str) -> None:
         super().__init__(region_name, account_id)
@@ -46,7 +46,7 @@ class GroupBackend(AutoScalingBackend):
         return self.url_module
 
     def now(self) -> float:
-        """Returns the clock's seconds."""
+        """Return the current time on the cloud's clock, in seconds."""
         return ReconciledGroup.timing.clock()
 
     def groups(self) -> list[ReconciledGroup]:
@@ -60,9 +60,9 @@ class GroupBackend(AutoScalingBackend):
         return group
 
     def member(self, instance_id: str, *, or_warm: bool = False) -> tuple[ReconciledGroup, GroupMember]:
-        """Returns the group of an instance, with the instance as its member. Raises ValidationError.
+        """Return an instance's group and its membership record. Raises ValidationError if it has none.
 
-        `or_warm`: it may also be one of a warm pool.
+        With `or_warm`, warm pools are searched too.
         """
         for group in self.groups():
             for member in group.members_and_warm if or_warm else group.members:
@@ -73,16 +73,16 @@ class GroupBackend(AutoScalingBackend):
         )
 
     def describe_auto_scaling_instances(self, instance_ids: list[str]) -> list[InstanceState]:
-        """Returns the instances of all groups, those in warm pools too."""
-        found = [member for group in self.groups() for member in group.members_and_warm]
-        return [member for member in found if not instance_ids or member.instance_id in instance_ids]
+        """Return the instances of all groups, including their warm pools."""
+        members = [member for group in self.groups() for member in group.members_and_warm]
+        return [member for member in members if not instance_ids or member.instance_id in instance_ids]
 
     # hooks
 
     def put_hook(self, group: str, parameters: Mapping[str, Any]) -> None:
         """Adds or updates a hook.
 
-        It applies to transitions that begin afterwards, so present instances do not wait.
+        The change affects only transitions that start afterwards.
         """
         self.group(group)
         key = f"{group}_{parameters.get('LifecycleHookName')}"
@@ -91,10 +91,7 @@ class GroupBackend(AutoScalingBackend):
         self.lifecycle_hooks[key] = hook
 
     def delete_lifecycle_hook(self, as_name: str, name: str) -> None:
-        """Deletes a hook after its outstanding actions are completed:
-
-        ABANDON for launches, CONTINUE for others.
-        """
+        """Delete a hook, and complete its pending actions: ABANDON for launches, CONTINUE for others."""
         group = self.group(as_name)
         hook = self.lifecycle_hooks.pop(f"{as_name}_{name}", None)
         if hook is None:
@@ -122,17 +119,17 @@ class GroupBackend(AutoScalingBackend):
                 break
             if token is None or action.token == token:
                 return group, member, action
-        asked = f"token {token}" if token else f"instance ID {instance_id}"
-        raise ValidationError(f"No active Lifecycle Action found with {asked}")
+        identifier = f"token {token}" if token else f"instance ID {instance_id}"
+        raise ValidationError(f"No active Lifecycle Action found with {identifier}")
 
     def complete_lifecycle_action(
         self, group: str, hook: str, result: str, token: str | None, instance_id: str | None
     ) -> None:
-        """Completes the action of this token, or of this instance, with CONTINUE or ABANDON."""
+        """Complete a lifecycle action, identified by token or instance ID, with CONTINUE or ABANDON."""
         if result not in (CONTINUE, ABANDON):
             raise ValidationError(f"Lifecycle action result must be one of {CONTINUE}, {ABANDON}: {result}")
-        found, member, action = self._action(group, hook, token, instance_id)
-        found.complete(member, action, result, self.now())
+        owner, member, action = self._action(group, hook, token, instance_id)
+        owner.complete(member, action, result, self.now())
 
     def record_heartbeat(self, group: str, hook: str, token: str | None, instance_id: str | None) -> None:
         """Restarts the timeout of a lifecycle action."""
@@ -143,23 +140,24 @@ class GroupBackend(AutoScalingBackend):
 
     def set_desired_capacity(self, group_name: str, desired_capacity: int | None) -> None:
         group = self.group(group_name)
-        wanted = desired_capacity or 0
-        if wanted > (group.max_size or 0):
+        capacity = desired_capacity or 0
+        if capacity > (group.max_size or 0):
             raise ValidationError(
-                f"New SetDesiredCapacity value {wanted} is above max value {group.max_size} for the "
+                f"New SetDesiredCapacity value {capacity} is above max value {group.max_size} for the "
                 "AutoScalingGroup."
             )
-        if wanted < (group.min_size or 0):
+        if capacity < (group.min_size or 0):
             raise ValidationError(
-                f"New SetDesiredCapacity value {wanted} is below min value {group.min_size} for the "
+                f"New SetDesiredCapacity value {capacity} is below min value {group.min_size} for the "
                 "AutoScalingGroup."
             )
-        group.set_desired_capacity(wanted)
+        group.set_desired_capacity(capacity)
 
     def delete_auto_scaling_group(self, group_name: str, force: bool = False) -> None:
-        """Deletes a group, which AWS refuses while it has instances.
+        """Delete an Auto Scaling group. As on AWS, this fails while the group has instances.
 
-        `force` ends them at once, without their hooks. AWS refuses that where the group retains instances.
+        `force` terminates them immediately, without hooks. It is rejected if the group has a retention
+        policy.
         """
         group = self.group(group_name)
         if force and group.retains:
@@ -190,7 +188,7 @@ class GroupBackend(AutoScalingBackend):
         pool_state: str | None,
         instance_reuse_policy: dict[str, bool] | None,
     ) -> None:
-        """Sets the size of a group's warm pool. AWS keeps no spot instances in one."""
+        """Set the size of a group's warm pool. As on AWS, groups with Spot Instances cannot have one."""
         group = self.group(group_name)
         distribution = (group.mixed_instances_policy or {}).get("InstancesDistribution") or {}
         if int(distribution.get("OnDemandPercentageAboveBaseCapacity", 100)) < WHOLLY_ON_DEMAND:
@@ -204,7 +202,7 @@ class GroupBackend(AutoScalingBackend):
         )
 
     def delete_warm_pool(self, group_name: str, force: bool = False) -> None:
-        """Deletes a warm pool. Without `force` it must have no instances, and with it no hook holds them."""
+        """Delete a warm pool. It must be empty, unless `force` terminates its instances without hooks."""
         group = self.group(group_name)
         if group.warm_pool is None:
             raise ValidationError(f"No warm pool found for Auto Scaling Group {group_name}")
@@ -231,7 +229,7 @@ class GroupBackend(AutoScalingBackend):
         """Does nothing, unlike moto, which registers all instances again at every change of a group."""
 
     def attach_load_balancer_target_groups(self, group_name: str, target_group_arns: list[str]) -> None:
-        """Attaches target groups, and registers the instances that are in service in the new ones."""
+        """Attach target groups, and register the group's InService instances with the newly attached ones."""
         group = self.group(group_name)
         check_target_groups(group, target_group_arns)
         new = attached_targets.find(group, set(target_group_arns) - set(group.target_group_arns))
@@ -241,7 +239,7 @@ class GroupBackend(AutoScalingBackend):
                 attached_targets.register(new, member.instance)
 
     def detach_load_balancer_target_groups(self, group_name: str, target_group_arns: list[str]) -> None:
-        """Detaches target groups, which drain the group's instances."""
+        """Detach target groups, and deregister the group's instances from them."""
         group = self.group(group_name)
         if not set(target_group_arns) <= set(group.target_group_arns):
             raise ValidationError("Trying to remove Target Groups that are not part of the group")
@@ -254,7 +252,8 @@ class GroupBackend(AutoScalingBackend):
     def set_instance_health(self, instance_id: str, health_status: str, respect_grace: bool = True) -> None:
         """Sets an instance's health.
 
-        Auto Scaling replaces an unhealthy one, if wanted after the grace period.
+        Auto Scaling replaces an unhealthy instance. With `respect_grace`, it first waits for the health check
+        grace period.
         """
         if health_status not in ("Healthy", "Unhealthy"):
             raise ValidationError("Valid instance health states are: [Healthy, Unhealthy]")
@@ -266,7 +265,7 @@ class GroupBackend(AutoScalingBackend):
             return
         now = self.now()
         if member.warm:
-            # there is no grace period in a warm pool
+            # Warm pools have no grace period.
             member.health_status = "Unhealthy"
             return
         grace = float(group.health_check_grace_period or 0) if respect_grace else 0.0
@@ -276,9 +275,10 @@ class GroupBackend(AutoScalingBackend):
             member.health_status = "Unhealthy"
 
     def terminate_in_group(self, instance_id: str, decrement: bool) -> Activity:
-        """Terminates an instance, which is replaced unless the desired capacity is decremented with it.
+        """Terminate an instance. It is replaced unless `decrement` lowers the desired capacity.
 
-        A retained one is in no capacity: its termination hooks hold it again, and nothing replaces it.
+        A retained instance does not count toward capacity: its termination hooks run again, and it is not
+        replaced.
         """
         group, member = self.member(instance_id)
         if member.retained and decrement:
@@ -304,15 +304,15 @@ class GroupBackend(AutoScalingBackend):
         return group.begin_termination(member, self.now(), "a user request")
 
     def notify_terminate_instances(self, instance_ids: list[str]) -> None:
-        """Does nothing, unlike moto: a group finds a terminated instance by its health check."""
+        """Do nothing, unlike moto: on AWS, a group's health check detects the terminated instance."""
 
     def attach_instances(self, group_name: str, instance_ids: list[str]) -> None:
         group = self.group(group_name)
-        wanted = (group.desired_capacity or 0) + len(instance_ids)
-        if wanted > (group.max_size or 0):
+        capacity = (group.desired_capacity or 0) + len(instance_ids)
+        if capacity > (group.max_size or 0):
             raise ValidationError(
                 f"AutoScalingGroup {group_name} has max-size={group.max_size}; attaching "
-                f"{len(instance_ids)} instances needs {wanted}"
+                f"{len(instance_ids)} instances needs {capacity}"
             )
         instances = [self.ec2_backend.get_instance(instance_id) for instance_id in instance_ids]
         for instance in instances:
@@ -320,15 +320,15 @@ class GroupBackend(AutoScalingBackend):
             if instance.state != "running":
                 raise ValidationError(f"Instance {instance.id} is not in correct state")
             group.adopt(instance, self.now())
-        group.set_desired_capacity(wanted)
+        group.set_desired_capacity(capacity)
 
     def detach_instances(
         self, group_name: str, instance_ids: list[str], should_decrement: bool
     ) -> list[DetachInstanceActivity]:
         group = self.group(group_name)
-        own = {member.instance_id for member in group.members}
+        member_ids = {member.instance_id for member in group.members}
         for instance_id in instance_ids:
-            if instance_id not in own:
+            if instance_id not in member_ids:
                 raise ValidationError(
                     f"The instance {instance_id} is not part of Auto Scaling group {group_name}."
                 )
@@ -337,24 +337,30 @@ class GroupBackend(AutoScalingBackend):
         return super().detach_instances(group_name, instance_ids, should_decrement)
 
     def activities(self, group_name: str | None, ids: Iterable[str]) -> list[Activity]:
-        """Return activities in progress, then ended ones, each newest first.
+        """Return the activities in progress, then the finished ones, each newest first.
 
         Without a group name, those of deleted groups are included.
         """
-        wanted = set(ids)
+        requested = set(ids)
         groups = [self.group(group_name)] if group_name else self.groups()
-        found = [activity for group in groups for activity in group.activities]
+        activities = [activity for group in groups for activity in group.activities]
         if not group_name:
-            found.extend(self.ended_activities)
-        found = [a for a in found if not wanted or a.activity_id in wanted]
-        return sorted(found, key=lambda a: (not a.ended, a.start_time), reverse=True)
+            activities.extend(self.ended_activities)
+        activities = [a for a in activities if not requested or a.activity_id in requested]
+        return sorted(activities, key=lambda a: (not a.ended, a.start_time), reverse=True)
 
 
 def check_target_groups(group: ReconciledGroup, arns: list[str]) -> None:
     """Raises ValidationError unless all these target groups exist, in the VPC of the group's subnets."""
-    found = attached_targets.find(group, arns)
-    vpcs = {group.ec2_backend.get_subnet(one.subnet_id).vpc_id for one in group.subnets()} if arns else set()
-    if len(found) < len(arns) or any(target_group.vpc_id not in vpcs for target_group in found):
+    target_groups = attached_targets.find(group, arns)
+    vpcs = (
+        {group.ec2_backend.get_subnet(subnet.subnet_id).vpc_id for subnet in group.subnets()}
+        if arns
+        else set()
+    )
+    if len(target_groups) < len(arns) or any(
+        target_group.vpc_id not in vpcs for target_group in target_groups
+    ):
         raise ValidationError(
             "Provided Target Groups may not be valid. Please ensure they exist and try again."
         )

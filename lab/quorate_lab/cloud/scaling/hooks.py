@@ -26,7 +26,7 @@ class Hook(LifecycleHook):
     """A lifecycle hook of one group. DescribeLifecycleHooks shows its attributes."""
 
     def __init__(self, group: str, parameters: Mapping[str, Any], before: Hook | None = None) -> None:
-        """Reads the parameters of PutLifecycleHook. `before` has the values that an update does not name."""
+        """Parse PutLifecycleHook's parameters. On update, omitted values come from the hook `before`."""
         transition = parameters.get("LifecycleTransition") or (before and before.lifecycle_transition)
         timeout = parameters.get("HeartbeatTimeout") or (before and before.heartbeat_timeout) or 3600
         result = parameters.get("DefaultResult") or (before and before.default_result) or ABANDON
@@ -59,20 +59,20 @@ def hooks_of(backend: AutoScalingBackend, group: str, transition: str) -> list[H
 
 @dataclass
 class LifecycleAction:
-    """One instance's wait for one hook. Times are in the clock's seconds."""
+    """An instance's pending action for one lifecycle hook. Times are seconds on the cloud's clock."""
 
     hook: Hook
     began: float
     deadline: float
     early_answers: int = 0
-    """How many answers are still refused: AWS lists the wait state before it takes an answer to it."""
+    """How many more completions or heartbeats to reject. AWS shows the wait state before it accepts them."""
     token: str = field(default_factory=lambda: str(uuid4()))
 
     @classmethod
     def begin(cls, hook: Hook, now: float, early_answers: int = 0) -> LifecycleAction:
-        """Starts the wait."""
+        """Create a lifecycle action whose heartbeat timeout starts at `now`."""
         return cls(hook, now, now + hook.heartbeat_timeout, early_answers)
 
     def heartbeat(self, now: float) -> None:
-        """Restarts the timeout, up to the longest that an action may last."""
+        """Restart the heartbeat timeout, without exceeding the hook's global timeout."""
         self.deadline = min(now + self.hook.heartbeat_timeout, self.began + self.hook.global_timeout)

@@ -20,14 +20,14 @@ _RESOLVE = "resolve:ssm:"
 
 
 class LaunchFailed(Exception):
-    """Says in AWS's words why it would not launch the instance."""
+    """An instance launch failed. The message uses AWS's wording."""
 
 
 def version_of(group: FakeAutoScalingGroup, purchase: Purchase) -> LaunchTemplateVersion:
-    """Returns the template version of the next instance. Raises LaunchFailed where it does not exist."""
+    """Return the launch template version for the next instance. Raises LaunchFailed if it does not exist."""
     chosen = purchase.template
-    own = group.ec2_launch_template
-    identity = (chosen or {}).get("LaunchTemplateId") or (own.id if own else None)
+    default_template = group.ec2_launch_template
+    identity = (chosen or {}).get("LaunchTemplateId") or (default_template.id if default_template else None)
     if chosen and not chosen.get("LaunchTemplateId"):
         identity = group.ec2_backend.launch_template_name_to_ids.get(chosen.get("LaunchTemplateName", ""))
     template = group.ec2_backend.launch_templates.get(identity or "")
@@ -58,7 +58,7 @@ def launch(
         _check_volume_key(group, volume["Ebs"].get("KmsKeyId"))
     image_id = _image(group, version.image_id)
     if (image := group.ec2_backend.amis.get(image_id)) is not None:
-        # the root volume is made from the image's snapshot, whatever key it gets itself
+        # The root volume is created from the AMI's snapshot, so that snapshot's key must be usable too.
         _check_volume_key(group, image.ebs_snapshot.kms_key_id)
     interfaces = data.get("NetworkInterfaces") or []
     arguments: dict[str, Any] = {
@@ -85,8 +85,8 @@ def launch(
         instance = reservation.instances[0]
         if profile:
             group.ec2_backend.associate_iam_instance_profile(instance.id, **profile)
-    except ServiceException as refusal:
-        raise LaunchFailed(f"{refusal.message} Launching EC2 instance failed.") from refusal
+    except ServiceException as error:
+        raise LaunchFailed(f"{error.message} Launching EC2 instance failed.") from error
     return instance, version.number  # type: ignore[return-value]
 
 
@@ -104,31 +104,31 @@ def _template_tags(data: Any, resource: str) -> dict[str, str]:
 
 
 def _security_groups(group: FakeAutoScalingGroup, subnet: GroupSubnet, data: Any) -> list[str]:
-    named = list(data.get("SecurityGroupIds") or [])
+    group_ids = list(data.get("SecurityGroupIds") or [])
     for interface in data.get("NetworkInterfaces") or []:
         if int(interface.get("DeviceIndex") or 0) == 0:
-            named.extend(interface.get("Groups") or [])
-    if named:
-        return named
+            group_ids.extend(interface.get("Groups") or [])
+    if group_ids:
+        return group_ids
     vpc_id = group.ec2_backend.get_subnet(subnet.subnet_id).vpc_id
     default = group.ec2_backend.get_default_security_group(vpc_id)
     return [default.id] if default else []
 
 
-def _profile(group: FakeAutoScalingGroup, wanted: dict[str, str]) -> dict[str, str]:
-    if not wanted:
+def _profile(group: FakeAutoScalingGroup, requested: dict[str, str]) -> dict[str, str]:
+    if not requested:
         return {}
     profiles = iam_backends[group.account_id]["aws"].instance_profiles.values()
     for field, attribute in (("Arn", "arn"), ("Name", "name")):
-        value = wanted.get(field)
+        value = requested.get(field)
         if value and any(getattr(profile, attribute) == value for profile in profiles):
             return {f"iam_instance_profile_{attribute}": value}
-    given = wanted.get("Arn") or wanted.get("Name")
+    given = requested.get("Arn") or requested.get("Name")
     raise LaunchFailed(f"Invalid IAM Instance Profile: {given}. Launching EC2 instance failed.")
 
 
 def _check_volume_key(group: FakeAutoScalingGroup, key_id: str | None) -> None:
-    """Checks that Auto Scaling's own role may use a customer's key, by a grant or by the key's policy.
+    """Check that a grant or the key policy lets Auto Scaling's service-linked role use a KMS key.
 
     Source: "Required AWS KMS key policy for use with encrypted volumes".
     """

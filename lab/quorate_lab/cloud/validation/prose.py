@@ -71,7 +71,7 @@ RULES: dict[str, dict[str, Rule]] = {
         "*.Tags": _length(50),
         "*.Filters": Rule(
             "have at most 200 values in total",
-            lambda filters, _: sum(len(each.get("Values", ())) for each in filters) <= 200,
+            lambda filters, _: sum(len(entry.get("Values", ())) for entry in filters) <= 200,
         ),
     },
     "elbv2": {

@@ -60,7 +60,10 @@ def access_requests(
 
 
 def named_as_called(call: Call) -> bool:
-    """Tells whether a service names its permissions as its calls, so that IAM denies an unnamed one."""
+    """Return whether the service's IAM actions have the same names as its API calls.
+
+    If so, a call that no policy mentions is implicitly denied.
+    """
     return call.service != "s3" and call.service in (*AWS_SERVICES, load_balancing.SERVICE)
 
 

@@ -40,7 +40,7 @@ _UNLIMITED = frozenset(
 
 
 def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
-    """Returns the permissions that the call needs, None for a call that cannot be judged."""
+    """Return the permissions that the call needs, or None if the lab cannot evaluate it."""
     action = call.action
     if action in _UNLIMITED:
         return [call.needs(call.name, "*")]
@@ -56,11 +56,11 @@ def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
 
 
 def _on_group(call: JudgedCall, group: StoredGroup) -> AccessRequest:
-    """Returns the permission for a group, whose tags are condition keys under both of their prefixes."""
+    """Return the permission on a group, with its tags as condition keys under both tag prefixes."""
     tags = [(f"{prefix}{key}", value) for prefix in _TAG_KEYS for key, value in group.tags.items()]
     return call.needs(call.name, group.arn, tags, [f"{prefix}*" for prefix in _TAG_KEYS])
 
 
 def _absent(call: JudgedCall, name: str) -> StoredGroup:
-    """Returns a group that does not exist, and so has neither id nor tags."""
+    """Return a placeholder for a group that does not exist, and so has no ID or tags."""
     return StoredGroup(call.arn("autoscaling", f"autoScalingGroup:*:autoScalingGroupName/{name}"), {})

@@ -17,7 +17,7 @@ from quorate_lab.cloud.judge.needs.judged_call import JudgedCall
 LEADING_KEYS = "dynamodb:LeadingKeys"
 
 _ITEM = {"GetItem": "Key", "DeleteItem": "Key", "UpdateItem": "Key", "PutItem": "Item"}
-"""The parameter of each action that has the item's key."""
+"""For each action, the parameter that contains the item's key."""
 _TRANSACTED = {
     "Get": "GetItem",
     "Put": "PutItem",
@@ -42,7 +42,7 @@ _PARTIQL_CALLS = {
     "BatchExecuteStatement": "Statements",
     "ExecuteTransaction": "TransactStatements",
 }
-"""The parameter of each action that has its statements, None where the call is one itself."""
+"""For each action, the parameter that lists its statements, or None if the call is a single statement."""
 _PARTIQL = {
     "SELECT": "PartiQLSelect",
     "INSERT": "PartiQLInsert",
@@ -53,17 +53,17 @@ _PARTIQL = {
 
 
 def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
-    """Returns the permissions that the call needs, None for a call that cannot be judged."""
+    """Return the permissions that the call needs, or None if the lab cannot evaluate it."""
     action, parameters = call.action, call.parameters
     if action in _ITEM:
         return [_items(call, action, call.text("TableName"), [parameters.get(_ITEM[action])])]
     if action in _TABLE:
         return [call.needs(call.name, _table(call, call.text("TableName")))]
     if action in _PARTIQL_CALLS:
-        found = _PARTIQL_CALLS[action]
-        return _partiql(call, parameters.get(found) if found else [parameters])
-    several = _SEVERAL.get(action)
-    return several(call) or None if several else None
+        list_name = _PARTIQL_CALLS[action]
+        return _partiql(call, parameters.get(list_name) if list_name else [parameters])
+    handler = _HANDLERS.get(action)
+    return handler(call) or None if handler else None
 
 
 def _scan(call: JudgedCall) -> list[AccessRequest]:
@@ -72,7 +72,7 @@ def _scan(call: JudgedCall) -> list[AccessRequest]:
 
 def _batches(call: JudgedCall) -> list[AccessRequest]:
     tables = _mapping(call.parameters.get("RequestItems"))
-    return [_items(call, call.action, table, _batch(found)) for table, found in tables.items()]
+    return [_items(call, call.action, table, _batch(requests)) for table, requests in tables.items()]
 
 
 def _tables(call: JudgedCall) -> list[AccessRequest]:
@@ -96,14 +96,16 @@ def _table(call: JudgedCall, table: str | None) -> str | None:
 
 
 def _leading(item: Any, hash_key: str | None) -> list[str]:
-    """Returns the partition key's value. That of a missing table is taken to be the contract's."""
+    """Return an item's partition key value. For a missing table, assume Quorate's key name."""
     return [str(value) for value in _mapping(_mapping(item).get(hash_key or ITEM_KEY)).values()]
 
 
 def _batch(requests: Any) -> list[Any]:
     if isinstance(requests, list):
         writes = [_mapping(request) for request in requests]
-        return [next(iter(_mapping(one).values()), None) for write in writes for one in write.values()]
+        return [
+            next(iter(_mapping(request).values()), None) for write in writes for request in write.values()
+        ]
     keys = _mapping(requests).get("Keys", [])
     return keys if isinstance(keys, list) else []
 
@@ -113,22 +115,19 @@ def _transaction(call: JudgedCall) -> list[AccessRequest]:
     steps = call.parameters.get("TransactItems")
     for step in steps if isinstance(steps, list) else []:
         for kind, request in _mapping(step).items():
-            found = _mapping(request)
-            table = found.get("TableName")
-            item = found.get("Key", found.get("Item"))
+            fields = _mapping(request)
+            table = fields.get("TableName")
+            item = fields.get("Key", fields.get("Item"))
             needed.append(_items(call, _TRANSACTED.get(kind, kind), str(table), [item]))
     return needed
 
 
 def _partiql(call: JudgedCall, holders: Any) -> list[AccessRequest] | None:
-    """Returns a permission for each PartiQL statement, by its kind.
-
-    The items that it touches are not read.
-    """
+    """Return a permission for each PartiQL statement, based only on its first keyword."""
     needed = []
     for holder in holders if isinstance(holders, list) else []:
-        word = re.match(r"\s*(\w+)", str(_mapping(holder).get("Statement", "")))
-        action = _PARTIQL.get(word[1].upper()) if word else None
+        keyword = re.match(r"\s*(\w+)", str(_mapping(holder).get("Statement", "")))
+        action = _PARTIQL.get(keyword[1].upper()) if keyword else None
         if action is None:
             return None
         needed.append(call.needs(f"dynamodb:{action}", None))
@@ -157,7 +156,7 @@ def _mapping(value: Any) -> Mapping[str, Any]:
     return value if isinstance(value, dict) else {}
 
 
-_SEVERAL = {
+_HANDLERS = {
     "BatchGetItem": _batches,
     "BatchWriteItem": _batches,
     "ListTables": _tables,

@@ -29,7 +29,7 @@ _INSTANCES = frozenset({"RebootInstances", "StartInstances", "StopInstances", "T
 
 
 def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
-    """Returns the permissions that the call needs, None for a call that cannot be judged."""
+    """Return the permissions that the call needs, or None if the lab cannot evaluate it."""
     action = call.action
     region = [("ec2:Region", call.region)]
     if action in _UNLIMITED:

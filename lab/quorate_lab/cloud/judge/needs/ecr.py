@@ -9,7 +9,7 @@ _PULLS = frozenset({"BatchCheckLayerAvailability", "BatchGetImage", "GetDownload
 
 
 def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
-    """Returns the permissions that the call needs, None for a call that cannot be judged."""
+    """Return the permissions that the call needs, or None if the lab cannot evaluate it."""
     if call.action == "GetAuthorizationToken":
         return [call.needs(call.name, "*")]
     repository = call.text("repositoryName")

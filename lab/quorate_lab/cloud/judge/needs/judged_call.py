@@ -11,7 +11,7 @@ from quorate_lab.cloud.judge.access_request import AccessRequest, context
 from quorate_lab.cloud.judge.account_state import AccountState
 
 GLOBAL_ABSENT = frozenset({"aws:username", "aws:sourceaccount", "aws:sourcearn"})
-"""Global condition keys that a call of a role's session never has."""
+"""Global condition keys that are always absent from a role session's requests."""
 ENDPOINT_KEYS = frozenset({"aws:sourcevpc", "aws:sourcevpce"})
 """Condition keys that a request has only if it comes through a VPC endpoint."""
 VIA_SERVICE = "aws:viaawsservice"
@@ -20,7 +20,7 @@ RESOURCE_ACCOUNT = "aws:resourceaccount"
 
 @dataclass(frozen=True)
 class JudgedCall:
-    """A call, the account that it is made in, and the condition keys that every request of its caller has."""
+    """A call to authorize, with its account and the condition keys common to all of its caller's requests."""
 
     call: Call
     account: AccountState
@@ -55,10 +55,10 @@ class JudgedCall:
     ) -> AccessRequest:
         """Builds one permission that the call needs.
 
-        `pairs` are condition keys with their values. `known` are further keys that the lab would know of if
-        the request had them.
+        `pairs` are condition keys with their values. `known` lists additional keys that the lab supports,
+        even though this request may lack them.
         """
-        # AWS promises the key for most actions only. The unkind reading: no ARN with an account, no key.
+        # AWS guarantees this key only for most actions. Be strict: omit it unless the ARN has an account.
         owner = [account for account in (resource or "").split(":")[4:5] if account]
         return AccessRequest(
             action,
@@ -68,17 +68,17 @@ class JudgedCall:
         )
 
     def via_service(self) -> JudgedCall:
-        """Returns the call as a service passes it on in the caller's name: from AWS's own network."""
+        """Return the call as an AWS service makes it on the caller's behalf, without a VPC endpoint."""
         keys = {key: values for key, values in self.common_keys.items() if key not in ENDPOINT_KEYS}
         return replace(self, common_keys={**keys, VIA_SERVICE: ("true",)})
 
     def arn(self, service: str, resource: str) -> str:
         """Builds the ARN of a resource in the call's region."""
-        where = f"{self.region}:{self.account.id}"
-        return f"arn:{self.account.partition}:{service}:{where}:{resource}"
+        scope = f"{self.region}:{self.account.id}"
+        return f"arn:{self.account.partition}:{service}:{scope}:{resource}"
 
     def text(self, name: str) -> str | None:
-        """Returns a text parameter of the call, None when it is missing, empty or no text."""
+        """Return a string parameter of the call, or None if it is missing, empty or not a string."""
         value = self.parameters.get(name)
         return value if isinstance(value, str) and value else None
 
@@ -86,10 +86,10 @@ class JudgedCall:
         """Returns a list parameter: `Name` in JSON, `Name.1` or `Name.member.1` in the query protocols."""
         value: Any = self.parameters.get(name)
         if isinstance(value, list):
-            return [one for one in value if isinstance(one, str)]
+            return [item for item in value if isinstance(item, str)]
         flat = (f"{name}.", f"{name}.member.")
         return [
-            str(one)
-            for key, one in self.parameters.items()
+            str(item)
+            for key, item in self.parameters.items()
             if key.startswith(flat) and key.rpartition(".")[2].isdigit()
         ]

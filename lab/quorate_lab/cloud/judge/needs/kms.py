@@ -48,24 +48,24 @@ _KEY_ID_BYTES = 36
 
 
 def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
-    """Returns the permissions that the call needs, None for a call that cannot be judged."""
+    """Return the permissions that the call needs, or None if the lab cannot evaluate it."""
     action = call.action
     if action in _UNLIMITED:
         return [call.needs(call.name, "*")]
     if action not in _CRYPTO and action not in _KEY:
         return None
     key_id = call.text("KeyId") or _key_id_of(call.text("CiphertextBlob"))
-    given = call.parameters.get("EncryptionContext")
-    pairs = given if action in _CRYPTO and isinstance(given, dict) else {}
+    encryption_context = call.parameters.get("EncryptionContext")
+    pairs = encryption_context if action in _CRYPTO and isinstance(encryption_context, dict) else {}
     return [use_key(call, action, key_id, {str(k): str(v) for k, v in pairs.items()})]
 
 
 def use_key(
     call: JudgedCall, action: str, key_id: str | None, encryption: Mapping[str, str], via: str = ""
 ) -> AccessRequest:
-    """Returns the permission for an action with a key. For a key that does not exist it cannot be judged.
+    """Return the permission for an action on a KMS key. It cannot be evaluated if the key does not exist.
 
-    `via` is the service that calls KMS on behalf of the caller, empty where the caller does so itself.
+    `via` is the service that calls KMS on the caller's behalf, or empty for a direct call.
     """
     key = call.account.key(call.region, key_id) if key_id else None
     pairs: list[tuple[str, str | list[str]]] = [
@@ -83,7 +83,7 @@ def use_key(
 
 
 def _key_id_of(ciphertext: str | None) -> str | None:
-    """Reads from a ciphertext the id of its key."""
+    """Extract the key ID from a ciphertext."""
     try:
         blob = base64.b64decode(ciphertext or "", validate=True)
         return blob[:_KEY_ID_BYTES].decode("ascii") or None

@@ -31,7 +31,7 @@ _UNLIMITED = frozenset(
 
 
 def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
-    """Returns the permissions that the call needs, None for a call that cannot be judged."""
+    """Return the permissions that the call needs, or None if the lab cannot evaluate it."""
     if call.action in _UNLIMITED:
         return [call.needs(call.name, "*")]
     arn = call.text("TargetGroupArn")

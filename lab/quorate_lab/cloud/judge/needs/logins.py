@@ -15,7 +15,7 @@ DEFAULT_DOCUMENT = "SSM-SessionManagerRunShell"
 
 
 def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
-    """Returns the permissions that one of CALLS needs."""
+    """Return the permissions needed by a call that is listed in `CALLS`."""
     if call.name == SEND_KEY:
         user = [("ec2:osuser", call.text("InstanceOSUser") or "")]
         return [on_instance(call, call.text("InstanceId"), "ec2", user)]

@@ -26,7 +26,7 @@ _TAGGING = frozenset({"AddTagsToResource", "RemoveTagsFromResource", "ListTagsFo
 
 
 def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
-    """Returns the permissions that the call needs, None for a call that cannot be judged."""
+    """Return the permissions that the call needs, or None if the lab cannot evaluate it."""
     action = call.action
     if action == "PutParameter":
         return _put(call)
@@ -49,13 +49,13 @@ def _names(call: JudgedCall, action: str) -> list[str | None] | None:
 
 
 def _below(call: JudgedCall, path: str) -> list[AccessRequest]:
-    """Returns the permission for a path.
+    """Return the permissions for reading a parameter path, including decryption.
 
-    AWS checks no other, whatever a policy says of the parameters below it.
+    AWS authorizes only the path, and ignores policies on the individual parameters below it.
     """
     below = call.account.parameters_below(call.region, path)
     permission = call.needs(call.name, _arn(call, path))
-    return [permission, *(key for one in below for key in _decryption(call, one))]
+    return [permission, *(key for parameter in below for key in _decryption(call, parameter))]
 
 
 def _named(call: JudgedCall, names: list[str | None]) -> list[AccessRequest]:
@@ -64,17 +64,17 @@ def _named(call: JudgedCall, names: list[str | None]) -> list[AccessRequest]:
         plain = _without_selector(name) if name else None
         needed.append(call.needs(call.name, _arn(call, plain) if plain else None))
         if plain:
-            found = call.account.parameter(call.region, _name(plain))
-            needed += _decryption(call, found) if found else []
+            parameter = call.account.parameter(call.region, _name(plain))
+            needed += _decryption(call, parameter) if parameter else []
     return needed
 
 
-def _decryption(call: JudgedCall, found: StoredParameter) -> list[AccessRequest]:
-    """Returns the permission to decrypt a parameter, none where the call does not ask for that."""
-    if call.parameters.get("WithDecryption") is not True or not found.secure or found.key_id is None:
+def _decryption(call: JudgedCall, parameter: StoredParameter) -> list[AccessRequest]:
+    """Return the permission to decrypt a parameter, or an empty list if the call does not need it."""
+    if call.parameters.get("WithDecryption") is not True or not parameter.secure or parameter.key_id is None:
         return []
-    encryption = {"PARAMETER_ARN": _arn(call, found.name)}
-    return [kms.use_key(call, "Decrypt", found.key_id, encryption, via="ssm")]
+    encryption = {"PARAMETER_ARN": _arn(call, parameter.name)}
+    return [kms.use_key(call, "Decrypt", parameter.key_id, encryption, via="ssm")]
 
 
 def _put(call: JudgedCall) -> list[AccessRequest]:
@@ -86,8 +86,8 @@ def _put(call: JudgedCall) -> list[AccessRequest]:
     needed = [put]
     if call.parameters.get("Tags"):
         needed.append(call.needs("ssm:AddTagsToResource", put.resource))
-    found = call.account.parameter(call.region, _name(name))
-    kind = call.text("Type") or ("SecureString" if found and found.secure else "String")
+    parameter = call.account.parameter(call.region, _name(name))
+    kind = call.text("Type") or ("SecureString" if parameter and parameter.secure else "String")
     key_id = call.text("KeyId")
     if kind == "SecureString" and key_id and not key_id.startswith("alias/aws/"):
         action = "Encrypt" if call.text("Tier") in (None, "Standard") else "GenerateDataKey"
@@ -108,7 +108,7 @@ def _name(name: str) -> str:
 
 
 def _without_selector(name: str) -> str:
-    """Removes the version or label that a read may ask for (`name:3`)."""
+    """Remove a version or label selector from a parameter name, as in `name:3`."""
     if name.startswith("arn:"):
         return ":".join(name.split(":")[:6])
     return name.partition(":")[0]
