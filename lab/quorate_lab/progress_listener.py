@@ -8,22 +8,22 @@ from typing import Protocol
 
 
 class ProgressListener(Protocol):
-    """Hears of one step at a time; `quorate.cli.progress` has the one that shows them to people."""
+    """Receives the progress of one step at a time. `quorate.cli.progress` has the terminal display."""
 
     def begin(self, step: str) -> None: ...
 
     def tell(self, detail: str) -> None:
-        """Takes news of the present step, in place of what it said before."""
+        """Replace the current step's status text."""
 
     def done(self) -> None:
-        """Ends the present step, which has succeeded."""
+        """Mark the current step as successfully completed."""
 
     def note(self, line: str) -> None:
-        """Takes a line that stands on its own, whichever step is at work."""
+        """Report a standalone message, independent of the current step."""
 
 
 class SilentListener:
-    """Shows nothing."""
+    """A progress listener that discards all progress."""
 
     def begin(self, step: str) -> None:
         pass
@@ -40,7 +40,7 @@ class SilentListener:
 
 @contextmanager
 def step(progress: ProgressListener, name: str) -> Iterator[None]:
-    """Reports a step that is done when the block ends without an exception."""
+    """Report the `with` block as a step. It is marked as done unless the block raises an exception."""
     progress.begin(name)
     yield
     progress.done()

@@ -88,7 +88,7 @@ class RequestPipeline:
         return self._aws(environ, body, start_response, any_key=False)
 
     def for_operator(self, environ: dict[str, Any], start_response: Any) -> Iterable[bytes]:
-        """Serve AWS to the operator. Accepts any access key, and serves the control API under /quorate-lab."""
+        """Serve AWS and the control API under /quorate-lab to the operator. Accepts any access key."""
         body = _body(environ)
         path = environ.get("PATH_INFO", "/")
         if path.startswith(CONTROL_PATH):

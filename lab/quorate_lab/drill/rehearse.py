@@ -46,7 +46,7 @@ class DrillResult:
 
     @property
     def as_predicted(self) -> bool:
-        """Whether the leader outcome matches the prediction and, if there is a leader, the service recovered."""
+        """Whether the leader outcome was as predicted and, if there is a leader, the service recovered."""
         if self.predicted != self.seen:
             return False
         return self.seen == NO_LEADER or self.seconds_to_full_count is not None

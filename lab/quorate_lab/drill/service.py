@@ -23,10 +23,10 @@ ASK = """while :; do
   then echo "ok $at"; else echo "failed ${at:-no-address}"; fi
   sleep 0.2
 done"""
-"""The client script. It repeatedly requests the first task that Docker's DNS lists, and prints the outcome
-and the task's address.
+"""The client script, which requests the first task in Docker's DNS in a loop.
 
-Its format arguments are the service name, the request timeout and the connection timeout, in seconds.
+It prints each outcome with the task's address. Its format arguments are the service name, the request timeout
+and the connection timeout, in seconds.
 """
 
 

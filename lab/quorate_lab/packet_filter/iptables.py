@@ -17,26 +17,28 @@ from quorate_lab.hosts.fabric import AWS_ADDRESS, OUTSIDE_LINK, REGISTRY_ADDRESS
 from quorate_lab.packet_filter.security_groups import ALL, SecurityGroupRule, SecurityGroups
 
 REPORTS = 5
-"""The kernel's log group that denied packets go to; each network namespace has its own."""
+"""The NFLOG group that receives denied packets. Groups are local to a network namespace."""
 OUT, IN, SPOOFED = "out", "in", "spoofed"
-"""The words by which a report says where a packet was denied."""
+"""The NFLOG prefixes that identify which check denied a packet."""
 
 TRACKED = (
     "-m conntrack --ctstate ESTABLISHED,RELATED -j ACCEPT",
     "-p tcp --tcp-flags RST RST -j ACCEPT",
     "-m conntrack --ctstate INVALID -j DROP",
 )
-"""Rules by which packets of a connection pass. A host that has rebooted refuses its neighbours' old
-connections by resets, which the tracker knows nothing of; without them each neighbour would wait for
-minutes."""
+"""Rules that accept the packets of established connections.
+
+TCP resets are accepted too. A rebooted host resets its peers' old connections, which conntrack does not
+recognize. Without those resets, each peer would wait for minutes.
+"""
 
 
 @dataclass(frozen=True)
 class FilteredHost:
-    """A host as the filters see it: its place on the fabric and the ids of its security groups."""
+    """A host's network attachment and security group IDs, as input for the packet filters."""
 
     key: str
-    """Part of the names of its chains; unique among hosts."""
+    """A unique suffix for the names of the host's iptables chains."""
     name: str
     address: str
     cable: str
@@ -47,29 +49,29 @@ class FilteredHost:
 
 @dataclass(frozen=True)
 class FilteredNode:
-    """A load balancer's node as the filters see it. `quorate_lab.balancing` judges who may come in."""
+    """A load balancer node, as input for the packet filters. `quorate_lab.balancing` filters its clients."""
 
     name: str
     address: str
-    """The one in its subnet."""
+    """The node's private address in its subnet."""
     front: str
-    """The one that clients reach."""
+    """The address that clients connect to."""
     groups: tuple[str, ...]
 
 
 def node_mark(address: str) -> int:
-    """Returns the mark of the packets that a load balancer's node sends, by its address in its subnet."""
+    """Return the packet mark for a load balancer node's traffic, given its private address."""
     return int(IPv4Address(address))
 
 
 @dataclass(frozen=True)
 class ServicePorts:
-    """The TCP ports at which AWS and the registry listen on the fabric itself."""
+    """The TCP ports on which the simulated AWS and the registry listen in the fabric's namespace."""
 
     aws: int
     registry: int
     unfiltered: tuple[str, ...] = ()
-    """Matches of iptables for what the fabric answers whatever a host's groups say, as a VPC does DHCP."""
+    """iptables matches for traffic that bypasses security groups, as DHCP does in a VPC."""
 
 
 def render(
@@ -79,7 +81,7 @@ def render(
     services: ServicePorts,
     nodes: Sequence[FilteredNode] = (),
 ) -> str:
-    """Returns the whole table `filter`; applied in one step, it replaces whatever was there."""
+    """Render the complete `filter` table, which iptables-restore replaces atomically."""
     chains: dict[str, list[str]] = {
         "CUT": list(_cut(hosts, frozenset(cut))),
         "HOSTS": [],
@@ -113,8 +115,8 @@ def render(
         chains[f"n-{mark}"] = (
             [*_to_peers(node.groups, groups), *_report(OUT)] if node.groups else ["-g INGRESS"]
         )
-        for own in groups.of(node.groups):
-            chains[f"from-{own.id}"].append(f"-m mark --mark {mark} -j ACCEPT")
+        for group_ids in groups.of(node.groups):
+            chains[f"from-{group_ids.id}"].append(f"-m mark --mark {mark} -j ACCEPT")
     output = ["-j CUT", "-m conntrack --ctstate NEW -j NODES"]
     incoming = [*(f"{match} -j ACCEPT" for match in services.unfiltered), "-i s-+ -j HOSTS"]
     return _table(chains, {"INPUT": incoming, "FORWARD": ["-j HOSTS"], "OUTPUT": output})
@@ -129,22 +131,22 @@ def _table(chains: Mapping[str, Sequence[str]], built_in: Mapping[str, Sequence[
 
 
 def _cut(hosts: Sequence[FilteredHost], zones: frozenset[str]) -> Iterator[str]:
-    """Yields rules by which nothing passes a cut zone's border, to AWS neither; inside it all goes on."""
+    """Yield rules that block all traffic across a partitioned zone's boundary, including to AWS."""
     inside: dict[str, set[str]] = defaultdict(set)
     for host in hosts:
         if host.zone in zones:
             inside[host.zone].add(host.bridge)
     for bridges in inside.values():
-        for one in sorted(bridges):
-            yield from (f"-i {one} -o {other} -j RETURN" for other in sorted(bridges))
+        for bridge in sorted(bridges):
+            yield from (f"-i {bridge} -o {other} -j RETURN" for other in sorted(bridges))
     for bridges in inside.values():
-        for one in sorted(bridges):
-            yield f"-i {one} -j DROP"
-            yield f"-o {one} -j DROP"
+        for bridge in sorted(bridges):
+            yield f"-i {bridge} -j DROP"
+            yield f"-o {bridge} -j DROP"
 
 
 def _spoofed(hosts: Sequence[FilteredHost]) -> Iterator[str]:
-    """Yields EC2's source check: an instance sends from its own address only."""
+    """Yield rules for EC2's source check: an instance may send only from its own address."""
     for host in hosts:
         foreign = f"-m physdev --physdev-in {host.cable} ! -s {host.address}"
         yield f"{foreign} -j NFLOG --nflog-group {REPORTS} --nflog-prefix {SPOOFED}"
@@ -155,32 +157,32 @@ def _egress(host: FilteredHost, groups: SecurityGroups, services: ServicePorts) 
     if groups.reaches_aws(host.groups):
         yield f"-d {AWS_ADDRESS} -p tcp --dport {services.aws} -j ACCEPT"
         yield f"-d {REGISTRY_ADDRESS} -p tcp --dport {services.registry} -j ACCEPT"
-        # ECR: an engine tries TLS first, and has to be refused there at once
+        # ECR: Docker tries TLS first, and must get an immediate refusal instead of a timeout.
         yield from (f"-d {REGISTRY_ADDRESS} -p tcp --dport {port} -j ACCEPT" for port in (443, 80))
     yield from _to_peers(host.groups, groups)
 
 
-def _to_peers(own: Iterable[str], groups: SecurityGroups) -> Iterator[str]:
-    for rule in _all(group.egress for group in groups.of(own)):
+def _to_peers(group_ids: Iterable[str], groups: SecurityGroups) -> Iterator[str]:
+    for rule in _unique_rules(group.egress for group in groups.of(group_ids)):
         if rule.group in groups.by_id:
-            yield f"{_what(rule)} -j to-{rule.group}".strip()
+            yield f"{_protocol_match(rule)} -j to-{rule.group}".strip()
         elif rule.cidr:
-            yield f"{_what(rule)} -d {rule.cidr} -g INGRESS".strip()
+            yield f"{_protocol_match(rule)} -d {rule.cidr} -g INGRESS".strip()
 
 
 def _ingress(host: FilteredHost, groups: SecurityGroups) -> Iterator[str]:
-    for rule in _all(group.ingress for group in groups.of(host.groups)):
+    for rule in _unique_rules(group.ingress for group in groups.of(host.groups)):
         if rule.group in groups.by_id:
-            yield f"{_what(rule)} -j from-{rule.group}".strip()
+            yield f"{_protocol_match(rule)} -j from-{rule.group}".strip()
         elif rule.cidr:
-            yield f"{_what(rule)} -s {rule.cidr} -j ACCEPT".strip()
+            yield f"{_protocol_match(rule)} -s {rule.cidr} -j ACCEPT".strip()
 
 
-def _all(rules: Iterable[Sequence[SecurityGroupRule]]) -> list[SecurityGroupRule]:
-    return list(dict.fromkeys(rule for some in rules for rule in some))
+def _unique_rules(rules: Iterable[Sequence[SecurityGroupRule]]) -> list[SecurityGroupRule]:
+    return list(dict.fromkeys(rule for group_rules in rules for rule in group_rules))
 
 
-def _what(rule: SecurityGroupRule) -> str:
+def _protocol_match(rule: SecurityGroupRule) -> str:
     if rule.protocol == ALL:
         return ""
     ports = f" --dport {rule.ports[0]}:{rule.ports[1]}" if rule.ports else ""

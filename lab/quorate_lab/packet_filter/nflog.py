@@ -19,7 +19,7 @@ PREFIX, PAYLOAD = 10, 9
 COMMAND, MODE = 1, 2
 BIND, COPY_PACKET = 1, 2
 HEADER_BYTES = 64
-"""The part of each packet that the kernel is asked for."""
+"""How many bytes of each packet the kernel copies into a report."""
 RECEIVE_BUFFER = 1 << 20
 
 PROTOCOLS = {1: "icmp", 6: "tcp", 17: "udp", 50: "esp"}
@@ -28,7 +28,7 @@ WITH_PORTS = frozenset({6, 17})
 
 @dataclass(frozen=True)
 class DeniedPacket:
-    """One packet. `where` is the filter's own word; `port` is the receiver's, None without ports."""
+    """A denied packet. `where` is the rule's NFLOG prefix, and `port` is the destination port, if any."""
 
     where: str
     source: str
@@ -38,7 +38,7 @@ class DeniedPacket:
 
 
 def listen(group: int) -> socket.socket:
-    """Opens a socket for the reports of a log group; to be called inside the namespace that logs."""
+    """Open a netlink socket subscribed to an NFLOG group. Call it in the namespace that logs the packets."""
     reports = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_NETFILTER)
     reports.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, RECEIVE_BUFFER)
     reports.bind((0, 0))
@@ -57,18 +57,18 @@ def listen(group: int) -> socket.socket:
 
 def read(message: bytes) -> Iterator[DeniedPacket]:
     """Yields the IPv4 packets in one datagram of netlink messages."""
-    at = 0
-    while at + 16 <= len(message):
-        length, kind = struct.unpack_from("=IH", message, at)
+    offset = 0
+    while offset + 16 <= len(message):
+        length, kind = struct.unpack_from("=IH", message, offset)
         if length < 16:
             return
         if kind == PACKET:
-            found = dict(_attributes(message[at + 20 : at + length]))
-            where = found.get(PREFIX, b"").rstrip(b"\0").decode("ascii", "replace")
-            packet = _packet(where, found.get(PAYLOAD, b""))
+            attributes = dict(_attributes(message[offset + 20 : offset + length]))
+            where = attributes.get(PREFIX, b"").rstrip(b"\0").decode("ascii", "replace")
+            packet = _packet(where, attributes.get(PAYLOAD, b""))
             if packet is not None:
                 yield packet
-        at += (length + 3) & ~3
+        offset += (length + 3) & ~3
 
 
 def _packet(where: str, raw: bytes) -> DeniedPacket | None:
@@ -78,7 +78,7 @@ def _packet(where: str, raw: bytes) -> DeniedPacket | None:
     port = None
     if number in WITH_PORTS and len(raw) >= header + 4:
         port = struct.unpack_from(">H", raw, header + 2)[0]
-    source, target = (str(IPv4Address(raw[at : at + 4])) for at in (12, 16))
+    source, target = (str(IPv4Address(raw[offset : offset + 4])) for offset in (12, 16))
     return DeniedPacket(where, source, target, PROTOCOLS.get(number, str(number)), port)
 
 
@@ -87,10 +87,10 @@ def _attribute(kind: int, value: bytes) -> bytes:
 
 
 def _attributes(raw: bytes) -> Iterator[tuple[int, bytes]]:
-    at = 0
-    while at + 4 <= len(raw):
-        length, kind = struct.unpack_from("=HH", raw, at)
+    offset = 0
+    while offset + 4 <= len(raw):
+        length, kind = struct.unpack_from("=HH", raw, offset)
         if length < 4:
             return
-        yield kind & 0x7FFF, raw[at + 4 : at + length]
-        at += (length + 3) & ~3
+        yield kind & 0x7FFF, raw[offset + 4 : offset + length]
+        offset += (length + 3) & ~3

@@ -9,14 +9,14 @@ from typing import Any
 
 ALL = "-1"
 PROTOCOLS = {"6": "tcp", "17": "udp", "1": "icmp", "50": "esp", "all": ALL}
-"""IANA's numbers of protocols, and the word that EC2 takes for all, as iptables or this module names them."""
+"""Maps IANA protocol numbers, and EC2's `all`, to the names that iptables and this module use."""
 ANYWHERE = "0.0.0.0/0"
 HTTPS = 443
 
 
 @dataclass(frozen=True)
 class SecurityGroupRule:
-    """The packets that one rule allows; exactly one of `cidr`, `group`, `prefix_list` is the other end."""
+    """A security group rule. Exactly one of `cidr`, `group` and `prefix_list` identifies the peer."""
 
     protocol: str
     ports: tuple[int, int] | None
@@ -25,7 +25,7 @@ class SecurityGroupRule:
     prefix_list: str | None = None
 
     def allows(self, protocol: str, port: int) -> bool:
-        """Says whether the rule allows this protocol and port."""
+        """Return whether the rule allows this protocol and port."""
         if self.protocol not in {ALL, protocol}:
             return False
         return self.ports is None or self.ports[0] <= port <= self.ports[1]
@@ -41,18 +41,18 @@ class SecurityGroup:
 
 @dataclass(frozen=True)
 class SecurityGroups:
-    """Every group by its id; `endpoints` are those that an interface endpoint to AWS carries."""
+    """All security groups by ID. `endpoints` holds the IDs of the groups attached to interface endpoints."""
 
     by_id: Mapping[str, SecurityGroup] = field(default_factory=dict)
     endpoints: frozenset[str] = frozenset()
 
     def of(self, ids: Iterable[str]) -> tuple[SecurityGroup, ...]:
-        return tuple(self.by_id[one] for one in ids if one in self.by_id)
+        return tuple(self.by_id[group_id] for group_id in ids if group_id in self.by_id)
 
     def lets_out(
         self, ids: Iterable[str], protocol: str, port: int, address: str, its: tuple[str, ...]
     ) -> bool:
-        """Says whether one of these groups lets packets out to an address, which has the groups `its`."""
+        """Return whether any of the groups `ids` allows egress to an address whose own groups are `its`."""
         return any(
             rule.group in its
             or (rule.cidr is not None and IPv4Address(address) in IPv4Network(rule.cidr, False))
@@ -62,33 +62,36 @@ class SecurityGroups:
         )
 
     def reaches_aws(self, ids: Iterable[str]) -> bool:
-        """Says whether HTTPS leaves to AWS: to anywhere, to a gateway endpoint's list, or to an interface
-        endpoint whose own group lets it in. The lab's AWS and its registry stand for all that is behind."""
-        own = tuple(ids)
-        for group in self.of(own):
+        """Return whether these groups allow outbound HTTPS to AWS, which in the lab includes the registry.
+
+        The rule's destination can be any address, a gateway endpoint's prefix list, or an interface endpoint
+        whose own group allows the connection.
+        """
+        group_ids = tuple(ids)
+        for group in self.of(group_ids):
             for rule in group.egress:
                 if not rule.allows("tcp", HTTPS):
                     continue
-                if rule.cidr == ANYWHERE or rule.prefix_list or self._endpoint_lets_in(rule.group, own):
+                if rule.cidr == ANYWHERE or rule.prefix_list or self._endpoint_lets_in(rule.group, group_ids):
                     return True
         return False
 
-    def _endpoint_lets_in(self, endpoint: str | None, own: tuple[str, ...]) -> bool:
+    def _endpoint_lets_in(self, endpoint: str | None, group_ids: tuple[str, ...]) -> bool:
         if endpoint not in self.endpoints or endpoint not in self.by_id:
             return False
         rules = self.by_id[endpoint].ingress
-        return any(rule.allows("tcp", HTTPS) and (rule.group in own or rule.cidr) for rule in rules)
+        return any(rule.allows("tcp", HTTPS) and (rule.group in group_ids or rule.cidr) for rule in rules)
 
 
 def read() -> SecurityGroups:
-    """Reads all groups of the lab's EC2 as they are now; works in the daemon's process alone."""
+    """Read the current security groups from moto. Works only inside the daemon."""
     from quorate_lab.cloud import moto_backends
 
     groups: dict[str, SecurityGroup] = {}
     endpoints: set[str] = set()
     for backend in moto_backends.ec2_in_use():
-        for of_vpc in list(backend.groups.values()):
-            for raw in list(of_vpc.values()):
+        for vpc_groups in list(backend.groups.values()):
+            for raw in list(vpc_groups.values()):
                 groups[raw.id] = SecurityGroup(
                     raw.id, raw.name, _rules(raw.ingress_rules), _rules(raw.egress_rules)
                 )
@@ -99,19 +102,19 @@ def read() -> SecurityGroups:
 
 
 def _rules(raw: Iterable[Any]) -> tuple[SecurityGroupRule, ...]:
-    return tuple(rule for one in list(raw) for rule in [_rule(one)] if rule is not None)
+    return tuple(rule for entry in list(raw) for rule in [_rule(entry)] if rule is not None)
 
 
 def _rule(raw: Any) -> SecurityGroupRule | None:
-    """None for what the lab has no packets of (IPv6)."""
-    word = str(raw.ip_protocol).lower()
-    protocol = PROTOCOLS.get(word, word)
+    """Convert a moto rule. Return None for an IPv6 rule, because the lab has no IPv6 traffic."""
+    name = str(raw.ip_protocol).lower()
+    protocol = PROTOCOLS.get(name, name)
     ports = None
     if protocol in {"tcp", "udp"}:
         ports = int(raw.from_port), int(raw.to_port)
     cidr = (raw.ip_range or {}).get("CidrIp")
     group = (raw.source_group or {}).get("GroupId")
-    listed = raw.prefix_list_id
-    if not (cidr or group or listed):
+    prefix_list = raw.prefix_list_id
+    if not (cidr or group or prefix_list):
         return None
-    return SecurityGroupRule(protocol, ports, cidr, group, listed)
+    return SecurityGroupRule(protocol, ports, cidr, group, prefix_list)

@@ -15,64 +15,64 @@ NO_RESULTS: Final = "Your query returned no results. Please change your search c
 
 
 def _filters(arguments: Values) -> list[dict[str, Any]]:
-    return [{"Name": one["name"], "Values": one["values"]} for one in arguments.get("filters") or ()]
+    return [{"Name": entry["name"], "Values": entry["values"]} for entry in arguments.get("filters") or ()]
 
 
 def _offerings(aws: AwsClients, arguments: Values) -> Values:
     kind = arguments.get("locationType") or "region"
-    answer = aws.call(
+    response = aws.call(
         "ec2", "describe_instance_type_offerings", LocationType=kind, Filters=_filters(arguments)
     )
-    found = answer.get("InstanceTypeOfferings", [])
+    offerings = response.get("InstanceTypeOfferings", [])
     return {
         "id": aws.region,
-        "instanceTypes": [one["InstanceType"] for one in found],
-        "locations": [one["Location"] for one in found],
+        "instanceTypes": [offering["InstanceType"] for offering in offerings],
+        "locations": [offering["Location"] for offering in offerings],
     }
 
 
 def _instance_type(aws: AwsClients, arguments: Values) -> Values:
     name = arguments["instanceType"]
-    answer = aws.lookup("ec2", "describe_instance_types", ("InvalidInstanceType",), InstanceTypes=[name])
-    found = (answer or {}).get("InstanceTypes")
-    if not found:
+    response = aws.lookup("ec2", "describe_instance_types", ("InvalidInstanceType",), InstanceTypes=[name])
+    types = (response or {}).get("InstanceTypes")
+    if not types:
         raise AwsRefused("reading EC2 Instance Type", "Query", "no matching EC2 Instance Type found")
     return {
         "id": name,
         "instanceType": name,
-        "defaultVcpus": found[0]["VCpuInfo"]["DefaultVCpus"],
-        "memorySize": found[0]["MemoryInfo"]["SizeInMiB"],
+        "defaultVcpus": types[0]["VCpuInfo"]["DefaultVCpus"],
+        "memorySize": types[0]["MemoryInfo"]["SizeInMiB"],
     }
 
 
 def _image(aws: AwsClients, arguments: Values) -> Values:
     deprecated = bool(arguments.get("includeDeprecated"))
-    answer = aws.call("ec2", "describe_images", Filters=_filters(arguments), IncludeDeprecated=deprecated)
-    found = answer.get("Images", [])
-    if len(found) != 1:
-        words = "Your query returned more than one result." if found else NO_RESULTS
-        raise AwsRefused("reading EC2 AMIs", "Query", words)
+    response = aws.call("ec2", "describe_images", Filters=_filters(arguments), IncludeDeprecated=deprecated)
+    images = response.get("Images", [])
+    if len(images) != 1:
+        message = "Your query returned more than one result." if images else NO_RESULTS
+        raise AwsRefused("reading EC2 AMIs", "Query", message)
     return {
-        "id": found[0]["ImageId"],
-        "state": found[0]["State"],
-        "architecture": found[0].get("Architecture", ""),
-        "rootDeviceName": found[0].get("RootDeviceName", ""),
-        "tags": {tag["Key"]: tag["Value"] for tag in found[0].get("Tags", ())},
+        "id": images[0]["ImageId"],
+        "state": images[0]["State"],
+        "architecture": images[0].get("Architecture", ""),
+        "rootDeviceName": images[0].get("RootDeviceName", ""),
+        "tags": {tag["Key"]: tag["Value"] for tag in images[0].get("Tags", ())},
     }
 
 
 def _role(aws: AwsClients, arguments: Values) -> Values:
-    found = aws.call("iam", "get_role", RoleName=arguments["name"])["Role"]
-    return {"id": found["RoleName"], "name": found["RoleName"], "arn": found["Arn"]}
+    role = aws.call("iam", "get_role", RoleName=arguments["name"])["Role"]
+    return {"id": role["RoleName"], "name": role["RoleName"], "arn": role["Arn"]}
 
 
 def _quota(aws: AwsClients, arguments: Values) -> Values:
-    named = {"ServiceCode": arguments["serviceCode"], "QuotaCode": arguments["quotaCode"]}
+    identifiers = {"ServiceCode": arguments["serviceCode"], "QuotaCode": arguments["quotaCode"]}
     absent = ("NoSuchResourceException",)
-    default = aws.lookup("servicequotas", "get_aws_default_service_quota", absent, **named)
+    default = aws.lookup("servicequotas", "get_aws_default_service_quota", absent, **identifiers)
     if default is None:
         raise AwsRefused("reading a quota", "Query", "no matching Service Quotas Service Quota found")
-    applied = aws.lookup("servicequotas", "get_service_quota", absent, **named) or default
+    applied = aws.lookup("servicequotas", "get_service_quota", absent, **identifiers) or default
     return {
         "id": default["Quota"]["QuotaArn"],
         "defaultValue": default["Quota"]["Value"],

@@ -34,7 +34,7 @@ IGNORED: Final = frozenset(
         "s3UsePathStyle",
     }
 )
-"""Settings of the official provider that mean nothing for a loopback endpoint."""
+"""Settings of the official provider that have no effect on a loopback endpoint."""
 
 
 @dataclass(frozen=True)
@@ -51,11 +51,13 @@ class Configuration:
 
     @classmethod
     def parse(cls, given: Mapping[str, Any]) -> Configuration:
-        """Reads a provider's inputs. A value may be JSON text, as the CLI passes it. Raises UsageError."""
+        """Parse a provider's inputs. A value may be JSON text, as the CLI passes it. Raises UsageError."""
         values = {name: _decoded(value) for name, value in given.items() if value is not None}
-        strange = sorted(set(values) - IGNORED - {"region", "endpoints"})
-        if strange:
-            raise UsageError(f"aws:{strange[0]}: the lab's provider does not support this setting; remove it")
+        unsupported = sorted(set(values) - IGNORED - {"region", "endpoints"})
+        if unsupported:
+            raise UsageError(
+                f"aws:{unsupported[0]}: the lab's provider does not support this setting; remove it"
+            )
         region = values.get("region")
         if not isinstance(region, str) or not region:
             raise UsageError("aws:region is not set; set it to the stack's region, such as us-east-1")
@@ -77,7 +79,7 @@ def _decoded(value: Any) -> Any:
 
 
 def verify(configuration: Configuration, nonce: str) -> None:
-    """Raises Refused unless every endpoint is this machine's and answers with the lab's nonce."""
+    """Raise Refused unless every endpoint is on loopback and returns this lab's nonce."""
     missing = sorted(set(AWS_SERVICES) - set(configuration.endpoints))
     if missing:
         raise Refused(
@@ -114,8 +116,8 @@ def _require_loopback(endpoint: str) -> None:
 
 
 def _require_nonce(endpoint: str, nonce: str) -> None:
-    found = ask_nonce(endpoint)
-    if found != nonce:
+    actual = ask_nonce(endpoint)
+    if actual != nonce:
         raise Refused(
             f"the cloud at {endpoint}",
             "its nonce is not this lab's",
@@ -125,16 +127,16 @@ def _require_nonce(endpoint: str, nonce: str) -> None:
 
 
 def ask_nonce(endpoint: str) -> str | None:
-    """Asks the cloud at an endpoint for its nonce.
+    """Request the nonce of the cloud at an endpoint.
 
-    Returns None where something else answers, and raises Refused where nothing does.
+    Returns None if the server is not a lab cloud. Raises Refused if nothing responds.
     """
     parts = urlsplit(endpoint)
     connection = http.client.HTTPConnection(parts.hostname or "", parts.port or 80, timeout=10)
     try:
         connection.request("GET", NONCE_PATH)
-        answer = connection.getresponse()
-        body = answer.read(4096)
+        response = connection.getresponse()
+        body = response.read(4096)
     except (OSError, http.client.HTTPException) as error:
         raise Refused(
             f"the lab's cloud at {endpoint}",
@@ -145,6 +147,6 @@ def ask_nonce(endpoint: str) -> str | None:
     finally:
         connection.close()
     try:
-        return str(json.loads(body)["nonce"]) if answer.status == 200 else None
+        return str(json.loads(body)["nonce"]) if response.status == 200 else None
     except (ValueError, KeyError, TypeError):
         return None

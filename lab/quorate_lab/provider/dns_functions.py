@@ -23,35 +23,35 @@ def _list(aws: AwsClients, operation: str, key: str, **arguments: str) -> Iterat
 
 
 def _zone(aws: AwsClients, arguments: Values) -> Values:
-    found = []
-    for one in _list(aws, "list_hosted_zones", "HostedZones"):
+    matches = []
+    for zone in _list(aws, "list_hosted_zones", "HostedZones"):
         id_, name, private = (
-            one["Id"].rpartition("/")[2],
-            canonical_name(one["Name"]),
-            one["Config"]["PrivateZone"],
+            zone["Id"].rpartition("/")[2],
+            canonical_name(zone["Name"]),
+            zone["Config"]["PrivateZone"],
         )
         if id_ == arguments.get("zoneId") or (
             name == canonical_name(arguments.get("name") or "") and not private
         ):
-            found.append({"id": id_, "zoneId": id_, "name": name, "privateZone": private})
-    if len(found) != 1:
+            matches.append({"id": id_, "zoneId": id_, "name": name, "privateZone": private})
+    if len(matches) != 1:
         message = (
-            "multiple Route 53 Hosted Zones matched" if found else "no matching Route 53 Hosted Zone found"
+            "multiple Route 53 Hosted Zones matched" if matches else "no matching Route 53 Hosted Zone found"
         )
         raise AwsRefused("reading a hosted zone", "Query", message)
-    return found[0]
+    return matches[0]
 
 
 def _records(aws: AwsClients, arguments: Values) -> Values:
     zone = arguments["zoneId"]
     records = [
         {
-            "name": one["Name"],
-            "type": one["Type"],
-            "resourceRecords": [{"value": value["Value"]} for value in one.get("ResourceRecords", ())],
-            "aliasTarget": pick(one.get("AliasTarget", {}), dnsName="DNSName") or None,
+            "name": record["Name"],
+            "type": record["Type"],
+            "resourceRecords": [{"value": value["Value"]} for value in record.get("ResourceRecords", ())],
+            "aliasTarget": pick(record.get("AliasTarget", {}), dnsName="DNSName") or None,
         }
-        for one in _list(aws, "list_resource_record_sets", "ResourceRecordSets", HostedZoneId=zone)
+        for record in _list(aws, "list_resource_record_sets", "ResourceRecordSets", HostedZoneId=zone)
     ]
     return {"id": zone, "zoneId": zone, "resourceRecordSets": records}
 

@@ -12,22 +12,22 @@ from quorate_lab.provider.values import Values
 def inputs_after_read(properties: Mapping[str, Property], known: Values, seen: Values) -> Values:
     """Returns a resource's inputs after a read.
 
-    A value that AWS does not return (None) stays as the program gave it, and so does one that means the same
-    to AWS. Any other becomes the value that AWS has.
+    An input keeps the program's value if AWS does not return it (None) or returns an equivalent value.
+    Otherwise it takes the value from AWS.
     """
     result = {}
     for name, given in known.items():
-        wanted = properties.get(name)
-        if wanted is None:
+        spec = properties.get(name)
+        if spec is None:
             result[name] = given
-        elif not wanted.write_only:
-            value = _merged(wanted, given, seen.get(name))
+        elif not spec.write_only:
+            value = _merged(spec, given, seen.get(name))
             if value not in (None, "", [], {}) or value == given:
                 result[name] = value
-    for name, wanted in properties.items():
-        # A property that the program leaves out has drifted only if its absence stands for a value.
-        open_ = name in known or wanted.computed or wanted.write_only or seen.get(name) is None
-        if not open_ and not same(wanted, seen[name], None):
+    for name, spec in properties.items():
+        # An omitted property has drifted only if omitting it implies a specific value.
+        skip = name in known or spec.computed or spec.write_only or seen.get(name) is None
+        if not skip and not same(spec, seen[name], None):
             result[name] = seen[name]
     return result
 
@@ -37,18 +37,18 @@ def inputs_of_import(properties: Mapping[str, Property], seen: Values) -> Values
     return {name: seen[name] for name in properties if seen.get(name) not in (None, "", [], {})}
 
 
-def _merged(wanted: Property, given: Any, seen: Any) -> Any:
-    if seen is None or same(wanted, given, seen):
+def _merged(spec: Property, given: Any, seen: Any) -> Any:
+    if seen is None or same(spec, given, seen):
         return given
-    match wanted.kind:
+    match spec.kind:
         case Shape.BLOCK if isinstance(given, dict) and isinstance(seen, dict):
-            return _block(wanted.fields, given, seen)
+            return _block(spec.fields, given, seen)
         case Shape.BLOCKS if isinstance(given, list) and len(given) == len(seen):
-            return [_block(wanted.fields, *pair) for pair in zip(given, seen, strict=True)]
+            return [_block(spec.fields, *pair) for pair in zip(given, seen, strict=True)]
         case _:
             return seen
 
 
 def _block(fields: Mapping[str, Property], given: Values, seen: Values) -> Values:
-    # AWS fills in fields of a block that the program left out. They are no drift.
+    # AWS fills in block fields that the program omitted. Those do not count as drift.
     return {name: _merged(fields[name], value, seen.get(name)) for name, value in given.items()}

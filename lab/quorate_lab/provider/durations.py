@@ -10,7 +10,7 @@ _UNITS: Final = {"ms": 0.001, "s": 1.0, "m": 60.0, "h": 3600.0}
 
 
 def seconds(text: str) -> float | None:
-    """Returns the duration in seconds, None for a text that is no duration."""
+    """Return the duration in seconds, or None if the text is not a valid duration."""
     if text == "0":
         return 0.0
     parts = _PART.findall(text)

@@ -13,13 +13,13 @@ from quorate_lab.provider.verified_clients import AwsClients, AwsRefused
 
 
 def _availability_zones(aws: AwsClients, arguments: Values) -> Values:
-    filters = [{"Name": one["name"], "Values": one["values"]} for one in arguments.get("filters") or ()]
+    filters = [{"Name": entry["name"], "Values": entry["values"]} for entry in arguments.get("filters") or ()]
     zones: list[dict[str, Any]] = aws.call("ec2", "describe_availability_zones", Filters=filters)[
         "AvailabilityZones"
     ]
-    wanted = arguments.get("state")
-    if wanted:
-        zones = [zone for zone in zones if zone["State"] == wanted]
+    state = arguments.get("state")
+    if state:
+        zones = [zone for zone in zones if zone["State"] == state]
     zones = sorted(zones, key=lambda zone: zone["ZoneName"])
     return {
         "id": aws.region,
@@ -27,7 +27,7 @@ def _availability_zones(aws: AwsClients, arguments: Values) -> Values:
         "zoneIds": [zone["ZoneId"] for zone in zones],
         "groupNames": sorted({zone.get("GroupName", aws.region) for zone in zones}),
         "region": aws.region,
-        **({"state": wanted} if wanted else {}),
+        **({"state": state} if state else {}),
     }
 
 
@@ -53,26 +53,26 @@ def _partition(aws: AwsClients, arguments: Values) -> Values:
 
 def _parameter(aws: AwsClients, arguments: Values) -> Values:
     name, secret = arguments["name"], arguments.get("withDecryption") or False
-    found = aws.call("ssm", "get_parameter", Name=name, WithDecryption=secret)["Parameter"]
+    parameter = aws.call("ssm", "get_parameter", Name=name, WithDecryption=secret)["Parameter"]
     return {
         "id": name,
-        "arn": found["ARN"],
+        "arn": parameter["ARN"],
         "name": name,
         "region": aws.region,
-        "type": found["Type"],
-        "value": found["Value"],
-        "insecureValue": found["Value"] if found["Type"] != "SecureString" else "",
-        "version": found["Version"],
+        "type": parameter["Type"],
+        "value": parameter["Value"],
+        "insecureValue": parameter["Value"] if parameter["Type"] != "SecureString" else "",
+        "version": parameter["Version"],
         "withDecryption": secret,
     }
 
 
 def _table_item(aws: AwsClients, arguments: Values) -> Values:
     table, key = arguments["tableName"], arguments["key"]
-    found = aws.call("dynamodb", "get_item", TableName=table, Key=json.loads(key), ConsistentRead=True)
-    if "Item" not in found:
+    response = aws.call("dynamodb", "get_item", TableName=table, Key=json.loads(key), ConsistentRead=True)
+    if "Item" not in response:
         raise AwsRefused(f"reading DynamoDB Table Item ({table})", "NotFound", "couldn't find resource")
-    return {"id": table, "tableName": table, "key": key, "item": json.dumps(found["Item"])}
+    return {"id": table, "tableName": table, "key": key, "item": json.dumps(response["Item"])}
 
 
 _Function = tuple[Callable[[AwsClients, Values], Values], frozenset[str]]
@@ -94,15 +94,15 @@ FUNCTIONS: Final[dict[str, _Function]] = {
 
 
 def invoke(aws: AwsClients, token: str, arguments: Values) -> Values:
-    """Answers a call by the function's type token.
+    """Call a provider function by its type token.
 
-    Raises UsageError for functions and arguments that the lab lacks.
+    Raises UsageError for an unsupported function or argument.
     """
     if token not in FUNCTIONS:
         known = ", ".join(name.rpartition(":")[2] for name in FUNCTIONS)
         raise UsageError(f"the lab does not support the function {token}; supported: {known}")
-    function, takes = FUNCTIONS[token]
-    unknown = sorted(name for name, value in arguments.items() if value is not None and name not in takes)
+    function, supported = FUNCTIONS[token]
+    unknown = sorted(name for name, value in arguments.items() if value is not None and name not in supported)
     if unknown:
         raise UsageError(
             f"{token.rpartition(':')[2]}: the lab does not support the argument {', '.join(unknown)}"

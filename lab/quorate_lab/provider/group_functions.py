@@ -24,36 +24,42 @@ def _group(aws: AwsClients, arguments: Values) -> Values:
 
 
 def _instances(aws: AwsClients, arguments: Values) -> Values:
-    filters = [{"Name": one["name"], "Values": one["values"]} for one in arguments.get("filters") or ()]
+    filters = [{"Name": entry["name"], "Values": entry["values"]} for entry in arguments.get("filters") or ()]
     filters.append(
         {"Name": "instance-state-name", "Values": arguments.get("instanceStateNames") or ["running"]}
     )
     reservations = aws.call("ec2", "describe_instances", Filters=filters)["Reservations"]
     return {
         "id": aws.region,
-        "ids": [one["InstanceId"] for each in reservations for one in each["Instances"]],
+        "ids": [
+            instance["InstanceId"] for reservation in reservations for instance in reservation["Instances"]
+        ],
     }
 
 
 def _instance(aws: AwsClients, arguments: Values) -> Values:
     absent = ("InvalidInstanceID.NotFound",)
-    found = aws.lookup("ec2", "describe_instances", absent, InstanceIds=[arguments["instanceId"]])
-    for one in (one for each in (found or {}).get("Reservations", ()) for one in each["Instances"]):
-        if one["State"]["Name"] != "terminated":
-            return {"id": one["InstanceId"], "ami": one["ImageId"]}
+    response = aws.lookup("ec2", "describe_instances", absent, InstanceIds=[arguments["instanceId"]])
+    for instance in (
+        instance
+        for reservation in (response or {}).get("Reservations", ())
+        for instance in reservation["Instances"]
+    ):
+        if instance["State"]["Name"] != "terminated":
+            return {"id": instance["InstanceId"], "ami": instance["ImageId"]}
     raise AwsRefused("reading EC2 Instance", "Query", "no matching EC2 Instance found")
 
 
 def _launch_template(aws: AwsClients, arguments: Values) -> Values:
     row = LaunchTemplate()
-    found = aws.lookup(
+    response = aws.lookup(
         "ec2", "describe_launch_templates", row.absent, LaunchTemplateNames=[arguments["name"]]
     )
-    for one in found["LaunchTemplates"] if found else ():
-        if template := row.read(aws, one["LaunchTemplateId"], {}):
+    for listed in response["LaunchTemplates"] if response else ():
+        if template := row.read(aws, listed["LaunchTemplateId"], {}):
             # Unlike the resource, the function returns `ebs` as a list.
             disks = [disk | {"ebs": [disk["ebs"]]} for disk in template["blockDeviceMappings"]]
-            return {"id": one["LaunchTemplateId"], "blockDeviceMappings": disks}
+            return {"id": listed["LaunchTemplateId"], "blockDeviceMappings": disks}
     raise AwsRefused("reading EC2 Launch Template", "Query", "no matching EC2 Launch Template found")
 
 

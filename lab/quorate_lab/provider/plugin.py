@@ -27,12 +27,13 @@ from quorate_lab.provider.values import Values
 from quorate_lab.provider.wire import decode, encode
 
 WORKERS: Final = 64
-"""Calls that run at once. Deletes of groups wait for a long time, all in parallel."""
+"""The number of concurrent calls. Auto Scaling group deletions block for a long time, in parallel."""
 ORPHAN_CHECK_SECONDS: Final = 1.0
 UNFINISHED: Final = "__unfinished"
-"""Marks the outputs of a resource that was created in part.
+"""Marks the outputs of a partially created resource.
 
-After such a create the CLI calls Update, often without a change."""
+The CLI then calls Update on the resource, often without any changed inputs.
+"""
 
 
 class Plugin(provider_pb2_grpc.ResourceProviderServicer):
@@ -75,7 +76,7 @@ class Plugin(provider_pb2_grpc.ResourceProviderServicer):
         return provider_pb2.CheckResponse(inputs=request.news)
 
     def DiffConfig(self, request: Any, context: grpc.ServicerContext) -> Any:
-        # Another endpoint is the same lab at another port: the nonce decides, not the address.
+        # A changed endpoint is the same lab on another port. The nonce identifies the lab.
         return provider_pb2.DiffResponse(changes=provider_pb2.DiffResponse.DIFF_NONE)
 
     def Configure(self, request: Any, context: grpc.ServicerContext) -> Any:
@@ -87,14 +88,14 @@ class Plugin(provider_pb2_grpc.ResourceProviderServicer):
             self._provider = Provider.configure(Configuration.parse(given), self._nonce)
             return provider_pb2.ConfigureResponse(supportsPreview=True)
 
-        return _answer_or_abort(context, configure)
+        return _respond_or_abort(context, configure)
 
     def Invoke(self, request: Any, context: grpc.ServicerContext) -> Any:
         def invoke() -> Any:
-            answer = self._configured.invoke(request.tok, decode(request.args))
-            return provider_pb2.InvokeResponse(**{"return": encode(answer)})
+            result = self._configured.invoke(request.tok, decode(request.args))
+            return provider_pb2.InvokeResponse(**{"return": encode(result)})
 
-        return _answer_or_abort(context, invoke)
+        return _respond_or_abort(context, invoke)
 
     def Check(self, request: Any, context: grpc.ServicerContext) -> Any:
         def check() -> Any:
@@ -102,27 +103,31 @@ class Plugin(provider_pb2_grpc.ResourceProviderServicer):
             type_, name = _type(request), request.urn.rpartition("::")[2]
             checked = self._configured.check(type_, name, old, new, request.randomSeed)
             failures = [
-                provider_pb2.CheckFailure(property=each.property, reason=each.reason)
-                for each in checked.failures
+                provider_pb2.CheckFailure(property=failure.property, reason=failure.reason)
+                for failure in checked.failures
             ]
             return provider_pb2.CheckResponse(inputs=encode(checked.inputs), failures=failures)
 
-        return _answer_or_abort(context, check)
+        return _respond_or_abort(context, check)
 
     def Diff(self, request: Any, context: grpc.ServicerContext) -> Any:
         def diff() -> Any:
-            found = self._configured.diff(_type(request), decode(request.old_inputs), decode(request.news))
-            some = (
-                provider_pb2.DiffResponse.DIFF_SOME if found.changed else provider_pb2.DiffResponse.DIFF_NONE
+            difference = self._configured.diff(
+                _type(request), decode(request.old_inputs), decode(request.news)
+            )
+            changes = (
+                provider_pb2.DiffResponse.DIFF_SOME
+                if difference.changed
+                else provider_pb2.DiffResponse.DIFF_NONE
             )
             return provider_pb2.DiffResponse(
-                changes=some,
-                diffs=found.changed,
-                replaces=found.replaces,
-                deleteBeforeReplace=found.delete_before_replace,
+                changes=changes,
+                diffs=difference.changed,
+                replaces=difference.replaces,
+                deleteBeforeReplace=difference.delete_before_replace,
             )
 
-        return _answer_or_abort(context, diff)
+        return _respond_or_abort(context, diff)
 
     def Create(self, request: Any, context: grpc.ServicerContext) -> Any:
         type_, inputs = _type(request), decode(request.properties)
@@ -136,9 +141,9 @@ class Plugin(provider_pb2_grpc.ResourceProviderServicer):
             return provider_pb2.CreateResponse(id=live.id, properties=encode(live.outputs))
 
         try:
-            return _answer_or_abort(context, create)
-        except PartlyCreated as partly:
-            _abort_partly(context, partly, inputs)
+            return _respond_or_abort(context, create)
+        except PartlyCreated as error:
+            _abort_partly(context, error, inputs)
 
     def Read(self, request: Any, context: grpc.ServicerContext) -> Any:
         def read() -> Any:
@@ -150,7 +155,7 @@ class Plugin(provider_pb2_grpc.ResourceProviderServicer):
                 id=live.id, inputs=encode(live.inputs), properties=encode(live.outputs)
             )
 
-        return _answer_or_abort(context, read)
+        return _respond_or_abort(context, read)
 
     def Update(self, request: Any, context: grpc.ServicerContext) -> Any:
         def update() -> Any:
@@ -164,22 +169,22 @@ class Plugin(provider_pb2_grpc.ResourceProviderServicer):
                 )
             if unfinished:
                 old = self._finished(type_, old, request.timeout)
-            done = self._configured.update(type_, request.id, old, new, request.timeout)
-            return provider_pb2.UpdateResponse(properties=encode(done.outputs))
+            updated = self._configured.update(type_, request.id, old, new, request.timeout)
+            return provider_pb2.UpdateResponse(properties=encode(updated.outputs))
 
         try:
-            return _answer_or_abort(context, update)
-        except PartlyCreated as partly:
-            _abort_partly(context, partly, decode(request.old_inputs))
+            return _respond_or_abort(context, update)
+        except PartlyCreated as error:
+            _abort_partly(context, error, decode(request.old_inputs))
 
     def _finished(self, type_: str, live: LiveResource, seconds: float) -> LiveResource:
-        found = self._configured.finish(type_, live.id, live.inputs, seconds)
-        if found is None:
+        finished = self._configured.finish(type_, live.id, live.inputs, seconds)
+        if finished is None:
             raise Failed(
                 f"the partially created {type_} {live.id} is gone; run `pulumi refresh` to remove it from "
                 "the state"
             )
-        return LiveResource(live.id, live.inputs, found.outputs)
+        return LiveResource(live.id, live.inputs, finished.outputs)
 
     def Delete(self, request: Any, context: grpc.ServicerContext) -> Any:
         def delete() -> Any:
@@ -187,53 +192,53 @@ class Plugin(provider_pb2_grpc.ResourceProviderServicer):
             self._configured.delete(_type(request), request.id, inputs, request.timeout)
             return empty_pb2.Empty()
 
-        return _answer_or_abort(context, delete)
+        return _respond_or_abort(context, delete)
 
 
 def _type(request: Any) -> str:
     return str(request.type or request.urn.split("::")[2].rpartition("$")[2])
 
 
-def _answer_or_abort(context: grpc.ServicerContext, answer: Callable[[], Any]) -> Any:
-    """Returns the answer, or ends the call with the error's one line as its status."""
+def _respond_or_abort(context: grpc.ServicerContext, handler: Callable[[], Any]) -> Any:
+    """Return the handler's result, or abort the gRPC call with its error message."""
     try:
-        return answer()
+        return handler()
     except PartlyCreated:
         raise
     except QuorateError as error:
         context.abort(grpc.StatusCode.UNKNOWN, str(error))
 
 
-def _abort_partly(context: grpc.ServicerContext, partly: PartlyCreated, inputs: Values) -> NoReturn:
-    """Ends the call with a status from which the CLI knows that the resource exists and is unfinished."""
+def _abort_partly(context: grpc.ServicerContext, error: PartlyCreated, inputs: Values) -> NoReturn:
+    """Abort the gRPC call with a status that tells the CLI that the resource is partially created."""
     details = any_pb2.Any()
     details.Pack(
         provider_pb2.ErrorResourceInitFailed(
-            id=partly.resource.id,
-            properties=encode(partly.resource.outputs | {UNFINISHED: True}),
+            id=error.resource.id,
+            properties=encode(error.resource.outputs | {UNFINISHED: True}),
             inputs=encode(inputs),
-            reasons=[str(partly)],
+            reasons=[str(error)],
         )
     )
     code = grpc.StatusCode.UNKNOWN
-    status = status_pb2.Status(code=code.value[0], message=str(partly), details=[details])
+    status = status_pb2.Status(code=code.value[0], message=str(error), details=[details])
     context.set_trailing_metadata((("grpc-status-details-bin", status.SerializeToString()),))
-    context.abort(code, str(partly))
-    raise partly
+    context.abort(code, str(error))
+    raise error
 
 
-def _leave_with_parent(parent: int) -> None:
+def _exit_with_parent(parent: int) -> None:
     while os.getppid() == parent:
         time.sleep(ORPHAN_CHECK_SECONDS)
     os._exit(0)
 
 
 def main() -> None:
-    """Serves the provider until the CLI that started it ends."""
-    # The CLI starts a plugin in a process group of its own, which no Ctrl-C reaches. It interrupts the plugin
-    # once all is done, and waits five seconds for its end.
+    """Serve the provider until the parent CLI process exits."""
+    # The CLI starts plugins in their own process group, so Ctrl-C does not reach them. It sends SIGINT when
+    # it has finished, and waits five seconds for the plugin to exit.
     signal.signal(signal.SIGINT, lambda *_: os._exit(0))
-    threading.Thread(target=_leave_with_parent, args=(os.getppid(),), daemon=True).start()
+    threading.Thread(target=_exit_with_parent, args=(os.getppid(),), daemon=True).start()
     server = grpc.server(
         ThreadPoolExecutor(WORKERS),
         options=[("grpc.max_receive_message_length", -1), ("grpc.max_send_message_length", -1)],

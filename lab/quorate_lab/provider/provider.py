@@ -21,12 +21,12 @@ from quorate_lab.provider.values import UNKNOWN, Values
 from quorate_lab.provider.verified_clients import AwsClients
 
 DEFAULTS = "__defaults"
-"""The key beside the inputs that lists those that the provider itself filled in."""
+"""The input key that lists the properties whose values the provider generated."""
 
 
 @dataclass(frozen=True)
 class Checked:
-    """Inputs in the shapes of their type, with what is wrong with them."""
+    """A resource's inputs converted to their declared types, with any validation failures."""
 
     inputs: Values
     failures: tuple[CheckFailure, ...]
@@ -34,9 +34,9 @@ class Checked:
 
 @dataclass(frozen=True)
 class Diff:
-    """Lists the properties that differ and those of them that need a new resource.
+    """The properties that changed, and the subset that requires replacing the resource.
 
-    `delete_before_replace` says that the old resource must be deleted before the new one is created.
+    If `delete_before_replace` is true, the old resource must be deleted before the new one is created.
     """
 
     changed: tuple[str, ...] = ()
@@ -46,7 +46,7 @@ class Diff:
 
 @dataclass(frozen=True)
 class LiveResource:
-    """A resource that exists on AWS: its id, its inputs without write-only ones, and its outputs."""
+    """A resource that exists on AWS: its ID, its inputs except write-only ones, and its outputs."""
 
     id: str
     inputs: Values
@@ -54,7 +54,7 @@ class LiveResource:
 
 
 class PartlyCreated(QuorateError):
-    """A resource was created, and a later step of its creation failed. `finish` continues from there."""
+    """A resource exists, but a later step of its creation failed. `Provider.finish` completes it."""
 
     def __init__(self, resource: LiveResource, cause: QuorateError) -> None:
         super().__init__(str(cause))
@@ -76,11 +76,11 @@ class Provider:
         return cls(AwsClients(configuration.endpoints, configuration.region))
 
     def cancel_waits(self) -> None:
-        """Ends every running wait for AWS; the calls that wait raise Failed."""
+        """Cancel all waits for AWS. The waiting calls raise Failed."""
         self._cancelled.set()
 
     def row(self, token: str) -> Row:
-        """Returns the row of a resource type. Raises UsageError for a type that the lab does not have."""
+        """Return a resource type's definition. Raises UsageError if the lab does not support the type."""
         if token not in ROWS:
             raise UsageError(
                 f"the lab does not support the resource type {token}; remove it, or implement it in "
@@ -89,25 +89,25 @@ class Provider:
         return ROWS[token]
 
     def check(self, token: str, name: str, old: Values, new: Values, seed: bytes = b"") -> Checked:
-        """Brings the inputs into the row's shapes, with a generated name where the program gives none.
+        """Validate and convert a resource's inputs, generating a name if the program gives none.
 
-        The CLI passes a `seed`, so that the resource gets the name that the preview has shown.
+        The CLI passes a `seed`, so that the resource gets the same name as in the preview.
         """
         row = self.row(token)
         inputs, failures = clean(row.properties, new)
-        named = row.name_property
-        if named and named not in inputs:
+        name_property = row.name_property
+        if name_property and name_property not in inputs:
             prefix = "alias/" if token.endswith(":Alias") else ""
-            former = old.get(named) if named in old.get(DEFAULTS, []) else None
+            previous = old.get(name_property) if name_property in old.get(DEFAULTS, []) else None
             random = hashlib.sha256(seed).hexdigest() if seed else secrets.token_hex(4)
-            inputs[named] = former or f"{prefix}{name}-{random[:7]}"
-            inputs[DEFAULTS] = [named]
+            inputs[name_property] = previous or f"{prefix}{name}-{random[:7]}"
+            inputs[DEFAULTS] = [name_property]
         if not failures:
             failures = row.check(inputs)
         return Checked(inputs, tuple(failures))
 
     def diff(self, token: str, old: Values, new: Values) -> Diff:
-        """Compares checked inputs with those that the resource has."""
+        """Compare a resource's current inputs with its new, validated inputs."""
         row = self.row(token)
         names = changed(row.properties, old, new)
         forced = row.forces_new(old, new, names)
@@ -116,16 +116,20 @@ class Provider:
 
     @staticmethod
     def _name_stays(row: Row, old: Values, new: Values) -> bool:
-        # Two resources cannot have one name at a time; a name that the provider generated is generated anew.
-        named = row.name_property
-        return named is not None and named not in new.get(DEFAULTS, []) and old.get(named) == new.get(named)
+        # Two resources cannot share a name. A generated name is regenerated, so it never conflicts.
+        name_property = row.name_property
+        return (
+            name_property is not None
+            and name_property not in new.get(DEFAULTS, [])
+            and old.get(name_property) == new.get(name_property)
+        )
 
     def create(
         self, token: str, inputs: Values, client_token: str | None = None, seconds: float = 0
     ) -> LiveResource:
         """Creates a resource.
 
-        Raises PartlyCreated where it exists and a later step of its creation failed.
+        Raises PartlyCreated if the resource was created but a later step failed.
         """
         row = self.row(token)
         made = row.make(self._aws, inputs, client_token)
@@ -157,10 +161,10 @@ class Provider:
 
     def write_only(self, token: str) -> set[str]:
         """Returns the names of the write-only properties, the only ones that may hold a secret."""
-        return {name for name, wanted in self.row(token).properties.items() if wanted.write_only}
+        return {name for name, spec in self.row(token).properties.items() if spec.write_only}
 
     def finish(self, token: str, id_: str, inputs: Values, seconds: float = 0) -> LiveResource | None:
-        """Completes a resource that was created in part. Returns None where AWS no longer has it."""
+        """Finish creating a partially created resource. Return None if it no longer exists."""
         row = self.row(token)
         if row.read(self._aws, id_, inputs) is None:
             return None
@@ -168,22 +172,22 @@ class Provider:
         return self.read(token, id_, created.inputs)
 
     def read(self, token: str, id_: str, inputs: Values | None) -> LiveResource | None:
-        """Reads a resource from AWS. Returns None where AWS no longer has it.
+        """Read a resource from AWS. Return None if it no longer exists.
 
-        Without `inputs`, as for an import, the result's inputs are everything that AWS has.
+        Without `inputs`, as in an import, the result's inputs contain all properties that AWS reports.
         """
         row = self.row(token)
-        seen = row.read(self._aws, id_, inputs or {})
-        if seen is None:
+        actual = row.read(self._aws, id_, inputs or {})
+        if actual is None:
             return None
-        id_ = seen.pop("id", id_)
+        id_ = actual.pop("id", id_)
         known = (
-            inputs_after_read(row.properties, inputs, seen)
+            inputs_after_read(row.properties, inputs, actual)
             if inputs
-            else inputs_of_import(row.properties, seen)
+            else inputs_of_import(row.properties, actual)
         )
         return self._live_resource(
-            row, id_, known, {name: value for name, value in seen.items() if value is not None}
+            row, id_, known, {name: value for name, value in actual.items() if value is not None}
         )
 
     def update(
@@ -194,27 +198,27 @@ class Provider:
         names = changed(row.properties, old.inputs, new)
         change = InputChange(old.inputs, new, names)
         outputs = row.update(self._aws, id_, change, self._wait(seconds or row.update_seconds))
-        former = {
+        previous = {
             name: value for name, value in old.outputs.items() if name not in row.properties or name in new
         }
-        return self._live_resource(row, outputs.pop("id", id_), new, former | outputs)
+        return self._live_resource(row, outputs.pop("id", id_), new, previous | outputs)
 
     def delete(self, token: str, id_: str, inputs: Values, seconds: float = 0) -> None:
-        """Deletes a resource and waits until AWS no longer has it."""
+        """Delete a resource and wait until the deletion completes."""
         row = self.row(token)
         row.delete(self._aws, id_, inputs, self._wait(seconds or row.delete_seconds))
 
     def preview_outputs(self, token: str, new: Values, old: LiveResource | None) -> Values:
-        """Returns the outputs that a create, or with `old` an update, would give, UNKNOWN those of AWS."""
+        """Predict the outputs of a create, or of an update if `old` is given. AWS-assigned ones are UNKNOWN."""
         row = self.row(token)
         if old is None:
-            open_ = set(row.outputs) | {name for name, wanted in row.properties.items() if wanted.computed}
-            return self._live_resource(row, "", new, dict.fromkeys(open_ - set(new), UNKNOWN)).outputs
-        fresh = row.fresh(new, changed(row.properties, old.inputs, new))
-        return self._live_resource(row, old.id, new, old.outputs | dict.fromkeys(fresh, UNKNOWN)).outputs
+            assigned = set(row.outputs) | {name for name, spec in row.properties.items() if spec.computed}
+            return self._live_resource(row, "", new, dict.fromkeys(assigned - set(new), UNKNOWN)).outputs
+        recomputed = row.fresh(new, changed(row.properties, old.inputs, new))
+        return self._live_resource(row, old.id, new, old.outputs | dict.fromkeys(recomputed, UNKNOWN)).outputs
 
     def invoke(self, token: str, arguments: Values) -> Values:
-        """Answers a call of a provider function (a data source)."""
+        """Call a provider function (data source) and return its result."""
         return functions.invoke(self._aws, token, arguments)
 
     def _wait(self, seconds: float) -> Wait:

@@ -21,15 +21,15 @@ from quorate_lab.provider.verified_clients import AwsClients
 
 @dataclass(frozen=True)
 class Made:
-    """The id and the outputs that `make` got from AWS.
+    """The resource ID and outputs that `Row.make` received from AWS.
 
-    Outputs that begin with _ are for `finish_create` alone.
+    Outputs whose names start with an underscore are only for `finish_create`.
     """
 
     id: str
     outputs: Values = field(default_factory=dict)
     finished: bool = False
-    """`finish_create` has nothing left to do."""
+    """Whether creation is complete, so that `finish_create` can be skipped."""
 
 
 @dataclass(frozen=True)
@@ -64,7 +64,7 @@ class Wait:
 
 
 class Row(ABC):
-    """One resource type: its properties, and the AWS calls that create, read, update, delete and find it."""
+    """A resource type: its properties, and the AWS calls that create, read, update, delete and find it."""
 
     token: ClassVar[str]
     page: ClassVar[str]
@@ -73,18 +73,18 @@ class Row(ABC):
     outputs: ClassVar[frozenset[str]] = frozenset()
     """The outputs that `make`, `finish_create` and `read` add to the inputs."""
     name_property: ClassVar[str | None] = None
-    """The property that gets a generated name where the program gives none."""
+    """The property that receives a generated name if the program omits it."""
     regional: ClassVar[bool] = True
     create_seconds: ClassVar[float] = 600.0
     update_seconds: ClassVar[float] = 600.0
     delete_seconds: ClassVar[float] = 600.0
 
     def check(self, inputs: Values) -> list[CheckFailure]:
-        """Checks rules between properties. Each property by itself has been checked before."""
+        """Validate constraints across properties. Each property has already been validated individually."""
         return []
 
     def forces_new(self, old: Values, new: Values, changed: list[str]) -> set[str]:
-        """Returns the properties that need a new resource in this case, beyond those with `replaces`."""
+        """Return the properties that force replacement for this change, besides those with `replaces`."""
         return set()
 
     def fresh(self, new: Values, changed: list[str]) -> set[str]:
@@ -93,43 +93,43 @@ class Row(ABC):
 
     @abstractmethod
     def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
-        """Makes the one AWS call after which the resource exists.
+        """Make the single AWS call that creates the resource.
 
-        `client_token` is stored with a resource that has no name of its own, so that `find` knows it again.
+        A resource without a unique name is tagged with `client_token`, so that `find` can identify it.
         """
 
     def finish_create(self, aws: AwsClients, id_: str, inputs: Values, outputs: Values, wait: Wait) -> Values:
-        """Does everything that follows `make`, and may run twice.
+        """Perform the creation steps that follow `make`. Must be idempotent.
 
-        `outputs` are those of `make`, empty after a crash. Returns those that it adds or changes.
+        `outputs` are the outputs of `make`, or empty after a crash. Returns the added or changed outputs.
         """
         return {}
 
     @abstractmethod
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
-        """Reads all inputs and outputs from AWS. Returns None where AWS no longer has the resource."""
+        """Read all inputs and outputs from AWS. Return None if the resource no longer exists."""
 
     @abstractmethod
     def update(self, aws: AwsClients, id_: str, change: InputChange, wait: Wait) -> Values:
-        """Updates the changed properties, and may run twice. Returns the outputs that changed."""
+        """Apply the changed properties and return the changed outputs. Must be idempotent."""
 
     @abstractmethod
     def delete(self, aws: AwsClients, id_: str, inputs: Values, wait: Wait) -> None:
         """Deletes the resource.
 
-        One that is already deleted is no error; Refused is raised where AWS would refuse.
+        Succeeds if the resource is already deleted. Raises Refused if AWS would reject the deletion.
         """
 
     @abstractmethod
     def find(self, aws: AwsClients, inputs: Values, client_token: str) -> list[str]:
-        """Returns the ids of what an interrupted `make` with these inputs and this token may have created."""
+        """Return the IDs of resources that an interrupted `make` with these arguments may have created."""
 
 
 def pick(properties: Mapping[str, Any], **names: str) -> dict[str, Any]:
-    """Builds the arguments of an AWS call from properties, as argument=property, without absent ones."""
+    """Build AWS call arguments from `argument="property"` pairs, omitting properties that are not set."""
     return {name: properties[prop] for name, prop in names.items() if properties.get(prop) is not None}
 
 
 def in_use(what: str, holder: str, next_step: str) -> Refused:
-    """Builds the refusal that AWS words as DependencyViolation and the like; moto allows such deletes."""
+    """Build the error for deleting a resource that is in use. AWS rejects this, but moto allows it."""
     return Refused(f"deleting {what}", f"it is still used by {holder}", "AWS rejected the request", next_step)

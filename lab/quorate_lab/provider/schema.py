@@ -16,19 +16,19 @@ from quorate_lab.provider.values import UNKNOWN, Values
 
 
 class Shape(StrEnum):
-    """The shape of a property's value."""
+    """The data type of a property's value."""
 
     TEXT = "text"
-    WHOLE = "whole"  # an integer; on the wire every number is a float
+    WHOLE = "whole"  # An integer. Pulumi's protocol sends every number as a float.
     NUMBER = "number"
     FLAG = "flag"
-    FLAG_TEXT = "flag-text"  # "true" | "false" | "": a boolean that may be left open
-    JSON = "json"  # text that holds a JSON document
-    TEXTS = "texts"  # an ordered list of text
+    FLAG_TEXT = "flag-text"  # An optional boolean as a string: "true", "false" or "".
+    JSON = "json"  # A string that contains a JSON document.
+    TEXTS = "texts"  # An ordered list of strings.
     TEXT_SET = "text-set"
     TEXT_MAP = "text-map"
     BLOCK = "block"
-    BLOCKS = "blocks"  # an ordered list of blocks
+    BLOCKS = "blocks"  # An ordered list of blocks.
     BLOCK_SET = "block-set"
 
 
@@ -36,10 +36,10 @@ class Shape(StrEnum):
 class Property:
     """One input of a resource type.
 
-    `replaces` cites where the official provider says that a change makes a new resource.
-    `default` is what the official provider fills in where the program says nothing.
-    `computed`: left out means "as it is", so that taking it out of a program changes nothing.
-    `write_only`: handed to AWS and kept nowhere.
+    If a change forces replacement, `replaces` cites the official provider's source for that.
+    `default` is the value that the official provider uses if the program omits the property.
+    If `computed`, omitting the property keeps its current value.
+    If `write_only`, the value is sent to AWS but never stored.
     """
 
     kind: Shape
@@ -53,14 +53,14 @@ class Property:
 
 @dataclass(frozen=True)
 class CheckFailure:
-    """Says why an input cannot be used, as Pulumi's protocol does."""
+    """An invalid input and the reason, as in Pulumi's provider protocol."""
 
     property: str
     reason: str
 
 
 class _Cleaner:
-    """Converts inputs into their shapes and collects the failures."""
+    """Converts inputs to their declared types, and collects validation failures."""
 
     def __init__(self) -> None:
         self.failures: list[CheckFailure] = []
@@ -69,8 +69,8 @@ class _Cleaner:
         for name in given:
             if name not in properties and given[name] is not None:
                 self.failures.append(CheckFailure(where + name, _no_such(name, properties)))
-        for name, wanted in properties.items():
-            if wanted.required and given.get(name) is None:
+        for name, spec in properties.items():
+            if spec.required and given.get(name) is None:
                 self.failures.append(CheckFailure(where + name, "is required"))
         return {
             name: self.value(properties[name], value, where + name)
@@ -116,10 +116,10 @@ class _Cleaner:
                     for i, item in enumerate(self._list(value, where))
                 ]
 
-    def _wrong(self, where: str, value: Any, wanted: str) -> None:
-        self.failures.append(CheckFailure(where, f"is {json.dumps(value, default=str)}, not {wanted}"))
+    def _wrong(self, where: str, value: Any, expected: str) -> None:
+        self.failures.append(CheckFailure(where, f"is {json.dumps(value, default=str)}, not {expected}"))
 
-    def _text(self, wanted: Property, value: Any, where: str) -> Any:
+    def _text(self, spec: Property, value: Any, where: str) -> Any:
         if value is UNKNOWN:
             return value
         if isinstance(value, bool):
@@ -128,11 +128,11 @@ class _Cleaner:
             return str(int(value)) if float(value).is_integer() else str(value)
         if not isinstance(value, str):
             self.failures.append(CheckFailure(where, "is not a string"))
-        elif wanted.kind is Shape.JSON:
+        elif spec.kind is Shape.JSON:
             try:
                 json.loads(value)
-            except ValueError as wrong:
-                self.failures.append(CheckFailure(where, f"is not a JSON document: {wrong}"))
+            except ValueError as error:
+                self.failures.append(CheckFailure(where, f"is not a JSON document: {error}"))
         return value
 
     def _whole(self, value: Any, where: str) -> Any:
@@ -164,22 +164,19 @@ class _Cleaner:
 
 
 def _no_such(name: str, properties: Mapping[str, Property]) -> str:
-    near = difflib.get_close_matches(name, properties, n=1)
-    hint = f" (did you mean {near[0]}?)" if near else ""
+    similar = difflib.get_close_matches(name, properties, n=1)
+    hint = f" (did you mean {similar[0]}?)" if similar else ""
     return f"is not supported by the lab{hint}; supported: {', '.join(sorted(properties))}"
 
 
 def clean(properties: Mapping[str, Property], given: Mapping[str, Any]) -> tuple[Values, list[CheckFailure]]:
-    """Converts inputs into their shapes (whole numbers as int, nulls left out).
-
-    Returns them and the failures.
-    """
+    """Convert inputs to their declared types, dropping nulls. Return the inputs and any failures."""
     cleaner = _Cleaner()
     return cleaner.block(properties, given, ""), cleaner.failures
 
 
 def same(wanted: Property, old: Any, new: Any) -> bool:  # noqa: PLR0911 - one return a shape
-    """Tells whether two values of this property mean the same to AWS."""
+    """Return whether two values of a property are equivalent on AWS."""
     old = wanted.default if old is None else old
     new = wanted.default if new is None else new
     if new is None and wanted.computed:
@@ -220,31 +217,31 @@ def _same_document(old: str, new: str) -> bool:
         return False
 
 
-def _same_block(wanted: Property, old: Any, new: Any) -> bool:
+def _same_block(spec: Property, old: Any, new: Any) -> bool:
     if old is UNKNOWN or new is UNKNOWN:
         return False
-    return not any(_changed(wanted.fields, old, new))
+    return not any(_changed(spec.fields, old, new))
 
 
-def _same_blocks(wanted: Property, old: list[Any], new: list[Any]) -> bool:
+def _same_blocks(spec: Property, old: list[Any], new: list[Any]) -> bool:
     if len(old) != len(new):
         return False
     for block in new:
-        twin = next((i for i, other in enumerate(old) if _same_block(wanted, other, block)), None)
-        if twin is None:
+        match_index = next((i for i, other in enumerate(old) if _same_block(spec, other, block)), None)
+        if match_index is None:
             return False
-        del old[twin]
+        del old[match_index]
     return True
 
 
 def _changed(
     properties: Mapping[str, Property], old: Mapping[str, Any], new: Mapping[str, Any]
 ) -> Iterator[str]:
-    for name, wanted in properties.items():
-        if not wanted.write_only and not same(wanted, old.get(name), new.get(name)):
+    for name, spec in properties.items():
+        if not spec.write_only and not same(spec, old.get(name), new.get(name)):
             yield name
 
 
 def changed(properties: Mapping[str, Property], old: Mapping[str, Any], new: Mapping[str, Any]) -> list[str]:
-    """Returns the names of the properties whose meaning differs. Write-only ones cannot be compared."""
+    """Return the names of the properties that changed. Write-only ones cannot be compared."""
     return list(_changed(properties, old, new))

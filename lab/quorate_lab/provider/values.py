@@ -10,7 +10,7 @@ Values = dict[str, Any]
 
 
 class _Unknown:
-    """The mark in a preview for a value that only AWS can give."""
+    """The placeholder in a preview for a value that AWS assigns later."""
 
     def __repr__(self) -> str:
         return "UNKNOWN"
@@ -26,7 +26,7 @@ UNKNOWN: Final = _Unknown()
 
 
 def holds_unknown(value: Any) -> bool:
-    """Tells whether a value is or contains an unknown one."""
+    """Return whether a value is UNKNOWN or contains UNKNOWN."""
     if value is UNKNOWN:
         return True
     if isinstance(value, Mapping):

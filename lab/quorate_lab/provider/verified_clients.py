@@ -19,7 +19,7 @@ from quorate_lab.aws_services import boto3_name
 
 THROTTLED: Final = ("RequestLimitExceeded", "Throttling", "ThrottlingException")
 _MODELS: Final = botocore.loaders.create_loader()
-"""Loads the services' models once in a process. Loading one takes longer than most calls."""
+"""Loads each service model once per process. Loading one takes longer than most calls."""
 _CREATING: Final = threading.Lock()
 
 
@@ -37,7 +37,7 @@ def _session(region: str) -> boto3.session.Session:
 
 
 class AwsRefused(Failed):
-    """AWS refused the call, so nothing has changed."""
+    """AWS rejected the call, so nothing has changed."""
 
     def __init__(self, call: str, code: str, message: str) -> None:
         super().__init__(f"{call}: {code}: {' '.join(message.split())}")
@@ -45,11 +45,11 @@ class AwsRefused(Failed):
 
 
 class AwsSilent(Unknown):
-    """AWS did not answer or failed, so nobody knows whether the call took effect."""
+    """AWS did not respond or returned a server error, so the call may or may not have taken effect."""
 
 
 class AwsClients:
-    """boto3 clients of one region, one for each service, created at the first use.
+    """The boto3 clients for one region, one per service, each created on first use.
 
     Safe to use from several threads.
     """
@@ -68,7 +68,7 @@ class AwsClients:
                     boto3_name(service),
                     endpoint_url=self._endpoints[service],
                     config=Config(
-                        # A repeated create could create a second resource; the next run looks first.
+                        # Retrying a create could duplicate the resource. The next run searches for it.
                         retries={"total_max_attempts": 1},
                         proxies={},
                         max_pool_connections=64,
@@ -83,11 +83,11 @@ class AwsClients:
     def call(self, service: str, operation: str, **arguments: Any) -> dict[str, Any]:
         """Makes one AWS call, reading all pages and retrying if it is throttled.
 
-        Raises AwsRefused where AWS refuses, AwsSilent where the outcome is not known.
+        Raises AwsRefused if AWS rejects the call, and AwsSilent if the outcome is unknown.
         """
         name = f"{service} {operation.replace('_', '-')}"
         try:
-            answer: dict[str, Any] = getattr(all_pages(self.client(service)), operation)(**arguments)
+            response: dict[str, Any] = getattr(all_pages(self.client(service)), operation)(**arguments)
         except ClientError as error:
             status = error.response.get("ResponseMetadata", {}).get("HTTPStatusCode", 0)
             details = error.response.get("Error", {})
@@ -100,7 +100,7 @@ class AwsClients:
             raise AwsRefused(name, "ParamValidation", str(error)) from None
         except BotoCoreError as error:
             raise AwsSilent(f"{name}: AWS did not respond at {self._endpoints[service]} ({error})") from None
-        return answer
+        return response
 
     def lookup(
         self, service: str, operation: str, absent: tuple[str, ...], **arguments: Any
@@ -108,14 +108,14 @@ class AwsClients:
         """Makes one AWS call as `call` does, but returns None for the error codes in `absent`."""
         try:
             return self.call(service, operation, **arguments)
-        except AwsRefused as refused:
-            if refused.code in absent:
+        except AwsRefused as error:
+            if error.code in absent:
                 return None
             raise
 
     @cached_property
     def account(self) -> str:
-        """The id of the account, asked of AWS once."""
+        """The AWS account ID, fetched once."""
         return str(self.call("sts", "get_caller_identity")["Account"])
 
     @property

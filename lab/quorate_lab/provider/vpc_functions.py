@@ -19,36 +19,36 @@ ROUTE_PROPERTIES: Final = {
 }
 
 
-def _describe(aws: AwsClients, things: str, filters: dict[str, Any]) -> list[dict[str, Any]]:
-    """Returns the `things`, such as route_tables, that match those of the filters that have a value."""
-    given = [{"Name": name, "Values": [value]} for name, value in filters.items() if value]
-    named = "Filter" if things == "nat_gateways" else "Filters"
-    answer = aws.call("ec2", f"describe_{things}", **{named: given})
-    return list(answer.get(things.title().replace("_", ""), []))
+def _describe(aws: AwsClients, resource_type: str, filters: dict[str, Any]) -> list[dict[str, Any]]:
+    """Describe EC2 resources of a type such as `route_tables`, ignoring filters without a value."""
+    aws_filters = [{"Name": name, "Values": [value]} for name, value in filters.items() if value]
+    parameter = "Filter" if resource_type == "nat_gateways" else "Filters"
+    response = aws.call("ec2", f"describe_{resource_type}", **{parameter: aws_filters})
+    return list(response.get(resource_type.title().replace("_", ""), []))
 
 
-def _only(found: list[dict[str, Any]], kind: str, none: str = "") -> dict[str, Any]:
+def _only(found: list[dict[str, Any]], kind: str, not_found: str = "") -> dict[str, Any]:
     if len(found) != 1:
-        words = f"multiple {kind}s matched" if found else none or f"no matching {kind} found"
-        raise AwsRefused(f"reading {kind}", "Query", words)
+        message = f"multiple {kind}s matched" if found else not_found or f"no matching {kind} found"
+        raise AwsRefused(f"reading {kind}", "Query", message)
     return found[0]
 
 
 def _vpc(aws: AwsClients, arguments: Values) -> Values:
     vpc_id = arguments["id"]
     found = _only(_describe(aws, "vpcs", {"vpc-id": vpc_id}), "EC2 VPC")
-    resolves = aws.call("ec2", "describe_vpc_attribute", VpcId=vpc_id, Attribute="enableDnsSupport")
-    named = aws.call("ec2", "describe_vpc_attribute", VpcId=vpc_id, Attribute="enableDnsHostnames")
+    dns_support = aws.call("ec2", "describe_vpc_attribute", VpcId=vpc_id, Attribute="enableDnsSupport")
+    dns_hostnames = aws.call("ec2", "describe_vpc_attribute", VpcId=vpc_id, Attribute="enableDnsHostnames")
     (main,) = _describe(aws, "route_tables", {"vpc-id": vpc_id, "association.main": "true"})
     return {
         "id": vpc_id,
         "cidrBlock": found["CidrBlock"],
         "cidrBlockAssociations": [
-            {"cidrBlock": one["CidrBlock"], "state": one["CidrBlockState"]["State"]}
-            for one in found["CidrBlockAssociationSet"]
+            {"cidrBlock": association["CidrBlock"], "state": association["CidrBlockState"]["State"]}
+            for association in found["CidrBlockAssociationSet"]
         ],
-        "enableDnsSupport": resolves["EnableDnsSupport"]["Value"],
-        "enableDnsHostnames": named["EnableDnsHostnames"]["Value"],
+        "enableDnsSupport": dns_support["EnableDnsSupport"]["Value"],
+        "enableDnsHostnames": dns_hostnames["EnableDnsHostnames"]["Value"],
         "mainRouteTableId": main["RouteTableId"],
     }
 
@@ -73,7 +73,7 @@ def _route_table(aws: AwsClients, arguments: Values) -> Values:
     routes = [
         {name: route.get(key, "") for name, key in ROUTE_PROPERTIES.items()}
         for route in found["Routes"]
-        # The official provider leaves out the VPC's own route and those of gateway endpoints.
+        # The official provider omits the VPC's local route and the routes of gateway endpoints.
         if route.get("GatewayId") != "local" and "DestinationPrefixListId" not in route
     ]
     return {"id": found["RouteTableId"], "routeTableId": found["RouteTableId"], "routes": routes}
@@ -85,14 +85,18 @@ def _nat_gateway(aws: AwsClients, arguments: Values) -> Values:
 
 
 def _endpoint(aws: AwsClients, arguments: Values) -> Values:
-    # moto knows few filters of this call
-    wanted = {
+    # moto supports few filters for this call, so filter here.
+    criteria = {
         "ServiceName": arguments.get("serviceName"),
         "VpcEndpointType": arguments.get("vpcEndpointType"),
         "State": arguments.get("state"),
     }
     listed = _describe(aws, "vpc_endpoints", {"vpc-id": arguments.get("vpcId")})
-    matching = [one for one in listed if all(value in (None, one[key]) for key, value in wanted.items())]
+    matching = [
+        endpoint
+        for endpoint in listed
+        if all(value in (None, endpoint[key]) for key, value in criteria.items())
+    ]
     found = _only(matching, "EC2 VPC Endpoint")
     return {
         "id": found["VpcEndpointId"],

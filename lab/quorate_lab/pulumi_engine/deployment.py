@@ -27,7 +27,7 @@ CREDENTIALS = ("accessKey", "secretKey", "token")
 
 
 class Deployment:
-    """Brings AWS to what one run of the program registers. Safe to use from several threads."""
+    """Makes AWS match the resources that one run of the program registers. Thread-safe."""
 
     def __init__(
         self, store: StateStore, executor: StepExecutor, providers: Providers, record: RunRecord
@@ -41,9 +41,9 @@ class Deployment:
         self._replaced: set[str] = set()
 
     def register(self, registration: Registration) -> Resource | None:
-        """Creates, updates or replaces a resource, and returns it as it is then.
+        """Create, update or replace a resource, and return its new state.
 
-        Returns None where that failed, or where the run has halted and begins nothing more.
+        Returns None if the step failed, or if the run has halted and starts no more steps.
         """
         if self._record.halted:
             return None
@@ -106,7 +106,7 @@ class Deployment:
             )
 
     def _recovered(self, urn: str) -> tuple[Resource | None, bool]:
-        """Returns the present resource, and whether an interrupted run had left it to be completed."""
+        """Return the current resource, and whether it was recovered from an interrupted run."""
         pending = self._store.pending_create(urn)
         if pending is not None:
             self._executor.recover(pending)
@@ -118,12 +118,14 @@ class Deployment:
     @staticmethod
     def _checked(provider: Provider, registration: Registration, old: Resource | None) -> Values:
         before = old.inputs if old else {}
-        asked = (
+        requested = (
             ignoring(registration.inputs, before, registration.ignore_changes) if old else registration.inputs
         )
-        checked = provider.check(registration.type, registration.name, before, asked)
+        checked = provider.check(registration.type, registration.name, before, requested)
         if checked.failures:
-            raise UsageError("; ".join(f"{each.property} {each.reason}" for each in checked.failures))
+            raise UsageError(
+                "; ".join(f"{failure.property} {failure.reason}" for failure in checked.failures)
+            )
         return checked.inputs
 
     @staticmethod
@@ -131,11 +133,11 @@ class Deployment:
         diff = provider.diff(registration.type, old.inputs, inputs)
         forced = touches(registration.replace_on_changes, diff.changed)
         replaces = tuple(name for name in diff.changed if name in diff.replaces or name in forced)
-        decided = registration.delete_before_replace
+        override = registration.delete_before_replace
         return replace(
             diff,
             replaces=replaces,
-            delete_before_replace=diff.delete_before_replace if decided is None else decided,
+            delete_before_replace=diff.delete_before_replace if override is None else override,
         )
 
     def _create(self, registration: Registration, inputs: Values) -> Resource:
@@ -152,12 +154,12 @@ class Deployment:
             return self._executor.create(registration, inputs)
 
     def _delete_first(self, old: Resource) -> None:
-        victims = self._replaced_with(old)
-        for victim in victims:
-            if victim.protect:
-                raise _protected(victim, f"deleting it to replace {old.name}")
+        doomed = self._replaced_with(old)
+        for target in doomed:
+            if target.protect:
+                raise _protected(target, f"deleting it to replace {old.name}")
         with self._lock:
-            self._replaced |= {each.urn for each in victims}
+            self._replaced |= {resource.urn for resource in doomed}
         failures: list[QuorateError] = []
 
         def delete(resource: Resource) -> bool:
@@ -168,28 +170,35 @@ class Deployment:
                 failures.append(error)
             return not failures
 
-        delete_all([*victims, old], delete, lambda: bool(failures))
+        delete_all([*doomed, old], delete, lambda: bool(failures))
         if failures:
             raise failures[0]
 
     def _replaced_with(self, old: Resource) -> list[Resource]:
-        """Finds the dependents that must be replaced too, since an input of theirs changes."""
-        gone = {old.urn}
-        victims = []
-        for each in dependents(self._store.state.resources, old.urn):
+        """Return the dependents that must also be replaced, because one of their inputs will change."""
+        replaced_urns = {old.urn}
+        doomed = []
+        for resource in dependents(self._store.state.resources, old.urn):
             if (
-                not each.custom
-                or each.type.startswith(PREFIX)
-                or each.pending_delete
-                or each.urn in self._registered
+                not resource.custom
+                or resource.type.startswith(PREFIX)
+                or resource.pending_delete
+                or resource.urn in self._registered
             ):
                 continue
-            lost = [name for name, urns in each.property_dependencies.items() if gone & set(urns)]
-            unknown = {**each.inputs, **{name: UNKNOWN for name in lost if name in each.inputs}}
-            if lost and self._providers.of(each.provider).diff(each.type, each.inputs, unknown).replaces:
-                gone.add(each.urn)
-                victims.append(each)
-        return victims
+            affected = [
+                name for name, urns in resource.property_dependencies.items() if replaced_urns & set(urns)
+            ]
+            unknown = {**resource.inputs, **{name: UNKNOWN for name in affected if name in resource.inputs}}
+            if (
+                affected
+                and self._providers.of(resource.provider)
+                .diff(resource.type, resource.inputs, unknown)
+                .replaces
+            ):
+                replaced_urns.add(resource.urn)
+                doomed.append(resource)
+        return doomed
 
     def sweep(self) -> None:
         """Deletes the resources that the program no longer registers, and those that were replaced."""
@@ -197,18 +206,18 @@ class Deployment:
             if pending.resource.urn not in self._registered:
                 self._executor.recover(pending)
         self.delete(
-            each
-            for each in self._store.state.resources
-            if each.pending_delete or each.urn not in self._registered
+            resource
+            for resource in self._store.state.resources
+            if resource.pending_delete or resource.urn not in self._registered
         )
 
     def delete(self, resources: Iterable[Resource]) -> None:
-        """Deletes resources, each as soon as nothing depends on it. Failures go to the run's record."""
-        victims = list(resources)
-        for victim in victims:
-            if victim.protect and not victim.pending_delete:
-                raise _protected(victim, "deleting it")
-        delete_all(victims, self._delete_one, lambda: self._record.halted)
+        """Delete resources, each as soon as nothing depends on it. Failures are added to the run's record."""
+        doomed = list(resources)
+        for target in doomed:
+            if target.protect and not target.pending_delete:
+                raise _protected(target, "deleting it")
+        delete_all(doomed, self._delete_one, lambda: self._record.halted)
 
     def _delete_one(self, resource: Resource) -> bool:
         try:
@@ -220,10 +229,10 @@ class Deployment:
         return True
 
 
-def _protected(resource: Resource, what: str) -> Refused:
+def _protected(resource: Resource, operation: str) -> Refused:
     return Refused(
         f"{resource.type} {resource.name}",
         "it is protected",
-        what + " is not allowed",
+        operation + " is not allowed",
         "Remove `protect` from the program and apply that change first",
     )

@@ -8,20 +8,20 @@ from enum import StrEnum
 
 
 class Action(StrEnum):
-    """Says what is done to a resource, or in a preview what would be done."""
+    """What a run does to a resource, or what a preview would do."""
 
     SAME = "same"
     CREATE = "create"
-    ADOPT = "adopt"  # an interrupted run created it
+    ADOPT = "adopt"  # Created by an interrupted run, and now added to the state.
     UPDATE = "update"
     REPLACE = "replace"
     DELETE = "delete"
     READ = "read"
-    NOTE = "note"  # the program said something
+    NOTE = "note"  # A log message from the program.
 
 
 class Stage(StrEnum):
-    """Says how far an action has come."""
+    """The progress of an action."""
 
     BEGUN = "begun"
     DONE = "done"
@@ -30,7 +30,7 @@ class Stage(StrEnum):
 
 @dataclass(frozen=True)
 class Event:
-    """Reports one step of one action. `seconds` is the time since the action began, `error` one line."""
+    """A progress event. `seconds` is the time since the action began, and `error` is a one-line message."""
 
     action: Action
     stage: Stage
@@ -49,7 +49,7 @@ class Event:
 
 @dataclass(frozen=True)
 class ResourceChange:
-    """Sums up what a run did to one resource, or what a preview says that it would do."""
+    """What a run did to one resource, or what a preview would do to it."""
 
     action: Action
     urn: str
@@ -68,4 +68,4 @@ Listener = Callable[[Event], None]
 
 
 def ignore_event(event: Event) -> None:
-    """Listens to a run of which nobody wants to see the events."""
+    """Discard an event. This is the default listener."""

@@ -21,16 +21,16 @@ class StepExecutor(Protocol):
     """The steps of a deployment. Every method is safe to call from several threads."""
 
     def recover(self, pending: PendingCreate) -> Resource | None:
-        """Finds the resource that an interrupted create made, and puts it into the state as unfinished.
+        """Find the resource from an interrupted create, and add it to the state as unfinished.
 
-        Returns None where that create made nothing.
+        Returns None if the interrupted call created nothing.
         """
 
     def finish(self, resource: Resource) -> Resource | None:
-        """Completes a resource that was created in part. Returns None where AWS no longer has it."""
+        """Finish creating a partially created resource. Return None if it no longer exists."""
 
     def create(self, registration: Registration, inputs: Values) -> Resource:
-        """Creates a resource; the URN's former one is pending delete from then on."""
+        """Create a resource. Any previous resource with the same URN is marked for deletion."""
 
     def update(self, registration: Registration, old: Resource, inputs: Values) -> Resource:
         """Updates the existing resource to these inputs."""
@@ -40,12 +40,12 @@ class StepExecutor(Protocol):
 
 
 def live_resource(resource: Resource) -> LiveResource:
-    """Returns the part of a state's entry that the provider works with."""
+    """Convert a state entry to the provider's representation."""
     return LiveResource(resource.id, resource.inputs, resource.outputs)
 
 
 class LiveExecutor:
-    """Changes AWS and the state."""
+    """Applies steps to AWS and records them in the state."""
 
     def __init__(self, store: StateStore, providers: Providers) -> None:
         self._store = store
@@ -56,15 +56,15 @@ class LiveExecutor:
         planned = pending.resource
         provider = self._providers.of(planned.provider)
         with self._recovering:
-            found = [
+            ids = [
                 id_
                 for id_ in provider.find(planned.type, planned.inputs, pending.token)
                 if not self._store.holds(planned.type, id_)
             ]
-            if not found:
+            if not ids:
                 self._store.drop_pending(pending)
                 return None
-            resource = replace(planned, id=found[0], unfinished=True)
+            resource = replace(planned, id=ids[0], unfinished=True)
             self._store.commit_create(pending, resource)
             return resource
 
@@ -74,10 +74,10 @@ class LiveExecutor:
         if live is None:
             self._store.forget(resource)
             return None
-        whole = replace(resource, id=live.id, inputs=live.inputs, outputs=live.outputs, unfinished=False)
-        self._store.put(whole)
+        finished = replace(resource, id=live.id, inputs=live.inputs, outputs=live.outputs, unfinished=False)
+        self._store.put(finished)
         self._store.save()
-        return whole
+        return finished
 
     def create(self, registration: Registration, inputs: Values) -> Resource:
         provider = self._providers.of(registration.provider)
@@ -88,19 +88,19 @@ class LiveExecutor:
             live = provider.create(
                 registration.type, inputs, pending.token, registration.seconds.get("create", 0)
             )
-        except PartlyCreated as partly:
-            made = replace(planned, id=partly.resource.id, outputs=partly.resource.outputs, unfinished=True)
-            self._store.commit_create(pending, made)
-            raise partly.cause from partly
+        except PartlyCreated as error:
+            created = replace(planned, id=error.resource.id, outputs=error.resource.outputs, unfinished=True)
+            self._store.commit_create(pending, created)
+            raise error.cause from error
         except AwsSilent:
-            # Nobody knows whether the resource exists: the next run looks for it by its pending create.
+            # The resource may exist. Keep the pending create, so that the next run searches for it.
             raise
         except QuorateError:
             self._store.drop_pending(pending)
             raise
-        made = registration.resource(live.inputs, live.id, live.outputs)
-        self._store.commit_create(pending, made)
-        return made
+        created = registration.resource(live.inputs, live.id, live.outputs)
+        self._store.commit_create(pending, created)
+        return created
 
     def update(self, registration: Registration, old: Resource, inputs: Values) -> Resource:
         provider = self._providers.of(registration.provider)
@@ -121,7 +121,7 @@ class LiveExecutor:
 
 
 class PreviewExecutor:
-    """Changes the state in memory alone: neither AWS nor the state's file are written."""
+    """Applies steps only to the in-memory state. Neither AWS nor the state file is changed."""
 
     def __init__(self, store: StateStore, providers: Providers) -> None:
         self._store = store
@@ -143,10 +143,10 @@ class PreviewExecutor:
         if live is None:
             self._store.forget(resource)
             return None
-        # `up` would complete it, so the preview shows the outputs that the program asked for.
-        whole = replace(resource, outputs=live.outputs | resource.inputs, unfinished=False)
-        self._store.put(whole)
-        return whole
+        # `up` would finish it, so the preview shows the program's inputs as its outputs.
+        finished = replace(resource, outputs=live.outputs | resource.inputs, unfinished=False)
+        self._store.put(finished)
+        return finished
 
     def create(self, registration: Registration, inputs: Values) -> Resource:
         provider = self._providers.of(registration.provider)

@@ -13,7 +13,7 @@ from quorate.errors import Refused
 
 @contextmanager
 def locked(state: Path) -> Iterator[None]:
-    """Holds the lock of a state file. Raises Refused while another process has it.
+    """Lock a state file during the block. Raises Refused if another process holds the lock.
 
     The kernel releases the lock of a process that dies.
     """

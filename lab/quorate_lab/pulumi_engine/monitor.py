@@ -20,7 +20,7 @@ from quorate_lab.pulumi_engine.run_record import RunRecord
 
 STACK: Final = "pulumi:pulumi:Stack"
 STACK_OUTPUTS: Final = "pulumi:pulumi:readStackOutputs"
-"""The function by which a program reads the last outputs of a stack, here of its own."""
+"""The function that returns a stack's previous outputs. The lab supports only the program's own stack."""
 
 
 class _NoMocks(Mocks):
@@ -32,7 +32,7 @@ class _NoMocks(Mocks):
 
 
 class Monitor(MockMonitor):
-    """Answers the program's registrations and function calls, and collects the stack's outputs."""
+    """Handles the program's resource registrations and function calls, and collects the stack's outputs."""
 
     def __init__(
         self,
@@ -53,13 +53,13 @@ class Monitor(MockMonitor):
         self.outputs: Values = {}
         self.secret_outputs: set[str] = set()
         self.silences: list[AwsSilent] = []
-        """The failures of functions that AWS has not answered."""
+        """The function calls that failed because AWS did not respond."""
 
     def make_urn(self, parent: str, type_: str, name: str) -> str:
-        """Returns the URN that the CLI would give: the parents' types come first, without the stack's own."""
+        """Return the same URN as the CLI: the type is prefixed with its parents' types, except the stack's."""
         chain = parent.split("::")[2] if parent else ""
-        lead = "" if chain in ("", STACK) else f"{chain}$"
-        return f"{self._prefix}{lead}{type_}::{name}"
+        parents = "" if chain in ("", STACK) else f"{chain}$"
+        return f"{self._prefix}{parents}{type_}::{name}"
 
     def RegisterResource(self, request: Any) -> Any:
         urn = self.make_urn(request.parent, request.type, request.name)
@@ -92,19 +92,19 @@ class Monitor(MockMonitor):
 
     def Invoke(self, request: Any) -> Any:
         if request.tok == STACK_OUTPUTS:
-            found = {**decode(request.args), "outputs": self._last_outputs}
-            return resource_pb2.ResourceInvokeResponse(**{"return": encode(found)})
+            stack_outputs = {**decode(request.args), "outputs": self._last_outputs}
+            return resource_pb2.ResourceInvokeResponse(**{"return": encode(stack_outputs)})
         try:
-            answer = self._providers.of(request.provider).invoke(request.tok, decode(request.args))
-        except (AwsRefused, AwsSilent) as refusal:
-            # A program may go on without an answer, as under the CLI: Pulumi's SDK lets it catch this error
-            # alone.
-            if isinstance(refusal, AwsSilent):
-                self.silences.append(refusal)
-            raise InvokeRefused(str(refusal)) from refusal
+            result = self._providers.of(request.provider).invoke(request.tok, decode(request.args))
+        except (AwsRefused, AwsSilent) as failure:
+            # As with the CLI, the program may catch the failure and continue. Pulumi's SDK allows that only
+            # for gRPC errors.
+            if isinstance(failure, AwsSilent):
+                self.silences.append(failure)
+            raise InvokeRefused(str(failure)) from failure
         except QuorateError as error:
             raise self._failed(error) from error
-        return resource_pb2.ResourceInvokeResponse(**{"return": encode(answer)})
+        return resource_pb2.ResourceInvokeResponse(**{"return": encode(result)})
 
     def _failed(self, error: QuorateError) -> QuorateError:
         self._record.failed(None, error)
@@ -112,7 +112,7 @@ class Monitor(MockMonitor):
 
 
 class InvokeRefused(grpc.RpcError):  # type: ignore[misc]
-    """The end of a call to a provider's function that got no result, as the CLI's engine passes it on."""
+    """The gRPC error for a failed provider function call, as the Pulumi CLI's engine reports it."""
 
     def code(self) -> grpc.StatusCode:
         return grpc.StatusCode.UNKNOWN
@@ -122,7 +122,7 @@ class InvokeRefused(grpc.RpcError):  # type: ignore[misc]
 
 
 class ProgramLog:
-    """Passes the lines that the program logs on to the run's record, without debug messages."""
+    """Forwards the program's log messages to the run's record, except debug messages."""
 
     def __init__(self, record: RunRecord) -> None:
         self._record = record

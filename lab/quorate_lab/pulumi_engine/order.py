@@ -10,7 +10,7 @@ from quorate_lab.pulumi_engine.run_record import SIGNAL_SECONDS
 from quorate_lab.pulumi_engine.state import Resource
 
 WORKERS: Final = 32
-"""Deletes that run at once. Most of them wait for AWS."""
+"""The number of concurrent deletions. Most of them wait for AWS."""
 
 
 def dependents(resources: Iterable[Resource], urn: str) -> list[Resource]:
@@ -20,10 +20,10 @@ def dependents(resources: Iterable[Resource], urn: str) -> list[Resource]:
     pool = list(resources)
     grew = True
     while grew:
-        fresh = [each for each in pool if each.urn not in reached and each.needs & reached]
-        reached |= {each.urn for each in fresh}
-        found += fresh
-        grew = bool(fresh)
+        added = [resource for resource in pool if resource.urn not in reached and resource.needs & reached]
+        reached |= {resource.urn for resource in added}
+        found += added
+        grew = bool(added)
     return sorted(found, key=pool.index)
 
 
@@ -32,27 +32,27 @@ def delete_all(
 ) -> None:
     """Deletes each resource as soon as nothing depends on it any more.
 
-    `delete` returns whether it succeeded. Where it failed, the resources that this one depends on stay. No
-    delete begins once `halted()` is true.
+    `delete` returns whether it succeeded. If it fails, the dependencies of that resource are kept. No new
+    deletion starts once `halted()` is true.
     """
-    left = list(resources)
-    waits_for = {id(each): _dependents_among(each, left) for each in left}
+    remaining = list(resources)
+    waits_for = {id(resource): _dependents_among(resource, remaining) for resource in remaining}
     with ThreadPoolExecutor(WORKERS, thread_name_prefix="delete") as pool:
         running: dict[Future[bool], Resource] = {}
         while True:
             if not halted():
-                for each in [each for each in left if not waits_for[id(each)]]:
-                    left.remove(each)
-                    running[pool.submit(delete, each)] = each
+                for resource in [resource for resource in remaining if not waits_for[id(resource)]]:
+                    remaining.remove(resource)
+                    running[pool.submit(delete, resource)] = resource
             if not running:
                 return
             done, _ = wait(running, SIGNAL_SECONDS, return_when=FIRST_COMPLETED)
             for future in done:
-                gone = running.pop(future)
+                deleted = running.pop(future)
                 if future.result():
                     for waiting in waits_for.values():
-                        waiting.discard(id(gone))
+                        waiting.discard(id(deleted))
 
 
 def _dependents_among(resource: Resource, among: list[Resource]) -> set[int]:
-    return {id(each) for each in among if each is not resource and resource.urn in each.needs}
+    return {id(other) for other in among if other is not resource and resource.urn in other.needs}

@@ -24,16 +24,16 @@ from quorate.errors import Failed, QuorateError
 from quorate_lab.pulumi_engine.run_record import SIGNAL_SECONDS
 
 WORKERS: Final = 24
-"""Registrations that run at once. They wait for AWS and hardly compute."""
+"""The number of concurrent registrations. They mostly wait for AWS."""
 
-# Pulumi reads the whole call stack for each resource, to tell the engine its line in the program. This engine
-# shows no lines, and reading them takes a quarter of a program's time.
+# Pulumi captures a stack trace for each resource, to report its source line. This engine does not show source
+# lines, and capturing them takes a quarter of the program's time.
 resource._get_stack_trace = StackTrace
 
 
 @dataclass(frozen=True)
 class Program:
-    """A Pulumi program with the stack and configuration that it runs as."""
+    """A Pulumi program, with the stack and configuration to run it with."""
 
     path: Path
     project: str
@@ -41,9 +41,9 @@ class Program:
     config: Mapping[str, str]
 
     def run(self, monitor: Any, log: Any, *, preview: bool) -> None:
-        """Runs the program to its end in a thread of its own.
+        """Run the program in a separate thread, and wait for it to finish.
 
-        Raises its error as a QuorateError of one line.
+        If the program fails, raises a QuorateError with a short message.
         """
         raised: list[BaseException] = []
 
@@ -95,7 +95,7 @@ class Program:
 
 @contextmanager
 def _working_directory(directory: Path) -> Iterator[None]:
-    """Makes a directory the current one and the first on the import path, as the CLI does for a program."""
+    """Change to a directory and put it first on the import path, as the CLI does for a program."""
     before, modules = Path.cwd(), set(sys.modules)
     sys.path.insert(0, str(directory))
     os.chdir(directory)

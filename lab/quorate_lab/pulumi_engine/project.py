@@ -23,7 +23,7 @@ TYPES: Final[dict[str, tuple[type, ...]]] = {
 
 @dataclass(frozen=True)
 class Project:
-    """A Pulumi project: its name, the program's directory, and what it declares of its configuration."""
+    """A Pulumi project: its name, its directory and program, and its declared configuration keys."""
 
     directory: Path
     name: str
@@ -34,27 +34,27 @@ class Project:
     def read(cls, directory: Path) -> Project:
         """Reads the project whose Pulumi.yaml is in this directory.
 
-        Raises UsageError where it is missing or wrong.
+        Raises UsageError if the file is missing or invalid.
         """
         path = directory / "Pulumi.yaml"
-        found = _mapping(path)
-        if not isinstance(found.get("name"), str):
+        document = _mapping(path)
+        if not isinstance(document.get("name"), str):
             raise UsageError(f"{path}: name is missing; add the project's name")
-        main = directory / str(found.get("main", "."))
+        main = directory / str(document.get("main", "."))
         program = main / "__main__.py" if main.is_dir() else main
         if not program.is_file():
-            raise UsageError(f"{path}: main is {found.get('main', '.')!r}, but {program} does not exist")
-        return cls(directory, found["name"], program, found.get("config") or {})
+            raise UsageError(f"{path}: main is {document.get('main', '.')!r}, but {program} does not exist")
+        return cls(directory, document["name"], program, document.get("config") or {})
 
     def configuration(self, stack: str, overrides: Mapping[str, str] | None = None) -> dict[str, str]:
-        """Merges a stack's configuration by full key: declared defaults, the stack's file, the overrides."""
+        """Return a stack's configuration by full key. Overrides beat the stack file, which beats defaults."""
         path = self.directory / f"Pulumi.{stack}.yaml"
         given = _mapping(path).get("config") or {} if path.exists() else {}
         flat = {self._key(key): _text(path, key, value) for key, value in given.items() if value is not None}
         for key, value in (overrides or {}).items():
             flat[self._override_key(flat, key)] = value
-        for key, about in self.declared.items():
-            self._declare(flat, self._key(key), about)
+        for key, declaration in self.declared.items():
+            self._declare(flat, self._key(key), declaration)
         return flat
 
     def _key(self, key: str) -> str:
@@ -66,16 +66,16 @@ class Project:
             return self._key(key.removeprefix("quorate:"))
         return key
 
-    def _declare(self, flat: dict[str, str], key: str, about: Any) -> None:
-        if not isinstance(about, dict):
-            about = {"value": about}
-        default = about.get("value", about.get("default"))
+    def _declare(self, flat: dict[str, str], key: str, declaration: Any) -> None:
+        if not isinstance(declaration, dict):
+            declaration = {"value": declaration}
+        default = declaration.get("value", declaration.get("default"))
         if key not in flat and default is not None:
             flat[key] = _flat(default)
-        wanted = about.get("type")
-        if wanted in TYPES and key in flat and not isinstance(_parsed(flat[key]), TYPES[wanted]):
+        type_name = declaration.get("type")
+        if type_name in TYPES and key in flat and not isinstance(_parsed(flat[key]), TYPES[type_name]):
             raise UsageError(
-                f"{key}: invalid value {flat[key]}, expected type {wanted}; correct the stack's configuration"
+                f"{key}: invalid value {flat[key]}, expected type {type_name}; correct the stack's configuration"
             )
 
 
@@ -88,20 +88,20 @@ _Loader.add_constructor("tag:yaml.org,2002:timestamp", _Loader.construct_yaml_st
 
 def _mapping(path: Path) -> dict[str, Any]:
     try:
-        found = yaml.load(path.read_bytes(), _Loader)  # noqa: S506 - a SafeLoader
+        document = yaml.load(path.read_bytes(), _Loader)  # noqa: S506 - a SafeLoader
     except OSError as error:
         raise UsageError(
             f"{path}: cannot be read ({error.strerror}); use the directory that contains Pulumi.yaml"
         ) from None
     except yaml.YAMLError as error:
         raise UsageError(f"{path}: invalid YAML: {' '.join(str(error).split())}") from None
-    if found is None:
+    if document is None:
         return {}
-    if not isinstance(found, dict):
+    if not isinstance(document, dict):
         raise UsageError(f"{path}: expected a map of settings")
-    if not isinstance(found.get("config") or {}, dict):
+    if not isinstance(document.get("config") or {}, dict):
         raise UsageError(f"{path}: invalid `config`: expected indented `key: value` lines")
-    return found
+    return document
 
 
 def _text(path: Path, key: str, value: Any) -> str:

@@ -14,16 +14,16 @@ _ABSENT: Final = object()
 
 
 def parse(path: str) -> tuple[str | int, ...]:
-    """Splits a path into its steps. Raises UsageError for a text that is no path."""
+    """Split a property path into its keys and indexes. Raises UsageError for an invalid path."""
     steps: list[str | int] = []
-    at = 0
-    while at < len(path):
-        found = _STEP.match(path, at)
-        if found is None:
+    offset = 0
+    while offset < len(path):
+        match = _STEP.match(path, offset)
+        if match is None:
             raise UsageError(f"{path}: expected a property path such as tags.Name or rules[0].cidr")
-        name, index, quoted = found.groups()
+        name, index, quoted = match.groups()
         steps.append(int(index) if index and index.isdigit() else index or (quoted if name is None else name))
-        at = found.end()
+        offset = match.end()
     return tuple(steps)
 
 
@@ -38,8 +38,8 @@ def ignoring(new: Values, old: Values, paths: tuple[str, ...]) -> Values:
 def _restore(new: Any, old: Any, steps: tuple[str | int, ...]) -> None:
     step, rest = steps[0], steps[1:]
     if step == "*":
-        for each in _steps(new) | _steps(old):
-            _restore(new, old, (each, *rest))
+        for key in _steps(new) | _steps(old):
+            _restore(new, old, (key, *rest))
         return
     before = _at(old, step)
     if rest and before is not _ABSENT and _at(new, step) is not _ABSENT:
@@ -68,6 +68,6 @@ def _at(value: Any, step: str | int) -> Any:
 
 
 def touches(paths: tuple[str, ...], changed: tuple[str, ...]) -> set[str]:
-    """Returns those of the changed top-level properties with which one of the paths begins."""
+    """Return the changed top-level properties that are the first element of any of the paths."""
     heads = {parse(path)[0] for path in paths}
     return {name for name in changed if name in heads or "*" in heads}

@@ -43,19 +43,19 @@ class Certificate(Row):
         return self.read(aws, id_, inputs) or {}
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
-        found = _describe(aws, id_)
-        if not found:
+        certificate = _describe(aws, id_)
+        if not certificate:
             return None
         tags = aws.call("acm", "list_tags_for_certificate", CertificateArn=id_).get("Tags", ())
         return {
             "arn": id_,
-            "domainName": found["DomainName"],
+            "domainName": certificate["DomainName"],
             "domainValidationOptions": [
                 {
                     "domainName": option["DomainName"],
                     **{f"resourceRecord{key}": value for key, value in option["ResourceRecord"].items()},
                 }
-                for option in found.get("DomainValidationOptions", ())
+                for option in certificate.get("DomainValidationOptions", ())
             ],
             "tags": {tag["Key"]: tag.get("Value", "") for tag in tags},
         }
@@ -73,7 +73,9 @@ class Certificate(Row):
 
     def find(self, aws: AwsClients, inputs: Values, client_token: str) -> list[str]:
         listed = aws.call("acm", "list_certificates")["CertificateSummaryList"]
-        arns = [one["CertificateArn"] for one in listed if one["DomainName"] == inputs["domainName"]]
+        arns = [
+            summary["CertificateArn"] for summary in listed if summary["DomainName"] == inputs["domainName"]
+        ]
         return [
             arn for arn in arns if (self.read(aws, arn, inputs) or {}).get("tags") == inputs.get("tags", {})
         ]

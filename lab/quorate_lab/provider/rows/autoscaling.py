@@ -38,7 +38,7 @@ PLAIN: Final = {
     "defaultInstanceWarmup": "DefaultInstanceWarmup",
     "terminationPolicies": "TerminationPolicies",
 }
-"""Properties that AWS takes as they are, at creation and later."""
+"""Properties that are passed to AWS unchanged, on both create and update."""
 RETENTION: Final = {"terminateHookAbandon": "TerminateHookAbandon"}
 WARM_POOL: Final = {
     "poolState": "PoolState",
@@ -47,11 +47,11 @@ WARM_POOL: Final = {
 }
 
 
-def _renamed(names: dict[str, str], block: Values) -> dict[str, Any]:
+def _to_aws(names: dict[str, str], block: Values) -> dict[str, Any]:
     return {names[name]: value for name, value in block.items()}
 
 
-def _back(names: dict[str, str], outputs: dict[str, Any]) -> Values:
+def _from_aws(names: dict[str, str], outputs: dict[str, Any]) -> Values:
     return {name: outputs[key] for name, key in names.items() if key in outputs}
 
 
@@ -130,7 +130,7 @@ class Group(Row):
         "defaultInstanceWarmup": Property(Shape.WHOLE),
         "waitForCapacityTimeout": Property(Shape.TEXT, default="10m"),
         "forceDelete": Property(Shape.FLAG, default=False),
-        # AWS names its own policy where the program names none; the official provider leaves that out.
+        # AWS reports "Default" if the program sets no policy. The official provider omits that value.
         "terminationPolicies": Property(Shape.TEXTS, default=["Default"]),
         "tags": Property(
             Shape.BLOCK_SET,
@@ -150,9 +150,9 @@ class Group(Row):
             failures.append(
                 CheckFailure("launchTemplate", "exactly one of launchTemplate and mixedInstancesPolicy")
             )
-        least, most = inputs.get("minSize"), inputs.get("maxSize")
-        if isinstance(least, int) and isinstance(most, int) and least > most:
-            failures.append(CheckFailure("minSize", f"is {least}, more than maxSize {most}"))
+        min_size, max_size = inputs.get("minSize"), inputs.get("maxSize")
+        if isinstance(min_size, int) and isinstance(max_size, int) and min_size > max_size:
+            failures.append(CheckFailure("minSize", f"is {min_size}, more than maxSize {max_size}"))
         timeout = inputs.get("waitForCapacityTimeout")
         if isinstance(timeout, str) and seconds(timeout) is None:
             failures.append(
@@ -161,7 +161,7 @@ class Group(Row):
         return failures
 
     def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
-        hooks = [_renamed(HOOK, hook) for hook in inputs.get("initialLifecycleHooks", [])]
+        hooks = [_to_aws(HOOK, hook) for hook in inputs.get("initialLifecycleHooks", [])]
         aws.call(
             "autoscaling",
             "create_auto_scaling_group",
@@ -186,42 +186,42 @@ class Group(Row):
         ]
 
     def _arguments(self, inputs: Values, names: list[str]) -> dict[str, Any]:
-        # The official provider always says its own default of 300 s; AWS's is 0.
-        said = {name: inputs.get(name, self.properties[name].default) for name in names if name in PLAIN}
-        arguments = {PLAIN[name]: value for name, value in said.items() if value is not None}
+        # The official provider always sends its default grace period of 300 s. AWS's default is 0.
+        values = {name: inputs.get(name, self.properties[name].default) for name in names if name in PLAIN}
+        arguments = {PLAIN[name]: value for name, value in values.items() if value is not None}
         if "vpcZoneIdentifiers" in names and inputs.get("vpcZoneIdentifiers"):
             arguments["VPCZoneIdentifier"] = ",".join(inputs["vpcZoneIdentifiers"])
         if "launchTemplate" in names and inputs.get("launchTemplate"):
-            arguments["LaunchTemplate"] = _renamed(TEMPLATE, inputs["launchTemplate"])
+            arguments["LaunchTemplate"] = _to_aws(TEMPLATE, inputs["launchTemplate"])
         if "instanceLifecyclePolicy" in names:
-            # taken out of the program it has to be said, as AWS keeps what no call names
+            # AWS keeps omitted settings, so removing the policy requires sending the default.
             triggers = {
                 "terminateHookAbandon": "terminate",
                 **inputs.get("instanceLifecyclePolicy", {}).get("retentionTriggers", {}),
             }
-            arguments["InstanceLifecyclePolicy"] = {"RetentionTriggers": _renamed(RETENTION, triggers)}
+            arguments["InstanceLifecyclePolicy"] = {"RetentionTriggers": _to_aws(RETENTION, triggers)}
         if "mixedInstancesPolicy" in names and inputs.get("mixedInstancesPolicy"):
             policy = inputs["mixedInstancesPolicy"]
             template = policy["launchTemplate"]
             arguments["MixedInstancesPolicy"] = {
                 "LaunchTemplate": {
-                    "LaunchTemplateSpecification": _renamed(
+                    "LaunchTemplateSpecification": _to_aws(
                         SPECIFICATION, template["launchTemplateSpecification"]
                     ),
-                    "Overrides": [_renamed(OVERRIDE, each) for each in template.get("overrides", [])],
+                    "Overrides": [_to_aws(OVERRIDE, override) for override in template.get("overrides", [])],
                 },
-                "InstancesDistribution": _renamed(DISTRIBUTION, policy.get("instancesDistribution", {})),
+                "InstancesDistribution": _to_aws(DISTRIBUTION, policy.get("instancesDistribution", {})),
             }
         return arguments
 
     def finish_create(self, aws: AwsClients, id_: str, inputs: Values, outputs: Values, wait: Wait) -> Values:
         self._suspend(aws, id_, {}, inputs)
         self._put_warm_pool(aws, id_, inputs)
-        patience = seconds(inputs.get("waitForCapacityTimeout", "10m")) or 0.0
-        wanted = inputs.get("desiredCapacity", inputs["minSize"])
-        if patience and wanted:
-            in_service = f"{wanted} instances of group {id_} in service"
-            Wait(patience).until(lambda: self._in_service(aws, id_) >= wanted, in_service)
+        timeout = seconds(inputs.get("waitForCapacityTimeout", "10m")) or 0.0
+        capacity = inputs.get("desiredCapacity", inputs["minSize"])
+        if timeout and capacity:
+            in_service = f"{capacity} instances of group {id_} in service"
+            Wait(timeout).until(lambda: self._in_service(aws, id_) >= capacity, in_service)
         group = self._seen(aws, id_)
         return self._outputs(group) if group else {}
 
@@ -235,14 +235,14 @@ class Group(Row):
     @staticmethod
     def _put_warm_pool(aws: AwsClients, id_: str, inputs: Values) -> None:
         if warm := inputs.get("warmPool"):
-            aws.call("autoscaling", "put_warm_pool", AutoScalingGroupName=id_, **_renamed(WARM_POOL, warm))
+            aws.call("autoscaling", "put_warm_pool", AutoScalingGroupName=id_, **_to_aws(WARM_POOL, warm))
 
     def _delete_warm_pool(self, aws: AwsClients, id_: str, inputs: Values, wait: Wait) -> None:
-        """Deletes the warm pool; without forceDeleteWarmPool once its instances have ended by their hooks."""
+        """Delete the warm pool. Without forceDeleteWarmPool, first wait for its instances to terminate."""
         force = bool(inputs.get("forceDeleteWarmPool", False))
         if not force:
-            none = {"MinSize": 0, "MaxGroupPreparedCapacity": 0}
-            aws.call("autoscaling", "put_warm_pool", AutoScalingGroupName=id_, **none)
+            zero_size = {"MinSize": 0, "MaxGroupPreparedCapacity": 0}
+            aws.call("autoscaling", "put_warm_pool", AutoScalingGroupName=id_, **zero_size)
             wait.until(
                 lambda: (
                     not aws.call("autoscaling", "describe_warm_pool", AutoScalingGroupName=id_)["Instances"]
@@ -254,7 +254,8 @@ class Group(Row):
     def _in_service(self, aws: AwsClients, id_: str) -> int:
         instances = (self._seen(aws, id_) or {}).get("Instances", [])
         return sum(
-            each["LifecycleState"] == "InService" and each["HealthStatus"] == "Healthy" for each in instances
+            instance["LifecycleState"] == "InService" and instance["HealthStatus"] == "Healthy"
+            for instance in instances
         )
 
     @staticmethod
@@ -271,13 +272,17 @@ class Group(Row):
             return None
         template = group.get("LaunchTemplate")
         return self._outputs(group) | {
-            **_back(PLAIN, group),
+            **_from_aws(PLAIN, group),
             "name": group["AutoScalingGroupName"],
-            "vpcZoneIdentifiers": [each for each in group.get("VPCZoneIdentifier", "").split(",") if each],
-            "launchTemplate": _back(TEMPLATE, template) if template else {},
+            "vpcZoneIdentifiers": [
+                subnet for subnet in group.get("VPCZoneIdentifier", "").split(",") if subnet
+            ],
+            "launchTemplate": _from_aws(TEMPLATE, template) if template else {},
             "mixedInstancesPolicy": self._policy(group.get("MixedInstancesPolicy")),
-            "suspendedProcesses": sorted(one["ProcessName"] for one in group.get("SuspendedProcesses", [])),
-            "warmPool": _back(WARM_POOL, group.get("WarmPoolConfiguration") or {}),
+            "suspendedProcesses": sorted(
+                process["ProcessName"] for process in group.get("SuspendedProcesses", [])
+            ),
+            "warmPool": _from_aws(WARM_POOL, group.get("WarmPoolConfiguration") or {}),
             "instanceLifecyclePolicy": self._retention(group.get("InstanceLifecyclePolicy")),
             "tags": [
                 {"key": tag["Key"], "value": tag["Value"], "propagateAtLaunch": tag["PropagateAtLaunch"]}
@@ -289,10 +294,10 @@ class Group(Row):
     @staticmethod
     def _retention(outputs: dict[str, Any] | None) -> Values:
         triggers = (outputs or {}).get("RetentionTriggers", {})
-        # terminate is what AWS does without a policy
+        # `terminate` is AWS's behavior without a policy.
         if triggers.get("TerminateHookAbandon", "terminate") == "terminate":
             return {}
-        return {"retentionTriggers": _back(RETENTION, triggers)}
+        return {"retentionTriggers": _from_aws(RETENTION, triggers)}
 
     @staticmethod
     def _policy(outputs: dict[str, Any] | None) -> Values:
@@ -300,10 +305,12 @@ class Group(Row):
             return {}
         template = outputs["LaunchTemplate"]
         return {
-            "instancesDistribution": _back(DISTRIBUTION, outputs.get("InstancesDistribution", {})),
+            "instancesDistribution": _from_aws(DISTRIBUTION, outputs.get("InstancesDistribution", {})),
             "launchTemplate": {
-                "launchTemplateSpecification": _back(SPECIFICATION, template["LaunchTemplateSpecification"]),
-                "overrides": [_back(OVERRIDE, each) for each in template.get("Overrides", [])],
+                "launchTemplateSpecification": _from_aws(
+                    SPECIFICATION, template["LaunchTemplateSpecification"]
+                ),
+                "overrides": [_from_aws(OVERRIDE, override) for override in template.get("Overrides", [])],
             },
         }
 
@@ -329,12 +336,12 @@ class Group(Row):
     def _retag(self, aws: AwsClients, id_: str, old: Values, new: Values) -> None:
         before, after = self._tags(id_, old), self._tags(id_, new)
         remaining = {tag["Key"] for tag in after}
-        gone = [tag for tag in before if tag["Key"] not in remaining]
-        fresh = [tag for tag in after if tag not in before]
-        if gone:
-            aws.call("autoscaling", "delete_tags", Tags=gone)
-        if fresh:
-            aws.call("autoscaling", "create_or_update_tags", Tags=fresh)
+        removed = [tag for tag in before if tag["Key"] not in remaining]
+        added = [tag for tag in after if tag not in before]
+        if removed:
+            aws.call("autoscaling", "delete_tags", Tags=removed)
+        if added:
+            aws.call("autoscaling", "create_or_update_tags", Tags=added)
 
     def delete(self, aws: AwsClients, id_: str, inputs: Values, wait: Wait) -> None:
         group = self._seen(aws, id_)
@@ -349,16 +356,16 @@ class Group(Row):
         )
 
     def _drain(self, aws: AwsClients, id_: str, wait: Wait) -> None:
-        """Empties the group and waits for its termination hooks until the deadline."""
-        none = {"MinSize": 0, "MaxSize": 0, "DesiredCapacity": 0}
-        aws.call("autoscaling", "update_auto_scaling_group", AutoScalingGroupName=id_, **none)
+        """Scale the group to zero and wait for its instances to finish their termination hooks."""
+        zero_size = {"MinSize": 0, "MaxSize": 0, "DesiredCapacity": 0}
+        aws.call("autoscaling", "update_auto_scaling_group", AutoScalingGroupName=id_, **zero_size)
         wait.until(lambda: not (self._seen(aws, id_) or {}).get("Instances"), f"group {id_} empty")
 
     def _deleted(self, aws: AwsClients, id_: str, force: bool) -> bool:
         try:
             aws.call("autoscaling", "delete_auto_scaling_group", AutoScalingGroupName=id_, ForceDelete=force)
-        except AwsRefused as refused:
-            if refused.code in ("ResourceInUse", "ScalingActivityInProgress"):
+        except AwsRefused as error:
+            if error.code in ("ResourceInUse", "ScalingActivityInProgress"):
                 return False
             if self._seen(aws, id_) is not None:
                 raise
@@ -366,6 +373,6 @@ class Group(Row):
 
     def find(self, aws: AwsClients, inputs: Values, client_token: str) -> list[str]:
         group = self._seen(aws, inputs["name"])
-        have = {(tag["Key"], tag["Value"]) for tag in (group or {}).get("Tags", [])}
-        wanted = {(tag["key"], tag["value"]) for tag in inputs.get("tags", [])}
-        return [inputs["name"]] if group and have == wanted else []
+        actual = {(tag["Key"], tag["Value"]) for tag in (group or {}).get("Tags", [])}
+        expected = {(tag["key"], tag["value"]) for tag in inputs.get("tags", [])}
+        return [inputs["name"]] if group and actual == expected else []

@@ -15,7 +15,7 @@ GONE = ("ValidationError",)
 
 
 class LifecycleHook(Row):
-    """A hook by its name, which is its id as well: the group is one of its properties."""
+    """A lifecycle hook. Its ID is its name, and its Auto Scaling group is a property."""
 
     token = "aws:autoscaling/lifecycleHook:LifecycleHook"
     page = PAGE + "autoscaling_lifecycle_hook"
@@ -36,7 +36,7 @@ class LifecycleHook(Row):
 
     @staticmethod
     def _put(aws: AwsClients, inputs: Values) -> None:
-        """Makes the hook, or changes the one of this name that the group was made with."""
+        """Create the hook, or update the initial hook of the same name that the group was created with."""
         aws.call(
             "autoscaling",
             "put_lifecycle_hook",
@@ -53,11 +53,11 @@ class LifecycleHook(Row):
     @staticmethod
     def _seen(aws: AwsClients, name: str, inputs: Values) -> Values | None:
         group = inputs["autoscalingGroupName"]
-        which: dict[str, Any] = {"AutoScalingGroupName": group, "LifecycleHookNames": [name]}
-        found = aws.lookup("autoscaling", "describe_lifecycle_hooks", GONE, **which)
-        if not found or not found["LifecycleHooks"]:
+        arguments: dict[str, Any] = {"AutoScalingGroupName": group, "LifecycleHookNames": [name]}
+        response = aws.lookup("autoscaling", "describe_lifecycle_hooks", GONE, **arguments)
+        if not response or not response["LifecycleHooks"]:
             return None
-        hook = found["LifecycleHooks"][0]
+        hook = response["LifecycleHooks"][0]
         return {
             "name": hook["LifecycleHookName"],
             "autoscalingGroupName": group,
@@ -68,7 +68,7 @@ class LifecycleHook(Row):
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
         if not inputs:
-            # as the official provider imports one: <group>/<hook>
+            # Import IDs have the official provider's format: <group>/<hook>.
             group, _, id_ = id_.rpartition("/")
             inputs = {"autoscalingGroupName": group}
         return self._seen(aws, id_, inputs)
@@ -83,5 +83,5 @@ class LifecycleHook(Row):
 
     def find(self, aws: AwsClients, inputs: Values, client_token: str) -> list[str]:
         seen = self._seen(aws, inputs["name"], inputs)
-        ours = seen and all(seen[name] == inputs.get(name, seen[name]) for name in seen)
-        return [inputs["name"]] if ours else []
+        matches = seen and all(seen[name] == inputs.get(name, seen[name]) for name in seen)
+        return [inputs["name"]] if matches else []

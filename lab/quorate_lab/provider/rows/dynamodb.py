@@ -97,19 +97,22 @@ class Table(Row):
 
     @staticmethod
     def _recover(aws: AwsClients, id_: str, enabled: bool) -> None:
-        wanted = {"PointInTimeRecoveryEnabled": enabled}
+        specification = {"PointInTimeRecoveryEnabled": enabled}
         aws.call(
-            "dynamodb", "update_continuous_backups", TableName=id_, PointInTimeRecoverySpecification=wanted
+            "dynamodb",
+            "update_continuous_backups",
+            TableName=id_,
+            PointInTimeRecoverySpecification=specification,
         )
 
     @staticmethod
     def _forget(aws: AwsClients, id_: str, ttl: Values) -> None:
-        wanted = {"AttributeName": ttl["attributeName"], "Enabled": ttl["enabled"]}
-        aws.call("dynamodb", "update_time_to_live", TableName=id_, TimeToLiveSpecification=wanted)
+        specification = {"AttributeName": ttl["attributeName"], "Enabled": ttl["enabled"]}
+        aws.call("dynamodb", "update_time_to_live", TableName=id_, TimeToLiveSpecification=specification)
 
     def _seen(self, aws: AwsClients, id_: str) -> dict[str, Any] | None:
-        answer = aws.lookup("dynamodb", "describe_table", GONE, TableName=id_)
-        return answer["Table"] if answer else None
+        response = aws.lookup("dynamodb", "describe_table", GONE, TableName=id_)
+        return response["Table"] if response else None
 
     @staticmethod
     def _tags(aws: AwsClients, arn: str) -> dict[str, str]:
@@ -132,8 +135,8 @@ class Table(Row):
             "billingMode": table.get("BillingModeSummary", {}).get("BillingMode", "PROVISIONED"),
             "hashKey": next(key["AttributeName"] for key in table["KeySchema"] if key["KeyType"] == "HASH"),
             "attributes": [
-                {"name": each["AttributeName"], "type": each["AttributeType"]}
-                for each in table["AttributeDefinitions"]
+                {"name": attribute["AttributeName"], "type": attribute["AttributeType"]}
+                for attribute in table["AttributeDefinitions"]
             ],
             "pointInTimeRecovery": {"enabled": recovery},
             "deletionProtectionEnabled": table.get("DeletionProtectionEnabled", False),
@@ -165,9 +168,9 @@ class Table(Row):
 
     def _retag(self, aws: AwsClients, id_: str, before: dict[str, str], after: dict[str, str]) -> None:
         arn = aws.arn("dynamodb", f"table/{id_}")
-        gone = [name for name in before if name not in after]
-        if gone:
-            aws.call("dynamodb", "untag_resource", ResourceArn=arn, TagKeys=gone)
+        removed = [name for name in before if name not in after]
+        if removed:
+            aws.call("dynamodb", "untag_resource", ResourceArn=arn, TagKeys=removed)
         if after:
             aws.call("dynamodb", "tag_resource", ResourceArn=arn, Tags=tag_list(after))
 
@@ -230,10 +233,10 @@ class TableItem(Row):
 
     def _seen(self, aws: AwsClients, inputs: Values) -> dict[str, Any] | None:
         table = inputs["tableName"]
-        answer = aws.lookup(
+        response = aws.lookup(
             "dynamodb", "get_item", GONE, TableName=table, Key=self._key(inputs), ConsistentRead=True
         )
-        return answer.get("Item") if answer else None
+        return response.get("Item") if response else None
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
         item = self._seen(aws, inputs)
@@ -242,7 +245,7 @@ class TableItem(Row):
         return {"tableName": inputs["tableName"], "hashKey": inputs["hashKey"], "item": json.dumps(item)}
 
     def update(self, aws: AwsClients, id_: str, change: InputChange, wait: Wait) -> Values:
-        # Attribute by attribute, as the official provider does: what others wrote beside them stays.
+        # Update attributes individually, as the official provider does, to keep those written by others.
         hash_key = change.new["hashKey"]
         before, after = self._item(change.old), self._item(change.new)
         updates: dict[str, Any] = {

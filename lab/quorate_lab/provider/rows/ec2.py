@@ -11,14 +11,14 @@ from quorate_lab.provider.values import Values
 from quorate_lab.provider.verified_clients import AwsClients
 
 CLIENT_TOKEN_TAG: Final = "quorate:intent"
-"""Marks a resource without a name of its own, so that a run after a crash finds it. Reads leave it out."""
+"""The tag that lets a run find an unnamed resource after a crash. Reads omit it."""
 
 TAGS: Final = Property(Shape.TEXT_MAP)
 PAGE: Final = "https://registry.terraform.io/providers/hashicorp/aws/latest/docs/resources/"
 
 
 def tag_list(tags: Mapping[str, str]) -> list[dict[str, str]]:
-    """Converts tags to the list that most AWS services take."""
+    """Convert a tag map to the Key/Value list that most AWS services accept."""
     return [{"Key": key, "Value": value} for key, value in tags.items()]
 
 
@@ -32,12 +32,12 @@ def tag_map(tags: list[dict[str, str]] | None) -> dict[str, str]:
 
 
 class Ec2Row(Row):
-    """A row of an EC2 resource that has tags and that the call `describe` reads."""
+    """The base class for taggable EC2 resource types that one Describe call reads."""
 
     kind: ClassVar[str]
     """The resource's name in TagSpecifications and ARNs."""
     describe: ClassVar[tuple[str, str, str]]
-    """The operation that reads the resource, its argument for ids, and the list in its answer."""
+    """The Describe operation, its parameter for IDs, and the name of the list in its response."""
     absent: ClassVar[tuple[str, ...]]
     """The error codes of a resource that does not exist."""
 
@@ -49,37 +49,37 @@ class Ec2Row(Row):
         return {"TagSpecifications": [{"ResourceType": self.kind, "Tags": tag_list(tags)}]} if tags else {}
 
     def seen(self, aws: AwsClients, id_: str) -> dict[str, Any] | None:
-        """Returns the resource as AWS describes it, None where it does not exist."""
-        operation, ids, answers = self.describe
-        answer = aws.lookup("ec2", operation, self.absent, **{ids: [id_]})
-        found = answer[answers] if answer else []
-        return found[0] if found else None
+        """Return AWS's description of the resource, or None if it does not exist."""
+        operation, ids, result_key = self.describe
+        response = aws.lookup("ec2", operation, self.absent, **{ids: [id_]})
+        resources = response[result_key] if response else []
+        return resources[0] if resources else None
 
     def arn(self, aws: AwsClients, owner: str, id_: str) -> str:
         """Builds the resource's ARN in its owner's account."""
         return f"arn:{aws.partition}:ec2:{aws.region}:{owner}:{self.kind}/{id_}"
 
     def where(self, aws: AwsClients, **filters: str) -> list[dict[str, Any]]:
-        """Returns all resources of this kind that match the filters, whose names have _ for -."""
-        operation, _, answers = self.describe
-        wanted = [{"Name": name.replace("_", "-"), "Values": [value]} for name, value in filters.items()]
-        found: list[dict[str, Any]] = aws.call("ec2", operation, Filters=wanted)[answers]
-        return found
+        """Return the resources of this type that match the filters. `_` in a filter name becomes `-`."""
+        operation, _, result_key = self.describe
+        aws_filters = [{"Name": name.replace("_", "-"), "Values": [value]} for name, value in filters.items()]
+        resources: list[dict[str, Any]] = aws.call("ec2", operation, Filters=aws_filters)[result_key]
+        return resources
 
     def marked(self, aws: AwsClients, client_token: str) -> list[dict[str, Any]]:
-        """Returns the resources that were created with this token."""
-        operation, _, answers = self.describe
-        wanted = [{"Name": f"tag:{CLIENT_TOKEN_TAG}", "Values": [client_token]}]
-        found: list[dict[str, Any]] = aws.call("ec2", operation, Filters=wanted)[answers]
-        return found
+        """Return the resources that are tagged with this client token."""
+        operation, _, result_key = self.describe
+        aws_filters = [{"Name": f"tag:{CLIENT_TOKEN_TAG}", "Values": [client_token]}]
+        resources: list[dict[str, Any]] = aws.call("ec2", operation, Filters=aws_filters)[result_key]
+        return resources
 
 
 def retag(aws: AwsClients, id_: str, old: Values, new: Values) -> None:
-    """Changes a resource's tags from the old inputs' to the new ones'."""
+    """Update a resource's tags to match its new inputs."""
     before, after = old.get("tags", {}), new.get("tags", {})
-    gone = [{"Key": key} for key in before if key not in after]
-    fresh = {key: value for key, value in after.items() if before.get(key) != value}
-    if gone:
-        aws.call("ec2", "delete_tags", Resources=[id_], Tags=gone)
-    if fresh:
-        aws.call("ec2", "create_tags", Resources=[id_], Tags=tag_list(fresh))
+    removed = [{"Key": key} for key in before if key not in after]
+    changed = {key: value for key, value in after.items() if before.get(key) != value}
+    if removed:
+        aws.call("ec2", "delete_tags", Resources=[id_], Tags=removed)
+    if changed:
+        aws.call("ec2", "create_tags", Resources=[id_], Tags=tag_list(changed))

@@ -45,23 +45,25 @@ class DefaultSecurityGroup(Ec2Row):
         return failures if "vpcId" in inputs else [CheckFailure("vpcId", "the lab needs it"), *failures]
 
     def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
-        found = self.where(aws, group_name="default", vpc_id=inputs["vpcId"])
-        if not found:
+        groups = self.where(aws, group_name="default", vpc_id=inputs["vpcId"])
+        if not groups:
             raise Failed(f"VPC {inputs['vpcId']} has no default security group; run a refresh first")
-        retag(aws, found[0]["GroupId"], {}, inputs)
-        return Made(found[0]["GroupId"])
+        retag(aws, groups[0]["GroupId"], {}, inputs)
+        return Made(groups[0]["GroupId"])
 
     def finish_create(self, aws: AwsClients, id_: str, inputs: Values, outputs: Values, wait: Wait) -> Values:
-        # The page: it "immediately removes all ingress and egress rules".
+        # The official provider "immediately removes all ingress and egress rules".
         self._revoke(aws, id_, list(SIDES))
         return {}
 
     @staticmethod
     def _revoke(aws: AwsClients, id_: str, sides: list[str]) -> None:
-        wanted = [{"Name": "group-id", "Values": [id_]}]
-        rules = aws.call("ec2", "describe_security_group_rules", Filters=wanted)["SecurityGroupRules"]
+        filters = [{"Name": "group-id", "Values": [id_]}]
+        rules = aws.call("ec2", "describe_security_group_rules", Filters=filters)["SecurityGroupRules"]
         for side in sides:
-            if ids := [one["SecurityGroupRuleId"] for one in rules if one["IsEgress"] == (side == "egress")]:
+            if ids := [
+                rule["SecurityGroupRuleId"] for rule in rules if rule["IsEgress"] == (side == "egress")
+            ]:
                 aws.call("ec2", f"revoke_security_group_{side}", GroupId=id_, SecurityGroupRuleIds=ids)
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
@@ -77,11 +79,11 @@ class DefaultSecurityGroup(Ec2Row):
         return {}
 
     def delete(self, aws: AwsClients, id_: str, inputs: Values, wait: Wait) -> None:
-        """Leaves the group as it is: it goes with its VPC."""
+        """Do nothing. The default security group is deleted with its VPC."""
 
     def find(self, aws: AwsClients, inputs: Values, client_token: str) -> list[str]:
         groups = self.where(aws, group_name="default", vpc_id=inputs["vpcId"])
-        return [one["GroupId"] for one in groups if tag_map(one.get("Tags")) == inputs.get("tags", {})]
+        return [group["GroupId"] for group in groups if tag_map(group.get("Tags")) == inputs.get("tags", {})]
 
 
 def _as_input(rule: dict[str, Any]) -> Values:

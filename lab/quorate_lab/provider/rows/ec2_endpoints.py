@@ -37,13 +37,13 @@ class VpcEndpoint(Ec2Row):
     outputs = frozenset({"arn", "ownerId", "state", "prefixListId", "networkInterfaceIds", "dnsEntries"})
 
     def forces_new(self, old: Values, new: Values, changed: list[str]) -> set[str]:
-        # "If vpc_endpoint_type is anything other than Interface, changing this value forces a new
-        # resource to be created" (private_dns_enabled on the page).
+        # The official documentation of private_dns_enabled: "If vpc_endpoint_type is anything other than
+        # Interface, changing this value forces a new resource to be created".
         interface = new.get("vpcEndpointType") == "Interface"
         return {"privateDnsEnabled"} if "privateDnsEnabled" in changed and not interface else set()
 
     def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
-        made = aws.call(
+        created = aws.call(
             "ec2",
             "create_vpc_endpoint",
             PrivateDnsEnabled=inputs.get("privateDnsEnabled", False),
@@ -59,34 +59,34 @@ class VpcEndpoint(Ec2Row):
             ),
             **self.tagged(inputs),
         )["VpcEndpoint"]
-        return Made(made["VpcEndpointId"], self._outputs(aws, made))
+        return Made(created["VpcEndpointId"], self._outputs(aws, created))
 
     @staticmethod
     def _is_gateway(inputs: Values) -> bool:
         return bool(inputs.get("vpcEndpointType", "Gateway") == "Gateway")
 
     def finish_create(self, aws: AwsClients, id_: str, inputs: Values, outputs: Values, wait: Wait) -> Values:
-        now = dict(outputs)
+        current = dict(outputs)
 
         def available() -> bool:
-            state = str(now.get("state", "")).lower()
+            state = str(current.get("state", "")).lower()
             if state in ("failed", "deleted", "rejected"):
                 raise Failed(f"VPC endpoint {id_} did not come up: it is {state}")
             if state != "available":
-                found = self.seen(aws, id_)
-                now.update(self._outputs(aws, found) if found else {"state": "deleted"})
+                endpoint = self.seen(aws, id_)
+                current.update(self._outputs(aws, endpoint) if endpoint else {"state": "deleted"})
             return state == "available"
 
         wait.until(available, f"VPC endpoint {id_} available")
         if self._is_gateway(inputs):
-            now["prefixListId"] = self._prefix_list(aws, inputs["serviceName"])
-        return now
+            current["prefixListId"] = self._prefix_list(aws, inputs["serviceName"])
+        return current
 
     @staticmethod
     def _prefix_list(aws: AwsClients, service: str) -> str | None:
-        wanted = [{"Name": "prefix-list-name", "Values": [service]}]
-        lists = aws.call("ec2", "describe_managed_prefix_lists", Filters=wanted)["PrefixLists"]
-        return next((each["PrefixListId"] for each in lists if each["PrefixListName"] == service), None)
+        filters = [{"Name": "prefix-list-name", "Values": [service]}]
+        lists = aws.call("ec2", "describe_managed_prefix_lists", Filters=filters)["PrefixLists"]
+        return next((entry["PrefixListId"] for entry in lists if entry["PrefixListName"] == service), None)
 
     def _outputs(self, aws: AwsClients, endpoint: dict[str, Any]) -> Values:
         owner = endpoint.get("OwnerId") or aws.account
@@ -102,22 +102,22 @@ class VpcEndpoint(Ec2Row):
         }
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
-        found = self.seen(aws, id_)
-        if found is None or found["State"].lower() == "deleted":
+        endpoint = self.seen(aws, id_)
+        if endpoint is None or endpoint["State"].lower() == "deleted":
             return None
-        outputs = self._outputs(aws, found) | {
-            "vpcId": found["VpcId"],
-            "serviceName": found["ServiceName"],
-            "vpcEndpointType": found.get("VpcEndpointType"),
-            "routeTableIds": found.get("RouteTableIds", []),
-            "subnetIds": found.get("SubnetIds", []),
-            "securityGroupIds": [group["GroupId"] for group in found.get("Groups", [])],
-            "privateDnsEnabled": found.get("PrivateDnsEnabled"),
-            "policy": found.get("PolicyDocument"),
-            "tags": tag_map(found.get("Tags")),
+        outputs = self._outputs(aws, endpoint) | {
+            "vpcId": endpoint["VpcId"],
+            "serviceName": endpoint["ServiceName"],
+            "vpcEndpointType": endpoint.get("VpcEndpointType"),
+            "routeTableIds": endpoint.get("RouteTableIds", []),
+            "subnetIds": endpoint.get("SubnetIds", []),
+            "securityGroupIds": [group["GroupId"] for group in endpoint.get("Groups", [])],
+            "privateDnsEnabled": endpoint.get("PrivateDnsEnabled"),
+            "policy": endpoint.get("PolicyDocument"),
+            "tags": tag_map(endpoint.get("Tags")),
         }
         if self._is_gateway(inputs):
-            outputs["prefixListId"] = self._prefix_list(aws, found["ServiceName"])
+            outputs["prefixListId"] = self._prefix_list(aws, endpoint["ServiceName"])
         return outputs
 
     def update(self, aws: AwsClients, id_: str, change: InputChange, wait: Wait) -> Values:
@@ -146,28 +146,28 @@ class VpcEndpoint(Ec2Row):
         return {}
 
     def delete(self, aws: AwsClients, id_: str, inputs: Values, wait: Wait) -> None:
-        def gone() -> bool:
-            found = self.seen(aws, id_)
-            return found is None or found["State"].lower() == "deleted"
+        def deleted() -> bool:
+            endpoint = self.seen(aws, id_)
+            return endpoint is None or endpoint["State"].lower() == "deleted"
 
-        if gone():
+        if deleted():
             return
-        answer = aws.call("ec2", "delete_vpc_endpoints", VpcEndpointIds=[id_])
-        for failure in answer.get("Unsuccessful", []):
+        response = aws.call("ec2", "delete_vpc_endpoints", VpcEndpointIds=[id_])
+        for failure in response.get("Unsuccessful", []):
             if failure["Error"]["Code"] not in self.absent:
                 raise Failed(
                     f"deleting VPC endpoint {id_}: {failure['Error'].get('Message', failure['Error'])}"
                 )
 
-        wait.until(gone, f"VPC endpoint {id_} deleted")
+        wait.until(deleted, f"VPC endpoint {id_} deleted")
 
     def find(self, aws: AwsClients, inputs: Values, client_token: str) -> list[str]:
-        # One gateway endpoint for each service and table; interface endpoints are told apart by their tags.
+        # A route table has one gateway endpoint per service. Interface endpoints differ only by their tags.
         return [
-            found["VpcEndpointId"]
-            for found in self.where(aws, vpc_id=inputs["vpcId"], service_name=inputs["serviceName"])
-            if found["State"].lower() in ("available", "pending")
-            and tag_map(found.get("Tags")) == inputs.get("tags", {})
+            endpoint["VpcEndpointId"]
+            for endpoint in self.where(aws, vpc_id=inputs["vpcId"], service_name=inputs["serviceName"])
+            if endpoint["State"].lower() in ("available", "pending")
+            and tag_map(endpoint.get("Tags")) == inputs.get("tags", {})
         ]
 
 
@@ -197,12 +197,14 @@ class VpcEndpointRouteTableAssociation(Row):
         return Made(self._id(inputs), finished=True)
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
-        found = VpcEndpoint().seen(aws, inputs["vpcEndpointId"])
-        tables = found.get("RouteTableIds", []) if found and found["State"].lower() != "deleted" else []
+        endpoint = VpcEndpoint().seen(aws, inputs["vpcEndpointId"])
+        tables = (
+            endpoint.get("RouteTableIds", []) if endpoint and endpoint["State"].lower() != "deleted" else []
+        )
         return dict(inputs) if inputs["routeTableId"] in tables else None
 
     def update(self, aws: AwsClients, id_: str, change: InputChange, wait: Wait) -> Values:
-        return {}  # each of its properties replaces it
+        return {}  # Every change replaces the association.
 
     def delete(self, aws: AwsClients, id_: str, inputs: Values, wait: Wait) -> None:
         if self.read(aws, id_, inputs):

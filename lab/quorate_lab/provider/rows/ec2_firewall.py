@@ -20,8 +20,8 @@ class SecurityGroup(Ec2Row):
     kind = "security-group"
     describe = ("describe_security_groups", "GroupIds", "SecurityGroups")
     absent = ("InvalidGroup.NotFound",)
-    # "A simple security group name change forces new the security group ... Likewise, description,
-    # name_prefix, or vpc_id cannot be changed" (the page, under Recreating a Security Group).
+    # The official documentation, "Recreating a Security Group": "A simple security group name change forces
+    # new the security group ... Likewise, description, name_prefix, or vpc_id cannot be changed".
     properties: ClassVar = {
         "name": Property(
             Shape.TEXT, computed=True, replaces='the page: a name change "forces new" the group'
@@ -39,19 +39,19 @@ class SecurityGroup(Ec2Row):
     delete_seconds = 900.0
 
     def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
-        made = aws.call(
+        response = aws.call(
             "ec2",
             "create_security_group",
             Description=inputs.get("description", "Managed by Pulumi"),
             **pick(inputs, GroupName="name", VpcId="vpcId"),
             **self.tagged(inputs),
         )
-        return Made(made["GroupId"], {"arn": made["SecurityGroupArn"], "ownerId": aws.account})
+        return Made(response["GroupId"], {"arn": response["SecurityGroupArn"], "ownerId": aws.account})
 
     def finish_create(self, aws: AwsClients, id_: str, inputs: Values, outputs: Values, wait: Wait) -> Values:
-        # AWS lets a new group talk to everyone; the official provider takes that rule away.
-        gone = ("InvalidPermission.NotFound",)
-        aws.lookup("ec2", "revoke_security_group_egress", gone, GroupId=id_, IpPermissions=ALL_EGRESS)
+        # AWS gives a new group an allow-all egress rule, which the official provider revokes.
+        not_found = ("InvalidPermission.NotFound",)
+        aws.lookup("ec2", "revoke_security_group_egress", not_found, GroupId=id_, IpPermissions=ALL_EGRESS)
         return {}
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
@@ -72,10 +72,10 @@ class SecurityGroup(Ec2Row):
         return {}
 
     def delete(self, aws: AwsClients, id_: str, inputs: Values, wait: Wait) -> None:
-        holders = interfaces(aws, "group-id", id_) + self._referers(aws, id_)
-        if holders:
+        dependents = interfaces(aws, "group-id", id_) + self._referers(aws, id_)
+        if dependents:
             raise in_use(
-                f"security group {id_}", ", ".join(holders), "Delete these first (DependencyViolation)"
+                f"security group {id_}", ", ".join(dependents), "Delete these first (DependencyViolation)"
             )
         aws.lookup("ec2", "delete_security_group", self.absent, GroupId=id_)
 
@@ -99,7 +99,7 @@ class SecurityGroup(Ec2Row):
 
 
 class _Rule(Ec2Row):
-    """The common part of ingress and egress rules, each for one peer."""
+    """The base class for ingress and egress rules, each of which has a single peer."""
 
     kind = "security-group-rule"
     describe = ("describe_security_group_rules", "SecurityGroupRuleIds", "SecurityGroupRules")
@@ -138,18 +138,18 @@ class _Rule(Ec2Row):
         return before | after if before != after else set()
 
     def _ports(self, inputs: Values) -> dict[str, int]:
-        # AWS keeps -1 where a protocol has no ports; moto fails unless it is told so.
+        # AWS stores -1 for protocols without ports. moto needs that value to be passed explicitly.
         return {"FromPort": inputs.get("fromPort", -1), "ToPort": inputs.get("toPort", -1)}
 
     def _permission(self, inputs: Values) -> dict[str, Any]:
-        about = pick(inputs, Description="description")
+        description = pick(inputs, Description="description")
         permission: dict[str, Any] = {"IpProtocol": inputs["ipProtocol"], **self._ports(inputs)}
         if "cidrIpv4" in inputs:
-            permission["IpRanges"] = [{"CidrIp": inputs["cidrIpv4"], **about}]
+            permission["IpRanges"] = [{"CidrIp": inputs["cidrIpv4"], **description}]
         if "prefixListId" in inputs:
-            permission["PrefixListIds"] = [{"PrefixListId": inputs["prefixListId"], **about}]
+            permission["PrefixListIds"] = [{"PrefixListId": inputs["prefixListId"], **description}]
         if "referencedSecurityGroupId" in inputs:
-            permission["UserIdGroupPairs"] = [{"GroupId": inputs["referencedSecurityGroupId"], **about}]
+            permission["UserIdGroupPairs"] = [{"GroupId": inputs["referencedSecurityGroupId"], **description}]
         return permission
 
     def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
@@ -169,14 +169,14 @@ class _Rule(Ec2Row):
         return {"arn": aws.arn("ec2", f"security-group-rule/{id_}"), "securityGroupRuleId": id_}
 
     def _rules(self, aws: AwsClients, group: str) -> list[dict[str, Any]]:
-        wanted = [{"Name": "group-id", "Values": [group]}]
-        answer = aws.lookup("ec2", "describe_security_group_rules", self.absent, Filters=wanted)
-        rules = answer["SecurityGroupRules"] if answer else []
+        filters = [{"Name": "group-id", "Values": [group]}]
+        response = aws.lookup("ec2", "describe_security_group_rules", self.absent, Filters=filters)
+        rules = response["SecurityGroupRules"] if response else []
         return [rule for rule in rules if rule["IsEgress"] == self.egress]
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
         rules = self._rules(aws, inputs["securityGroupId"])
-        rule = next((each for each in rules if each["SecurityGroupRuleId"] == id_), None)
+        rule = next((candidate for candidate in rules if candidate["SecurityGroupRuleId"] == id_), None)
         return None if rule is None else self._outputs(aws, id_) | self._as_inputs(rule)
 
     @staticmethod
@@ -213,19 +213,21 @@ class _Rule(Ec2Row):
 
     def delete(self, aws: AwsClients, id_: str, inputs: Values, wait: Wait) -> None:
         side = "egress" if self.egress else "ingress"
-        gone = (*self.absent, "InvalidPermission.NotFound")
+        not_found = (*self.absent, "InvalidPermission.NotFound")
         group = inputs["securityGroupId"]
-        aws.lookup("ec2", f"revoke_security_group_{side}", gone, GroupId=group, SecurityGroupRuleIds=[id_])
+        aws.lookup(
+            "ec2", f"revoke_security_group_{side}", not_found, GroupId=group, SecurityGroupRuleIds=[id_]
+        )
 
     def find(self, aws: AwsClients, inputs: Values, client_token: str) -> list[str]:
-        # AWS takes no rule twice, so protocol, ports and peer name it.
-        facts = ("ipProtocol", "fromPort", "toPort", *self.peers)
-        wanted = {fact: inputs.get(fact) or None for fact in facts}
+        # AWS rejects duplicate rules, so protocol, ports and peer identify a rule.
+        keys = ("ipProtocol", "fromPort", "toPort", *self.peers)
+        expected = {key: inputs.get(key) or None for key in keys}
         rules = [
             (rule["SecurityGroupRuleId"], self._as_inputs(rule))
             for rule in self._rules(aws, inputs["securityGroupId"])
         ]
-        return [id_ for id_, seen in rules if {fact: seen.get(fact) or None for fact in facts} == wanted]
+        return [id_ for id_, seen in rules if {key: seen.get(key) or None for key in keys} == expected]
 
 
 class IngressRule(_Rule):

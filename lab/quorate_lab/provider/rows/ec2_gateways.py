@@ -40,8 +40,8 @@ class InternetGateway(Ec2Row):
                 raise
 
     def _detach(self, aws: AwsClients, id_: str, vpc: str) -> None:
-        gone = (*self.absent, "Gateway.NotAttached", "InvalidVpcID.NotFound")
-        aws.lookup("ec2", "detach_internet_gateway", gone, InternetGatewayId=id_, VpcId=vpc)
+        not_found = (*self.absent, "Gateway.NotAttached", "InvalidVpcID.NotFound")
+        aws.lookup("ec2", "detach_internet_gateway", not_found, InternetGatewayId=id_, VpcId=vpc)
 
     @staticmethod
     def _vpc(gateway: dict[str, Any] | None) -> str | None:
@@ -80,7 +80,7 @@ class InternetGateway(Ec2Row):
         aws.lookup("ec2", "delete_internet_gateway", self.absent, InternetGatewayId=id_)
 
     def find(self, aws: AwsClients, inputs: Values, client_token: str) -> list[str]:
-        return [each["InternetGatewayId"] for each in self.marked(aws, client_token)]
+        return [gateway["InternetGatewayId"] for gateway in self.marked(aws, client_token)]
 
 
 class Eip(Ec2Row):
@@ -121,20 +121,20 @@ class Eip(Ec2Row):
 
     def delete(self, aws: AwsClients, id_: str, inputs: Values, wait: Wait) -> None:
         gateways = aws.call("ec2", "describe_nat_gateways")["NatGateways"]
-        holders = [
+        dependents = [
             gateway["NatGatewayId"]
             for gateway in gateways
             if gateway["State"] not in ("deleted", "failed")
-            and any(each.get("AllocationId") == id_ for each in gateway["NatGatewayAddresses"])
+            and any(address.get("AllocationId") == id_ for address in gateway["NatGatewayAddresses"])
         ]
-        if holders:
+        if dependents:
             raise in_use(
-                f"address {id_}", ", ".join(holders), "Delete the gateway first (InvalidIPAddress.InUse)"
+                f"address {id_}", ", ".join(dependents), "Delete the gateway first (InvalidIPAddress.InUse)"
             )
         aws.lookup("ec2", "release_address", self.absent, AllocationId=id_)
 
     def find(self, aws: AwsClients, inputs: Values, client_token: str) -> list[str]:
-        return [each["AllocationId"] for each in self.marked(aws, client_token)]
+        return [address["AllocationId"] for address in self.marked(aws, client_token)]
 
 
 class NatGateway(Ec2Row):
@@ -206,5 +206,5 @@ class NatGateway(Ec2Row):
             for gateway in self.where(aws, subnet_id=inputs["subnetId"])
             if gateway["State"] in ("pending", "available")
             and inputs.get("allocationId")
-            in {each.get("AllocationId") for each in gateway["NatGatewayAddresses"]}
+            in {address.get("AllocationId") for address in gateway["NatGatewayAddresses"]}
         ]

@@ -41,7 +41,7 @@ class Vpc(Ec2Row):
         return Made(vpc["VpcId"], self._outputs(aws, vpc))
 
     def finish_create(self, aws: AwsClients, id_: str, inputs: Values, outputs: Values, wait: Wait) -> Values:
-        # What create-vpc gives by itself needs no call: support on, host names off.
+        # CreateVpc's defaults need no further call: DNS support on, DNS hostnames off.
         if inputs.get("enableDnsSupport") is False:
             self._set(aws, id_, "enableDnsSupport", False)
         if inputs.get("enableDnsHostnames"):
@@ -102,7 +102,7 @@ class Vpc(Ec2Row):
             raise in_use(f"VPC {id_}", ", ".join(holders), "Delete these first (DependencyViolation)")
 
     def find(self, aws: AwsClients, inputs: Values, client_token: str) -> list[str]:
-        return [each["VpcId"] for each in self.marked(aws, client_token)]
+        return [vpc["VpcId"] for vpc in self.marked(aws, client_token)]
 
 
 class Subnet(Ec2Row):
@@ -132,7 +132,7 @@ class Subnet(Ec2Row):
         return Made(subnet["SubnetId"], self._outputs(subnet))
 
     def finish_create(self, aws: AwsClients, id_: str, inputs: Values, outputs: Values, wait: Wait) -> Values:
-        # Said either way: AWS gives false by itself, moto true.
+        # Always set it, because the default is false on AWS and true in moto.
         self._map_public(aws, id_, inputs.get("mapPublicIpOnLaunch", False))
         return {"mapPublicIpOnLaunch": inputs.get("mapPublicIpOnLaunch", False)}
 
@@ -163,8 +163,8 @@ class Subnet(Ec2Row):
         return {}
 
     def delete(self, aws: AwsClients, id_: str, inputs: Values, wait: Wait) -> None:
-        # The provider asks again while anything is there (terraform-provider-aws, ec2/vpc_subnet.go). Here
-        # only instances go by themselves: their group has left the zone.
+        # The official provider retries while the subnet has dependents (ec2/vpc_subnet.go). In the lab, only
+        # instances disappear on their own, after their group has left the zone.
         with suppress(Failed):
             wait.until(lambda: not instances_in(aws, "subnet-id", id_), f"subnet {id_} without instances")
         holders = interfaces(aws, "subnet-id", id_)
@@ -176,13 +176,13 @@ class Subnet(Ec2Row):
 
     def find(self, aws: AwsClients, inputs: Values, client_token: str) -> list[str]:
         # No two subnets of a VPC overlap.
-        found = self.where(aws, vpc_id=inputs["vpcId"], cidr_block=inputs["cidrBlock"])
-        return [subnet["SubnetId"] for subnet in found]
+        subnets = self.where(aws, vpc_id=inputs["vpcId"], cidr_block=inputs["cidrBlock"])
+        return [subnet["SubnetId"] for subnet in subnets]
 
 
 def instances_in(aws: AwsClients, name: str, value: str) -> list[str]:
-    """Names the instances that are not terminated in a subnet or a security group (`name`)."""
-    alive = [
+    """Return the IDs of non-terminated instances that match a `subnet-id` or `group-id` filter."""
+    not_terminated = [
         {
             "Name": "instance-state-name",
             "Values": ["pending", "running", "shutting-down", "stopping", "stopped"],
@@ -190,24 +190,24 @@ def instances_in(aws: AwsClients, name: str, value: str) -> list[str]:
     ]
     instance_filter = {"subnet-id": "subnet-id", "group-id": "instance.group-id"}[name]
     reservations = aws.call(
-        "ec2", "describe_instances", Filters=[{"Name": instance_filter, "Values": [value]}, *alive]
+        "ec2", "describe_instances", Filters=[{"Name": instance_filter, "Values": [value]}, *not_terminated]
     )["Reservations"]
-    return [instance["InstanceId"] for each in reservations for instance in each["Instances"]]
+    return [instance["InstanceId"] for reservation in reservations for instance in reservation["Instances"]]
 
 
 def interfaces(aws: AwsClients, name: str, value: str) -> list[str]:
-    """Names the owners of network interfaces: instances that are not terminated, NAT gateways, endpoints."""
-    wanted = [{"Name": name, "Values": [value]}]
+    """Return the IDs of the instances, NAT gateways and endpoints that use a subnet or security group."""
+    filters = [{"Name": name, "Values": [value]}]
     holders = instances_in(aws, name, value)
     if name == "subnet-id":
-        gateways = aws.call("ec2", "describe_nat_gateways", Filters=wanted)["NatGateways"]
+        gateways = aws.call("ec2", "describe_nat_gateways", Filters=filters)["NatGateways"]
         holders += [
             gateway["NatGatewayId"] for gateway in gateways if gateway["State"] not in ("deleted", "failed")
         ]
         endpoints = aws.call("ec2", "describe_vpc_endpoints")["VpcEndpoints"]
         holders += [
-            each["VpcEndpointId"]
-            for each in endpoints
-            if value in each.get("SubnetIds", []) and each["State"].lower() not in GONE_STATES
+            endpoint["VpcEndpointId"]
+            for endpoint in endpoints
+            if value in endpoint.get("SubnetIds", []) and endpoint["State"].lower() not in GONE_STATES
         ]
     return holders

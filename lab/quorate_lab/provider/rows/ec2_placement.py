@@ -12,7 +12,7 @@ from quorate_lab.provider.verified_clients import AwsClients
 
 
 class PlacementGroup(Ec2Row):
-    """Its id is its name, as in the official provider; tags go by EC2's own id."""
+    """A placement group. As in the official provider, its ID is its name. Tagging uses EC2's group ID."""
 
     token = "aws:ec2/placementGroup:PlacementGroup"
     page = PAGE + "placement_group"

@@ -15,9 +15,9 @@ NO_TABLE = ("InvalidRouteTableID.NotFound",)
 
 
 def table(aws: AwsClients, id_: str) -> dict[str, Any] | None:
-    """Returns a route table as AWS describes it, None where it does not exist."""
-    answer = aws.lookup("ec2", "describe_route_tables", NO_TABLE, RouteTableIds=[id_])
-    found = answer["RouteTables"] if answer else []
+    """Return AWS's description of a route table, or None if it does not exist."""
+    response = aws.lookup("ec2", "describe_route_tables", NO_TABLE, RouteTableIds=[id_])
+    found = response["RouteTables"] if response else []
     return found[0] if found else None
 
 
@@ -34,10 +34,10 @@ class RouteTable(Ec2Row):
     outputs = frozenset({"arn", "ownerId"})
 
     def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
-        made = aws.call(
+        created = aws.call(
             "ec2", "create_route_table", VpcId=inputs["vpcId"], **self.tagged(inputs, client_token)
         )["RouteTable"]
-        return Made(made["RouteTableId"], self._outputs(aws, made))
+        return Made(created["RouteTableId"], self._outputs(aws, created))
 
     def _outputs(self, aws: AwsClients, found: dict[str, Any]) -> Values:
         owner = found["OwnerId"]
@@ -57,13 +57,17 @@ class RouteTable(Ec2Row):
 
     def delete(self, aws: AwsClients, id_: str, inputs: Values, wait: Wait) -> None:
         found = self.seen(aws, id_)
-        holders = [each["RouteTableAssociationId"] for each in found["Associations"]] if found else []
-        if holders:
-            raise in_use(f"route table {id_}", ", ".join(holders), "Delete these first (DependencyViolation)")
+        dependents = (
+            [association["RouteTableAssociationId"] for association in found["Associations"]] if found else []
+        )
+        if dependents:
+            raise in_use(
+                f"route table {id_}", ", ".join(dependents), "Delete these first (DependencyViolation)"
+            )
         aws.lookup("ec2", "delete_route_table", self.absent, RouteTableId=id_)
 
     def find(self, aws: AwsClients, inputs: Values, client_token: str) -> list[str]:
-        return [each["RouteTableId"] for each in self.marked(aws, client_token)]
+        return [listed["RouteTableId"] for listed in self.marked(aws, client_token)]
 
 
 class Route(Row):
@@ -111,8 +115,8 @@ class Route(Row):
 
     def _seen(self, aws: AwsClients, inputs: Values) -> dict[str, Any] | None:
         routes = (table(aws, inputs["routeTableId"]) or {"Routes": []})["Routes"]
-        wanted = inputs["destinationCidrBlock"]
-        return next((route for route in routes if route.get("DestinationCidrBlock") == wanted), None)
+        destination = inputs["destinationCidrBlock"]
+        return next((route for route in routes if route.get("DestinationCidrBlock") == destination), None)
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
         route = self._seen(aws, inputs)
@@ -132,8 +136,8 @@ class Route(Row):
         return {}
 
     def delete(self, aws: AwsClients, id_: str, inputs: Values, wait: Wait) -> None:
-        where = pick(inputs, RouteTableId="routeTableId", DestinationCidrBlock="destinationCidrBlock")
-        aws.lookup("ec2", "delete_route", self._absent, **where)
+        arguments = pick(inputs, RouteTableId="routeTableId", DestinationCidrBlock="destinationCidrBlock")
+        aws.lookup("ec2", "delete_route", self._absent, **arguments)
 
     def find(self, aws: AwsClients, inputs: Values, client_token: str) -> list[str]:
         route = self._seen(aws, inputs)
@@ -153,17 +157,24 @@ class RouteTableAssociation(Row):
     }
 
     def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
-        made = aws.call(
+        created = aws.call(
             "ec2", "associate_route_table", RouteTableId=inputs["routeTableId"], SubnetId=inputs["subnetId"]
         )
-        return Made(made["AssociationId"], finished=True)
+        return Made(created["AssociationId"], finished=True)
 
     def _seen(self, aws: AwsClients, inputs: Values) -> dict[str, Any] | None:
-        # By subnet, since moving a subnet to another table gives the association a new id.
-        wanted = [{"Name": "association.subnet-id", "Values": [inputs["subnetId"]]}]
-        tables = aws.call("ec2", "describe_route_tables", Filters=wanted)["RouteTables"]
-        associations = [each for found in tables for each in found["Associations"]]
-        return next((each for each in associations if each.get("SubnetId") == inputs["subnetId"]), None)
+        # Look it up by subnet, because moving a subnet to another table changes the association's ID.
+        filters = [{"Name": "association.subnet-id", "Values": [inputs["subnetId"]]}]
+        tables = aws.call("ec2", "describe_route_tables", Filters=filters)["RouteTables"]
+        associations = [association for found in tables for association in found["Associations"]]
+        return next(
+            (
+                association
+                for association in associations
+                if association.get("SubnetId") == inputs["subnetId"]
+            ),
+            None,
+        )
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
         found = self._seen(aws, inputs)
@@ -188,12 +199,12 @@ class RouteTableAssociation(Row):
     def delete(self, aws: AwsClients, id_: str, inputs: Values, wait: Wait) -> None:
         found = self._seen(aws, inputs)
         if found and found["RouteTableId"] == inputs["routeTableId"]:
-            gone = ("InvalidAssociationID.NotFound",)
+            not_found = ("InvalidAssociationID.NotFound",)
             aws.lookup(
-                "ec2", "disassociate_route_table", gone, AssociationId=found["RouteTableAssociationId"]
+                "ec2", "disassociate_route_table", not_found, AssociationId=found["RouteTableAssociationId"]
             )
 
     def find(self, aws: AwsClients, inputs: Values, client_token: str) -> list[str]:
         found = self._seen(aws, inputs)
-        ours = found and found["RouteTableId"] == inputs["routeTableId"]
-        return [found["RouteTableAssociationId"]] if found and ours else []
+        matches = found and found["RouteTableId"] == inputs["routeTableId"]
+        return [found["RouteTableAssociationId"]] if found and matches else []

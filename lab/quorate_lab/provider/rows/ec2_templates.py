@@ -76,7 +76,7 @@ def _from_aws(names: dict[str, str], outputs: dict[str, Any]) -> Values:
 
 def _with_kept_fields(new: Values, deployed: Values) -> Values:
     merged = deepcopy(new)
-    disks, previous_disks = (one.get("blockDeviceMappings", ()) for one in (merged, deployed))
+    disks, previous_disks = (values.get("blockDeviceMappings", ()) for values in (merged, deployed))
     for disk, previous in zip(disks, previous_disks, strict=False):
         if "ebs" in disk:
             kept = {name: value for name, value in previous["ebs"].items() if name in KEPT_IF_OMITTED}
@@ -151,13 +151,13 @@ class LaunchTemplate(Ec2Row):
                 for disk in inputs["blockDeviceMappings"]
             ]
         if inputs.get("networkInterfaces"):
-            data["NetworkInterfaces"] = [_to_aws(INTERFACE, each) for each in inputs["networkInterfaces"]]
+            data["NetworkInterfaces"] = [_to_aws(INTERFACE, entry) for entry in inputs["networkInterfaces"]]
         if inputs.get("placement"):
             data["Placement"] = _to_aws(PLACEMENT, inputs["placement"])
         if inputs.get("tagSpecifications"):
             data["TagSpecifications"] = [
-                {"ResourceType": each["resourceType"], "Tags": tag_list(each.get("tags", {}))}
-                for each in inputs["tagSpecifications"]
+                {"ResourceType": entry["resourceType"], "Tags": tag_list(entry.get("tags", {}))}
+                for entry in inputs["tagSpecifications"]
             ]
         return data
 
@@ -188,11 +188,11 @@ class LaunchTemplate(Ec2Row):
                 {"deviceName": disk.get("DeviceName"), "ebs": _from_aws(DISK, disk.get("Ebs", {}))}
                 for disk in data.get("BlockDeviceMappings", [])
             ],
-            "networkInterfaces": [_from_aws(INTERFACE, each) for each in data.get("NetworkInterfaces", [])],
+            "networkInterfaces": [_from_aws(INTERFACE, entry) for entry in data.get("NetworkInterfaces", [])],
             "placement": _from_aws(PLACEMENT, data.get("Placement", {})),
             "tagSpecifications": [
-                {"resourceType": each["ResourceType"], "tags": tag_map(each.get("Tags"))}
-                for each in data.get("TagSpecifications", [])
+                {"resourceType": entry["ResourceType"], "tags": tag_map(entry.get("Tags"))}
+                for entry in data.get("TagSpecifications", [])
             ],
             "tags": tag_map(template.get("Tags")),
         }
@@ -226,11 +226,11 @@ class LaunchTemplate(Ec2Row):
         aws.lookup("ec2", "delete_launch_template", self.absent, LaunchTemplateId=id_)
 
     def find(self, aws: AwsClients, inputs: Values, client_token: str) -> list[str]:
-        answer = aws.lookup(
+        response = aws.lookup(
             "ec2", "describe_launch_templates", self.absent, LaunchTemplateNames=[inputs["name"]]
         ) or {"LaunchTemplates": []}
         return [
             template["LaunchTemplateId"]
-            for template in answer["LaunchTemplates"]
+            for template in response["LaunchTemplates"]
             if tag_map(template.get("Tags")) == inputs.get("tags", {})
         ]

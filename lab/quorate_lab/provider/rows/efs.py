@@ -35,17 +35,17 @@ class FileSystem(Row):
         return {"arn": found["FileSystemArn"], "dnsName": name}
 
     def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
-        given = pick(
+        arguments = pick(
             inputs, CreationToken="creationToken", Encrypted="encrypted", ThroughputMode="throughputMode"
         )
-        made = aws.call("efs", "create_file_system", Tags=tag_list(inputs.get("tags", {})), **given)
-        return Made(made["FileSystemId"], self._outputs(aws, made), finished=True)
+        created = aws.call("efs", "create_file_system", Tags=tag_list(inputs.get("tags", {})), **arguments)
+        return Made(created["FileSystemId"], self._outputs(aws, created), finished=True)
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
-        answer = aws.lookup("efs", "describe_file_systems", GONE, FileSystemId=id_)
-        if answer is None:
+        response = aws.lookup("efs", "describe_file_systems", GONE, FileSystemId=id_)
+        if response is None:
             return None
-        (found,) = answer["FileSystems"]
+        (found,) = response["FileSystems"]
         return {
             **self._outputs(aws, found),
             "creationToken": found["CreationToken"],
@@ -59,8 +59,8 @@ class FileSystem(Row):
             mode = change.new.get("throughputMode", "bursting")
             aws.call("efs", "update_file_system", FileSystemId=id_, ThroughputMode=mode)
         before, after = change.old.get("tags", {}), change.new.get("tags", {})
-        if gone := [key for key in before if key not in after]:
-            aws.call("efs", "untag_resource", ResourceId=id_, TagKeys=gone)
+        if removed := [key for key in before if key not in after]:
+            aws.call("efs", "untag_resource", ResourceId=id_, TagKeys=removed)
         if after and "tags" in change.names:
             aws.call("efs", "tag_resource", ResourceId=id_, Tags=tag_list(after))
         return {}
@@ -70,7 +70,9 @@ class FileSystem(Row):
 
     def find(self, aws: AwsClients, inputs: Values, client_token: str) -> list[str]:
         found = aws.call("efs", "describe_file_systems", CreationToken=inputs["creationToken"])["FileSystems"]
-        return [each["FileSystemId"] for each in found if tag_map(each["Tags"]) == inputs.get("tags", {})]
+        return [
+            system["FileSystemId"] for system in found if tag_map(system["Tags"]) == inputs.get("tags", {})
+        ]
 
 
 class MountTarget(Row):
@@ -88,17 +90,17 @@ class MountTarget(Row):
     outputs = frozenset({"ipAddress"})
 
     def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
-        given = pick(
+        arguments = pick(
             inputs, FileSystemId="fileSystemId", SubnetId="subnetId", SecurityGroups="securityGroups"
         )
-        made = aws.call("efs", "create_mount_target", **given)
-        return Made(made["MountTargetId"], {"ipAddress": made["IpAddress"]}, finished=True)
+        created = aws.call("efs", "create_mount_target", **arguments)
+        return Made(created["MountTargetId"], {"ipAddress": created["IpAddress"]}, finished=True)
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
-        answer = aws.lookup("efs", "describe_mount_targets", GONE, MountTargetId=id_)
-        if answer is None:
+        response = aws.lookup("efs", "describe_mount_targets", GONE, MountTargetId=id_)
+        if response is None:
             return None
-        (found,) = answer["MountTargets"]
+        (found,) = response["MountTargets"]
         groups = aws.call("efs", "describe_mount_target_security_groups", MountTargetId=id_)
         return {
             "fileSystemId": found["FileSystemId"],
@@ -116,6 +118,6 @@ class MountTarget(Row):
         aws.lookup("efs", "delete_mount_target", GONE, MountTargetId=id_)
 
     def find(self, aws: AwsClients, inputs: Values, client_token: str) -> list[str]:
-        answer = aws.lookup("efs", "describe_mount_targets", GONE, FileSystemId=inputs["fileSystemId"])
-        targets = answer["MountTargets"] if answer else []
-        return [each["MountTargetId"] for each in targets if each["SubnetId"] == inputs["subnetId"]]
+        response = aws.lookup("efs", "describe_mount_targets", GONE, FileSystemId=inputs["fileSystemId"])
+        targets = response["MountTargets"] if response else []
+        return [target["MountTargetId"] for target in targets if target["SubnetId"] == inputs["subnetId"]]

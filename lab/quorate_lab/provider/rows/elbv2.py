@@ -13,34 +13,34 @@ from quorate_lab.provider.verified_clients import AwsClients
 
 
 class Elbv2Row(Row):
-    """A row of a resource whose id is its ARN. AWS's calls for all three kinds are named alike."""
+    """The base class for load balancers, listeners and target groups, whose IDs are their ARNs."""
 
     kind: ClassVar[str]
-    """Its name in calls, such as target_group."""
+    """The resource type as it appears in boto3 method names, such as `target_group`."""
     noun: ClassVar[str]
-    """Its name in arguments and answers, such as TargetGroup."""
+    """The resource type as it appears in parameters and responses, such as `TargetGroup`."""
     attributes: ClassVar[Mapping[str, str]] = {}
-    """AWS's key of each property that is an attribute there."""
+    """Maps each property that AWS stores as an attribute to its attribute key."""
 
     def described(self, aws: AwsClients, **which: Any) -> list[dict[str, Any]]:
-        """Returns those that AWS has of the ARNs or names in `which`."""
+        """Describe the resources that the arguments select. Return an empty list if they do not exist."""
         absent = (f"{self.noun}NotFound", "LoadBalancerNotFound")
         found = aws.lookup("elbv2", f"describe_{self.kind}s", absent, **which)
         return list(found[f"{self.noun}s"]) if found else []
 
     def seen(self, aws: AwsClients, arn: str) -> dict[str, Any] | None:
-        """Returns the resource as AWS describes it, None where it does not exist."""
+        """Return AWS's description of the resource, or None if it does not exist."""
         return next(iter(self.described(aws, **{f"{self.noun}Arns": [arn]})), None)
 
     def delete(self, aws: AwsClients, id_: str, inputs: Values, wait: Wait) -> None:
         aws.lookup("elbv2", f"delete_{self.kind}", (f"{self.noun}NotFound",), **{f"{self.noun}Arn": id_})
 
     def find(self, aws: AwsClients, inputs: Values, client_token: str) -> list[str]:
-        arns = [one[f"{self.noun}Arn"] for one in self.described(aws, Names=[inputs["name"]])]
+        arns = [resource[f"{self.noun}Arn"] for resource in self.described(aws, Names=[inputs["name"]])]
         return [arn for arn in arns if read_tags(aws, arn) == inputs.get("tags", {})]
 
     def attribute_texts(self, inputs: Values, names: Collection[str]) -> dict[str, str]:
-        """Returns these properties' attributes by AWS's keys, with defaults for absent ones."""
+        """Return the named properties as AWS attribute strings, using defaults for omitted ones."""
         given = {name: inputs.get(name, self.properties[name].default) for name in self.attributes}
         return {
             self.attributes[name]: str(value).lower()
@@ -49,18 +49,18 @@ class Elbv2Row(Row):
         }
 
     def write_attributes(self, aws: AwsClients, arn: str, texts: Mapping[str, str]) -> None:
-        """Sets these attributes, and makes no call without any."""
+        """Set these attributes. Makes no call if there are none."""
         if texts:
-            which = {f"{self.noun}Arn": arn}
-            aws.call("elbv2", f"modify_{self.kind}_attributes", Attributes=tag_list(texts), **which)
+            arguments = {f"{self.noun}Arn": arn}
+            aws.call("elbv2", f"modify_{self.kind}_attributes", Attributes=tag_list(texts), **arguments)
 
     def read_attributes(self, aws: AwsClients, arn: str) -> dict[str, str]:
-        """Returns all attributes by AWS's keys."""
+        """Return all of a resource's attributes, by AWS attribute key."""
         found = aws.call("elbv2", f"describe_{self.kind}_attributes", **{f"{self.noun}Arn": arn})
-        return {one["Key"]: one.get("Value", "") for one in found["Attributes"]}
+        return {attribute["Key"]: attribute.get("Value", "") for attribute in found["Attributes"]}
 
     def attribute_values(self, texts: Mapping[str, str]) -> Values:
-        """Converts AWS's attributes into the properties that stand for them."""
+        """Convert AWS attributes to the corresponding properties."""
         values: Values = {}
         for name, key in self.attributes.items():
             if key in texts:
@@ -72,7 +72,7 @@ class Elbv2Row(Row):
 
 
 def tags_argument(inputs: Values) -> dict[str, Any]:
-    """Builds the Tags argument of a call that creates something; AWS takes no empty one."""
+    """Build the Tags argument for a create call. It is omitted if empty, because AWS rejects that."""
     return {"Tags": tag_list(inputs["tags"])} if inputs.get("tags") else {}
 
 
@@ -83,9 +83,9 @@ def read_tags(aws: AwsClients, arn: str) -> dict[str, str]:
 
 
 def change_tags(aws: AwsClients, arn: str, change: InputChange) -> None:
-    """Changes a resource's tags from the old inputs' to the new ones'."""
+    """Update a resource's tags to match its new inputs."""
     before, after = change.old.get("tags", {}), change.new.get("tags", {})
-    if gone := [key for key in before if key not in after]:
-        aws.call("elbv2", "remove_tags", ResourceArns=[arn], TagKeys=gone)
-    if fresh := {key: value for key, value in after.items() if before.get(key) != value}:
-        aws.call("elbv2", "add_tags", ResourceArns=[arn], Tags=tag_list(fresh))
+    if removed := [key for key in before if key not in after]:
+        aws.call("elbv2", "remove_tags", ResourceArns=[arn], TagKeys=removed)
+    if changed := {key: value for key, value in after.items() if before.get(key) != value}:
+        aws.call("elbv2", "add_tags", ResourceArns=[arn], Tags=tag_list(changed))

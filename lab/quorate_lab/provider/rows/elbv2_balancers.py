@@ -55,7 +55,7 @@ class LoadBalancer(Elbv2Row):
         return forced
 
     def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
-        (made,) = aws.call(
+        (created,) = aws.call(
             "elbv2",
             "create_load_balancer",
             Scheme="internal" if inputs.get("internal") else "internet-facing",
@@ -68,7 +68,7 @@ class LoadBalancer(Elbv2Row):
             ),
             **tags_argument(inputs),
         )["LoadBalancers"]
-        return Made(made["LoadBalancerArn"], self._outputs(made))
+        return Made(created["LoadBalancerArn"], self._outputs(created))
 
     def finish_create(self, aws: AwsClients, id_: str, inputs: Values, outputs: Values, wait: Wait) -> Values:
         self.write_attributes(aws, id_, self.attribute_texts(inputs, self.attributes))
@@ -147,14 +147,14 @@ class Listener(Elbv2Row):
         }
 
     def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
-        (made,) = aws.call(
+        (created,) = aws.call(
             "elbv2",
             "create_listener",
             LoadBalancerArn=inputs["loadBalancerArn"],
             **self._arguments(inputs),
             **tags_argument(inputs),
         )["Listeners"]
-        return Made(made["ListenerArn"], {"arn": made["ListenerArn"]}, finished=True)
+        return Made(created["ListenerArn"], {"arn": created["ListenerArn"]}, finished=True)
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
         found = self.seen(aws, id_)
@@ -165,7 +165,9 @@ class Listener(Elbv2Row):
             "loadBalancerArn": found["LoadBalancerArn"],
             "port": found["Port"],
             "protocol": found["Protocol"],
-            "certificateArn": next((one["CertificateArn"] for one in found.get("Certificates", ())), ""),
+            "certificateArn": next(
+                (certificate["CertificateArn"] for certificate in found.get("Certificates", ())), ""
+            ),
             "sslPolicy": found.get("SslPolicy"),
             "defaultActions": [
                 {"type": action["Type"], "targetGroupArn": action.get("TargetGroupArn")}
@@ -182,5 +184,5 @@ class Listener(Elbv2Row):
 
     def find(self, aws: AwsClients, inputs: Values, client_token: str) -> list[str]:
         listeners = self.described(aws, LoadBalancerArn=inputs["loadBalancerArn"])
-        arns = [one["ListenerArn"] for one in listeners if one["Port"] == inputs.get("port")]
+        arns = [listener["ListenerArn"] for listener in listeners if listener["Port"] == inputs.get("port")]
         return [arn for arn in arns if read_tags(aws, arn) == inputs.get("tags", {})]

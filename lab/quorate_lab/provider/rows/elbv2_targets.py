@@ -21,7 +21,7 @@ HEALTH_CHECK: Final = {
     "HealthyThresholdCount": "healthyThreshold",
     "UnhealthyThresholdCount": "unhealthyThreshold",
 }
-"""The field of `healthCheck` for each of AWS's names, but for the matcher, which is nested there."""
+"""Maps AWS parameter names to `healthCheck` fields. The matcher is omitted, because AWS nests it."""
 ENDS_CONNECTIONS: Final = "enableUnhealthyConnectionTermination"
 ENDS_CONNECTIONS_KEY: Final = "target_health_state.unhealthy.connection_termination.enabled"
 
@@ -85,7 +85,7 @@ class TargetGroup(Elbv2Row):
     def _health_arguments(self, inputs: Values) -> dict[str, Any]:
         if "healthCheck" not in inputs:
             return {}
-        defaults = {name: one.default for name, one in self.properties["healthCheck"].fields.items()}
+        defaults = {name: spec.default for name, spec in self.properties["healthCheck"].fields.items()}
         health = {name: value for name, value in (defaults | inputs["healthCheck"]).items() if value}
         matcher = {"Matcher": {"HttpCode": health["matcher"]}} if "matcher" in health else {}
         return pick(health, **HEALTH_CHECK) | matcher
@@ -97,7 +97,7 @@ class TargetGroup(Elbv2Row):
         return texts
 
     def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
-        (made,) = aws.call(
+        (created,) = aws.call(
             "elbv2",
             "create_target_group",
             **pick(
@@ -106,7 +106,7 @@ class TargetGroup(Elbv2Row):
             **self._health_arguments(inputs),
             **tags_argument(inputs),
         )["TargetGroups"]
-        return Made(made["TargetGroupArn"], {"arn": made["TargetGroupArn"]})
+        return Made(created["TargetGroupArn"], {"arn": created["TargetGroupArn"]})
 
     def finish_create(self, aws: AwsClients, id_: str, inputs: Values, outputs: Values, wait: Wait) -> Values:
         self.write_attributes(aws, id_, self.attribute_texts(inputs, inputs))
@@ -117,7 +117,7 @@ class TargetGroup(Elbv2Row):
         if found is None:
             return None
         texts = self.read_attributes(aws, id_)
-        ends = texts.get(ENDS_CONNECTIONS_KEY)
+        terminates = texts.get(ENDS_CONNECTIONS_KEY)
         return {
             **self.attribute_values(texts),
             "arn": id_,
@@ -126,7 +126,7 @@ class TargetGroup(Elbv2Row):
             "targetType": found["TargetType"],
             "protocol": found.get("Protocol"),
             "port": found.get("Port"),
-            "targetHealthStates": None if ends is None else [{ENDS_CONNECTIONS: ends == "true"}],
+            "targetHealthStates": None if terminates is None else [{ENDS_CONNECTIONS: terminates == "true"}],
             "healthCheck": {
                 **{field: found.get(name, "") for name, field in HEALTH_CHECK.items()},
                 "matcher": found.get("Matcher", {}).get("HttpCode", ""),
@@ -143,7 +143,7 @@ class TargetGroup(Elbv2Row):
 
 
 class Attachment(Row):
-    """A target group of an Auto Scaling group. AWS has no id for it, so the provider invents one."""
+    """Attaches a target group to an Auto Scaling group. AWS has no ID for this, so one is generated."""
 
     token = "aws:autoscaling/attachment:Attachment"
     page = PAGE + "autoscaling_attachment"
@@ -177,12 +177,12 @@ class Attachment(Row):
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
         if not inputs:
-            # The official provider imports none either.
+            # The official provider cannot import attachments either.
             return None
         name, arn = inputs["autoscalingGroupName"], inputs["lbTargetGroupArn"]
         found = aws.call("autoscaling", "describe_auto_scaling_groups", AutoScalingGroupNames=[name])
-        there = any(arn in group.get("TargetGroupARNs", ()) for group in found["AutoScalingGroups"])
-        return {"autoscalingGroupName": name, "lbTargetGroupArn": arn} if there else None
+        attached = any(arn in group.get("TargetGroupARNs", ()) for group in found["AutoScalingGroups"])
+        return {"autoscalingGroupName": name, "lbTargetGroupArn": arn} if attached else None
 
     def update(self, aws: AwsClients, id_: str, change: InputChange, wait: Wait) -> Values:
         return {}

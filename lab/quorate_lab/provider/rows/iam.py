@@ -17,25 +17,25 @@ GONE: Final = ("NoSuchEntity",)
 
 
 def document(policy: Any) -> str:
-    """Returns a policy as JSON text. AWS returns it decoded or as escaped text."""
+    """Return a policy as JSON text. AWS returns it either decoded or URL-encoded."""
     return unquote(policy) if isinstance(policy, str) else json.dumps(policy)
 
 
 def retag(aws: AwsClients, thing: str, key: dict[str, str], old: Values, new: Values) -> None:
     """Changes the tags of a role or instance profile."""
     before, after = old.get("tags", {}), new.get("tags", {})
-    gone = [name for name in before if name not in after]
-    fresh = {name: value for name, value in after.items() if before.get(name) != value}
-    if gone:
-        aws.call("iam", f"untag_{thing}", TagKeys=gone, **key)
-    if fresh:
-        aws.call("iam", f"tag_{thing}", Tags=tag_list(fresh), **key)
+    removed = [name for name in before if name not in after]
+    changed = {name: value for name, value in after.items() if before.get(name) != value}
+    if removed:
+        aws.call("iam", f"untag_{thing}", TagKeys=removed, **key)
+    if changed:
+        aws.call("iam", f"tag_{thing}", Tags=tag_list(changed), **key)
 
 
 def attached_to(aws: AwsClients, role: str) -> list[str]:
-    """Returns the ARNs of a role's managed policies, none where there is no such role."""
-    found = aws.lookup("iam", "list_attached_role_policies", GONE, RoleName=role)
-    return [each["PolicyArn"] for each in found["AttachedPolicies"]] if found else []
+    """Return the ARNs of a role's managed policies, or an empty list if the role does not exist."""
+    response = aws.lookup("iam", "list_attached_role_policies", GONE, RoleName=role)
+    return [policy["PolicyArn"] for policy in response["AttachedPolicies"]] if response else []
 
 
 class Role(Row):
@@ -73,8 +73,8 @@ class Role(Row):
         return {"arn": role["Arn"], "uniqueId": role["RoleId"], "createDate": created}
 
     def _seen(self, aws: AwsClients, name: str) -> dict[str, Any] | None:
-        answer = aws.lookup("iam", "get_role", GONE, RoleName=name)
-        return answer["Role"] if answer else None
+        response = aws.lookup("iam", "get_role", GONE, RoleName=name)
+        return response["Role"] if response else None
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
         role = self._seen(aws, id_)
@@ -113,13 +113,13 @@ class Role(Row):
         profiles = aws.lookup("iam", "list_instance_profiles_for_role", GONE, RoleName=id_) or {
             "InstanceProfiles": []
         }
-        holders = [
+        dependents = [
             *policies["PolicyNames"],
             *attached_to(aws, id_),
-            *(each["InstanceProfileName"] for each in profiles["InstanceProfiles"]),
+            *(profile["InstanceProfileName"] for profile in profiles["InstanceProfiles"]),
         ]
-        if holders:
-            raise in_use(f"role {id_}", ", ".join(holders), "Delete these first (DeleteConflict)")
+        if dependents:
+            raise in_use(f"role {id_}", ", ".join(dependents), "Delete these first (DeleteConflict)")
         aws.lookup("iam", "delete_role", GONE, RoleName=id_)
 
     def find(self, aws: AwsClients, inputs: Values, client_token: str) -> list[str]:
@@ -152,11 +152,11 @@ class RolePolicy(Row):
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
         role, _, name = id_.partition(":")
-        found = aws.lookup("iam", "get_role_policy", GONE, RoleName=role, PolicyName=name)
+        response = aws.lookup("iam", "get_role_policy", GONE, RoleName=role, PolicyName=name)
         return (
             None
-            if found is None
-            else {"name": name, "role": role, "policy": document(found["PolicyDocument"])}
+            if response is None
+            else {"name": name, "role": role, "policy": document(response["PolicyDocument"])}
         )
 
     def update(self, aws: AwsClients, id_: str, change: InputChange, wait: Wait) -> Values:
@@ -196,7 +196,7 @@ class RolePolicyAttachment(Row):
         return {"role": role, "policyArn": arn} if arn in attached_to(aws, role) else None
 
     def update(self, aws: AwsClients, id_: str, change: InputChange, wait: Wait) -> Values:
-        return {}  # each of its properties replaces it
+        return {}  # Every change replaces the attachment.
 
     def delete(self, aws: AwsClients, id_: str, inputs: Values, wait: Wait) -> None:
         role, _, arn = id_.partition("/")
@@ -223,8 +223,8 @@ class InstanceProfile(Row):
 
     def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
         tags = tag_list(inputs.get("tags", {}))
-        made = aws.call("iam", "create_instance_profile", InstanceProfileName=inputs["name"], Tags=tags)
-        profile = made["InstanceProfile"]
+        response = aws.call("iam", "create_instance_profile", InstanceProfileName=inputs["name"], Tags=tags)
+        profile = response["InstanceProfile"]
         return Made(profile["InstanceProfileName"], self._outputs(profile), finished="role" not in inputs)
 
     def finish_create(self, aws: AwsClients, id_: str, inputs: Values, outputs: Values, wait: Wait) -> Values:
@@ -250,8 +250,8 @@ class InstanceProfile(Row):
         return {"arn": profile["Arn"], "uniqueId": profile["InstanceProfileId"], "createDate": created}
 
     def _seen(self, aws: AwsClients, name: str) -> dict[str, Any] | None:
-        answer = aws.lookup("iam", "get_instance_profile", GONE, InstanceProfileName=name)
-        return answer["InstanceProfile"] if answer else None
+        response = aws.lookup("iam", "get_instance_profile", GONE, InstanceProfileName=name)
+        return response["InstanceProfile"] if response else None
 
     @staticmethod
     def _role(profile: dict[str, Any] | None) -> str:
@@ -270,21 +270,21 @@ class InstanceProfile(Row):
 
     def update(self, aws: AwsClients, id_: str, change: InputChange, wait: Wait) -> Values:
         if "role" in change.names:
-            held = self._role(self._seen(aws, id_))
-            if held and held != change.new.get("role"):
-                self._remove(aws, id_, held)
-            if change.new.get("role") and held != change.new["role"]:
+            current_role = self._role(self._seen(aws, id_))
+            if current_role and current_role != change.new.get("role"):
+                self._remove(aws, id_, current_role)
+            if change.new.get("role") and current_role != change.new["role"]:
                 self._add(aws, id_, change.new["role"])
         retag(aws, "instance_profile", {"InstanceProfileName": id_}, change.old, change.new)
         return {}
 
     def delete(self, aws: AwsClients, id_: str, inputs: Values, wait: Wait) -> None:
-        held = self._role(self._seen(aws, id_))
-        if held:
-            self._remove(aws, id_, held)
+        current_role = self._role(self._seen(aws, id_))
+        if current_role:
+            self._remove(aws, id_, current_role)
         aws.lookup("iam", "delete_instance_profile", GONE, InstanceProfileName=id_)
 
     def find(self, aws: AwsClients, inputs: Values, client_token: str) -> list[str]:
         profile = self._seen(aws, inputs["name"])
-        ours = profile and tag_map(profile.get("Tags")) == inputs.get("tags", {})
-        return [inputs["name"]] if ours else []
+        matches = profile and tag_map(profile.get("Tags")) == inputs.get("tags", {})
+        return [inputs["name"]] if matches else []

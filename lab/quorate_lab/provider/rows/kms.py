@@ -66,8 +66,8 @@ class Key(Row):
         }
 
     def _seen(self, aws: AwsClients, id_: str) -> dict[str, Any] | None:
-        answer = aws.lookup("kms", "describe_key", GONE, KeyId=id_)
-        key = answer["KeyMetadata"] if answer else None
+        response = aws.lookup("kms", "describe_key", GONE, KeyId=id_)
+        key = response["KeyMetadata"] if response else None
         return key if key and key["KeyState"] != "PendingDeletion" else None
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
@@ -89,14 +89,16 @@ class Key(Row):
                 "kms", "update_key_description", KeyId=id_, Description=change.new.get("description", "")
             )
         if "enableKeyRotation" in change.names:
-            turn = "enable_key_rotation" if change.new.get("enableKeyRotation") else "disable_key_rotation"
-            aws.call("kms", turn, KeyId=id_)
+            operation = (
+                "enable_key_rotation" if change.new.get("enableKeyRotation") else "disable_key_rotation"
+            )
+            aws.call("kms", operation, KeyId=id_)
         if "policy" in change.names:
             aws.call("kms", "put_key_policy", KeyId=id_, PolicyName="default", Policy=change.new["policy"])
         before, after = change.old.get("tags", {}), change.new.get("tags", {})
-        gone = [name for name in before if name not in after]
-        if gone:
-            aws.call("kms", "untag_resource", KeyId=id_, TagKeys=gone)
+        removed = [name for name in before if name not in after]
+        if removed:
+            aws.call("kms", "untag_resource", KeyId=id_, TagKeys=removed)
         if after != before:
             aws.call("kms", "tag_resource", KeyId=id_, Tags=_tag_list(after))
         return {}
@@ -152,10 +154,10 @@ class Alias(Row):
         if alias is None:
             return None
         target = alias.get("TargetKeyId", "")
-        asked = inputs.get("targetKeyId", "")
-        # The program may name the key by id or by ARN; AWS answers with the id.
-        shown = asked if asked.rpartition("/")[2] == target else target
-        return self._outputs(aws, id_, shown) | {"name": id_, "targetKeyId": shown}
+        configured = inputs.get("targetKeyId", "")
+        # The program may refer to the key by ID or ARN, but AWS always returns the ID.
+        reported = configured if configured.rpartition("/")[2] == target else target
+        return self._outputs(aws, id_, reported) | {"name": id_, "targetKeyId": reported}
 
     def update(self, aws: AwsClients, id_: str, change: InputChange, wait: Wait) -> Values:
         aws.call("kms", "update_alias", AliasName=id_, TargetKeyId=change.new["targetKeyId"])
@@ -185,7 +187,7 @@ class Grant(Row):
     name_property = "name"
 
     def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
-        made = aws.call(
+        response = aws.call(
             "kms",
             "create_grant",
             **pick(
@@ -196,16 +198,18 @@ class Grant(Row):
                 Operations="operations",
             ),
         )
-        return Made(f"{inputs['keyId']}:{made['GrantId']}", {"grantId": made["GrantId"]}, finished=True)
+        return Made(
+            f"{inputs['keyId']}:{response['GrantId']}", {"grantId": response["GrantId"]}, finished=True
+        )
 
     @staticmethod
     def _grants(aws: AwsClients, key: str) -> list[dict[str, Any]]:
-        answer = aws.lookup("kms", "list_grants", GONE, KeyId=key)
-        return list(answer["Grants"]) if answer else []
+        response = aws.lookup("kms", "list_grants", GONE, KeyId=key)
+        return list(response["Grants"]) if response else []
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
         key, _, grant_id = id_.rpartition(":")
-        grant = next((each for each in self._grants(aws, key) if each["GrantId"] == grant_id), None)
+        grant = next((entry for entry in self._grants(aws, key) if entry["GrantId"] == grant_id), None)
         if grant is None:
             return None
         return {
@@ -221,11 +225,11 @@ class Grant(Row):
 
     def delete(self, aws: AwsClients, id_: str, inputs: Values, wait: Wait) -> None:
         key, _, grant_id = id_.rpartition(":")
-        if any(each["GrantId"] == grant_id for each in self._grants(aws, key)):
+        if any(entry["GrantId"] == grant_id for entry in self._grants(aws, key)):
             aws.lookup("kms", "revoke_grant", GONE, KeyId=key, GrantId=grant_id)
 
     def find(self, aws: AwsClients, inputs: Values, client_token: str) -> list[str]:
         grants = self._grants(aws, inputs["keyId"])
         return [
-            f"{inputs['keyId']}:{each['GrantId']}" for each in grants if each.get("Name") == inputs["name"]
+            f"{inputs['keyId']}:{entry['GrantId']}" for entry in grants if entry.get("Name") == inputs["name"]
         ]

@@ -35,7 +35,7 @@ class FlowLog(Ec2Row):
     }
 
     def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
-        made = aws.call(
+        response = aws.call(
             "ec2",
             "create_flow_logs",
             ResourceType="VPC",
@@ -49,10 +49,10 @@ class FlowLog(Ec2Row):
             ),
             **self.tagged(inputs, client_token),
         )
-        # EC2 answers 200 and names there what it has refused.
-        for failure in made.get("Unsuccessful", []):
+        # EC2 returns status 200 and lists any rejections in the response.
+        for failure in response.get("Unsuccessful", []):
             raise AwsRefused("ec2 create-flow-logs", failure["Error"]["Code"], failure["Error"]["Message"])
-        return Made(made["FlowLogIds"][0], finished=True)
+        return Made(response["FlowLogIds"][0], finished=True)
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
         found = self.seen(aws, id_)
@@ -75,7 +75,7 @@ class FlowLog(Ec2Row):
         aws.lookup("ec2", "delete_flow_logs", self.absent, FlowLogIds=[id_])
 
     def find(self, aws: AwsClients, inputs: Values, client_token: str) -> list[str]:
-        return [each["FlowLogId"] for each in self.marked(aws, client_token)]
+        return [flow_log["FlowLogId"] for flow_log in self.marked(aws, client_token)]
 
 
 class LogGroup(Row):
@@ -108,7 +108,7 @@ class LogGroup(Row):
         listed: list[dict[str, Any]] = aws.call("logs", "describe_log_groups", logGroupNamePrefix=id_)[
             "logGroups"
         ]
-        found = next((each for each in listed if each["logGroupName"] == id_), None)
+        found = next((group for group in listed if group["logGroupName"] == id_), None)
         if found is None:
             return None
         arn = self._arn(aws, id_)
@@ -119,8 +119,8 @@ class LogGroup(Row):
         if "retentionInDays" in change.names and not change.new.get("retentionInDays"):
             aws.call("logs", "delete_retention_policy", logGroupName=id_)
         before, after = change.old.get("tags", {}), change.new.get("tags", {})
-        if gone := [key for key in before if key not in after]:
-            aws.call("logs", "untag_resource", resourceArn=self._arn(aws, id_), tagKeys=gone)
+        if removed := [key for key in before if key not in after]:
+            aws.call("logs", "untag_resource", resourceArn=self._arn(aws, id_), tagKeys=removed)
         if after and "tags" in change.names:
             aws.call("logs", "tag_resource", resourceArn=self._arn(aws, id_), tags=after)
         return self.finish_create(aws, id_, change.new, {}, wait)

@@ -165,8 +165,8 @@ class TopicSubscription(Row):
 
     def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
         arguments = pick(inputs, TopicArn="topic", Protocol="protocol", Endpoint="endpoint")
-        made = aws.call("sns", "subscribe", ReturnSubscriptionArn=True, **arguments)
-        return Made(made["SubscriptionArn"], finished=True)
+        response = aws.call("sns", "subscribe", ReturnSubscriptionArn=True, **arguments)
+        return Made(response["SubscriptionArn"], finished=True)
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
         found = aws.lookup("sns", "get_subscription_attributes", GONE, SubscriptionArn=id_)
@@ -183,7 +183,11 @@ class TopicSubscription(Row):
     def find(self, aws: AwsClients, inputs: Values, client_token: str) -> list[str]:
         found = aws.lookup("sns", "list_subscriptions_by_topic", GONE, TopicArn=inputs["topic"]) or {}
         listed = found.get("Subscriptions", ())
-        return [one["SubscriptionArn"] for one in listed if one["Endpoint"] == inputs["endpoint"]]
+        return [
+            subscription["SubscriptionArn"]
+            for subscription in listed
+            if subscription["Endpoint"] == inputs["endpoint"]
+        ]
 
 
 MONITORING_ROWS: Final[tuple[type[Row], ...]] = (MetricAlarm, Dashboard, Topic, TopicSubscription)

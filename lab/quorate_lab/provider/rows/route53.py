@@ -50,7 +50,7 @@ class Record(Row):
         return {
             "fqdn": canonical_name(found["Name"]),
             "ttl": found.get("TTL"),
-            "records": [one["Value"] for one in found.get("ResourceRecords", ())],
+            "records": [entry["Value"] for entry in found.get("ResourceRecords", ())],
             "aliases": aliases,
         }
 
@@ -96,4 +96,7 @@ def _look_up(aws: AwsClients, id_: str) -> Values | None:
     start = {"HostedZoneId": zone, "StartRecordName": name, "StartRecordType": type_, "MaxItems": "1"}
     response = aws.lookup("route53", "list_resource_record_sets", ("NoSuchHostedZone",), **start) or {}
     found: list[Values] = response.get("ResourceRecordSets", [])
-    return next((one for one in found if (canonical_name(one["Name"]), one["Type"]) == (name, type_)), None)
+    return next(
+        (record for record in found if (canonical_name(record["Name"]), record["Type"]) == (name, type_)),
+        None,
+    )

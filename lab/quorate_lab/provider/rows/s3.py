@@ -39,15 +39,15 @@ def _api_name(name: str) -> str:
 
 def _to_api(value: Any) -> Any:
     if isinstance(value, dict):
-        return {_api_name(name): _to_api(one) for name, one in value.items()}
-    return [_to_api(one) for one in value] if isinstance(value, list) else value
+        return {_api_name(name): _to_api(item) for name, item in value.items()}
+    return [_to_api(item) for item in value] if isinstance(value, list) else value
 
 
 def _from_api(fields: Mapping[str, Property], value: Any) -> Any:
     if isinstance(value, dict):
         known = (name for name in fields if _api_name(name) in value)
         return {name: _from_api(fields[name].fields, value[_api_name(name)]) for name in known}
-    return [_from_api(fields, one) for one in value] if isinstance(value, list) else value
+    return [_from_api(fields, item) for item in value] if isinstance(value, list) else value
 
 
 class Bucket(Row):

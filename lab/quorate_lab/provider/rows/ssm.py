@@ -45,8 +45,10 @@ class Parameter(Row):
         return failures
 
     def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
-        made = aws.call("ssm", "put_parameter", **self._put(inputs), Tags=tag_list(inputs.get("tags", {})))
-        return Made(inputs["name"], self._outputs(aws, inputs["name"], made), finished=True)
+        response = aws.call(
+            "ssm", "put_parameter", **self._put(inputs), Tags=tag_list(inputs.get("tags", {}))
+        )
+        return Made(inputs["name"], self._outputs(aws, inputs["name"], response), finished=True)
 
     def fresh(self, new: Values, changed: list[str]) -> set[str]:
         return {"version"} if set(changed) - {"tags"} else set()
@@ -64,15 +66,15 @@ class Parameter(Row):
         return {"arn": arn, "version": version, "tier": tier, "dataType": "text", "hasValueWo": True}
 
     def _seen(self, aws: AwsClients, name: str) -> dict[str, Any] | None:
-        # Never get-parameter: its answer would carry the value.
-        wanted = [{"Key": "Name", "Option": "Equals", "Values": [name]}]
-        found = aws.call("ssm", "describe_parameters", ParameterFilters=wanted)["Parameters"]
+        # Avoid GetParameter, whose response would contain the value.
+        filters = [{"Key": "Name", "Option": "Equals", "Values": [name]}]
+        found = aws.call("ssm", "describe_parameters", ParameterFilters=filters)["Parameters"]
         return found[0] if found else None
 
     @staticmethod
     def _tags(aws: AwsClients, name: str) -> dict[str, str]:
-        answer = aws.call("ssm", "list_tags_for_resource", ResourceType="Parameter", ResourceId=name)
-        return tag_map(answer["TagList"])
+        response = aws.call("ssm", "list_tags_for_resource", ResourceType="Parameter", ResourceId=name)
+        return tag_map(response["TagList"])
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
         found = self._seen(aws, id_)
@@ -89,18 +91,19 @@ class Parameter(Row):
     def update(self, aws: AwsClients, id_: str, change: InputChange, wait: Wait) -> Values:
         outputs: Values = {}
         if set(change.names) - {"tags"}:
-            # put-parameter always writes a value. The official provider has the write-only one only with a
-            # new version of it and sends an empty one otherwise, which AWS refuses. It names description and
-            # key only where they have changed (resourceParameterUpdate in internal/service/ssm/parameter.go).
+            # PutParameter always writes a value. The official provider has the write-only value only when its
+            # version changes. Otherwise it sends an empty one, which AWS rejects. It sends the description
+            # and key only if they have changed (resourceParameterUpdate in
+            # internal/service/ssm/parameter.go).
             new = change.new if "valueWoVersion" in change.names else {**change.new, "valueWo": ""}
-            same = {"description", "keyId"} - set(change.names)
-            asked = self._put({name: value for name, value in new.items() if name not in same})
-            outputs = self._outputs(aws, id_, aws.call("ssm", "put_parameter", **asked, Overwrite=True))
+            unchanged = {"description", "keyId"} - set(change.names)
+            arguments = self._put({name: value for name, value in new.items() if name not in unchanged})
+            outputs = self._outputs(aws, id_, aws.call("ssm", "put_parameter", **arguments, Overwrite=True))
         before, after = change.old.get("tags", {}), change.new.get("tags", {})
         target = {"ResourceType": "Parameter", "ResourceId": id_}
-        gone = [name for name in before if name not in after]
-        if gone:
-            aws.call("ssm", "remove_tags_from_resource", TagKeys=gone, **target)
+        removed = [name for name in before if name not in after]
+        if removed:
+            aws.call("ssm", "remove_tags_from_resource", TagKeys=removed, **target)
         if after != before and after:
             aws.call("ssm", "add_tags_to_resource", Tags=tag_list(after), **target)
         return outputs
@@ -110,5 +113,5 @@ class Parameter(Row):
 
     def find(self, aws: AwsClients, inputs: Values, client_token: str) -> list[str]:
         found = self._seen(aws, inputs["name"])
-        ours = found and self._tags(aws, inputs["name"]) == inputs.get("tags", {})
-        return [inputs["name"]] if ours else []
+        matches = found and self._tags(aws, inputs["name"]) == inputs.get("tags", {})
+        return [inputs["name"]] if matches else []
