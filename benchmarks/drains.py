@@ -127,7 +127,7 @@ class Swarm:
 
         Appends the seconds from posting the request until its acceptance to `accept_delays`.
         """
-        with self._crowded(services):
+        with self._all_tasks_on_one_node(services):
             request = Request(secrets.token_hex(8), "drain", (self._node,))
             written = time.perf_counter()
             assert self._table.post(request, self._table.request())
@@ -139,7 +139,7 @@ class Swarm:
 
     def plain_drain(self, services: int) -> float:
         """Return the seconds from a plain Docker drain until all tasks run on other nodes."""
-        with self._crowded(services):
+        with self._all_tasks_on_one_node(services):
             start = time.perf_counter()
             self._swarm.set_availability("drain", [self._node])
             until(lambda: self._swarm.running(self._others) == TASKS)
