@@ -44,9 +44,9 @@ if TYPE_CHECKING:
     from quorate_lab.pulumi_engine import Event, ResourceChange, Run
 
 DEFAULT_PORT = 4615
-"""Where Pulumi.lab.yaml looks for AWS; only a lab in its project's `.lab` directory listens there."""
+"""The AWS endpoint port in Pulumi.lab.yaml. Only a lab in its project's `.lab` directory uses it."""
 BACKEND = "pulumi"
-"""The folder in which the Pulumi CLI has the stack's state, by the variables of `environment`."""
+"""The subdirectory where the Pulumi CLI stores the stack's state, as set by `Lab.environment`."""
 
 DESIRED_SECONDS = 10.0
 HEALTHY_SECONDS = 180.0
@@ -55,18 +55,47 @@ SILENT = SilentListener()
 
 
 class Lab(DaemonClient):
-    """One lab. Every method may be called from any process; those that change it exclude each other."""
+    """A Quorate cluster on this machine, with simulated AWS and a real Docker Engine per instance.
+
+    The lab runs in a background daemon and keeps its state in one directory. It outlives this object and this
+    process until `down` is called, and any process can use it through its directory. `start`, `up`, `deploy`,
+    `refresh`, `destroy` and `down` lock that directory, so only one of them runs at a time.
+
+    Methods that start, stop or contact the lab need root on Linux, and raise QuorateError otherwise. Except
+    for `start`, `up` and `down`, they raise Failed if the lab is not running. A query raises Unknown if the
+    daemon does not respond.
+    """
 
     def __init__(self, directory: str | os.PathLike[str] | None = None) -> None:
-        """Locate the lab without contacting it. `directory` defaults to `.lab` in the current project."""
+        """Locate a lab, without starting or contacting it.
+
+        Args:
+            directory: The lab's state directory. Defaults to `.lab` in the current project, which is the
+                nearest directory with a Pulumi.lab.yaml.
+
+        Raises:
+            UsageError: No directory was given, and there is no current project.
+        """
         super().__init__(directory)
         self._status_reader = StatusReader(self.names.hosts)
         self._clients: OperatorClients | None = None
 
-    # Up and down
+    # Lifecycle
 
     def start(self, progress: ProgressListener = SILENT) -> None:
-        """Starts the local cloud alone: no instance is launched. Does nothing when it runs already."""
+        """Start the simulated cloud without creating any resources. Does nothing if it is running.
+
+        If the previous daemon has crashed, its hosts and state are removed first.
+
+        Args:
+            progress: Receives progress updates.
+
+        Raises:
+            QuorateError: A required program is not installed.
+            UsageError: QUORATE_LAB_ENGINE names an unsupported Docker Engine version.
+            Refused: The directory has other contents, or another operation holds the lock.
+            Failed: The engine could not be downloaded, or the daemon did not start.
+        """
         check_machine()
         folder.claim(self.directory)
         with folder.exclusive(self.directory, "start"):
@@ -75,9 +104,23 @@ class Lab(DaemonClient):
     def deploy(
         self, config: Mapping[str, str] | None = None, progress: ProgressListener = SILENT
     ) -> dict[str, Any]:
-        """Runs the Pulumi program in this process and returns the stack's outputs.
+        """Run the project's Pulumi program against the lab, like `pulumi up`.
 
-        `config` goes over Pulumi.lab.yaml, as {"quorate:managers": "3"}; nothing of it is written down.
+        The program runs in this process. This does not wait for the cluster to form; use `wait_healthy`.
+
+        Args:
+            config: Overrides of Pulumi.lab.yaml for this call only, such as `{"quorate:managers": "3"}`.
+                Values are strings, with lists and objects as JSON.
+            progress: Receives progress updates.
+
+        Returns:
+            The stack's outputs, with secrets masked.
+
+        Raises:
+            UsageError: There is no project, or its Pulumi files or resource inputs are invalid.
+            Refused: Another operation holds the lock, or the Pulumi CLI provisioned this stack.
+            Failed: The program or a resource operation failed. Call `deploy` again to resume.
+            Unknown: An AWS call got no response, so its outcome is unknown.
         """
         self.require_daemon()
         with folder.exclusive(self.directory, "deploy"):
@@ -86,24 +129,57 @@ class Lab(DaemonClient):
     def preview(
         self, config: Mapping[str, str] | None = None, progress: ProgressListener = SILENT
     ) -> list[ResourceChange]:
-        """Returns what `deploy` would change; touches nothing."""
+        """Return the changes that `deploy` would make, without making them.
+
+        Args:
+            config: Overrides of Pulumi.lab.yaml, as for `deploy`.
+            progress: Receives progress updates.
+
+        Returns:
+            One entry per resource. Unchanged resources have the action `same`.
+
+        Raises:
+            UsageError: There is no project, or its Pulumi files or resource inputs are invalid.
+            Refused: The Pulumi CLI provisioned this stack.
+            Failed: The program failed.
+        """
         return self._run(config, progress).preview()
 
     def refresh(self, config: Mapping[str, str] | None = None) -> list[ResourceChange]:
-        """Reads every resource back into the state and returns what had drifted."""
+        """Update the stack's state from the simulated cloud, like `pulumi refresh`.
+
+        Args:
+            config: Overrides of Pulumi.lab.yaml, as for `deploy`.
+
+        Returns:
+            The drift: a `delete` for each missing resource, and an `update` for each changed one.
+
+        Raises:
+            Refused: Another operation holds the lock, or the Pulumi CLI provisioned this stack.
+            Failed: A resource could not be read.
+        """
         self.require_daemon()
         with folder.exclusive(self.directory, "refresh"):
             return self._run(config).refresh()
 
     def destroy(self, progress: ProgressListener = SILENT) -> None:
-        """Deletes every resource of the program, in the order that AWS asks for; the cloud goes on."""
+        """Delete all of the stack's resources, like `pulumi destroy`. The simulated cloud keeps running.
+
+        Args:
+            progress: Receives progress updates.
+
+        Raises:
+            Refused: A resource is protected, another operation holds the lock, or the Pulumi CLI provisioned
+                this stack.
+            Failed: A resource could not be deleted. Call `destroy` again to resume.
+        """
         self.require_daemon()
         with folder.exclusive(self.directory, "destroy"), step(progress, "destroy"):
             self._ask_to_dissolve()
             self._run(None, progress).destroy()
 
     def _ask_to_dissolve(self) -> None:
-        """Says in the table that a cluster without pools is to end, as the stack's output `destroy` does."""
+        """Write the dissolve request for a cluster without pools, as the `destroy` stack output does."""
         desired = self.desired()
         if desired is None or desired.plan.pools:
             return
@@ -120,10 +196,22 @@ class Lab(DaemonClient):
         progress: ProgressListener = SILENT,
         patience: float = HEALTHY_SECONDS,
     ) -> Status:
-        """Starts the cloud, runs the program, and waits until the cluster is whole.
+        """Start the lab, deploy the project and wait for a healthy cluster.
 
-        Waits for at most `patience` seconds. Goes on from wherever an earlier `up` ended. Raises Failed with
-        what is missing when time is up.
+        This combines `start`, `deploy` and `wait_healthy`. Call it again to apply a changed configuration, or
+        to resume after an interruption.
+
+        Args:
+            config: Overrides of Pulumi.lab.yaml, as for `deploy`.
+            progress: Receives progress updates.
+            patience: Seconds to wait for a healthy cluster after the deployment.
+
+        Returns:
+            The status of the healthy cluster.
+
+        Raises:
+            QuorateError: Any error that `start` or `deploy` raises.
+            Failed: The cluster did not become healthy in time. The lab keeps running.
         """
         require_project(self.project)
         check_machine()
@@ -134,16 +222,35 @@ class Lab(DaemonClient):
             return self.wait_healthy(patience, progress)
 
     def down(self) -> Remains:
-        """Removes everything of this lab from the machine, whatever its state, and empties its folder.
+        """Stop the lab, and delete its hosts, their data and the stack's state.
 
-        Returns what was found.
+        Works in any state, including after a crash. The logs are kept in the directory's `log` folder.
+
+        Returns:
+            The processes, namespaces, mounts and control groups that were removed. The result is false if
+                there were none.
+
+        Raises:
+            Refused: Another operation holds the lock.
+            Failed: The cleanup timed out. Call `down` again.
         """
         check_root()
         with folder.exclusive(self.directory, "down") if folder.is_lab(self.directory) else nullcontext():
             return self._clean()
 
     def wait_healthy(self, seconds: float = HEALTHY_SECONDS, progress: ProgressListener = SILENT) -> Status:
-        """Returns the first healthy status. Raises Failed with what is missing when time is up."""
+        """Wait until the cluster is healthy.
+
+        Args:
+            seconds: The timeout.
+            progress: Receives a step for each of `Status.milestones`.
+
+        Returns:
+            The first healthy status.
+
+        Raises:
+            Failed: The timeout expired. The message lists the remaining problems.
+        """
         deadline = time.monotonic() + seconds
         reached: list[str] = []
         desired, read_at = None, 0.0
@@ -218,7 +325,7 @@ class Lab(DaemonClient):
         )
 
     def _spawn(self, progress: ProgressListener) -> StartingDaemon:
-        """Starts the daemon without waiting for it; clean, when what is there is dead."""
+        """Start the daemon, if needed, without waiting for it. First clean up after a crashed lab."""
         process = self.daemon
         if process is not None:
             return StartingDaemon(process)
@@ -227,23 +334,28 @@ class Lab(DaemonClient):
         self._clean()
         return spawn(self.names, DEFAULT_PORT if owning_project(self.directory) else 0)
 
-    # What is in it
+    # Inspection and access
 
     @property
     def endpoint(self) -> str:
-        """The URL at which its AWS answers on this machine."""
+        """The URL of the simulated AWS APIs, on loopback."""
         return f"http://127.0.0.1:{self.require_daemon().port}"
 
     @property
     def aws(self) -> OperatorClients:
-        """Clients of its AWS, with the operator's rights: `lab.aws.client("ec2")`."""
+        """A factory of boto3 clients with full access to the simulated AWS: `lab.aws.client("ec2")`."""
         endpoint = self.endpoint
         if self._clients is None or self._clients.endpoint != endpoint:
             self._clients = OperatorClients(endpoint)
         return self._clients
 
     def status(self) -> Status:
-        """Returns what the engines say now, beside what was asked for."""
+        """Query the Docker Engines, and compare the cluster with its desired state.
+
+        Returns:
+            The current status. An unhealthy cluster or an unresponsive engine is reported in
+                `Status.trouble`, and does not raise an error.
+        """
         return self._read_status(self.desired())
 
     def _read_status(self, desired: DesiredCluster | None) -> Status:
@@ -252,13 +364,22 @@ class Lab(DaemonClient):
 
     @property
     def switches(self) -> Switchboard:
-        """Takes its zones and hosts down and up."""
+        """Starts and ends simulated outages: `lab.switches.zone_down("use1-az1")`."""
         return Switchboard(self)
 
     def exec_argv(self, word: str, argv: Sequence[str]) -> tuple[list[str], dict[str, str]]:
-        """Returns the argv and the environment that run `argv` inside a host.
+        """Build the command that runs a program on a host, for use with `subprocess`.
 
-        Raises Failed when it is off.
+        Args:
+            word: The host's name, address or instance ID.
+            argv: The program and its arguments.
+
+        Returns:
+            The command line, and the environment to run it with.
+
+        Raises:
+            UsageError: There is no such host.
+            Failed: The host is powered off.
         """
         host = self.host(word)
         if host.pid is None:
@@ -266,16 +387,38 @@ class Lab(DaemonClient):
         return namespaces.enter(host.pid, argv), unit_environment(self.names, host.name)
 
     def exec(self, word: str, argv: Sequence[str], timeout: float = 60) -> subprocess.CompletedProcess[str]:
-        """Runs a program inside a host to its end; its exit code is not judged."""
-        words, environment = self.exec_argv(word, argv)
+        """Run a program on a host and wait for it to exit.
+
+        Args:
+            word: The host's name, address or instance ID.
+            argv: The program and its arguments.
+            timeout: Seconds to wait for the program.
+
+        Returns:
+            The exit code and the captured output. A nonzero exit code does not raise an error.
+
+        Raises:
+            UsageError: There is no such host.
+            Failed: The host is powered off.
+            subprocess.TimeoutExpired: The program did not exit in time.
+        """
+        command, environment = self.exec_argv(word, argv)
         return subprocess.run(
-            words, env=environment, capture_output=True, text=True, timeout=timeout, check=False
+            command, env=environment, capture_output=True, text=True, timeout=timeout, check=False
         )
 
     def image(self, name: str = "busybox") -> str:
-        """Puts an image into the lab's registry; returns the name that engines pull.
+        """Push a container image to the lab's registry. Hosts cannot reach public registries.
 
-        `web` and `all` are those of examples/; under any other name it is busybox alone.
+        Args:
+            name: `web` or `all` for an example image, which is built on first use. Any other name pushes a
+                BusyBox image under that name.
+
+        Returns:
+            The image reference to use in services.
+
+        Raises:
+            Failed: No engine is running, or the image could not be built or pushed.
         """
         for host in self.hosts():
             if host.docker_host is not None and host.engine:
@@ -284,7 +427,11 @@ class Lab(DaemonClient):
         raise Failed("no engine is available to push the image; wait until the lab is healthy")
 
     def environment(self) -> dict[str, str]:
-        """Returns the variables by which the Pulumi CLI and AWS tools talk to this lab and nothing else."""
+        """Return the environment variables that point AWS tools and the Pulumi CLI at this lab.
+
+        This also installs the lab's Pulumi provider and Session Manager plugin in the lab's directory. The
+        returned PATH starts with them. The current process's environment is not changed.
+        """
         process = self.require_daemon()
         backend = self.directory / BACKEND
         backend.mkdir(exist_ok=True)
@@ -302,10 +449,10 @@ class Lab(DaemonClient):
 
 
 def refuse_stack_of_cli(backend: Path) -> None:
-    """Raises Refused where the Pulumi CLI has laid out the stack: two states of one cloud know half each."""
+    """Raise Refused if the Pulumi CLI provisioned the stack, because it keeps a separate state."""
     for file in backend.glob(f".pulumi/stacks/*/{STACK}.json"):
         latest = json.loads(file.read_text())["checkpoint"].get("latest") or {}
-        if any(one["custom"] for one in latest.get("resources") or ()):
+        if any(resource["custom"] for resource in latest.get("resources") or ()):
             raise Refused(
                 f"stack {STACK}",
                 "it was provisioned with the Pulumi CLI",
@@ -319,35 +466,35 @@ PROGRAM_MODULES = (
     *(f"pulumi_aws.{service}" for service in AWS_SERVICES if service not in ("sts", *RARE_SERVICES)),
     "pulumi_aws.vpc",
 )
-"""The modules that take longest to import; pulumi_aws loads its parts only when they are used."""
+"""The modules that are slowest to import. pulumi_aws loads its submodules lazily."""
 
 
 def _load_program() -> None:
-    """Imports what the program needs, while the daemon starts in its own process."""
+    """Import the program's dependencies, while the daemon starts in another process."""
     for module in PROGRAM_MODULES:
         importlib.import_module(module)
 
 
 def _summary(changes: Sequence[ResourceChange]) -> str:
-    """Counts changes by their kind: `12 created, 85 unchanged`."""
-    words = {"create": "created", "adopt": "adopted", "update": "updated", "replace": "replaced"}
-    words |= {"delete": "deleted", "same": "unchanged"}
-    counts = Counter(words[change.action] for change in changes if change.custom and change.action in words)
-    return ", ".join(f"{count} {word}" for word, count in counts.items()) or "nothing to do"
+    """Summarize changes by action, such as `12 created, 85 unchanged`."""
+    labels = {"create": "created", "adopt": "adopted", "update": "updated", "replace": "replaced"}
+    labels |= {"delete": "deleted", "same": "unchanged"}
+    counts = Counter(labels[change.action] for change in changes if change.custom and change.action in labels)
+    return ", ".join(f"{count} {label}" for label, count in counts.items()) or "nothing to do"
 
 
 def _report_milestones(status: Status, reached: list[str], progress: ProgressListener) -> None:
-    """Reports one step for each milestone, in order; `reached` holds those that were reported before."""
+    """Report each milestone as a step, in order. `reached` tracks those already reported."""
     if status.desired is None:
         return
-    for name, (there, wanted) in status.milestones.items():
+    for name, (count, total) in status.milestones.items():
         if name in reached:
             continue
         if f"{name}?" not in reached:
             progress.begin(name)
             reached.append(f"{name}?")
-        progress.tell(f"{there} of {wanted}")
-        if there < wanted:
+        progress.tell(f"{count} of {total}")
+        if count < total:
             return
         progress.done()
         reached.append(name)

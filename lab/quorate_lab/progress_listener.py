@@ -10,7 +10,8 @@ from typing import Protocol
 class ProgressListener(Protocol):
     """Receives the progress of one step at a time. `quorate.cli.progress` has the terminal display."""
 
-    def begin(self, step: str) -> None: ...
+    def begin(self, step: str) -> None:
+        """Start a step with this name."""
 
     def tell(self, detail: str) -> None:
         """Replace the current step's status text."""

@@ -23,7 +23,7 @@ VERSION = "1.2.764.0"
 
 
 def main(words: Sequence[str]) -> str | None:
-    """Carries one session to its end; returns why it could not, if so."""
+    """Relay one session until it closes. Return an error message, or None on success."""
     if list(words) == ["--version"]:
         sys.stdout.write(f"{VERSION}\n")
         return None

@@ -28,18 +28,23 @@ AUTOLOCK = (
     "autolock is on: a restarted manager waits for `docker swarm unlock`, and is replaced unless it is "
     "unlocked in time"
 )
-"""Nodes boot and are replaced by themselves, and nobody is there with a key."""
+"""A note for clusters with autolock. Nodes boot unattended, so no operator is there to unlock them."""
 
 CERTIFICATE = Path("disk/var/lib/docker/swarm/certificates/swarm-node.crt")
-"""Below a host's folder. Its subject's O is the cluster id, also on workers, whose API does not tell it."""
+"""The node certificate in a host's folder. Its subject's O is the cluster ID, which a worker's API omits."""
 
 
 @dataclass(frozen=True)
 class Status:
-    """The cluster at one moment.
+    """A snapshot of the lab's cluster, as returned by `Lab.status`.
 
-    `nodes` is empty when no manager could list them; `trouble` says line by line what is not well yet, and
-    the cluster is healthy when there is none. `notes` are worth knowing and no trouble.
+    Attributes:
+        desired: The plan and the desired worker count, or None if no cluster is provisioned.
+        hosts: All hosts, including powered-off ones.
+        nodes: The swarm's nodes. Empty if no manager could list them.
+        cluster_ids: The distinct swarm IDs of the powered-on hosts. More than one means a split cluster.
+        trouble: One line per problem. Empty if the cluster is healthy.
+        notes: Remarks that do not affect the cluster's health.
     """
 
     desired: DesiredCluster | None
@@ -51,31 +56,37 @@ class Status:
 
     @property
     def healthy(self) -> bool:
+        """Whether the cluster matches its desired state, with no outage or other problem."""
         return not self.trouble
 
     @property
     def cluster_id(self) -> str | None:
-        """The cluster's id; None unless all hosts that are in a swarm are in the same one."""
+        """The swarm's ID, or None if the hosts belong to no swarm or to more than one."""
         return self.cluster_ids[0] if len(self.cluster_ids) == 1 else None
 
     @cached_property
     def managers(self) -> tuple[Node, ...]:
+        """The manager nodes, reachable or not, sorted by zone and address."""
         return _by_zone(node for node in self.nodes if node.reachability is not None)
 
     @cached_property
     def workers(self) -> tuple[Node, ...]:
+        """The worker nodes, ready or not, sorted by zone and address."""
         return _by_zone(node for node in self.nodes if node.reachability is None)
 
     @property
     def leader(self) -> Node | None:
-        """The leader; None without a quorum, too: a leader that lost it still lists itself for a while."""
+        """The Raft leader, or None if there is no leader or no quorum.
+
+        A leader that has lost quorum still lists itself for a while, so quorum is checked too.
+        """
         if not self.managers or sum(node.reachable for node in self.managers) < quorum(len(self.managers)):
             return None
         return next((node for node in self.managers if node.leader), None)
 
     @property
     def milestones(self) -> dict[str, tuple[int, int]]:
-        """The cluster's progress: milestone -> how many there are, and how many are wanted."""
+        """The cluster's startup progress, as (actual, desired) counts by milestone name."""
         managers = len(self.desired.plan.slots) if self.desired else 0
         workers = self.desired.workers if self.desired else 0
         return {
@@ -87,20 +98,21 @@ class Status:
 
     @property
     def spread(self) -> dict[str, int]:
-        """Members of raft by zone, reachable or not; a node without its label counts in zone `?`."""
+        """The number of managers per zone ID, reachable or not. Unlabelled ones count under `?`."""
         return dict(sorted(Counter(zone_of(node) for node in self.managers).items()))
 
     @property
     def tolerates(self) -> dict[str, int]:
-        """The number of reachable managers, and of whole zones, that may still fail, whichever they are."""
+        """How many more managers (`nodes`) or `zones` can fail, in the worst case, without losing quorum."""
         members = [
             Member(node.hostname, node.labels.get(LABEL_ZONE, UNLABELLED), node.reachable)
             for node in self.managers
         ]
-        found = live_tolerance(members).tolerates if members else None
-        return {"nodes": found.nodes, "zones": found.zones} if found else {"nodes": 0, "zones": 0}
+        tolerance = live_tolerance(members).tolerates if members else None
+        return {"nodes": tolerance.nodes, "zones": tolerance.zones} if tolerance else {"nodes": 0, "zones": 0}
 
     def to_json(self) -> dict[str, Any]:
+        """Return the status as `quorate lab status --json` prints it."""
         return {
             "schema": 1,
             "healthy": self.healthy,
@@ -119,7 +131,7 @@ class Status:
 
 
 def zone_of(node: Node) -> str:
-    """Returns the zone id of the node's label; `?` while the steward has not set it."""
+    """Return the node's zone ID label, or `?` if the steward has not set it yet."""
     return node.labels.get(LABEL_ZONE, "?")
 
 
@@ -132,11 +144,11 @@ def _by_zone(nodes: Iterable[Node]) -> tuple[Node, ...]:
 
 
 def _octets(address: str) -> tuple[int, ...]:
-    return tuple(int(word) for word in re.findall(r"\d+", address))
+    return tuple(int(octet) for octet in re.findall(r"\d+", address))
 
 
 def read_cluster_id(folder: Path) -> str | None:
-    """Reads the cluster id from a host's node certificate; None while it has none."""
+    """Read the cluster ID from a host's node certificate. Return None if there is no certificate."""
     from cryptography import x509
     from cryptography.x509.oid import NameOID
 
@@ -149,7 +161,7 @@ def read_cluster_id(folder: Path) -> str | None:
 
 
 class StatusReader:
-    """Reads the status of one lab again and again, over the same connections to its engines."""
+    """Reads a lab's status, reusing the connections to its engines between reads."""
 
     def __init__(self, hosts_folder: Path) -> None:
         self._folder = hosts_folder
@@ -158,23 +170,29 @@ class StatusReader:
     def read(
         self, hosts: Sequence[HostState], desired: DesiredCluster | None, known_trouble: Sequence[str] = ()
     ) -> Status:
-        """Asks the engines what is there now; one that does not answer is left out after a few seconds.
+        """Query the engines for the current status. An unresponsive engine is skipped after a timeout.
 
-        `known_trouble` is what the daemon has found to be wrong, and comes first.
+        `known_trouble` holds the problems that the daemon has found, which are listed first.
         """
         nodes, trouble = self._nodes(hosts)
-        found = {read_cluster_id(self._folder / host.instance_id) for host in hosts if host.docker_host}
-        clusters = tuple(sorted(cluster for cluster in found if cluster))
+        ids = {read_cluster_id(self._folder / host.instance_id) for host in hosts if host.docker_host}
+        clusters = tuple(sorted(cluster for cluster in ids if cluster))
         if not nodes and desired is not None and any(host.state in {"off", CUT_OFF} for host in hosts):
-            lacking = [*several(clusters), *powerless(desired, hosts)]
+            differences = [*several(clusters), *powerless(desired, hosts)]
         else:
-            lacking = missing(desired, nodes, clusters)
-        trouble = [*known_trouble, *_unjoined(hosts), *trouble, *lacking, *self._lost_managers(hosts, nodes)]
+            differences = missing(desired, nodes, clusters)
+        trouble = [
+            *known_trouble,
+            *_unjoined(hosts),
+            *trouble,
+            *differences,
+            *self._lost_managers(hosts, nodes),
+        ]
         notes = (AUTOLOCK,) if nodes and self._locks_managers(hosts) else ()
         return Status(desired, tuple(hosts), nodes, clusters, tuple(dict.fromkeys(trouble)), notes)
 
     def _locks_managers(self, hosts: Sequence[HostState]) -> bool:
-        """Says whether autolock is on; False when the manager that is asked does not answer."""
+        """Return whether autolock is on, or False if the queried manager does not respond."""
         from quorate.swarm.docker.local_socket import ask
 
         manager = next((host for host in hosts if host.role == MANAGER and host.state == "running"), None)
@@ -187,29 +205,29 @@ class StatusReader:
         return status == HTTPStatus.OK and bool(swarm["Spec"]["EncryptionConfig"]["AutoLockManagers"])
 
     def _nodes(self, hosts: Sequence[HostState]) -> tuple[tuple[Node, ...], list[str]]:
-        """Returns the nodes as the first manager that can list them does; else none, and the reason.
+        """Return the node list from the first manager that can provide it, or no nodes and the reason.
 
-        One manager is asked, and when it has no list the others all at once; all at once from the start when
-        some host is down. Managers that are cut off are asked only when there are no others: a leader that
-        was cut off still lists itself as the leader for a while.
+        Queries one manager, and then the others in parallel. If any host is down, queries all in parallel
+        from the start. Partitioned managers are the last resort, because a partitioned leader still lists
+        itself as the leader for a while.
         """
         managers = [host for host in hosts if host.role == MANAGER and host.docker_host is not None]
         candidates = [host for host in managers if host.state != CUT_OFF] or managers
         candidates.sort(key=lambda host: host.state != "running")
         reasons: list[str] = []
-        at_first = len(candidates) if any(host.state in {"off", CUT_OFF} for host in hosts) else 1
-        for some in (candidates[:at_first], candidates[at_first:]):
-            if not some:
+        first_batch = len(candidates) if any(host.state in {"off", CUT_OFF} for host in hosts) else 1
+        for batch in (candidates[:first_batch], candidates[first_batch:]):
+            if not batch:
                 continue
-            with ThreadPoolExecutor(len(some)) as together:
-                for nodes, reason in together.map(self._list, some):
+            with ThreadPoolExecutor(len(batch)) as pool:
+                for nodes, reason in pool.map(self._list, batch):
                     if nodes:
                         return nodes, []
                     reasons.append(reason)
         return (), reasons[:1] or ["no manager's engine is responding yet"]
 
     def _lost_managers(self, hosts: Sequence[HostState], nodes: Sequence[Node]) -> list[str]:
-        """Says of each manager that the others do not reach why its engine is out of the swarm, if it is."""
+        """Explain why each unreachable manager's engine is out of the swarm, if the engine reports it."""
         lost = {node.address for node in nodes if node.reachability is not None and not node.reachable}
         reasons = [(host.name, self._reason(host)) for host in hosts if host.engine and host.address in lost]
         return [f"{name}: {reason}" for name, reason in reasons if reason]
@@ -226,10 +244,10 @@ class StatusReader:
         assert host.docker_host is not None
         try:
             return self._engine(host.docker_host).nodes(), ""
-        except Unknown as silence:
-            return (), f"{host.name}: {silence}"
-        except Failed as refusal:
-            return (), f"{host.name}: {self._reason(host) or _plain(str(refusal))}"
+        except Unknown as error:
+            return (), f"{host.name}: {error}"
+        except Failed as failure:
+            return (), f"{host.name}: {self._reason(host) or _shorten_error(str(failure))}"
 
     def _engine(self, docker_host: str) -> Engine:
         from quorate.swarm.docker.client import Engine
@@ -240,7 +258,7 @@ class StatusReader:
 
 
 def missing(desired: DesiredCluster | None, nodes: Sequence[Node], clusters: Sequence[str]) -> list[str]:
-    """Lists in words how the swarm that is there differs from the cluster that was asked for."""
+    """Describe each difference between the actual swarm and the desired cluster."""
     if desired is None and nodes:
         return [
             f"the table has no plan for the {len(nodes)} nodes, so repairs are suspended; next: "
@@ -260,27 +278,27 @@ def missing(desired: DesiredCluster | None, nodes: Sequence[Node], clusters: Seq
             trouble.append(f"{node.hostname}: manager {node.reachability}")
         elif zone_of(node) not in planned:
             trouble.append(f"{node.hostname}: a manager in zone {zone_of(node)}, which is not in the plan")
-    answering, needed = sum(node.reachable for node in members), quorum(len(members)) if members else 0
-    if answering < needed:
-        trouble.append(f"no quorum: {answering} of {len(members)} managers reachable, {needed} needed")
+    responsive, needed = sum(node.reachable for node in members), quorum(len(members)) if members else 0
+    if responsive < needed:
+        trouble.append(f"no quorum: {responsive} of {len(members)} managers reachable, {needed} needed")
     elif members and not any(node.leader for node in members):
         trouble.append("no leader")
     workers = [node for node in nodes if node.reachability is None]
     ready = [node for node in workers if _is_active(node)]
     if len(ready) != desired.workers or len(workers) != desired.workers:
         extra = len(workers) - len(ready)
-        beside = f", {extra} more not ready or not active" if extra else ""
-        trouble.append(f"{len(ready)} of {desired.workers} workers ready and active{beside}")
+        suffix = f", {extra} more not ready or not active" if extra else ""
+        trouble.append(f"{len(ready)} of {desired.workers} workers ready and active{suffix}")
     return trouble
 
 
 def several(clusters: Sequence[str]) -> list[str]:
-    """Says so when the hosts' certificates name more than one cluster."""
+    """Return a problem line if the hosts' certificates belong to more than one cluster."""
     return [f"more than one cluster: {', '.join(clusters)}"] if len(clusters) > 1 else []
 
 
 def powerless(desired: DesiredCluster, hosts: Sequence[HostState]) -> list[str]:
-    """Describes from its hosts alone a cluster in which no manager can list the nodes."""
+    """Describe quorum from the hosts' power states, for when no manager can list the nodes."""
     managers = [host for host in hosts if host.role == MANAGER]
     running = sum(host.state not in {"off", CUT_OFF} for host in managers)
     planned = len(desired.plan.slots)
@@ -290,7 +308,7 @@ def powerless(desired: DesiredCluster, hosts: Sequence[HostState]) -> list[str]:
 def outage_lines(
     outages: Outages, hosts: Sequence[HostState], command: Callable[[str], str]
 ) -> Iterator[str]:
-    """Names what was taken down by hand, each with the command that brings it back."""
+    """Describe each simulated outage, with the command that ends it."""
     for zone in sorted(outages.unpowered):
         yield f"zone {zone} has no power; restore it with `{command(f'zone up {zone}')}`"
     for zone in sorted(outages.cut_off):
@@ -304,7 +322,7 @@ def outage_lines(
 
 
 def denial_lines(denials: Iterable[PacketDenial]) -> Iterator[str]:
-    """Names the packets that were denied lately, each with the rule that it lacked."""
+    """Describe the recently denied packets, each with the missing security group rule."""
     for denial in denials:
         if denial.recent:
             yield f"denied: {denial.text} ({denial.count} packets)"
@@ -315,7 +333,7 @@ def _unjoined(hosts: Sequence[HostState]) -> list[str]:
 
 
 def out_of_swarm(membership: Membership) -> str:
-    """Says why an engine has no part in the swarm of its disk, and what helps; empty if that is not so."""
+    """Return why an engine cannot rejoin its swarm and what to do, or an empty string if it can."""
     if membership.state == "locked":
         return "its engine is locked and waits for the key; next: `docker swarm unlock` on it"
     if membership.state == "error":
@@ -326,6 +344,6 @@ def out_of_swarm(membership: Membership) -> str:
     return ""
 
 
-def _plain(refusal: str) -> str:
-    """Shortens Docker's sentences, whose advice is for another situation."""
-    return "the swarm has no leader" if "does not have a leader" in refusal else refusal
+def _shorten_error(error: str) -> str:
+    """Shorten Docker's no-leader error, whose advice does not apply here."""
+    return "the swarm has no leader" if "does not have a leader" in error else error

@@ -8,58 +8,70 @@ from quorate_lab.daemon.client import DaemonClient
 from quorate_lab.hosts.states import HostState
 
 ANSWER_SECONDS = 90.0
-"""The time that the daemon has for an answer: a host powered off in order waits for its containers."""
+"""The timeout for the daemon's response. A graceful shutdown waits for the host's containers."""
 
 INTERRUPTION_SECONDS = 120.0
-"""The time for which a spot instance runs on after EC2 has said that it takes it back."""
+"""The default time between a Spot interruption notice and the instance's termination."""
 
 
 class Switchboard:
-    """The outages of one lab. Each method may be repeated: it says so when there was nothing left to do."""
+    """Starts and ends simulated outages in a lab. Get one from `Lab.switches`.
+
+    A `zone` is a zone ID, such as `use1-az1`. A host (`word`) is its name, address or instance ID. An unknown
+    zone or host raises UsageError. Outage methods are safe to repeat, and return a one-line summary of what
+    they did.
+    """
 
     def __init__(self, lab: DaemonClient) -> None:
         self._lab = lab
 
     def zone_down(self, zone: str) -> str:
-        """Cuts the power of all its hosts; launches there fail, and EC2 has no answer for what is in it."""
+        """Cut the power of a zone's hosts. Launches there fail, as do EC2 calls about its instances."""
         hosts = self._hosts_in(zone)
         if not self._ask("/zone", zone=zone, action="down"):
             return f"zone {zone} is already down"
         return f"zone {zone} has lost power: {_names(hosts)}"
 
     def zone_cut(self, zone: str) -> str:
-        """Cuts the zone's network: its hosts go on, but reach neither the other zones nor AWS."""
+        """Partition a zone. Its hosts keep running, but cannot reach the other zones or AWS.
+
+        Raises:
+            Failed: The zone has no power.
+        """
         hosts = self._hosts_in(zone)
         if not self._ask("/zone", zone=zone, action="cut"):
             return f"zone {zone} is already cut off"
         return f"zone {zone} is cut off, and its hosts keep running: {_names(hosts)}"
 
     def zone_up(self, zone: str) -> str:
-        """Restores power and network; its hosts boot from their disks.
+        """Restore a zone's power and network. Its hosts boot from their existing disks.
 
-        One that was switched off alone stays off.
+        A host that was powered off individually stays off.
         """
         self._hosts_in(zone)
         changed = self._ask("/zone", zone=zone, action="up")
         hosts = self._hosts_in(zone)
         off = [host for host in hosts if host.state == "off"]
-        more = f"; still switched off: {_names(off)}" if off else ""
+        suffix = f"; still switched off: {_names(off)}" if off else ""
         if not changed:
-            return f"zone {zone} is already up{more}"
-        return f"zone {zone} is up again: {_names([h for h in hosts if h.state != 'off'])}{more}"
+            return f"zone {zone} is already up{suffix}"
+        return f"zone {zone} is up again: {_names([h for h in hosts if h.state != 'off'])}{suffix}"
 
     def host_kill(self, word: str) -> str:
-        """Cuts the power of one host; EC2 goes on to say that its instance is running."""
+        """Cut a host's power.
+
+        EC2 still reports the instance as running, so Auto Scaling does not replace it.
+        """
         host = self._lab.host(word)
         if not self._ask("/host", instance_id=host.instance_id, action="kill"):
             return f"host {host.name} is already off"
         return f"host {host.name} ({host.role}, {host.zone}) has lost power"
 
     def host_stop(self, word: str) -> str:
-        """Shuts one host down in order: its engine ends first.
+        """Shut down a host gracefully, stopping its Docker Engine first.
 
-        EC2 goes on to say "running", so that Auto Scaling does not replace it; for that, stop or terminate
-        the instance through EC2.
+        EC2 still reports the instance as running, so Auto Scaling does not replace it. To cause a
+        replacement, stop or terminate the instance through EC2.
         """
         host = self._lab.host(word)
         if not self._ask("/host", instance_id=host.instance_id, action="stop"):
@@ -67,7 +79,11 @@ class Switchboard:
         return f"host {host.name} ({host.role}, {host.zone}) is powered off"
 
     def host_start(self, word: str) -> str:
-        """Boots one host from the disk it has. Raises Refused while its zone has no power."""
+        """Boot a powered-off host from its existing disk. Does not wait for it to rejoin the swarm.
+
+        Raises:
+            Refused: The host's zone has no power, or its instance is stopped in EC2.
+        """
         host = self._lab.host(word)
         changed = self._ask("/host", instance_id=host.instance_id, action="start")
         if self._lab.host(host.instance_id).state == "off":
@@ -80,9 +96,14 @@ class Switchboard:
         return f"host {host.name} boots" if changed else f"host {host.name} is already on"
 
     def host_clock(self, word: str, seconds: float) -> str:
-        """Sets the wall clock of one host's agents wrong; 0 sets it right. The engine's clock stays right.
+        """Offset the wall clock of a host's agents. The Docker Engine's clock is not affected.
 
-        The clock is `seconds` ahead, or behind when negative.
+        Args:
+            word: The host's name, address or instance ID.
+            seconds: How far the clock runs ahead, or behind if negative. 0 resets it.
+
+        Raises:
+            Failed: The host is powered off.
         """
         host = self._lab.host(word)
         self._ask("/clock", instance_id=host.instance_id, seconds=str(seconds))
@@ -91,10 +112,15 @@ class Switchboard:
         return f"the clock of host {host.name} is {abs(seconds):g} s {'ahead' if seconds > 0 else 'behind'}"
 
     def host_interrupt(self, word: str, *, marked: bool = False, seconds: float | None = None) -> str:
-        """Has EC2 take a spot instance's capacity back: its request says so, and it ends two minutes later.
+        """Send a Spot interruption notice to a host, and terminate it when the notice expires.
 
-        The request is closed at once, or with `marked` says only that the instance is marked for termination.
-        `seconds` gives it more time or less: AWS promises no notice.
+        Args:
+            word: The host's name, address or instance ID.
+            marked: Keep the Spot request active and mark it for termination, instead of closing it.
+            seconds: The notice period. Defaults to two minutes, which AWS does not guarantee.
+
+        Raises:
+            Failed: The host is not a running Spot Instance.
         """
         host = self._lab.host(word)
         seconds = INTERRUPTION_SECONDS if seconds is None else seconds
@@ -106,17 +132,17 @@ class Switchboard:
         )
 
     def zones(self) -> tuple[str, ...]:
-        """Returns every zone id that the plan or a host names, in order."""
+        """Return the sorted IDs of all zones that are in the plan or have a host."""
         desired = self._lab.desired()
         planned = desired.plan.zones if desired else ()
         return tuple(sorted({*planned, *(host.zone for host in self._lab.hosts())}))
 
     def _hosts_in(self, zone: str) -> list[HostState]:
-        """Returns the hosts of a zone. UsageError names the zones that there are."""
+        """Return a zone's hosts. Raises UsageError, listing the available zones, for an unknown one."""
         known = self.zones()
         if zone not in known:
-            there = ", ".join(known) or "none yet: nothing is provisioned"
-            raise UsageError(f"unknown zone {zone!r}; available zones: {there}")
+            available = ", ".join(known) or "none yet: nothing is provisioned"
+            raise UsageError(f"unknown zone {zone!r}; available zones: {available}")
         return [host for host in self._lab.hosts() if host.zone == zone]
 
     def _ask(self, path: str, **document: str) -> bool:

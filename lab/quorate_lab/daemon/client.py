@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 
 class DaemonClient:
-    """The daemon of the lab in one folder. Every method may be called from any process."""
+    """A client for the daemon of the lab in one directory. It can be used from any process."""
 
     def __init__(self, directory: str | os.PathLike[str] | None = None) -> None:
         """Locate the lab without contacting it. `directory` defaults to `.lab` in the current project."""
@@ -39,26 +39,35 @@ class DaemonClient:
 
     @property
     def daemon(self) -> DaemonProcess | None:
-        """The process of the daemon that runs; None when none does."""
+        """The running daemon's process details, or None if the lab is not running."""
         process = DaemonProcess.read(self.directory)
         return process if process is not None and process.alive else None
 
     def is_running(self) -> bool:
-        """Says whether the lab's daemon runs."""
+        """Return whether the lab's daemon is running."""
         return self.daemon is not None
 
     def is_dead(self) -> bool:
-        """Says whether there was a lab here whose daemon has ended without `down`."""
+        """Return whether the lab has crashed: its daemon has exited, but `down` has not been run."""
         return not self.is_running() and (self.directory / FILE).exists()
 
     def command(self, verb: str) -> str:
-        """Returns the command line of a verb, for messages; it names the folder unless it is the default."""
-        more = "" if self._is_default else f" --directory {shlex.quote(str(self.directory))}"
+        """Return the command line that runs a `quorate lab` subcommand on this lab, for use in messages.
+
+        Args:
+            verb: The subcommand and its arguments, such as `zone up use1-az1`.
+        """
+        option = "" if self._is_default else f" --directory {shlex.quote(str(self.directory))}"
         in_checkout = self.project is not None and self.project == source_checkout()
-        return f"{'scripts/lab' if in_checkout else 'quorate lab'} {verb}{more}"
+        return f"{'scripts/lab' if in_checkout else 'quorate lab'} {verb}{option}"
 
     def require_daemon(self) -> DaemonProcess:
-        """Returns the daemon's process. Raises Failed, with the command to run next, when none runs."""
+        """Return the running daemon's process details.
+
+        Raises:
+            QuorateError: This process is not root on Linux.
+            Failed: The lab is not running or has crashed. The message gives the command to run next.
+        """
         check_root()
         process = self.daemon
         if process is not None:
@@ -71,21 +80,31 @@ class DaemonClient:
         raise Failed(f"no lab is running in {self.directory}. Start one with `{self.command('up')}`")
 
     def hosts(self) -> tuple[HostState, ...]:
-        """Returns every host that has a disk, managers first."""
+        """Return all hosts, including powered-off ones, sorted by role (managers first), zone and address."""
         return self.hosts_and_trouble()[0]
 
     def hosts_and_trouble(self) -> tuple[tuple[HostState, ...], list[str]]:
-        """Returns all hosts, and a line for each outage, denied kind of packet and denied AWS call."""
+        """Return all hosts, and the problems that the daemon knows of without querying the engines.
+
+        There is one line for each active outage, and for each kind of recently denied packet or AWS call.
+        """
         self.require_daemon()
-        answer = control_socket.ask(self.directory, "GET", "/hosts")
-        hosts = tuple(HostState(**host) for host in answer["hosts"])
-        outages = Outages(**{what: frozenset(which) for what, which in answer["outages"].items()})
-        denials = [PacketDenial(**each) for each in answer["denied"]]
+        response = control_socket.ask(self.directory, "GET", "/hosts")
+        hosts = tuple(HostState(**host) for host in response["hosts"])
+        outages = Outages(**{kind: frozenset(ids) for kind, ids in response["outages"].items()})
+        denials = [PacketDenial(**denial) for denial in response["denied"]]
         trouble = [*outage_lines(outages, hosts, self.command), *denial_lines(denials)]
-        return hosts, [*trouble, *answer["denied_calls"]]
+        return hosts, [*trouble, *response["denied_calls"]]
 
     def host(self, word: str) -> HostState:
-        """Returns the host of that name, address or instance id. UsageError names those that there are."""
+        """Look up a host.
+
+        Args:
+            word: The host's name, address or instance ID.
+
+        Raises:
+            UsageError: There is no such host. The message lists the available ones.
+        """
         hosts = self.hosts()
         for host in hosts:
             if word in {host.name, host.address, host.instance_id}:
@@ -94,17 +113,27 @@ class DaemonClient:
         raise UsageError(f"unknown host {word!r}; available hosts: {known}")
 
     def balancers(self) -> dict[str, Any]:
-        """Returns `balancers`, each with its nodes and its listeners' targets, and their `timing`."""
+        """Describe the load balancers and the health of their targets.
+
+        Returns:
+            A dictionary with two keys. `balancers` lists each load balancer's `name`, `dns_name`, `scheme`,
+                `nodes` and `listeners`, which include their `targets`. `timing` holds the fields of the
+                current `BalancerTiming`.
+        """
         self.require_daemon()
         return control_socket.ask(self.directory, "GET", "/balancers")
 
     def set_balancer_timing(self, timing: BalancerTiming) -> None:
-        """Sets by how much load balancers lag behind whatever happens to a target from now on."""
+        """Set how long load balancers take to react to future changes in their targets.
+
+        Args:
+            timing: The delays. `AWS_BALANCER_TIMING` has those measured on AWS.
+        """
         self.require_daemon()
         control_socket.ask(self.directory, "POST", "/balancer-timing", asdict(timing))
 
     def desired(self) -> DesiredCluster | None:
-        """Returns the cluster that is laid out; None when nothing is."""
+        """Return the cluster's plan and desired worker count, or None if no cluster is provisioned."""
         self.require_daemon()
         return DesiredCluster.of(control_socket.ask(self.directory, "GET", "/desired"))
 

@@ -21,36 +21,41 @@ from quorate_lab.hosts.host import Host
 from quorate_lab.hosts.subprocesses import attempt
 
 IMAGE_SETTINGS = resource_path("images/packer/rootfs/engine/etc/docker/daemon.json")
-"""The engine's settings on a node's image (dockerd's reference, "Daemon configuration file")."""
+"""The node image's daemon.json (dockerd reference, "Daemon configuration file")."""
 IMAGE_UNIT = resource_path("images/packer/rootfs/engine/etc/systemd/system/docker.service.d/10-quorate.conf")
-"""The image's addition to the engine's unit."""
+"""The node image's drop-in for docker.service."""
 REGISTRY_PORT = 5000
 PATIENCE = 20.0
-"""Seconds after which an engine that does not answer counts as hung; a healthy one answers within one second,
-and dockerd gives up waiting for its containerd after fifteen."""
+"""Seconds after which an unresponsive engine counts as hung.
+
+A healthy engine responds within one second, and dockerd waits up to fifteen for containerd.
+"""
 MEMBER_PATIENCE = 60.0
-"""The same for an engine in a swarm: without a quorum it waits 20 s for a leader before it answers."""
+"""`PATIENCE` for a swarm member. Without quorum, it waits 20 s for a leader before it responds."""
 SHUTDOWN_SECONDS = 20.0
-"""Seconds that an engine has to end by itself: its containers get ten of them."""
+"""The timeout for an engine's graceful shutdown. Its containers get ten seconds of it."""
 ENVIRONMENT = {"GOGC": "800"}
-"""Go collects garbage when the heap has grown by so many percent. At its default of 100 a young engine, and
-each of the short programs that it starts, spends a quarter of its time on that."""
+"""Makes Go collect garbage less often.
+
+With the default of 100, a new engine and its short-lived subprocesses spend a quarter of their time on
+garbage collection.
+"""
 RESTART_SECONDS = 0.5
-"""Seconds before an engine that ended is started again."""
+"""The delay before restarting an engine that has exited."""
 
 
 def engine_settings(cgroup: str, storage_driver: str) -> str:
-    """Returns a host's daemon.json: the images' own, but for what a host cannot do as a machine does."""
+    """Return a host's daemon.json: the node image's settings, adapted to run in namespaces."""
     settings = json.loads(IMAGE_SETTINGS.read_text())
-    # in a lab that runs in a container itself, an engine may not raise the limit of open files
+    # If the lab itself runs in a container, an engine cannot raise the open file limit.
     del settings["default-ulimits"]
     settings |= {
-        # the lab's folder may lie on a filesystem that cannot carry an overlay
+        # The lab directory's filesystem may not support overlays.
         "storage-driver": storage_driver,
-        # a host has no systemd that could make control groups, and `down` finds those below the lab's own
+        # A host has no systemd to manage cgroups. `down` finds them under the lab's own cgroup.
         "exec-opts": ["native.cgroupdriver=cgroupfs"],
         "cgroup-parent": cgroup,
-        # the lab's registry and its ECR speak plain HTTP
+        # The lab's registry and ECR use plain HTTP.
         "insecure-registries": [f"{REGISTRY_ADDRESS}:{REGISTRY_PORT}", ECR_HOST],
     }
     return json.dumps(settings, indent=2)
@@ -67,7 +72,7 @@ def unit_variables(disk: Path) -> dict[str, str]:
 
 
 def storage_driver(folder: Path) -> str:
-    """Returns `overlay2` where the folder's filesystem can be the upper layer of an overlay, else `vfs`."""
+    """Return `overlay2` if the folder's filesystem can be an overlay's upper layer, otherwise `vfs`."""
     folder.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=folder, prefix="probe-") as probe:
         for name in ("lower", "upper", "work", "merged"):
@@ -81,9 +86,9 @@ def storage_driver(folder: Path) -> str:
 
 
 class Dockerd:
-    """Keeps one dockerd running on a host until the host is switched off.
+    """Keeps dockerd running on a host until the host is powered off.
 
-    `up` is set from its first answer to its end; `starts` counts how often it was started.
+    `up` is set from the engine's first response until it exits. `starts` counts how often it was started.
     """
 
     def __init__(
@@ -103,13 +108,13 @@ class Dockerd:
         self._process: subprocess.Popen[bytes] | None = None
 
     def run(self, off: threading.Event) -> None:
-        """Starts the engine as often as it takes; returns when `off` is set or the host has no power."""
+        """Run the engine, restarting it as needed, until `off` is set or the host loses power."""
         while not off.is_set() and self.host.is_on:
             self.starts += 1
             with (self.host.log / "engine.log").open("ab") as log:
                 try:
-                    words = [*self.command, "-H", "unix:///run/docker.sock"]
-                    process = self.host.start(words, log, ENVIRONMENT | unit_variables(self.host.disk))
+                    argv = [*self.command, "-H", "unix:///run/docker.sock"]
+                    process = self.host.start(argv, log, ENVIRONMENT | unit_variables(self.host.disk))
                 except Failed:
                     return
             self._process = process
@@ -118,9 +123,9 @@ class Dockerd:
             off.wait(RESTART_SECONDS)
 
     def shut_down(self) -> None:
-        """Asks the engine to end, and waits for as long as its containers may take.
+        """Send the engine SIGTERM, and wait up to `SHUTDOWN_SECONDS` for it to exit.
 
-        The caller sets `off` first.
+        The caller must set `off` first, or the engine is restarted.
         """
         process = self._process
         if process is not None and process.poll() is None:

@@ -15,17 +15,17 @@ EXAMPLE_IMAGES = ("web", "all")
 RECIPE = resource_path("examples/build-image")
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "quorate/example-images"
 BUILD_SECONDS = 1800.0
-"""For a slow mirror and a busy machine; the larger image takes a minute or two."""
+"""The build timeout, which allows for a slow mirror. The larger image normally takes a minute or two."""
 
 
 def example_rootfs(name: str) -> Path:
-    """Returns the tar with the root filesystem of `web` or `all`, built unless this recipe has made one.
+    """Return the root filesystem archive of `web` or `all`, building it if it is not cached.
 
-    Raises Failed where Debian's packages cannot be had.
+    Raises Failed if Debian's packages cannot be downloaded.
     """
     archive = CACHE / f"{name}-{hashlib.sha256(RECIPE.read_bytes()).hexdigest()[:12]}.tar"
     CACHE.mkdir(parents=True, exist_ok=True)
-    with (CACHE / f"{name}.lock").open("w") as lock:  # the processes of one test run share it
+    with (CACHE / f"{name}.lock").open("w") as lock:  # Parallel test processes share the cache.
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not archive.exists():
             for older in CACHE.glob(f"{name}-*"):
@@ -35,9 +35,9 @@ def example_rootfs(name: str) -> Path:
 
 
 def push_example_image(docker_host: str, name: str, version: str = "1") -> str:
-    """Puts `web` or `all` into the registry by this engine; returns the image's name with its digest.
+    """Push `web` or `all` to the registry through an engine. Return the image's name with its digest.
 
-    Each `version` is another image of the same files, which has it in the variable VERSION. Raises Failed.
+    Each `version` is a distinct image with the same files, and sets the VERSION variable. Raises Failed.
     """
     with example_rootfs(name).open("rb") as rootfs:
         digest = push_rootfs(docker_host, rootfs, name, version, [f"ENV VERSION={version}"])

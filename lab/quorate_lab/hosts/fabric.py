@@ -19,31 +19,30 @@ from quorate_lab.hosts.namespaces import RUN_NETNS, add, inside, listen
 from quorate_lab.hosts.subprocesses import attempt, run
 
 AWS_ADDRESS = "169.254.171.1"
-"""The address at which nodes find AWS. 169.254.0.0/16 is reserved in every VPC (Amazon VPC user guide, VPC
-CIDR blocks)."""
+"""The nodes' AWS endpoint address. No VPC can use 169.254.0.0/16 (VPC User Guide, "VPC CIDR blocks")."""
 
 REGISTRY_ADDRESS = "169.254.171.2"
 ECR_HOST = "123456789012.dkr.ecr.us-east-1.amazonaws.com"
-"""The name of the account's ECR, which hosts find at the registry's address."""
+"""The account's ECR hostname, which resolves to the registry's address on hosts."""
 METADATA_ADDRESS = "169.254.169.254"
 METADATA_LISTENER = ("169.254.171.254", 8169)
-"""The address and port on each host's loopback to which requests for metadata are led.
+"""The address and port on each host's loopback to which metadata requests are redirected.
 
-As on EC2, the metadata address is none of the host's own: else no service could publish port 80, and Docker
-would give one that does the requests for metadata.
+As on EC2, the metadata address is not local to the host. Otherwise no service could publish port 80, and
+Docker would route metadata requests to a service that does.
 """
 NAME_SERVER_ADDRESS = "169.254.171.3"
-"""The address at which clients outside find the names of load balancers; it is their router as well."""
+"""The DNS server that resolves load balancer names for external clients. It is also their gateway."""
 OUTSIDE_LINK = "o-"
-"""Begins the name of the fabric's end of the cable of each client outside."""
+"""The name prefix of the fabric's end of each external client's veth pair."""
 
 BRIDGED = {"bridge-nf-call-iptables": "1", "bridge-nf-call-ip6tables": "1", "bridge-nf-call-arptables": "0"}
-"""Makes packet filters see what goes from host to host inside one subnet too, as security groups do."""
+"""Settings that apply packet filters to traffic within a subnet too, as security groups do."""
 
 
 @dataclass(frozen=True)
 class Plug:
-    """The place of one host on the fabric: its subnet, and its address there."""
+    """A host's network attachment: its subnet, IP address and MAC address."""
 
     instance_id: str
     subnet_id: str
@@ -57,12 +56,12 @@ class Plug:
 
     @property
     def cable(self) -> str:
-        """The name of the fabric's end of the host's cable."""
+        """The name of the fabric's end of the host's veth pair or tap device."""
         return self.links(self.subnet_id, self.instance_id)[1]
 
     @staticmethod
     def links(subnet_id: str, instance_id: str) -> tuple[str, str]:
-        """Names a subnet's bridge and a host's cable in the fabric."""
+        """Return the interface names of a subnet's bridge and of a host's link in the fabric."""
         return f"s-{short(subnet_id)}", f"h-{short(instance_id)}"
 
     @property
@@ -72,16 +71,16 @@ class Plug:
 
     @property
     def router(self) -> str:
-        """The router's hardware address.
+        """The MAC address of the subnet's router.
 
-        A bridge without one of its own takes its lowest port's, and another when that host goes: its
-        neighbours would be cut off until they forget the old one, half a minute later.
+        A bridge without a fixed address uses its lowest port's, which changes when that host is removed. The
+        other hosts would then be cut off for half a minute, until their ARP entries expire.
         """
         return "06:00:" + self.gateway.ip.packed.hex(":")
 
 
 class Fabric:
-    """The namespace of one lab's network. Methods may be called from several threads."""
+    """A lab's simulated VPC, in its own network namespace. Thread-safe."""
 
     def __init__(self, names: Names) -> None:
         self.names = names
@@ -89,7 +88,7 @@ class Fabric:
         self._lock = threading.Lock()
 
     def create(self) -> None:
-        """Makes an empty fabric. Raises Failed if one of this lab is there already."""
+        """Create an empty fabric. Raises Failed if this lab already has one."""
         add(self.netns)
         self._batch(
             "link set lo up",
@@ -106,7 +105,7 @@ class Fabric:
         return listen(self.netns, address, port)
 
     def plug_in(self, plug: Plug) -> None:
-        """Connects a new network namespace to the host's subnet and leads its metadata requests."""
+        """Create a host's network namespace, connect it to its subnet and redirect metadata requests."""
         netns = self.names.netns(plug.instance_id)
         add(netns)
         with self._lock:
@@ -130,14 +129,16 @@ class Fabric:
                 f"route add default via {plug.gateway.ip}",
             ),
         )
-        lead = f"-d {METADATA_ADDRESS} -p tcp --dport 80 -j DNAT --to {':'.join(map(str, METADATA_LISTENER))}"
+        redirect = (
+            f"-d {METADATA_ADDRESS} -p tcp --dport 80 -j DNAT --to {':'.join(map(str, METADATA_LISTENER))}"
+        )
         run(
             ["nsenter", f"--net={RUN_NETNS / netns}", "iptables-restore", "--wait", "--noflush"],
-            stdin=_lines("*nat", f"-A OUTPUT {lead}", f"-A PREROUTING {lead}", "COMMIT"),
+            stdin=_lines("*nat", f"-A OUTPUT {redirect}", f"-A PREROUTING {redirect}", "COMMIT"),
         )
 
     def cut(self, plugs: list[Plug]) -> None:
-        """Takes down the cables of these hosts in one step: from now on no packet reaches or leaves them."""
+        """Take down these hosts' links in one step, so that no packet reaches or leaves them."""
         if plugs:
             attempt(
                 ["ip", "-n", self.netns, "-force", "-batch", "-"],
@@ -145,7 +146,7 @@ class Fabric:
             )
 
     def unplug(self, plug: Plug) -> None:
-        """Removes the cable, the host's namespace, and the bridge when it was the subnet's last host."""
+        """Delete a host's link and namespace, and the subnet's bridge if no other host uses it."""
         with self._lock:
             attempt(["ip", "-n", self.netns, "link", "del", plug.cable])
             if self._has(plug.bridge) and not self._ports(plug.bridge):
@@ -166,12 +167,12 @@ class Fabric:
 
 
 def _route_between_bridges() -> None:
-    """Turns on routing and filtering in the fabric's namespace, inside which it runs."""
+    """Enable routing and bridge filtering. Must run inside the fabric's namespace."""
     Path("/proc/sys/net/ipv4/ip_forward").write_text("1")
-    bridge = Path("/proc/sys/net/bridge")  # absent in a namespace of a kernel where it is the machine's
-    for key, wanted in BRIDGED.items():
+    bridge = Path("/proc/sys/net/bridge")  # Absent here on kernels where these settings are global.
+    for key, value in BRIDGED.items():
         with suppress(FileNotFoundError):
-            (bridge / key).write_text(wanted)
+            (bridge / key).write_text(value)
 
 
 def _lines(*lines: str) -> str:

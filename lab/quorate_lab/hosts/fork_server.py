@@ -37,7 +37,7 @@ from quorate_lab.checkout import PYTHON_PATH
 from quorate_lab.hosts.names import LAB_VARIABLE
 
 DAEMON = ("quorate_lab.daemon.__main__", "quorate_lab.cloud.preloaded")
-"""The lab's daemon and its cloud, to be imported beforehand."""
+"""The modules to preload for the lab's daemon and its cloud."""
 
 AGENTS = (
     "quorate.agent.join.__main__",
@@ -52,27 +52,27 @@ AGENTS = (
 """A node's programs and their deferred imports. `join` already imports everything that `rejoin` needs."""
 
 SERVICES = ("autoscaling", "dynamodb", "ec2", "ssm")
-"""The services of AWS that agents call: their models are read beforehand."""
+"""The AWS services that agents call, whose models are preloaded."""
 
 NAMESPACES = ("ipc", "uts", "net", "pid_for_children", "mnt")
-"""Of a host, in the order in which nsenter(1) enters them."""
+"""A host's namespaces, in the order in which nsenter(1) enters them."""
 
 MESSAGE_BYTES = 1 << 16
 ROOM = "-" * 2000
-"""Makes the server's command line and environment long enough to be written over."""
+"""Padding for the server's command line and environment, so that forked programs can overwrite them."""
 
 _libc = ctypes.CDLL(None, use_errno=True)
 
 
 class ForkServer:
-    """Represents the process that forks; it ends when nobody holds its channel any more."""
+    """A handle to the fork server process, which exits once every copy of its channel is closed."""
 
     def __init__(self, channel: socket.socket) -> None:
         self._channel = channel
 
     @classmethod
     def start(cls, modules: Sequence[str], environment: Mapping[str, str] | None = None) -> ForkServer:
-        """Starts a server that imports these modules; returns at once, and the first `run` waits for them."""
+        """Start a server that preloads these modules. Only the first `run` waits for the imports."""
         ours, theirs = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
         with theirs:
             subprocess.Popen(
@@ -92,11 +92,11 @@ class ForkServer:
         return cls(ours)
 
     def fileno(self) -> int:
-        """The channel's descriptor, for a program that is to use the same server."""
+        """Return the channel's file descriptor, so that another process can use the same server."""
         return self._channel.fileno()
 
     def close(self) -> None:
-        """Closes the channel. The server ends when nobody else holds it; what it forked goes on."""
+        """Close the channel. The server exits after its last user does so; forked programs keep running."""
         self._channel.close()
 
     def run(
@@ -108,14 +108,14 @@ class ForkServer:
         pid: int | None = None,
         descriptors: Mapping[str, int] | None = None,
     ) -> ForkedProgram:
-        """Runs `python -m module words…` with this environment and nothing else in it.
+        """Run `python -m module words…` with exactly this environment.
 
         Args:
-            log: descriptor of the file that takes what the program prints.
-            pid: a host's outermost process, whose namespaces are entered first; None for the lab's own.
-            descriptors: option -> descriptor; the program finds `option NUMBER` among its arguments.
+            log: The file descriptor that receives the program's output.
+            pid: The outermost process of the host whose namespaces to enter, or None for no host.
+            descriptors: File descriptors to pass, by option. Each adds `option NUMBER` to the arguments.
 
-        Raises Failed when the server has ended.
+        Raises Failed if the server has exited.
         """
         named = dict(descriptors or {})
         reader, writer = os.pipe()
@@ -137,17 +137,17 @@ class ForkServer:
 
 
 class ForkedProgram:
-    """Represents a program that was forked; it has those of Popen's members that the lab uses."""
+    """A handle to a forked program, with the subset of Popen's interface that the lab uses."""
 
     def __init__(self, reader: int) -> None:
         self._reader = os.fdopen(reader, "rb", buffering=0)
         self._waiting = threading.Lock()
         self._code: int | None = None
         self.pid = int(self._reader.read(16) or 0)
-        """The process that waits for the program, its only child, as nsenter(1) does."""
+        """The PID of the program's parent, which only waits for it, like nsenter(1)."""
 
     def wait(self) -> int:
-        """Returns the exit code; it is negative for the signal that killed the program."""
+        """Wait for the program and return its exit code, which is negative if a signal killed it."""
         with self._waiting:
             if self._code is None:
                 with self._reader:
@@ -155,12 +155,12 @@ class ForkedProgram:
             return self._code
 
 
-# In the server and in what it forks
+# The code below runs in the server and its children.
 
 
 @dataclass(frozen=True)
 class ForkRequest:
-    """Describes one program, in the first process that was forked for it."""
+    """A request to run a program, as seen by the first process forked for it."""
 
     module: str
     words: Sequence[str]
@@ -173,12 +173,12 @@ class ForkRequest:
     @classmethod
     def read(cls, message: bytes, descriptors: Sequence[int]) -> ForkRequest:
         fields: dict[str, Any] = json.loads(message)
-        report, log, *more = descriptors
-        named = dict(zip(fields.pop("options"), more, strict=True))
+        report, log, *extra = descriptors
+        named = dict(zip(fields.pop("options"), extra, strict=True))
         return cls(**fields, report=report, log=log, descriptors=named)
 
     def detach(self) -> None:
-        """Enters the host, forks the program, and ends with it; returns in the program alone."""
+        """Enter the host and fork the program. The parent waits and exits; only the child returns."""
         signal.signal(signal.SIGCHLD, signal.SIG_DFL)
         os.setsid()
         os.write(self.report, str(os.getpid()).encode().ljust(16))
@@ -201,9 +201,10 @@ class ForkRequest:
         os.close(self.report)
 
     def run(self) -> NoReturn:
-        """Runs the module as the interpreter would, and ends with its exit code.
+        """Run the module as `python -m` would, and exit with its exit code.
 
-        What the interpreter does last, freeing every object, is left out: it would copy the server's memory.
+        The interpreter's final cleanup is skipped, because freeing every object would copy the server's
+        memory.
         """
         ours = PYTHON_PATH.split(os.pathsep)
         theirs = self.environment.get("PYTHONPATH", "").split(os.pathsep)
@@ -215,8 +216,8 @@ class ForkRequest:
         atexit.register(lambda: _leave(code))  # runs last, when the program's own threads have ended
         try:
             runpy.run_module(self.module, run_name="__main__", alter_sys=True)
-        except SystemExit as ended:
-            code = ended.code if isinstance(ended.code, int) else int(ended.code is not None)
+        except SystemExit as stop:
+            code = stop.code if isinstance(stop.code, int) else int(stop.code is not None)
             raise
         except BaseException:
             code = 1
@@ -224,25 +225,27 @@ class ForkRequest:
         sys.exit()
 
     def _arguments(self) -> list[str]:
-        named = [word for option, number in self.descriptors.items() for word in (option, str(number))]
+        named = [
+            argument for option, number in self.descriptors.items() for argument in (option, str(number))
+        ]
         return [*self.words, *named]
 
     def _show(self) -> None:
-        """Shows command line and environment in /proc as those of a program that was started.
+        """Overwrite this process's command line and environment in /proc with the program's.
 
-        The lab finds its processes there after a crash, and tests kill an agent by its module's name. What
-        does not fit into the server's own is cut off; the lab's id stands first.
+        The lab uses /proc to find its processes after a crash, and tests find an agent by its module name.
+        Text longer than the server's original is truncated, so the lab's ID comes first.
         """
         line = [sys.executable, "-m", self.module, *self._arguments()]
         variables = sorted(self.environment.items(), key=lambda item: item[0] != LAB_VARIABLE)
         fields = Path("/proc/self/stat").read_text().rpartition(")")[2].split()
-        for words, (start, end) in (
+        for items, (start, end) in (
             (line, map(int, fields[45:47])),
             ([f"{name}={value}" for name, value in variables], map(int, fields[47:49])),
         ):
-            text = b"".join(os.fsencode(word) + b"\0" for word in words)
-            room = end - start
-            ctypes.memmove(start, text[: room - 1].ljust(room, b"\0"), room)
+            text = b"".join(os.fsencode(item) + b"\0" for item in items)
+            size = end - start
+            ctypes.memmove(start, text[: size - 1].ljust(size, b"\0"), size)
 
 
 def _leave(code: int) -> NoReturn:
@@ -262,8 +265,8 @@ def enter(pid: int) -> None:
 
 
 def serve(channel: socket.socket) -> ForkRequest | None:
-    """Forks for every request. Returns it in each forked process, and None when the channel is closed."""
-    signal.signal(signal.SIGCHLD, signal.SIG_IGN)  # the kernel takes the exit codes that nobody reads
+    """Fork for each request. Returns the request in the child, or None when the channel is closed."""
+    signal.signal(signal.SIGCHLD, signal.SIG_IGN)  # Let the kernel reap the children.
     while True:
         message, descriptors, _, _ = socket.recv_fds(channel, MESSAGE_BYTES, 8)
         if not message:
@@ -276,7 +279,7 @@ def serve(channel: socket.socket) -> ForkRequest | None:
 
 
 def preload(modules: Sequence[str]) -> None:
-    """Imports the modules, and what making a client of AWS imports and reads."""
+    """Import the modules, and preload the code and models needed to create AWS clients."""
     import botocore.loaders
     import botocore.session
 
@@ -290,7 +293,7 @@ def preload(modules: Sequence[str]) -> None:
     for module in modules:
         importlib.import_module(module)
         if module.endswith(".__main__"):
-            del sys.modules[module]  # runpy runs it anew
+            del sys.modules[module]  # runpy executes it again.
 
 
 def main() -> None:
@@ -298,13 +301,13 @@ def main() -> None:
     preload(sys.argv[2:-1])
     gc.collect()
     gc.freeze()
-    gc.set_threshold(10_000, 10, 10)  # by Python's own, a twentieth of a lab's CPU time goes into looking
+    gc.set_threshold(10_000, 10, 10)  # With the default, garbage collection takes 5% of a lab's CPU time.
     request = serve(channel)
     if request is None:
         return
     try:
         request.detach()
-    except OSError as error:  # the host has lost its power meanwhile
+    except OSError as error:  # The host has lost power in the meantime.
         os.write(2, f"{request.module}: not started: {error}\n".encode())
         os.write(request.report, b"1")
         os._exit(1)

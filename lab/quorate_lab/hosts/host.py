@@ -29,12 +29,12 @@ from quorate_lab.hosts.fork_server import ForkedProgram, ForkServer
 from quorate_lab.hosts.names import LAB_VARIABLE, UNIX_PATH_LIMIT, Names, hostname
 from quorate_lab.hosts.namespaces import RUN_NETNS
 
-PRIVATE = ("/var/lib", "/opt", "/tmp")  # noqa: S108 - a host's own, on its disk
+PRIVATE = ("/var/lib", "/opt", "/tmp")  # noqa: S108 - private to each host, on its disk
 
 
 @dataclass(frozen=True)
 class HostSpec:
-    """The part of an instance that its host takes over: its place on the network, its role, its zone."""
+    """The instance properties that a host needs: its network attachment, role and zone."""
 
     plug: Plug
     role: str
@@ -50,7 +50,7 @@ class HostSpec:
 
 
 class Host:
-    """Switches one host on and off and starts programs on it; units.py decides which run, and when."""
+    """Powers a host on and off, and starts programs on it. `units.py` decides which run, and when."""
 
     def __init__(self, names: Names, fabric: Fabric, spec: HostSpec) -> None:
         self.names = names
@@ -75,7 +75,7 @@ class Host:
 
     @property
     def pid(self) -> int:
-        """The outermost process, seen from the root namespace. Raises Failed when the power is off."""
+        """The PID of the host's outermost process, in the root namespace. Raises Failed if it is off."""
         process = self._outermost
         if process is None or process.poll() is not None:
             raise Failed(f"host {self.spec.name} is switched off")
@@ -83,24 +83,24 @@ class Host:
 
     @property
     def socket(self) -> str:
-        """The path of the engine's socket as programs outside reach it.
+        """The path of the engine's socket, for programs outside the host.
 
-        It lies below the host's folder, or, where that is too long for a socket's address, below its process.
+        It is in the host's folder, or under /proc/PID/root if that path is too long for a Unix socket.
         """
         path = str(self.run / "docker.sock")
         return path if len(os.fsencode(path)) <= UNIX_PATH_LIMIT else f"/proc/{self.pid}/root/run/docker.sock"
 
     def write_etc(self, files: Mapping[str, str]) -> None:
-        """Writes files below the disk's etc/, given by their path there."""
+        """Write files to the disk's etc/ directory. Keys are paths relative to it."""
         for path, text in files.items():
             target = self.disk / "etc" / path
             target.parent.mkdir(parents=True, exist_ok=True)
             target.write_text(text)
 
     def power_on(self) -> None:
-        """Makes namespaces, cable and mounts; returns when programs can be started inside.
+        """Create the host's namespaces, network link and mounts. Programs can be started on return.
 
-        Raises Failed when on.
+        Raises Failed if the host is already on.
         """
         with self._switch:
             if self.is_on:
@@ -114,13 +114,13 @@ class Host:
                 raise
 
     def cut(self) -> None:
-        """Takes down the host's cable: no packet reaches or leaves it any more, but its processes go on."""
+        """Take down the host's network link. Its processes keep running."""
         self.fabric.cut([self.spec.plug])
 
     def power_off(self) -> None:
-        """Cuts the power.
+        """Cut the power. Safe to call more than once.
 
-        The cable goes first, so that no engine can say goodbye to its swarm. May be repeated.
+        The network link goes down first, so that the engine's peers see no connection close.
         """
         self.cut()
         self.kill()
@@ -128,23 +128,23 @@ class Host:
             self.fabric.unplug(self.spec.plug)
 
     def kill(self) -> None:
-        """Ends every process of the host and waits until the last one is gone."""
+        """Kill every process on the host, and wait until all have exited."""
         process = self._outermost
         if process is None:
             return
         if process.poll() is None:
-            # The first process ends only when its whole PID namespace has, and `unshare` after it.
+            # The host's PID 1 exits only after its whole PID namespace, and `unshare` exits after that.
             for pid in namespaces.children(process.pid) or [process.pid]:
                 with suppress(ProcessLookupError):
                     os.kill(pid, signal.SIGKILL)
-            # nsenter(1) stops itself with a program that was stopped, and then nobody would see its end.
+            # nsenter(1) suspends itself when its child is stopped, and would then never reap it.
             for started in self._started:
                 started.send_signal(signal.SIGCONT)
         process.wait()
         self._started.clear()
 
     def remove(self) -> None:
-        """Cuts the power and deletes the disk; the logs move to the lab's."""
+        """Cut the power and delete the disk. The logs move to the lab's log directory."""
         self.power_off()
         keep_logs(self.names, self.spec.instance_id)
         shutil.rmtree(self.folder, ignore_errors=True)
@@ -152,7 +152,7 @@ class Host:
     def start(
         self, argv: Sequence[str], log: IO[Any] | int, environment: Mapping[str, str] | None = None
     ) -> subprocess.Popen[bytes]:
-        """Starts a program inside; the process returned is `nsenter`, which ends as the program does."""
+        """Start a program on the host. The returned process is `nsenter`, which exits with the program."""
         process = subprocess.Popen(
             namespaces.enter(self.pid, argv),
             stdin=subprocess.DEVNULL,
@@ -161,13 +161,13 @@ class Host:
             env={**unit_environment(self.names, self.spec.name), **(environment or {})},
             start_new_session=True,
         )
-        self._started = [one for one in self._started if one.poll() is None] + [process]
+        self._started = [other for other in self._started if other.poll() is None] + [process]
         return process
 
     def fork(
         self, server: ForkServer, module: str, log: IO[Any], environment: Mapping[str, str]
     ) -> ForkedProgram:
-        """Runs `python -m module` inside as `start` would, forked by a server that has it imported."""
+        """Run `python -m module` on the host like `start`, but forked from a preloaded server."""
         return server.run(
             module,
             log=log.fileno(),
@@ -176,7 +176,7 @@ class Host:
         )
 
     def stop(self, process: subprocess.Popen[bytes], number: signal.Signals = signal.SIGKILL) -> None:
-        """Signals a program that `start` started, and waits for its end."""
+        """Send a signal to a program from `start`, and wait for it to exit."""
         self.signal(process, number)
         process.wait()
 
@@ -187,7 +187,7 @@ class Host:
                 os.kill(pid, number)
 
     def _make_folders(self) -> None:
-        """Makes the disk's folders where they are missing, and an empty /run, as at every boot."""
+        """Create any missing directories on the disk, and an empty /run, as on every boot."""
         shutil.rmtree(self.run, ignore_errors=True)
         for folder in ("etc/docker", "etc/quorate", "var/lib/docker", "opt", "tmp"):
             (self.disk / folder).mkdir(parents=True, exist_ok=True)
@@ -218,17 +218,17 @@ class Host:
             if process.stdout.readline() != "on\n":
                 process.kill()
                 process.wait()
-                words = process.stderr.read().strip() or "it exited without output"
-                raise Failed(f"host {self.spec.name} cannot be switched on: {words}")
+                message = process.stderr.read().strip() or "it exited without output"
+                raise Failed(f"host {self.spec.name} cannot be switched on: {message}")
         return process
 
 
 def first_process(folder: Path, hidden: Path) -> str:
-    """Returns the script of a host's first process: it mounts the disk as a node sees it, then only reaps.
+    """Return the script of a host's PID 1, which mounts the host's disk and then only reaps children.
 
-    Of the machine's own mounts those in places that become private are dropped, else they would be kept
-    busy; what the agent needs of such places is shown again, on the disk. The lab's folder is hidden: no
-    host sees another's disk. A process that ignores CHLD leaves its orphans to the kernel.
+    The machine's mounts under the host's private directories are unmounted, because they would otherwise stay
+    busy. Paths there that the agent needs are bind-mounted back. The lab's directory is hidden, so that no
+    host sees another's disk. Ignoring SIGCHLD makes the kernel reap orphans.
     """
     shown = _shown_folders()
     needed = [folder, *shown]
@@ -261,12 +261,12 @@ def first_process(folder: Path, hidden: Path) -> str:
 
 
 def _drop(point: str) -> str:
-    """Unmounts. A mount that has gone since it was listed, as of another lab that ended, is no failure."""
+    """Return an unmount command that succeeds if the mount is already gone, such as another lab's."""
     return f"umount -l {quote(point)} || {{ mountpoint -q {quote(point)} && exit 1; true; }}"
 
 
 def _shown_folders() -> list[Path]:
-    """Lists the folders that the agent needs and a host's private ones would hide: sources, interpreter."""
+    """Return the source and interpreter directories that a host's private mounts would hide."""
     needed = {ROOT, Path(sys.prefix).resolve(), Path(sys.base_prefix).resolve()}
     if engines.CACHE.exists():
         needed.add(engines.CACHE)
@@ -283,16 +283,16 @@ def _dropped_mounts(needed: Sequence[Path]) -> list[str]:
 
 
 def keep_logs(names: Names, instance_id: str = "*") -> None:
-    """Moves the logs of one host, or of all, from its folder to where the lab's own are."""
+    """Move the logs of one host, or of all hosts, to the lab's log directory."""
     for log in names.hosts.glob(f"{instance_id}/log"):
-        remains = names.logs / log.parent.name
-        shutil.rmtree(remains, ignore_errors=True)
+        destination = names.logs / log.parent.name
+        shutil.rmtree(destination, ignore_errors=True)
         names.logs.mkdir(parents=True, exist_ok=True)
-        log.rename(remains)
+        log.rename(destination)
 
 
 def unit_environment(names: Names, hostname: str) -> dict[str, str]:
-    """Returns the environment that a systemd unit of a node has: nothing of the operator's shell is in it."""
+    """Return the environment of a systemd unit on a node. Nothing is inherited from the operator."""
     return {
         "PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
         "HOME": "/root",

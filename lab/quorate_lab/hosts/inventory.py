@@ -23,7 +23,7 @@ from quorate_lab.hosts.units import HostBoot, MetadataEndpoint, role_in, sets_en
 
 
 class HostedInstance(Protocol):
-    """The part of an EC2 instance that its host depends on; the cloud's InstanceView has it."""
+    """The EC2 instance properties that a host depends on. `InstanceView` implements this protocol."""
 
     @property
     def id(self) -> str: ...
@@ -73,25 +73,26 @@ class Inventory:
         self._threads = ThreadPoolExecutor(max_workers=64, thread_name_prefix="host")
 
     def follow(self, instances: Iterable[HostedInstance]) -> None:
-        """Begins to switch hosts as these instances say, side by side; an absent instance is gone."""
+        """Start powering hosts on and off to match these instances. Hosts of absent ones are removed."""
         with self._lock:
             self._seen = {instance.id: instance for instance in instances}
             self._switch_all()
 
     def change(self, outages: Outages, orderly: bool = False) -> None:
-        """Puts these outages in force; returns when every host has the power that they leave it.
+        """Apply these outages, and wait until every host has reached its new power state.
 
-        Those that lose their power lose it in one step: first all cables, so that none says goodbye.
+        Unless `orderly`, all affected hosts are first disconnected in one step, so that their peers see no
+        connection close.
         """
         with self._lock:
             self.outages = outages
             if not orderly:
-                self.fabric.cut([each.host.spec.plug for each in self._losing()])
+                self.fabric.cut([power.host.spec.plug for power in self._losing()])
             switching = self._switch_all(orderly)
         wait(switching)
 
     def _losing(self) -> list[HostPower]:
-        """Lists the hosts that have power, and lose it by the outages in force."""
+        """Return the powered-on hosts that the current outages will power off."""
         return [
             power
             for instance_id, power in self._hosts.items()
@@ -102,11 +103,11 @@ class Inventory:
 
     def _wanted(self, instance: HostedInstance) -> PowerState:
         wanted = power_of(instance.state)
-        without = instance.zone_id in self.outages.unpowered or instance.id in self.outages.switched_off
-        return PowerState.OFF if wanted is PowerState.ON and without else wanted
+        in_outage = instance.zone_id in self.outages.unpowered or instance.id in self.outages.switched_off
+        return PowerState.OFF if wanted is PowerState.ON and in_outage else wanted
 
     def _switch_all(self, orderly: bool = False) -> list[Future[None]]:
-        """Begins to switch each host to its wanted power; to be called with the lock held."""
+        """Start moving each host to its desired power state. The caller must hold the lock."""
         switching = []
         for instance in self._seen.values():
             wanted = self._wanted(instance)
@@ -122,13 +123,13 @@ class Inventory:
         return switching
 
     def set_clock(self, instance_id: str, seconds: float) -> None:
-        """Sets the clock of one host's agents wrong by that; 0 sets it right."""
+        """Offset the clock of a host's agents by `seconds`. 0 resets it."""
         with self._lock:
             power = self._hosts[instance_id]
         power.set_clock(seconds)
 
     def reachable(self, instance_id: str) -> Host | None:
-        """Returns an instance's host while it has power and its zone is not cut off."""
+        """Return an instance's host, or None if it is powered off or its zone is partitioned."""
         with self._lock:
             power = self._hosts.get(instance_id)
             if power is None or power.host.spec.zone_id in self.outages.cut_off:
@@ -136,11 +137,11 @@ class Inventory:
         return power.host if power.wanted is PowerState.ON and power.host.is_on else None
 
     def states(self) -> list[HostState]:
-        """Describes every host but those that are gone or about to be."""
+        """Return the state of every host that is not being removed."""
         with self._lock:
-            present = [each for each in self._hosts.values() if each.wanted is not PowerState.GONE]
+            present = [power for power in self._hosts.values() if power.wanted is not PowerState.GONE]
             cut = self.outages.cut_off
-        states = [each.state() for each in present]
+        states = [power.state() for power in present]
         states = [replace(s, state=CUT_OFF) if s.zone in cut and s.state != "off" else s for s in states]
         return sorted(states, key=lambda host: (host.role, host.zone, host.address))
 
@@ -155,7 +156,7 @@ class Inventory:
         try:
             power.apply()
             self._say(f"{name}: {wanted}")
-        except Exception as error:  # noqa: BLE001 - nobody else hears of it: this is a pool's thread
+        except Exception as error:  # noqa: BLE001 - the thread pool would swallow it
             self._say(f"{name}: cannot change the power state to {wanted}: {error!r}")
         if power.wanted is PowerState.GONE:
             with self._lock:

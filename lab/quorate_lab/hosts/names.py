@@ -9,15 +9,15 @@ from functools import cached_property
 from pathlib import Path
 
 LAB_VARIABLE = "QUORATE_LAB_ID"
-"""Set in the environment of every process of a lab: `sweep` finds them by it after any crash."""
+"""The variable set in every process of a lab, so that `sweep` can find them after a crash."""
 
 UNIX_PATH_LIMIT = 107
-"""sun_path of sockaddr_un holds 108 bytes with its zero (unix(7))."""
+"""The longest Unix socket path: sun_path holds 108 bytes, including the terminating NUL (unix(7))."""
 
 
 @dataclass(frozen=True)
 class Names:
-    """The names of one lab, whose folder need not exist."""
+    """The names and paths of a lab's resources. Its directory need not exist."""
 
     directory: Path
 
@@ -27,7 +27,7 @@ class Names:
 
     @cached_property
     def lab_id(self) -> str:
-        """Eight hexadecimal digits: the same for the same folder, another for any other."""
+        """Eight hexadecimal digits that identify the lab, from a hash of its directory's path."""
         return hashlib.sha256(os.fsencode(self.directory)).hexdigest()[:8]
 
     @property
@@ -49,10 +49,10 @@ class Names:
         return self.directory / "hosts"
 
     def image(self, image_id: str) -> Path:
-        """Returns the folder with what an image changes of a host's files; it need not exist.
+        """Return the directory of files that an AMI adds to a host. The directory need not exist.
 
-        It may change etc, opt, usr/local, var/lib and tmp: an agent of its own is in opt/quorate, another
-        engine is usr/local/sbin/dockerd.
+        It may contain etc, opt, usr/local, var/lib and tmp. A custom agent goes in opt/quorate, and a custom
+        engine at usr/local/sbin/dockerd.
         """
         return self.directory / "images" / image_id
 
@@ -63,7 +63,7 @@ class Names:
 
     @property
     def logs(self) -> Path:
-        """The folder that stays after `down`: the daemon's log and those of hosts that are gone."""
+        """The log directory, which `down` keeps. It has the logs of the daemon and of removed hosts."""
         return self.directory / "log"
 
     @property
@@ -73,7 +73,7 @@ class Names:
 
 
 def short(instance_id: str) -> str:
-    """Returns the twelve last digits of an AWS id: `i-0123456789abcdef0` -> `56789abcdef0`.
+    """Return the last twelve digits of an AWS ID: `i-0123456789abcdef0` -> `56789abcdef0`.
 
     Linux allows fifteen characters for the name of a network link.
     """
@@ -81,5 +81,5 @@ def short(instance_id: str) -> str:
 
 
 def hostname(address: str) -> str:
-    """Names a host by its address as EC2 does: `10.20.1.5` -> `ip-10-20-1-5`."""
+    """Return the hostname that EC2 derives from an address: `10.20.1.5` -> `ip-10-20-1-5`."""
     return "ip-" + address.replace(".", "-")

@@ -20,7 +20,7 @@ T = TypeVar("T")
 
 RUN_NETNS = Path("/run/netns")
 CLONE_NEWNET = 0x40000000
-"""sched.h; os.setns is there from Python 3.12 on."""
+"""From sched.h. `os.setns` is not available before Python 3.12."""
 
 _libc = ctypes.CDLL(None, use_errno=True)
 
@@ -65,18 +65,18 @@ def open_netns(netns: str) -> Iterator[int]:
 
 
 def add(netns: str) -> None:
-    """Makes a named network namespace; Failed if there is one of that name."""
-    with _folder_of_names(fcntl.LOCK_SH):
+    """Create a named network namespace. Raises Failed if it already exists."""
+    with _netns_lock(fcntl.LOCK_SH):
         run(["ip", "netns", "add", netns])
 
 
 def remove_folder() -> None:
-    """Removes /run/netns when it is empty: `ip netns add` has mounted it on itself, for ever.
+    """Remove /run/netns if it is empty. `ip netns add` leaves it bind-mounted on itself.
 
-    The lock keeps a namespace that another lab is just making: without it, its name would be lost with the
-    folder. With namespaces of anybody else in it the kernel refuses the unmount, and the folder stays.
+    The lock protects a namespace that another lab is creating, whose name would be lost with the directory.
+    If the directory holds other programs' namespaces, the kernel rejects the unmount and it stays.
     """
-    with suppress(OSError), _folder_of_names(fcntl.LOCK_EX):
+    with suppress(OSError), _netns_lock(fcntl.LOCK_EX):
         if any(RUN_NETNS.iterdir()):
             return
         if str(RUN_NETNS) in mount_points():
@@ -85,8 +85,8 @@ def remove_folder() -> None:
 
 
 @contextmanager
-def _folder_of_names(lock: int) -> Iterator[None]:
-    """Holds a lock that all labs share: fcntl.LOCK_SH to add a name, LOCK_EX to remove the folder."""
+def _netns_lock(lock: int) -> Iterator[None]:
+    """Hold the lock that all labs share: LOCK_SH to add a namespace, LOCK_EX to remove /run/netns."""
     handle = os.open(RUN_NETNS.parent, os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC)
     try:
         fcntl.flock(handle, lock)
@@ -115,7 +115,7 @@ def listen(netns: str, address: str, port: int, backlog: int = 128) -> socket.so
 def enter(pid: int, argv: Sequence[str], directory: str = "/") -> list[str]:
     """Returns the argv that runs a program in all namespaces of a host, given its outermost process.
 
-    That process has the host's namespaces but for the PID namespace, which its children have.
+    That process is in all of the host's namespaces except the PID namespace, which only its children join.
     """
     base = f"/proc/{pid}/ns"
     return [
@@ -132,9 +132,9 @@ def enter(pid: int, argv: Sequence[str], directory: str = "/") -> list[str]:
 
 
 def children(pid: int) -> list[int]:
-    """Lists the ids of a process's direct children; none when it is gone (proc(5), task/tid/children)."""
+    """Return the PIDs of a process's direct children, or an empty list if it has exited."""
     try:
-        return [int(word) for word in Path(f"/proc/{pid}/task/{pid}/children").read_text().split()]
+        return [int(child) for child in Path(f"/proc/{pid}/task/{pid}/children").read_text().split()]
     except (FileNotFoundError, ProcessLookupError):
         return []
 

@@ -14,13 +14,13 @@ from quorate_lab.hosts.states import HostState
 from quorate_lab.hosts.units import HostBoot
 
 TRIES = 3
-"""To switch a host on: on a busy machine a program that connects it may take too long."""
+"""The number of attempts to power on a host. Network setup can time out on a busy machine."""
 PAUSE_SECONDS = 1.0
-"""Between two of them."""
+"""The delay between attempts to power on a host."""
 
 
 class PowerState(StrEnum):
-    """The power that an instance's host shall have. GONE is off, and its disk is deleted."""
+    """A host's desired power state. GONE means powered off, with its disk deleted."""
 
     ON = "on"
     OFF = "off"
@@ -28,28 +28,28 @@ class PowerState(StrEnum):
 
 
 def power_of(instance_state: str) -> PowerState:
-    """Returns the power of a host whose instance is in that state, in EC2's words."""
+    """Return the host power state that corresponds to an EC2 instance state."""
     if instance_state in {"pending", "running"}:
         return PowerState.ON
     return PowerState.OFF if instance_state in {"stopping", "stopped"} else PowerState.GONE
 
 
 class HostPower:
-    """Brings one host to the power that is wanted."""
+    """Moves one host to its desired power state."""
 
     def __init__(self, host: Host, new_boot: Callable[[], HostBoot]) -> None:
         self.host = host
         self.wanted = PowerState.ON
         self.orderly = False
-        """Whether its next power off lets the engine end by itself first."""
+        """Whether the next power-off first stops the engine gracefully."""
         self.fault = ""
-        """Why it could not be switched on."""
+        """The error from the last failed attempt to power on, or an empty string."""
         self._new_boot = new_boot
         self._boot: HostBoot | None = None
         self._applying = threading.Lock()
 
     def apply(self) -> None:
-        """Gives the host the power that is wanted now; to be called after every change of `wanted`."""
+        """Apply the desired power state. Call this after every change to `wanted`."""
         with self._applying:
             if self.wanted is PowerState.ON:
                 self._power_on()
@@ -61,13 +61,13 @@ class HostPower:
     def _power_on(self) -> None:
         if self.host.is_on:
             return
-        for left in reversed(range(TRIES)):
+        for remaining in reversed(range(TRIES)):
             boot = self._new_boot()
             try:
                 boot.start()
             except (QuorateError, OSError) as error:
                 self.fault = str(error)
-                if not left:
+                if not remaining:
                     raise
                 time.sleep(PAUSE_SECONDS)
             else:
@@ -82,14 +82,14 @@ class HostPower:
             self._boot = None
 
     def set_clock(self, seconds: float) -> None:
-        """Sets the clock of the host's agents wrong by that. Raises Failed while it has no power."""
+        """Offset the clock of the host's agents by `seconds`. Raises Failed if the host is off."""
         boot = self._boot
         if boot is None:
             raise Failed(f"host {self.host.spec.name} is switched off: its clock cannot be set")
         boot.set_clock(seconds)
 
     def state(self) -> HostState:
-        """Describes the host at this moment."""
+        """Return a snapshot of the host's state."""
         spec, boot = self.host.spec, self._boot
         waiting = "failed" if self.fault else "starting"
         state = "off" if self.wanted is not PowerState.ON else boot.state if boot is not None else waiting

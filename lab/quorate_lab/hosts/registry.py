@@ -20,17 +20,17 @@ from quorate_lab.hosts.names import LAB_VARIABLE, Names
 from quorate_lab.hosts.namespaces import RUN_NETNS
 
 ADDRESS = f"{REGISTRY_ADDRESS}:{REGISTRY_PORT}"
-"""The registry's part of an image's name."""
+"""The registry's host and port, as they appear in image names."""
 
 APPLETS = (
     *("sh", "cat", "cp", "date", "echo", "env", "grep", "head", "hostname", "httpd", "ip", "kill", "ls"),
     *("mkdir", "nc", "nslookup", "ping", "ps", "rm", "sed", "sleep", "tail", "test", "touch", "true", "wc"),
 )
-"""The commands of busybox that tests need. Its wget is left out: it crashes in the lab's containers."""
+"""The BusyBox commands that tests need. wget is omitted, because it crashes in the lab's containers."""
 
 
 class Registry:
-    """Runs the registry until `stop`; starts it again when it ends by itself."""
+    """Runs the image registry until `stop` is called, restarting it if it exits."""
 
     def __init__(self, names: Names, fabric: Fabric, say: Callable[[str], None] = lambda _: None) -> None:
         self.folder = names.directory / "registry"
@@ -88,7 +88,7 @@ class Registry:
 
 
 def push_test_image(docker_host: str, name: str) -> str:
-    """Puts an image with nothing but busybox into the registry; returns the name that engines pull.
+    """Push an image that contains only BusyBox to the registry. Return the image reference.
 
     Raises Failed when the engine at `docker_host` cannot push it.
     """
@@ -97,7 +97,7 @@ def push_test_image(docker_host: str, name: str) -> str:
 
 
 def push_rootfs(docker_host: str, rootfs: IO[bytes], name: str, tag: str, changes: Sequence[str] = ()) -> str:
-    """Makes an image of a tar and of lines of a Dockerfile, pushes it, and returns its digest.
+    """Create an image from a tar archive and Dockerfile instructions, push it, and return its digest.
 
     Raises Failed when the engine at `docker_host` cannot push it.
     """
@@ -111,23 +111,23 @@ def push_rootfs(docker_host: str, rootfs: IO[bytes], name: str, tag: str, change
         lines = list(engine.push(repository, tag=tag, stream=True, decode=True))
     except DockerException as error:
         raise Failed(f"image {name}: the engine at {docker_host} could not push it: {error}") from error
-    refused = [line["error"] for line in lines if "error" in line]
-    if refused:
-        raise Failed(f"image {name}: the registry rejected it: {refused[0]}")
+    errors = [line["error"] for line in lines if "error" in line]
+    if errors:
+        raise Failed(f"image {name}: the registry rejected it: {errors[0]}")
     return str(next(line["aux"]["Digest"] for line in lines if "aux" in line))
 
 
 def busybox_rootfs(busybox: Path | None = None) -> bytes:
-    """Returns a tar of a root filesystem with nothing but busybox in it.
+    """Return a tar archive of a root filesystem that contains only BusyBox.
 
-    Raises Failed unless it is a static one.
+    Raises Failed if BusyBox is missing or not statically linked.
     """
-    found = busybox or Path(shutil.which("busybox") or "/bin/busybox")
-    if not found.exists():
+    binary = busybox or Path(shutil.which("busybox") or "/bin/busybox")
+    if not binary.exists():
         raise Failed("busybox is not installed; install with: apt-get install busybox-static")
-    program = found.read_bytes()
+    program = binary.read_bytes()
     if b"/ld-linux" in program[:4096] or b"/lib/ld-" in program[:4096]:
-        raise Failed(f"{found} needs shared libraries; install with: apt-get install busybox-static")
+        raise Failed(f"{binary} needs shared libraries; install with: apt-get install busybox-static")
     content = io.BytesIO()
     with tarfile.open(fileobj=content, mode="w") as archive:
         for folder in ("bin", "dev", "etc", "proc", "sys", "tmp", "var", "var/www"):

@@ -22,7 +22,7 @@ PACKAGES = {
     "docker-registry": "docker-registry",
     "busybox": "busybox-static",
 }
-"""Command -> the Debian package that brings it."""
+"""The Debian package that provides each required command."""
 
 ACCESS_PACKAGES = {
     "docker": "docker.io",
@@ -30,19 +30,19 @@ ACCESS_PACKAGES = {
     "/usr/sbin/sshd": "openssh-server",
     "/usr/bin/python3": "python3",
 }
-"""The same for logins and deployments. A cluster forms without these."""
+"""The packages needed for logins and deployments. A cluster can form without them."""
 
 SBIN = ("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin")
 
 
 def search_path() -> str:
-    """Returns PATH with the system's folders at its end; root's shells do not always have sbin."""
-    words = os.environ.get("PATH", "").split(os.pathsep)
-    return os.pathsep.join(dict.fromkeys([word for word in words if word] + list(SBIN)))
+    """Return PATH with the system directories appended. A root shell's PATH does not always have sbin."""
+    entries = os.environ.get("PATH", "").split(os.pathsep)
+    return os.pathsep.join(dict.fromkeys([entry for entry in entries if entry] + list(SBIN)))
 
 
 def check_root() -> None:
-    """Raises QuorateError, in one line, unless this is root on Linux."""
+    """Raise QuorateError unless this process runs as root on Linux."""
     if sys.platform != "linux":
         raise QuorateError(f"the lab needs Linux namespaces, this is {sys.platform}; run it in a Linux VM")
     if os.geteuid() != 0:
@@ -53,7 +53,7 @@ def check_root() -> None:
 
 
 def check_machine() -> None:
-    """Raises QuorateError, in one line, where a lab cannot work; completes this process's PATH."""
+    """Raise QuorateError if this machine cannot run a lab. Otherwise add the system directories to PATH."""
     check_root()
     if describe_missing(PACKAGES):
         raise QuorateError(f"the lab needs {describe_missing(PACKAGES | ACCESS_PACKAGES)}")

@@ -22,7 +22,7 @@ SSHD = Path("/usr/sbin/sshd")
 IMAGE_FILES = resource_path("images/packer/rootfs/access")
 START_SECONDS = 25.0
 SETTINGS = "Include /etc/ssh/sshd_config.d/*.conf\nSubsystem sftp internal-sftp\n"
-"""What an image has from Debian's own sshd_config, but for PAM."""
+"""The settings that a node gets from Debian's default sshd_config, except PAM."""
 PASSWD = f"""\
 root:*:0:0::/root:/bin/sh
 sshd:*:100:65534::/run/sshd:/usr/sbin/nologin
@@ -40,12 +40,12 @@ exec {SSHD} -D -e -o PidFile=none
 
 
 def connect(host: Host, port: int) -> socket.socket:
-    """Opens a connection to a port on the host's loopback. Raises OSError where nothing listens."""
+    """Connect to a port on the host's loopback. Raises OSError if nothing is listening."""
     return namespaces.inside(host.netns, lambda: socket.create_connection(("127.0.0.1", port)))
 
 
 def ensure_sshd(host: Host) -> None:
-    """Starts sshd unless this boot of the host has one; returns when it listens, or raises Failed."""
+    """Start sshd once per boot of the host, and wait until it is listening. Raises Failed on error."""
     folder = host.run / "login"  # /run is empty at every boot
     if folder.exists():
         return
@@ -70,7 +70,7 @@ def _write_files(host: Host, folder: Path) -> None:
     home = folder / "home" / LOGIN_USER
     home.mkdir(parents=True)
     (host.run / "sshd").mkdir(mode=0o755, exist_ok=True)
-    # sshd refuses a key command that a group may write to, as a checkout's files may be
+    # sshd rejects a group-writable key command, and files in a checkout may be group-writable.
     for path in (host.run, folder, *folder.rglob("*")):
         path.chmod(0o755 if path.is_dir() or path.read_bytes().startswith(b"#!") else 0o644)
     shutil.chown(home, 1000, 1000)

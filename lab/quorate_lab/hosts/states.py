@@ -8,12 +8,21 @@ from typing import Any
 MANAGER, WORKER = "manager", "worker"
 
 CUT_OFF = "cut off"
-"""The state of a host that runs and that nobody outside of its zone reaches."""
+"""The state of a running host whose zone is partitioned from the others."""
 
 
 @dataclass(frozen=True)
 class HostState:
-    """One host at one moment; `docker_host` is None while it has no power."""
+    """A snapshot of one host: the namespaces and Docker Engine that simulate an EC2 instance.
+
+    Attributes:
+        name: The hostname, such as `ip-10-20-0-4`.
+        role: `manager` or `worker`, from the instance's user data, or `unknown`.
+        zone: The zone ID.
+        address: The private IP address.
+        docker_host: The engine's address for `docker -H`, or None while the host has no power.
+        instance_id: The EC2 instance ID.
+    """
 
     name: str
     role: str
@@ -24,14 +33,14 @@ class HostState:
     state: str
     """`starting`, `running`, `failed`, `off` or `cut off`."""
     reason: str = ""
-    """Why its boot failed, if it has."""
+    """Why the host failed to boot or join, or an empty string."""
     pid: int | None = None
-    """Its outermost process, through which programs enter its namespaces."""
+    """The PID through which programs enter the host's namespaces, or None while it has no power."""
     engine: bool = False
-    """Whether its engine has answered since it was last started."""
+    """Whether the host's Docker Engine has responded since it was last started."""
 
     def to_json(self) -> dict[str, Any]:
-        """Returns what `lab hosts --json` shows."""
+        """Return the host as `quorate lab hosts --json` prints it."""
         document = asdict(self)
         del document["reason"], document["pid"], document["engine"]
         return document
@@ -39,7 +48,7 @@ class HostState:
 
 @dataclass(frozen=True)
 class Outages:
-    """The outages in force: ids of zones without power, of zones cut off, of instances switched off."""
+    """The active outages: IDs of zones without power, partitioned zones and powered-off instances."""
 
     unpowered: frozenset[str] = frozenset()
     cut_off: frozenset[str] = frozenset()

@@ -23,7 +23,14 @@ CGROUPS = Path("/sys/fs/cgroup")
 
 @dataclass(frozen=True)
 class Remains:
-    """Everything of a lab that is on the machine; false when there is nothing."""
+    """A lab's resources on this machine. An empty result is false.
+
+    Attributes:
+        processes: The process IDs.
+        namespaces: The names of the network namespaces.
+        mounts: The mount points under the lab's directory.
+        cgroups: The paths of the control groups.
+    """
 
     processes: tuple[int, ...]
     namespaces: tuple[str, ...]
@@ -41,12 +48,12 @@ class Remains:
             "control group": len(self.cgroups),
         }
         plural = {"process": "processes"}
-        words = [f"{n} {what if n == 1 else plural.get(what, what + 's')}" for what, n in counts.items() if n]
-        return ", ".join(words) or "nothing"
+        parts = [f"{n} {kind if n == 1 else plural.get(kind, kind + 's')}" for kind, n in counts.items() if n]
+        return ", ".join(parts) or "nothing"
 
 
 def find(names: Names) -> Remains:
-    """Looks for what carries this lab's id, or lies in its namespaces or below its folder; no more."""
+    """Find the resources that have this lab's ID, or are in its namespaces or under its directory."""
     spaces = _namespaces(names)
     return Remains(
         processes=tuple(_processes(names, spaces)),
@@ -57,7 +64,7 @@ def find(names: Names) -> Remains:
 
 
 def sweep(names: Names, patience: float = 15.0) -> None:
-    """Removes all of it, processes first. Raises Failed with what is still there after `patience` seconds."""
+    """Remove a lab's resources, processes first. Raises Failed if any remain after `patience` seconds."""
     deadline = time.monotonic() + patience
     while remains := find(names):
         for pid in remains.processes:
@@ -87,15 +94,17 @@ def _namespaces(names: Names) -> tuple[str, ...]:
 
 
 def _processes(names: Names, spaces: tuple[str, ...]) -> Iterator[int]:
-    """Finds processes with the lab's id in their environment, in its namespaces, or that write its log."""
+    """Yield the processes with the lab's ID in their environment, in its namespaces, or writing its log."""
     marker = f"{LAB_VARIABLE}={names.lab_id}".encode()
     inodes = set()
     for netns in spaces:
         with suppress(OSError):
             inodes.add((RUN_NETNS / netns).stat().st_ino)
     seen = {str(os.getpid()), str(os.getppid())}
-    # A process that forks and ends during a pass leaves a child which only the next listing has.
-    while entries := [one for one in Path("/proc").iterdir() if one.name.isdigit() and one.name not in seen]:
+    # A process can fork and exit during a scan, leaving a child that only the next scan finds.
+    while entries := [
+        path for path in Path("/proc").iterdir() if path.name.isdigit() and path.name not in seen
+    ]:
         for entry in entries:
             seen.add(entry.name)
             with suppress(OSError):
@@ -110,8 +119,8 @@ def _processes(names: Names, spaces: tuple[str, ...]) -> Iterator[int]:
 
 def _mounts(names: Names) -> Iterator[str]:
     """Finds mount points below the lab's folder in the root namespace."""
-    below = f"{names.directory}/"
-    return (point for point in mount_points() if point.startswith(below))
+    prefix = f"{names.directory}/"
+    return (point for point in mount_points() if point.startswith(prefix))
 
 
 def _cgroups(names: Names) -> Iterator[Path]:
@@ -123,7 +132,7 @@ def _cgroups(names: Names) -> Iterator[Path]:
 
 
 def _remove_cgroup(group: Path) -> None:
-    """Removes a control group by rmdir, deepest first; busy ones are tried again on the next round."""
+    """Remove a control group, deepest first. Busy ones are retried in the next round."""
     for folder, _, _ in os.walk(group, topdown=False):
         with suppress(OSError):
             Path(folder).rmdir()

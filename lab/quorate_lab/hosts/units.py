@@ -26,19 +26,19 @@ from quorate_lab.hosts.fork_server import ForkedProgram, ForkServer
 from quorate_lab.hosts.host import Host
 
 RESTART_SECONDS = 1.0
-"""Before one of the agent's programs is started again."""
+"""The delay before restarting an agent program."""
 CLOCK = "/etc/quorate/clock"
-"""A file on hosts whose clock was set wrong: by how many seconds it is off."""
+"""The file that holds a host's clock offset in seconds, if one is set."""
 TIMERS = "/etc/quorate-lab/timers"
 """A file on a host or in its image whose text becomes QUORATE_TIMERS, which shortens the steward's timers."""
 IMAGE_PRODUCT = "/opt/quorate"
-"""The agent's sources on hosts whose image has its own; on all others the checkout's agent runs."""
+"""Where an image can provide its own agent. Hosts without one run the checkout's agent."""
 CONFIGURED = "/var/lib/quorate/engine-configured"
-"""The file whose absence is the condition of the image's unit `quorate-configure-engine`."""
+"""The marker file that stops the image's `quorate-configure-engine` unit from running again."""
 
 
 class MetadataEndpoint(Protocol):
-    """The instance metadata service of one host; the cloud's MetadataService is one."""
+    """A host's instance metadata service. `MetadataService` implements this protocol."""
 
     def start(self) -> None: ...
 
@@ -46,12 +46,12 @@ class MetadataEndpoint(Protocol):
 
 
 def agent_environment(aws_endpoint: str) -> dict[str, str]:
-    """Returns what a host's agents must be told and a node's need not: where AWS and the sources are."""
+    """Return the variables that only lab agents need: the AWS endpoint and the source path."""
     return {"AWS_ENDPOINT_URL": aws_endpoint, "PYTHONPATH": str(PRODUCT)}
 
 
 def role_in(user_data: str) -> str | None:
-    """Reads the role that the user-data claims: it decides which units run, and nothing else."""
+    """Return the role in the user data, or None. The lab uses it only to select which units run."""
     try:
         document = json.loads(user_data)
     except ValueError:
@@ -61,7 +61,7 @@ def role_in(user_data: str) -> str | None:
 
 
 def sets_engine(user_data: str) -> bool:
-    """Tells whether `configure_engine` has anything to write; the lab spares all other hosts its start."""
+    """Return whether `configure_engine` has settings to write. If not, the lab does not run it."""
     try:
         return read_user_data(user_data.encode()).sets_engine
     except UsageError:
@@ -85,9 +85,9 @@ class HostBoot:
         self.host = host
         self.dockerd = Dockerd(host, say=say)
         self.joined: bool | None = None
-        """Whether join has succeeded; None while it is at work."""
+        """Whether join succeeded, or None while it is still running."""
         self.reason = ""
-        """Why join failed, in its own words."""
+        """The error message from a failed join."""
         self.started = time.time()
         self._metadata_factory = metadata
         self._metadata: MetadataEndpoint | None = None
@@ -102,7 +102,7 @@ class HostBoot:
 
     @property
     def state(self) -> str:
-        """`starting`, `running` (joined, its engine answers), `failed` (join gave up) or `off`."""
+        """`starting`, `running` (joined, with a responsive engine), `failed` (join gave up) or `off`."""
         if self._off.is_set() or not self.host.is_on:
             return "off"
         if self.joined is False:
@@ -110,7 +110,7 @@ class HostBoot:
         return "running" if self.joined and self.dockerd.up.is_set() else "starting"
 
     def start(self) -> None:
-        """Switches the host on and starts all that a boot starts; returns before the engine answers."""
+        """Power on the host and start its units. Does not wait for the engine to respond."""
         lines = "".join(f"{name}={value}\n" for name, value in self._environment.items())
         self.host.write_etc({"quorate/environment": lines})
         self.host.power_on()
@@ -126,7 +126,7 @@ class HostBoot:
             self._start_thread("watchdog", lambda: self._keep_running("watchdog"))
 
     def power_off(self) -> None:
-        """Cuts the power; returns when nothing of the host runs any more."""
+        """Cut the power, and wait until nothing runs on the host."""
         self._off.set()
         self.host.cut()
         if self._metadata is not None:
@@ -136,28 +136,28 @@ class HostBoot:
             thread.join(timeout=5)
 
     def shut_down(self) -> None:
-        """Ends the engine and waits for it, as an operating system does before the power goes."""
+        """Stop the engine gracefully and wait for it, as an operating system does before powering off."""
         self._off.set()
         self.dockerd.shut_down()
 
     def set_clock(self, seconds: float) -> None:
-        """Sets the wall clock of the agents wrong by `seconds`, by a restart of the one that runs.
+        """Offset the agents' wall clock by `seconds`, and restart the running join or steward.
 
-        The engine's clock stays right: dockerd is no Python program, and takes no preload.
+        The engine's clock is not affected, because the offset works only in Python programs.
         """
         self.host.write_etc({CLOCK.removeprefix("/etc/"): f"{seconds}\n"})
         if self._unit is not None:
             self.host.signal(self._unit, signal.SIGKILL)
 
-    def _start_thread(self, what: str, work: Callable[[], None]) -> None:
-        thread = threading.Thread(target=work, name=f"{what} {self.host.spec.name}", daemon=True)
+    def _start_thread(self, name: str, work: Callable[[], None]) -> None:
+        thread = threading.Thread(target=work, name=f"{name} {self.host.spec.name}", daemon=True)
         thread.start()
-        self._threads.append(thread)  # only now: `power_off` may join it at any moment
+        self._threads.append(thread)  # Only after starting it: `power_off` may join it at any time.
 
     def _run_engine(self) -> None:
         if self._configures and not self._has(CONFIGURED):
             with (self.host.log / "configure_engine.log").open("ab") as log:
-                # As on the images the engine starts whatever comes of it, and join finds it out.
+                # As on a real node, the engine starts even if this fails, and join detects that.
                 if process := self._start("configure_engine", log):
                     process.wait()
         self.dockerd.run(self._off)
@@ -186,7 +186,7 @@ class HostBoot:
     def _keep_running(self, module: str) -> None:
         path = f"{IMAGE_PRODUCT}/quorate/agent/{module}"
         if self._has(IMAGE_PRODUCT) and not (self._has(path) or self._has(f"{path}.py")):
-            return  # an image from before there was one
+            return  # The image's agent predates this program.
         while not self._off.is_set():
             with (self.host.log / f"{module}.log").open("ab") as log:
                 process = self._start(module, log)
@@ -196,7 +196,7 @@ class HostBoot:
             self._say(f"{self.host.spec.name}: the {module} exited with code {code}; restarting")
 
     def _run(self, module: str) -> int | None:
-        """Runs one of the agent's programs and returns its exit code; None when the host has no power."""
+        """Run an agent program and return its exit code, or None if the host has no power."""
         with (self.host.log / f"{module}.log").open("ab") as log:
             self._unit = process = self._start(module, log)
             return None if process is None else process.wait()
@@ -207,32 +207,32 @@ class HostBoot:
             environment = self._own_environment()
             if environment.get("PYTHONPATH") == self._environment.get("PYTHONPATH"):
                 return self.host.fork(self._fork_server, program, log, environment)
-            # The fork server has imported the checkout's agent, with the machine's clock.
+            # The fork server has preloaded the checkout's agent with the real clock, so it cannot be used.
             return self.host.start([sys.executable, "-m", program], log, environment)
         except Failed:
             return None
 
     def _own_environment(self) -> dict[str, str]:
-        """Returns the agents' environment, with the image's own agent and the host's own clock, if any."""
-        found = dict(self._environment)
+        """Return the agents' environment, including the host's custom agent, timers and clock offset."""
+        variables = dict(self._environment)
         if self._has(IMAGE_PRODUCT):
-            found["PYTHONPATH"] = IMAGE_PRODUCT
+            variables["PYTHONPATH"] = IMAGE_PRODUCT
         if self._has(TIMERS):
-            found["QUORATE_TIMERS"] = (self.host.disk / TIMERS.removeprefix("/")).read_text()
+            variables["QUORATE_TIMERS"] = (self.host.disk / TIMERS.removeprefix("/")).read_text()
         if self._has(CLOCK):
             preload = str(Path(__file__).with_name("clock"))
-            found |= {
-                "PYTHONPATH": os.pathsep.join([preload, found["PYTHONPATH"]]),
+            variables |= {
+                "PYTHONPATH": os.pathsep.join([preload, variables["PYTHONPATH"]]),
                 "QUORATE_LAB_CLOCK": CLOCK,
             }
-        return found
+        return variables
 
     def _has(self, path: str) -> bool:
         return (self.host.disk / path.removeprefix("/")).exists()
 
 
 def failure_in(path: Path) -> str:
-    """Reads from a unit's log why it failed, or else its last line; "" when there is none."""
+    """Return the failure reason from a unit's log, or its last line, or an empty string."""
     try:
         lines = path.read_text(errors="replace").strip().splitlines()
     except FileNotFoundError:

@@ -209,7 +209,7 @@ class Provider:
         row.delete(self._aws, id_, inputs, self._wait(seconds or row.delete_seconds))
 
     def preview_outputs(self, token: str, new: Values, old: LiveResource | None) -> Values:
-        """Predict the outputs of a create, or of an update if `old` is given. AWS-assigned ones are UNKNOWN."""
+        """Predict the outputs of a create, or of an update of `old`. AWS-assigned ones are UNKNOWN."""
         row = self.row(token)
         if old is None:
             assigned = set(row.outputs) | {name for name, spec in row.properties.items() if spec.computed}

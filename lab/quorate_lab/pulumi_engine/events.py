@@ -49,7 +49,14 @@ class Event:
 
 @dataclass(frozen=True)
 class ResourceChange:
-    """What a run did to one resource, or what a preview would do to it."""
+    """What a run did to one resource, or what a preview would do to it.
+
+    Attributes:
+        action: The change, such as `create`, `update`, `replace`, `delete` or `same`.
+        urn: The resource's Pulumi URN.
+        type: The resource's Pulumi type token.
+        custom: True for an AWS resource or a provider, and false for a component.
+    """
 
     action: Action
     urn: str

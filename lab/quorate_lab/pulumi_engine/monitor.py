@@ -56,7 +56,7 @@ class Monitor(MockMonitor):
         """The function calls that failed because AWS did not respond."""
 
     def make_urn(self, parent: str, type_: str, name: str) -> str:
-        """Return the same URN as the CLI: the type is prefixed with its parents' types, except the stack's."""
+        """Return the same URN as the CLI, whose type includes the parents' types except the stack's."""
         chain = parent.split("::")[2] if parent else ""
         parents = "" if chain in ("", STACK) else f"{chain}$"
         return f"{self._prefix}{parents}{type_}::{name}"

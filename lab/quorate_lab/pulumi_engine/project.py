@@ -72,10 +72,10 @@ class Project:
         default = declaration.get("value", declaration.get("default"))
         if key not in flat and default is not None:
             flat[key] = _flat(default)
-        type_name = declaration.get("type")
-        if type_name in TYPES and key in flat and not isinstance(_parsed(flat[key]), TYPES[type_name]):
+        kind = declaration.get("type")
+        if kind in TYPES and key in flat and not isinstance(_parsed(flat[key]), TYPES[kind]):
             raise UsageError(
-                f"{key}: invalid value {flat[key]}, expected type {type_name}; correct the stack's configuration"
+                f"{key}: invalid value {flat[key]}, expected type {kind}; correct the stack's configuration"
             )
 
 

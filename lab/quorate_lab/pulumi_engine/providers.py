@@ -14,7 +14,7 @@ PREFIX = "pulumi:providers:"
 
 
 class Providers:
-    """Holds the run's providers by reference (URN::id). Each is verified before its first use."""
+    """The run's providers, by reference (URN::ID). Each is verified before its first use."""
 
     def __init__(self, default: Provider, nonce: str, store: StateStore) -> None:
         self.default = default
@@ -26,7 +26,7 @@ class Providers:
     def make(self, urn: str, type_: str, inputs: Values) -> None:
         """Configures a provider that the program registers.
 
-        Raises UsageError or Refused for any but this lab's.
+        Raises UsageError or Refused unless it is an AWS provider for this lab.
         """
         if type_ != f"{PREFIX}aws":
             raise UsageError(f"{type_}: the lab has a provider for aws only")
@@ -34,7 +34,7 @@ class Providers:
             self._made[urn] = Provider.configure(Configuration.parse(inputs), self._nonce)
 
     def of(self, reference: str) -> Provider:
-        """Returns the provider of a reference, the default one for an empty reference."""
+        """Return the provider for a reference, or the default provider if the reference is empty."""
         if not reference:
             return self.default
         urn = reference.rpartition("::")[0]
@@ -46,6 +46,6 @@ class Providers:
         return self._made[urn]
 
     def cancel_waits(self) -> None:
-        """Ends every running wait for AWS; the actions that wait fail."""
+        """Cancel all waits for AWS, which makes the waiting actions fail."""
         for provider in (self.default, *self._made.values()):
             provider.cancel_waits()

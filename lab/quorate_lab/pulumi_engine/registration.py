@@ -34,16 +34,18 @@ class Registration:
     ignore_changes: tuple[str, ...]
     replace_on_changes: tuple[str, ...]
     seconds: Mapping[str, float] = field(default_factory=dict)
-    """Custom timeouts in seconds, by create, update and delete; the type's own hold for the others."""
+    """Custom timeouts in seconds for create, update and delete. Omitted ones use the type's default."""
 
     @classmethod
     def of(cls, request: Any, urn: str) -> Registration:
-        """Decodes a RegisterResourceRequest. Raises UsageError for options that the lab does not have."""
+        """Decode a RegisterResourceRequest. Raises UsageError for options that the lab does not support."""
         _refuse_unknown_options(request)
         decoder = Decoder()
         inputs = decoder.struct(request.object)
-        of_properties = {name: tuple(each.urns) for name, each in request.propertyDependencies.items()}
-        decided = request.deleteBeforeReplaceDefined
+        by_property = {
+            name: tuple(dependencies.urns) for name, dependencies in request.propertyDependencies.items()
+        }
+        is_set = request.deleteBeforeReplaceDefined
         return cls(
             urn=urn,
             type=request.type,
@@ -53,18 +55,18 @@ class Registration:
             inputs=inputs,
             secrets=frozenset(decoder.secrets),
             dependencies=tuple(request.dependencies),
-            property_dependencies=of_properties,
+            property_dependencies=by_property,
             provider=request.provider,
             protect=request.protect,
             retain=request.retainOnDelete,
-            delete_before_replace=request.deleteBeforeReplace if decided else None,
+            delete_before_replace=request.deleteBeforeReplace if is_set else None,
             ignore_changes=tuple(request.ignoreChanges),
             replace_on_changes=tuple(request.replaceOnChanges),
             seconds=_timeouts(request),
         )
 
     def resource(self, inputs: Values, id_: str = "", outputs: Values | None = None) -> Resource:
-        """Returns the state's entry for this registration. `inputs` must be without write-only ones."""
+        """Return the state entry for this registration. `inputs` must not contain write-only values."""
         return Resource(
             urn=self.urn,
             type=self.type,
@@ -99,7 +101,7 @@ def _refuse_unknown_options(request: Any) -> None:
 
 
 def _timeouts(request: Any) -> dict[str, float]:
-    found = {}
+    timeouts = {}
     for action in ("create", "update", "delete"):
         text = getattr(request.customTimeouts, action)
         if text:
@@ -107,5 +109,5 @@ def _timeouts(request: Any) -> dict[str, float]:
             if length is None:
                 where = f"{request.type} {request.name}"
                 raise UsageError(f'{where}: custom timeout {action} is "{text}", not a duration such as 30m')
-            found[action] = length
-    return found
+            timeouts[action] = length
+    return timeouts

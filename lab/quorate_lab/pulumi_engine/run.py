@@ -36,7 +36,7 @@ SECRET = "[secret]"
 
 @dataclass(frozen=True)
 class _Work:
-    """The parts of one run."""
+    """The collaborating objects of one run."""
 
     store: StateStore
     providers: Providers
@@ -47,7 +47,7 @@ class _Work:
 class Run:
     """Runs one stack against one state file and one cloud.
 
-    `config` overrides the stack's configuration file in memory. `changes` are those of the last run.
+    `config` overrides the stack's configuration file in memory. `changes` holds the last run's changes.
     """
 
     def __init__(
@@ -71,7 +71,7 @@ class Run:
         self.changes: list[ResourceChange] = []
 
     def up(self) -> Values:
-        """Brings the cloud to what the program declares. Returns the stack's outputs, secrets masked."""
+        """Make the cloud match the program. Return the stack's outputs, with secrets masked."""
         with locked(self._state_path), self._working(dry=False) as work:
             outputs = self._run_program(work, preview=False)
             work.deployment.sweep()
@@ -88,7 +88,7 @@ class Run:
         return self.changes
 
     def destroy(self) -> None:
-        """Deletes every resource of the state, each after those that depend on it."""
+        """Delete every resource in the state, dependents first."""
         with locked(self._state_path), self._working(dry=False) as work:
             executor = LiveExecutor(work.store, work.providers)
             for pending in work.store.state.pending_creates:
@@ -98,20 +98,20 @@ class Run:
             work.store.note_outputs({})
 
     def refresh(self) -> list[ResourceChange]:
-        """Reads every resource from AWS into the state.
+        """Update the state with every resource's current values from AWS.
 
-        Returns the drift: a resource that AWS no longer has as a delete, one that differs as an update.
+        Returns the drift: a delete for each missing resource, and an update for each changed one.
         """
         with locked(self._state_path), self._working(dry=False) as work:
-            resources = [each for each in work.store.state.resources if _on_aws(each)]
+            resources = [resource for resource in work.store.state.resources if _on_aws(resource)]
             with ThreadPoolExecutor(8, thread_name_prefix="refresh") as pool:
-                list(pool.map(lambda each: self._refresh_one(work, each), resources))
+                list(pool.map(lambda resource: self._refresh_one(work, resource), resources))
             work.record.raise_failure()
-        return [each for each in self.changes if each.action is not Action.SAME]
+        return [change for change in self.changes if change.action is not Action.SAME]
 
     @property
     def outputs(self) -> Values:
-        """The stack's outputs as the last `up` left them in the state."""
+        """The stack's outputs from the last `up`."""
         project = Project.read(self._directory)
         return load(self._state_path, project.name, self._stack).outputs
 
@@ -146,7 +146,7 @@ class Run:
         return replace(state, nonce=self._nonce)
 
     def _run_program(self, work: _Work, *, preview: bool) -> Values:
-        # Imported here: destroy and refresh need neither Pulumi's runtime nor its half second.
+        # Import lazily: destroy and refresh do not need Pulumi's runtime, which takes half a second.
         from quorate_lab.pulumi_engine.monitor import Monitor, ProgramLog
         from quorate_lab.pulumi_engine.program import Program
 
@@ -164,9 +164,9 @@ class Run:
         try:
             program.run(monitor, ProgramLog(work.record), preview=preview)
         except QuorateError as error:
-            # The program passes an error of the lab on in Pulumi's words. The record has the original.
+            # Pulumi rewords the lab's errors on their way through the program. The record has the original.
             work.record.raise_failure()
-            if any(str(silence) in str(error) for silence in monitor.silences):
+            if any(str(failure) in str(error) for failure in monitor.silences):
                 raise Unknown(str(error)) from error
             raise
         work.record.raise_failure()
@@ -189,9 +189,11 @@ class Run:
                 return
             row = provider.row(resource.type)
             names = tuple(changed(row.properties, resource.inputs, live.inputs))
-            fresh = replace(resource, id=live.id, inputs=live.inputs, outputs=resource.outputs | live.outputs)
+            refreshed = replace(
+                resource, id=live.id, inputs=live.inputs, outputs=resource.outputs | live.outputs
+            )
             if not resource.pending_delete:
-                work.store.put(fresh)
+                work.store.put(refreshed)
             work.record.did(Action.UPDATE if names else Action.SAME, resource, names)
         except QuorateError as error:
             work.record.failed(resource, error)

@@ -17,12 +17,15 @@ from quorate_lab.pulumi_engine.state import Resource
 RECOVERY_HINT = "the state is kept; run again to resume"
 
 SIGNAL_SECONDS = 0.05
-"""The longest that a run's main thread waits at once. Python runs handlers of signals in that thread alone,
-and a signal that Linux gives to another one does not wake it."""
+"""The longest that a run's main thread blocks at a time.
+
+Python runs signal handlers only in the main thread, which is not woken by a signal that Linux delivers to
+another thread.
+"""
 
 
 class RunRecord:
-    """The record of one run, shared by its threads."""
+    """Collects the events, changes and errors of one run. Shared by the run's threads."""
 
     def __init__(self, listener: Listener) -> None:
         self._listener = listener
@@ -33,7 +36,7 @@ class RunRecord:
 
     @property
     def halted(self) -> bool:
-        """Whether nothing new may begin, because something failed or a person interrupted the run."""
+        """Whether the run has failed or was interrupted, so that no new action may start."""
         return self._interrupted or bool(self._errors)
 
     def note(self, text: str) -> None:
@@ -41,7 +44,7 @@ class RunRecord:
         self._emit(Event(Action.NOTE, Stage.DONE, "", "", custom=False, error=text))
 
     def did(self, action: Action, what: Resource | Registration, properties: tuple[str, ...] = ()) -> None:
-        """Records an action that took no time."""
+        """Record an action that completed immediately."""
         self._count(action, what, properties)
         self._emit(Event(action, Stage.DONE, what.urn, what.type, what.custom))
 
@@ -54,32 +57,32 @@ class RunRecord:
         *,
         counted: bool = True,
     ) -> Iterator[None]:
-        """Emits an event when the action in its block begins and one when it ends, and records the change."""
-        began = time.monotonic()
+        """Emit events at the start and end of the action in the block, and record the change."""
+        start = time.monotonic()
         self._emit(Event(action, Stage.BEGUN, what.urn, what.type, what.custom))
         try:
             yield
         except QuorateError as error:
-            took = time.monotonic() - began
-            self._emit(Event(action, Stage.FAILED, what.urn, what.type, what.custom, took, str(error)))
+            elapsed = time.monotonic() - start
+            self._emit(Event(action, Stage.FAILED, what.urn, what.type, what.custom, elapsed, str(error)))
             raise
         if counted:
             self._count(action, what, properties)
-        took = time.monotonic() - began
-        self._emit(Event(action, Stage.DONE, what.urn, what.type, what.custom, took))
+        elapsed = time.monotonic() - start
+        self._emit(Event(action, Stage.DONE, what.urn, what.type, what.custom, elapsed))
 
     def failed(self, what: Resource | Registration | None, error: QuorateError) -> None:
-        """Records an error. Nothing new begins after it."""
+        """Record an error, which halts the run."""
         name = f"{what.type} {what.urn.rpartition('::')[2]}: " if what else ""
         with self._lock:
             self._errors.append((name, error))
 
     def raise_failure(self) -> None:
-        """Raises the run's first error in one line; returns when there was none."""
+        """Raise the run's first error as a one-line message, or Failed if the run was interrupted."""
         if self._errors:
             name, error = self._errors[0]
-            more = len(self._errors) - 1
-            others = f" ({more} more failed as well)" if more else ""
+            remaining = len(self._errors) - 1
+            others = f" ({remaining} more failed as well)" if remaining else ""
             line = f"{name}{str(error).rstrip('.')}{others}; {RECOVERY_HINT}"
             if isinstance(error, UsageError):
                 raise UsageError(f"{name}{error}{others}") from error
@@ -87,9 +90,11 @@ class RunRecord:
         if self._interrupted:
             raise Failed(f"interrupted: operations in progress have finished; {RECOVERY_HINT}")
 
-    def _count(self, action: Action, what: Resource | Registration, properties: tuple[str, ...]) -> None:
+    def _count(self, action: Action, resource: Resource | Registration, properties: tuple[str, ...]) -> None:
         with self._lock:
-            self.changes.append(ResourceChange(action, what.urn, what.type, what.custom, properties))
+            self.changes.append(
+                ResourceChange(action, resource.urn, resource.type, resource.custom, properties)
+            )
 
     def _emit(self, event: Event) -> None:
         with self._lock:
@@ -97,7 +102,7 @@ class RunRecord:
 
     @contextmanager
     def interruptible(self, cancel_waits: Callable[[], None]) -> Iterator[None]:
-        """Handles Ctrl-C: the first lets running actions end, the second also ends their waits."""
+        """Handle Ctrl-C. The first lets running actions finish, and the second cancels their waits."""
         if threading.current_thread() is not threading.main_thread():
             yield
             return

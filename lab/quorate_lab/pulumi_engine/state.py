@@ -22,9 +22,9 @@ SCHEMA: Final = 1
 
 @dataclass(frozen=True)
 class Resource:
-    """One resource as AWS had it last.
+    """A resource's last known state.
 
-    `delete_seconds` is how long a delete may take, 0 for the type's default.
+    `delete_seconds` is the timeout for deleting it, or 0 for the type's default.
     """
 
     urn: str
@@ -41,9 +41,9 @@ class Resource:
     retain: bool = False
     delete_seconds: float = 0.0
     unfinished: bool = False
-    """It exists on AWS, and a later step of its creation has not succeeded yet."""
+    """Whether the resource exists on AWS but a later step of its creation has not succeeded yet."""
     pending_delete: bool = False
-    """Another resource of the same URN has replaced it; the end of the run deletes it."""
+    """Whether a new resource with the same URN has replaced it. It is deleted at the end of the run."""
 
     @property
     def name(self) -> str:
@@ -53,39 +53,39 @@ class Resource:
     @cached_property
     def needs(self) -> frozenset[str]:
         """The URNs of the resources that must not be deleted before this one."""
-        of_properties = (urn for urns in self.property_dependencies.values() for urn in urns)
+        by_property = (urn for urns in self.property_dependencies.values() for urn in urns)
         provider = self.provider.rpartition("::")[0]
-        return frozenset(urn for urn in (self.parent, provider, *self.dependencies, *of_properties) if urn)
+        return frozenset(urn for urn in (self.parent, provider, *self.dependencies, *by_property) if urn)
 
     @cached_property
     def text(self) -> str:
-        """Its JSON, made once: most resources stay the same from one write of the state to the next."""
+        """The resource as JSON. Cached, because most resources do not change between state writes."""
         return json.dumps(_document(self))
 
 
 @dataclass(frozen=True)
 class PendingCreate:
-    """A create that AWS may or may not have carried out.
+    """A create call whose outcome is not yet known.
 
-    It is in the state from before the request until its answer. A run that is killed in between leaves it
-    there, and the next run finds by its `token` what was created.
+    It is saved before the request and removed after the response. If the run is killed in between, the next
+    run uses its `token` to find the resource.
     """
 
     token: str
     resource: Resource
-    """The resource as it will be, without id and outputs."""
+    """The planned resource, without an ID or outputs."""
 
     @cached_property
     def text(self) -> str:
-        """Its JSON."""
+        """The pending create as JSON."""
         return json.dumps({"token": self.token, "resource": _document(self.resource)})
 
 
 @dataclass(frozen=True)
 class State:
-    """The state of one stack at one moment; StateStore replaces it by the next one.
+    """An immutable snapshot of a stack's state. `StateStore` replaces it on every change.
 
-    `nonce` identifies the cloud that the resources are in: a lab that starts anew has another one.
+    `nonce` identifies the cloud that holds the resources. A restarted lab has a different one.
     """
 
     project: str
@@ -96,13 +96,13 @@ class State:
     outputs: Values = field(default_factory=dict)
 
     def text(self) -> str:
-        """Returns the content of the state's file, with one resource a line."""
+        """Return the contents of the state file, with one resource per line."""
         head = {"schema": SCHEMA, "project": self.project, "stack": self.stack, "nonce": self.nonce}
         return (
             json.dumps(head)[:-1]
             + f', "outputs": {json.dumps(self.outputs)}'
-            + f', "resources": {_lines(each.text for each in self.resources)}'
-            + f', "intents": {_lines(each.text for each in self.pending_creates)}'
+            + f', "resources": {_lines(entry.text for entry in self.resources)}'
+            + f', "intents": {_lines(entry.text for entry in self.pending_creates)}'
             + "}\n"
         )
 
@@ -119,20 +119,20 @@ def _lines(texts: Iterable[str]) -> str:
 
 
 def load(path: Path, project: str, stack: str) -> State:
-    """Reads a stack's state, an empty one where there is no file.
+    """Read a stack's state, or return an empty state if the file does not exist.
 
-    Raises Refused for a file that is none of this stack.
+    Raises Refused if the file is invalid or belongs to another stack.
     """
     try:
-        found = json.loads(path.read_text())
-        if found["schema"] != SCHEMA:
+        document = json.loads(path.read_text())
+        if document["schema"] != SCHEMA:
             raise Refused(
                 f"{path}",
-                f"unsupported schema {found['schema']}, expected {SCHEMA}",
+                f"unsupported schema {document['schema']}, expected {SCHEMA}",
                 "another version of Quorate wrote it",
                 "Use that version, or take the lab down and start it again",
             )
-        return _state(found, path, project, stack)
+        return _state(document, path, project, stack)
     except FileNotFoundError:
         return State(project, stack)
     except (ValueError, KeyError, TypeError) as error:
@@ -141,26 +141,30 @@ def load(path: Path, project: str, stack: str) -> State:
         ) from None
 
 
-def _state(found: dict[str, Any], path: Path, project: str, stack: str) -> State:
-    if (found["project"], found["stack"]) != (project, stack):
+def _state(document: dict[str, Any], path: Path, project: str, stack: str) -> State:
+    if (document["project"], document["stack"]) != (project, stack):
         raise Refused(
             f"{path}",
-            f"it is the state of {found['project']}/{found['stack']}",
+            f"it is the state of {document['project']}/{document['stack']}",
             f"this run is for {project}/{stack}",
             "Use another state file",
         )
     return State(
         project,
         stack,
-        found["nonce"],
-        tuple(_resource(each) for each in found["resources"]),
-        tuple(PendingCreate(each["token"], _resource(each["resource"])) for each in found["intents"]),
-        found["outputs"],
+        document["nonce"],
+        tuple(_resource(entry) for entry in document["resources"]),
+        tuple(PendingCreate(entry["token"], _resource(entry["resource"])) for entry in document["intents"]),
+        document["outputs"],
     )
 
 
-def _resource(found: dict[str, Any]) -> Resource:
-    of_properties = {name: tuple(urns) for name, urns in found["property_dependencies"].items()}
-    plain = {**found, "dependencies": tuple(found["dependencies"]), "property_dependencies": of_properties}
-    plain["pending_delete"] = plain.pop("doomed")
-    return Resource(**plain)
+def _resource(document: dict[str, Any]) -> Resource:
+    by_property = {name: tuple(urns) for name, urns in document["property_dependencies"].items()}
+    fields = {
+        **document,
+        "dependencies": tuple(document["dependencies"]),
+        "property_dependencies": by_property,
+    }
+    fields["pending_delete"] = fields.pop("doomed")
+    return Resource(**fields)

@@ -34,18 +34,18 @@ class StateStore:
         return self._state
 
     def current(self, urn: str) -> Resource | None:
-        """Returns the resource of a URN that is not pending delete, None where there is none."""
+        """Return the resource with this URN, ignoring any that is pending deletion, or None."""
         return next(
-            (each for each in self._state.resources if each.urn == urn and not each.pending_delete), None
+            (entry for entry in self._state.resources if entry.urn == urn and not entry.pending_delete), None
         )
 
     def pending_create(self, urn: str) -> PendingCreate | None:
-        """Returns the create of a URN to which no answer has come yet."""
-        return next((each for each in self._state.pending_creates if each.resource.urn == urn), None)
+        """Return the pending create for this URN, or None."""
+        return next((entry for entry in self._state.pending_creates if entry.resource.urn == urn), None)
 
     def holds(self, type_: str, id_: str) -> bool:
-        """Tells whether the state has a resource of this type and id."""
-        return any(each.type == type_ and each.id == id_ for each in self._state.resources)
+        """Return whether the state has a resource of this type and ID."""
+        return any(entry.type == type_ and entry.id == id_ for entry in self._state.resources)
 
     def record_pending(self, pending: PendingCreate) -> None:
         """Records a create that is about to begin. It is on disk when this returns."""
@@ -53,18 +53,18 @@ class StateStore:
         self.save()
 
     def drop_pending(self, pending: PendingCreate) -> None:
-        """Removes a pending create that has created nothing."""
+        """Remove a pending create that did not create a resource."""
         self._change(lambda state: replace(state, pending_creates=_without(state.pending_creates, pending)))
 
     def commit_create(self, pending: PendingCreate, resource: Resource) -> None:
-        """Replaces a pending create by its resource, and marks the URN's former one as pending delete."""
+        """Replace a pending create with its resource, and mark the URN's old resource for deletion."""
 
         def change(state: State) -> State:
             others = tuple(
-                replace(each, pending_delete=True)
-                if each.urn == resource.urn and not each.pending_delete
-                else each
-                for each in state.resources
+                replace(entry, pending_delete=True)
+                if entry.urn == resource.urn and not entry.pending_delete
+                else entry
+                for entry in state.resources
             )
             return replace(
                 state, pending_creates=_without(state.pending_creates, pending), resources=(*others, resource)
@@ -73,25 +73,25 @@ class StateStore:
         self._change(change)
 
     def put(self, resource: Resource) -> None:
-        """Adds a resource, or replaces the one of its URN that is not pending delete."""
+        """Add a resource, or replace the current one with the same URN."""
 
         def change(state: State) -> State:
-            found = any(each.urn == resource.urn and not each.pending_delete for each in state.resources)
+            exists = any(entry.urn == resource.urn and not entry.pending_delete for entry in state.resources)
             resources = tuple(
-                resource if each.urn == resource.urn and not each.pending_delete else each
-                for each in state.resources
+                resource if entry.urn == resource.urn and not entry.pending_delete else entry
+                for entry in state.resources
             )
-            return replace(state, resources=resources if found else (*resources, resource))
+            return replace(state, resources=resources if exists else (*resources, resource))
 
         self._change(change)
 
     def mark_pending_delete(self, resource: Resource) -> Resource:
-        """Marks a resource to be deleted at the end of the run, and returns it so marked."""
+        """Mark a resource for deletion at the end of the run, and return the marked copy."""
         marked = replace(resource, pending_delete=True)
         self._change(
             lambda state: replace(
                 state,
-                resources=tuple(marked if each is resource else each for each in state.resources),
+                resources=tuple(marked if entry is resource else entry for entry in state.resources),
             )
         )
         return marked
@@ -103,7 +103,7 @@ class StateStore:
             lambda state: replace(
                 state,
                 resources=tuple(
-                    each for each in state.resources if (each.urn, each.id, each.pending_delete) != key
+                    entry for entry in state.resources if (entry.urn, entry.id, entry.pending_delete) != key
                 ),
             )
         )
@@ -118,16 +118,16 @@ class StateStore:
             self._version += 1
 
     def save(self) -> None:
-        """Writes the present state to disk.
+        """Write the current state to disk.
 
-        Threads that call this while another one writes share the next write.
+        Calls that arrive during another thread's write are combined into the next write.
         """
         if self._path is None:
             return
         with self._lock:
-            wanted = self._version
+            needed_version = self._version
         with self._writing:
-            if self._written >= wanted:
+            if self._written >= needed_version:
                 return
             with self._lock:
                 state, version = self._state, self._version
@@ -136,19 +136,19 @@ class StateStore:
 
 
 def _without(creates: tuple[PendingCreate, ...], pending: PendingCreate) -> tuple[PendingCreate, ...]:
-    return tuple(each for each in creates if each.token != pending.token)
+    return tuple(entry for entry in creates if entry.token != pending.token)
 
 
 def _write(path: Path, text: str) -> None:
-    """Writes the whole text or nothing of it, even if the machine stops meanwhile."""
-    beside = path.with_name(path.name + ".new")
+    """Write a file atomically, so that a crash cannot leave it partly written."""
+    temporary = path.with_name(path.name + ".new")
     try:
         path.parent.mkdir(parents=True, exist_ok=True)
-        with beside.open("w") as file:
+        with temporary.open("w") as file:
             file.write(text)
             file.flush()
             os.fsync(file.fileno())
-        beside.replace(path)
+        temporary.replace(path)
     except OSError as error:
         raise Failed(
             f"the state {path} cannot be written: {error}; make the path writable and run again"

@@ -28,17 +28,17 @@ RestartSec=1
 """,
     "systemd/system/sysinit.target.d/lab.conf": "[Unit]\nWants=quorate-lab-console.service\n",
 }
-"""Files below /run that make the shell a unit, which starts early and runs for as long as the VM does."""
+"""Files under /run for the shell's systemd unit, which starts early and runs as long as the VM."""
 
 GREETING_SECONDS = 5.0
-"""The time that a shell has to answer before it is greeted again."""
+"""How long to wait for the shell to respond to a probe before probing again."""
 RETRY_SECONDS = 0.5
 COMMAND_SECONDS = 300.0
-"""The time that a command has: without KVM, and beside other VMs, `docker run` may take minutes."""
+"""The default command timeout. Without KVM, and beside other VMs, `docker run` can take minutes."""
 
 
 class Console:
-    """One VM's shell behind a Unix socket. Use it from one thread at a time."""
+    """A VM's root shell, reached through a Unix socket. Use it from one thread at a time."""
 
     def __init__(self, path: Path) -> None:
         self._path = path
@@ -50,9 +50,9 @@ class Console:
             self._socket = None
 
     def run(self, command: str, timeout: float = COMMAND_SECONDS) -> str:
-        """Runs a command and returns what it printed.
+        """Run a command and return its output.
 
-        Raises Failed when it ends with another code than 0, or not in time.
+        Raises Failed if it exits with a nonzero code or times out.
         """
         code, text = self.attempt(command, timeout)
         if code != 0:
@@ -60,36 +60,37 @@ class Console:
         return text
 
     def attempt(self, command: str, timeout: float = COMMAND_SECONDS) -> tuple[int, str]:
-        """Runs a command and returns its exit code and what it printed.
+        """Run a command and return its exit code and output.
 
-        Raises Failed when it does not end in time, or the VM is switched off meanwhile.
+        Raises Failed if it times out or the VM is powered off.
         """
         deadline = time.monotonic() + timeout
         self._greet(deadline)
         mark = token_hex(8)
-        # the mark is put together in the VM, so that an echo of the command is not taken for its end
+        # The VM assembles the end marker, so that an echo of the command is not mistaken for it.
         ending = f"printf '\\n%s%s %d\\n' {mark[:8]} {mark[8:]} $?"
         try:
             self._send(f"{{ {command}\n}} 2>&1 </dev/null; {ending}\n")
             text = self._until(re.compile(rf"\n{mark} (\d+)\r?\n"), deadline, command)
         except OSError as error:
             raise Failed(f"in the VM, `{command}` lost its connection: {error}") from error
-        found = re.search(rf"\n{mark} (\d+)\r?\n", text)
-        assert found is not None
-        return int(found[1]), text[: found.start()].replace("\r\n", "\n")
+        match = re.search(rf"\n{mark} (\d+)\r?\n", text)
+        assert match is not None
+        return int(match[1]), text[: match.start()].replace("\r\n", "\n")
 
     def _greet(self, deadline: float) -> None:
-        """Connects, and greets the shell until it answers: it may have come up since the last command."""
+        """Connect, and probe the shell until it responds. It may still be starting."""
         while True:
             try:
                 if self._socket is None:
                     self._socket = self._connect()
-                # The port loses what comes before it is opened, and the shell runs the rest. So there are no
-                # quotes, of which it could get half a pair, and no letters: dd would read all that follows.
+                # The serial port drops input sent before it is open, and the shell runs the remainder. So the
+                # probe has no quotes, which could be left unbalanced, and the marker has no letters, which
+                # could spell `dd` and consume all later input.
                 mark = f"{randbelow(10**8):08}"
                 self._send(f"\nprintf %s%s\\\\n ready- {mark}\n")
-                patience = min(deadline, time.monotonic() + GREETING_SECONDS)
-                self._until(re.compile(f"ready-{mark}\r?\n"), patience, "a greeting")
+                probe_deadline = min(deadline, time.monotonic() + GREETING_SECONDS)
+                self._until(re.compile(f"ready-{mark}\r?\n"), probe_deadline, "a greeting")
                 return
             except (Failed, OSError) as error:
                 self.close()
@@ -104,7 +105,7 @@ class Console:
         return stream
 
     def _connected(self) -> socket.socket:
-        # Whoever switches the VM off closes its console, from another thread.
+        # Another thread closes the console when it powers off the VM.
         if (stream := self._socket) is None:
             raise OSError("the VM's serial port was closed")
         return stream
@@ -112,16 +113,16 @@ class Console:
     def _send(self, text: str) -> None:
         self._connected().sendall(text.encode())
 
-    def _until(self, pattern: re.Pattern[str], deadline: float, what: str) -> str:
+    def _until(self, pattern: re.Pattern[str], deadline: float, description: str) -> str:
         text = ""
         while not pattern.search(text):
             if time.monotonic() > deadline:
-                raise Failed(f"in the VM, `{what}` timed out; last output: {text[-300:]!r}")
+                raise Failed(f"in the VM, `{description}` timed out; last output: {text[-300:]!r}")
             try:
-                more = self._connected().recv(65536)
+                chunk = self._connected().recv(65536)
             except TimeoutError:
                 continue
-            if not more:
+            if not chunk:
                 raise OSError("the VM's serial port was closed")
-            text += more.decode(errors="replace")
+            text += chunk.decode(errors="replace")
         return text

@@ -17,17 +17,17 @@ from quorate_lab.vms.fleet import Fleet, Vm
 ENGINE_PORT = 2375
 ENGINE_FILES = {
     "systemd/system/docker.socket.d/lab.conf": f"[Socket]\nListenStream=0.0.0.0:{ENGINE_PORT}\n",
-    # With one thread the engine stands still, its gossip too, for as long as a program takes to start.
+    # With one thread, the engine and its gossip stall whenever it starts a program.
     "systemd/system/docker.service.d/lab.conf": "[Service]\nEnvironment=GOMAXPROCS=4\n",
 }
-"""Files below /run by which a VM's engine answers the fabric. No security group lets another VM in."""
+"""Files under /run that expose a VM's engine to the fabric. Security groups keep other VMs out."""
 
 
 @contextmanager
 def engine_socket(fleet: Fleet, vm: Vm) -> Iterator[str]:
-    """Yields the address for `docker -H` of a VM that has booted with `ENGINE_FILES`, or will."""
+    """Yield the `docker -H` address of a VM that boots with `ENGINE_FILES`. It need not be up yet."""
     path = vm.qemu.folder / "docker.sock"
-    # -t: the CLI closes its half of a connection first, and then waits for the output of a command.
+    # -t: the CLI half-closes the connection, and then waits for the command's output.
     relay = ["socat", "-t", "3600", f"UNIX-LISTEN:{path},fork", f"TCP:{vm.plug.address}:{ENGINE_PORT}"]
     with subprocess.Popen(
         fleet.fabric.inside_argv(relay),

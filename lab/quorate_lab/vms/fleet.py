@@ -28,14 +28,14 @@ from quorate_lab.vms.vm_fabric import UNFILTERED, VmFabric, folder_of
 AWS_PORT = 4615
 ENVIRONMENT = f"[Service]\nEnvironment=AWS_ENDPOINT_URL=http://{AWS_ADDRESS}:{AWS_PORT}\n"
 LAB_FILES = {"systemd/system/quorate-.service.d/lab.conf": ENVIRONMENT}
-"""Files below /run that tell every quorate-* unit the address of the lab's AWS; on AWS nobody has to."""
+"""Files under /run that point every quorate-* unit at the lab's AWS endpoint."""
 
 log = logging.getLogger(__name__)
 
 
 @dataclass(frozen=True)
 class Vm:
-    """One instance with its VM, its place on the network and its metadata service."""
+    """An instance with its VM, network attachment, metadata service and traffic counter."""
 
     view: InstanceView
     plug: Plug
@@ -45,10 +45,10 @@ class Vm:
 
 
 class Fleet:
-    """The VMs and load balancers of one lab, as a context manager: they exist while the block runs.
+    """A context manager that runs a lab's VMs and load balancers during the block.
 
-    `image_for` returns what an instance boots from, `metadata_for` makes its metadata service. With
-    `filtered`, packets pass only as the security groups allow: those of the instances and of `mount_targets`.
+    `image_for` returns the boot specification for an instance, and `metadata_for` creates its metadata
+    service. With `filtered`, the security groups of the instances and of `mount_targets` are enforced.
     """
 
     def __init__(
@@ -64,7 +64,7 @@ class Fleet:
         self.cloud = cloud
         self.fabric = VmFabric(names)
         self.addresses: set[str] = set()
-        """Of every VM that was switched on, also of those that are gone."""
+        """The addresses of all VMs that were ever started, including terminated ones."""
         self.mount_targets: Sequence[FilteredInstance] = ()
         services = ServicePorts(AWS_PORT, REGISTRY_PORT, UNFILTERED)
         self._filters = PacketFilters(self.fabric, services, say=log.warning) if filtered else None
@@ -97,12 +97,12 @@ class Fleet:
         self.fabric.remove()
 
     def vms(self) -> Mapping[str, Vm]:
-        """Returns the VMs by instance id; those that are switched off too, as long as the instance exists."""
+        """Return the VMs of all existing instances by instance ID, including powered-off VMs."""
         with self._lock:
             return dict(self._vms)
 
     def reboot(self, vm: Vm, **changes: object) -> None:
-        """Cuts the power and boots from the same disk again; `changes` are fields of its VmSpec."""
+        """Cut a VM's power and boot it from the same disk. `changes` overrides fields of its VmSpec."""
         vm.qemu.power_off()
         vm.qemu.spec = replace(vm.qemu.spec, **changes)  # type: ignore[arg-type]
         vm.qemu.power_on()
@@ -115,10 +115,10 @@ class Fleet:
                 self._filters.follow([*instances, *self.mount_targets], (), self.cloud.balancers.views())
             for view in instances:
                 self._boot(view)
-            gone = set(self.vms()) - {
+            terminated = set(self.vms()) - {
                 view.id for view in self.cloud.instances() if view.state != "terminated"
             }
-            for instance in gone:
+            for instance in terminated:
                 self._end(self.vms()[instance])
             seen = self.cloud.wait_for_change(seen, timeout=1.0)
 
@@ -141,7 +141,7 @@ class Fleet:
             self._vms[view.id] = Vm(view, plug, qemu, metadata, traffic)
 
     def _end(self, vm: Vm) -> None:
-        """Switches a VM off and deletes its disk; its console log stays."""
+        """Power off a VM and delete its disk, keeping its console log."""
         vm.qemu.power_off()
         vm.metadata.close()
         vm.traffic.close()
@@ -152,7 +152,7 @@ class Fleet:
             self._vms.pop(vm.view.id, None)
 
     def save_logs(self, folder: Path) -> None:
-        """Copies every VM's console log, of those that are gone too, to `folder`/<VM>.log."""
+        """Copy the console log of every VM, including terminated ones, to `folder`/<VM>.log."""
         folder.mkdir(parents=True, exist_ok=True)
         for file in self.names.directory.glob("vms/*/console.log"):
             shutil.copy(file, folder / f"{file.parent.name}.log")

@@ -23,12 +23,12 @@ EXPORT {{
     FSAL {{ Name = MEM; }}
 }}
 """
-"""As EFS without a policy: NFS 4.0 and 4.1 alone, and root stays root. A file holds one MiB at most."""
+"""Mimics EFS without a policy: NFS 4.0 and 4.1, and no root squashing. Files are limited to 1 MiB."""
 
 
 @dataclass(frozen=True)
 class MountTarget:
-    """The address of a file system in one zone, as the packet filters take it."""
+    """A file system's mount target in one zone, in the form that the packet filters expect."""
 
     id: str
     zone_id: str
@@ -39,13 +39,15 @@ class MountTarget:
 
 @contextmanager
 def serve_file_system(fleet: Fleet, file_system_id: str) -> Iterator[list[MountTarget]]:
-    """Serves one empty file system at the mount targets that it has now, and yields them."""
+    """Serve an empty file system at its current mount targets, and yield those targets."""
     efs = OperatorClients(fleet.cloud.endpoint).client("efs")
     targets = []
-    for one in efs.describe_mount_targets(FileSystemId=file_system_id)["MountTargets"]:
-        name, address = one["MountTargetId"], one["IpAddress"]
+    for target in efs.describe_mount_targets(FileSystemId=file_system_id)["MountTargets"]:
+        name, address = target["MountTargetId"], target["IpAddress"]
         groups = efs.describe_mount_target_security_groups(MountTargetId=name)["SecurityGroups"]
-        targets.append(MountTarget(name, one["AvailabilityZoneId"], one["SubnetId"], address, tuple(groups)))
+        targets.append(
+            MountTarget(name, target["AvailabilityZoneId"], target["SubnetId"], address, tuple(groups))
+        )
         run(fleet.fabric.inside_argv(["ip", "addr", "replace", f"{address}/32", "dev", "lo"]))
     fleet.mount_targets = targets
     folder = fleet.names.directory / "nfs"

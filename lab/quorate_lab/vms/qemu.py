@@ -11,25 +11,28 @@ from quorate.errors import Failed
 from quorate_lab.hosts.subprocesses import run
 from quorate_lab.vms import console, ramdisk
 
-# no_timer_check: a busy machine delivers a VM's timer late, and the kernel would take it for a broken one
+# no_timer_check: a busy machine delivers timer interrupts late, which the kernel would treat as a fault.
 COMMAND_LINE = "root={root} rw console=ttyS0 net.ifnames=0 quiet loglevel=3 no_timer_check"
 EMULATED_CPU, EMULATED_KERNEL = "Nehalem", "mitigations=off norandmaps"
-"""Without KVM. Qemu is slow at newer instructions, and translates a program again for each address at which
-it is loaded. With these dockerd, which runs itself again for every container, starts four times as fast."""
+"""The CPU model and kernel options for running without KVM.
+
+QEMU emulates newer instructions slowly, and retranslates a program for each address that it is loaded at.
+These options make dockerd, which re-executes itself for every container, start four times as fast.
+"""
 REBOOT_ON_PANIC = "panic=1"
 """With several emulated CPUs, QEMU 7.2 occasionally runs stale code while the booting kernel patches itself.
 The kernel then panics with "Oops: int3"."""
 SLOW_CLOCK = "tsc_early_khz=6000000 tsc=reliable"
-"""The guest counts the processor's cycles and takes six billion for a second: two or three real ones."""
+"""Kernel options that count six billion CPU cycles as a second, which is two or three real seconds."""
 
 
 @dataclass(frozen=True)
 class VmSpec:
-    """Everything that a VM boots from.
+    """A VM's boot files and virtual hardware.
 
-    `files` appear below /run; `clock` is qemu's -rtc base, by which a VM gets a wrong one; `root` is the
-    device of its root filesystem: the disk itself, or a partition of it. With `slow_clock` its seconds are
-    longer, as its processor is slower: timeouts inside it, such as those of Swarm's gossip, then suffice.
+    `files` appear under /run. `clock` is QEMU's `-rtc base`, which can give the VM a wrong time. `root` is
+    the root filesystem's device: the disk or one of its partitions. `slow_clock` slows the VM's time to match
+    its emulated CPU, so that timeouts such as those of Swarm's gossip do not expire.
     """
 
     disk: Path
@@ -46,7 +49,7 @@ class VmSpec:
 
 
 class Qemu:
-    """A VM on a tap of the fabric. Its disk outlives power cuts, as a volume does."""
+    """A VM attached to a tap device on the fabric. Its disk survives power loss, like an EBS volume."""
 
     def __init__(self, folder: Path, spec: VmSpec, enter: Sequence[str], tap: str, mac: str) -> None:
         self.folder = folder
@@ -63,12 +66,12 @@ class Qemu:
 
     @property
     def log(self) -> str:
-        """The text that the VM wrote to its first serial port, from its first boot on."""
+        """The VM's output on its first serial port, across all of its boots."""
         path = self.folder / "console.log"
         return path.read_text(errors="replace") if path.exists() else ""
 
     def power_on(self) -> None:
-        """Boots the VM from its disk. Raises Failed when it is on already, or its disk cannot be made."""
+        """Boot the VM from its disk. Raises Failed if it is already on or its disk cannot be created."""
         if self.is_on:
             raise Failed(f"the VM in {self.folder} is already on")
         self.folder.mkdir(parents=True, exist_ok=True)
@@ -87,7 +90,7 @@ class Qemu:
             )
 
     def power_off(self) -> None:
-        """Cuts the power. May be repeated."""
+        """Cut the power. Safe to call more than once."""
         self.console.close()
         if self._process is not None:
             self._process.kill()
@@ -96,10 +99,10 @@ class Qemu:
     def _argv(self, disk: Path, initrd: Path) -> list[str]:
         spec = self.spec
         emulated = spec.accelerator == "tcg"
-        kernel_words = [COMMAND_LINE.format(root=spec.root)]
-        kernel_words += [EMULATED_KERNEL] if emulated else []
-        kernel_words += [REBOOT_ON_PANIC] if emulated and spec.processors > 1 else []
-        kernel_words += [SLOW_CLOCK] if spec.slow_clock else []
+        kernel_options = [COMMAND_LINE.format(root=spec.root)]
+        kernel_options += [EMULATED_KERNEL] if emulated else []
+        kernel_options += [REBOOT_ON_PANIC] if emulated and spec.processors > 1 else []
+        kernel_options += [SLOW_CLOCK] if spec.slow_clock else []
         return [
             "qemu-system-x86_64",
             *("-machine", f"q35,accel={spec.accelerator},usb=off"),
@@ -107,7 +110,7 @@ class Qemu:
             *("-smp", str(spec.processors), "-m", str(spec.memory_mib), "-rtc", f"base={spec.clock}"),
             *("-nodefaults", "-display", "none", "-vga", "none"),
             *("-kernel", str(spec.kernel), "-initrd", str(initrd)),
-            *("-append", " ".join(kernel_words)),
+            *("-append", " ".join(kernel_options)),
             *("-drive", f"file={disk},if=virtio,cache=unsafe,discard=unmap"),
             *("-netdev", f"tap,id=net,ifname={self._tap},script=no,downscript=no"),
             *("-device", f"virtio-net-pci,netdev=net,mac={self._mac}", "-device", "virtio-rng-pci"),

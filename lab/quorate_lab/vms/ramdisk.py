@@ -18,7 +18,7 @@ ORDER = f"""/scripts/init-bottom/{FOLDER} "$@"
 
 
 def with_files(initrd: Path, target: Path, files: Mapping[str, str]) -> Path:
-    """Writes `initrd` and these files, given by their path below /run, as one ramdisk to `target`."""
+    """Write a copy of `initrd` to `target`, adding `files`, which are keyed by their path under /run."""
     entries: dict[str, tuple[int, str]] = {
         f"scripts/init-bottom/{FOLDER}": (0o100755, _script(files)),
         "scripts/init-bottom/ORDER": (0o100755, ORDER),
@@ -27,13 +27,13 @@ def with_files(initrd: Path, target: Path, files: Mapping[str, str]) -> Path:
     folders = {str(parent) for path in entries for parent in Path(path).parents if str(parent) != "."}
     listed = [(path, 0o40755, "") for path in sorted(folders)]
     listed += [(path, mode, text) for path, (mode, text) in entries.items()]
-    archive = b"".join(_entry(number, *one) for number, one in enumerate(listed, start=1))
+    archive = b"".join(_entry(number, *fields) for number, fields in enumerate(listed, start=1))
     target.write_bytes(_aligned(initrd.read_bytes()) + archive + _entry(0, "TRAILER!!!", 0, ""))
     return target
 
 
 def _script(files: Mapping[str, str]) -> str:
-    """Returns the script that copies the files; the ramdisk's shell has cat and mkdir, and no cp."""
+    """Return the script that copies the files. The initramfs has cat and mkdir, but no cp."""
     lines = ["#!/bin/sh", '[ "$1" = prereqs ] && exit 0']
     for path in files:
         lines += [f"mkdir -p /run/{Path(path).parent}", f"cat /{FOLDER}/{path} >/run/{path}"]

@@ -23,22 +23,25 @@ DHCP = ("udp", 67)
 ICMP = "ip 1"
 EVERY_PROTOCOL, IPV4, ARP, IPV6 = 0x0003, 0x0800, 0x0806, 0x86DD  # linux/if_ether.h
 GROUP = b"\x33\x33"
-"""The first bytes of an IPv6 group's address on the cable (RFC 2464)."""
+"""The prefix of Ethernet addresses for IPv6 multicast (RFC 2464)."""
 NEIGHBOURS = frozenset({0, 58})
-"""Next headers of neighbour discovery and of group membership (RFC 4861, RFC 3810): ICMPv6, options first."""
+"""IPv6 next headers for neighbour discovery and MLD (RFC 4861, RFC 3810): hop-by-hop options and ICMPv6."""
 LINK_PROTOCOLS = frozenset({"arp", "neighbours", "ip 2", "unreachable"})
-"""How a link organises itself: ARP, IPv6's neighbours and groups, IGMP, word that a packet found nobody."""
+"""Link control traffic: ARP, IPv6 neighbour discovery and MLD, IGMP, and ICMP destination unreachable."""
 UNREACHABLE = b"\x03"  # the ICMP type (RFC 792)
 PACKET, STATISTICS, FORCED_BUFFER = 263, 6, 33  # linux/socket.h, linux/if_packet.h, asm-generic/socket.h
 TRANSPORTS = {6: "tcp", 17: "udp"}
 HEAD = 64
-"""Bytes that are read of each frame: Ethernet, IPv4 and ports."""
+"""How many bytes of each frame are read: enough for the Ethernet and IPv4 headers and the ports."""
 
 
 @dataclass(frozen=True)
 class Flow:
-    """Frames of one kind. `peer` is the other end's address, or describes a frame without one; `port` is the
-    lower of both ends', 0 without any."""
+    """The frames with one peer, protocol and port.
+
+    `peer` is the other end's address, or describes a frame without one. `port` is the lower of the two ports,
+    or 0 if the protocol has none.
+    """
 
     peer: str
     protocol: str
@@ -46,7 +49,7 @@ class Flow:
 
 
 class TrafficCounter:
-    """Counts the bytes on one VM's tap from the moment it is made; the tap must exist."""
+    """Counts the bytes on a VM's tap device, starting at construction. The device must already exist."""
 
     def __init__(self, netns: str, plug: Plug) -> None:
         self._own = plug.address
@@ -65,13 +68,13 @@ class TrafficCounter:
 
     @property
     def missed(self) -> int:
-        """The number of frames that came faster than they could be counted."""
+        """The number of frames that the kernel dropped before they could be counted."""
         _, dropped = struct.unpack("II", self._socket.getsockopt(PACKET, STATISTICS, 8))
         self._missed += dropped
         return self._missed
 
     def close(self) -> None:
-        """Stops counting. May be repeated."""
+        """Stop counting. Safe to call more than once."""
         self._over.set()
         self._thread.join()
         self._socket.close()
@@ -85,14 +88,14 @@ class TrafficCounter:
                 except OSError as error:
                     if isinstance(error, TimeoutError):
                         raise
-                    continue  # the cable is down, or gone
+                    continue  # The link is down or was deleted.
                 flow = flow_of(bytes(head[: min(size, HEAD)]), self._own)
                 with self._lock:
                     self._bytes[flow] += size
 
 
 def strangers(flows: Mapping[Flow, int], neighbours: Collection[str]) -> dict[Flow, int]:
-    """Picks the flows that are not AWS's, the link's own, or the swarm's with one of these neighbours."""
+    """Return the unexpected flows: all except AWS, link control, and Swarm traffic with `neighbours`."""
     return {flow: count for flow, count in flows.items() if not _is_expected(flow, neighbours)}
 
 
@@ -101,14 +104,14 @@ def _is_expected(flow: Flow, neighbours: Collection[str]) -> bool:
         return True
     if (flow.protocol, flow.port) == DHCP:
         return True
-    # A node that boots answers for ports that nobody listens on yet with ICMP (RFC 1122, 3.2.2.1).
+    # A booting node responds with ICMP for ports that have no listener yet (RFC 1122, 3.2.2.1).
     return flow.peer in neighbours and (
         flow.protocol == ICMP or (flow.protocol, flow.port) in {*SWARM, SAMPLES}
     )
 
 
 def flow_of(frame: bytes, own: str) -> Flow:
-    """Returns the flow of an Ethernet frame, of which the head is given, as seen from the address `own`."""
+    """Classify an Ethernet frame by its leading bytes. `own` is the VM's address."""
     (kind,) = struct.unpack_from(">H", frame, 12)
     if kind == ARP:
         return Flow("", "arp")
@@ -122,7 +125,7 @@ def flow_of(frame: bytes, own: str) -> Flow:
     ports = 14 + 4 * (frame[14] & 0x0F)
     fragment = struct.unpack_from(">H", frame, 20)[0] & 0x1FFF
     if frame[23] == socket.IPPROTO_ICMP and target == own and frame[ports : ports + 1] == UNREACHABLE:
-        # The router says so of a VM that is too busy to answer ARP. The packet that it means was counted.
+        # The router sends this when a VM is too busy to respond to ARP. The original packet was counted.
         return Flow(peer, "unreachable")
     if transport is None or fragment or len(frame) < ports + 4:
         return Flow(peer, transport or f"ip {frame[23]}")

@@ -19,12 +19,12 @@ from quorate_lab.hosts.subprocesses import attempt, run
 TIME_ADDRESS = "169.254.169.123"
 """The address of the Amazon Time Sync Service (EC2 User Guide)."""
 FIRST_PORT = 20000
-"""Each VM's metadata service has a port of its own in the fabric, from this one on."""
+"""The first of the fabric's ports for metadata services. Each VM gets its own port."""
 NTP_EPOCH = 2208988800
 """Seconds from 1900 to 1970 (RFC 5905)."""
 
 UNFILTERED = ("-p udp --dport 67", f"-d {TIME_ADDRESS}", f"-m conntrack --ctorigdst {METADATA_ADDRESS}")
-"""Security groups do not filter DHCP, the time and metadata (VPC User Guide, "Security group basics")."""
+"""Traffic that security groups do not filter: DHCP, time and metadata ("Security group basics")."""
 
 DHCP_SERVER = (
     *("dnsmasq", "--keep-in-foreground", "--conf-file=/dev/null", "--user=root", "--log-facility=-"),
@@ -34,7 +34,7 @@ DHCP_SERVER = (
 
 
 class VmFabric(Fabric):
-    """The fabric with cables for VMs instead of hosts: dnsmasq gives addresses, a clock gives the time."""
+    """The lab's network for VMs, with tap devices, a DHCP server (dnsmasq) and a time server."""
 
     def __init__(self, names: Names) -> None:
         super().__init__(names)
@@ -51,7 +51,7 @@ class VmFabric(Fabric):
         threading.Thread(target=_serve_time, args=(self._clock,), daemon=True).start()
 
     def plug_in_vm(self, plug: Plug) -> socket.socket:
-        """Makes the VM's tap; returns a socket that takes its requests to the metadata service."""
+        """Create the VM's tap device. Return a socket that receives its metadata requests."""
         with self._lock:
             if not self._has(plug.bridge):
                 self._batch(
@@ -70,7 +70,7 @@ class VmFabric(Fabric):
         return self.listen("0.0.0.0", port)
 
     def unplug_vm(self, plug: Plug) -> None:
-        """Removes the VM's tap and its way to the metadata service."""
+        """Remove the VM's tap device and its metadata redirect."""
         with self._lock:
             self._plugs.pop(plug.instance_id, None)
             with suppress(KeyError):
@@ -78,7 +78,7 @@ class VmFabric(Fabric):
             attempt(["ip", "-n", self.netns, "link", "del", plug.cable])
 
     def remove(self) -> None:
-        """Removes the whole fabric; VMs that still run lose their network."""
+        """Delete the fabric. VMs that are still running lose their network."""
         if self._dhcp is not None:
             self._dhcp.terminate()
             self._dhcp.wait()
@@ -91,16 +91,16 @@ class VmFabric(Fabric):
         return ["nsenter", f"--net={RUN_NETNS / self.netns}", "--", *argv]
 
     def _redirect(self, action: str, plug: Plug, port: int) -> None:
-        words = f"-t nat {action} PREROUTING -s {plug.address} -d {METADATA_ADDRESS} -p tcp --dport 80"
-        run(self.inside_argv(["iptables", "-w", *words.split(), "-j", "REDIRECT", "--to-ports", str(port)]))
+        rule = f"-t nat {action} PREROUTING -s {plug.address} -d {METADATA_ADDRESS} -p tcp --dport 80"
+        run(self.inside_argv(["iptables", "-w", *rule.split(), "-j", "REDIRECT", "--to-ports", str(port)]))
 
     def _serve_addresses(self) -> None:
-        """dnsmasq reads reservations again on SIGHUP; a new subnet needs it started again."""
+        """Update DHCP. dnsmasq reloads reservations on SIGHUP, but needs a restart for a new subnet."""
         self._leases.write_text("".join(f"{plug.mac},{plug.address}\n" for plug in self._plugs.values()))
         subnets = sorted({plug.subnet for plug in self._plugs.values()})
-        words = [f"--dhcp-range={subnet.network_address},static,{subnet.netmask},12h" for subnet in subnets]
+        ranges = [f"--dhcp-range={subnet.network_address},static,{subnet.netmask},12h" for subnet in subnets]
         if self._dhcp is not None and self._dhcp.poll() is None:
-            if list(self._dhcp.args)[-len(words) :] == words:  # type: ignore[arg-type]
+            if list(self._dhcp.args)[-len(ranges) :] == ranges:  # type: ignore[arg-type]
                 self._dhcp.send_signal(signal.SIGHUP)
                 return
             self._dhcp.terminate()
@@ -108,7 +108,7 @@ class VmFabric(Fabric):
         log = (self.names.directory / "dhcp.log").open("ab")
         with log:
             self._dhcp = subprocess.Popen(
-                self.inside_argv([*DHCP_SERVER, f"--dhcp-hostsfile={self._leases}", *words]),
+                self.inside_argv([*DHCP_SERVER, f"--dhcp-hostsfile={self._leases}", *ranges]),
                 stdin=subprocess.DEVNULL,
                 stdout=log,
                 stderr=log,
@@ -123,7 +123,7 @@ def _open_clock() -> socket.socket:
 
 
 def _serve_time(clock: socket.socket) -> None:
-    """Answers SNTP (RFC 4330) as a primary server with this machine's clock, until the socket is closed."""
+    """Serve this machine's time over SNTP (RFC 4330) as a primary server, until the socket is closed."""
     while True:
         try:
             request, sender = clock.recvfrom(512)
@@ -139,5 +139,5 @@ def _serve_time(clock: socket.socket) -> None:
 
 
 def folder_of(names: Names, instance_id: str) -> Path:
-    """Returns where a VM's disk and logs are."""
+    """Return the directory that holds a VM's disk and logs."""
     return names.directory / "vms" / short(instance_id)
