@@ -24,7 +24,7 @@ from .host import DebianHost, free_port, listens, running_host, wait_until
 AMI = "ami-00000000000000001"
 CALLER = "203.0.113.7/32"
 PACKER = os.environ.get("QUORATE_PACKER", "packer")
-"""Debian's, unless another is named: the template is for current ones too."""
+"""The Packer binary: Debian's by default. The template must also work with current releases."""
 
 MOTO = Path(__file__).with_name("moto_server.py")
 
@@ -41,7 +41,7 @@ def base() -> BaseDisk:
 
 @pytest.fixture
 def debian_host(base: BaseDisk, tmp_path: Path) -> Iterator[DebianHost]:
-    """A chroot in namespaces of its own; its disk is an overlay and gone afterwards."""
+    """A Debian chroot in its own namespaces, on an overlay that is discarded afterwards."""
     if os.geteuid() != 0:
         pytest.fail("this test makes mounts and namespaces: run it as root")
     raw, lower, merged = tmp_path / "base.raw", tmp_path / "lower", tmp_path / "root"
@@ -62,7 +62,7 @@ def debian_host(base: BaseDisk, tmp_path: Path) -> Iterator[DebianHost]:
 
 @pytest.fixture
 def aws(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[ImageRegion]:
-    """A stand-in for AWS that knows Debian's AMI under its pinned owner and name."""
+    """A moto server that has Debian's AMI under its pinned owner and name."""
     pinned = read_variables("base")
     amis = tmp_path / "amis.json"
     amis.write_text(
@@ -120,11 +120,13 @@ def aws(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[ImageRegion
 
 @pytest.fixture
 def at_home(aws: ImageRegion, debian_host: DebianHost, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Builds of an AMI go to the stand-in and to the local host: Packer reads PKR_VAR_<name>."""
+    """Point AMI builds at moto and the local chroot, through Packer's PKR_VAR_<name> variables."""
     endpoint = os.environ["AWS_ENDPOINT_URL"]
-    keys = boto3.client("ec2", region_name="us-east-1", endpoint_url=endpoint)
-    keys.import_key_pair(KeyName="build", PublicKeyMaterial=debian_host.key.with_suffix(".pub").read_bytes())
-    given = {
+    client = boto3.client("ec2", region_name="us-east-1", endpoint_url=endpoint)
+    client.import_key_pair(
+        KeyName="build", PublicKeyMaterial=debian_host.key.with_suffix(".pub").read_bytes()
+    )
+    variables = {
         "endpoint_ec2": endpoint,
         "caller_cidr": CALLER,
         "ssh_host": "127.0.0.1",
@@ -133,7 +135,7 @@ def at_home(aws: ImageRegion, debian_host: DebianHost, monkeypatch: pytest.Monke
         "ssh_private_key_file": str(debian_host.key),
         "ssh_timeout": "60s",
     }
-    for name, value in given.items():
+    for name, value in variables.items():
         monkeypatch.setenv(f"PKR_VAR_{name}", value)
 
 
@@ -143,7 +145,7 @@ def ec2(aws: ImageRegion) -> Any:
 
 
 def assert_nothing_is_left(paths: BuildPaths, ec2: Any, besides: Collection[str] = ()) -> None:
-    """No instance, image or group of the build, no manifest to publish by, nothing of it on this machine."""
+    """Assert that a build left no instance, AMI, security group, manifest or local leftovers."""
     instances = [i for r in ec2.describe_instances()["Reservations"] for i in r["Instances"]]
     assert {instance["State"]["Name"] for instance in instances} <= {"terminated"}
     assert not ec2.describe_images(Owners=["self"])["Images"]
@@ -154,7 +156,7 @@ def assert_nothing_is_left(paths: BuildPaths, ec2: Any, besides: Collection[str]
 
 
 def assert_machine_is_clean(paths: BuildPaths, besides: Collection[str] = ()) -> None:
-    """No process and no mount (but for `besides`) in the builds' folder, and no work of theirs."""
+    """Assert that no work directory, process or mount (except `besides`) remains in the build folder."""
     assert not paths.work.exists()
     top = str(paths.top)
     mounts = {line.split()[1] for line in Path("/proc/self/mounts").read_text().splitlines()}
@@ -162,7 +164,7 @@ def assert_machine_is_clean(paths: BuildPaths, besides: Collection[str] = ()) ->
     for process in Path("/proc").glob("[0-9]*"):
         if process.name == str(os.getpid()):
             continue
-        with contextlib.suppress(OSError):  # it ended meanwhile
+        with contextlib.suppress(OSError):  # The process may have exited.
             assert top not in process.joinpath("cmdline").read_text()
             assert not any(str((process / link).readlink()).startswith(top) for link in ("cwd", "root"))
 

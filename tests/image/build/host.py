@@ -25,7 +25,7 @@ exec chroot . /usr/sbin/sshd -D -e -p "$2" -o ListenAddress=127.0.0.1
 
 @dataclass(frozen=True)
 class DebianHost:
-    """Debian behind an sshd on loopback, as a fresh instance of its AMI is; `root` is its disk."""
+    """A Debian chroot behind sshd on loopback, like a new instance of its AMI. `root` is its disk."""
 
     root: Path
     port: int
@@ -33,22 +33,22 @@ class DebianHost:
 
 
 def free_port() -> int:
-    with socket.socket() as taken:
-        taken.bind(("127.0.0.1", 0))
-        return int(taken.getsockname()[1])
+    with socket.socket() as probe:
+        probe.bind(("127.0.0.1", 0))
+        return int(probe.getsockname()[1])
 
 
-def wait_until(done: Callable[[], object], seconds: float, what: str) -> None:
+def wait_until(condition: Callable[[], object], seconds: float, what: str) -> None:
     deadline = time.monotonic() + seconds
-    while not done():
+    while not condition():
         assert time.monotonic() < deadline, f"{what}: not within {seconds} s"
         time.sleep(0.1)
 
 
 def listens(port: int) -> bool:
-    with socket.socket() as asking:
-        asking.settimeout(1)
-        return asking.connect_ex(("127.0.0.1", port)) == 0
+    with socket.socket() as client:
+        client.settimeout(1)
+        return client.connect_ex(("127.0.0.1", port)) == 0
 
 
 @contextmanager

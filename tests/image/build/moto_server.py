@@ -1,4 +1,4 @@
-"""moto as a server, completed where builds of current Packer depend on what it lacks."""
+"""Runs a moto server, patched with the features that current Packer versions need."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ _create_image = AmiBackend.create_image
 def create_image(
     self: Any, instance_id: str, name: str, description: str, tag_specifications: list[dict[str, Any]]
 ) -> Any:
-    """Tags for the image and its snapshots in one call (EC2 API Reference, CreateImage)."""
-    image_tags = [one for one in tag_specifications if one["ResourceType"] != "snapshot"]
+    """Tag the image and its snapshots in one call, as AWS does (EC2 API Reference, CreateImage)."""
+    image_tags = [spec for spec in tag_specifications if spec["ResourceType"] != "snapshot"]
     image = _create_image(self, instance_id, name, description, image_tags)
-    for one in tag_specifications:
-        if one["ResourceType"] == "snapshot":
-            image.ebs_snapshot.add_tags({tag["Key"]: tag["Value"] for tag in one["Tags"]})
+    for spec in tag_specifications:
+        if spec["ResourceType"] == "snapshot":
+            image.ebs_snapshot.add_tags({tag["Key"]: tag["Value"] for tag in spec["Tags"]})
     return image
 
 

@@ -1,4 +1,4 @@
-"""Debian packages and a signed repository of them, made on the spot; served on loopback."""
+"""Builds Debian packages and a signed apt repository for tests, and serves them on loopback."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ Description: {name} for a test
 
 
 def make_package(folder: Path, name: str, version: str, files: Mapping[str, str]) -> Path:
-    """A .deb of that name and version with these files."""
+    """Build a .deb with this name, version and files."""
     tree = folder / f"{name}-tree"
     for path, text in {**files, "DEBIAN/control": CONTROL.format(name=name, version=version)}.items():
         (tree / path).parent.mkdir(parents=True, exist_ok=True)
@@ -34,7 +34,7 @@ def make_package(folder: Path, name: str, version: str, files: Mapping[str, str]
 
 
 def make_repository(top: Path, *packages: Path) -> str:
-    """`top` as a repository of these packages, its key beside it as key.asc; the key's fingerprint."""
+    """Create a signed repository in `top`, with its key as key.asc. Return the key's fingerprint."""
     home = top.parent / "gpg"
     home.mkdir(mode=0o700)
     gpg = ["gpg", "--homedir", home, "--batch", "--quiet", "--pinentry-mode", "loopback", "--passphrase", ""]
@@ -67,7 +67,7 @@ def make_repository(top: Path, *packages: Path) -> str:
 
 @contextmanager
 def served(top: Path) -> Iterator[str]:
-    """The folder at an address on loopback."""
+    """Serve a folder over HTTP on loopback, and yield its URL."""
     quiet = type("Quiet", (SimpleHTTPRequestHandler,), {"log_message": lambda *_: None})
     server = ThreadingHTTPServer(("127.0.0.1", 0), partial(quiet, directory=str(top)))
     Thread(target=server.serve_forever, daemon=True).start()

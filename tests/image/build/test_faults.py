@@ -1,4 +1,4 @@
-"""Builds that go wrong: one clear line, no image, no manifest, nothing left running."""
+"""A failed build prints one clear line, and leaves no image, manifest or running process."""
 
 from __future__ import annotations
 
@@ -32,12 +32,12 @@ def vars_folder(tmp_path: Path) -> Path:
 def failure(shop: Workshop) -> str:
     with pytest.raises(QuorateError) as caught:
         build_ami(shop, "worker", without_ssm_agent=True)
-    words = str(caught.value)
-    assert "\n" not in words and "Traceback" not in words
-    return words
+    message = str(caught.value)
+    assert "\n" not in message and "Traceback" not in message
+    return message
 
 
-def test_without_a_base_image_the_build_says_which_one_it_wanted(
+def test_a_missing_base_ami_fails_the_build_and_is_named_in_the_error(
     shop: Workshop, ec2: Any, vars_folder: Path
 ) -> None:
     write_variables("base", vars_folder, {"source_ami_name": "debian-13-amd64-19990101-1"})
@@ -46,7 +46,7 @@ def test_without_a_base_image_the_build_says_which_one_it_wanted(
     assert_nothing_is_left(shop.paths, ec2)
 
 
-def test_an_ssh_that_never_comes_ends_the_build(
+def test_an_ssh_timeout_fails_the_ami_build_and_leaves_nothing(
     shop: Workshop, ec2: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("PKR_VAR_ssh_port", "9")
@@ -56,14 +56,16 @@ def test_an_ssh_that_never_comes_ends_the_build(
     assert_nothing_is_left(shop.paths, ec2)
 
 
-def test_a_provisioner_that_fails_says_what_failed(shop: Workshop, ec2: Any, vars_folder: Path) -> None:
+def test_a_failed_provisioner_names_the_package_that_could_not_be_installed(
+    shop: Workshop, ec2: Any, vars_folder: Path
+) -> None:
     write_variables("engine", vars_folder, {"engine_version": "20.10.24-never"})
     shop = replace(shop, packer=replace(shop.packer, vars_folder=vars_folder))
     assert "docker.io=20.10.24-never" in failure(shop)
     assert_nothing_is_left(shop.paths, ec2)
 
 
-def test_a_disk_that_is_too_full_is_refused_before_anything_starts(
+def test_a_build_is_refused_up_front_without_enough_free_disk_space(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     paths = BuildPaths(tmp_path)
@@ -71,13 +73,15 @@ def test_a_disk_that_is_too_full_is_refused_before_anything_starts(
         paths.require_room(needed=2**60)
 
 
-def test_a_second_build_at_the_same_time_is_refused(tmp_path: Path) -> None:
+def test_a_second_concurrent_image_build_is_refused(tmp_path: Path) -> None:
     paths = BuildPaths(tmp_path / "images")
     with paths.one_build(), pytest.raises(Failed, match="another build is running"), paths.one_build():
         pytest.fail("two builds at once")
 
 
-def test_a_mirror_that_cannot_be_reached_is_named(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_unreachable_debian_mirror_is_named_in_the_build_error(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     from quorate.operations.image import base
 
     monkeypatch.setattr(base, "MIRROR", "http://127.0.0.1:9/debian")
@@ -89,7 +93,7 @@ def test_a_mirror_that_cannot_be_reached_is_named(tmp_path: Path, monkeypatch: p
 
 @pytest.fixture
 def small(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[BuildPaths]:
-    """A filesystem of its own, too small for a disk; a build is let begin there all the same."""
+    """A separate filesystem that is too small for a disk, with the free space check disabled."""
     top = tmp_path / "small"
     top.mkdir()
     output_of(["mount", "-t", "tmpfs", "-o", "size=1G", "small", top])
@@ -101,31 +105,31 @@ def small(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[BuildPath
 
 
 def filled_at(step: str, paths: BuildPaths) -> Callable[[str], None]:
-    """Takes the builds' whole filesystem once the build has come to that step."""
+    """Return a progress callback that fills the build's filesystem when the build reaches `step`."""
 
     filling = paths.top.parent
 
-    def say(words: str) -> None:
-        if step in words:
+    def on_progress(message: str) -> None:
+        if step in message:
             for size in (2**20, 512):
                 with contextlib.suppress(OSError), (filling / str(size)).open("wb", buffering=0) as file:
                     while True:
                         file.write(bytes(size))
 
-    return say
+    return on_progress
 
 
 @pytest.mark.parametrize("step", ["Launching a source AWS instance", "Configure Docker Engine"])
-def test_a_disk_that_runs_full_in_the_middle_of_an_ami_ends_the_build(
+def test_running_out_of_disk_space_fails_an_ami_build_and_leaves_nothing(
     shop: Workshop, small: BuildPaths, ec2: Any, step: str
 ) -> None:
     shop = Workshop(small, replace(shop.packer, log=small.top / "packer.log"), filled_at(step, small))
-    words = failure(shop)
-    assert f"{small.top} ran out of space" in words and "--directory" in words
+    message = failure(shop)
+    assert f"{small.top} ran out of space" in message and "--directory" in message
     assert_nothing_is_left(small, ec2, besides={str(small.top.parent)})
 
 
-def test_a_disk_that_runs_full_in_the_middle_of_a_disk_ends_the_build(
+def test_running_out_of_disk_space_fails_a_disk_build_and_leaves_nothing(
     base: BaseDisk, small: BuildPaths
 ) -> None:
     small.top.mkdir()

@@ -1,4 +1,4 @@
-"""A build that is interrupted, wherever it is: it ends, nothing is left running, nothing can be published."""
+"""An image build that is interrupted at any step exits, and leaves nothing running or publishable."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ sys.stderr.write = watched
 sys.argv[1:] = sys.argv[3:]
 image.main()
 """
-"""The command, that gets SIGTERM when it says a step, and maybe once more; or its Packer is killed then."""
+"""Runs the command, with SIGTERM when it prints a step. FAULT repeats that, or kills Packer instead."""
 
 PLAYBOOK = """#!/bin/sh
 [ "$1" != --version ] || { echo "ansible-playbook 2.18"; exit 0; }
@@ -56,9 +56,9 @@ port=$(sed -n 's/.*ansible_port=\\([0-9]*\\).*/\\1/p' "$(echo "$*" | sed 's/.* -
 ssh -q -i "$key" -p "$port" -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null admin@127.0.0.1 \\
     sudo cp /etc/sudoers.d/90-cloud-init-users /etc/sudoers.d/90-quorate
 """
-"""Like the role `access`, it leaves a rule by which the account may shut the machine down."""
+"""Like the `access` role, it adds the sudo rule that lets the account shut the machine down."""
 
-ON_AWS = (
+AMI_STEPS = (
     "agent: locked dependencies",
     "Prevalidating AMI Name",
     "Creating temporary security group",
@@ -75,12 +75,12 @@ ON_AWS = (
     "Waiting for AMI to become ready",
     "Terminating the source AWS instance",
 )
-HERE = ("Starting VM", "Waiting for SSH", "Configure Docker Engine", "disk: compressing")
+DISK_STEPS = ("Starting VM", "Waiting for SSH", "Configure Docker Engine", "disk: compressing")
 
 
 @pytest.fixture
 def playbook(tmp_path: Path) -> Path:
-    """Provisioning in short: what is tested here is not what is on the image."""
+    """A short stub for ansible-playbook, because these tests do not check the image's contents."""
     path = tmp_path / "ansible-playbook"
     path.write_text(PLAYBOOK)
     path.chmod(0o755)
@@ -88,99 +88,101 @@ def playbook(tmp_path: Path) -> Path:
 
 
 def build(
-    step: str, playbook: Path, *words: str | Path, timeout: float = 900
+    step: str, playbook: Path, *arguments: str | Path, timeout: float = 900
 ) -> subprocess.CompletedProcess[str]:
-    argv = [sys.executable, "-c", AT_STEP, step, str(playbook), *map(str, words), "--packer", PACKER]
+    argv = [sys.executable, "-c", AT_STEP, step, str(playbook), *map(str, arguments), "--packer", PACKER]
     return subprocess.run(
         argv, cwd=resource_path("infra"), capture_output=True, text=True, check=False, timeout=timeout
     )
 
 
-def ends_as_interrupted(done: subprocess.CompletedProcess[str], steps: Sequence[str]) -> None:
-    assert done.returncode == 130, done.stderr[-3000:]
-    assert all(step in done.stderr for step in steps)
-    assert "Traceback" not in done.stderr
-    assert "quorate image: interrupted." in done.stderr.splitlines()[-1]
+def assert_interrupted(result: subprocess.CompletedProcess[str], steps: Sequence[str]) -> None:
+    assert result.returncode == 130, result.stderr[-3000:]
+    assert all(step in result.stderr for step in steps)
+    assert "Traceback" not in result.stderr
+    assert "quorate image: interrupted." in result.stderr.splitlines()[-1]
 
 
-@pytest.mark.parametrize("step", ON_AWS)
-def test_an_ami_build_interrupted_at_a_step_leaves_nothing(
+@pytest.mark.parametrize("step", AMI_STEPS)
+def test_an_ami_build_interrupted_at_any_step_leaves_no_resources(
     shop: Workshop, ec2: Any, playbook: Path, step: str
 ) -> None:
-    words = ("ami", "worker", "--without-ssm-agent", "--directory", shop.paths.top)
-    done = build(step, playbook, *words)
-    ends_as_interrupted(done, [step])
+    arguments = ("ami", "worker", "--without-ssm-agent", "--directory", shop.paths.top)
+    result = build(step, playbook, *arguments)
+    assert_interrupted(result, [step])
     assert_nothing_is_left(shop.paths, ec2)
 
 
 @pytest.mark.parametrize("step", ["Waiting for instance", "Configure Docker Engine", "Waiting for AMI"])
-def test_an_ami_build_whose_packer_is_killed_says_so_and_leaves_nothing(
+def test_an_ami_build_reports_a_killed_packer_and_leaves_no_resources(
     shop: Workshop, ec2: Any, playbook: Path, step: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("FAULT", "packer")
-    done = build(step, playbook, "ami", "worker", "--without-ssm-agent", "--directory", shop.paths.top)
-    assert done.returncode == 1 and "packer failed with exit code -9" in done.stderr.splitlines()[-1], (
-        done.stderr
+    result = build(step, playbook, "ami", "worker", "--without-ssm-agent", "--directory", shop.paths.top)
+    assert result.returncode == 1 and "packer failed with exit code -9" in result.stderr.splitlines()[-1], (
+        result.stderr
     )
     assert_nothing_is_left(shop.paths, ec2)
 
 
 @pytest.mark.parametrize("step", ["Waiting for instance", "Configure Docker Engine"])
-def test_a_second_interrupt_waits_for_packer_no_longer_and_leaves_nothing_either(
+def test_a_second_interrupt_stops_waiting_for_packer_and_still_cleans_up(
     shop: Workshop, ec2: Any, playbook: Path, step: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("FAULT", "twice")
-    done = build(step, playbook, "ami", "worker", "--without-ssm-agent", "--directory", shop.paths.top)
-    ends_as_interrupted(done, [step])
+    result = build(step, playbook, "ami", "worker", "--without-ssm-agent", "--directory", shop.paths.top)
+    assert_interrupted(result, [step])
     assert_nothing_is_left(shop.paths, ec2)
 
 
-def test_an_ami_build_says_each_of_these_steps(shop: Workshop, ec2: Any, playbook: Path) -> None:
-    """The witness of the test above: uninterrupted, the same build ends with an AMI."""
-    done = build("", playbook, "ami", "worker", "--without-ssm-agent", "--directory", shop.paths.top)
-    assert done.returncode == 0, done.stderr[-3000:]
-    said = [step for step in ON_AWS if step in done.stderr]
-    assert said == list(ON_AWS)
-    assert len(ec2.describe_images(Owners=["self"])["Images"]) == 1
-
-
-def test_a_build_in_a_folder_with_a_long_name_ends_with_an_ami(
+def test_an_uninterrupted_ami_build_prints_every_step_and_creates_an_ami(
     shop: Workshop, ec2: Any, playbook: Path
 ) -> None:
-    """Packer's plugins listen on sockets, whose paths have a bound that folders do not have."""
-    folder = shop.paths.top / ("long-" * 20)
-    done = build("", playbook, "ami", "worker", "--without-ssm-agent", "--directory", folder)
-    assert done.returncode == 0, done.stderr[-3000:]
+    """The control for the tests above: without an interrupt, the same build produces an AMI."""
+    result = build("", playbook, "ami", "worker", "--without-ssm-agent", "--directory", shop.paths.top)
+    assert result.returncode == 0, result.stderr[-3000:]
+    printed = [step for step in AMI_STEPS if step in result.stderr]
+    assert printed == list(AMI_STEPS)
     assert len(ec2.describe_images(Owners=["self"])["Images"]) == 1
 
 
-def test_an_ami_build_interrupted_in_the_middle_of_the_real_provisioning_leaves_nothing(
+def test_an_ami_build_succeeds_in_a_directory_with_a_long_path(
+    shop: Workshop, ec2: Any, playbook: Path
+) -> None:
+    """Packer's plugins use Unix sockets, whose paths have a lower length limit than directories."""
+    folder = shop.paths.top / ("long-" * 20)
+    result = build("", playbook, "ami", "worker", "--without-ssm-agent", "--directory", folder)
+    assert result.returncode == 0, result.stderr[-3000:]
+    assert len(ec2.describe_images(Owners=["self"])["Images"]) == 1
+
+
+def test_an_ami_build_interrupted_during_real_ansible_leaves_no_resources(
     shop: Workshop, ec2: Any, tmp_path: Path
 ) -> None:
     playbook = find_ansible_playbook()
-    words = ("ami", "worker", "--without-ssm-agent", "--directory", shop.paths.top)
-    done = build("Install Docker Engine", playbook, *words)
-    ends_as_interrupted(done, ["Configure Docker Engine"])
+    arguments = ("ami", "worker", "--without-ssm-agent", "--directory", shop.paths.top)
+    result = build("Install Docker Engine", playbook, *arguments)
+    assert_interrupted(result, ["Configure Docker Engine"])
     assert_nothing_is_left(shop.paths, ec2)
 
 
-@pytest.mark.parametrize("step", HERE)
-def test_a_disk_build_interrupted_at_a_step_keeps_the_disk_before_and_leaves_nothing_else(
+@pytest.mark.parametrize("step", DISK_STEPS)
+def test_an_interrupted_disk_build_keeps_the_previous_disk_and_cleans_up(
     base: BaseDisk, playbook: Path, tmp_path: Path, step: str
 ) -> None:
-    # given the base disk, and a disk from a build before
+    # given the base disk, and a node disk from an earlier build
     paths = BuildPaths(tmp_path / "images")
     paths.disk("worker").folder.mkdir(parents=True)
     paths.base.symlink_to(base.folder)
     before = paths.disk("worker").manifest
     before.write_text(json.dumps({"schema": 1}))
-    # when the next build is interrupted, then that disk is as it was
-    ends_as_interrupted(build(step, playbook, "disk", "worker", "--directory", paths.top), [step])
+    # when the next build is interrupted, then the earlier disk is unchanged
+    assert_interrupted(build(step, playbook, "disk", "worker", "--directory", paths.top), [step])
     assert before.read_text() == json.dumps({"schema": 1})
     assert_machine_is_clean(paths)
 
 
-def test_a_base_disk_interrupted_while_packages_are_unpacked_leaves_nothing(tmp_path: Path) -> None:
+def test_a_base_disk_build_interrupted_while_unpacking_packages_cleans_up(tmp_path: Path) -> None:
     paths = BuildPaths(tmp_path / "images")
     output = tmp_path / "output"
     with output.open("wb") as log:

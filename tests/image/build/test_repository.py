@@ -1,4 +1,4 @@
-"""An engine from a repository of its own: signed by the key with the pinned fingerprint, or not at all."""
+"""Docker Engine is installed from a separate apt repository only if the pinned key has signed it."""
 
 from __future__ import annotations
 
@@ -22,13 +22,13 @@ from .packages import make_package, make_repository, served
 
 VERSION = "5:28.5.2-1~debian.13~trixie"
 REBUILT = f"{VERSION}+b2"
-"""The repository's build of that version, with the suffix of a rebuild of Debian's."""
+"""The repository's package version, which has the suffix of a Debian binary rebuild."""
 PINNED = {"docker-ce": REBUILT, "docker-ce-cli": REBUILT, "containerd.io": "1.7.28-1~debian.13~trixie"}
 
 
 @pytest.fixture
 def repository(tmp_path: Path) -> Iterator[tuple[str, str]]:
-    """Its address, and its key's fingerprint."""
+    """Serve a signed repository, and yield its URL and its key's fingerprint."""
     top = tmp_path / "repository"
     top.mkdir()
     packages = []
@@ -55,7 +55,7 @@ def install(
         "pre_tasks": [{"apt": {"update_cache": True}}],
     }
     (folder / "play.json").write_text(json.dumps([play]))
-    given = {
+    variables = {
         "ansible_host": "127.0.0.1",
         "ansible_port": host.port,
         "engine_bundle": "/var/tmp/bundle",
@@ -67,17 +67,17 @@ def install(
         "engine_repository_key": f"{address}/key.asc",
         "engine_repository_fingerprint": fingerprint,
     }
-    words = [find_ansible_playbook(), folder / "play.json", "-i", "node,"]
-    words += [
+    argv = [find_ansible_playbook(), folder / "play.json", "-i", "node,"]
+    argv += [
         "-u",
         "admin",
         "--private-key",
         host.key,
         "-e",
-        json.dumps(given),
+        json.dumps(variables),
     ]
     return subprocess.run(
-        [str(word) for word in words],
+        [str(argument) for argument in argv],
         env={**os.environ, "ANSIBLE_CONFIG": str(resource_path("ansible/ansible.cfg"))},
         capture_output=True,
         text=True,
@@ -111,10 +111,10 @@ def test_an_ami_gets_the_pinned_engine_cli_and_containerd(debian_host, shop, tmp
     }
 
 
-def test_another_key_than_the_pinned_one_installs_nothing(
+def test_a_repository_signed_by_an_unpinned_key_installs_no_engine(
     debian_host: DebianHost, tmp_path: Path, repository: tuple[str, str]
 ) -> None:
-    done = install(debian_host, tmp_path, repository[0], "0" * 40)
-    output = " ".join(done.stdout.split())  # Ansible wraps long messages in its YAML output.
-    assert done.returncode == 2 and "is not signed" in output, done.stdout[-2000:]
+    result = install(debian_host, tmp_path, repository[0], "0" * 40)
+    output = " ".join(result.stdout.split())  # Ansible wraps long messages in its YAML output.
+    assert result.returncode == 2 and "is not signed" in output, result.stdout[-2000:]
     assert installed(debian_host) == set()

@@ -18,10 +18,10 @@ def role(request: pytest.FixtureRequest) -> str:
 
 @pytest.fixture(scope="session")
 def disk(role: str) -> NodeDisk:
-    found = BuildPaths().disk(role)
-    if not found.image.exists():
-        pytest.fail(f"{found.image} is not there. Build it: make image")
-    return found
+    built = BuildPaths().disk(role)
+    if not built.image.exists():
+        pytest.fail(f"{built.image} is not there. Build it: make image")
+    return built
 
 
 @pytest.fixture(scope="session")

@@ -1,4 +1,4 @@
-"""Three managers as VMs from the built disk, laid out by the Pulumi program on the lab's AWS."""
+"""Three manager VMs that boot the built disk, provisioned by the Pulumi program on the lab's AWS."""
 
 from __future__ import annotations
 
@@ -34,12 +34,12 @@ CONFIG = {
     "quorate:workers": "[]",
 }
 PATIENCE = float(os.environ.get("QUORATE_VM_PATIENCE", "1500"))
-"""Seconds for a VM to come up without KVM on a busy machine; nothing is measured by it."""
+"""The timeout for a VM to boot on a busy machine without KVM. It is not a performance target."""
 
 
 @dataclass(frozen=True)
 class Cable:
-    """The frames that had gone through a VM's cable when the swarm was whole, and how many were missed."""
+    """A VM's traffic up to the time the swarm first became healthy, and the number of uncounted frames."""
 
     address: str
     flows: Counter[Flow]
@@ -48,13 +48,13 @@ class Cable:
 
 @dataclass(frozen=True)
 class Site:
-    """The cloud, its VMs, and what the program made."""
+    """The cloud, its VMs and the Pulumi run that provisioned them."""
 
     cloud: Cloud
     fleet: Fleet
     run: Run
     first: list[Cable] = field(default_factory=list)
-    """Of each that formed the swarm."""
+    """The traffic of each VM that formed the swarm."""
 
     def client(self, service: str) -> Any:
         return OperatorClients(self.cloud.endpoint).client(service)
@@ -63,31 +63,32 @@ class Site:
         return [vm for vm in self.fleet.vms().values() if vm.qemu.is_on]
 
     def reboot(self, vm: Vm, **changes: object) -> None:
-        """Cuts a VM's power and boots it again; `changes` are fields of its VmSpec.
+        """Cut a VM's power and boot it again. `changes` overrides fields of its VmSpec.
 
-        Without KVM that may take longer than a node may be silent, so no other one can have it replaced.
+        Without KVM, that can exceed the time that a node may be unreachable. So other nodes are blocked from
+        marking it unhealthy.
         """
         nodes, call = "*/i-*", "autoscaling:SetInstanceHealth"
         self.cloud.faults.add(Fault("error", call, nodes, containing=vm.view.id))
         self.fleet.reboot(vm, **changes)
 
     def claim(self) -> dict[str, Any]:
-        """The table's claim as it is."""
+        """Return the table's current claim item."""
         return self.client("dynamodb").get_item(TableName="quorate-lab", Key={"id": {"S": "claim"}})["Item"]
 
 
-def wait_for(done: Callable[[], Any], what: str, seconds: float = PATIENCE) -> Any:
+def wait_for(condition: Callable[[], Any], what: str, seconds: float = PATIENCE) -> Any:
     deadline = time.monotonic() + seconds
     while True:
-        answer = done()
-        if answer:
-            return answer
+        result = condition()
+        if result:
+            return result
         assert time.monotonic() < deadline, f"{what}: not within {seconds:.0f} s"
         time.sleep(2)
 
 
 BOOTS: dict[str, VmSpec] = {}
-"""What instances of a group that is not the cluster's boot, by the group's name."""
+"""The boot specifications for instances of groups outside the cluster, by group name."""
 
 
 def image_of(view: InstanceView) -> VmSpec:
@@ -105,7 +106,7 @@ def boot_of(role: str) -> VmSpec:
 
 
 class Moody(MetadataService):
-    """A metadata service that has a bad time when it is told to: `status` for every request, or no answer."""
+    """A metadata service that can fail on demand: it returns `status`, or does not respond if `silent`."""
 
     status: int | None = None
     silent = False
@@ -142,13 +143,13 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
 
 
 def nodes(vm: Vm) -> dict[str, dict[str, str]]:
-    """The swarm's nodes by address as this VM's engine lists them; nothing when it does not answer."""
+    """Return the swarm's nodes by address, or an empty dictionary if this VM's engine cannot list them."""
     template = "{{.Status.Addr}} {{.ID}} {{.Status.State}} {{.Spec.Availability}} {{.Spec.Role}}"
     manager = "{{with .ManagerStatus}} {{.Reachability}} {{.Leader}}{{end}}"
     command = f"ids=$(docker node ls -q) && docker node inspect $ids --format '{template}{manager}'"
     try:
         code, text = vm.qemu.console.attempt(command, timeout=300)
-    except Failed:  # it has no shell yet
+    except Failed:  # The VM has no shell yet.
         return {}
     if code != 0:
         return {}
@@ -158,23 +159,23 @@ def nodes(vm: Vm) -> dict[str, dict[str, str]]:
 
 
 def whole(vm: Vm, members: int = 3) -> dict[str, dict[str, str]]:
-    """These nodes once all of them are ready, active, reachable managers; nothing before."""
+    """Return the nodes if all are ready, active and reachable managers, otherwise an empty dictionary."""
     seen = nodes(vm)
-    fit = [
+    healthy = [
         row
         for row in seen.values()
         if row.get("reachability") == "reachable"
         and (row["state"], row["availability"]) == ("ready", "active")
     ]
-    return seen if len(fit) == len(seen) == members else {}
+    return seen if len(healthy) == len(seen) == members else {}
 
 
 @pytest.fixture(scope="session")
 def swarm(site: Site) -> Site:
-    """All three are members."""
+    """The site, once all three managers have joined the swarm."""
     wait_for(lambda: len(site.managers()) == 3, "three VMs switched on", 120)
     founder = wait_for(lambda: next((vm for vm in site.managers() if nodes(vm)), None), "a swarm")
-    # three VMs without KVM may get no processor for seconds; a node is not down because of that
+    # Without KVM, a VM can get no CPU time for seconds, which must not mark its node as down.
     slower = "docker swarm update --dispatcher-heartbeat 60s"
     wait_for(lambda: founder.qemu.console.attempt(slower, 300)[0] == 0, "a patient swarm")
     wait_for(lambda: whole(founder), "a swarm of three managers")

@@ -1,4 +1,4 @@
-"""Boots under bad conditions end as a member, or with the reason on the console."""
+"""A VM that boots under faults either joins the swarm or prints the reason on its console."""
 
 from __future__ import annotations
 
@@ -21,18 +21,18 @@ from .conftest import BOOTS, Moody, Site, nodes, wait_for, whole
 
 BAD_SECONDS = 60.0
 FIRST_BYTE = 2**20
-"""Where the partition begins."""
+"""The offset of the root partition."""
 
 
 @pytest.fixture
 def follower(swarm: Site) -> Iterator[Vm]:
-    """A manager that does not lead; the swarm is whole before and after."""
+    """A manager that is not the leader. The swarm is healthy before and after the test."""
     first = swarm.managers()[0]
     rows = wait_for(lambda: whole(first), "three managers")
     (address, *_) = [row["address"] for row in rows.values() if row["leader"] != "true"]
-    vm = next(one for one in swarm.managers() if one.plug.address == address)
+    vm = next(manager for manager in swarm.managers() if manager.plug.address == address)
     yield vm
-    witness = next(one for one in swarm.managers() if one is not vm)
+    witness = next(manager for manager in swarm.managers() if manager is not vm)
     wait_for(lambda: whole(witness), "three managers again")
 
 
@@ -41,10 +41,10 @@ def joined(vm: Vm) -> bool:
 
 
 @pytest.mark.parametrize("statuses", [(401, 404, 503), (None,)])
-def test_a_metadata_service_that_fails_for_a_minute_delays_a_boot_and_no_more(
+def test_a_node_rejoins_after_the_metadata_service_fails_for_a_minute(
     swarm: Site, follower: Vm, statuses: tuple[int | None, ...]
 ) -> None:
-    # given a service that answers with each of these in turn, or not at all, for a minute altogether
+    # given a metadata service that returns each of these statuses, or nothing, for one minute in total
     service = follower.metadata
     assert isinstance(service, Moody)
     service.status, service.silent = statuses[0], statuses[0] is None
@@ -56,13 +56,15 @@ def test_a_metadata_service_that_fails_for_a_minute_delays_a_boot_and_no_more(
         seconds = BAD_SECONDS / len(statuses)
         shell.run(f"sleep {seconds}", seconds + 300)
         assert not joined(follower)
-    # when it answers again, then the node is a member again
+    # when it recovers, then the node rejoins the swarm
     service.status, service.silent = None, False
     wait_for(lambda: joined(follower), "a member")
 
 
 @pytest.mark.parametrize("hours", [1, -1])
-def test_a_clock_an_hour_off_is_set_before_a_node_joins(swarm: Site, follower: Vm, hours: int) -> None:
+def test_a_clock_that_is_an_hour_off_is_corrected_before_the_node_joins(
+    swarm: Site, follower: Vm, hours: int
+) -> None:
     wrong = datetime.now(UTC) + timedelta(hours=hours)
     swarm.reboot(follower, clock=wrong.strftime("%Y-%m-%dT%H:%M:%S"))
     wait_for(lambda: joined(follower), "a member")
@@ -72,14 +74,12 @@ def test_a_clock_an_hour_off_is_set_before_a_node_joins(swarm: Site, follower: V
 
 
 STEPS = ("dynamodb:GetItem", "ssm:GetParameter", "autoscaling:CompleteLifecycleAction")
-"""What a fresh node asks AWS for, one after the other: the claim, the token, to be let into service."""
+"""A new node's AWS calls, in order: read the claim, read the join token, complete the launch hook."""
 
 
-def test_a_fresh_node_whose_join_is_killed_at_each_of_its_steps_ends_as_a_member(
-    swarm: Site, follower: Vm
-) -> None:
-    # given a successor that gets no good answer to anything it asks for
-    witness = next(one for one in swarm.managers() if one is not follower)
+def test_a_new_node_joins_even_if_its_join_process_is_killed_at_each_step(swarm: Site, follower: Vm) -> None:
+    # given a replacement instance whose metadata requests and AWS calls all fail
+    witness = next(manager for manager in swarm.managers() if manager is not follower)
     known = set(swarm.fleet.vms())
     follower.qemu.power_off()
     swarm.client("autoscaling").set_instance_health(
@@ -91,32 +91,34 @@ def test_a_fresh_node_whose_join_is_killed_at_each_of_its_steps_ends_as_a_member
     cloud, service = swarm.cloud, new.metadata
     assert isinstance(service, Moody)
     service.silent = True
-    held = {
+    fault_ids = {
         action: cloud.faults.add(Fault("error", action, f"*/{new.view.id}", seconds=5)) for action in STEPS
     }
 
-    def asked(action: str) -> bool:
-        return any(who.endswith(new.view.id) and what == action for who, what in cloud.calls())
+    def was_called(action: str) -> bool:
+        return any(
+            principal.endswith(new.view.id) and called == action for principal, called in cloud.calls()
+        )
 
-    # when its join is killed as soon as it waits for its orders, and then for each of these
+    # when its join is killed while waiting for user data, and then during each of these calls
     shell = new.qemu.console
     kill = "systemctl kill --kill-whom=main -s KILL quorate-join"
     wait_for(lambda: "agent.join" in shell.attempt("pgrep -af quorate.agent.join")[1], "join at work")
     shell.run(kill)
     service.silent = False
-    for action, fault in held.items():
-        wait_for(partial(asked, action), action)
+    for action, fault in fault_ids.items():
+        wait_for(partial(was_called, action), action)
         assert not joined(new)
         shell.run(kill)
         cloud.faults.remove(fault)
-    # then it is a member in the end, in service, and the only one at its address
+    # then it still joins the swarm, after one restart per kill
     wait_for(lambda: joined(new), "a member")
     assert int(shell.run("systemctl show -p NRestarts --value quorate-join")) == 1 + len(STEPS)
     rows = wait_for(lambda: whole(witness), "three managers")
     assert new.plug.address in rows
 
 
-def test_a_join_that_is_killed_again_and_again_ends_as_a_member(swarm: Site, follower: Vm) -> None:
+def test_a_rebooted_node_rejoins_even_if_join_is_killed_repeatedly(swarm: Site, follower: Vm) -> None:
     swarm.reboot(follower)
     shell = follower.qemu.console
     for seconds in (0, 2, 5, 9):
@@ -131,7 +133,7 @@ def test_a_join_that_is_killed_again_and_again_ends_as_a_member(swarm: Site, fol
 
 @pytest.fixture(scope="module")
 def partitioned(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VmSpec]:
-    """The manager's disk as an AMI has it: a partition, on a volume larger than it."""
+    """The manager's disk laid out as in an AMI: a partition on a larger volume."""
     disk = BuildPaths().disk("manager")
     size = json.loads(output_of(["qemu-img", "info", "--output=json", disk.image]))["virtual-size"]
     raw = tmp_path_factory.mktemp("partitioned") / "volume.raw"
@@ -149,8 +151,8 @@ def partitioned(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VmSpec]:
     volume.unlink()
 
 
-def stray(swarm: Site, group: str, *, hook: bool) -> Vm:
-    """A VM of a group like a slot's, named by the role's policy too, whose user-data is of no use."""
+def launch_with_bad_user_data(swarm: Site, group: str, *, hook: bool) -> Vm:
+    """Launch a VM with invalid user data, in a new group that the managers' role may manage like a slot."""
     ec2, scaling = swarm.client("ec2"), swarm.client("autoscaling")
     view = swarm.managers()[0].view
     document = json.dumps({"schema": 1, "role": "manger", "group": group})
@@ -187,34 +189,34 @@ def stray(swarm: Site, group: str, *, hook: bool) -> Vm:
         LaunchTemplate={"LaunchTemplateName": group, "Version": "$Latest"},
         LifecycleHookSpecificationList=hooks if hook else [],
     )
-    found: Vm = wait_for(
+    launched: Vm = wait_for(
         lambda: next((v for v in swarm.fleet.vms().values() if v.view.group == group), None), "a VM"
     )
-    return found
+    return launched
 
 
-def end(swarm: Site, vm: Vm) -> None:
+def terminate(swarm: Site, vm: Vm) -> None:
     group = vm.view.group
     swarm.client("autoscaling").update_auto_scaling_group(AutoScalingGroupName=group, DesiredCapacity=0)
     wait_for(lambda: not [v for v in swarm.fleet.vms().values() if v.view.group == group], "the group's end")
 
 
-def test_bad_user_data_ends_on_the_console_and_in_an_abandoned_hook(swarm: Site) -> None:
-    bad = stray(swarm, "bad", hook=True)
-    # when it boots, then it says why on the console, and its hook is abandoned long before its time
+def test_invalid_user_data_is_printed_on_the_console_and_abandons_the_launch(swarm: Site) -> None:
+    bad = launch_with_bad_user_data(swarm, "bad", hook=True)
+    # when it boots, then it prints the reason and abandons its launch hook long before the timeout
     wait_for(lambda: "user-data" in bad.qemu.log, "its reason")
     wait_for(lambda: bad.view.id not in swarm.fleet.vms(), "the end of the instance")
-    end(swarm, bad)
-    # and it was never a node
+    terminate(swarm, bad)
+    # and it never joined the swarm
     assert bad.plug.address not in nodes(swarm.managers()[0])
 
 
-def test_the_root_filesystem_takes_the_whole_volume(swarm: Site, partitioned: VmSpec) -> None:
+def test_the_root_filesystem_grows_to_fill_the_volume(swarm: Site, partitioned: VmSpec) -> None:
     BOOTS["volume"] = partitioned
-    vm = stray(swarm, "volume", hook=False)
+    vm = launch_with_bad_user_data(swarm, "volume", hook=False)
     shell = vm.qemu.console
     wait_for(lambda: shell.attempt("systemctl is-active quorate-grow-root")[0] == 0, "it has grown")
     volume = int(shell.run("cat /sys/block/vda/size")) * 512
     root = int(shell.run("df --output=size -B1 / | tail -n 1"))
     assert root > 0.95 * volume > 7 * 2**30
-    end(swarm, vm)
+    terminate(swarm, vm)

@@ -55,14 +55,14 @@ def page(cluster: VmCluster, node: VmNode, port: int) -> dict[str, str]:
     return json.loads(cluster.get(node, port, "/who"))
 
 
-def test_every_node_answers_for_all_tasks_also_one_without_any(cluster: VmCluster, tasks: list[Task]) -> None:
+def test_the_routing_mesh_reaches_all_tasks_from_every_node(cluster: VmCluster, tasks: list[Task]) -> None:
     assert {cluster.node_of(task).name for task in tasks} == {node.name for node in cluster.workers}
-    everyone = {task["ID"] for task in tasks}
+    task_ids = {task["ID"] for task in tasks}
     for node in cluster.nodes:
-        wait(lambda node=node: {page(cluster, node, MESH)["task"] for _ in range(8)} == everyone)
+        wait(lambda node=node: {page(cluster, node, MESH)["task"] for _ in range(8)} == task_ids)
 
 
-def test_a_task_sees_its_client_in_host_mode_and_not_through_the_mesh(cluster: VmCluster) -> None:
+def test_a_task_sees_the_client_address_in_host_mode_but_not_via_the_mesh(cluster: VmCluster) -> None:
     (pool,) = engine_api.ask(cluster.engine, "/networks/ingress")["IPAM"]["Config"]
     node = cluster.workers[0]
 
@@ -70,34 +70,38 @@ def test_a_task_sees_its_client_in_host_mode_and_not_through_the_mesh(cluster: V
     assert ip_address(wait(lambda: page(cluster, node, MESH))["peer"]) in ip_network(pool["Subnet"])
 
 
-def test_no_node_answers_at_the_mesh_port_past_the_load_balancer(cluster: VmCluster) -> None:
+def test_external_clients_cannot_bypass_the_load_balancer_to_reach_a_mesh_port(cluster: VmCluster) -> None:
     for node in cluster.nodes:
         wait(lambda node=node: page(cluster, node, MESH))
         with pytest.raises(TimeoutError):
             cluster.client.connect(node.address, MESH)
 
 
-def test_a_virtual_ip_balances_over_an_overlay_whose_packets_are_encrypted(
+def test_a_virtual_ip_balances_requests_over_an_encrypted_overlay(
     cluster: VmCluster, tasks: list[Task]
 ) -> None:
-    here, there = (cluster.node_of(task) for task in tasks)
+    local, remote = (cluster.node_of(task) for task in tasks)
     network = engine_api.ask(cluster.engine, "/networks/edge")["Id"]
     virtual_ips = engine_api.ask(cluster.engine, "/services/web_web")["Endpoint"]["VirtualIPs"]
-    (address,) = (one["Addr"].partition("/")[0] for one in virtual_ips if one["NetworkID"] == network)
-    ask = f"for i in 1 2 3 4 5 6; do timeout 30 wget -q -O - http://{address}:8080/who; done"
+    (address,) = (
+        virtual_ip["Addr"].partition("/")[0]
+        for virtual_ip in virtual_ips
+        if virtual_ip["NetworkID"] == network
+    )
+    script = f"for i in 1 2 3 4 5 6; do timeout 30 wget -q -O - http://{address}:8080/who; done"
 
-    def answering() -> set[str]:
-        lines = cluster.at_task(tasks[0], "exec", "sh", "-c", ask).splitlines()
+    def responding_tasks() -> set[str]:
+        lines = cluster.at_task(tasks[0], "exec", "sh", "-c", script).splitlines()
         return {json.loads(line)["task"] for line in lines}
 
-    before = here.vm.traffic.flows()
-    wait(lambda: answering() == {task["ID"] for task in tasks})
+    before = local.vm.traffic.flows()
+    wait(lambda: responding_tasks() == {task["ID"] for task in tasks})
 
-    # Half of the answers came from the other node, and each has 256 bytes.
-    assert (here.vm.traffic.flows() - before)[Flow(there.address, ESP)] > 3 * 256
+    # Half of the responses came from the other node, and each has 256 bytes.
+    assert (local.vm.traffic.flows() - before)[Flow(remote.address, ESP)] > 3 * 256
 
 
-def test_a_node_answers_on_after_the_node_of_a_task_is_shut_down_under_traffic(
+def test_the_mesh_fails_at_most_one_request_when_a_tasks_node_shuts_down(
     cluster: VmCluster, tasks: list[Task]
 ) -> None:
     leaving, staying = tasks
@@ -110,7 +114,7 @@ def test_a_node_answers_on_after_the_node_of_a_task_is_shut_down_under_traffic(
         wait(lambda: not node.vm.qemu.is_on)
         wait(lambda: all(page(cluster, cluster.manager, MESH)["task"] == staying["ID"] for _ in range(20)))
 
-    # An engine that shuts down leaves the gossip before it stops its tasks. Nothing waits for a request that
-    # is on its way at that moment, as a drain would.
+    # An engine that shuts down leaves the gossip cluster before it stops its tasks. Unlike a drain, it does
+    # not wait for a request in flight.
     print(load.tally())
     assert len(load.tally().failures) <= 1

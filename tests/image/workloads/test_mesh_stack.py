@@ -1,4 +1,4 @@
-"""The ingress stack with mesh.yaml: the client's address by the PROXY protocol, which no task can forge."""
+"""The ingress stack with mesh.yaml passes the client address by PROXY protocol, and tasks cannot forge it."""
 
 from __future__ import annotations
 
@@ -32,30 +32,30 @@ def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VmCluster]:
         yield cluster
 
 
-def test_the_service_sees_the_client_through_the_mesh_of_every_node(cluster: VmCluster) -> None:
+def test_the_service_sees_the_client_address_through_every_nodes_mesh(cluster: VmCluster) -> None:
     for node in cluster.nodes:
         text = wait(lambda node=node: cluster.get(node, 80, "/who", **{"X-Forwarded-For": FORGED}))
         assert json.loads(text)["client"] == cluster.client.address
 
 
-def test_the_load_balancer_counts_every_node_healthy_also_one_without_a_proxy(cluster: VmCluster) -> None:
+def test_load_balancer_health_checks_pass_on_a_node_without_a_proxy_task(cluster: VmCluster) -> None:
     wait(lambda: cluster.target_states() == ["healthy", "healthy"])
 
 
-def test_a_task_cannot_forge_a_proxy_header_as_long_as_the_guard_runs(cluster: VmCluster) -> None:
+def test_the_ingress_guard_stops_a_task_from_forging_a_proxy_header(cluster: VmCluster) -> None:
     (task,) = cluster.wait_running("web_web", 1)
     own = cluster.node_of(task)
     (other,) = (node for node in cluster.nodes if node != own)
     request = rf"PROXY TCP4 {FORGED} 10.0.0.1 12345 80\r\nGET /who HTTP/1.0\r\n\r\n"
 
-    def answer(host: str, port: int) -> str:
+    def send_forged(host: str, port: int) -> str:
         send = f"(printf '{request}'; sleep 5) | timeout 10 nc {host} {port} || true"
         return cluster.at_task(task, "exec", "sh", "-c", send)
 
-    assert wait(lambda: answer("ingress_proxy", 8080)).split()[1] == "400"
-    assert answer(other.address, 80) == ""
-    assert answer(own.address, 80) == ""
+    assert wait(lambda: send_forged("ingress_proxy", 8080)).split()[1] == "400"
+    assert send_forged(other.address, 80) == ""
+    assert send_forged(own.address, 80) == ""
 
-    # Without the guard's rules the same call is believed: it is they that have stopped it.
+    # Without the guard's rules, the same request is accepted, which proves that they blocked it.
     own.vm.qemu.console.run("nft delete table inet quorate_ingress")
-    wait(lambda: FORGED in answer(own.address, 80))
+    wait(lambda: FORGED in send_forged(own.address, 80))

@@ -21,8 +21,13 @@ def journals(fleet):
 
 def assert_metrics_are_published(cluster):
     cloudwatch = OperatorClients(cluster.fleet.cloud.endpoint).client("cloudwatch")
-    own = {"Namespace": cluster.outputs["monitoring"]["namespace"]}
-    wait(lambda: {one["MetricName"] for one in cloudwatch.list_metrics(**own)["Metrics"]} == set(Metric))
+    namespace = {"Namespace": cluster.outputs["monitoring"]["namespace"]}
+    wait(
+        lambda: (
+            {metric["MetricName"] for metric in cloudwatch.list_metrics(**namespace)["Metrics"]}
+            == set(Metric)
+        )
+    )
     scrape = f"import urllib.request as r; print(r.urlopen('http://127.0.0.1:{SAMPLES_PORT}/metrics').read())"
     console = cluster.manager.vm.qemu.console
     wait(lambda: Metric.LEADER_PRESENT.series in console.attempt(f'python3 -c "{scrape}"')[1])

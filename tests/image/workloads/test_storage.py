@@ -1,4 +1,4 @@
-"""The example `shared-files` on a real NFS server, and what a drain says of a volume that cannot follow."""
+"""The `shared-files` example on a real NFS server, and a drain's refusal to leave a local volume behind."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ PORT = 8090
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VmCluster]:
-    """Runs two nodes, each of which has the file system's name at the mount target of its zone."""
+    """Run two nodes, each of which resolves the file system's name to its own zone's mount target."""
     listener = {"name": "files", "port": PORT, "health": {"port": PORT}}
     with (
         vm_cluster(tmp_path_factory.mktemp("vms"), workers=1, efs=True, ingress=[listener]) as cluster,
@@ -25,7 +25,7 @@ def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VmCluster]:
     ):
         name = cluster.outputs["efs"]["dnsName"]
         for node in cluster.nodes:
-            (target,) = (one for one in targets if one.zone_id == node.vm.view.zone_id)
+            (target,) = (candidate for candidate in targets if candidate.zone_id == node.vm.view.zone_id)
             node.vm.qemu.console.run(f"echo {target.private_ip} {name} >>/etc/hosts")
         yield cluster
 
@@ -53,7 +53,9 @@ def test_a_drain_is_refused_for_a_local_volume_and_names_its_zone(cluster: VmClu
         docker(cluster.engine, "service", "rm", "db")
 
 
-def test_a_file_follows_its_task_through_a_drain_to_another_zone(cluster: VmCluster, image: str) -> None:
+def test_a_task_keeps_its_efs_file_after_a_drain_moves_it_to_another_zone(
+    cluster: VmCluster, image: str
+) -> None:
     (worker,) = cluster.workers
     variables = {"FILES_IMAGE": image, "EFS_NAME": cluster.outputs["efs"]["dnsName"]}
     docker(cluster.engine, "node", "update", "--availability=pause", cluster.manager.name)

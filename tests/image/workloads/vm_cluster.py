@@ -1,4 +1,4 @@
-"""A cluster of VMs from the built disk, behind its firewall and load balancer, for services to run on."""
+"""A cluster of VMs for running services: the built disk, with security groups and a load balancer."""
 
 from __future__ import annotations
 
@@ -36,12 +36,12 @@ Task = Mapping[str, Any]
 ZONES = ("use1-az1", "use1-az2", "use1-az4")
 SELDOM_CHECKED = str(Path(__file__).with_name("seldom-checked.yaml"))
 NO_STEWARD = {"systemd/system/quorate-join.service.d/steward.conf": "\n"}
-"""Makes a worker of a manager's disk, which differs by the steward alone. That saves a second build."""
+"""Turns a manager's disk into a worker's, which differs only by the steward. That saves a second build."""
 
 
-def wait(look: Callable[[], T]) -> T:
-    """Returns the first true answer. It looks seldom: every look costs the VMs processor time."""
-    return eventually(look, PATIENCE, pause=4.0)
+def wait(condition: Callable[[], T]) -> T:
+    """Return the condition's first true value. Polls slowly, because each poll costs the VMs CPU time."""
+    return eventually(condition, PATIENCE, pause=4.0)
 
 
 @dataclass(frozen=True)
@@ -62,7 +62,7 @@ class VmNode:
 
 @dataclass(frozen=True)
 class VmCluster:
-    """One manager that runs tasks, and its workers; each node has a zone of its own."""
+    """A schedulable manager and its workers, each in a different zone."""
 
     fleet: Fleet
     outputs: dict[str, Any]
@@ -79,9 +79,10 @@ class VmCluster:
         return self.manager.engine
 
     def load_image(self, name: str) -> str:
-        """Gives every node an image of the examples, and returns its name.
+        """Load an example image on every node, and return its name.
 
-        Its registry refuses at once, so that an engine takes the image it has. No VM has to unzip anything.
+        The name's registry refuses connections immediately, so engines use the local copy. The archive is
+        uncompressed, which saves the VMs time.
         """
         image = f"127.0.0.1:1/{name}:1"
         for node in self.nodes:
@@ -89,42 +90,42 @@ class VmCluster:
         return image
 
     def wait_running(self, service: str, count: int) -> list[Task]:
-        """Returns the tasks of a service once exactly so many run, and all of them are to stay."""
+        """Wait until a service has exactly `count` running tasks, none shutting down. Return them."""
 
-        def look() -> list[Task]:
+        def check() -> list[Task]:
             tasks = running_tasks(self.engine, service)
             states = [task["Status"] for task in engine_api.ask(self.engine, "/tasks", service=[service])]
             assert [task["DesiredState"] for task in tasks] == ["running"] * count, states
             return list(tasks)
 
-        return wait(look)
+        return wait(check)
 
     def node_of(self, task: Task) -> VmNode:
         name = engine_api.ask(self.engine, f"/nodes/{task['NodeID']}")["Description"]["Hostname"]
         return next(node for node in self.nodes if node.name == name)
 
     def at_task(self, task: Task, verb: str, *words: str) -> str:
-        """Runs `docker VERB CONTAINER WORDS…` at the engine that has the task."""
+        """Run `docker VERB CONTAINER WORDS…` on the engine that runs the task."""
         container = task["Status"]["ContainerStatus"]["ContainerID"]
         return docker(self.node_of(task).engine, verb, container, *words, timeout=PATIENCE)
 
     def front_of(self, node: VmNode) -> str:
-        """Returns the address of the load balancer in a node's zone, which sends to that node alone."""
+        """Return the load balancer's address in a node's zone, which forwards only to that node."""
         (balancer,) = self.fleet.cloud.balancers.views()
-        return next(one.address for one in balancer.nodes if one.zone_id == node.vm.view.zone_id)
+        return next(front.address for front in balancer.nodes if front.zone_id == node.vm.view.zone_id)
 
     def target_states(self) -> list[str]:
         (balancer,) = self.fleet.cloud.balancers.views()
         return [target.state for listener in balancer.listeners for target in listener.targets]
 
     def get(self, node: VmNode, port: int, path: str, **headers: str) -> str:
-        """Returns a page that a client outside gets through the load balancer and this node."""
+        """Fetch a page as an external client, through the load balancer and this node."""
         status, text = self.client.get(f"http://{self.front_of(node)}:{port}{path}", headers, timeout=120)
         assert status == 200, text
         return text
 
     def operator(self, *words: str) -> subprocess.CompletedProcess[str]:
-        """Runs `scripts/cluster` to its end; its exit code is not judged."""
+        """Run `scripts/cluster` and return the result, whatever its exit code."""
         account = {name.upper(): value for name, value in CREDENTIALS.items()}
         account |= {"AWS_ENDPOINT_URL": self.fleet.cloud.endpoint, "AWS_REGION": REGION}
         command = [resource_path("scripts/cluster"), *words, "--cluster", "quorate-lab"]
@@ -144,7 +145,7 @@ def _spec_of(view: InstanceView) -> VmSpec:
 
 def _config(workers: int, keys: Mapping[str, object]) -> dict[str, str]:
     pool = {"name": "general", "min": workers, "max": workers, "zones": ZONES[1 : workers + 1]}
-    whole = {
+    config = {
         "managers": 1,
         "survive": "none",
         "managersSchedulable": True,
@@ -153,12 +154,15 @@ def _config(workers: int, keys: Mapping[str, object]) -> dict[str, str]:
         "deregistrationDelay": 5,
         **keys,
     }
-    return {f"quorate:{key}": one if isinstance(one, str) else json.dumps(one) for key, one in whole.items()}
+    return {
+        f"quorate:{key}": value if isinstance(value, str) else json.dumps(value)
+        for key, value in config.items()
+    }
 
 
 @contextmanager
 def vm_cluster(folder: Path, workers: int, **keys: object) -> Iterator[VmCluster]:
-    """Yields the cluster once the steward has taken every node into service. `keys` are the stack's."""
+    """Yield a cluster once the steward has activated every node. `keys` are stack configuration values."""
     names = Names.of(folder)
     with Cloud() as cloud, Fleet(names, cloud, _spec_of, filtered=True) as fleet, ExitStack() as stack:
         stack.callback(fleet.save_logs, BuildPaths().top / "vm-logs")
