@@ -20,7 +20,8 @@ def read_service(name: str, raw: Mapping[str, Any]) -> Service:
 
     deploy = raw.get("deploy") or {}
     placement = deploy.get("placement") or {}
-    reserved = (deploy.get("resources") or {}).get("reservations") or {}
+    resources = deploy.get("resources") or {}
+    reserved = resources.get("reservations") or {}
     ports = [port for port in raw.get("ports") or () if isinstance(port, dict) and port.get("published")]
     replicas = {"replicated": int(value(deploy, "replicas", 1)), "global": None}
     return Service(
@@ -37,6 +38,7 @@ def read_service(name: str, raw: Mapping[str, Any]) -> Service:
             if port.get("mode") == "host"
         ),
         max_per_node=int(value(placement, "max_replicas_per_node")),
+        memory_limit=int(value(resources.get("limits") or {}, "memory")),
     )
 
 

@@ -129,6 +129,8 @@ def run(given: Sequence[str]) -> int:
         if not types:
             break
     advice = _advice(services, eligible, managed, asked.label or ())
+    if offers:
+        advice += _limit_advice([s for s in services if s in eligible], offers[0], asked.overhead)
     if asked.json:
         if asked.compose and len(asked.compose) == 1:
             asked.compose = asked.compose[0]  # Schema 1 reports a single file as a string.
@@ -163,6 +165,23 @@ def _advice(
     return [f"{what}: {', '.join(names)}" for what, names in notes.items() if names]
 
 
+def _limit_advice(services: Sequence[Service], offer: PoolOffer, overhead: int) -> list[str]:
+    """Name the memory limits that a task could not reach on the recommended node."""
+    memory = _task_memory(offer.memory_gib, overhead)
+    limits = [f"{s.name} ({s.memory_limit / 2**30:.4g} GiB)" for s in services if s.memory_limit > memory]
+    if not limits:
+        return []
+    return [
+        f"memory limit exceeds the {memory / 2**30:.4g} GiB that tasks can use on a {offer.instance_type}: "
+        f"{', '.join(limits)}. Only reservations are counted, so reserve the memory that each task needs"
+    ]
+
+
+def _task_memory(gib: int, overhead: int) -> int:
+    """Return a node's memory in bytes, without the percentage for the kernel and Docker."""
+    return gib * 2**30 * (100 - overhead) // 100
+
+
 def _offers(
     zones: Mapping[Service, int],
     sizes: Mapping[str, tuple[int, int]],
@@ -176,7 +195,7 @@ def _offers(
     """
     offers, unfit, services = [], "", list(zones)
     for cpus, gib in sorted(set(sizes.values())):
-        node = NodeInfo("", cpus=cpus * 10**9, memory=gib * 2**30 * (100 - overhead) // 100)
+        node = NodeInfo("", cpus=cpus * 10**9, memory=_task_memory(gib, overhead))
         counts = []
         for service in services:
             needed = nodes_needed(service, services, node)

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from typing import Any, NamedTuple
 
 from yaml import MappingNode, Node
@@ -103,6 +104,12 @@ def _merge_section(merged: dict[str, Any], node: Node | None, what: str) -> dict
             merged.setdefault(key, []).extend(_value(one, key) for one in sequence(child, key))
         elif key == "preferences":
             merged.setdefault(key, []).extend(_merge_section({}, one, key) for one in sequence(child, key))
+        elif key == "limits":
+            memory = _section(child, key).get("memory")
+            # A limit only adds advice, so one with an unset variable must not stop the sizing.
+            with suppress(UsageError):
+                if memory and (value := _value(memory, "memory")) != UNSET["memory"]:
+                    merged[key] = {"memory": value}
         elif key in KEYS:
             _section(child, key)
         elif key in VALUES and (value := _value(child, key)) != UNSET.get(key):
