@@ -87,10 +87,8 @@ def _resources(load: NodeLoad, service: Service) -> str | None:
 
 
 def _constraints(load: NodeLoad, service: Service) -> str | None:
-    for constraint in service.constraints:
-        if not satisfies(load.node, constraint):
-            return f"constraint {constraint}"
-    return None
+    unmet = [constraint for constraint in service.constraints if not satisfies(load.node, constraint)]
+    return f"constraint{'s' * (len(unmet) > 1)} {' and '.join(unmet)}" if unmet else None
 
 
 def _platform(load: NodeLoad, service: Service) -> str | None:

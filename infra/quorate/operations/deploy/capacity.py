@@ -152,13 +152,35 @@ def _availability_advice(service: Service, matching: Sequence[NodeInfo]) -> tupl
 
 
 def _constraint_advice(service: Service, nodes: Sequence[NodeInfo]) -> tuple[str, str]:
-    unmet = [one for one in service.constraints if not any(satisfies(node, one) for node in nodes)]
-    for match in filter(None, map(CONSTRAINT.fullmatch, unmet)):
-        label = match["key"].removeprefix("node.labels.")
-        if label != match["key"] and match["sign"] == "==" and not label.startswith("quorate."):
-            return "missing-label", (
-                f"No node has the label {label}={match['value']}. Add it to a pool's `labels` and run "
-                "`pulumi up`; if the pool is empty, scale it out"
-            )
-    constraints = " and ".join(unmet or service.constraints)
-    return "constraint", f"No node satisfies {constraints}. Change the constraints, or add a matching node"
+    """Advise on every constraint that blocks the service by itself, so that one retry can fix them all."""
+    labels, unmatched, unavailable = [], [], []
+    for constraint in service.constraints:
+        matching = [node for node in nodes if satisfies(node, constraint)]
+        if matching and not any(node.ready and node.active for node in matching):
+            _, advice = _availability_advice(service, matching)
+            unavailable.append(f"No active node satisfies {constraint}. {advice}")
+        elif not matching and (label := _required_label(constraint)):
+            labels.append(label)
+        elif not matching:
+            unmatched.append(constraint)
+    if not (labels or unmatched):
+        unmatched = list(service.constraints)
+    fixes = [
+        f"No node has the label {label}. Add it to a pool's `labels` and run `pulumi up`; if the pool is "
+        "empty, scale it out"
+        for label in labels
+    ]
+    if unmatched:
+        fixes.append(
+            f"No node satisfies {' and '.join(unmatched)}. Change the constraints, or add a matching node"
+        )
+    return "missing-label" if labels else "constraint", ". ".join([*fixes, *unavailable])
+
+
+def _required_label(constraint: str) -> str | None:
+    """Return `KEY=VALUE` if the constraint requires a node label that a pool can set."""
+    match = CONSTRAINT.fullmatch(constraint)
+    if match is None or match["sign"] != "==":
+        return None
+    key = match["key"].removeprefix("node.labels.")
+    return f"{key}={match['value']}" if key != match["key"] and not key.startswith("quorate.") else None

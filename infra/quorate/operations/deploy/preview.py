@@ -52,7 +52,7 @@ class DeployPreview:
     problems: tuple[Problem, ...] = ()
     """Errors that always stop the deployment."""
     placement_problems: tuple[Problem, ...] = ()
-    """The cause of each entry in `unplaced`."""
+    """Errors that `--force` overrides: the cause of each entry in `unplaced`, and missing addresses."""
     growth: Mapping[str, int] = field(default_factory=dict)
     """The number of nodes that each autoscaled pool must add."""
     pins: Mapping[str, str] = field(default_factory=dict)

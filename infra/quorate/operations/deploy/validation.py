@@ -15,6 +15,7 @@ from http import HTTPStatus
 from quorate.agent.steward.reporting.service_warnings import label_errors
 from quorate.contract.labels import LABEL_PREFIX
 from quorate.operations.deploy.compose import PASSING, STACK_NAME
+from quorate.operations.deploy.host_needs import sysctl_problems
 from quorate.operations.deploy.ports import port_problems
 from quorate.operations.deploy.stack_specs import (
     FILE_KINDS,
@@ -42,6 +43,7 @@ def find_problems(
 ) -> list[Problem]:
     """Check a stack. `live` has the engine's entries for all services that the deployment does not remove."""
     problems = [*_references(engine, specs, existing), *port_problems(specs.services, live)]
+    problems += sysctl_problems(specs.services)
     for name, spec in sorted(specs.objects["network"].items()):
         problems += _network(engine, stack, spec, existing["network"].get(name))
     for kind in FILE_KINDS:
