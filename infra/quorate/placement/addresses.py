@@ -12,6 +12,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 NEARLY_FULL = 0.9
+MAX_NEEDED_TO_MOVE = 2
+"""The addresses for a replacement task, and for a node that is not on the network yet."""
 
 
 @dataclass(frozen=True)
@@ -81,4 +83,5 @@ class NetworkUse:
         if not counts:
             return 0
         fewest, attached = min((counts[node] for node in destinations), default=0), self.nodes
-        return 1 if self.ingress or any(counts[node] == fewest for node in destinations & attached) else 2
+        joined = self.ingress or any(counts[node] == fewest for node in destinations & attached)
+        return 1 if joined else MAX_NEEDED_TO_MOVE

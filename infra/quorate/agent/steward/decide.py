@@ -13,6 +13,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from quorate.agent.steward.addresses.warnings import address_warnings
 from quorate.agent.steward.autoscale.pool_rules import note_silence, scale_pools
 from quorate.agent.steward.data.kept_managers import warn_about_kept_managers
 from quorate.agent.steward.data.pool_marks import with_pool_marks
@@ -174,6 +175,8 @@ def decide_workload(snapshot: Snapshot, draft: Draft) -> None:
         answer_check(view, draft)
     with draft.isolated("volume warnings"):
         warn_about_data(view, draft)
+    with draft.isolated("address warnings"):
+        draft.warnings += address_warnings(snapshot)
 
     if not snapshot.workload_known or any(warning.code == SKIPPED for warning in draft.warnings):
         draft.keep_unwritten_memory()

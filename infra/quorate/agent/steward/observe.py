@@ -17,6 +17,7 @@ from functools import partial
 from typing import Generic, TypeVar
 
 from quorate.agent.metadata import InstanceIdentity, Metadata
+from quorate.agent.steward.addresses.counter import AddressCounter
 from quorate.agent.steward.failures import describe_error
 from quorate.agent.steward.isolation import Isolation
 from quorate.agent.steward.membership.check_voters import VoterCheck
@@ -35,6 +36,7 @@ from quorate.swarm.cloud.dynamodb import RECOVERY_HINT, CoordinationTable, Table
 from quorate.swarm.cloud.errors import Absent
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.docker.local_socket import powered
+from quorate.swarm.docker.networks import Networks
 from quorate.swarm.state.snapshot import Claim, Group, Instance, Node, Requests, Snapshot
 
 T = TypeVar("T")
@@ -89,6 +91,7 @@ class Observer:
         self._check_seen = CachedAnswer[str]()
         self.isolation = Isolation(self.clock)
         self._workload = WorkloadReader(self.engine, self.aws, self.isolation)
+        self._addresses = AddressCounter(Networks(self.engine), self.clock)
 
     @property
     def _past_first_looks(self) -> bool:
@@ -99,14 +102,24 @@ class Observer:
         return self.with_workload(self.poll(node_id))
 
     def with_workload(self, snapshot: Snapshot) -> Snapshot:
-        """Add services, tasks and load balancer targets. A part that cannot be read stays unknown."""
+        """Add services, tasks, addresses and load balancer targets. An unreadable part stays unknown."""
         if snapshot.requests and snapshot.requests.awaits_backup:
             backup = self._or_none("backup", BackupRequests(self.aws, self.user_data.table).progress)
             snapshot = replace(snapshot, backup=backup.status if backup and not backup.pending else None)
         snapshot = self._workload.read(snapshot, self.troubles.append)
         if any(LABEL_MOVING in service.labels for service in snapshot.workload.services):
             self._nodes_during_move = snapshot.nodes
-        return snapshot
+        return self._with_addresses(snapshot) if snapshot.workload_known else snapshot
+
+    def _with_addresses(self, snapshot: Snapshot) -> Snapshot:
+        """Refresh the address count if it is due. The forecast of a new request needs a current one."""
+        occupancy = snapshot.occupancy
+        force = bool(occupancy and snapshot.requests and snapshot.requests.new)
+        self.isolation.run("address counts", lambda: self._addresses.refresh(snapshot.nodes, force=force))
+        count = self._addresses.count
+        if occupancy and count:
+            occupancy = replace(occupancy, networks=count.networks)
+        return replace(snapshot, addresses=count, occupancy=occupancy)
 
     def poll(self, node_id: str) -> Snapshot:
         """Read what membership depends on: nodes, the table, groups and instances.
@@ -139,6 +152,7 @@ class Observer:
             token_published=self._token_published(token),
             workload_known=False,
             swarm_spec=swarm_spec,
+            addresses=self._addresses.count,
         )
         groups = self._read_groups(plan, nodes) if plan else None
         if plan is None or groups is None:

@@ -13,6 +13,8 @@ from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.forecasts import DrainForecast, ServiceForecast
 from quorate.placement import Occupancy, PlacementOutcome, without_nodes
+from quorate.placement.addresses import MAX_NEEDED_TO_MOVE
+from quorate.placement.filters import suits
 from quorate.swarm.state.drain_labels import invalid_labels
 from quorate.swarm.state.pins import pin_of
 from quorate.swarm.state.services import HALTED, UPDATING, Leaving, SwarmService, Workload, fate_on_drain
@@ -46,7 +48,7 @@ def forecast_services(
     """
     there: dict[str, list[str]] = defaultdict(list)
     for task in workload.tasks:
-        if task.alive and task.node in nodes:
+        if task.occupies and task.node in nodes:
             there[task.service].append(task.node)
     outcomes = {one.service: one for one in without_nodes(now, nodes)} if there else {}
     zone_of = {node.id: node.zone for node in now.nodes if node.zone}
@@ -56,6 +58,8 @@ def forecast_services(
         with draft.isolated(f"service {one.name}") if draft else nullcontext():
             zones = sorted({zone_of[node] for node in there[one.id] if node in zone_of})
             fate, reason = _fate(one, outcomes.get(one.name), zones)
+            if fate is Leaving.MOVES and (shortage := _address_shortage(now, one.id, nodes)):
+                fate, reason = Leaving.NOWHERE, shortage
         forecasts.append(ServiceForecast(one.name, len(there[one.id]), fate, reason))
     return tuple(forecasts)
 
@@ -117,6 +121,22 @@ def _fate(service: SwarmService, outcome: PlacementOutcome | None, zones: list[s
     if service.update in UPDATING and not service.touched:
         return Leaving.BLOCKED, "another update is in progress"
     return fate, reason
+
+
+def _address_shortage(now: Occupancy, service_id: str, nodes: frozenset[str]) -> str | None:
+    """Describe a network that has no address for a replacement task while the old task still runs."""
+    tight = [network for network in now.networks if network.free < MAX_NEEDED_TO_MOVE]
+    service = next((service for service in now.services if service.id == service_id), None) if tight else None
+    if service is None:
+        return None
+    destinations = frozenset(node.id for node in now.nodes if node.id not in nodes and suits(node, service))
+    for network in tight:
+        if max(0, network.free) < network.needed_to_move(service_id, destinations):
+            return (
+                f"{network.title} has too few free addresses for a replacement task ({network.summary}; see "
+                "docs/operations/networks.md)"
+            )
+    return None
 
 
 def _whereabouts(volumes: list[str], zones: list[str]) -> str:
