@@ -27,6 +27,7 @@ from quorate.operations.cluster.managers.slots import SlotGroup, current_report,
 from quorate.operations.cluster.pools.group import PoolGroup
 from quorate.operations.cluster.pools.group_states import group_states
 from quorate.operations.cluster.pools.hold import holding, require_hold
+from quorate.operations.cluster.pools.ingress_addresses import require_addresses
 from quorate.operations.cluster.pools.roll import Pace, outdated, plan_roll, require_named, roll_pool
 from quorate.operations.cluster.pools.scale import foresee_scale_in, require_size, scale_pool
 from quorate.operations.cluster.pools.time_window import read_time_window
@@ -269,6 +270,8 @@ def _answer_result(request: Request, answer: StewardAnswer) -> dict[str, Any]:
 def _foresee_scaling(table: RequestTable, request: Request, pool: PoolGroup, size: int) -> dict[str, Any]:
     found = require_size(pool, size)
     change = f"pool {pool.pool} would scale from {found.desired} to {size} nodes"
+    if size > len(found.staying):
+        require_addresses(table.report(), pool.pool, size - len(found.staying))
     if size >= len(found.staying):
         same = found.desired == size == len(found.staying)
         words = f"pool {pool.pool} has {size} nodes: nothing would change" if same else change

@@ -8,7 +8,7 @@ operation resumes from the state of AWS, the table and the swarm.
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Set
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
@@ -24,6 +24,7 @@ from quorate.operations.cluster.follow import (
 )
 from quorate.operations.cluster.pools.clearance import Clearance, Exemption, resize, terminate
 from quorate.operations.cluster.pools.group import PoolGroup
+from quorate.operations.cluster.pools.ingress_addresses import require_addresses, without_ingress
 from quorate.operations.cluster.pools.termination import ask_gate, cancel_launches, empty_and_end
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.waiting import polls
@@ -68,6 +69,8 @@ def require_size(pool: PoolGroup, size: int) -> PoolSize:
 def scale_pool(table: RequestTable, pool: PoolGroup, size: int, request: Request, say: Say) -> Scaling:
     """Resize the pool, overriding its desired capacity and discarding any interrupted roll."""
     found = require_size(pool, size)
+    if size > len(found.staying):
+        require_addresses(table.report(), pool.pool, size - len(found.staying))
     plan = _plan_scale_in(table, pool, size, request)
     if (roll := table.roll()) and roll.nodes == (pool.pool,):
         table.end_roll(roll)
@@ -118,8 +121,8 @@ def scale_out(
     """Launch nodes and wait until all of them are schedulable.
 
     If the desired capacity was already raised, `before_asking` has the instances from before that. After
-    `request.seconds` or MOST_FAILED failed launches, new nodes that are not schedulable are terminated
-    without replacement, and NotReady is raised.
+    `request.seconds`, MOST_FAILED failed launches or a node without an ingress address, new nodes that are
+    not schedulable are terminated without replacement, and NotReady is raised.
     """
     if other := find_open(table):
         raise Failed(
@@ -157,11 +160,12 @@ def scale_out(
         if len(found.staying) < size and (reason := pool.launch_failure(began)) not in {"", failure}:
             failure = reason
             say(pool.pool, f"a launch failed: {reason}")
-        if elapsed >= request.seconds or len(ended) >= MOST_FAILED:
+        stranded = _stranded(table, pool, new - arrived, states)
+        if stranded or elapsed >= request.seconds or len(ended) >= MOST_FAILED:
             break
         _wait_for_news(table, pool, states)
     late = sorted(new - arrived)
-    ended |= {one: _reason_given(table, one) for one in late}
+    ended |= {one: stranded.get(one) or _reason_given(table, one) for one in late}
     reasons = [f"{instance} {reason}" for instance, reason in ended.items()]
     if failure:
         reasons.append(f"AWS reported: {failure}")
@@ -171,6 +175,15 @@ def scale_out(
     left = len(pool.size().staying)
     spent = min(elapsed, request.seconds)
     raise NotReady(f"pool {pool.pool} has {left} of {size} nodes after {spent:.0f} s: {'; '.join(reasons)}")
+
+
+def _stranded(
+    table: RequestTable, pool: PoolGroup, waiting: Set[str], states: Mapping[str, bool]
+) -> dict[str, str]:
+    """Describe the waiting instances that joined without an ingress address. Waiting would not help."""
+    joined = waiting & states.keys()
+    warnings = without_ingress(_recent_report(table, pool)) if joined else {}
+    return {instance: f"is not schedulable: {warnings[instance]}" for instance in joined & warnings.keys()}
 
 
 def _wait_for_news(table: RequestTable, pool: PoolGroup, states: Mapping[str, bool]) -> None:
