@@ -19,7 +19,7 @@ from typing import Any
 from quorate_lab.checkout import ROOT
 from quorate_lab.lab import Lab
 
-PAGES = (ROOT / "docs/operations/maintenance.md", ROOT / "docs/operations/troubleshooting.md")
+PAGES = [ROOT / f"docs/operations/{name}.md" for name in ("maintenance", "troubleshooting", "networks")]
 HERE = "# on your machine"
 HEALTH_SECTION = "Check cluster health"
 CLUSTER = "quorate-lab"
