@@ -175,10 +175,10 @@ class Lab(DaemonClient):
         """
         self.require_daemon()
         with folder.exclusive(self.directory, "destroy"), step(progress, "destroy"):
-            self._ask_to_dissolve()
+            self._request_dissolve()
             self._run(None, progress).destroy()
 
-    def _ask_to_dissolve(self) -> None:
+    def _request_dissolve(self) -> None:
         """Write the dissolve request for a cluster without pools, as the `destroy` stack output does."""
         desired = self.desired()
         if desired is None or desired.plan.pools:

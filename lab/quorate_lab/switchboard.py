@@ -28,7 +28,7 @@ class Switchboard:
     def zone_down(self, zone: str) -> str:
         """Cut the power of a zone's hosts. Launches there fail, as do EC2 calls about its instances."""
         hosts = self._hosts_in(zone)
-        if not self._ask("/zone", zone=zone, action="down"):
+        if not self._post("/zone", zone=zone, action="down"):
             return f"zone {zone} is already down"
         return f"zone {zone} has lost power: {_names(hosts)}"
 
@@ -39,7 +39,7 @@ class Switchboard:
             Failed: The zone has no power.
         """
         hosts = self._hosts_in(zone)
-        if not self._ask("/zone", zone=zone, action="cut"):
+        if not self._post("/zone", zone=zone, action="cut"):
             return f"zone {zone} is already cut off"
         return f"zone {zone} is cut off, and its hosts keep running: {_names(hosts)}"
 
@@ -49,7 +49,7 @@ class Switchboard:
         A host that was powered off individually stays off.
         """
         self._hosts_in(zone)
-        changed = self._ask("/zone", zone=zone, action="up")
+        changed = self._post("/zone", zone=zone, action="up")
         hosts = self._hosts_in(zone)
         off = [host for host in hosts if host.state == "off"]
         suffix = f"; still switched off: {_names(off)}" if off else ""
@@ -63,7 +63,7 @@ class Switchboard:
         EC2 still reports the instance as running, so Auto Scaling does not replace it.
         """
         host = self._lab.host(word)
-        if not self._ask("/host", instance_id=host.instance_id, action="kill"):
+        if not self._post("/host", instance_id=host.instance_id, action="kill"):
             return f"host {host.name} is already off"
         return f"host {host.name} ({host.role}, {host.zone}) has lost power"
 
@@ -74,7 +74,7 @@ class Switchboard:
         replacement, stop or terminate the instance through EC2.
         """
         host = self._lab.host(word)
-        if not self._ask("/host", instance_id=host.instance_id, action="stop"):
+        if not self._post("/host", instance_id=host.instance_id, action="stop"):
             return f"host {host.name} is already off"
         return f"host {host.name} ({host.role}, {host.zone}) is powered off"
 
@@ -85,7 +85,7 @@ class Switchboard:
             Refused: The host's zone has no power, or its instance is stopped in EC2.
         """
         host = self._lab.host(word)
-        changed = self._ask("/host", instance_id=host.instance_id, action="start")
+        changed = self._post("/host", instance_id=host.instance_id, action="start")
         if self._lab.host(host.instance_id).state == "off":
             raise Refused(
                 f"host {host.name}",
@@ -106,7 +106,7 @@ class Switchboard:
             Failed: The host is powered off.
         """
         host = self._lab.host(word)
-        self._ask("/clock", instance_id=host.instance_id, seconds=str(seconds))
+        self._post("/clock", instance_id=host.instance_id, seconds=str(seconds))
         if not seconds:
             return f"the clock of host {host.name} is reset"
         return f"the clock of host {host.name} is {abs(seconds):g} s {'ahead' if seconds > 0 else 'behind'}"
@@ -125,7 +125,7 @@ class Switchboard:
         host = self._lab.host(word)
         seconds = INTERRUPTION_SECONDS if seconds is None else seconds
         form = "marked" if marked else "closed"
-        if not self._ask("/interruption", instance_id=host.instance_id, form=form, seconds=str(seconds)):
+        if not self._post("/interruption", instance_id=host.instance_id, form=form, seconds=str(seconds)):
             return f"host {host.name} is already interrupted"
         return (
             f"host {host.name} ({host.role}, {host.zone}) is interrupted: EC2 terminates it in {seconds:g} s"
@@ -145,7 +145,7 @@ class Switchboard:
             raise UsageError(f"unknown zone {zone!r}; available zones: {available}")
         return [host for host in self._lab.hosts() if host.zone == zone]
 
-    def _ask(self, path: str, **document: str) -> bool:
+    def _post(self, path: str, **document: str) -> bool:
         return bool(
             control_socket.ask(self._lab.directory, "POST", path, document, ANSWER_SECONDS)["changed"]
         )

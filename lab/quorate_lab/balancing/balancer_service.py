@@ -52,7 +52,7 @@ class BalancerService:
         self._addresses: set[str] = set()
         self._applied: str | None = None
         self._forgotten: set[int] = set()
-        self._over = False
+        self._closed = False
         self._thread = threading.Thread(
             target=inside,
             args=(fabric.netns, lambda: asyncio.run(self._serve())),
@@ -66,7 +66,7 @@ class BalancerService:
 
     def close(self) -> None:
         """Stop the health checks, relays and DNS server. The iptables rules are deleted with the fabric."""
-        self._over = True
+        self._closed = True
         self._thread.join()
 
     def addresses_in_dns(self, dns_name: str) -> Sequence[str]:
@@ -79,7 +79,7 @@ class BalancerService:
         names, _ = await asyncio.get_running_loop().create_datagram_endpoint(
             lambda: self._name_server, (NAME_SERVER_ADDRESS, DNS_PORT)
         )
-        while not self._over:
+        while not self._closed:
             due.clear()
             try:
                 await self._follow(relays, checker)
@@ -95,7 +95,7 @@ class BalancerService:
         balancers, lost = await asyncio.to_thread(self._cloud.balancers.views), frozenset(self._lost_zones())
         if not balancers and self._applied is None:
             return
-        await asyncio.to_thread(self._give_addresses, balancers)
+        await asyncio.to_thread(self._assign_addresses, balancers)
         await relays.follow(port for balancer in balancers for port in node_ports(balancer))
         await asyncio.to_thread(self._apply_rules, balancers, lost)
         # Update DNS last, so that clients do not resolve a node before it forwards traffic.
@@ -106,7 +106,7 @@ class BalancerService:
         }
         checker.follow(balancers, lost)
 
-    def _give_addresses(self, balancers: Sequence[BalancerView]) -> None:
+    def _assign_addresses(self, balancers: Sequence[BalancerView]) -> None:
         nodes = [node for balancer in balancers for node in balancer.nodes]
         wanted = {address for node in nodes for address in (node.address, node.private_address)}
         for address in wanted - self._addresses:

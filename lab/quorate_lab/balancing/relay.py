@@ -59,7 +59,7 @@ class Relays:
 
         async def serve(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
             try:
-                await self._carry(self._ports.get(binding), (reader, writer))
+                await self._relay(self._ports.get(binding), (reader, writer))
             except (OSError, asyncio.CancelledError):
                 _reset(writer)
             else:
@@ -68,7 +68,7 @@ class Relays:
         context = _tls_context(certificate) if certificate else None
         return await asyncio.start_server(serve, address, number, ssl=context, backlog=BACKLOG)
 
-    async def _carry(self, port: NodePort | None, client: Streams) -> None:
+    async def _relay(self, port: NodePort | None, client: Streams) -> None:
         peer = client[1].get_extra_info("peername")
         if port is None or not port.receivers or peer is None:
             raise ConnectionResetError

@@ -63,7 +63,7 @@ class ContainerRegistry:
 
         def serve(environ: dict[str, Any], start_response: Any) -> Iterable[bytes]:
             request = environ["REQUEST_METHOD"], environ["PATH_INFO"], environ.get("HTTP_AUTHORIZATION", "")
-            response = self._answer(*request, images)
+            response = self._respond(*request, images)
             length = ("Content-Length", str(len(response.body)))
             headers = [("Content-Type", response.content_type), length, *response.headers]
             start_response(f"{response.status} {HTTPStatus(response.status).phrase}", headers)
@@ -71,7 +71,7 @@ class ContainerRegistry:
 
         return serve
 
-    def _answer(self, method: str, path: str, authorization: str, images: str) -> Answer:
+    def _respond(self, method: str, path: str, authorization: str, images: str) -> Answer:
         token = self._tokens.get(authorization.removeprefix("Basic "))
         if token is None:
             challenge = ("WWW-Authenticate", 'Basic realm="ecr"')

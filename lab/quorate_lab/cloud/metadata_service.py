@@ -175,30 +175,30 @@ class _Handler(BaseHTTPRequestHandler):
         if not self._available(view):
             return
         if self.path.rstrip("/") != "/latest/api/token":
-            self._answer(404, "")
+            self._respond(404, "")
             return
         if self.headers.get("X-Forwarded-For"):
-            self._answer(403, "")
+            self._respond(403, "")
             return
         ttl = self.headers.get(TTL_HEADER, "")
         if not ttl.isdigit() or not 1 <= int(ttl) <= LONGEST_TTL:
-            self._answer(400, "")
+            self._respond(400, "")
             return
         assert view is not None
         if self._hops(view) > view.metadata.hop_limit:
             self.close_connection = True
             return
         self.connection.setsockopt(socket.IPPROTO_IP, socket.IP_TTL, view.metadata.hop_limit)
-        self._answer(200, self._service.issue_token(int(ttl)), ((TTL_HEADER, ttl),))
+        self._respond(200, self._service.issue_token(int(ttl)), ((TTL_HEADER, ttl),))
 
     def do_GET(self) -> None:
         if self._apply_fault() or not self._available(self._service.view()):
             return
         if not self._service.accepts(self.headers.get(TOKEN_HEADER)):
-            self._answer(401, "")
+            self._respond(401, "")
             return
         content = self._service.read(self.path)
-        self._answer(404, "") if content is None else self._answer(200, content)
+        self._respond(404, "") if content is None else self._respond(200, content)
 
     do_HEAD = do_GET
 
@@ -211,20 +211,20 @@ class _Handler(BaseHTTPRequestHandler):
             case "cut":
                 self.close_connection = True
             case "empty":
-                self._answer(200, "")
+                self._respond(200, "")
             case "throttle":
-                self._answer(503, "")
+                self._respond(503, "")
             case _:
                 assert fault is not None
-                self._answer(fault.status, "")
+                self._respond(fault.status, "")
         return True
 
     def _available(self, view: InstanceView | None) -> bool:
         if view is None:
-            self._answer(404, "")
+            self._respond(404, "")
             return False
         if not view.metadata.enabled:
-            self._answer(403, "")
+            self._respond(403, "")
             return False
         return True
 
@@ -232,7 +232,7 @@ class _Handler(BaseHTTPRequestHandler):
         """Counts the hops to the caller: 1 for the instance itself, 2 for a container behind its bridge."""
         return 1 if self.client_address[0] in (ADDRESS, "127.0.0.1", view.private_ip) else 2
 
-    def _answer(self, status: int, content: str, headers: tuple[tuple[str, str], ...] = ()) -> None:
+    def _respond(self, status: int, content: str, headers: tuple[tuple[str, str], ...] = ()) -> None:
         body = content.encode()
         self.send_response(status)
         self.send_header("Content-Type", "text/plain")

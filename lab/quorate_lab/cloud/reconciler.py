@@ -75,10 +75,10 @@ class Reconciler:
                     next_due = now + _RETRY_SECONDS
                 if next_due is not None:
                     due.append(next_due)
-        due.extend(self._vanish(now))
+        due.extend(self._remove_terminated(now))
         return min(due, default=None)
 
-    def _vanish(self, now: float) -> list[float]:
+    def _remove_terminated(self, now: float) -> list[float]:
         """Remove instances that were terminated long enough ago. Return the removal times of the others.
 
         On AWS, too, a terminated instance stays visible for a while (EC2 User Guide).

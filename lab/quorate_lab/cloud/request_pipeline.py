@@ -112,7 +112,9 @@ class RequestPipeline:
         fault = self._faults.strike(principal, call)
         if fault is not None and (injected := _apply_fault(fault, call, environ)) is not None:
             return _send(injected, start_response)
-        rejection = self._untimely(principal, call, environ) or self._unusable(principal, call, any_key)
+        rejection = self._check_clock_skew(principal, call, environ) or self._check_credentials(
+            principal, call, any_key
+        )
         if rejection is None and principal.is_instance and calls.ambiguous(call, environ):
             rejection = calls.error(call, "MalformedRequest", f"{call.name}: ambiguous request", 400)
         if rejection is not None:
@@ -136,7 +138,7 @@ class RequestPipeline:
             )
         return calls.error(None, "MissingAuthenticationToken", text, 403)
 
-    def _untimely(self, principal: Principal, call: Call, environ: dict[str, Any]) -> Answer | None:
+    def _check_clock_skew(self, principal: Principal, call: Call, environ: dict[str, Any]) -> Answer | None:
         """Return an error response if an instance signed the call with too much clock skew."""
         skew = calls.seconds_off(environ, datetime.now(UTC)) if principal.is_instance else 0.0
         if abs(skew) <= calls.SIGNATURE_SECONDS:
@@ -147,7 +149,7 @@ class RequestPipeline:
         )
         return calls.signed_at_another_time(call, skew)
 
-    def _unusable(self, principal: Principal, call: Call, any_key: bool) -> Answer | None:
+    def _check_credentials(self, principal: Principal, call: Call, any_key: bool) -> Answer | None:
         """Return an error response for expired credentials, a wrong session token or an unknown key."""
         code = self._issued.refuses(call)
         if not any_key and not principal.is_instance:

@@ -54,7 +54,7 @@ class _Handler(BaseHTTPRequestHandler):
     def address_string(self) -> str:
         return "the lab's folder"
 
-    def _answer(self) -> None:
+    def _respond(self) -> None:
         route = self.server.routes.get((self.command, self.path))
         body = self.rfile.read(int(self.headers.get("Content-Length") or 0))
         if route is None:
@@ -68,7 +68,7 @@ class _Handler(BaseHTTPRequestHandler):
             self._send(500, {"error": f"{self.path}: the lab's daemon failed: {error!r}; see its log"})
             raise
 
-    do_GET = do_POST = _answer
+    do_GET = do_POST = _respond
 
     def _send(self, status: int, document: Mapping[str, Any]) -> None:
         body = json.dumps(document).encode()

@@ -36,7 +36,7 @@ class SessionChannels:
     ) -> None:
         self._redeem = redeem
         self._reachable = reachable
-        self._say = say
+        self._log = say
         self._listener: socket.socket | None = None
         self._starting = threading.Lock()
 
@@ -67,15 +67,15 @@ class SessionChannels:
                     sshd.ensure_sshd(host)
                 node = sshd.connect(host, session[1])
             except (Failed, OSError) as error:
-                self._say(f"{host.spec.name}: cannot open a session: {error}")
+                self._log(f"{host.spec.name}: cannot open a session: {error}")
                 return
             with node, suppress(OSError):
-                self._carry(plugin, node, session[0])
+                self._relay(plugin, node, session[0])
             while self._reachable(session[0]) is None and plugin.recv(CHUNK):
                 pass
             plugin.shutdown(socket.SHUT_RDWR)
 
-    def _carry(self, plugin: socket.socket, node: socket.socket, instance_id: str) -> None:
+    def _relay(self, plugin: socket.socket, node: socket.socket, instance_id: str) -> None:
         """Copy data in both directions until either side closes or the host becomes unreachable."""
         for side in (plugin, node):
             side.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)

@@ -74,10 +74,10 @@ class StartingDaemon:
     def wait(self) -> DaemonProcess:
         """Wait for startup and return the daemon's process. Raises Failed if the daemon cannot start."""
         if self.process is None:
-            self.process = self._read_answer()
+            self.process = self._read_result()
         return self.process
 
-    def _read_answer(self) -> DaemonProcess:
+    def _read_result(self) -> DaemonProcess:
         deadline = time.monotonic() + START_SECONDS
         with os.fdopen(self.reader, "rb", buffering=0) as reader:
             output = b""

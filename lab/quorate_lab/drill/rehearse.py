@@ -126,22 +126,22 @@ class Rehearsal:
         survivors = [host for host in hosts if not loss.takes(host)]
         start, wall_start = time.monotonic(), time.time()
         try:
-            self._take_down(loss)
+            self._start_outage(loss)
             result = self._watch(loss, survivors, lost, start, wall_start)
         finally:
-            self._bring_back(loss)
+            self._end_outage(loss)
         self._progress.tell(f"{result.seen}, predicted {result.predicted}")
         self.wait_whole()
         self._progress.done()
         return result
 
-    def _take_down(self, loss: Loss) -> None:
+    def _start_outage(self, loss: Loss) -> None:
         for zone in loss.zones:
             self._lab.switches.zone_down(zone)
         if loss.host is not None:
             self._lab.switches.host_kill(loss.host)
 
-    def _bring_back(self, loss: Loss) -> None:
+    def _end_outage(self, loss: Loss) -> None:
         for zone in loss.zones:
             self._lab.switches.zone_up(zone)
         if loss.host is not None:

@@ -134,11 +134,11 @@ class Dockerd:
                 process.wait(SHUTDOWN_SECONDS)
 
     def _watch(self, process: subprocess.Popen[bytes], off: threading.Event) -> None:
-        if self._wait_for_answer(process, off):
+        if self._wait_until_responsive(process, off):
             self.up.set()
             code = process.wait()
         elif process.poll() is None and self.host.is_on and not off.is_set():
-            waited = self._patience_now()
+            waited = self._startup_timeout()
             self.say(f"{self.host.spec.name}: the engine did not respond within {waited:.0f} s; restarting")
             self.host.stop(process)
             return
@@ -147,12 +147,12 @@ class Dockerd:
         if not off.is_set() and self.host.is_on:
             self.say(f"{self.host.spec.name}: the engine exited with code {code}; restarting")
 
-    def _patience_now(self) -> float:
+    def _startup_timeout(self) -> float:
         member = (self.host.disk / "var/lib/docker/swarm/docker-state.json").exists()
         return max(self.patience, MEMBER_PATIENCE) if member else self.patience
 
-    def _wait_for_answer(self, process: subprocess.Popen[bytes], off: threading.Event) -> bool:
-        deadline = time.monotonic() + self._patience_now()
+    def _wait_until_responsive(self, process: subprocess.Popen[bytes], off: threading.Event) -> bool:
+        deadline = time.monotonic() + self._startup_timeout()
         while time.monotonic() < deadline and process.poll() is None and not off.is_set():
             try:
                 if answers(f"unix://{self.host.socket}"):

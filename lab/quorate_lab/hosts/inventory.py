@@ -64,7 +64,7 @@ class Inventory:
         self._metadata = metadata
         self._environment = environment
         self._storage_driver = storage_driver
-        self._say = say
+        self._log = say
         self._fork_server = fork_server
         self._hosts: dict[str, HostPower] = {}
         self._seen: dict[str, HostedInstance] = {}
@@ -87,11 +87,11 @@ class Inventory:
         with self._lock:
             self.outages = outages
             if not orderly:
-                self.fabric.cut([power.host.spec.plug for power in self._losing()])
+                self.fabric.cut([power.host.spec.plug for power in self._losing_power()])
             switching = self._switch_all(orderly)
         wait(switching)
 
-    def _losing(self) -> list[HostPower]:
+    def _losing_power(self) -> list[HostPower]:
         """Return the powered-on hosts that the current outages will power off."""
         return [
             power
@@ -155,9 +155,9 @@ class Inventory:
         name, wanted = power.host.spec.name, power.wanted
         try:
             power.apply()
-            self._say(f"{name}: {wanted}")
+            self._log(f"{name}: {wanted}")
         except Exception as error:  # noqa: BLE001 - the thread pool would swallow it
-            self._say(f"{name}: cannot change the power state to {wanted}: {error!r}")
+            self._log(f"{name}: cannot change the power state to {wanted}: {error!r}")
         if power.wanted is PowerState.GONE:
             with self._lock:
                 self._hosts.pop(power.host.spec.instance_id, None)
@@ -185,7 +185,7 @@ class Inventory:
                 environment=self._environment,
                 manages=role == MANAGER,
                 configures=sets_engine(instance.user_data),
-                say=self._say,
+                say=self._log,
                 fork_server=self._fork_server,
             )
 

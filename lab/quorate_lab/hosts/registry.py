@@ -37,7 +37,7 @@ class Registry:
         self.log = names.logs / "registry.log"
         self._names = names
         self._fabric = fabric
-        self._say = say
+        self._report = say
         self._stopped = threading.Event()
         self._process: subprocess.Popen[bytes] | None = None
         self._thread = threading.Thread(target=self._run, name="registry", daemon=True)
@@ -84,7 +84,7 @@ class Registry:
                 )
             code = self._process.wait()
             if not self._stopped.wait(1.0):
-                self._say(f"the registry exited with code {code}; restarting")
+                self._report(f"the registry exited with code {code}; restarting")
 
 
 def push_test_image(docker_host: str, name: str) -> str:

@@ -94,7 +94,7 @@ class HostBoot:
         self._environment = dict(environment)
         self._manages = manages
         self._configures = configures
-        self._say = say
+        self._report = say
         self._off = threading.Event()
         self._threads: list[threading.Thread] = []
         self._unit: subprocess.Popen[bytes] | ForkedProgram | None = None
@@ -165,14 +165,14 @@ class HostBoot:
     def _run_agent(self) -> None:
         code = self._run("join")
         while code is not None and code < 0 and not self._off.wait(RESTART_SECONDS):
-            self._say(f"{self.host.spec.name}: join was killed by signal {-code}; restarting")
+            self._report(f"{self.host.spec.name}: join was killed by signal {-code}; restarting")
             code = self._run("join")
         if code is None or self._off.is_set():
             return
         self.joined = code == 0
         if code != 0:
             self.reason = failure_in(self.host.log / "join.log") or f"it exited with code {code}"
-            self._say(f"{self.host.spec.name}: join failed: {self.reason}")
+            self._report(f"{self.host.spec.name}: join failed: {self.reason}")
             return
         self._start_thread("sampler", lambda: self._keep_running("sampler"))
         unit = "backup" if self._manages else "rejoin"
@@ -181,7 +181,7 @@ class HostBoot:
             code = self._run("steward")
             if code is None or self._off.wait(RESTART_SECONDS):
                 return
-            self._say(f"{self.host.spec.name}: the steward exited with code {code}; restarting")
+            self._report(f"{self.host.spec.name}: the steward exited with code {code}; restarting")
 
     def _keep_running(self, module: str) -> None:
         path = f"{IMAGE_PRODUCT}/quorate/agent/{module}"
@@ -193,7 +193,7 @@ class HostBoot:
             code = None if process is None else process.wait()
             if code is None or self._off.wait(RESTART_SECONDS):
                 return
-            self._say(f"{self.host.spec.name}: the {module} exited with code {code}; restarting")
+            self._report(f"{self.host.spec.name}: the {module} exited with code {code}; restarting")
 
     def _run(self, module: str) -> int | None:
         """Run an agent program and return its exit code, or None if the host has no power."""

@@ -41,7 +41,7 @@ class PacketFilters:
     def __init__(self, fabric: Fabric, services: ServicePorts, *, say: Callable[[str], None]) -> None:
         self._fabric = fabric
         self._services = services
-        self._say = say
+        self._log = say
         self._lock = threading.Lock()
         self._applied = ""
         self._hosts: dict[str, FilteredHost | FilteredNode] = {}
@@ -109,7 +109,7 @@ class PacketFilters:
             for packet in nflog.read(message):
                 text = explain(packet, self._hosts, SERVICES, self._groups)
                 if text is not None and self._denials.add(text):
-                    self._say(f"denied: {text}")
+                    self._log(f"denied: {text}")
 
 
 def _filtered_host(instance: FilteredInstance, address: str) -> FilteredHost:

@@ -85,12 +85,12 @@ class _Cleaner:
             case Shape.TEXT | Shape.JSON:
                 return self._text(wanted, value, where)
             case Shape.WHOLE:
-                return self._whole(value, where)
+                return self._integer(value, where)
             case Shape.NUMBER:
                 return (
                     value
                     if isinstance(value, float) and not value.is_integer()
-                    else self._whole(value, where)
+                    else self._integer(value, where)
                 )
             case Shape.FLAG:
                 return self._flag(value, where)
@@ -116,7 +116,7 @@ class _Cleaner:
                     for i, item in enumerate(self._list(value, where))
                 ]
 
-    def _wrong(self, where: str, value: Any, expected: str) -> None:
+    def _reject(self, where: str, value: Any, expected: str) -> None:
         self.failures.append(CheckFailure(where, f"is {json.dumps(value, default=str)}, not {expected}"))
 
     def _text(self, spec: Property, value: Any, where: str) -> Any:
@@ -135,11 +135,11 @@ class _Cleaner:
                 self.failures.append(CheckFailure(where, f"is not a JSON document: {error}"))
         return value
 
-    def _whole(self, value: Any, where: str) -> Any:
+    def _integer(self, value: Any, where: str) -> Any:
         if isinstance(value, str) and value.lstrip("-").isdigit():
             return int(value)
         if isinstance(value, bool) or not isinstance(value, int | float) or not float(value).is_integer():
-            self._wrong(where, value, "a whole number")
+            self._reject(where, value, "a whole number")
             return value
         return int(value)
 
@@ -147,18 +147,18 @@ class _Cleaner:
         if value in ("true", "false"):
             return value == "true"
         if not isinstance(value, bool):
-            self._wrong(where, value, "true or false")
+            self._reject(where, value, "true or false")
         return value
 
     def _list(self, value: Any, where: str) -> list[Any]:
         if not isinstance(value, list):
-            self._wrong(where, value, "a list")
+            self._reject(where, value, "a list")
             return []
         return value
 
     def _map(self, value: Any, where: str) -> dict[str, Any]:
         if not isinstance(value, dict):
-            self._wrong(where, value, "a map")
+            self._reject(where, value, "a map")
             return {}
         return value
 

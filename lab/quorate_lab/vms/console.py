@@ -65,7 +65,7 @@ class Console:
         Raises Failed if it times out or the VM is powered off.
         """
         deadline = time.monotonic() + timeout
-        self._greet(deadline)
+        self._probe_shell(deadline)
         mark = token_hex(8)
         # The VM assembles the end marker, so that an echo of the command is not mistaken for it.
         ending = f"printf '\\n%s%s %d\\n' {mark[:8]} {mark[8:]} $?"
@@ -78,7 +78,7 @@ class Console:
         assert match is not None
         return int(match[1]), text[: match.start()].replace("\r\n", "\n")
 
-    def _greet(self, deadline: float) -> None:
+    def _probe_shell(self, deadline: float) -> None:
         """Connect, and probe the shell until it responds. It may still be starting."""
         while True:
             try:

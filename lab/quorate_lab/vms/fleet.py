@@ -73,7 +73,7 @@ class Fleet:
         self._metadata_for = metadata_for
         self._vms: dict[str, Vm] = {}
         self._lock = threading.Lock()
-        self._over = threading.Event()
+        self._closed = threading.Event()
         self._thread = threading.Thread(target=self._follow, name="fleet", daemon=True)
 
     def __enter__(self) -> Fleet:
@@ -88,7 +88,7 @@ class Fleet:
         return self
 
     def __exit__(self, *_exception: object) -> None:
-        self._over.set()
+        self._closed.set()
         self._thread.join()
         for vm in self.vms().values():
             self._end(vm)
@@ -109,7 +109,7 @@ class Fleet:
 
     def _follow(self) -> None:
         seen = -1
-        while not self._over.is_set():
+        while not self._closed.is_set():
             instances = self.cloud.instances()
             if self._filters:
                 self._filters.follow([*instances, *self.mount_targets], (), self.cloud.balancers.views())

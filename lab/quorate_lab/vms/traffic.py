@@ -57,7 +57,7 @@ class TrafficCounter:
         self._bytes: Counter[Flow] = Counter()
         self._missed = 0
         self._lock = threading.Lock()
-        self._over = threading.Event()
+        self._closed = threading.Event()
         self._thread = threading.Thread(target=self._count, name=f"traffic {plug.cable}", daemon=True)
         self._thread.start()
 
@@ -75,13 +75,13 @@ class TrafficCounter:
 
     def close(self) -> None:
         """Stop counting. Safe to call more than once."""
-        self._over.set()
+        self._closed.set()
         self._thread.join()
         self._socket.close()
 
     def _count(self) -> None:
         head = bytearray(HEAD)
-        while not self._over.is_set():
+        while not self._closed.is_set():
             with contextlib.suppress(TimeoutError):
                 try:
                     size, _ = self._socket.recvfrom_into(head, HEAD, socket.MSG_TRUNC)

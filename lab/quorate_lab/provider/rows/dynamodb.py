@@ -87,16 +87,16 @@ class Table(Row):
         if outputs.get("_status") != "ACTIVE":
             self._until_active(aws, id_, wait)
         if self._recovery(inputs):
-            self._recover(aws, id_, True)
+            self._set_recovery(aws, id_, True)
         if inputs.get("ttl"):
-            self._forget(aws, id_, inputs["ttl"])
+            self._set_ttl(aws, id_, inputs["ttl"])
         return {}
 
     def _until_active(self, aws: AwsClients, id_: str, wait: Wait) -> None:
         wait.until(lambda: (self._seen(aws, id_) or {}).get("TableStatus") == "ACTIVE", f"table {id_} active")
 
     @staticmethod
-    def _recover(aws: AwsClients, id_: str, enabled: bool) -> None:
+    def _set_recovery(aws: AwsClients, id_: str, enabled: bool) -> None:
         specification = {"PointInTimeRecoveryEnabled": enabled}
         aws.call(
             "dynamodb",
@@ -106,7 +106,7 @@ class Table(Row):
         )
 
     @staticmethod
-    def _forget(aws: AwsClients, id_: str, ttl: Values) -> None:
+    def _set_ttl(aws: AwsClients, id_: str, ttl: Values) -> None:
         specification = {"AttributeName": ttl["attributeName"], "Enabled": ttl["enabled"]}
         aws.call("dynamodb", "update_time_to_live", TableName=id_, TimeToLiveSpecification=specification)
 
@@ -159,9 +159,9 @@ class Table(Row):
             aws.call("dynamodb", "update_table", TableName=id_, **changes)
             self._until_active(aws, id_, wait)
         if "pointInTimeRecovery" in change.names:
-            self._recover(aws, id_, self._recovery(change.new))
+            self._set_recovery(aws, id_, self._recovery(change.new))
         if "ttl" in change.names and change.new.get("ttl"):
-            self._forget(aws, id_, change.new["ttl"])
+            self._set_ttl(aws, id_, change.new["ttl"])
         if "tags" in change.names:
             self._retag(aws, id_, change.old.get("tags", {}), change.new.get("tags", {}))
         return {}
