@@ -1,4 +1,4 @@
-"""Makes all of the leader's changes to the swarm and to AWS. Reports and telemetry are written elsewhere.
+"""Makes all of the steward's changes to the swarm and to AWS. Reports and telemetry are written elsewhere.
 
 `Applier` applies the actions chosen by `decide.py`. Features that also run between passes call the `update_*`
 functions. AWS writes first require a proof of leadership, and a write that lets a disk be deleted also
@@ -15,14 +15,13 @@ from __future__ import annotations
 import time
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
-from typing import assert_never
+from typing import Protocol, assert_never
 
 from quorate.agent.journal import Journal
 from quorate.agent.steward.action_events import ActionEvents
 from quorate.agent.steward.data.clearance import require_clearance
 from quorate.agent.steward.failures import describe_error
 from quorate.agent.steward.isolation import Isolation
-from quorate.agent.steward.observe import Observer
 from quorate.agent.steward.state.action_text import describe
 from quorate.agent.steward.state.actions import (
     LABEL_DEPARTING,
@@ -94,6 +93,10 @@ PROOF_SECONDS = 3.0
 PROOF = "all AWS writes"  # the subject under which a failed proof of leadership backs off
 
 
+class _TokenObserver(Protocol):
+    def token_was_published(self, token: str) -> None: ...
+
+
 @dataclass
 class Leadership:
     """Tracks the leadership epoch that this node holds, if any."""
@@ -126,7 +129,7 @@ class Applier:
     user_data: UserData
     engine: Engine
     aws: Aws
-    observer: Observer
+    observer: _TokenObserver
     journal: Journal
     leadership: Leadership
     clock: Callable[[], float] = time.monotonic
@@ -182,7 +185,7 @@ class Applier:
     def _carry_out(self, action: Action, snapshot: Snapshot) -> None:
         if isinstance(action, NodeAction):
             node = next(node for node in snapshot.nodes if node.id == action.node)
-            _update_node(self.engine, action, node)
+            update_node(self.engine, action, node)
         elif isinstance(action, ServiceAction):
             service = snapshot.workload.service(action.service)
             update_service(self.engine, service, _spec_for(action, service))
@@ -250,7 +253,7 @@ class Applier:
         self.observer.token_was_published(token)
 
 
-def _update_node(engine: Engine, action: NodeAction, node: Node) -> None:
+def update_node(engine: Engine, action: NodeAction, node: Node) -> None:
     match action:
         case Label(_, labels, availability):
             # No Docker CLI command renames a node, so the name identifies the instance if labels are lost.

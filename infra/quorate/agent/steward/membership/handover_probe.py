@@ -6,6 +6,8 @@ This module imports the AWS and Docker SDKs, so followers import it only on dema
 from __future__ import annotations
 
 from quorate.agent.metadata import InstanceIdentity
+from quorate.agent.steward import apply
+from quorate.agent.steward.state.actions import Label
 from quorate.contract.labels import LABEL_AWS_ANSWER
 from quorate.contract.user_data import UserData
 from quorate.errors import Unknown
@@ -31,4 +33,4 @@ def write_answer(docker: str, node_id: str, nonce: str) -> None:
     engine = Engine(docker)
     for node in engine.nodes():
         if node.id == node_id:
-            engine.update_node(node, labels={LABEL_AWS_ANSWER: nonce})
+            apply.update_node(engine, Label(node.id, {LABEL_AWS_ANSWER: nonce}), node)
