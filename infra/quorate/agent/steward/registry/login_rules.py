@@ -112,6 +112,8 @@ def next_step(
     if _paused_without_login(service, tasks, registry, on_demand=context.on_demand):
         return LoginStep.WRITE
     step = _for_misplaced(service, tasks) if misplaced else LoginStep.WRITE
+    # Swarm also pauses an update when a new task exits as intended, which is no reason to wait.
+    expiring = expiring or service_state(service, tasks).phase is Phase.WAITING
     return _update_in_the_way(service, tasks, outdated=outdated, expiring=expiring) or step
 
 

@@ -1,4 +1,4 @@
-"""No update by the steward runs finished work again. tests/lab/cluster/test_aging.py uses real engines."""
+"""No update by the steward runs finished work again. tests/lab/cluster/test_finished_work.py has real engines."""
 
 from dataclasses import replace
 
@@ -155,6 +155,15 @@ def test_a_periodic_service_is_renewed_once_its_next_task_has_the_image():
     assert not swarm.renews(after=5) and "start early" in swarm.notes
     swarm.history = between_runs(app)
     assert swarm.renews(after=5)
+
+
+def test_an_update_that_a_successful_periodic_run_paused_does_not_postpone_renewal():
+    old = service(HOURLY, image="app:0")
+    swarm = Swarm(old, between_runs(old))
+    assert swarm.renews()
+    swarm.service = service(HOURLY, update="paused", former_image=old.image)
+    swarm.history = between_runs(swarm.service)
+    assert swarm.renews(after=5) and not swarm.notes
 
 
 def test_a_periodic_task_that_could_not_pull_is_replaced_when_its_run_is_due():
