@@ -16,7 +16,7 @@ from quorate.components.lookup.records import stack_records
 from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.items import DOCUMENT, ITEM_KEY, PLAN_ITEM, REPORT_ITEM
 from quorate.contract.plan import Plan, read_plan
-from quorate.contract.reports import Report, read_report
+from quorate.contract.reports import Report
 from quorate.contract.zone_types import ZoneId
 from quorate.errors import QuorateError
 from quorate.layout import slots
@@ -98,7 +98,7 @@ def _read_report(cluster: str) -> Report | None:
     """Return the leader's report if it is recent."""
     document = _read_document(cluster, REPORT_ITEM)
     try:
-        report = read_report(document) if document else None
+        report = Report.from_json(document) if document else None
     except QuorateError:
         # The steward overwrites the report within a minute.
         return None
