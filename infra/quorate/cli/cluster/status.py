@@ -112,6 +112,7 @@ def _state(table: RequestTable) -> ClusterState:
     from quorate.contract.pool_rolls import is_abandoned
     from quorate.operations.cluster.backups import backup_state
     from quorate.operations.cluster.follow import find_open
+    from quorate.operations.cluster.image_ages import image_ages
     from quorate.operations.cluster.managers.slots import outdated_managers
     from quorate.operations.cluster.pools.group_states import group_states
     from quorate.operations.cluster.pools.roll import outdated_by_pool
@@ -137,6 +138,10 @@ def _state(table: RequestTable) -> ClusterState:
         state = replace(state, backup=backup_state(table))
     except Unknown as error:
         state = replace(state, backup_unknown=str(error))
+    try:
+        state = replace(state, images=image_ages(table.session, instances, now))
+    except Unknown as error:
+        state = replace(state, images_unknown=str(error))
     try:
         return replace(state, outdated=outdated_by_pool(table.cluster, table.session, groups))
     except Unknown as error:

@@ -15,6 +15,7 @@ from quorate.cli.planner.render import formatting
 from quorate.contract.pool_rolls import abandonment_warning
 from quorate.contract.reports import OLD_SECONDS
 from quorate.layout.live_tolerance import LiveTolerance, Member, live_tolerance
+from quorate.operations.cluster.image_ages import ImageAge, old_image_warnings
 from quorate.operations.cluster.stopped_voters import VoterStates
 
 if TYPE_CHECKING:
@@ -54,6 +55,8 @@ class ClusterState:
     outdated_managers: Sequence[str] | None = None
     voters: VoterStates = field(default_factory=VoterStates)
     abandoned_roll: Request | None = None
+    images: Sequence[ImageAge] = ()
+    images_unknown: str = ""
 
     @property
     def age(self) -> float:
@@ -98,7 +101,7 @@ class ClusterState:
     @property
     def warnings(self) -> list[ReportedWarning]:
         """The conditions that need attention, but do not make the cluster unhealthy."""
-        found = list(self.report.warnings) if self.report else []
+        found = [*(self.report.warnings if self.report else ()), *old_image_warnings(self.images)]
         return [*found, abandonment_warning(self.abandoned_roll)] if self.abandoned_roll else found
 
     @property
@@ -114,7 +117,7 @@ class ClusterState:
 
     @property
     def recent_complaints(self) -> dict[str, NodeReport]:
-        """The node reports that are still current. A node repeats its report hourly while it applies."""
+        """The node reports that are still current. A node repeats its report at least hourly."""
         return {one: it for one, it in self.complaints.items() if self.now - it.at < COMPLAINT_SECONDS}
 
     @property
@@ -148,6 +151,7 @@ class ClusterState:
             "backup": self.backup.to_json(self.now) if self.backup else None,
             "writable": self.report.writable if self.report and current else None,
             "nodes": [asdict(one) for one in self.nodes],
+            "images": None if self.images_unknown else [asdict(image) for image in self.images],
             "outdated_managers": self.outdated_managers,
             "outdated": None if self.outdated_unknown else dict(self.outdated),
             "scaling": asdict(self.present_scaling) if self.present_scaling else None,
@@ -189,6 +193,9 @@ def _details(state: ClusterState) -> Iterator[str]:
     if unverified := state.voters.unknown:
         yield f"cannot read the EC2 state of {', '.join(unverified)}: {next(iter(unverified.values()))}"
     yield from version_lines(state.nodes, state.outdated_managers)
+    yield from (image.description for image in state.images)
+    if state.images_unknown:
+        yield f"cannot read the age of the nodes' images: {state.images_unknown}"
     if (report := state.report) is not None:
         yield from _workers(report)
         yield from (f"steward: {note}" for note in report.notes)
@@ -211,6 +218,13 @@ def _details(state: ClusterState) -> Iterator[str]:
         yield f"{instance} reports: {it.failure} ({_duration(state.now - it.at)} ago)"
     if state.complaints_unknown:
         yield f"cannot read the node reports: {state.complaints_unknown}"
+    yield from _outdated_pools(state)
+    if state.warnings:
+        yield ""
+        yield from (f"warning: {warning.message}" for warning in state.warnings)
+
+
+def _outdated_pools(state: ClusterState) -> Iterator[str]:
     if state.outdated_unknown:
         yield f"cannot check for outdated nodes: {state.outdated_unknown}"
     for pool, instances in state.outdated.items():
@@ -218,9 +232,6 @@ def _details(state: ClusterState) -> Iterator[str]:
             f"{formatting.count(len(instances), 'node')} in pool {pool} with an outdated image or template"
         )
         yield f"{behind}: {', '.join(instances)}. Replace them with `quorate cluster roll {pool}`"
-    if state.warnings:
-        yield ""
-        yield from (f"warning: {one.message}" for one in state.warnings)
 
 
 def _workers(report: Report) -> Iterator[str]:

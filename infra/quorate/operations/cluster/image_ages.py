@@ -1,0 +1,82 @@
+"""Read the age of the nodes' images. Nodes never update themselves, so their packages are as old."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Mapping
+from contextlib import suppress
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any
+
+from boto3.session import Session
+
+from quorate.aws_pages import all_pages
+from quorate.contract.reports import ReportedWarning
+from quorate.operations.cluster.instances import describe_instances
+from quorate.operations.cluster.request_table import asking
+from quorate.operations.cluster.stopped_voters import SHORT_CALLS
+
+OLD_IMAGE = "old-image"
+MAX_AGE_DAYS = 45  # a monthly routine, and two weeks of slack
+_BUILD_TIME = re.compile(r"quorate-[a-z]+-(\d{8}T\d{6}Z)")
+
+
+@dataclass(frozen=True)
+class ImageAge:
+    """An AMI and its instances. If the AMI is gone, `exact` is False and the age is the oldest instance's."""
+
+    image: str
+    age_days: int
+    exact: bool
+    instances: tuple[str, ...]
+
+    @property
+    def description(self) -> str:
+        days = "1 day" if self.age_days == 1 else f"{self.age_days} days"
+        nodes = "1 node" if len(self.instances) == 1 else f"{len(self.instances)} nodes"
+        return f"image {self.image} on {nodes} is {'' if self.exact else 'at least '}{days} old"
+
+
+def image_ages(session: Session, instances: Iterable[str], now: float) -> tuple[ImageAge, ...]:
+    """Return the images of these instances, oldest first. Raises Unknown if an AWS call fails."""
+    ec2 = session.client("ec2", config=SHORT_CALLS)
+    users = defaultdict(list)
+    for instance in describe_instances(ec2, instances):
+        users[instance["ImageId"]].append(instance)
+    if not users:
+        return ()
+    with asking("ec2 DescribeImages"):
+        filters: Any = [{"Name": "image-id", "Values": sorted(users)}]
+        images = all_pages(ec2).describe_images(Filters=filters, IncludeDeprecated=True)["Images"]
+    build_times = {image["ImageId"]: _build_time(image) for image in images}
+    ages = []
+    for image, nodes in users.items():
+        built = build_times.get(image)
+        since = built or min(node["LaunchTime"] for node in nodes)
+        days = max(0, int((now - since.timestamp()) // 86400))
+        ages.append(ImageAge(image, days, bool(built), tuple(sorted(node["InstanceId"] for node in nodes))))
+    return tuple(sorted(ages, key=lambda age: (-age.age_days, age.image)))
+
+
+def old_image_warnings(ages: Iterable[ImageAge]) -> list[ReportedWarning]:
+    """Return a warning for each image that is older than MAX_AGE_DAYS."""
+    return [
+        ReportedWarning(
+            OLD_IMAGE,
+            age.image,
+            f"{age.description} (limit: {MAX_AGE_DAYS}), so it lacks recent security updates. "
+            "See docs/operations/upgrades.md#patch-the-nodes-every-month",
+        )
+        for age in ages
+        if age.age_days > MAX_AGE_DAYS
+    ]
+
+
+def _build_time(image: Mapping[str, Any]) -> datetime | None:
+    """Prefer the time in the name: a copy has a new creation date, and a shared image has no tags."""
+    named = _BUILD_TIME.fullmatch(image.get("Name", ""))
+    with suppress(ValueError):
+        return datetime.fromisoformat(named[1] if named else image.get("CreationDate", ""))
+    return None

@@ -1,0 +1,76 @@
+"""`status` shows the age of the nodes' images, and warns about old ones."""
+
+import json
+import time
+
+import boto3
+import pytest
+
+from quorate.cli.cluster.render.status import ClusterState, shown
+from quorate.errors import Unknown
+from quorate.operations.cluster import image_ages as ages_module
+from quorate.operations.cluster.image_ages import image_ages
+
+from .test_scripts_cluster import CLUSTER, REGION, _aws, cluster
+
+__all__ = ["_aws"]
+DAY = 86400
+
+
+def register(name):
+    return boto3.client("ec2", region_name=REGION).register_image(Name=name)["ImageId"]
+
+
+def built(days_ago):
+    return register(time.strftime("quorate-worker-%Y%m%dT%H%M%SZ", time.gmtime(time.time() - days_ago * DAY)))
+
+
+def launch(image):
+    ec2 = boto3.client("ec2", region_name=REGION)
+    return ec2.run_instances(ImageId=image, MinCount=1, MaxCount=1)["Instances"][0]["InstanceId"]
+
+
+def test_the_age_is_the_build_time_or_else_the_creation_or_launch_time():
+    copied, custom, deleted = built(days_ago=1.5), register("custom"), built(days_ago=100)
+    instances = [launch(image) for image in (copied, copied, custom, deleted)]
+    boto3.client("ec2", region_name=REGION).deregister_image(ImageId=deleted)
+    now = time.time() + 45.2 * DAY
+
+    ages = image_ages(boto3.Session(region_name=REGION), instances, now)
+
+    state = ClusterState(CLUSTER, now, None, [], images=ages)
+    assert {
+        f"image {copied} on 2 nodes is 46 days old",
+        f"image {custom} on 1 node is 45 days old",
+        f"image {deleted} on 1 node is at least 45 days old",
+    } <= set(shown(state).splitlines())
+    assert [(warning.code, warning.subject) for warning in state.warnings] == [("old-image", copied)]
+    assert image_ages(boto3.Session(region_name=REGION), [], now) == ()
+
+
+@pytest.mark.parametrize("readable", [True, False])
+def test_status_reports_the_images_of_the_clusters_groups_if_it_can_read_them(readable, capsys, monkeypatch):
+    autoscaling, image = boto3.client("autoscaling", region_name=REGION), built(days_ago=60)
+    autoscaling.create_launch_configuration(
+        LaunchConfigurationName="node", ImageId=image, InstanceType="t3.small"
+    )
+    autoscaling.create_auto_scaling_group(
+        AutoScalingGroupName="nodes",
+        LaunchConfigurationName="node",
+        MinSize=1,
+        MaxSize=1,
+        AvailabilityZones=[f"{REGION}a"],
+        Tags=[{"Key": "quorate:cluster", "Value": CLUSTER}],
+    )
+
+    def deny(_client):
+        raise Unknown("access denied")
+
+    if not readable:
+        monkeypatch.setattr(ages_module, "all_pages", deny)
+
+    cluster("status", "--json")
+
+    status = json.loads(capsys.readouterr().out)
+    assert [warning["subject"] for warning in status["warnings"]] == [image] * readable
+    assert status["images"][0]["age_days"] == 60 if readable else status["images"] is None
