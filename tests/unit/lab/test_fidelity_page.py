@@ -1,4 +1,4 @@
-"""docs/reference/lab-fidelity.md names a test for each claim: each of them has to exist."""
+"""docs/reference/lab-fidelity.md cites a test for each claim, and each of those tests exists."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from pathlib import Path
 ROOT = Path(__file__).parents[3]
 
 
-def test_every_test_that_the_page_names_exists() -> None:
+def test_every_test_cited_by_the_lab_fidelity_page_exists() -> None:
     page = (ROOT / "docs/reference/lab-fidelity.md").read_text()
     named = re.findall(r"`([\w/]+\.py)::(\w+)`", page)
     assert len(named) > 20
@@ -24,7 +24,7 @@ def test_every_test_that_the_page_names_exists() -> None:
     assert missing == []
 
 
-def test_every_row_of_the_page_names_a_test() -> None:
+def test_every_row_of_the_lab_fidelity_page_cites_a_test() -> None:
     page = (ROOT / "docs/reference/lab-fidelity.md").read_text()
     rows = [line for line in page.splitlines() if line.startswith("| ") and "| Test |" not in line]
     assert rows

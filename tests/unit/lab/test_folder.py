@@ -1,4 +1,4 @@
-"""A lab deletes only what labs have made."""
+"""A lab deletes files only in a folder that a lab created."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from quorate.errors import Refused
 from quorate_lab import folder
 
 
-def test_a_folder_is_emptied_only_when_it_is_a_lab_s(tmp_path):
+def test_only_a_folder_claimed_by_a_lab_is_erased(tmp_path):
     lab = tmp_path / "lab"
     folder.claim(lab)
     (lab / "hosts/one").mkdir(parents=True)

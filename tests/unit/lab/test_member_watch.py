@@ -1,4 +1,4 @@
-"""The witness of the quorum in tests on engines tells a lost quorum from a manager that is leaving."""
+"""The quorum monitor of the engine tests distinguishes a lost quorum from a departing manager."""
 
 from __future__ import annotations
 
@@ -15,12 +15,17 @@ from ...lab.agent.cluster import MemberWatch
 @pytest.mark.parametrize(
     ("listed", "lost"), [((None, None, None), False), (("reachable", "unreachable", "unreachable"), True)]
 )
-def test_a_list_without_any_member_is_no_lost_quorum(listed: tuple[str | None, ...], *, lost: bool) -> None:
+def test_a_node_list_without_raft_members_does_not_count_as_a_lost_quorum(
+    listed: tuple[str | None, ...], *, lost: bool
+) -> None:
     def nodes(*reachabilities: str | None) -> tuple[Node, ...]:
-        return tuple(Node(f"n{n}", "", "manager", reachability=one) for n, one in enumerate(reachabilities))
+        return tuple(
+            Node(f"n{n}", "", "manager", reachability=reachability)
+            for n, reachability in enumerate(reachabilities)
+        )
 
-    answers = iter([nodes("reachable", "reachable", "reachable"), nodes(*listed)])
-    cluster: Any = SimpleNamespace(nodes_now=lambda: next(answers))
+    responses = iter([nodes("reachable", "reachable", "reachable"), nodes(*listed)])
+    cluster: Any = SimpleNamespace(nodes_now=lambda: next(responses))
     watch = MemberWatch(cluster)
     watch._look()
     watch._look()

@@ -58,14 +58,14 @@ def test_a_lab_is_found_when_the_working_directory_was_deleted(project, monkeypa
 
 
 @pytest.mark.parametrize("operation", [Lab.deploy, Lab.refresh, Lab.destroy])
-def test_changing_a_lab_that_never_started_says_how_to_start_it(project, monkeypatch, operation):
+def test_changing_a_lab_that_is_not_running_says_how_to_start_it(project, monkeypatch, operation):
     monkeypatch.setattr("quorate_lab.daemon.client.check_root", lambda: None)
 
     with pytest.raises(Failed, match=r"no lab is running.*quorate lab up"):
         operation(Lab(project / ".lab"))
 
 
-def test_a_launcher_from_an_earlier_installation_is_replaced(project):
+def test_a_plugin_launcher_from_an_earlier_installation_is_replaced(project):
     launcher = write_plugins(project / "bin") / "session-manager-plugin"
     launcher.write_text("#!/bin/sh\nexit 1\n")
 

@@ -1,4 +1,4 @@
-"""A stack that the Pulumi CLI has laid out is its own: the lab's engine leaves it alone, and says so."""
+"""The lab's engine refuses to change a stack that the Pulumi CLI has provisioned."""
 
 from __future__ import annotations
 
@@ -19,13 +19,13 @@ def checkpoint(folder: Path, *resources: dict[str, Any]) -> None:
     (stacks / "lab.json").write_text(json.dumps(document))
 
 
-def test_a_stack_with_resources_of_the_cli_is_refused_with_its_owner(tmp_path: Path) -> None:
+def test_the_lab_refuses_a_stack_that_the_pulumi_cli_provisioned(tmp_path: Path) -> None:
     checkpoint(tmp_path, {"type": "pulumi:pulumi:Stack", "custom": False}, {"type": "vpc", "custom": True})
     with pytest.raises(Refused, match="provisioned with the Pulumi CLI"):
         refuse_stack_of_cli(tmp_path)
 
 
-def test_an_empty_stack_of_the_cli_is_no_obstacle(tmp_path: Path) -> None:
+def test_the_lab_accepts_an_empty_pulumi_cli_stack(tmp_path: Path) -> None:
     refuse_stack_of_cli(tmp_path)
     checkpoint(tmp_path, {"type": "pulumi:pulumi:Stack", "custom": False})
     refuse_stack_of_cli(tmp_path)

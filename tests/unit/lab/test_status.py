@@ -1,4 +1,4 @@
-"""`lab status` describes a cluster, here from values alone."""
+"""`lab status` describes a cluster. These tests use plain values instead of engines."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ PLAN = Plan(
     token_parameter="/quorate-lab/worker-token",
     token_key=None,
 )
-ASKED = DesiredCluster(PLAN, workers=1)
+DESIRED = DesiredCluster(PLAN, workers=1)
 
 
 def manager(zone: str, reachability: str = "reachable", leader: bool = False, name: str = "") -> Node:
@@ -60,42 +60,44 @@ def worker(state: str = "ready", availability: str = "active") -> Node:
     )
 
 
-WHOLE = (manager(ZONES[0], leader=True), manager(ZONES[1]), manager(ZONES[2]), worker())
+HEALTHY = (manager(ZONES[0], leader=True), manager(ZONES[1]), manager(ZONES[2]), worker())
 
 
-def test_a_cluster_as_it_was_asked_for_lacks_nothing():
-    assert missing(ASKED, WHOLE, ["cluster"]) == []
+def test_a_cluster_that_matches_its_plan_has_no_problems():
+    assert missing(DESIRED, HEALTHY, ["cluster"]) == []
 
 
-def test_each_thing_that_is_not_as_asked_for_is_named():
+def test_each_difference_from_the_plan_is_reported():
     assert missing(None, (), []) == ["nothing is provisioned; next: `quorate lab deploy`"]
-    (lost,) = missing(None, WHOLE, ["a"])
+    (lost,) = missing(None, HEALTHY, ["a"])
     assert "no plan for the 4 nodes" in lost and lost.endswith("next: `quorate lab deploy --refresh`")
-    assert missing(ASKED, WHOLE, ["a", "b"]) == ["more than one cluster: a, b"]
-    assert missing(ASKED, WHOLE[:2] + WHOLE[3:], ["a"]) == ["use1-az4: 0 of 1 managers reachable"]
-    unreachable = (WHOLE[0], WHOLE[1], manager(ZONES[2], "unreachable"), WHOLE[3])
-    assert missing(ASKED, unreachable, ["a"]) == [
+    assert missing(DESIRED, HEALTHY, ["a", "b"]) == ["more than one cluster: a, b"]
+    assert missing(DESIRED, HEALTHY[:2] + HEALTHY[3:], ["a"]) == ["use1-az4: 0 of 1 managers reachable"]
+    unreachable = (HEALTHY[0], HEALTHY[1], manager(ZONES[2], "unreachable"), HEALTHY[3])
+    assert missing(DESIRED, unreachable, ["a"]) == [
         "use1-az4: 0 of 1 managers reachable",
         "ip-use1-az4: manager unreachable",
     ]
-    astray = (*WHOLE, manager("use1-az6"))
-    assert missing(ASKED, astray, ["a"]) == [
+    astray = (*HEALTHY, manager("use1-az6"))
+    assert missing(DESIRED, astray, ["a"]) == [
         "ip-use1-az6: a manager in zone use1-az6, which is not in the plan"
     ]
-    twice = (*WHOLE, manager(ZONES[1], name="second"))
-    assert missing(ASKED, twice, ["a"]) == ["use1-az2: 2 of 1 managers reachable"]
-    leaderless = (manager(ZONES[0]), *WHOLE[1:])
-    assert missing(ASKED, leaderless, ["a"]) == ["no leader"]
-    drained = (*WHOLE[:3], worker(availability="drain"))
-    assert missing(ASKED, drained, ["a"]) == [
+    twice = (*HEALTHY, manager(ZONES[1], name="second"))
+    assert missing(DESIRED, twice, ["a"]) == ["use1-az2: 2 of 1 managers reachable"]
+    leaderless = (manager(ZONES[0]), *HEALTHY[1:])
+    assert missing(DESIRED, leaderless, ["a"]) == ["no leader"]
+    drained = (*HEALTHY[:3], worker(availability="drain"))
+    assert missing(DESIRED, drained, ["a"]) == [
         "0 of 1 workers ready and active, 1 more not ready or not active"
     ]
-    ghost = (*WHOLE, worker(state="down"))
-    assert missing(ASKED, ghost, ["a"]) == ["1 of 1 workers ready and active, 1 more not ready or not active"]
+    ghost = (*HEALTHY, worker(state="down"))
+    assert missing(DESIRED, ghost, ["a"]) == [
+        "1 of 1 workers ready and active, 1 more not ready or not active"
+    ]
 
 
 @pytest.mark.parametrize(
-    ("membership", "words"),
+    ("membership", "expected"),
     [
         (Membership("locked"), "docker swarm unlock"),
         (Membership("error", error="can't read WAL"), "can't read WAL; next: if the other managers"),
@@ -103,21 +105,23 @@ def test_each_thing_that_is_not_as_asked_for_is_named():
         (Membership("pending"), ""),
     ],
 )
-def test_an_engine_that_is_out_of_its_swarm_is_said_with_the_next_step(membership: Membership, words: str):
-    said = out_of_swarm(membership)
-    assert words in said and bool(said) == bool(words)
+def test_an_engine_that_cannot_join_its_swarm_is_reported_with_the_next_step(
+    membership: Membership, expected: str
+):
+    problem = out_of_swarm(membership)
+    assert expected in problem and bool(problem) == bool(expected)
 
 
-def test_a_manager_without_a_zone_may_stand_in_the_one_that_fails():
-    """Given five managers as 2, 1, 1 and one without a label, the loss of the zone of two may cost three."""
+def test_a_manager_without_a_zone_label_is_assumed_to_be_in_the_lost_zone():
+    """With managers spread 2, 1, 1 and one unlabelled, losing the first zone may lose three."""
     zones = ["use1-az1", "use1-az1", "use1-az2", "use1-az4", ""]
     nodes = [manager(zone, name=str(number)) for number, zone in enumerate(zones)]
 
     assert Status(None, (), tuple(nodes), (), ()).tolerates == {"nodes": 2, "zones": 0}
 
 
-def test_the_document_has_the_promised_keys():
-    status = Status(ASKED, (), WHOLE, ("cluster",), ())
+def test_the_lab_status_json_has_the_documented_keys():
+    status = Status(DESIRED, (), HEALTHY, ("cluster",), ())
 
     document = status.to_json()
 
@@ -133,19 +137,19 @@ def test_the_document_has_the_promised_keys():
     }
 
 
-def test_a_cluster_id_is_read_from_a_node_s_certificate(tmp_path):
+def test_the_cluster_id_is_read_from_a_nodes_certificate(tmp_path):
     _certificate(tmp_path / CERTIFICATE, organization="opter6s7aja5m3qclz5q7qw1d")
 
     assert read_cluster_id(tmp_path) == "opter6s7aja5m3qclz5q7qw1d"
     assert read_cluster_id(tmp_path / "elsewhere") is None
 
 
-def test_without_an_engine_that_answers_the_look_says_so_and_why_a_boot_failed(tmp_path):
+def test_status_without_a_responding_engine_reports_the_boot_failure(tmp_path):
     failed = HostState(
         "ip-a", "manager", "az", "10.0.0.1", None, "i-1", "failed", reason="user-data: malformed"
     )
 
-    status = StatusReader(tmp_path).read([failed], ASKED)
+    status = StatusReader(tmp_path).read([failed], DESIRED)
 
     assert not status.healthy
     assert status.leader is None and status.cluster_id is None

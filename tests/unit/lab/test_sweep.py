@@ -1,4 +1,4 @@
-"""A lab's daemon is found at every moment of its start, or a second one would be started beside it."""
+"""A lab's daemon is found at every stage of its startup, so that a second one is never started."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from quorate_lab.hosts.names import LAB_VARIABLE, Names
 DETACHES = "import os; input(); os.fork() and os._exit(0); print(os.getpid(), flush=True); os.read(0, 1)"
 
 
-def test_a_daemon_that_has_its_log_and_not_yet_its_environment_is_found(tmp_path):
+def test_a_starting_daemon_is_found_by_its_log_before_it_has_its_environment(tmp_path):
     names = Names.of(tmp_path)
     names.logs.mkdir()
     with (

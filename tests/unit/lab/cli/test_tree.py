@@ -1,4 +1,4 @@
-"""The tree of `lab status` shows zones, nodes, what may fail and what is wrong."""
+"""The tree of `lab status` shows zones, nodes, fault tolerance and problems."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def shown(*nodes: Node, trouble: tuple[str, ...] = ()) -> str:
     return stream.getvalue()
 
 
-def test_the_tree_shows_zones_nodes_and_what_may_fail_in_80_columns():
+def test_the_status_tree_shows_zones_nodes_and_fault_tolerance():
     text = shown(
         node(1, "euc1-az1", leader=True),
         node(2, "euc1-az2"),
@@ -66,7 +66,7 @@ def test_the_tree_shows_zones_nodes_and_what_may_fail_in_80_columns():
 
 
 @pytest.mark.parametrize(
-    ("nodes", "words"),
+    ("nodes", "tolerance"),
     [
         ([node(1, "a", leader=True)], "no manager: another failure loses quorum"),
         (
@@ -77,9 +77,9 @@ def test_the_tree_shows_zones_nodes_and_what_may_fail_in_80_columns():
         ([node(n, f"z{n}", leader=n == 1) for n in range(1, 6)], "any two zones / 2 nodes"),
     ],
 )
-def test_what_may_fail_is_counted_from_what_is_reachable_now(nodes, words):
-    assert f"may fail: {words}" in shown(*nodes)
+def test_fault_tolerance_is_computed_from_the_reachable_managers(nodes, tolerance):
+    assert f"may fail: {tolerance}" in shown(*nodes)
 
 
-def test_trouble_stands_below_the_tree():
+def test_problems_are_shown_below_the_status_tree():
     assert "problem: no leader" in shown(trouble=("no leader",))

@@ -1,6 +1,6 @@
-"""Stands in for the AWS CLI against the lab: `aws SERVICE OPERATION --option value …`, --query, --output.
+"""A minimal AWS CLI for the lab: `aws SERVICE OPERATION --option value …`, with --query and --output.
 
-It reads options by the service's own model: JSON, and shorthand as in `--filters Name=…,Values=…`.
+Options are parsed by the service model, as JSON or as shorthand such as `--filters Name=…,Values=…`.
 """
 
 from __future__ import annotations
@@ -16,19 +16,19 @@ from botocore import xform_name
 
 
 def value(shape: Any, text: str) -> Any:
-    """Reads one option as its shape in the service's model asks for it."""
+    """Parse one option according to its shape in the service model."""
     if shape.type_name not in {"structure", "map", "list"}:
         return text
     if text[0] in "[{":
         return json.loads(text)
     pairs = dict(part.split("=", 1) for part in text.split(","))
-    return [{name: [word] if name == "Values" else word for name, word in pairs.items()}]
+    return [{name: [item] if name == "Values" else item for name, item in pairs.items()}]
 
 
-def main(service: str, operation: str, *words: str) -> None:
+def main(service: str, operation: str, *argv: str) -> None:
     client = botocore.session.get_session().create_client(
         service,
-        region_name=words[words.index("--region") + 1],
+        region_name=argv[argv.index("--region") + 1],
         endpoint_url=os.environ["LAB_ENDPOINT"],
         aws_access_key_id="operator",
         aws_secret_access_key="operator",
@@ -38,18 +38,18 @@ def main(service: str, operation: str, *words: str) -> None:
     known = {f"--{xform_name(member, '-')}": member for member in members}
     arguments: dict[str, Any] = {}
     options: dict[str, str] = {}
-    rest = iter(words)
-    for word in rest:
-        flag = word.replace("--no-", "--")
+    rest = iter(argv)
+    for argument in rest:
+        flag = argument.replace("--no-", "--")
         if flag in known and members[known[flag]].type_name == "boolean":
-            arguments[known[flag]] = flag == word
-        elif word in known:
-            arguments[known[word]] = value(members[known[word]], next(rest))
+            arguments[known[flag]] = flag == argument
+        elif argument in known:
+            arguments[known[argument]] = value(members[known[argument]], next(rest))
         else:
-            options[word] = next(rest)
+            options[argument] = next(rest)
     assert options.keys() <= {"--region", "--query", "--output"}, options
-    answer = getattr(client, operation.replace("-", "_"))(**arguments)
-    found = jmespath.search(options.get("--query", "@"), answer)
+    response = getattr(client, operation.replace("-", "_"))(**arguments)
+    found = jmespath.search(options.get("--query", "@"), response)
     if options.get("--output") == "text":
         print("".join("\t".join(row) + "\n" for row in found), end="")
     else:

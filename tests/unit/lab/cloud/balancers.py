@@ -1,4 +1,4 @@
-"""Creates a Network Load Balancer in front of an Auto Scaling group, by AWS's own calls."""
+"""Creates a Network Load Balancer in front of an Auto Scaling group, through the AWS API."""
 
 from __future__ import annotations
 
@@ -47,8 +47,9 @@ class Front:
 
     def health(self, target_group: str, *instances: str) -> dict[str, str]:
         """Returns the state of these targets, or of all that are listed, by instance id."""
-        named = {"Targets": [{"Id": one} for one in instances]} if instances else {}
-        answer = self.elb.describe_target_health(TargetGroupArn=target_group, **named)
+        named = {"Targets": [{"Id": instance} for instance in instances]} if instances else {}
+        response = self.elb.describe_target_health(TargetGroupArn=target_group, **named)
         return {
-            one["Target"]["Id"]: one["TargetHealth"]["State"] for one in answer["TargetHealthDescriptions"]
+            description["Target"]["Id"]: description["TargetHealth"]["State"]
+            for description in response["TargetHealthDescriptions"]
         }

@@ -19,11 +19,11 @@ LAUNCHING = "autoscaling:EC2_INSTANCE_LAUNCHING"
 TERMINATING = "autoscaling:EC2_INSTANCE_TERMINATING"
 _SESSION = boto3.Session()
 LONG = 120.0
-"""Seconds after which a test gives up; nothing is asserted about how long anything takes."""
+"""The timeout of every wait, in seconds. No test asserts a duration."""
 
 
 class ManualClock:
-    """A clock that stands still until a test moves it."""
+    """A clock that advances only when a test advances it."""
 
     def __init__(self) -> None:
         self.now = 1000.0
@@ -34,7 +34,7 @@ class ManualClock:
 
 @dataclass
 class Aws:
-    """Gives a test AWS clients over HTTP with credentials of its choice, and creates common resources."""
+    """Provides AWS clients with chosen credentials, and creates common resources."""
 
     cloud: Cloud
     clock: ManualClock
@@ -86,7 +86,7 @@ class Aws:
     def role(self, name: str, *statements: dict[str, Any]) -> str:
         """Creates a role in an instance profile of the same name, and returns the profile's ARN.
 
-        `statements` make its one inline policy, `given`.
+        `statements` form its only inline policy, `given`.
         """
         iam = self.client("iam")
         trust = {
@@ -160,7 +160,7 @@ class Aws:
         )
         return name
 
-    # what AWS says
+    # AWS state
 
     def states(self, group: str = "group") -> dict[str, str]:
         """Returns the lifecycle state by instance id, from DescribeAutoScalingGroups."""
@@ -168,8 +168,8 @@ class Aws:
         return {i["InstanceId"]: i["LifecycleState"] for g in groups for i in g["Instances"]}
 
     def ec2_state(self, instance_id: str) -> str:
-        answer = self.ec2.describe_instances(InstanceIds=[instance_id])
-        return str(answer["Reservations"][0]["Instances"][0]["State"]["Name"])
+        response = self.ec2.describe_instances(InstanceIds=[instance_id])
+        return str(response["Reservations"][0]["Instances"][0]["State"]["Name"])
 
     def instance(self, instance_id: str) -> Any:
         return self.ec2.describe_instances(InstanceIds=[instance_id])["Reservations"][0]["Instances"][0]
@@ -185,13 +185,13 @@ class Aws:
     # waiting
 
     def eventually(self, condition: Callable[[], Any], what: str = "") -> Any:
-        """Returns the first true answer of `ask`, which is called again at every change of the cloud."""
+        """Return the first truthy result of `condition`, which is called again whenever the cloud changes."""
         deadline = time.monotonic() + LONG
         while True:
             seen = self.cloud.version
-            answer = condition()
-            if answer:
-                return answer
+            result = condition()
+            if result:
+                return result
             if time.monotonic() > deadline:
                 raise AssertionError(f"never became true: {what or condition}; {self.cloud.instances()}")
             self.cloud.wait_for_change(seen, timeout=0.05)
@@ -213,7 +213,7 @@ class Aws:
 
 @pytest.fixture
 def aws() -> Iterator[Aws]:
-    """Starts a cloud whose clock the test moves. Health checks and launch retries are immediate."""
+    """Start a cloud with a manual clock. Health checks and launch retries are immediate."""
     clock = ManualClock()
     timing = Timing(health_check=0.0, vanish=3600.0, launch_backoff=0.0, clock=clock)
     cloud = Cloud(timing=timing)

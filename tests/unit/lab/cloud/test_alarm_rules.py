@@ -28,7 +28,7 @@ ALARM = {
         ("---X-", 2, "ALARM kept ALARM OK"),
     ],
 )
-def test_real_points_count_before_missing_ones(oldest_first, needed, states):
+def test_alarms_evaluate_real_data_points_before_missing_ones(oldest_first, needed, states):
     points = [{"0": False, "X": True, "-": None}[point] for point in reversed(oldest_first)]
     treatments = ("missing", "ignore", "breaching", "notBreaching")
     assert [next_state(points, 3, needed, missing, "kept") for missing in treatments] == states.split()
@@ -42,7 +42,7 @@ def test_real_points_count_before_missing_ones(oldest_first, needed, states):
         ([(300, 1), (330, 1), (331, 0), (370, 0), (400, 0)], [(330, "OK"), (390, "ALARM")]),
     ],
 )
-def test_an_alarm_waits_for_its_first_data_and_reacts_faster_to_zeros_than_to_silence(samples, changes):
+def test_an_alarm_waits_for_first_data_and_reacts_faster_to_zeros_than_gaps(samples, changes):
     evaluation = Evaluation(ALARM, created=0)
     evaluation.advance(samples, now=2000)
     assert [(at, state) for at, _, state in evaluation.history] == changes

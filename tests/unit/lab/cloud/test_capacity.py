@@ -1,4 +1,4 @@
-"""Tests that a group reaches its desired capacity and stays there, as the Auto Scaling User Guide says."""
+"""A group reaches and keeps its desired capacity, as the Auto Scaling User Guide describes."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from quorate_lab.cloud import Cloud, Timing
 from .conftest import LAUNCHING, TERMINATING, Aws, ManualClock
 
 
-def test_a_group_of_none_launches_nothing(aws: Aws) -> None:
+def test_a_group_with_zero_desired_capacity_launches_nothing(aws: Aws) -> None:
     aws.group(desired=0)
     aws.pass_time(10)
     assert aws.states() == {}
@@ -38,7 +38,7 @@ def test_instances_spread_evenly_over_the_zones_of_a_group(aws: Aws) -> None:
     assert set(spread) == {"use1-az1", "use1-az2", "use1-az4"}
 
 
-def test_a_zone_that_leaves_a_group_gives_its_instances_to_the_others(aws: Aws) -> None:
+def test_instances_of_a_removed_zone_are_relaunched_in_the_other_zones(aws: Aws) -> None:
     aws.group(desired=3, zones=("use1-az1", "use1-az2", "use1-az4"))
     before = aws.wait_for_states(["InService"] * 3)
     (group,) = aws.asg.describe_auto_scaling_groups()["AutoScalingGroups"]
@@ -50,7 +50,7 @@ def test_a_zone_that_leaves_a_group_gives_its_instances_to_the_others(aws: Aws) 
     assert sorted(Counter(i.zone_id for i in aws.cloud.instances() if i.id in after).values()) == [1, 2]
 
 
-def test_scale_in_takes_from_the_fullest_zone_and_there_the_oldest(aws: Aws) -> None:
+def test_scale_in_terminates_the_oldest_instance_of_the_fullest_zone(aws: Aws) -> None:
     aws.group(desired=3, zones=("use1-az1", "use1-az2"))
     before = aws.wait_for_states(["InService"] * 3)
     first, _second, third = (i.id for i in aws.cloud.instances())
@@ -83,7 +83,7 @@ def test_a_desired_capacity_out_of_bounds_is_refused(aws: Aws, size: int, bound:
     aws.wait_for_states(["InService"])
 
 
-def test_new_bounds_pull_the_desired_capacity_with_them(aws: Aws) -> None:
+def test_new_min_and_max_sizes_adjust_the_desired_capacity(aws: Aws) -> None:
     aws.group(desired=2)
     aws.wait_for_states(["InService"] * 2)
     aws.asg.update_auto_scaling_group(AutoScalingGroupName="group", MinSize=3)
@@ -94,7 +94,7 @@ def test_new_bounds_pull_the_desired_capacity_with_them(aws: Aws) -> None:
     assert (group["MinSize"], group["DesiredCapacity"], group["MaxSize"]) == (0, 1, 1)
 
 
-def test_the_last_instance_above_the_minimum_cannot_be_taken_without_a_replacement(aws: Aws) -> None:
+def test_a_termination_that_would_go_below_the_minimum_size_is_refused(aws: Aws) -> None:
     aws.group(desired=1)
     (first,) = aws.wait_for_states(["InService"])
     aws.asg.update_auto_scaling_group(AutoScalingGroupName="group", MinSize=1)
@@ -105,7 +105,7 @@ def test_the_last_instance_above_the_minimum_cannot_be_taken_without_a_replaceme
     assert aws.states() == {first: "InService"}
 
 
-def test_an_unhealthy_report_respects_the_grace_period_unless_the_call_declines_it(aws: Aws) -> None:
+def test_set_instance_health_respects_the_grace_period_unless_told_not_to(aws: Aws) -> None:
     aws.group(HealthCheckGracePeriod=120)
     (first,) = aws.wait_for_states(["InService"])
     aws.asg.set_instance_health(InstanceId=first, HealthStatus="Unhealthy")
@@ -117,12 +117,12 @@ def test_an_unhealthy_report_respects_the_grace_period_unless_the_call_declines_
     aws.eventually(lambda: second not in aws.wait_for_states(["InService"]))
 
 
-def test_health_of_an_instance_of_no_group_is_refused_by_name(aws: Aws) -> None:
+def test_setting_the_health_of_an_unmanaged_instance_is_refused(aws: Aws) -> None:
     with pytest.raises(ClientError, match="i-00000000000000000"):
         aws.asg.set_instance_health(InstanceId="i-00000000000000000", HealthStatus="Unhealthy")
 
 
-def test_suspended_processes_leave_the_group_alone(aws: Aws) -> None:
+def test_suspended_processes_neither_replace_nor_launch_instances(aws: Aws) -> None:
     aws.group(desired=2)
     first, second = aws.wait_for_states(["InService"] * 2)
     aws.asg.suspend_processes(AutoScalingGroupName="group", ScalingProcesses=["ReplaceUnhealthy", "Launch"])
@@ -155,7 +155,7 @@ def test_a_group_with_instances_cannot_be_deleted_without_force(aws: Aws) -> Non
     assert aws.asg.describe_auto_scaling_groups()["AutoScalingGroups"] == []
 
 
-def test_force_delete_ends_everything_and_discards_hooks(aws: Aws) -> None:
+def test_force_delete_terminates_all_instances_and_skips_their_hooks(aws: Aws) -> None:
     aws.group(desired=2, hooks={"up": LAUNCHING, "down": TERMINATING})
     held = aws.wait_for_states(["Pending:Wait"] * 2)
     aws.asg.delete_auto_scaling_group(AutoScalingGroupName="group", ForceDelete=True)
@@ -163,7 +163,7 @@ def test_force_delete_ends_everything_and_discards_hooks(aws: Aws) -> None:
     assert {aws.ec2_state(instance) for instance in held} == {"terminated"}
 
 
-def test_a_group_of_the_same_name_starts_without_the_hooks_of_the_old_one(aws: Aws) -> None:
+def test_a_recreated_group_does_not_inherit_the_old_groups_hooks(aws: Aws) -> None:
     _vpc, subnets = aws.network("use1-az1")
     template = aws.template()
     aws.group(hooks={"up": LAUNCHING}, desired=0, subnets=subnets, template=template)
@@ -201,7 +201,7 @@ def test_a_second_group_of_the_same_name_is_refused(aws: Aws) -> None:
 # launches that fail
 
 
-def test_a_closed_zone_launches_nothing_and_says_why_until_it_opens(aws: Aws) -> None:
+def test_launches_in_a_closed_zone_fail_with_a_reason_until_it_reopens(aws: Aws) -> None:
     aws.cloud.close_zone("use1-az1")
     aws.group()
 
@@ -216,7 +216,7 @@ def test_a_closed_zone_launches_nothing_and_says_why_until_it_opens(aws: Aws) ->
     aws.wait_for_states(["InService"])
 
 
-def test_a_group_over_several_zones_passes_over_a_closed_one(aws: Aws) -> None:
+def test_a_multi_zone_group_skips_a_closed_zone(aws: Aws) -> None:
     aws.cloud.close_zone("use1-az1")
     aws.group(desired=3, zones=("use1-az1", "use1-az2", "use1-az4"))
     aws.wait_for_states(["InService"] * 3)
@@ -257,7 +257,7 @@ def test_run_instances_fails_in_a_closed_zone(aws: Aws) -> None:
     assert refusal.value.response["Error"]["Code"] == "InsufficientInstanceCapacity"
 
 
-def test_failing_launches_are_retried_ever_more_slowly() -> None:
+def test_failed_launches_are_retried_with_increasing_backoff() -> None:
     clock = ManualClock()
     cloud = Cloud(timing=Timing(health_check=0.0, launch_backoff=1.0, launch_backoff_limit=8.0, clock=clock))
     with cloud:
@@ -300,11 +300,11 @@ def test_a_group_whose_template_does_not_exist_is_refused(aws: Aws) -> None:
     assert aws.asg.describe_auto_scaling_groups()["AutoScalingGroups"] == []
 
 
-# whatever happens
+# random events
 
 
 class Chaos:
-    """Acts on a group at random, and checks what must hold after any acts."""
+    """Applies random actions to a group, and checks its invariants."""
 
     def __init__(self, aws: Aws, seed: int) -> None:
         self.aws = aws
@@ -315,17 +315,17 @@ class Chaos:
         found = sorted(i for i, s in self.aws.states().items() if not states or s in states)
         return self.random.choice(found) if found else None
 
-    def act(self, verb: str) -> None:
+    def act(self, action: str) -> None:
         aws = self.aws
-        if verb == "scale":
+        if action == "scale":
             self.desired = self.random.randint(0, 5)
             aws.asg.set_desired_capacity(AutoScalingGroupName="group", DesiredCapacity=self.desired)
-        elif verb == "time":
+        elif action == "time":
             aws.pass_time(self.random.choice([1, 30, 61]))
-        elif verb in ("CONTINUE", "ABANDON"):
-            self._complete(verb)
+        elif action in ("CONTINUE", "ABANDON"):
+            self._complete(action)
         else:
-            self._harm(verb)
+            self._harm(action)
 
     def _complete(self, result: str) -> None:
         waiting = self.pick("Pending:Wait", "Terminating:Wait")
@@ -337,12 +337,12 @@ class Chaos:
         except ClientError as refusal:
             assert refusal.response["Error"]["Code"] == "ValidationError"
 
-    def _harm(self, verb: str) -> None:
+    def _harm(self, action: str) -> None:
         victim = self.pick()
         if victim is None:
             return
         try:
-            match verb:
+            match action:
                 case "kill":
                     self.aws.ec2.terminate_instances(InstanceIds=[victim])
                 case "stop":
@@ -381,24 +381,24 @@ class Chaos:
         self.aws.eventually(rests, f"{self.desired} in service")
 
 
-VERBS = ("scale", "time", "CONTINUE", "ABANDON", "kill", "stop", "unhealthy", "terminate")
+ACTIONS = ("scale", "time", "CONTINUE", "ABANDON", "kill", "stop", "unhealthy", "terminate")
 
 
 @settings(
     max_examples=settings().max_examples // 2,
     suppress_health_check=[HealthCheck.function_scoped_fixture, HealthCheck.too_slow],
 )
-@given(verbs=st.lists(st.sampled_from(VERBS), max_size=25), seed=st.integers(0, 2**16))
-def test_after_any_events_the_capacity_is_reached_and_no_instance_is_lost(
-    verbs: list[str], seed: int
+@given(actions=st.lists(st.sampled_from(ACTIONS), max_size=25), seed=st.integers(0, 2**16))
+def test_after_any_events_the_group_reaches_capacity_and_leaks_no_instance(
+    actions: list[str], seed: int
 ) -> None:
     clock = ManualClock()
     with Cloud(timing=Timing(health_check=0.0, launch_backoff=0.0, clock=clock)) as cloud:
         aws = Aws(cloud, clock)
         aws.group(hooks={"up": LAUNCHING, "down": TERMINATING}, zones=("use1-az1", "use1-az2"))
         chaos = Chaos(aws, seed)
-        for verb in verbs:
-            chaos.act(verb)
+        for action in actions:
+            chaos.act(action)
             chaos.nothing_is_lost()
         chaos.calm_down()
         chaos.nothing_is_lost()

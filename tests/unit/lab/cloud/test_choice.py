@@ -1,4 +1,4 @@
-"""Compares Auto Scaling's choices with the tables of its documentation and with a second count."""
+"""Compares Auto Scaling's placement choices with its documentation and with an independent count."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ def _policy(base: int, percentage: int) -> dict[str, Any]:
         (1, 25, 3, 2),
     ],
 )
-def test_on_demand_and_spot_instances_are_divided_as_the_user_guide_says(
+def test_on_demand_and_spot_instances_are_split_as_the_user_guide_says(
     base: int, percentage: int, total: int, on_demand: int
 ) -> None:
     # "Auto Scaling groups with multiple instance types and purchase options"; fractions favour on demand
@@ -59,12 +59,12 @@ def test_on_demand_and_spot_instances_are_divided_as_the_user_guide_says(
     assert (counts[False], counts[True]) == (on_demand, total - on_demand)
 
 
-def test_without_a_mixed_instances_policy_the_template_decides() -> None:
+def test_without_a_mixed_instances_policy_the_template_sets_the_purchase() -> None:
     chosen = choose_purchase(None, 3, 0)
     assert (chosen.instance_type, chosen.spot, chosen.template) == (None, False, None)
 
 
-def test_an_override_may_name_its_own_template() -> None:
+def test_an_instance_type_override_may_name_its_own_launch_template() -> None:
     policy = _policy(0, 100)
     policy["LaunchTemplate"]["Overrides"][0]["LaunchTemplateSpecification"] = {"LaunchTemplateId": "lt-arm"}
     assert choose_purchase(policy, 0, 0).template == {"LaunchTemplateId": "lt-arm"}
@@ -83,26 +83,28 @@ candidates = st.lists(st.tuples(st.sampled_from("abc"), st.integers(1, 3)), max_
 
 
 @given(candidates, st.integers(0, 14))
-def test_scale_in_levels_the_zones_from_the_top(held: list[Candidate], count: int) -> None:
-    # given what is left by lowering the highest pile, one at a time
+def test_scale_in_terminates_from_the_fullest_zones_first(held: list[Candidate], count: int) -> None:
+    # given the counts that remain after repeatedly decrementing the largest
     piles = sorted(Counter(c.zone_name for c in held).values())
     for _ in range(min(count, len(held))):
         piles[-1] -= 1
         piles.sort()
-    # then the zones are left with just that
-    gone = choose_terminations(held, count, ["Default"])
-    left = Counter(c.zone_name for c in held if c.instance_id not in gone)
+    # then the zones have exactly those counts
+    terminated = choose_terminations(held, count, ["Default"])
+    left = Counter(c.zone_name for c in held if c.instance_id not in terminated)
     assert sorted(left.values()) == [pile for pile in piles if pile]
-    assert len(set(gone)) == len(gone) == min(count, len(held))
+    assert len(set(terminated)) == len(terminated) == min(count, len(held))
 
 
 @given(candidates, st.integers(0, 14), st.sets(st.integers(0, 11)))
-def test_protected_instances_stay(held: list[Candidate], count: int, kept: set[int]) -> None:
+def test_protected_instances_are_never_chosen_for_scale_in(
+    held: list[Candidate], count: int, kept: set[int]
+) -> None:
     mixed = [Candidate(c.instance_id, c.zone_name, c.launched, c.version, c.launched in kept) for c in held]
-    gone = choose_terminations(mixed, count, ["Default"])
+    terminated = choose_terminations(mixed, count, ["Default"])
     protected = {c.instance_id for c in mixed if c.protected}
-    assert not protected & set(gone)
-    assert len(gone) == min(count, len(mixed) - len(protected))
+    assert not protected & set(terminated)
+    assert len(terminated) == min(count, len(mixed) - len(protected))
 
 
 @pytest.mark.parametrize(
@@ -114,7 +116,7 @@ def test_protected_instances_stay(held: list[Candidate], count: int, kept: set[i
         ("NewestInstance", "newest"),
     ],
 )
-def test_within_a_zone_the_policy_decides(policy: str, first: str) -> None:
+def test_the_termination_policy_chooses_the_instance_within_a_zone(policy: str, first: str) -> None:
     held = [
         Candidate("oldest", "a", 1, 2),
         Candidate("old-template", "a", 2, 1),

@@ -28,8 +28,8 @@ def _http(url: str, method: str = "GET", document: Any = None) -> tuple[int, Any
     body = None if document is None else json.dumps(document).encode()
     request = urllib.request.Request(url, method=method, data=body)
     try:
-        with urllib.request.urlopen(request, timeout=20) as answer:
-            return answer.status, json.loads(answer.read() or b"null")
+        with urllib.request.urlopen(request, timeout=20) as response:
+            return response.status, json.loads(response.read() or b"null")
     except urllib.error.HTTPError as refusal:
         text = refusal.read()
         return refusal.code, json.loads(text) if text.startswith(b"{") else text
@@ -54,8 +54,10 @@ def _zones(endpoint: str, credentials: Credentials | None = None) -> list[str]:
     return [z["ZoneId"] for z in ec2.describe_availability_zones()["AvailabilityZones"]]
 
 
-def test_what_moto_did_in_this_process_before_does_not_matter(monkeypatch: pytest.MonkeyPatch) -> None:
-    # given moto's own EC2, as it stays behind when moto has mocked Auto Scaling
+def test_earlier_use_of_moto_in_the_process_does_not_affect_the_cloud(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    # given moto's own EC2 backend, which remains after moto has mocked Auto Scaling
     monkeypatch.setattr(ec2_backends, "backend", EC2Backend)
     with mock_aws():
         boto3.client("ec2", "us-east-1").describe_vpcs()
@@ -65,8 +67,8 @@ def test_what_moto_did_in_this_process_before_does_not_matter(monkeypatch: pytes
         assert Aws(cloud, ManualClock()).network("use1-az1")
 
 
-def test_a_socket_for_hosts_accepts_only_credentials_of_instances(aws: Aws) -> None:
-    # given an instance with a role, and a socket as the hosts reach AWS by
+def test_the_hosts_socket_accepts_only_instance_credentials(aws: Aws) -> None:
+    # given an instance with a role, and a socket through which hosts reach AWS
     may = {"Effect": "Allow", "Action": "ec2:DescribeAvailabilityZones", "Resource": "*"}
     aws.group(template=aws.template(IamInstanceProfile={"Arn": aws.role("worker", may)}))
     (instance,) = aws.wait_for_states(["InService"])
@@ -76,9 +78,9 @@ def test_a_socket_for_hosts_accepts_only_credentials_of_instances(aws: Aws) -> N
     endpoint = f"http://127.0.0.1:{listener.getsockname()[1]}"
     aws.cloud.serve(listener)
     listener.close()
-    # when the node asks with its own credentials, then it is answered
+    # when the node calls with its own credentials, then it gets a response
     assert _zones(endpoint, credentials) == _zones(aws.cloud.endpoint)
-    # when it asks with keys that it made up, then it is refused; the operator may use any
+    # when it calls with invented keys, then it is refused; the operator may use any keys
     with pytest.raises(ClientError) as refusal:
         _zones(endpoint)
     assert refusal.value.response["Error"]["Code"] == "AuthFailure"
@@ -102,7 +104,7 @@ def test_sockets_given_at_start_serve_aws_but_no_control_path() -> None:
         listener.close()
 
 
-def test_a_stopped_cloud_does_not_answer_and_the_next_one_is_empty(aws: Aws) -> None:
+def test_a_stopped_cloud_does_not_respond_and_the_next_one_is_empty(aws: Aws) -> None:
     aws.group()
     aws.wait_for_states(["InService"])
     endpoint, nonce = aws.cloud.endpoint, aws.cloud.nonce
@@ -124,7 +126,7 @@ def test_a_stopped_cloud_does_not_answer_and_the_next_one_is_empty(aws: Aws) -> 
         assert again.asg.describe_auto_scaling_groups()["AutoScalingGroups"] == []
 
 
-def test_a_taken_port_is_reported_in_one_line_with_the_next_action() -> None:
+def test_a_port_in_use_is_reported_in_one_line_with_the_next_step() -> None:
     taken = _listener()
     taken.listen()
     port = taken.getsockname()[1]
@@ -138,13 +140,13 @@ def test_a_taken_port_is_reported_in_one_line_with_the_next_action() -> None:
         assert cloud.endpoint == f"http://127.0.0.1:{port}"
 
 
-def test_a_second_cloud_in_one_process_is_refused_and_the_first_goes_on(aws: Aws) -> None:
+def test_a_second_cloud_in_one_process_is_refused_and_the_first_keeps_running(aws: Aws) -> None:
     with pytest.raises(Failed, match="already running"):
         Cloud().start()
     assert aws.ec2.describe_vpcs()["Vpcs"]
 
 
-def test_wait_for_change_returns_on_a_change_and_on_nothing_else(aws: Aws) -> None:
+def test_wait_for_change_returns_early_only_when_instances_change(aws: Aws) -> None:
     before = aws.cloud.version
     aws.ec2.describe_instances()
     aws.network("use1-az1")
@@ -160,7 +162,7 @@ def test_wait_for_change_returns_on_a_change_and_on_nothing_else(aws: Aws) -> No
     assert [i.group for i in aws.cloud.instances()] == ["group"]
 
 
-def test_the_list_of_instances_leaves_out_their_user_data(aws: Aws) -> None:
+def test_the_instance_list_omits_user_data(aws: Aws) -> None:
     aws.group()
     (first,) = aws.wait_for_states(["InService"])
     _status, document = _http(f"{aws.cloud.endpoint}/quorate-lab/instances")
@@ -171,7 +173,7 @@ def test_the_list_of_instances_leaves_out_their_user_data(aws: Aws) -> None:
     assert "user_data" not in instance
 
 
-def test_calls_are_counted_by_who_made_them(aws: Aws) -> None:
+def test_aws_calls_are_counted_per_principal(aws: Aws) -> None:
     aws.ec2.describe_vpcs()
     aws.ec2.describe_vpcs()
     _status, document = _http(f"{aws.cloud.endpoint}/quorate-lab/calls")
@@ -191,14 +193,14 @@ def test_zones_are_closed_and_opened_over_http(aws: Aws) -> None:
     assert _http(f"{url}/use1-az1", "DELETE") == (200, {"closed": []})
 
 
-def test_a_call_that_the_cloud_lacks_is_refused_by_name(aws: Aws) -> None:
+def test_an_unimplemented_aws_call_is_refused_by_name(aws: Aws) -> None:
     with pytest.raises(ClientError) as refusal:
         aws.asg.start_instance_refresh(AutoScalingGroupName="group")
     assert refusal.value.response["Error"]["Code"] == "NotImplemented"
     assert "autoscaling:StartInstanceRefresh" in str(refusal.value)
 
 
-def test_many_callers_at_once_all_get_their_answers(aws: Aws) -> None:
+def test_exactly_one_of_many_concurrent_conditional_writes_succeeds(aws: Aws) -> None:
     # given sixteen callers that write to one table at the same time
     table = aws.client("dynamodb")
     table.create_table(
@@ -225,7 +227,7 @@ def test_many_callers_at_once_all_get_their_answers(aws: Aws) -> None:
         caller.start()
     for caller in callers:
         caller.join()
-    # then exactly one of them had its way
+    # then exactly one write succeeded
     item = table.get_item(TableName="t", Key={"id": {"S": "claim"}}, ConsistentRead=True)["Item"]
     assert [int(item["owner"]["N"])] == won
 

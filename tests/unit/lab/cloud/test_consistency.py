@@ -16,7 +16,7 @@ def test_reads_after_a_write_alternate_between_stale_and_current(aws):
     assert seen == list("aaaaba")
 
 
-def test_a_new_instance_is_not_found_at_first(aws):
+def test_a_new_instance_is_not_found_at_first_under_stale_reads(aws):
     aws.cloud.consistency.set(Mode(seconds=10, short_pages=False, throttle=0))
     (instance,) = aws.ec2.run_instances(ImageId="ami-1", MinCount=1, MaxCount=1)["Instances"]
     assert aws.ec2.describe_instances()["Reservations"] == []

@@ -1,4 +1,4 @@
-"""ECR's tokens end, and a pull has the rights of whoever asked for its token."""
+"""ECR tokens expire, and a pull has the permissions of the principal that requested its token."""
 
 from __future__ import annotations
 
@@ -23,39 +23,39 @@ Get = Callable[[str, str], tuple[int, str]]
 
 @pytest.fixture
 def get(aws: Aws) -> Get:
-    """Asks the registry for a path with a token; returns the status with the new location or the body."""
+    """Request a path with a token, and return the status and the redirect location or the body."""
     with socket.create_server(("127.0.0.1", 0)) as listener:
         address = listener.getsockname()
         aws.cloud.serve_ecr(listener, "http://images")
 
-    def ask(path: str, token: str) -> tuple[int, str]:
+    def request(path: str, token: str) -> tuple[int, str]:
         connection = HTTPConnection(*address)
         try:
             connection.request("GET", path, headers={"Authorization": f"Basic {token}"})
-            answer = connection.getresponse()
-            return answer.status, answer.getheader("Location") or answer.read().decode()
+            response = connection.getresponse()
+            return response.status, response.getheader("Location") or response.read().decode()
         finally:
             connection.close()
 
-    return ask
+    return request
 
 
 def token_of(aws: Aws) -> str:
     return str(aws.client("ecr").get_authorization_token()["authorizationData"][0]["authorizationToken"])
 
 
-def test_a_pull_needs_a_token_that_has_not_ended(aws: Aws, get: Get) -> None:
+def test_an_ecr_pull_needs_an_unexpired_token(aws: Aws, get: Get) -> None:
     good = token_of(aws)
     aws.cloud.ecr.seconds = 0
-    ended = token_of(aws)
+    expired = token_of(aws)
 
     assert get("/v2/app/manifests/1", good) == (307, "http://images/v2/app/manifests/1")
     assert get("/v2/app/manifests/1", "made-up")[0] == 401
-    status, words = get("/v2/app/manifests/1", ended)
-    assert status == 403 and "has expired" in words
+    status, body = get("/v2/app/manifests/1", expired)
+    assert status == 403 and "has expired" in body
 
 
-def test_a_token_carries_the_rights_that_its_asker_has_at_the_pull(aws: Aws, get: Get) -> None:
+def test_an_ecr_token_has_its_requesters_permissions_at_the_time_of_the_pull(aws: Aws, get: Get) -> None:
     profile = aws.role("node", PULL)
     _, (subnet,) = aws.network("use1-az1")
     launched = aws.ec2.run_instances(

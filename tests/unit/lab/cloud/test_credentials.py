@@ -1,4 +1,4 @@
-"""Tests the temporary credentials of an instance's role, and the judge of its calls."""
+"""The temporary credentials of an instance's role, and the IAM evaluation of its calls."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def _node(aws: Aws, role: str = "worker") -> str:
     return instance
 
 
-def test_an_instance_calls_as_its_role(aws: Aws) -> None:
+def test_an_instances_calls_use_its_assumed_role_identity(aws: Aws) -> None:
     instance = _node(aws)
     credentials = aws.cloud.credentials(instance)
     assert credentials is not None
@@ -32,7 +32,7 @@ def test_an_instance_calls_as_its_role(aws: Aws) -> None:
     assert aws.cloud.calls()[f"worker/{instance}", "sts:GetCallerIdentity"] == 1
 
 
-def test_credentials_stay_the_same_and_are_never_shown(aws: Aws) -> None:
+def test_instance_credentials_are_stable_and_hidden_from_repr(aws: Aws) -> None:
     instance = _node(aws)
     credentials = aws.cloud.credentials(instance)
     assert credentials is not None
@@ -41,7 +41,7 @@ def test_credentials_stay_the_same_and_are_never_shown(aws: Aws) -> None:
         assert secret not in repr(credentials)
 
 
-def test_instances_without_a_role_or_already_terminated_have_no_credentials(aws: Aws) -> None:
+def test_instances_without_a_role_and_unknown_instances_have_no_credentials(aws: Aws) -> None:
     aws.group("bare")
     (bare,) = aws.wait_for_states(["InService"], "bare")
     assert aws.cloud.credentials(bare) is None
@@ -81,7 +81,7 @@ def test_a_signature_more_than_five_minutes_off_is_refused(
         assert refused or code not in codes
 
 
-def test_expired_credentials_are_refused_and_new_ones_are_given(aws: Aws) -> None:
+def test_expired_credentials_are_refused_and_new_ones_are_issued(aws: Aws) -> None:
     instance = _node(aws)
     old = aws.cloud.credentials(instance)
     assert old is not None
@@ -109,14 +109,14 @@ def test_a_key_without_its_session_token_is_refused(aws: Aws) -> None:
     assert refusal.value.response["Error"]["Code"] == "UnrecognizedClientException"
 
 
-def test_the_judge_gets_caller_and_call_and_its_reason_is_the_answer(aws: Aws) -> None:
+def test_the_iam_hook_gets_caller_and_call_and_its_denial_reason_is_returned(aws: Aws) -> None:
     # given a judge that lets a worker read one parameter only
     instance = _node(aws)
-    heard: list[tuple[Principal, Call]] = []
+    evaluated: list[tuple[Principal, Call]] = []
     nothing = "no statement of worker allows it"
 
     def judge(principal: Principal, call: Call) -> CallDenial | None:
-        heard.append((principal, call))
+        evaluated.append((principal, call))
         if not principal.is_instance or call.parameters.get("Name") == "/token":
             return None
         return CallDenial(call.name, None, "implicit", nothing, nothing)
@@ -127,13 +127,13 @@ def test_the_judge_gets_caller_and_call_and_its_reason_is_the_answer(aws: Aws) -
     assert credentials is not None
     worker = aws.with_credentials(credentials)
 
-    # then that one is read
+    # then that parameter can be read
     assert worker.client("ssm").get_parameter(Name="/token")["Parameter"]["Value"] == "v"
-    principal, call = heard[-1]
+    principal, call = evaluated[-1]
     assert (principal.role_name, principal.instance_id) == ("worker", instance)
     assert (call.name, call.parameters["Name"], call.region) == ("ssm:GetParameter", "/token", "us-east-1")
 
-    # and everything else is denied in the service's own words, with the reason
+    # and every other call is denied in its service's error format, with the reason
     for service, request, code, status in (
         ("ssm", lambda c: c.get_parameter(Name="/x"), "AccessDeniedException", 400),
         ("ec2", lambda c: c.terminate_instances(InstanceIds=[instance]), "UnauthorizedOperation", 403),

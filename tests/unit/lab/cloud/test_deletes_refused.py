@@ -17,7 +17,7 @@ def _refused(code: str, call: Callable[..., Any], **arguments: Any) -> None:
     assert refusal.value.response["Error"]["Code"] == code
 
 
-def test_a_subnet_with_an_instance(aws: Aws) -> None:
+def test_a_subnet_with_an_instance_cannot_be_deleted(aws: Aws) -> None:
     _vpc, (subnet,) = aws.network("use1-az1")
     aws.group(subnets=[subnet])
     aws.wait_for_states(["InService"])
@@ -27,7 +27,7 @@ def test_a_subnet_with_an_instance(aws: Aws) -> None:
     aws.ec2.delete_subnet(SubnetId=subnet)
 
 
-def test_a_subnet_takes_its_association_with_a_route_table_along(aws: Aws) -> None:
+def test_deleting_a_subnet_removes_its_route_table_association(aws: Aws) -> None:
     vpc, (subnet,) = aws.network("use1-az1")
     table = aws.ec2.create_route_table(VpcId=vpc)["RouteTable"]["RouteTableId"]
     aws.ec2.associate_route_table(SubnetId=subnet, RouteTableId=table)
@@ -36,7 +36,7 @@ def test_a_subnet_takes_its_association_with_a_route_table_along(aws: Aws) -> No
     aws.ec2.delete_route_table(RouteTableId=table)
 
 
-def test_the_routes_of_a_gateway_endpoint_come_and_go_with_its_route_tables(aws: Aws) -> None:
+def test_gateway_endpoint_routes_follow_the_endpoints_route_tables(aws: Aws) -> None:
     vpc, _ = aws.network("use1-az1")
     first, second = (aws.ec2.create_route_table(VpcId=vpc)["RouteTable"]["RouteTableId"] for _ in range(2))
     endpoint = aws.ec2.create_vpc_endpoint(
@@ -56,7 +56,7 @@ def test_the_routes_of_a_gateway_endpoint_come_and_go_with_its_route_tables(aws:
     assert routed() == []
 
 
-def test_a_subnet_and_a_security_group_with_an_interface_endpoint(aws: Aws) -> None:
+def test_an_interface_endpoint_blocks_deleting_its_subnet_and_security_group(aws: Aws) -> None:
     vpc, (subnet,) = aws.network("use1-az1")
     group = aws.ec2.create_security_group(GroupName="e", Description="e", VpcId=vpc)["GroupId"]
     endpoint = aws.ec2.create_vpc_endpoint(
@@ -74,7 +74,7 @@ def test_a_subnet_and_a_security_group_with_an_interface_endpoint(aws: Aws) -> N
     aws.ec2.delete_vpc(VpcId=vpc)
 
 
-def test_an_interface_endpoint_leaves_a_subnet_that_is_taken_from_it(aws: Aws) -> None:
+def test_a_subnet_removed_from_an_interface_endpoint_can_be_deleted(aws: Aws) -> None:
     vpc, (first, second) = aws.network("use1-az1", "use1-az2")
     endpoint = aws.ec2.create_vpc_endpoint(
         VpcId=vpc, ServiceName="com.amazonaws.us-east-1.ssm", VpcEndpointType="Interface", SubnetIds=[first]
@@ -84,7 +84,7 @@ def test_an_interface_endpoint_leaves_a_subnet_that_is_taken_from_it(aws: Aws) -
     _refused("DependencyViolation", aws.ec2.delete_subnet, SubnetId=second)
 
 
-def test_a_subnet_a_gateway_and_an_address_that_a_nat_gateway_uses(aws: Aws) -> None:
+def test_a_nat_gateway_blocks_deleting_its_subnet_gateway_and_address(aws: Aws) -> None:
     vpc, (subnet,) = aws.network("use1-az1")
     gateway = aws.ec2.create_internet_gateway()["InternetGateway"]["InternetGatewayId"]
     aws.ec2.attach_internet_gateway(InternetGatewayId=gateway, VpcId=vpc)
@@ -105,7 +105,7 @@ def test_a_subnet_a_gateway_and_an_address_that_a_nat_gateway_uses(aws: Aws) -> 
     aws.ec2.delete_vpc(VpcId=vpc)
 
 
-def test_a_vpc_with_anything_in_it(aws: Aws) -> None:
+def test_a_vpc_with_any_dependent_resource_cannot_be_deleted(aws: Aws) -> None:
     vpc, (subnet,) = aws.network("use1-az1")
     group = aws.ec2.create_security_group(GroupName="g", Description="g", VpcId=vpc)["GroupId"]
     gateway = aws.ec2.create_internet_gateway()["InternetGateway"]["InternetGatewayId"]
@@ -127,7 +127,7 @@ def test_a_vpc_with_anything_in_it(aws: Aws) -> None:
     aws.ec2.delete_vpc(VpcId=vpc)
 
 
-def test_a_security_group_that_an_instance_carries_or_another_group_names(aws: Aws) -> None:
+def test_a_security_group_in_use_by_an_instance_or_a_rule_cannot_be_deleted(aws: Aws) -> None:
     vpc, subnets = aws.network("use1-az1")
     carried = aws.ec2.create_security_group(GroupName="a", Description="a", VpcId=vpc)["GroupId"]
     named = aws.ec2.create_security_group(GroupName="b", Description="b", VpcId=vpc)["GroupId"]
@@ -153,7 +153,7 @@ def test_a_security_group_that_an_instance_carries_or_another_group_names(aws: A
     aws.ec2.delete_security_group(GroupId=carried)
 
 
-def test_a_security_group_may_name_itself(aws: Aws) -> None:
+def test_a_self_referencing_security_group_can_be_deleted(aws: Aws) -> None:
     vpc, _subnets = aws.network("use1-az1")
     group = aws.ec2.create_security_group(GroupName="a", Description="a", VpcId=vpc)["GroupId"]
     aws.ec2.authorize_security_group_ingress(
@@ -165,7 +165,7 @@ def test_a_security_group_may_name_itself(aws: Aws) -> None:
     aws.ec2.delete_security_group(GroupId=group)
 
 
-def test_a_route_table_with_a_subnet(aws: Aws) -> None:
+def test_a_route_table_with_an_associated_subnet_cannot_be_deleted(aws: Aws) -> None:
     vpc, (subnet,) = aws.network("use1-az1")
     table = aws.ec2.create_route_table(VpcId=vpc)["RouteTable"]["RouteTableId"]
     association = aws.ec2.associate_route_table(RouteTableId=table, SubnetId=subnet)["AssociationId"]
@@ -174,7 +174,7 @@ def test_a_route_table_with_a_subnet(aws: Aws) -> None:
     aws.ec2.delete_route_table(RouteTableId=table)
 
 
-def test_a_role_in_a_profile_or_with_policies_and_a_profile_with_a_role(aws: Aws) -> None:
+def test_roles_and_instance_profiles_in_use_cannot_be_deleted(aws: Aws) -> None:
     iam = aws.client("iam")
     aws.role("manager")
     iam.put_role_policy(
@@ -191,7 +191,7 @@ def test_a_role_in_a_profile_or_with_policies_and_a_profile_with_a_role(aws: Aws
     iam.delete_instance_profile(InstanceProfileName="manager")
 
 
-def test_a_protected_table(aws: Aws) -> None:
+def test_a_table_with_deletion_protection_cannot_be_deleted(aws: Aws) -> None:
     dynamodb = aws.client("dynamodb")
     dynamodb.create_table(
         TableName="t",

@@ -1,4 +1,4 @@
-"""The commands of the stack's output `destroy`, run by a shell as an operator would."""
+"""The commands in the stack output `destroy`, run in a shell as an operator would run them."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def lines(*, pools: bool) -> list[str]:
     return [line for line in text.splitlines() if not line.startswith("#")]
 
 
-def test_a_stack_without_pools_has_the_line_that_says_which_swarm_is_to_end(aws: Aws, shell) -> None:
+def test_destroy_commands_for_a_stack_without_pools_write_the_dissolve_item(aws: Aws, shell) -> None:
     dynamodb = aws.client("dynamodb")
     dynamodb.create_table(
         TableName="quorate-unit",
@@ -62,7 +62,7 @@ def test_a_stack_without_pools_has_the_line_that_says_which_swarm_is_to_end(aws:
     assert lines(pools=False)[1:] == lines(pools=True)
 
 
-def test_without_a_leader_one_line_ends_what_a_destroy_waits_for_and_nothing_else(aws: Aws, shell) -> None:
+def test_the_destroy_command_without_a_leader_ends_only_blocking_instances(aws: Aws, shell) -> None:
     tag = {"Key": "quorate:cluster", "Value": "quorate-unit", "PropagateAtLaunch": True}
     subnets = aws.network("use1-az1")[1]
     for name in ("retained", "waiting", "living"):

@@ -1,4 +1,4 @@
-"""Tests that calls which match a fault fail as asked, and that all others succeed."""
+"""Calls that match an injected fault fail as configured, and all others succeed."""
 
 from __future__ import annotations
 
@@ -22,8 +22,8 @@ def _control(aws: Aws, method: str, path: str = "faults", document: Any = None) 
         data=None if document is None else json.dumps(document).encode(),
     )
     try:
-        with urllib.request.urlopen(request, timeout=20) as answer:
-            return json.loads(answer.read())
+        with urllib.request.urlopen(request, timeout=20) as response:
+            return json.loads(response.read())
     except urllib.error.HTTPError as refusal:
         return json.loads(refusal.read())
 
@@ -47,7 +47,7 @@ def test_throttling_has_the_error_code_of_each_service(aws: Aws, service: str, c
     call(aws.client(service))
 
 
-def test_an_error_is_returned_as_often_as_asked_and_changes_nothing(aws: Aws) -> None:
+def test_an_error_fault_fires_the_given_number_of_times_and_changes_nothing(aws: Aws) -> None:
     aws.cloud.faults.add(Fault("error", action="ec2:CreateVpc", code="Unavailable", status=503, times=2))
     before = len(aws.ec2.describe_vpcs()["Vpcs"])
     for _ in range(2):
@@ -59,14 +59,14 @@ def test_an_error_is_returned_as_often_as_asked_and_changes_nothing(aws: Aws) ->
     aws.ec2.create_vpc(CidrBlock="10.0.0.0/16")
 
 
-def test_a_fault_may_be_for_one_zone_only(aws: Aws) -> None:
+def test_a_fault_can_be_limited_to_one_zone(aws: Aws) -> None:
     aws.cloud.faults.add(Fault("error", action="ec2:Describe*", containing="use1-az2"))
     aws.ec2.describe_instances(Filters=[{"Name": "availability-zone-id", "Values": ["use1-az1"]}])
     with pytest.raises(ClientError):
         aws.ec2.describe_instances(Filters=[{"Name": "availability-zone-id", "Values": ["use1-az2"]}])
 
 
-def test_a_fault_may_be_for_one_role_only(aws: Aws) -> None:
+def test_a_fault_can_be_limited_to_one_role(aws: Aws) -> None:
     aws.group(template=aws.template(IamInstanceProfile={"Arn": aws.role("manager")}))
     (instance,) = aws.wait_for_states(["InService"])
     credentials = aws.cloud.credentials(instance)
@@ -77,7 +77,7 @@ def test_a_fault_may_be_for_one_role_only(aws: Aws) -> None:
     aws.ec2.describe_instances()
 
 
-def test_an_empty_answer_is_a_success_without_content(aws: Aws) -> None:
+def test_an_empty_fault_returns_success_without_content(aws: Aws) -> None:
     aws.group()
     aws.wait_for_states(["InService"])
     aws.cloud.faults.add(Fault("empty"))
@@ -94,7 +94,7 @@ def test_a_cut_fault_closes_the_connection_to_aws(aws: Aws) -> None:
     assert len(aws.ec2.describe_vpcs()["Vpcs"]) == before
 
 
-def test_a_late_answer_exceeds_the_callers_timeout_and_delays_nobody_else(aws: Aws) -> None:
+def test_a_latency_fault_times_out_its_caller_and_delays_no_other_call(aws: Aws) -> None:
     from botocore.config import Config
 
     from .conftest import _SESSION
@@ -114,7 +114,7 @@ def test_a_late_answer_exceeds_the_callers_timeout_and_delays_nobody_else(aws: A
     assert aws.client("ssm").describe_parameters()["Parameters"] == []
 
 
-def test_a_fault_applies_by_its_probability(aws: Aws) -> None:
+def test_a_fault_fires_with_its_configured_probability(aws: Aws) -> None:
     number = aws.cloud.faults.add(Fault("throttle", probability=0.0))
     for _ in range(20):
         aws.ec2.describe_vpcs()
@@ -146,7 +146,7 @@ def test_faults_are_added_listed_and_cleared_over_http(aws: Aws) -> None:
 
 
 @pytest.mark.parametrize(
-    ("document", "words"),
+    ("document", "message"),
     [
         ({"kind": "earthquake"}, "earthquake"),
         ({"kind": "error", "acton": "ec2:*"}, "acton"),
@@ -156,11 +156,11 @@ def test_faults_are_added_listed_and_cleared_over_http(aws: Aws) -> None:
         ([], "object"),
     ],
 )
-def test_an_invalid_fault_is_refused(aws: Aws, document: Any, words: str) -> None:
-    assert words in _control(aws, "POST", document=document)["error"]
+def test_an_invalid_fault_is_refused(aws: Aws, document: Any, message: str) -> None:
+    assert message in _control(aws, "POST", document=document)["error"]
     assert _control(aws, "GET")["faults"] == []
 
 
-def test_the_kinds_are_checked_in_process_too() -> None:
+def test_an_unknown_fault_kind_is_refused_by_the_python_api() -> None:
     with pytest.raises(UsageError, match="one of error, throttle, latency, empty, cut"):
         Fault("flood")

@@ -23,7 +23,7 @@ def _group(aws: Aws) -> str:
     return str(aws.ec2.create_security_group(GroupName="a", Description="a", VpcId=vpc)["GroupId"])
 
 
-def test_esp_needs_no_ports(aws: Aws) -> None:
+def test_an_esp_security_group_rule_needs_no_ports(aws: Aws) -> None:
     group = _group(aws)
     pair = {"GroupId": group, "Description": "encrypted overlays"}
     aws.ec2.authorize_security_group_ingress(
@@ -35,7 +35,7 @@ def test_esp_needs_no_ports(aws: Aws) -> None:
     assert rule["Description"] == "encrypted overlays"
 
 
-def test_tcp_needs_both_ports(aws: Aws) -> None:
+def test_a_tcp_security_group_rule_needs_both_ports(aws: Aws) -> None:
     group = _group(aws)
     with pytest.raises(ClientError) as refusal:
         aws.ec2.authorize_security_group_ingress(
@@ -46,7 +46,7 @@ def test_tcp_needs_both_ports(aws: Aws) -> None:
     assert _rules(aws, group) == []
 
 
-def test_a_prefix_list_keeps_its_description(aws: Aws) -> None:
+def test_a_prefix_list_rule_keeps_its_description(aws: Aws) -> None:
     group = _group(aws)
     prefix_list = aws.ec2.describe_managed_prefix_lists()["PrefixLists"][0]["PrefixListId"]
     aws.ec2.authorize_security_group_egress(
@@ -62,5 +62,7 @@ def test_a_prefix_list_keeps_its_description(aws: Aws) -> None:
     )
     (rule,) = _rules(aws, group)
     assert (rule["PrefixListId"], rule["Description"]) == (prefix_list, "S3")
-    # The lab's hosts obey it too.
-    assert prefix_list in [each.prefix_list for each in security_groups.read().by_id[group].egress]
+    # The lab's packet filter sees the rule too.
+    assert prefix_list in [
+        egress_rule.prefix_list for egress_rule in security_groups.read().by_id[group].egress
+    ]

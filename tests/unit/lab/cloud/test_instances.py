@@ -1,4 +1,4 @@
-"""Tests that instances have every setting of their template, and end as on AWS."""
+"""Instances have every setting of their launch template, and terminate as they do on AWS."""
 
 from __future__ import annotations
 
@@ -95,8 +95,8 @@ def test_an_instance_has_every_setting_of_its_template(aws: Aws) -> None:
     assert (view.metadata.tokens, view.metadata.hop_limit, view.metadata.tags) == ("required", 1, True)
 
 
-def test_addresses_are_unique_outside_aws_reserves_and_not_used_again_at_once(aws: Aws) -> None:
-    # VPC User Guide, "Subnet CIDR blocks": the first four addresses and the last one are AWS's
+def test_private_addresses_are_unique_unreserved_and_not_reused_immediately(aws: Aws) -> None:
+    # VPC User Guide, "Subnet CIDR blocks": AWS reserves the first four addresses and the last one.
     aws.group(desired=3)
     aws.wait_for_states(["InService"] * 3)
     seen = {i.private_ip for i in aws.cloud.instances()}
@@ -113,7 +113,7 @@ def test_addresses_are_unique_outside_aws_reserves_and_not_used_again_at_once(aw
 
 
 def test_a_full_subnet_refuses_launches_until_addresses_are_free_again(aws: Aws) -> None:
-    # given a /28: sixteen addresses, five of them AWS's
+    # given a /28: sixteen addresses, of which AWS reserves five
     vpc_id = aws.ec2.create_vpc(CidrBlock="10.20.0.0/16")["Vpc"]["VpcId"]
     subnet = aws.ec2.create_subnet(VpcId=vpc_id, CidrBlock="10.20.0.0/28", AvailabilityZoneId="use1-az1")
     aws.group(desired=12, largest=12, subnets=[subnet["Subnet"]["SubnetId"]])
@@ -125,7 +125,7 @@ def test_a_full_subnet_refuses_launches_until_addresses_are_free_again(aws: Aws)
 
     assert "not enough free addresses" in aws.eventually(refusal)[0]
     assert {i.private_ip for i in aws.cloud.instances()} == {f"10.20.0.{n}" for n in range(4, 15)}
-    # when one goes, then its address is the only one left for the next
+    # when one instance is terminated, then the next launch must reuse its address
     victim = next(iter(full))
     address = aws.instance(victim)["PrivateIpAddress"]
     aws.ec2.terminate_instances(InstanceIds=[victim])
@@ -133,16 +133,16 @@ def test_a_full_subnet_refuses_launches_until_addresses_are_free_again(aws: Aws)
     assert Counter(i.private_ip for i in aws.cloud.instances() if i.running)[address] == 1
 
 
-def test_a_terminated_instance_drops_its_address_at_once_and_vanishes_later(aws: Aws) -> None:
+def test_a_terminated_instance_loses_its_address_and_is_unlisted_an_hour_later(aws: Aws) -> None:
     aws.group()
     (first,) = aws.wait_for_states(["InService"])
     aws.asg.set_desired_capacity(AutoScalingGroupName="group", DesiredCapacity=0)
     aws.wait_for_states([])
-    gone = aws.instance(first)
-    assert gone["State"]["Name"] == "terminated"
-    assert "PrivateIpAddress" not in gone
-    assert "SubnetId" not in gone
-    assert gone["NetworkInterfaces"] == []
+    terminated = aws.instance(first)
+    assert terminated["State"]["Name"] == "terminated"
+    assert "PrivateIpAddress" not in terminated
+    assert "SubnetId" not in terminated
+    assert terminated["NetworkInterfaces"] == []
     assert aws.ec2.describe_network_interfaces()["NetworkInterfaces"] == []
     view = aws.cloud.instance(first)
     assert view is not None
@@ -157,7 +157,7 @@ def test_a_terminated_instance_drops_its_address_at_once_and_vanishes_later(aws:
     assert refusal.value.response["Error"]["Code"] == "InvalidInstanceID.NotFound"
 
 
-def test_terminating_twice_is_no_error(aws: Aws) -> None:
+def test_terminating_an_instance_twice_is_not_an_error(aws: Aws) -> None:
     aws.group(desired=0)
     _vpc, (subnet,) = aws.network("use1-az1")
     instance = aws.ec2.run_instances(
@@ -168,7 +168,7 @@ def test_terminating_twice_is_no_error(aws: Aws) -> None:
         assert aws.ec2_state(instance) == "terminated"
 
 
-def test_instances_can_be_asked_for_zone_by_zone(aws: Aws) -> None:
+def test_instances_can_be_filtered_by_zone(aws: Aws) -> None:
     aws.group(desired=3, zones=("use1-az1", "use1-az2"))
     aws.wait_for_states(["InService"] * 3)
     for key, values in (
@@ -176,11 +176,11 @@ def test_instances_can_be_asked_for_zone_by_zone(aws: Aws) -> None:
         ("availability-zone", {"us-east-1b": 2, "us-east-1c": 1}),
     ):
         for value, count in values.items():
-            answer = aws.ec2.describe_instances(Filters=[{"Name": key, "Values": [value]}])
-            assert sum(len(r["Instances"]) for r in answer["Reservations"]) == count
+            response = aws.ec2.describe_instances(Filters=[{"Name": key, "Values": [value]}])
+            assert sum(len(r["Instances"]) for r in response["Reservations"]) == count
 
 
-def test_a_subnet_by_zone_id_is_in_that_zone_and_gives_no_public_addresses(aws: Aws) -> None:
+def test_a_subnet_created_by_zone_id_is_in_that_zone_without_public_addresses(aws: Aws) -> None:
     vpc_id, subnets = aws.network("use1-az1", "use1-az2", "use1-az4")
     found = aws.ec2.describe_subnets(Filters=[{"Name": "vpc-id", "Values": [vpc_id]}])["Subnets"]
     assert {s["SubnetId"]: s["AvailabilityZoneId"] for s in found} == dict(
@@ -191,7 +191,7 @@ def test_a_subnet_by_zone_id_is_in_that_zone_and_gives_no_public_addresses(aws: 
         aws.ec2.create_subnet(VpcId=vpc_id, CidrBlock="10.20.9.0/24", AvailabilityZoneId="use1-az9")
 
 
-def test_instances_are_launched_from_the_template_version_that_is_named(aws: Aws) -> None:
+def test_instances_are_launched_from_the_specified_template_version(aws: Aws) -> None:
     template = aws.template(InstanceType="t3.small")
     _vpc, subnets = aws.network("use1-az1")
     aws.group("latest", template=template, subnets=subnets)
@@ -225,7 +225,7 @@ def test_instances_are_launched_from_the_template_version_that_is_named(aws: Aws
     }
 
 
-def test_a_mixed_group_has_its_base_on_demand_and_the_rest_spot_over_all_types(aws: Aws) -> None:
+def test_a_mixed_group_has_an_on_demand_base_and_spot_instances_of_all_types(aws: Aws) -> None:
     template = aws.template()
     aws.group(
         desired=5,
@@ -257,7 +257,7 @@ def test_a_mixed_group_has_its_base_on_demand_and_the_rest_spot_over_all_types(a
     assert policy["InstancesDistribution"]["OnDemandBaseCapacity"] == 1
 
 
-def test_a_group_shows_the_settings_that_it_was_given(aws: Aws) -> None:
+def test_a_group_describes_the_settings_that_it_was_given(aws: Aws) -> None:
     aws.group(
         desired=0,
         HealthCheckGracePeriod=0,
@@ -285,7 +285,7 @@ def test_a_group_shows_the_settings_that_it_was_given(aws: Aws) -> None:
     assert group["TerminationPolicies"] == ["NewestInstance"]
 
 
-def test_an_image_may_be_a_parameter(aws: Aws) -> None:
+def test_a_launch_template_image_may_be_an_ssm_parameter(aws: Aws) -> None:
     aws.client("ssm").put_parameter(Name="/images/node", Value="ami-0fedcba9876543210", Type="String")
     aws.group(template=aws.template(ImageId="resolve:ssm:/images/node"))
     aws.wait_for_states(["InService"])
@@ -293,7 +293,7 @@ def test_an_image_may_be_a_parameter(aws: Aws) -> None:
 
 
 @pytest.mark.parametrize("granted", [True, False])
-def test_a_customer_key_needs_a_grant_for_auto_scaling_or_nothing_launches(aws: Aws, granted: bool) -> None:
+def test_launches_with_a_customer_key_fail_without_an_auto_scaling_grant(aws: Aws, granted: bool) -> None:
     key = aws.client("kms").create_key()["KeyMetadata"]["Arn"]
     role = "arn:aws:iam::123456789012:role/aws-service-role/autoscaling.amazonaws.com/"
     if granted:
@@ -313,7 +313,7 @@ def test_a_customer_key_needs_a_grant_for_auto_scaling_or_nothing_launches(aws: 
     assert len(aws.states()) == granted
 
 
-def test_a_template_that_names_no_real_profile_launches_nothing(aws: Aws) -> None:
+def test_a_template_with_an_unknown_instance_profile_launches_nothing(aws: Aws) -> None:
     aws.group(template=aws.template(IamInstanceProfile={"Name": "nobody"}))
 
     def message() -> Any:
@@ -323,7 +323,7 @@ def test_a_template_that_names_no_real_profile_launches_nothing(aws: Aws) -> Non
     assert "Invalid IAM Instance Profile: nobody" in aws.eventually(message)
 
 
-def test_a_launch_template_shows_its_tags_as_they_are_now(aws: Aws) -> None:
+def test_a_launch_template_describes_its_current_tags(aws: Aws) -> None:
     data = {"ImageId": "ami-12345678"}
     template = aws.ec2.create_launch_template(LaunchTemplateName="tagged", LaunchTemplateData=data)
     id_ = template["LaunchTemplate"]["LaunchTemplateId"]

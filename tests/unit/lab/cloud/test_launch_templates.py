@@ -1,4 +1,4 @@
-"""Tests that versions of launch templates are made as EC2 makes them."""
+"""Launch template versions are created as EC2 creates them."""
 
 from __future__ import annotations
 
@@ -10,11 +10,11 @@ SECOND = base64.b64encode(b'{"second": 2}').decode()
 
 
 def data_of(ec2: Any, template: str, version: int) -> dict[str, Any]:
-    answer = ec2.describe_launch_template_versions(LaunchTemplateId=template, Versions=[str(version)])
-    return answer["LaunchTemplateVersions"][0]["LaunchTemplateData"]
+    response = ec2.describe_launch_template_versions(LaunchTemplateId=template, Versions=[str(version)])
+    return response["LaunchTemplateVersions"][0]["LaunchTemplateData"]
 
 
-def test_a_version_begins_with_its_source_and_changes_what_is_given(aws):
+def test_a_template_version_inherits_from_its_source_version(aws):
     ec2 = aws.client("ec2")
     tags = [{"ResourceType": "instance", "Tags": [{"Key": "pool", "Value": "a"}]}]
     template = ec2.create_launch_template(
@@ -27,7 +27,7 @@ def test_a_version_begins_with_its_source_and_changes_what_is_given(aws):
     assert data_of(ec2, template, 2) == {**data_of(ec2, template, 1), "UserData": SECOND}
 
 
-def test_a_version_without_a_source_has_only_what_is_given(aws):
+def test_a_template_version_without_a_source_has_only_the_given_data(aws):
     ec2 = aws.client("ec2")
     template = ec2.create_launch_template(
         LaunchTemplateName="t", LaunchTemplateData={"InstanceType": "t3.small", "UserData": FIRST}
@@ -38,7 +38,7 @@ def test_a_version_without_a_source_has_only_what_is_given(aws):
     assert data_of(ec2, template, 2) == {"InstanceType": "t3.large"}
 
 
-def test_a_later_versions_user_data_reaches_the_instance(aws):
+def test_user_data_of_a_later_template_version_reaches_the_instance(aws):
     ec2 = aws.client("ec2")
     template = ec2.create_launch_template(
         LaunchTemplateName="t",
@@ -61,7 +61,7 @@ def test_a_later_versions_user_data_reaches_the_instance(aws):
     assert instance.user_data == '{"second": 2}'
 
 
-def test_a_launch_that_fails_at_its_volume_leaves_no_instance(aws):
+def test_a_launch_with_an_invalid_volume_leaves_no_instance(aws):
     disk = {"DeviceName": "/dev/xvda", "Ebs": {"VolumeSize": 30, "VolumeType": "gp2", "Throughput": 500}}
     aws.group(template=aws.template(BlockDeviceMappings=[disk]))
     activities = aws.eventually(lambda: aws.asg.describe_scaling_activities()["Activities"])

@@ -15,11 +15,11 @@ RETAIN = {"InstanceLifecyclePolicy": {"RetentionTriggers": {"TerminateHookAbando
 
 
 @dataclass(frozen=True)
-class Story:
-    """Follows a group of one instance through a list of steps.
+class Case:
+    """A list of steps for a group of one instance.
 
-    A step is a verb and its arguments, with the states of the group afterwards. `first` is the instance that
-    was launched first; the states name no instance.
+    A step is an action, its arguments, and the group's lifecycle states afterwards. Actions apply to the
+    instance that was launched first.
     """
 
     hooks: dict[str, str]
@@ -29,40 +29,40 @@ class Story:
     retains: bool = False
 
 
-STORIES = {
-    "without hooks an instance is in service at once": Story({}, (("look", (), ["InService"]),)),
-    "a launch waits for its hook and CONTINUE brings it into service": Story(
+SCENARIOS = {
+    "without hooks an instance is in service at once": Case({}, (("look", (), ["InService"]),)),
+    "a launch waits for its hook and CONTINUE brings it into service": Case(
         {"up": LAUNCHING},
         (("look", (), ["Pending:Wait"]), ("complete", ("up", "CONTINUE"), ["InService"])),
     ),
-    "an abandoned launch is terminated and replaced": Story(
+    "an abandoned launch is terminated and replaced": Case(
         {"up": LAUNCHING},
         (("look", (), ["Pending:Wait"]), ("complete", ("up", "ABANDON"), ["Pending:Wait"])),
         first_lives=False,
     ),
-    "a launch with two hooks waits for both": Story(
+    "a launch with two hooks waits for both": Case(
         {"up": LAUNCHING, "up-too": LAUNCHING},
         (
             ("complete", ("up", "CONTINUE"), ["Pending:Wait"]),
             ("complete", ("up-too", "CONTINUE"), ["InService"]),
         ),
     ),
-    "one ABANDON of two launch hooks is enough": Story(
+    "one ABANDON of two launch hooks is enough": Case(
         {"up": LAUNCHING, "up-too": LAUNCHING},
         (("complete", ("up", "ABANDON"), ["Pending:Wait"]),),
         first_lives=False,
     ),
-    "a launch hook that times out abandons by default": Story(
+    "a launch hook that times out abandons by default": Case(
         {"up": LAUNCHING},
         (("wait", (59,), ["Pending:Wait"]), ("wait", (1,), ["Pending:Wait"])),
         first_lives=False,
     ),
-    "a launch hook that times out continues where that is the default result": Story(
+    "a launch hook that times out continues where that is the default result": Case(
         {"up": LAUNCHING},
         (("wait", (59,), ["Pending:Wait"]), ("wait", (1,), ["InService"])),
         default="CONTINUE",
     ),
-    "a heartbeat starts the timeout anew": Story(
+    "a heartbeat starts the timeout anew": Case(
         {"up": LAUNCHING},
         (
             ("wait", (50,), ["Pending:Wait"]),
@@ -71,17 +71,17 @@ STORIES = {
             ("complete", ("up", "CONTINUE"), ["InService"]),
         ),
     ),
-    "a scale-in waits for the termination hook": Story(
+    "a scale-in waits for the termination hook": Case(
         {"down": TERMINATING},
         (("scale", (0,), ["Terminating:Wait"]), ("complete", ("down", "CONTINUE"), [])),
         first_lives=False,
     ),
-    "ABANDON of a termination hook ends the instance as well": Story(
+    "ABANDON of a termination hook ends the instance as well": Case(
         {"down": TERMINATING},
         (("scale", (0,), ["Terminating:Wait"]), ("complete", ("down", "ABANDON"), [])),
         first_lives=False,
     ),
-    "two termination hooks both have to continue": Story(
+    "two termination hooks both have to continue": Case(
         {"down": TERMINATING, "down-too": TERMINATING},
         (
             ("scale", (0,), ["Terminating:Wait"]),
@@ -90,12 +90,12 @@ STORIES = {
         ),
         first_lives=False,
     ),
-    "ABANDON of one termination hook stops the other": Story(
+    "ABANDON of one termination hook stops the other": Case(
         {"down": TERMINATING, "down-too": TERMINATING},
         (("scale", (0,), ["Terminating:Wait"]), ("complete", ("down", "ABANDON"), [])),
         first_lives=False,
     ),
-    "a termination hook that times out lets the instance end": Story(
+    "a termination hook that times out lets the instance end": Case(
         {"down": TERMINATING},
         (
             ("scale", (0,), ["Terminating:Wait"]),
@@ -105,7 +105,7 @@ STORIES = {
         default="CONTINUE",
         first_lives=False,
     ),
-    "a termination that times out with ABANDON retains the instance beside its replacement": Story(
+    "a termination that times out with ABANDON retains the instance beside its replacement": Case(
         {"down": TERMINATING},
         (
             ("terminate", (False,), ["InService", "Terminating:Wait"]),
@@ -114,7 +114,7 @@ STORIES = {
         ),
         retains=True,
     ),
-    "a retained instance goes through its termination hook again when it is to end": Story(
+    "a retained instance goes through its termination hook again when it is to end": Case(
         {"down": TERMINATING},
         (
             ("scale", (0,), ["Terminating:Wait"]),
@@ -127,14 +127,14 @@ STORIES = {
         first_lives=False,
         retains=True,
     ),
-    "a termination that times out with CONTINUE ends also where instances are retained": Story(
+    "a termination that times out with CONTINUE ends also where instances are retained": Case(
         {"down": TERMINATING},
         (("scale", (0,), ["Terminating:Wait"]), ("wait", (60,), [])),
         default="CONTINUE",
         first_lives=False,
         retains=True,
     ),
-    "an instance stopped through EC2 is retained with its disk when nobody answers its hook": Story(
+    "an instance stopped through EC2 is retained with its disk when nobody answers its hook": Case(
         {"down": TERMINATING},
         (
             ("stop", (), ["InService", "Terminating:Wait"]),
@@ -142,7 +142,7 @@ STORIES = {
         ),
         retains=True,
     ),
-    "an instance ended through EC2 goes through its termination hook while its replacement launches": Story(
+    "an instance ended through EC2 goes through its termination hook while its replacement launches": Case(
         BOTH,
         (
             ("complete", ("up", "CONTINUE"), ["InService"]),
@@ -151,7 +151,7 @@ STORIES = {
         ),
         first_lives=False,
     ),
-    "an instance stopped through EC2 is replaced": Story(
+    "an instance stopped through EC2 is replaced": Case(
         BOTH,
         (
             ("complete", ("up", "CONTINUE"), ["InService"]),
@@ -159,12 +159,12 @@ STORIES = {
         ),
         first_lives=True,
     ),
-    "an instance ended through EC2 while it waits for launch is replaced": Story(
+    "an instance ended through EC2 while it waits for launch is replaced": Case(
         BOTH,
         (("kill", (), ["Pending:Wait", "Terminating:Wait"]),),
         first_lives=False,
     ),
-    "an unhealthy instance keeps running until its termination hook is done": Story(
+    "an unhealthy instance keeps running until its termination hook is done": Case(
         BOTH,
         (
             ("complete", ("up", "CONTINUE"), ["InService"]),
@@ -172,7 +172,7 @@ STORIES = {
         ),
         first_lives=True,
     ),
-    "an unhealthy instance ends after its termination hook": Story(
+    "an unhealthy instance ends after its termination hook": Case(
         BOTH,
         (
             ("complete", ("up", "CONTINUE"), ["InService"]),
@@ -181,14 +181,14 @@ STORIES = {
         ),
         first_lives=False,
     ),
-    "termination by request without decrement is a replacement": Story(
+    "termination by request without decrement is a replacement": Case(
         BOTH,
         (
             ("complete", ("up", "CONTINUE"), ["InService"]),
             ("terminate", (False,), ["Pending:Wait", "Terminating:Wait"]),
         ),
     ),
-    "termination by request with decrement is not replaced": Story(
+    "termination by request with decrement is not replaced": Case(
         BOTH,
         (
             ("complete", ("up", "CONTINUE"), ["InService"]),
@@ -197,7 +197,7 @@ STORIES = {
         ),
         first_lives=False,
     ),
-    "an abandoned launch goes through the termination hook": Story(
+    "an abandoned launch goes through the termination hook": Case(
         BOTH,
         (
             ("complete", ("up", "ABANDON"), ["Pending:Wait", "Terminating:Wait"]),
@@ -205,12 +205,12 @@ STORIES = {
         ),
         first_lives=False,
     ),
-    "deleting a launch hook abandons the launches that wait for it": Story(
+    "deleting a launch hook abandons the launches that wait for it": Case(
         {"up": LAUNCHING},
         (("unhook", ("up",), ["InService"]),),
         first_lives=False,
     ),
-    "deleting a termination hook lets the terminations go on": Story(
+    "deleting a termination hook lets the terminations go on": Case(
         {"down": TERMINATING},
         (("scale", (0,), ["Terminating:Wait"]), ("unhook", ("down",), [])),
         first_lives=False,
@@ -218,8 +218,8 @@ STORIES = {
 }
 
 
-def _do(aws: Aws, first: str, verb: str, arguments: tuple[Any, ...]) -> None:
-    match verb, arguments:
+def _do(aws: Aws, first: str, action: str, arguments: tuple[Any, ...]) -> None:
+    match action, arguments:
         case "look", ():
             pass
         case "complete", (hook, result):
@@ -245,27 +245,27 @@ def _do(aws: Aws, first: str, verb: str, arguments: tuple[Any, ...]) -> None:
         case "unhook", (hook,):
             aws.asg.delete_lifecycle_hook(AutoScalingGroupName="group", LifecycleHookName=hook)
         case _:
-            raise AssertionError(f"no step {verb}{arguments}")
+            raise AssertionError(f"no step {action}{arguments}")
 
 
-@pytest.mark.parametrize("name", STORIES)
-def test_lifecycle(aws: Aws, name: str) -> None:
+@pytest.mark.parametrize("name", SCENARIOS)
+def test_lifecycle_hook_scenarios_reach_the_states_that_aws_documents(aws: Aws, name: str) -> None:
     # given a group of one
-    story = STORIES[name]
-    aws.group(hooks=story.hooks, default=story.default, **(RETAIN if story.retains else {}))
+    scenario = SCENARIOS[name]
+    aws.group(hooks=scenario.hooks, default=scenario.default, **(RETAIN if scenario.retains else {}))
     first = aws.eventually(lambda: next(iter(aws.states()), None))
-    if LAUNCHING not in story.hooks.values():
+    if LAUNCHING not in scenario.hooks.values():
         aws.wait_for_states(["InService"])
 
     # when the steps are taken, then after each the group is in the states that AWS documents
-    for verb, arguments, states in story.steps:
-        _do(aws, first, verb, arguments)
-        if verb == "wait" and not story.first_lives and states == ["Pending:Wait"] and arguments == (1,):
+    for action, arguments, states in scenario.steps:
+        _do(aws, first, action, arguments)
+        if action == "wait" and not scenario.first_lives and states == ["Pending:Wait"] and arguments == (1,):
             aws.eventually(lambda: first not in aws.states(), "the first is replaced")
         aws.wait_for_states(states)
 
-    # and the first instance lives on, or is gone from its group and terminated
-    if story.first_lives:
+    # and the first instance still exists, or has left its group and is terminated
+    if scenario.first_lives:
         assert first in aws.states()
         assert aws.ec2_state(first) in ("running", "stopped")
     else:
@@ -273,7 +273,7 @@ def test_lifecycle(aws: Aws, name: str) -> None:
         aws.eventually(lambda: aws.ec2_state(first) == "terminated" or first in aws.states())
 
 
-def test_a_group_with_a_retained_instance_cannot_be_deleted_forced_or_not(aws: Aws) -> None:
+def test_a_group_with_a_retained_instance_cannot_be_deleted_even_with_force(aws: Aws) -> None:
     aws.group(hooks={"down": TERMINATING}, **RETAIN)
     (first,) = aws.wait_for_states(["InService"])
     aws.asg.update_auto_scaling_group(AutoScalingGroupName="group", MaxSize=0, DesiredCapacity=0)
@@ -293,7 +293,7 @@ def test_a_group_with_a_retained_instance_cannot_be_deleted_forced_or_not(aws: A
     assert aws.ec2_state(first) == "running"
 
 
-def test_a_retention_policy_acts_on_living_groups(aws: Aws) -> None:
+def test_a_retention_policy_applies_to_an_existing_group(aws: Aws) -> None:
     aws.group(hooks={"down": TERMINATING})
     (first,) = aws.wait_for_states(["InService"])
     aws.asg.set_desired_capacity(AutoScalingGroupName="group", DesiredCapacity=0)
@@ -307,7 +307,7 @@ def test_a_retention_policy_acts_on_living_groups(aws: Aws) -> None:
     assert aws.wait_for_states(["Terminating:Retained"]) == {first: "Terminating:Retained"}
 
 
-def test_a_new_hook_does_not_apply_to_present_instances(aws: Aws) -> None:
+def test_a_new_hook_does_not_apply_to_existing_instances(aws: Aws) -> None:
     aws.group()
     first = next(iter(aws.wait_for_states(["InService"])))
     aws.asg.put_lifecycle_hook(
@@ -321,7 +321,7 @@ def test_a_new_hook_does_not_apply_to_present_instances(aws: Aws) -> None:
     aws.wait_for_states(["InService", "Pending:Wait"])
 
 
-def test_an_action_cannot_be_kept_alive_beyond_a_hundred_heartbeats(aws: Aws) -> None:
+def test_heartbeats_extend_a_lifecycle_action_to_at_most_100_timeouts(aws: Aws) -> None:
     aws.group(hooks={"up": LAUNCHING}, timeout=30, default="CONTINUE")
     (first,) = aws.wait_for_states(["Pending:Wait"])
     for _ in range(110):
@@ -338,7 +338,7 @@ def test_an_action_cannot_be_kept_alive_beyond_a_hundred_heartbeats(aws: Aws) ->
     aws.wait_for_states(["InService"])
 
 
-def test_an_instance_is_pending_before_its_launch_hook_waits_and_early_answers_are_refused(aws: Aws) -> None:
+def test_completing_a_launch_hook_is_refused_until_the_action_is_active(aws: Aws) -> None:
     aws.cloud.delay_launch_hooks(pending=20.0, early_answers=2)
     aws.group(hooks={"up": LAUNCHING})
     (first,) = aws.wait_for_states(["Pending"])
@@ -351,7 +351,7 @@ def test_an_instance_is_pending_before_its_launch_hook_waits_and_early_answers_a
     aws.wait_for_states(["InService"])
 
 
-def test_an_action_is_completed_once(aws: Aws) -> None:
+def test_a_lifecycle_action_can_be_completed_only_once(aws: Aws) -> None:
     aws.group(hooks={"up": LAUNCHING})
     (first,) = aws.wait_for_states(["Pending:Wait"])
     aws.complete(first, "up")
@@ -370,7 +370,7 @@ def test_an_action_is_completed_once(aws: Aws) -> None:
         ({"LifecycleActionToken": "11111111-1111-1111-1111-111111111111"}, "No active Lifecycle Action"),
     ],
 )
-def test_a_wrong_completion_is_refused_and_changes_nothing(
+def test_an_invalid_hook_completion_is_refused_and_changes_nothing(
     aws: Aws, change: dict[str, str], message: str
 ) -> None:
     aws.group(hooks={"up": LAUNCHING})
@@ -391,7 +391,7 @@ def test_a_wrong_completion_is_refused_and_changes_nothing(
     "change",
     [{"HeartbeatTimeout": 29}, {"HeartbeatTimeout": 7201}, {"DefaultResult": "MAYBE"}],
 )
-def test_a_hook_out_of_bounds_is_refused(aws: Aws, change: dict[str, Any]) -> None:
+def test_a_lifecycle_hook_with_invalid_settings_is_refused(aws: Aws, change: dict[str, Any]) -> None:
     aws.group(desired=0)
     with pytest.raises(ClientError) as refusal:
         aws.asg.put_lifecycle_hook(
@@ -413,7 +413,7 @@ def test_hooks_are_described_as_they_were_declared(aws: Aws) -> None:
         assert "RoleARN" not in hook
 
 
-def test_a_group_whose_hooks_are_wrong_is_not_created(aws: Aws) -> None:
+def test_a_group_with_an_invalid_hook_is_not_created(aws: Aws) -> None:
     with pytest.raises(ClientError) as refusal:
         aws.group(hooks={"up": LAUNCHING}, timeout=10)
     assert refusal.value.response["Error"]["Code"] == "ValidationError"

@@ -1,4 +1,4 @@
-"""Tests Network Load Balancers by AWS's API: refusals, the states of targets, and Auto Scaling's part."""
+"""Network Load Balancers through the AWS API: refusals, target states, and Auto Scaling integration."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ def one_target(front: Front, **group: object) -> tuple[str, str]:
     return targets, instance
 
 
-def test_a_load_balancer_holds_its_subnets_security_group_and_gateway_until_it_is_deleted(
+def test_a_load_balancer_blocks_deleting_its_subnets_group_and_gateway(
     front: Front,
 ) -> None:
     ec2, elb = front.aws.ec2, front.elb
@@ -77,7 +77,7 @@ def test_a_load_balancer_holds_its_subnets_security_group_and_gateway_until_it_i
         front.new_balancer("without-gateway", Subnets=front.subnets[1:])
 
 
-def test_what_aws_refuses_of_load_balancers_and_listeners_is_refused(front: Front) -> None:
+def test_invalid_load_balancer_and_listener_changes_are_refused_as_on_aws(front: Front) -> None:
     web, dns = front.target_group(), front.target_group("dns", Protocol="UDP")
     listener = front.listen(web)
     bare = front.new_balancer("bare")["LoadBalancerArn"]
@@ -109,7 +109,7 @@ def test_what_aws_refuses_of_load_balancers_and_listeners_is_refused(front: Fron
     front.listen(web, LoadBalancerArn=bare)
 
 
-def test_a_health_check_changes_between_tcp_and_http(front: Front) -> None:
+def test_a_health_check_can_switch_between_tcp_and_http(front: Front) -> None:
     web = front.target_group()
 
     def modify(**changes: object) -> tuple[object, object]:
@@ -122,7 +122,7 @@ def test_a_health_check_changes_between_tcp_and_http(front: Front) -> None:
     assert modify(HealthCheckProtocol="TCP") == (None, None)
 
 
-def test_a_target_is_as_healthy_as_its_checks_in_a_row_say_and_initial_for_a_while(front: Front) -> None:
+def test_target_health_follows_consecutive_checks_after_an_initial_period(front: Front) -> None:
     front.aws.cloud.balancers.timing = AWS_BALANCER_TIMING
     web, instance = one_target(front)
 
@@ -134,7 +134,7 @@ def test_a_target_is_as_healthy_as_its_checks_in_a_row_say_and_initial_for_a_whi
     assert check(front, web, instance, True) == "healthy"
 
 
-def test_a_target_is_unused_without_a_listener_outside_the_zones_and_when_it_has_stopped(
+def test_a_target_is_unused_if_stopped_or_without_a_listener_in_its_zone(
     front: Front,
 ) -> None:
     aws, web = front.aws, front.target_group()
@@ -154,7 +154,7 @@ def test_a_target_is_unused_without_a_listener_outside_the_zones_and_when_it_has
         front.elb.register_targets(TargetGroupArn=web, Targets=[{"Id": instance}])
 
 
-def test_a_deregistered_target_drains_for_the_delay_and_its_group_does_not_register_it_again(
+def test_a_deregistered_target_drains_for_the_delay_and_stays_deregistered(
     front: Front,
 ) -> None:
     web, instance = one_target(front)
@@ -171,12 +171,17 @@ def test_a_deregistered_target_drains_for_the_delay_and_its_group_does_not_regis
     assert front.health(web) == {instance: "initial"}
 
 
-def test_failed_checks_end_the_new_connections_of_a_deregistered_target_sooner(front: Front) -> None:
+def test_failed_checks_stop_new_connections_to_a_draining_target_sooner(front: Front) -> None:
     web, instance = one_target(front)
     balancers = front.aws.cloud.balancers
 
     def gets_connections() -> bool:
-        listeners = (one for view in balancers.views() for one in view.listeners if one.target_group == web)
+        listeners = (
+            listener
+            for view in balancers.views()
+            for listener in view.listeners
+            if listener.target_group == web
+        )
         return next(listeners).targets[0].trusted
 
     front.aws.pass_time(200)
@@ -187,7 +192,7 @@ def test_failed_checks_end_the_new_connections_of_a_deregistered_target_sooner(f
     assert (check(front, web, instance, *[True] * 10), gets_connections()) == ("draining", False)
 
 
-def test_an_instance_is_registered_after_its_launch_hook_and_drained_before_its_termination_hook(
+def test_a_target_registers_after_launch_hooks_and_drains_before_termination(
     front: Front,
 ) -> None:
     aws, web = front.aws, front.target_group()
@@ -210,7 +215,7 @@ def test_an_instance_is_registered_after_its_launch_hook_and_drained_before_its_
     assert front.health(web) == {}
 
 
-def test_a_target_group_takes_the_instances_in_service_when_attached_and_drains_them_when_detached(
+def test_attaching_a_target_group_registers_instances_and_detaching_drains_them(
     front: Front,
 ) -> None:
     aws, web = front.aws, front.target_group()
@@ -227,7 +232,7 @@ def test_a_target_group_takes_the_instances_in_service_when_attached_and_drains_
     assert front.health(web) == dict.fromkeys(instances, "draining")
 
 
-def test_a_role_registers_targets_only_in_target_groups_whose_tag_its_policy_names(front: Front) -> None:
+def test_registering_targets_can_be_limited_by_a_target_group_tag(front: Front) -> None:
     aws = front.aws
     ours = front.target_group("ours", Tags=[{"Key": "owner", "Value": "us"}])
     theirs = front.target_group("theirs", Tags=[{"Key": "owner", "Value": "them"}])
@@ -250,6 +255,6 @@ def test_a_role_registers_targets_only_in_target_groups_whose_tag_its_policy_nam
         node.register_targets(TargetGroupArn=theirs, Targets=[{"Id": instance}])
     with refused("AccessDenied"):
         node.deregister_targets(TargetGroupArn=ours, Targets=[{"Id": instance}])
-    with refused("AccessDenied"):  # calls that describe are allowed on every resource, or on none
+    with refused("AccessDenied"):  # Describe calls do not support resource-level permissions.
         node.describe_target_health(TargetGroupArn=ours)
     assert (front.health(ours), front.health(theirs)) == ({instance: "unused"}, {})

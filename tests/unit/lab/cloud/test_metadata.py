@@ -1,4 +1,4 @@
-"""Tests an instance's metadata service by plain HTTP and by botocore's own client."""
+"""The lab's instance metadata service, through plain HTTP and through botocore's client."""
 
 from __future__ import annotations
 
@@ -91,8 +91,8 @@ class Imds:
         }
         try:
             connection.request(method, path, headers={names[k]: v for k, v in headers.items()})
-            answer = connection.getresponse()
-            return answer.status, answer.read().decode()
+            response = connection.getresponse()
+            return response.status, response.read().decode()
         finally:
             connection.close()
 
@@ -151,7 +151,7 @@ def imds() -> Iterator[Imds]:
         ("/2021-07-15/meta-data/instance-type", "t3.small"),
     ],
 )
-def test_paths_answer_as_the_documentation_lists_them(imds: Imds, path: str, content: str) -> None:
+def test_metadata_paths_return_the_documented_content(imds: Imds, path: str, content: str) -> None:
     assert imds.get(path) == (200, content)
 
 
@@ -174,16 +174,16 @@ def test_the_identity_document_names_account_region_and_zone(imds: Imds) -> None
         "/latest/meta-data/spot/instance-action",
     ],
 )
-def test_an_unknown_path_is_not_found(imds: Imds, path: str) -> None:
+def test_an_unknown_metadata_path_is_not_found(imds: Imds, path: str) -> None:
     assert imds.get(path)[0] == 404
 
 
-def test_version_one_is_not_answered(imds: Imds) -> None:
+def test_imdsv1_requests_are_rejected(imds: Imds) -> None:
     assert imds.request("GET", "/latest/meta-data/instance-id")[0] == 401
     assert imds.request("GET", "/latest/meta-data/instance-id", token="made-up")[0] == 401
 
 
-def test_a_token_expires_after_its_time_to_live(imds: Imds) -> None:
+def test_a_metadata_token_expires_after_its_ttl(imds: Imds) -> None:
     token = imds.token(ttl=10)
     imds.clock.now += 9
     assert imds.request("GET", "/latest/user-data", token=token)[0] == 200
@@ -192,11 +192,11 @@ def test_a_token_expires_after_its_time_to_live(imds: Imds) -> None:
 
 
 @pytest.mark.parametrize("ttl", ["0", "21601", "-1", "soon", ""])
-def test_a_token_for_a_time_out_of_bounds_is_refused(imds: Imds, ttl: str) -> None:
+def test_a_metadata_token_with_an_invalid_ttl_is_refused(imds: Imds, ttl: str) -> None:
     assert imds.request("PUT", "/latest/api/token", ttl=ttl)[0] == 400
 
 
-def test_a_token_is_refused_without_time_to_live_or_through_a_proxy(imds: Imds) -> None:
+def test_a_metadata_token_is_refused_without_a_ttl_or_through_a_proxy(imds: Imds) -> None:
     assert imds.request("PUT", "/latest/api/token")[0] == 400
     assert imds.request("PUT", "/latest/api/token", ttl="60", forwarded="10.0.0.1")[0] == 403
     assert imds.request("PUT", "/latest/meta-data", ttl="60")[0] == 404
@@ -210,12 +210,12 @@ def test_a_container_gets_no_token_with_a_hop_limit_of_one(imds: Imds) -> None:
     assert container.get("/latest/meta-data/instance-id") == (200, VIEW.id)
 
 
-def test_a_disabled_service_answers_nothing(imds: Imds) -> None:
+def test_a_disabled_metadata_service_rejects_token_requests(imds: Imds) -> None:
     imds.source.view = replace(VIEW, metadata=MetadataOptions(enabled=False))
     assert imds.request("PUT", "/latest/api/token", ttl="60")[0] == 403
 
 
-def test_tags_are_there_where_the_template_allows_them(imds: Imds) -> None:
+def test_instance_tags_are_in_the_metadata_if_the_template_enables_them(imds: Imds) -> None:
     imds.source.view = replace(VIEW, metadata=MetadataOptions(tags=True))
     assert imds.get("/latest/meta-data/tags/instance/quorate:slot") == (200, "manager-use1-az1-1")
     assert imds.get("/latest/meta-data/tags/instance/") == (200, "quorate:slot")
@@ -230,7 +230,7 @@ def test_the_target_lifecycle_state_follows_auto_scaling(imds: Imds) -> None:
         assert imds.get("/latest/meta-data/autoscaling/target-lifecycle-state")[0] == 404
 
 
-def test_a_spot_instance_learns_when_ec2_takes_it_back(imds: Imds) -> None:
+def test_a_spot_interruption_notice_appears_in_the_metadata(imds: Imds) -> None:
     imds.source.view = replace(VIEW, lifecycle="spot")
     assert imds.get("/latest/meta-data/spot/instance-action")[0] == 404
     imds.source.view = replace(VIEW, lifecycle="spot", termination_time="2026-01-02T03:06:05Z")
@@ -239,20 +239,20 @@ def test_a_spot_instance_learns_when_ec2_takes_it_back(imds: Imds) -> None:
     assert imds.get("/latest/meta-data/spot/termination-time") == (200, "2026-01-02T03:06:05Z")
 
 
-def test_an_instance_without_role_or_user_data_has_no_such_path(imds: Imds) -> None:
+def test_metadata_has_no_role_or_user_data_path_if_the_instance_has_none(imds: Imds) -> None:
     imds.source.view = replace(VIEW, role_name=None, profile_arn=None, user_data="")
     assert imds.get("/latest/meta-data/iam/security-credentials/")[0] == 404
     assert imds.get("/latest/user-data")[0] == 404
 
 
-def test_botocore_finds_the_role_s_credentials_by_itself(imds: Imds) -> None:
+def test_botocore_fetches_role_credentials_from_the_metadata_service(imds: Imds) -> None:
     fetcher = InstanceMetadataFetcher(base_url=f"http://127.0.0.1:{imds.port}/")
     found = fetcher.retrieve_iam_role_credentials()
     assert found["role_name"] == "manager"
     assert (found["access_key"], found["secret_key"], found["token"]) == ("ASIAKEY", "secret", "token")
 
 
-def test_one_connection_carries_many_requests(imds: Imds) -> None:
+def test_the_metadata_service_supports_persistent_connections(imds: Imds) -> None:
     token = imds.token()
     connection = http.client.HTTPConnection("127.0.0.1", imds.port, timeout=20)
     for _ in range(3):
@@ -262,14 +262,14 @@ def test_one_connection_carries_many_requests(imds: Imds) -> None:
 
 
 @pytest.mark.parametrize("status", [401, 404, 500, 503])
-def test_a_fault_replaces_the_answers_for_its_path_as_often_as_asked(imds: Imds, status: int) -> None:
+def test_a_metadata_fault_fails_its_path_the_given_number_of_times(imds: Imds, status: int) -> None:
     token = imds.token()
     imds.faults.add(Fault("error", action="metadata:GET */user-data", status=status, times=2))
     seen = [imds.request("GET", "/latest/user-data", token=token)[0] for _ in range(3)]
     assert seen == [status, status, 200]
 
 
-def test_a_metadata_fault_applies_to_the_instances_that_it_names(imds: Imds) -> None:
+def test_a_metadata_fault_applies_only_to_the_instances_that_it_names(imds: Imds) -> None:
     imds.faults.add(Fault("error", action="metadata:*", principal="*/i-another"))
     imds.faults.add(Fault("error"))
     assert imds.get("/latest/user-data")[0] == 200
@@ -277,13 +277,13 @@ def test_a_metadata_fault_applies_to_the_instances_that_it_names(imds: Imds) -> 
     assert imds.request("PUT", "/latest/api/token", ttl="60")[0] == 503
 
 
-def test_a_cut_fault_closes_the_connection_without_an_answer(imds: Imds) -> None:
+def test_a_cut_fault_closes_the_metadata_connection_without_a_response(imds: Imds) -> None:
     imds.faults.add(Fault("cut", action="metadata:*"))
     with pytest.raises((http.client.HTTPException, OSError)):
         imds.token()
 
 
-def test_a_closed_service_does_not_answer() -> None:
+def test_a_closed_metadata_service_refuses_connections() -> None:
     with _service(Source()) as running:
         assert running.token()
         port = running.port
@@ -291,7 +291,7 @@ def test_a_closed_service_does_not_answer() -> None:
         socket.create_connection(("127.0.0.1", port), timeout=30)
 
 
-def test_a_running_instance_s_service_gives_credentials_that_aws_takes(aws: Aws) -> None:
+def test_credentials_from_the_metadata_service_are_accepted_by_the_cloud(aws: Aws) -> None:
     # given an instance of a group with a role, and its metadata service
     aws.group(template=aws.template(IamInstanceProfile={"Arn": aws.role("manager")}))
     (instance,) = aws.wait_for_states(["InService"])
@@ -303,7 +303,7 @@ def test_a_running_instance_s_service_gives_credentials_that_aws_takes(aws: Aws)
         # when botocore takes credentials from it
         fetcher = InstanceMetadataFetcher(base_url=f"http://127.0.0.1:{listener.getsockname()[1]}/")
         found = fetcher.retrieve_iam_role_credentials()
-        # then AWS knows who calls with them
+        # then AWS identifies the caller by them
         node = replace(
             aws,
             access_key=found["access_key"],

@@ -1,4 +1,4 @@
-"""Spread placement groups take seven instances a zone, and security groups stay in their VPC."""
+"""Spread placement groups hold seven instances per zone, and security groups are limited to their VPC."""
 
 from __future__ import annotations
 
@@ -11,12 +11,14 @@ from botocore.exceptions import ClientError
 def failure(aws: Any, group: str = "group") -> str:
     def message() -> Any:
         found = aws.asg.describe_scaling_activities(AutoScalingGroupName=group)["Activities"]
-        return next((one["StatusMessage"] for one in found if one["StatusCode"] == "Failed"), None)
+        return next(
+            (activity["StatusMessage"] for activity in found if activity["StatusCode"] == "Failed"), None
+        )
 
     return str(aws.eventually(message))
 
 
-def test_a_spread_group_takes_seven_instances_a_zone_and_is_not_deleted_with_any(aws: Any) -> None:
+def test_a_spread_group_holds_seven_instances_per_zone_and_blocks_deletion(aws: Any) -> None:
     aws.ec2.create_placement_group(GroupName="racks", Strategy="spread")
     template, (_, subnets) = (
         aws.template(Placement={"GroupName": "racks"}),
@@ -37,7 +39,7 @@ def test_a_spread_group_takes_seven_instances_a_zone_and_is_not_deleted_with_any
     assert "'racks' is unknown" in failure(aws)
 
 
-def test_a_name_is_taken_once_and_tags_go_by_the_group_s_id(aws: Any) -> None:
+def test_placement_group_names_are_unique_and_tags_use_the_group_id(aws: Any) -> None:
     made = aws.ec2.create_placement_group(GroupName="racks", Strategy="spread")["PlacementGroup"]
     with pytest.raises(ClientError, match=r"InvalidPlacementGroup\.Duplicate"):
         aws.ec2.create_placement_group(GroupName="racks", Strategy="spread")
@@ -47,7 +49,7 @@ def test_a_name_is_taken_once_and_tags_go_by_the_group_s_id(aws: Any) -> None:
     assert aws.ec2.describe_placement_groups()["PlacementGroups"][0]["Tags"] == [{"Key": "a", "Value": "b"}]
 
 
-def test_a_security_group_of_another_vpc_launches_nothing(aws: Any) -> None:
+def test_a_launch_with_a_security_group_of_another_vpc_fails(aws: Any) -> None:
     elsewhere = aws.ec2.create_security_group(GroupName="a", Description="a", VpcId=aws.network()[0])[
         "GroupId"
     ]

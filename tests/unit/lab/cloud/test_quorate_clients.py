@@ -40,7 +40,7 @@ def create_pool(aws, table, size, state="InService", **options):
     return PoolGroup("shop", table.session, "general"), list(aws.wait_for_states([state] * size, GROUP))
 
 
-def test_a_pool_reads_its_own_writes(aws, table):
+def test_a_pool_client_reads_its_own_writes_under_stale_reads(aws, table):
     pool, (first, second) = create_pool(aws, table, 2, hooks={"down": TERMINATING})
     aws.cloud.consistency.set(STALE)
     pool.size()
@@ -52,31 +52,33 @@ def test_a_pool_reads_its_own_writes(aws, table):
     assert pool.size().staying.isdisjoint({first, second})
 
 
-def test_a_pool_waits_for_ec2_to_list_a_new_instance(aws, table):
+def test_a_pool_client_waits_for_ec2_to_list_a_new_instance(aws, table):
     pool, ids = create_pool(aws, table, 1)
     aws.cloud.consistency.set(Mode(seconds=1.5, short_pages=False, throttle=0))
-    assert [one.id for one in pool.instances()] == ids
+    assert [instance.id for instance in pool.instances()] == ids
 
 
-def test_every_page_is_read(aws, table):
+def test_aws_clients_read_every_page_of_a_listing(aws, table):
     pool, ids = create_pool(aws, table, 2)
     aws.asg.put_warm_pool(AutoScalingGroupName=GROUP, MinSize=2, MaxGroupPreparedCapacity=2)
     aws.eventually(lambda: len(pool.warm_instances()) == 2)
     aws.cloud.consistency.set(PAGED)
     assert len(pool.warm_instances()) == 2
-    assert {one.id: one.launch for one in pool.instances()} == dict.fromkeys(ids, pool.next_launch())
+    assert {instance.id: instance.launch for instance in pool.instances()} == dict.fromkeys(
+        ids, pool.next_launch()
+    )
     assert CreatedResources(aws.client).find("aws:autoscaling/group:Group", {"name": GROUP}) == [GROUP]
     images = amis.ImageRegion("us-east-1", aws.ec2, aws.client("ssm")).images_in_use()
     assert images == {"ami-0123456789abcdef0": f"launch template {GROUP}-template"}
 
 
-def test_a_command_outlasts_a_burst_of_throttling(aws, table):
+def test_a_command_succeeds_despite_a_burst_of_throttling(aws, table):
     pool, _ = create_pool(aws, table, 1)
     aws.cloud.faults.add(Fault("throttle", times=3))
     assert pool.size().desired == 1
 
 
-def test_launches_in_progress_do_not_hide_a_failure(aws, table):
+def test_launches_in_progress_do_not_hide_a_launch_failure(aws, table):
     began = datetime.now(UTC)
     pool, _ = create_pool(aws, table, 5, "Pending:Wait", hooks={"up": LAUNCHING})
     aws.cloud.close_zone("use1-az1")
@@ -97,14 +99,14 @@ def outage(aws, table):
     """Return an instance in a healthy zone, and one in a disrupted zone."""
     create_pool(aws, table, 2, zones=("use1-az1", "use1-az2"))
     disrupt_ec2(aws.cloud, "use1-az2")
-    return [one.id for one in sorted(aws.cloud.instances(), key=lambda one: one.zone_id)]
+    return [instance.id for instance in sorted(aws.cloud.instances(), key=lambda instance: instance.zone_id)]
 
 
-def test_an_operator_finds_the_nodes_of_healthy_zones(outage, table):
+def test_an_operator_finds_the_nodes_of_healthy_zones_during_an_outage(outage, table):
     assert [node.instance for node in running_nodes(table)] == outage[:1]
 
 
-def test_the_agent_reads_healthy_zones_and_never_takes_a_lost_one_for_empty(outage):
+def test_the_agent_reads_healthy_zones_and_treats_a_lost_zone_as_unknown(outage):
     healthy, lost = outage
     agent = Aws("us-east-1")
     vanished = [f"i-{number:017x}" for number in range(450)]
@@ -119,7 +121,7 @@ def test_an_address_query_stays_within_the_filter_limit(aws, table):
     assert list(Aws("us-east-1").instances_at(own, raw["PrivateIpAddress"], raw["VpcId"], addresses)) == [own]
 
 
-def test_reused_responses_are_discarded_by_a_write(aws, table):
+def test_cached_aws_responses_are_discarded_after_a_write(aws, table):
     create_pool(aws, table, 1)
     agent, counter = Aws("us-east-1"), ("operator", "autoscaling:DescribeAutoScalingGroups")
     agent.reuse_seconds, before = 60, aws.cloud.calls()[counter]
@@ -132,7 +134,7 @@ def test_reused_responses_are_discarded_by_a_write(aws, table):
     assert agent.groups([GROUP])[GROUP].desired == 3
 
 
-def test_publish_labels_the_image_that_it_reports(aws, tmp_path, monkeypatch):
+def test_publish_labels_the_new_image_even_under_stale_reads(aws, tmp_path, monkeypatch):
     monkeypatch.setattr(amis, "POLL_SECONDS", 0)
     ssm, manifest = aws.client("ssm"), tmp_path / "ami-worker.json"
     for name in ("first", "second"):

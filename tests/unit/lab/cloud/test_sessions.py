@@ -1,4 +1,4 @@
-"""Keys of EC2 Instance Connect and sessions of Session Manager, judged under the program's own statements."""
+"""EC2 Instance Connect keys and Session Manager sessions, evaluated under the program's own policies."""
 
 from __future__ import annotations
 
@@ -77,7 +77,7 @@ def account() -> Iterator[Account]:
         yield Account(aws, aws.with_keys(key["AccessKeyId"], key["SecretAccessKey"]), *instances)
 
 
-def test_the_operator_s_policy_opens_this_cluster_s_nodes_by_ssh_and_nothing_else(account: Account) -> None:
+def test_the_operator_policy_allows_only_ssh_to_this_clusters_nodes(account: Account) -> None:
     assert account.send(account.ours)["Success"]
     assert account.start(account.ours)["TokenValue"]
     attempts = [
@@ -90,14 +90,14 @@ def test_the_operator_s_policy_opens_this_cluster_s_nodes_by_ssh_and_nothing_els
     assert {code_of(attempt) for attempt in attempts} == {"AccessDeniedException"}
 
 
-def test_a_node_cannot_log_in_to_a_node(account: Account) -> None:
+def test_a_node_cannot_log_in_to_another_node(account: Account) -> None:
     node = account.aws.with_credentials(account.aws.cloud.credentials(account.other))
     intruder = Account(account.aws, node, account.ours, account.other)
     assert code_of(lambda: intruder.send(account.ours)) == "AccessDeniedException"
     assert code_of(lambda: intruder.start(account.ours)) == "AccessDeniedException"
 
 
-def test_a_key_is_in_the_metadata_of_its_instance_and_user_for_a_minute(account: Account) -> None:
+def test_an_ssh_key_is_served_for_one_minute_to_only_its_instance_and_user(account: Account) -> None:
     def keys(instance: str, user: str) -> str | None:
         with socket.create_server(("127.0.0.1", 0)) as listener:
             service = MetadataService(listener, account.aws.cloud, instance)
@@ -112,19 +112,20 @@ def test_a_key_is_in_the_metadata_of_its_instance_and_user_for_a_minute(account:
     assert keys(account.ours, "admin") is None
 
 
-def test_an_instance_is_not_connected_without_any_one_of_the_agent_s_five_actions(account: Account) -> None:
-    (whole,) = node_sessions(DEFAULTS)
-    assert len(whole["Action"]) == 5
+def test_a_session_needs_each_of_the_five_ssm_agent_actions(account: Account) -> None:
+    (statement,) = node_sessions(DEFAULTS)
+    assert len(statement["Action"]) == 5
     try:
-        for missing in whole["Action"]:
+        for missing in statement["Action"]:
             account.aws.policy(
-                "node", {**whole, "Action": [one for one in whole["Action"] if one != missing]}
+                "node",
+                {**statement, "Action": [action for action in statement["Action"] if action != missing]},
             )
             assert code_of(lambda: account.start(account.ours)) == "TargetNotConnected", missing
     finally:
-        account.aws.policy("node", whole)
+        account.aws.policy("node", statement)
 
 
-def test_a_session_s_token_opens_it_once(account: Account) -> None:
+def test_a_session_token_can_be_redeemed_only_once(account: Account) -> None:
     token, sessions = account.start(account.ours)["TokenValue"], account.aws.cloud.sessions
     assert [sessions.redeem(token), sessions.redeem(token)] == [(account.ours, 22), None]

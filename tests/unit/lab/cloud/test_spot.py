@@ -1,4 +1,4 @@
-"""Tests that EC2 takes spot instances back as its User Guide says ("State changes for a Spot request")."""
+"""EC2 interrupts Spot Instances as its User Guide describes ("State changes for a Spot request")."""
 
 from __future__ import annotations
 
@@ -33,11 +33,11 @@ def request(aws: Aws, instance: str) -> tuple[str, str]:
 
 
 @pytest.mark.parametrize(
-    ("marked", "meanwhile"),
+    ("marked", "during_notice"),
     [(False, ("closed", "instance-terminated-no-capacity")), (True, ("active", "marked-for-termination"))],
 )
-def test_an_interrupted_instance_runs_on_for_its_notice_and_its_request_alone_says_that_it_ends(
-    aws: Aws, marked: bool, meanwhile: tuple[str, str]
+def test_during_a_spot_notice_only_the_request_status_shows_the_interruption(
+    aws: Aws, marked: bool, during_notice: tuple[str, str]
 ) -> None:
     first = spot_group(aws)
     assert request(aws, first) == ("active", "fulfilled")
@@ -45,7 +45,7 @@ def test_an_interrupted_instance_runs_on_for_its_notice_and_its_request_alone_sa
 
     assert aws.cloud.interrupt(first, marked=marked, seconds=120)
     assert not aws.cloud.interrupt(first, marked=marked, seconds=5)
-    assert request(aws, first) == meanwhile
+    assert request(aws, first) == during_notice
     aws.pass_time(119)
     assert aws.instance(first) == before and aws.states() == {first: "InService"}
 
@@ -57,7 +57,7 @@ def test_an_interrupted_instance_runs_on_for_its_notice_and_its_request_alone_sa
     assert request(aws, second) == ("active", "fulfilled")
 
 
-def test_with_capacity_rebalancing_the_notice_begins_the_hook_and_no_heartbeat_delays_the_end(
+def test_a_spot_notice_starts_the_hook_and_heartbeats_do_not_delay_termination(
     aws: Aws,
 ) -> None:
     first = spot_group(aws, hooks={"down": TERMINATING}, timeout=900, CapacityRebalance=True)
@@ -73,14 +73,14 @@ def test_with_capacity_rebalancing_the_notice_begins_the_hook_and_no_heartbeat_d
     assert aws.states()[first] == "Terminating:Wait"
 
 
-def test_an_instance_that_its_group_ends_was_terminated_by_its_user(aws: Aws) -> None:
+def test_a_spot_instance_scaled_in_by_its_group_counts_as_terminated_by_user(aws: Aws) -> None:
     first = spot_group(aws)
     aws.asg.set_desired_capacity(AutoScalingGroupName="group", DesiredCapacity=0)
     aws.wait_for_states([])
     assert request(aws, first) == ("closed", "instance-terminated-by-user")
 
 
-def test_ec2_takes_no_instance_back_that_is_on_demand(aws: Aws) -> None:
+def test_an_on_demand_instance_cannot_be_interrupted(aws: Aws) -> None:
     aws.group()
     (instance,) = aws.wait_for_states(["InService"])
     with pytest.raises(Refused, match="not a running Spot Instance"):
@@ -88,7 +88,7 @@ def test_ec2_takes_no_instance_back_that_is_on_demand(aws: Aws) -> None:
     assert aws.ec2.describe_spot_instance_requests()["SpotInstanceRequests"] == []
 
 
-def test_requests_are_not_shown_by_a_filter_that_the_lab_does_not_know(aws: Aws) -> None:
+def test_an_unsupported_spot_request_filter_is_refused(aws: Aws) -> None:
     spot_group(aws)
     with pytest.raises(ClientError, match="launch-group"):
         aws.ec2.describe_spot_instance_requests(Filters=[{"Name": "launch-group", "Values": ["x"]}])

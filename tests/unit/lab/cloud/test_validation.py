@@ -63,7 +63,7 @@ def test_valid_requests_reach_the_service_unchanged(client):
     assert record in dns.list_resource_record_sets(HostedZoneId=zone)["ResourceRecordSets"]
 
 
-def test_a_missing_member_is_reported_and_no_value_is_quoted():
+def test_a_missing_request_member_is_reported_without_quoting_any_value():
     operation = service_model("ssm").operation_model("PutParameter")
     missing, too_long = violations(operation, {"Value": "secret" * 1000}, is_form=False)
     assert missing == "PutParameter.Name is required"
@@ -71,7 +71,7 @@ def test_a_missing_member_is_reported_and_no_value_is_quoted():
 
 
 @pytest.mark.parametrize("service", sorted({*AWS_SERVICES, *RULES}))
-def test_every_pattern_compiles_and_every_rule_names_a_member(service):
+def test_every_validation_pattern_compiles_and_every_rule_names_a_member(service):
     members = set()
     for name, shape in service_model(service)._service_description["shapes"].items():
         compile_java(shape.get("pattern", ""))

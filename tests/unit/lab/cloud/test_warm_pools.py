@@ -16,18 +16,18 @@ def warm(aws: Aws, size: int, **more: Any) -> None:
     )
 
 
-def standing_by(aws: Aws) -> dict[str, str]:
+def warm_states(aws: Aws) -> dict[str, str]:
     """Returns the lifecycle state of each instance of the warm pool."""
-    answer = aws.asg.describe_warm_pool(AutoScalingGroupName="group")
-    return {one["InstanceId"]: one["LifecycleState"] for one in answer["Instances"]}
+    response = aws.asg.describe_warm_pool(AutoScalingGroupName="group")
+    return {instance["InstanceId"]: instance["LifecycleState"] for instance in response["Instances"]}
 
 
 def wait_for_warm(aws: Aws, *states: str) -> list[str]:
     """Waits until the warm pool's instances are in exactly these states; returns their ids."""
-    return list(aws.eventually(lambda: sorted((now := standing_by(aws)).values()) == sorted(states) and now))
+    return list(aws.eventually(lambda: sorted((now := warm_states(aws)).values()) == sorted(states) and now))
 
 
-def test_an_instance_waits_for_the_launch_hook_twice_and_stands_by_stopped_in_between(aws: Aws) -> None:
+def test_a_warm_instance_runs_the_launch_hook_twice_and_is_stopped_in_between(aws: Aws) -> None:
     aws.group(hooks={"up": LAUNCHING}, desired=0)
     warm(aws, 1)
     (first,) = wait_for_warm(aws, "Warmed:Pending:Wait")
@@ -46,7 +46,7 @@ def test_an_instance_waits_for_the_launch_hook_twice_and_stands_by_stopped_in_be
     assert second != first, "the pool is filled up"
 
 
-def test_its_metadata_say_that_an_instance_is_to_stand_by(aws: Aws) -> None:
+def test_a_warm_instances_target_lifecycle_state_is_warmed_stopped(aws: Aws) -> None:
     aws.group(hooks={"up": LAUNCHING}, desired=0)
     warm(aws, 1)
     (instance,) = wait_for_warm(aws, "Warmed:Pending:Wait")
@@ -54,7 +54,7 @@ def test_its_metadata_say_that_an_instance_is_to_stand_by(aws: Aws) -> None:
     assert view.target_lifecycle_state == "Warmed:Stopped"
 
 
-def test_an_instance_that_stands_by_is_ended_by_an_unhealthy_report_or_with_its_pool_alone(aws: Aws) -> None:
+def test_a_warm_instance_ends_only_if_marked_unhealthy_or_its_pool_is_deleted(aws: Aws) -> None:
     aws.group(hooks={"down": TERMINATING}, desired=0)
     warm(aws, 1)
     (first,) = wait_for_warm(aws, "Warmed:Stopped")
@@ -71,11 +71,11 @@ def test_an_instance_that_stands_by_is_ended_by_an_unhealthy_report_or_with_its_
     with pytest.raises(ClientError, match="cannot delete a warm pool"):
         aws.asg.delete_warm_pool(AutoScalingGroupName="group")
     aws.asg.delete_warm_pool(AutoScalingGroupName="group", ForceDelete=True)
-    assert standing_by(aws) == {}
+    assert warm_states(aws) == {}
     assert aws.ec2_state(second) == "terminated"
 
 
-def test_a_group_of_spot_instances_gets_no_warm_pool(aws: Aws) -> None:
+def test_a_group_of_spot_instances_cannot_have_a_warm_pool(aws: Aws) -> None:
     template = aws.template()
     policy = {
         "LaunchTemplate": {"LaunchTemplateSpecification": {"LaunchTemplateId": template, "Version": "1"}},

@@ -1,4 +1,4 @@
-"""The lab's daemon answers many commands at once."""
+"""The lab's daemon serves many commands concurrently."""
 
 import json
 import socket
@@ -13,29 +13,29 @@ from quorate.errors import Failed, QuorateError, Refused, Unknown
 from quorate_lab.daemon import control_socket
 
 BUSY_SECONDS = 0.5
-"""The time for which a daemon takes no connection: all clients have asked by then."""
+"""How long the daemon accepts no connections, so that all clients have connected."""
 
 
-def test_many_commands_at_once_are_all_answered_by_a_daemon_that_was_busy(tmp_path: Path):
+def test_a_busy_daemon_serves_all_queued_concurrent_commands(tmp_path: Path):
     server = control_socket.ControlServer(tmp_path, {("GET", "/hosts"): lambda _: {"hosts": 3}})
     with ThreadPoolExecutor(32) as pool:
-        asked = [pool.submit(control_socket.ask, tmp_path, "GET", "/hosts") for _ in range(32)]
+        futures = [pool.submit(control_socket.ask, tmp_path, "GET", "/hosts") for _ in range(32)]
         time.sleep(BUSY_SECONDS)
         server.start()
-        answers = [each.result() for each in asked]
+        responses = [future.result() for future in futures]
     server.stop()
-    assert answers == [{"hosts": 3}] * 32
+    assert responses == [{"hosts": 3}] * 32
 
 
-def test_a_full_queue_of_the_daemon_is_waited_for(tmp_path: Path):
+def test_a_client_waits_while_the_daemons_connection_queue_is_full(tmp_path: Path):
     with socket.socket(socket.AF_UNIX) as listener, ThreadPoolExecutor(8) as pool:
         listener.bind(str(tmp_path / control_socket.SOCKET))
         listener.listen(0)
-        asked = [pool.submit(control_socket.ask, tmp_path, "GET", "/hosts") for _ in range(8)]
+        futures = [pool.submit(control_socket.ask, tmp_path, "GET", "/hosts") for _ in range(8)]
         time.sleep(BUSY_SECONDS)
 
         def serve() -> None:
-            for _ in asked:
+            for _ in futures:
                 stream, _address = listener.accept()
                 with stream:
                     stream.recv(65536)
@@ -44,11 +44,11 @@ def test_a_full_queue_of_the_daemon_is_waited_for(tmp_path: Path):
 
         serving = threading.Thread(target=serve, daemon=True)
         serving.start()
-        assert [each.result() for each in asked] == [{"hosts": 3}] * 8
+        assert [future.result() for future in futures] == [{"hosts": 3}] * 8
         serving.join()
 
 
-def test_a_queue_that_stays_full_ends_in_one_line_when_the_time_is_up(tmp_path: Path):
+def test_a_connection_queue_that_stays_full_gives_a_one_line_timeout_error(tmp_path: Path):
     with socket.socket(socket.AF_UNIX) as listener, socket.socket(socket.AF_UNIX) as first:
         listener.bind(str(tmp_path / control_socket.SOCKET))
         listener.listen(0)
@@ -57,7 +57,7 @@ def test_a_queue_that_stays_full_ends_in_one_line_when_the_time_is_up(tmp_path: 
             control_socket.ask(tmp_path, "GET", "/hosts", timeout=BUSY_SECONDS)
 
 
-def test_a_refusal_reaches_the_command_in_the_daemon_s_own_words(tmp_path: Path):
+def test_a_daemon_error_reaches_the_command_with_its_message(tmp_path: Path):
     def refuse(_: object) -> dict[str, object]:
         raise Failed("zone use1-az9 is not in this lab")
 
@@ -68,7 +68,7 @@ def test_a_refusal_reaches_the_command_in_the_daemon_s_own_words(tmp_path: Path)
     server.stop()
 
 
-def test_the_daemon_answers_however_deep_its_folder_is(tmp_path):
+def test_the_control_socket_works_in_a_very_long_directory_path(tmp_path):
     deep = tmp_path / ("deep-" * 30) / ("deeper-" * 30)
     deep.mkdir(parents=True)
 

@@ -1,4 +1,4 @@
-"""A lab's folder remembers which process its daemon is."""
+"""A lab's folder records which process is its daemon."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import pytest
 from quorate_lab.daemon.process import DaemonProcess, start_ticks
 
 
-def test_a_later_process_of_the_same_number_is_not_taken_for_the_daemon(tmp_path):
+def test_a_reused_process_id_is_not_mistaken_for_the_daemon(tmp_path):
     own = DaemonProcess.own("lab", 4615, "nonce")
     own.write(tmp_path)
     assert DaemonProcess.read(tmp_path) == own and own.alive
@@ -26,7 +26,7 @@ def test_a_later_process_of_the_same_number_is_not_taken_for_the_daemon(tmp_path
 
 
 @pytest.mark.parametrize("content", ["", "{", "[]", '{"pid": 1}'])
-def test_a_record_that_cannot_be_read_counts_as_none(tmp_path, content):
+def test_an_unreadable_daemon_record_counts_as_no_daemon(tmp_path, content):
     (tmp_path / "daemon.json").write_text(content)
 
     assert DaemonProcess.read(tmp_path) is None

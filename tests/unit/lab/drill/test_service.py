@@ -1,4 +1,4 @@
-"""When a drill may begin: once every client has been answered by every task."""
+"""A drill starts only once every client has received a response from every task."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ CLIENTS: Any = [SimpleNamespace(name=name, docker_host=name) for name in ("first
 
 
 def lines(*ends: str) -> list[tuple[float, str]]:
-    """Returns requests of the last ten seconds that ended so, evenly spread."""
+    """Return requests with these outcomes, evenly spread over the last ten seconds."""
     now = time.time()
     return [(now - 10 + 10 * nth / len(ends), end) for nth, end in enumerate(ends)]
 
@@ -39,7 +39,7 @@ def lines(*ends: str) -> list[tuple[float, str]]:
         "no request",
     ],
 )
-def test_clients_are_answered_once_each_has_reached_every_task(
+def test_a_drill_is_ready_once_each_client_has_reached_every_task(
     monkeypatch: pytest.MonkeyPatch, second: list[str], begins: bool
 ) -> None:
     printed = {"first": lines(*["ok a", "ok b", "ok c"] * 5), "second": lines(*second)}

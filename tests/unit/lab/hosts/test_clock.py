@@ -1,4 +1,4 @@
-"""A program of a host whose clock was set: its wall clock is wrong, its monotonic one is not."""
+"""On a host with a clock offset, a program's wall clock is shifted and its monotonic clock is not."""
 
 from __future__ import annotations
 
@@ -26,16 +26,18 @@ print(json.dumps({
 
 
 @pytest.mark.parametrize("off", [3600.0, -3600.0, 0.0])
-def test_every_way_to_ask_for_the_time_of_day_is_off_and_the_monotonic_clock_is_not(
+def test_a_clock_offset_shifts_every_wall_clock_api_but_not_the_monotonic_one(
     tmp_path: Path, off: float
 ) -> None:
     (tmp_path / "clock").write_text(f"{off}\n")
     preload = str(Path(units.__file__).with_name("clock"))
     environment = {**os.environ, "PYTHONPATH": preload, "QUORATE_LAB_CLOCK": str(tmp_path / "clock")}
     before, start = time.time(), time.monotonic()
-    words = [sys.executable, "-W", "ignore", "-c", PROGRAM]
-    told = json.loads(subprocess.run(words, env=environment, capture_output=True, check=True).stdout)
+    command = [sys.executable, "-W", "ignore", "-c", PROGRAM]
+    readings = json.loads(subprocess.run(command, env=environment, capture_output=True, check=True).stdout)
     after, end = time.time(), time.monotonic()
-    assert told.pop("is") is True
-    assert start <= told.pop("monotonic") <= end
-    assert len(told) == 5 and all(before + off <= said <= after + off for said in told.values()), told
+    assert readings.pop("is") is True
+    assert start <= readings.pop("monotonic") <= end
+    assert len(readings) == 5 and all(
+        before + off <= reading <= after + off for reading in readings.values()
+    ), readings

@@ -1,4 +1,4 @@
-"""An engine of the lab has the settings of the images' engines, but for what a host cannot do."""
+"""A lab engine has the same settings as the images' engines, except those that a lab host cannot support."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from quorate.contract.bridge_pools import BRIDGE_POOLS
 from quorate_lab.hosts.dockerd import IMAGE_SETTINGS, engine_settings
 
 
-def test_an_engine_differs_from_the_images_only_in_what_a_host_cannot_do() -> None:
+def test_lab_engine_settings_differ_from_the_image_only_where_unsupported() -> None:
     image = json.loads(IMAGE_SETTINGS.read_text())
 
     host = json.loads(engine_settings("/lab/host", "vfs"))
@@ -18,7 +18,7 @@ def test_an_engine_differs_from_the_images_only_in_what_a_host_cannot_do() -> No
     }
 
 
-def test_engines_of_image_and_lab_take_their_bridges_from_the_pools_of_the_contract() -> None:
+def test_image_and_lab_engines_use_the_bridge_address_pools_of_the_contract() -> None:
     agreed = [{"base": str(pool.base), "size": pool.size} for pool in BRIDGE_POOLS]
 
     assert json.loads(IMAGE_SETTINGS.read_text())["default-address-pools"] == agreed

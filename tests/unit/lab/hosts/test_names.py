@@ -1,11 +1,11 @@
-"""Everything that a lab has on the machine is named after its folder."""
+"""Every resource that a lab creates on the machine is named after the lab's folder."""
 
 from __future__ import annotations
 
 from quorate_lab.hosts.names import Names, hostname
 
 
-def test_a_lab_s_names_come_from_its_real_folder_alone(tmp_path):
+def test_lab_resource_names_depend_only_on_the_resolved_lab_folder(tmp_path):
     (tmp_path / "lab").mkdir()
     (tmp_path / "link").symlink_to(tmp_path / "lab")
 

@@ -22,12 +22,12 @@ from quorate_lab.hosts.power import HostPower, PowerState, power_of
         ("terminated", PowerState.GONE),
     ],
 )
-def test_a_host_has_power_while_its_instance_runs_and_a_disk_until_it_ends(state, power):
+def test_a_hosts_power_state_follows_its_instance_state(state, power):
     assert power_of(state) is power
 
 
 class Boot:
-    """A boot that fails as often as there are reasons left."""
+    """A boot that fails once for each remaining reason."""
 
     def __init__(self, reasons: list[str]) -> None:
         self._reasons = reasons
@@ -44,7 +44,7 @@ class SwitchedOff:
 
 
 @pytest.mark.parametrize(("failures", "fault"), [(2, ""), (3, "3 of 3")])
-def test_a_host_that_could_not_be_connected_is_switched_on_again_twice(monkeypatch, failures, fault):
+def test_a_failed_host_boot_is_retried_twice(monkeypatch, failures, fault):
     monkeypatch.setattr(power, "PAUSE_SECONDS", 0.0)
     reasons = [f"{number} of {failures}" for number in range(failures, 0, -1)]
     host: Any = SwitchedOff()

@@ -1,4 +1,4 @@
-"""A machine that cannot carry a lab is refused in one line that says what to do."""
+"""A machine that cannot run a lab is refused with a one-line error that says what to do."""
 
 from __future__ import annotations
 

@@ -174,4 +174,6 @@ class OfficialProvider(Provider):
     def _outputs(self, token, inputs, state):
         # pulumi-aws overrides whether some blocks are lists. The inputs already have the shape it expects.
         blocks = {name: value for name, value in inputs.items() if isinstance(value, dict | list)}
-        return {name: blocks.get(name, one) for name, one in to_pulumi(self.schema(token), state).items()}
+        return {
+            name: blocks.get(name, output) for name, output in to_pulumi(self.schema(token), state).items()
+        }

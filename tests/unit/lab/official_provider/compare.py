@@ -30,7 +30,7 @@ class ComparingProvider(OfficialProvider):
 
     def diff(self, token, old, new):
         official = super().diff(token, old, new)
-        lab = self._lab.diff(token, *(self._lab.check(token, "", {}, one).inputs for one in (old, new)))
+        lab = self._lab.diff(token, *(self._lab.check(token, "", {}, inputs).inputs for inputs in (old, new)))
         if verdict(official) != verdict(lab):
             self.problems.add(f"{type_name(token)}: official {official}, but lab {lab}")
         if not official.changed and old != new:

@@ -35,11 +35,12 @@ class Account:
         self.applied = None
         self.messages = []
 
-    def run(self, verb, keys):
+    def run(self, command, keys):
         """Run preview, up, refresh or destroy, fail on any problem, and return the changed resources."""
         values = json.loads(json.dumps(keys, default=self.get))
         config = {
-            f"quorate:{key}": one if isinstance(one, str) else json.dumps(one) for key, one in values.items()
+            f"quorate:{key}": value if isinstance(value, str) else json.dumps(value)
+            for key, value in values.items()
         }
         run = Run(
             ROOT,
@@ -53,14 +54,18 @@ class Account:
         self.applied, self.messages = None, []
         problems = self.provider.problems if self.provider else set()
         problems.clear()
-        getattr(run, verb)()
+        getattr(run, command)()
         assert not problems, "\n".join(sorted(problems))
-        assert [one for one in self.messages if "could not check" in one] == []
-        self.applied = keys if verb == "up" else None
-        return [one for one in run.changes if one.custom and one.action is not Action.SAME]
+        assert [message for message in self.messages if "could not check" in message] == []
+        self.applied = keys if command == "up" else None
+        return [change for change in run.changes if change.custom and change.action is not Action.SAME]
 
     def resources(self, keys):
-        return [one for one in json.loads(self.state_path(keys).read_text())["resources"] if one["custom"]]
+        return [
+            resource
+            for resource in json.loads(self.state_path(keys).read_text())["resources"]
+            if resource["custom"]
+        ]
 
     def state_path(self, keys):
         return self.folder / f"{keys.get('cluster', 'lab')}.json"

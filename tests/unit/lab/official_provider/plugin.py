@@ -88,8 +88,12 @@ class Plugin:
         # Most resources are unchanged from one update to the next.
         send = self._send_once if method.startswith(("Plan", "Validate")) else self._send
         response = response_type.FromString(send(method, request_type(**fields).SerializeToString()))
-        if errors := [one for one in getattr(response, "diagnostics", ()) if one.severity == one.ERROR]:
-            raise Failed("; ".join(f"{one.summary} {one.detail}".strip() for one in errors))
+        if errors := [
+            diagnostic
+            for diagnostic in getattr(response, "diagnostics", ())
+            if diagnostic.severity == diagnostic.ERROR
+        ]:
+            raise Failed("; ".join(f"{error.summary} {error.detail}".strip() for error in errors))
         return response
 
     def _send(self, method, request):
@@ -104,17 +108,19 @@ def _schema(schemas, name):
 
 def _fields(block):
     attributes = {
-        one.name: _attribute(json.loads(one.type), computed=one.computed, write_only=one.write_only)
-        for one in block.attributes
+        attribute.name: _attribute(
+            json.loads(attribute.type), computed=attribute.computed, write_only=attribute.write_only
+        )
+        for attribute in block.attributes
     }
     return attributes | {
-        one.type_name: Field(
-            one.NestingMode.Name(one.nesting).lower(),
-            _fields(one.block),
+        nested.type_name: Field(
+            nested.NestingMode.Name(nested.nesting).lower(),
+            _fields(nested.block),
             block=True,
-            at_most_one=one.max_items == 1,
+            at_most_one=nested.max_items == 1,
         )
-        for one in block.block_types
+        for nested in block.block_types
     }
 
 

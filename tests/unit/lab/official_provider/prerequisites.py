@@ -44,7 +44,7 @@ def image_parameter(account):
 
 
 def security_group(account):
-    (vpc,) = [one["id"] for one in account.resources({}) if one["type"] == "aws:ec2/vpc:Vpc"]
+    (vpc,) = [resource["id"] for resource in account.resources({}) if resource["type"] == "aws:ec2/vpc:Vpc"]
     return account.aws("ec2").create_security_group(GroupName="db", Description="db", VpcId=vpc)["GroupId"]
 
 

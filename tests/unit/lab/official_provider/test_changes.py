@@ -13,7 +13,7 @@ from .configurations import CHANGES, IMMUTABLE
 
 @pytest.mark.part("official-provider")
 @pytest.mark.parametrize("row", CHANGES)
-def test_apply_and_revert(account, row):
+def test_the_official_provider_applies_and_reverts_each_setting(account, row):
     change = CHANGES[row]
     if account.applied != change.before:
         account.run("up", change.before)
@@ -21,15 +21,17 @@ def test_apply_and_revert(account, row):
     applied, reverted = account.run("up", change.after), account.run("up", change.before)
 
     assert (not applied, not reverted) == (change.inert, change.inert)
-    replaced = {one.type.rpartition(":")[2] for one in applied + reverted if one.action is Action.REPLACE}
+    replaced = {
+        changed.type.rpartition(":")[2] for changed in applied + reverted if changed.action is Action.REPLACE
+    }
     assert replaced == set(change.replaces)
 
 
-def test_every_mutable_key_has_a_row():
+def test_every_mutable_key_has_an_official_provider_test_case():
     untested = {
         ".".join(path)
         for path in key_paths(Settings)
-        if all(values_at(one.before, path) == values_at(one.after, path) for one in CHANGES.values())
+        if all(values_at(change.before, path) == values_at(change.after, path) for change in CHANGES.values())
     }
 
     assert untested == IMMUTABLE, "add a row to CHANGES in configurations.py"
@@ -52,5 +54,5 @@ def values_at(value, path):
     if not path:
         return [value]
     if isinstance(value, list):
-        return [found for one in value for found in values_at(one, path)]
+        return [found for item in value for found in values_at(item, path)]
     return values_at(value[path[0]], path[1:]) if isinstance(value, dict) and path[0] in value else []

@@ -24,7 +24,7 @@ VARIABLE_IDS = {
 """Types with more than one valid ID. The provider must be able to read the one that `adopt` chooses."""
 
 
-def test_create_refresh_and_destroy(account, subtests):
+def test_the_official_provider_creates_refreshes_and_destroys_every_feature(account, subtests):
     planned = account.run("preview", EVERY_FEATURE)
     assert set(account.run("up", EVERY_FEATURE)) == set(planned)
     resources, created = account.resources(EVERY_FEATURE), CreatedResources(account.aws)
@@ -32,7 +32,7 @@ def test_create_refresh_and_destroy(account, subtests):
         RunningCluster(account.aws).write(2)
 
     with subtests.test("the stack has every type"):
-        assert created.types - {one["type"] for one in resources} == NAT_TYPES
+        assert created.types - {resource["type"] for resource in resources} == NAT_TYPES
     with subtests.test("the list of missing properties is current"):
         for token, missing in MISSING_PROPERTIES.items():
             schema = account.provider.schema(token)
@@ -41,20 +41,28 @@ def test_create_refresh_and_destroy(account, subtests):
         assert account.run("refresh", EVERY_FEATURE) == []
         assert account.run("preview", EVERY_FEATURE) == []
     with subtests.test("adopt finds the official IDs"):
-        named = [one for one in resources if one["type"] not in (*VARIABLE_IDS, *BUCKET_SETTINGS)]
-        found = {one["urn"]: created.find(one["type"], one["inputs"]) for one in named}
-        assert found == {one["urn"]: [one["id"]] for one in named}
-        for one in resources:
-            if one["type"] in VARIABLE_IDS:
-                assert adopt_and_refresh(account.provider, created, one), one["urn"]
+        named = [
+            resource for resource in resources if resource["type"] not in (*VARIABLE_IDS, *BUCKET_SETTINGS)
+        ]
+        found = {resource["urn"]: created.find(resource["type"], resource["inputs"]) for resource in named}
+        assert found == {resource["urn"]: [resource["id"]] for resource in named}
+        for resource in resources:
+            if resource["type"] in VARIABLE_IDS:
+                assert adopt_and_refresh(account.provider, created, resource), resource["urn"]
     with subtests.test("the worker token stays out of the state"):
-        (parameter,) = [one for one in resources if one["type"] == "aws:ssm/parameter:Parameter"]
+        (parameter,) = [
+            resource for resource in resources if resource["type"] == "aws:ssm/parameter:Parameter"
+        ]
         assert "token-2" not in json.dumps(account.resources(EVERY_FEATURE))
         assert "token-2" not in str(adopt_and_refresh(account.provider, created, parameter).outputs)
 
     account.run("destroy", EVERY_FEATURE)
 
-    left = [one["urn"] for one in resources if not one["retain"] and created.find(one["type"], one["inputs"])]
+    left = [
+        resource["urn"]
+        for resource in resources
+        if not resource["retain"] and created.find(resource["type"], resource["inputs"])
+    ]
     assert left == []
 
 

@@ -33,11 +33,11 @@ def size(policy):
     )
 
 
-def test_the_inline_policies_of_each_role_fit_together(state):
+def test_the_inline_policies_of_each_role_fit_the_combined_size_limit(state):
     totals = Counter()
-    for one in state["resources"]:
-        if one["type"] == ROLE_POLICY:
-            totals[one["inputs"]["role"]] += size(one["inputs"]["policy"])
+    for resource in state["resources"]:
+        if resource["type"] == ROLE_POLICY:
+            totals[resource["inputs"]["role"]] += size(resource["inputs"]["policy"])
 
     print(f"largest role: {max(totals.values())} of {ROLE_LIMIT} characters")
     assert len(totals) > len(LARGEST["workers"])
@@ -53,9 +53,11 @@ def test_each_exported_policy_fits_in_a_managed_policy(state):
 
 
 def test_flow_logs_cannot_recreate_their_log_group(state):
-    policies = [one for one in state["resources"] if one["urn"].endswith(f"{ROLE_POLICY}::flow-logs")]
+    policies = [
+        resource for resource in state["resources"] if resource["urn"].endswith(f"{ROLE_POLICY}::flow-logs")
+    ]
 
-    assert ["logs:CreateLogGroup" in one["inputs"]["policy"] for one in policies] == [False]
+    assert ["logs:CreateLogGroup" in policy["inputs"]["policy"] for policy in policies] == [False]
 
 
 @pytest.mark.part("official-provider")

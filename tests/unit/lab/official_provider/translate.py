@@ -80,7 +80,7 @@ def _terraform_value(field, value):
     if field.kind == "single":
         return to_terraform(field.fields, value)
     if field.fields is not None:
-        return [to_terraform(field.fields, one) for one in (value if isinstance(value, list) else [value])]
+        return [to_terraform(field.fields, item) for item in (value if isinstance(value, list) else [value])]
     if isinstance(value, float) and value.is_integer():
         value = int(value)
     return json.dumps(value) if field.kind == "string" and not isinstance(value, str) else value
@@ -94,7 +94,7 @@ def to_pulumi(schema, state):
         if isinstance(value, dict) and field.kind == "single":
             value = to_pulumi(field.fields, value)
         elif isinstance(value, list) and field.fields is not None:
-            value = [to_pulumi(field.fields, one) for one in value]
+            value = [to_pulumi(field.fields, item) for item in value]
             if field.at_most_one:
                 value = value[0] if value else None
         if value is not None and name != "timeouts":
@@ -112,21 +112,23 @@ def proposed_state(schema, prior, config):
         elif new is None and field.computed:
             new = old
         elif field.block and isinstance(new, list):
-            new = [_proposed_block(field, old or [], index, one) for index, one in enumerate(new)]
+            new = [_proposed_block(field, old or [], index, block) for index, block in enumerate(new)]
         proposed[name] = new
     return proposed
 
 
 def _proposed_block(field, prior, index, config):
     if field.kind == "set":
-        return next((one for one in prior if proposed_state(field.fields, one, config) == one), config)
+        return next(
+            (block for block in prior if proposed_state(field.fields, block, config) == block), config
+        )
     return proposed_state(field.fields, prior[index] if index < len(prior) else None, config)
 
 
 def normalized(value):
     """Remove the differences that the plugin SDK ignores: null, empty, zero and false are equal."""
     if isinstance(value, dict):
-        return {name: item for name, one in value.items() if (item := normalized(one))} or None
+        return {name: item for name, member in value.items() if (item := normalized(member))} or None
     if isinstance(value, list):
-        return [normalized(one) for one in value] or None
+        return [normalized(member) for member in value] or None
     return value or None

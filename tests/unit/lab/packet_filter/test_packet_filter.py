@@ -1,4 +1,4 @@
-"""Security groups become filters, and a denied packet names the rule that it lacked; from values alone."""
+"""Security groups are rendered as packet filters, and a denied packet names the missing rule."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ def test_without_any_rule_every_host_is_closed_in_both_directions():
     assert found["HOSTS"][-1] == "-j DROP"
 
 
-def test_a_rule_between_groups_opens_its_port_for_the_members_of_each():
+def test_a_rule_between_groups_opens_its_port_for_their_members():
     groups = groups_with(
         ingress=(SecurityGroupRule(*SWARM, group="nodes"),),
         egress=(SecurityGroupRule(*SWARM, group="managers"),),
@@ -60,13 +60,13 @@ def test_a_rule_between_groups_opens_its_port_for_the_members_of_each():
     assert len(found["i-b"]) == 2, "no rule lets anything into a worker"
 
 
-def test_a_cut_zone_keeps_its_inside_and_loses_its_border():
+def test_a_partitioned_zone_keeps_internal_traffic_and_drops_external_traffic():
     found = chains(render([MANAGER, WORKER], groups_with(), ("az1",), SERVICES))
     assert found["CUT"] == ["-i s-1 -o s-1 -j RETURN", "-i s-1 -j DROP", "-o s-1 -j DROP"]
     assert found["HOSTS"][0] == found["OUTPUT"][0] == "-j CUT"
 
 
-def test_aws_is_reached_by_https_to_anywhere_to_a_list_or_to_an_endpoint_that_lets_it_in():
+def test_reaching_aws_needs_https_egress_to_anywhere_a_prefix_list_or_endpoint():
     https = ("tcp", (443, 443))
     for rule in (
         SecurityGroupRule(*https, cidr="0.0.0.0/0"),
@@ -85,7 +85,7 @@ def test_aws_is_reached_by_https_to_anywhere_to_a_list_or_to_an_endpoint_that_le
     assert not groups_with(egress=(SecurityGroupRule(*https, group="endpoints"),)).reaches_aws(["managers"])
 
 
-def test_a_denial_names_the_side_the_groups_and_the_port():
+def test_a_packet_denial_names_the_direction_the_groups_and_the_port():
     hosts = {host.address: host for host in (MANAGER, WORKER)}
     packet = DeniedPacket("in", "10.0.1.4", "10.0.0.4", "tcp", 2377)
     expected = (
@@ -99,13 +99,15 @@ def test_a_denial_names_the_side_the_groups_and_the_port():
     assert "no egress rule of c-nodes allows esp to" in str(explain(out, hosts, AWS, groups_with()))
     to_aws = DeniedPacket("out", "10.0.1.4", "169.254.171.1", "tcp", 4615)
     assert "allows tcp 443 to" in str(explain(to_aws, hosts, AWS, groups_with()))
-    gone = DeniedPacket("out", "10.0.1.4", "10.0.0.99", "tcp", 2377)
-    assert explain(gone, hosts, AWS, groups_with()) is None, "nobody is there any more: no rule is missing"
+    to_removed_host = DeniedPacket("out", "10.0.1.4", "10.0.0.99", "tcp", 2377)
+    assert explain(to_removed_host, hosts, AWS, groups_with()) is None, (
+        "nobody is there any more: no rule is missing"
+    )
     spoofed = DeniedPacket("spoofed", "10.0.0.4", "10.0.0.5", "tcp", 2377)
     assert "not its sender's own address" in str(explain(spoofed, hosts, AWS, groups_with()))
 
 
-def test_a_second_packet_of_one_kind_is_counted_and_not_reported_again():
+def test_a_repeated_packet_denial_is_counted_but_reported_once():
     denials = PacketDenials()
     assert denials.add("x")
     assert not denials.add("x")
@@ -120,7 +122,7 @@ def report(prefix: bytes, payload: bytes) -> bytes:
     return struct.pack("=IHHII", 16 + len(body), 0x400, 0, 0, 0) + body
 
 
-def test_reports_of_the_kernel_are_read_and_what_is_no_ipv4_packet_is_left_out():
+def test_kernel_packet_logs_are_parsed_and_non_ipv4_packets_are_skipped():
     ip = bytes([0x45, 0, 0, 40]) + bytes(5) + bytes([17]) + bytes(2) + bytes([10, 0, 0, 4, 10, 0, 1, 4])
     udp = struct.pack(">HHHH", 40000, 7946, 8, 0)
     message = report(b"out", ip + udp) + report(b"in", b"\x60" + bytes(39)) + report(b"in", b"")

@@ -18,7 +18,7 @@ def provider(cloud: Cloud) -> Provider:
 
 
 class Maker:
-    """Creates resources as the engine would, after a check of their inputs."""
+    """Creates resources as the engine does, after checking their inputs."""
 
     def __init__(self, provider: Provider) -> None:
         self.provider = provider
@@ -35,17 +35,18 @@ class Maker:
         assert self.provider.diff(token, old.inputs, checked.inputs).replaces == ()
         return self.provider.update(token, old.id, old, checked.inputs)
 
-    def delete(self, token: str, thing: LiveResource) -> None:
-        """Deletes a resource twice. The second time there is nothing left to do."""
-        self.provider.delete(token, thing.id, thing.inputs)
-        self.provider.delete(token, thing.id, thing.inputs)
+    def delete(self, token: str, resource: LiveResource) -> None:
+        """Delete a resource twice. The second delete must be a no-op."""
+        self.provider.delete(token, resource.id, resource.inputs)
+        self.provider.delete(token, resource.id, resource.inputs)
 
-    def unchanged(self, token: str, thing: LiveResource) -> bool:
-        """Tells whether a read returns the inputs that were given."""
-        seen = self.provider.read(token, thing.id, thing.inputs)
+    def unchanged(self, token: str, resource: LiveResource) -> bool:
+        """Return whether a read gives back the inputs that were written."""
+        seen = self.provider.read(token, resource.id, resource.inputs)
         assert seen is not None
         return (
-            seen.inputs == thing.inputs and not self.provider.diff(token, seen.inputs, thing.inputs).changed
+            seen.inputs == resource.inputs
+            and not self.provider.diff(token, seen.inputs, resource.inputs).changed
         )
 
 

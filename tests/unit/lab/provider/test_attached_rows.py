@@ -1,4 +1,4 @@
-"""Tests the rows that hang on a VPC or a role: each is found after a crash, read back, and deleted twice."""
+"""Resource types that attach to a VPC or a role: each is found after a crash, read back and deleted."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ Boto = Callable[[str], Any]
 
 @pytest.fixture(scope="module")
 def inputs(make: Any, boto: Boto) -> dict[str, dict[str, Any]]:
-    """Returns the inputs of a resource of each type, after creating what they name."""
+    """Create the prerequisites, and return the inputs for a resource of each type."""
     ec2, role = boto("ec2"), role_of(make, "holder")
     vpc = ec2.create_vpc(CidrBlock="10.9.0.0/16")["Vpc"]["VpcId"]
     table = ec2.create_route_table(VpcId=vpc)["RouteTable"]["RouteTableId"]
@@ -46,21 +46,21 @@ def inputs(make: Any, boto: Boto) -> dict[str, dict[str, Any]]:
 
 
 @pytest.mark.parametrize("token", [ATTACHMENT, GATEWAY_ROUTE, DEFAULT_GROUP, LOG_GROUP, FLOW_LOG])
-def test_it_is_found_only_once_it_is_made_and_read_as_it_was_given(
+def test_an_attached_resource_is_found_once_created_and_reads_back_unchanged(
     make: Any, inputs: dict[str, dict[str, Any]], token: str
 ) -> None:
     given, provider = inputs[token], make.provider
     assert provider.find(token, given, "first") == []
 
-    made = make(token, "first", **given)
+    created = make(token, "first", **given)
 
-    assert provider.find(token, given, "first") == [made.id]
-    assert make.unchanged(token, made)
+    assert provider.find(token, given, "first") == [created.id]
+    assert make.unchanged(token, created)
     if "tags" in given:
-        made = make.update(token, made, **{**given, "tags": {"owner": "us"}})
-        assert make.unchanged(token, made)
-    make.delete(token, made)
-    assert (provider.read(token, made.id, made.inputs) is None) == (token != DEFAULT_GROUP)
+        created = make.update(token, created, **{**given, "tags": {"owner": "us"}})
+        assert make.unchanged(token, created)
+    make.delete(token, created)
+    assert (provider.read(token, created.id, created.inputs) is None) == (token != DEFAULT_GROUP)
 
 
 def test_a_role_with_an_attached_policy_is_not_deleted(make: Any, inputs: dict[str, dict[str, Any]]) -> None:
@@ -71,7 +71,7 @@ def test_a_role_with_an_attached_policy_is_not_deleted(make: Any, inputs: dict[s
         make.delete(ROLE, role)
 
 
-def test_a_flow_log_that_ec2_lists_as_unsuccessful_is_a_failure(
+def test_a_flow_log_that_ec2_lists_as_unsuccessful_fails_to_create(
     make: Any, inputs: dict[str, dict[str, Any]]
 ) -> None:
     nowhere = {"logDestinationType": "s3", "logDestination": "arn:aws:s3:::absent", "trafficType": "ALL"}

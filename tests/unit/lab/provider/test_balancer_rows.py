@@ -1,4 +1,4 @@
-"""Tests the rows of load balancers: each is found after a crash, shows drift, and is deleted twice."""
+"""Load balancer resource types: each is found after a crash, shows drift, and is deleted."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ Boto = Callable[[str], Any]
 
 @pytest.fixture(scope="module")
 def inputs(boto: Boto) -> dict[str, dict[str, Any]]:
-    """Returns the inputs of a load balancer and of a target group, after creating what they name."""
+    """Create the prerequisites, and return the inputs of a load balancer and a target group."""
     ec2 = boto("ec2")
     vpc = ec2.create_vpc(CidrBlock="10.9.0.0/16")["Vpc"]["VpcId"]
     subnets = [
@@ -51,12 +51,14 @@ def inputs(boto: Boto) -> dict[str, dict[str, Any]]:
     }
 
 
-def test_each_is_found_after_a_crash_and_read_back_as_aws_has_it(make: Any, inputs: Any, boto: Boto) -> None:
-    made = {token: make(token, **given) for token, given in inputs.items()}
-    forward = [{"type": "forward", "targetGroupArn": made[TARGETS].id}]
-    made[LISTENER] = make(
+def test_load_balancer_resources_are_found_after_a_crash_and_show_drift(
+    make: Any, inputs: Any, boto: Boto
+) -> None:
+    created = {token: make(token, **given) for token, given in inputs.items()}
+    forward = [{"type": "forward", "targetGroupArn": created[TARGETS].id}]
+    created[LISTENER] = make(
         LISTENER,
-        loadBalancerArn=made[BALANCER].id,
+        loadBalancerArn=created[BALANCER].id,
         port=80,
         protocol="TCP",
         defaultActions=forward,
@@ -64,35 +66,35 @@ def test_each_is_found_after_a_crash_and_read_back_as_aws_has_it(make: Any, inpu
     )
     elb = boto("elbv2")
 
-    attributes = elb.describe_target_group_attributes(TargetGroupArn=made[TARGETS].id)["Attributes"]
-    assert {one["Key"]: one["Value"] for one in attributes}.items() >= {
+    attributes = elb.describe_target_group_attributes(TargetGroupArn=created[TARGETS].id)["Attributes"]
+    assert {attribute["Key"]: attribute["Value"] for attribute in attributes}.items() >= {
         "deregistration_delay.timeout_seconds": "0",
         "preserve_client_ip.enabled": "false",
         "proxy_protocol_v2.enabled": "true",
         "target_health_state.unhealthy.connection_termination.enabled": "false",
     }.items()
-    for token, thing in made.items():
-        assert make.unchanged(token, thing)
-        assert make.provider.find(token, thing.inputs, "token") == [thing.id]
-        assert make.provider.find(token, thing.inputs | {"tags": {"Name": "another's"}}, "token") == []
+    for token, resource in created.items():
+        assert make.unchanged(token, resource)
+        assert make.provider.find(token, resource.inputs, "token") == [resource.id]
+        assert make.provider.find(token, resource.inputs | {"tags": {"Name": "another's"}}, "token") == []
 
     off = [{"Key": "load_balancing.cross_zone.enabled", "Value": "false"}]
-    elb.modify_load_balancer_attributes(LoadBalancerArn=made[BALANCER].id, Attributes=off)
-    elb.modify_target_group(TargetGroupArn=made[TARGETS].id, HealthCheckPath="/other")
-    elb.modify_listener(ListenerArn=made[LISTENER].id, Port=81)
-    assert [make.unchanged(token, thing) for token, thing in made.items()] == [False] * 3
+    elb.modify_load_balancer_attributes(LoadBalancerArn=created[BALANCER].id, Attributes=off)
+    elb.modify_target_group(TargetGroupArn=created[TARGETS].id, HealthCheckPath="/other")
+    elb.modify_listener(ListenerArn=created[LISTENER].id, Port=81)
+    assert [make.unchanged(token, resource) for token, resource in created.items()] == [False] * 3
 
     for token in (LISTENER, TARGETS, BALANCER):
-        make.delete(token, made[token])
-        assert make.provider.read(token, made[token].id, made[token].inputs) is None
+        make.delete(token, created[token])
+        assert make.provider.read(token, created[token].id, created[token].inputs) is None
 
 
 def test_a_protected_load_balancer_is_not_deleted(make: Any, inputs: Any) -> None:
     given = inputs[BALANCER] | {"name": "protected"}
-    made = make(BALANCER, **given, enableDeletionProtection=True)
+    created = make(BALANCER, **given, enableDeletionProtection=True)
     with pytest.raises(Failed, match="OperationNotPermitted"):
-        make.delete(BALANCER, made)
-    make.delete(BALANCER, make.update(BALANCER, made, **given))
+        make.delete(BALANCER, created)
+    make.delete(BALANCER, make.update(BALANCER, created, **given))
 
 
 @pytest.mark.parametrize(
@@ -105,7 +107,7 @@ def test_a_protected_load_balancer_is_not_deleted(make: Any, inputs: Any) -> Non
         ("securityGroups", [], ["a"], True),
     ],
 )
-def test_a_subnet_that_leaves_or_a_first_security_group_replaces_a_load_balancer(
+def test_removing_a_subnet_or_adding_a_first_group_replaces_a_load_balancer(
     provider: Any, name: str, old: list[str], new: list[str], replaced: bool
 ) -> None:
     assert provider.diff(BALANCER, {name: old}, {name: new}).replaces == ((name,) if replaced else ())

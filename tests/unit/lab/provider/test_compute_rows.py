@@ -22,7 +22,7 @@ TERMINATING = "autoscaling:EC2_INSTANCE_TERMINATING"
 
 USER_DATA = base64.b64encode(b'{"schema":1}').decode()
 
-ASKED: dict[str, Any] = {
+TEMPLATE_INPUTS: dict[str, Any] = {
     "description": "first",
     "imageId": "ami-785db401",
     "instanceType": "t3.small",
@@ -51,10 +51,10 @@ def latest(boto: Boto, template: Any) -> dict[str, Any]:
     return found["LaunchTemplateVersions"][0]
 
 
-def test_a_template_has_every_setting_of_an_instance(make: Any, boto: Boto) -> None:
-    made = make(TEMPLATE, name="whole", **ASKED)
+def test_a_launch_template_passes_every_instance_setting_to_ec2(make: Any, boto: Boto) -> None:
+    created = make(TEMPLATE, name="whole", **TEMPLATE_INPUTS)
 
-    data = latest(boto, made)["LaunchTemplateData"]
+    data = latest(boto, created)["LaunchTemplateData"]
     assert (data["ImageId"], data["InstanceType"], data["UserData"]) == (
         "ami-785db401",
         "t3.small",
@@ -75,26 +75,28 @@ def test_a_template_has_every_setting_of_an_instance(make: Any, boto: Boto) -> N
     assert {"ResourceType": "instance", "Tags": [{"Key": "Name", "Value": "node"}]} in data[
         "TagSpecifications"
     ]
-    assert made.outputs["latestVersion"] == made.outputs["defaultVersion"] == 1
-    assert make.unchanged(TEMPLATE, made)
+    assert created.outputs["latestVersion"] == created.outputs["defaultVersion"] == 1
+    assert make.unchanged(TEMPLATE, created)
 
 
 def test_a_changed_template_has_a_new_default_version(make: Any, boto: Boto) -> None:
-    made = make(TEMPLATE, name="versioned", **ASKED)
-    changed = make.update(TEMPLATE, made, name="versioned", **{**ASKED, "instanceType": "t3.large"})
+    created = make(TEMPLATE, name="versioned", **TEMPLATE_INPUTS)
+    changed = make.update(
+        TEMPLATE, created, name="versioned", **{**TEMPLATE_INPUTS, "instanceType": "t3.large"}
+    )
 
-    seen = boto("ec2").describe_launch_templates(LaunchTemplateIds=[made.id])["LaunchTemplates"][0]
+    seen = boto("ec2").describe_launch_templates(LaunchTemplateIds=[created.id])["LaunchTemplates"][0]
     assert (seen["LatestVersionNumber"], seen["DefaultVersionNumber"]) == (2, 2)
     assert changed.outputs["latestVersion"] == changed.outputs["defaultVersion"] == 2
-    assert latest(boto, made)["LaunchTemplateData"]["InstanceType"] == "t3.large"
-    assert latest(boto, made)["LaunchTemplateData"]["UserData"] == USER_DATA
+    assert latest(boto, created)["LaunchTemplateData"]["InstanceType"] == "t3.large"
+    assert latest(boto, created)["LaunchTemplateData"]["UserData"] == USER_DATA
 
     retagged = make.update(TEMPLATE, changed, **{**changed.inputs, "tags": {"Name": "again"}})
     assert retagged.outputs["latestVersion"] == 2
 
     make.delete(TEMPLATE, retagged)
     assert "versioned" not in [
-        each["LaunchTemplateName"] for each in boto("ec2").describe_launch_templates()["LaunchTemplates"]
+        listed["LaunchTemplateName"] for listed in boto("ec2").describe_launch_templates()["LaunchTemplates"]
     ]
 
 
@@ -113,7 +115,7 @@ def template(make: Any) -> Any:
     return make(TEMPLATE, name="of-groups", imageId="ami-785db401", instanceType="t3.small")
 
 
-def asked(subnet: Any, template: Any, **more: Any) -> dict[str, Any]:
+def group_inputs(subnet: Any, template: Any, **more: Any) -> dict[str, Any]:
     return {
         "minSize": 1.0,
         "maxSize": 1.0,
@@ -136,19 +138,19 @@ def hook(name: str, transition: str) -> dict[str, Any]:
 
 
 @pytest.fixture
-def attended(boto: Boto) -> Iterator[None]:
+def completing_hooks(boto: Boto) -> Iterator[None]:
     """Completes every lifecycle hook, as the agents would."""
     done = threading.Event()
 
-    def attend() -> None:
+    def complete_hooks() -> None:
         client = boto("autoscaling")
         while not done.wait(0.05):
             for group in client.describe_auto_scaling_groups()["AutoScalingGroups"]:
-                for each in group["Instances"]:
-                    if each["LifecycleState"].endswith(":Wait"):
-                        complete(client, group["AutoScalingGroupName"], each)
+                for instance in group["Instances"]:
+                    if instance["LifecycleState"].endswith(":Wait"):
+                        complete(client, group["AutoScalingGroupName"], instance)
 
-    thread = threading.Thread(target=attend)
+    thread = threading.Thread(target=complete_hooks)
     thread.start()
     yield
     done.set()
@@ -157,7 +159,7 @@ def attended(boto: Boto) -> Iterator[None]:
 
 def complete(client: Any, group: str, instance: dict[str, Any]) -> None:
     launching = instance["LifecycleState"].startswith("Pending")
-    # Between the look and the call the hook may have ended by itself.
+    # The hook may have timed out since the describe call.
     with contextlib.suppress(ClientError):
         client.complete_lifecycle_action(
             AutoScalingGroupName=group,
@@ -179,60 +181,68 @@ def test_a_group_has_its_hooks_before_its_first_instance(
 ) -> None:
     hooks = [hook("launch", "LAUNCHING"), hook("leave", "TERMINATING")]
     more = {"healthCheckType": "EC2", "healthCheckGracePeriod": 0, "terminationPolicies": ["OldestInstance"]}
-    made = make(GROUP, name="hooked", **asked(subnet, template, initialLifecycleHooks=hooks, **more))
+    created = make(
+        GROUP, name="hooked", **group_inputs(subnet, template, initialLifecycleHooks=hooks, **more)
+    )
 
     seen = group_of(boto, "hooked")
     stored = boto("autoscaling").describe_lifecycle_hooks(AutoScalingGroupName="hooked")["LifecycleHooks"]
-    assert {(each["LifecycleHookName"], each["HeartbeatTimeout"]) for each in stored} == {
+    assert {
+        (stored_hook["LifecycleHookName"], stored_hook["HeartbeatTimeout"]) for stored_hook in stored
+    } == {
         ("launch", 900),
         ("leave", 900),
     }
     assert (seen["MinSize"], seen["MaxSize"], seen["DesiredCapacity"]) == (1, 1, 1)
     assert seen["VPCZoneIdentifier"] == subnet.id
     assert seen["LaunchTemplate"]["LaunchTemplateId"] == template.id
-    assert made.outputs["arn"] == seen["AutoScalingGroupARN"]
-    assert make.unchanged(GROUP, made)
+    assert created.outputs["arn"] == seen["AutoScalingGroupARN"]
+    assert make.unchanged(GROUP, created)
 
 
 def test_a_group_is_deleted_after_its_instances_and_their_hooks(
-    make: Any, boto: Boto, subnet: Any, template: Any, attended: None
+    make: Any, boto: Boto, subnet: Any, template: Any, completing_hooks: None
 ) -> None:
     hooks = [hook("launch", "LAUNCHING"), hook("leave", "TERMINATING")]
-    made = make(GROUP, name="leaving", **asked(subnet, template, initialLifecycleHooks=hooks))
+    created = make(GROUP, name="leaving", **group_inputs(subnet, template, initialLifecycleHooks=hooks))
 
-    make.delete(GROUP, made)
+    make.delete(GROUP, created)
 
     assert group_of(boto, "leaving") == {}
     instances = boto("ec2").describe_instances(
         Filters=[{"Name": "tag:aws:autoscaling:groupName", "Values": ["leaving"]}]
     )["Reservations"]
-    assert {i["State"]["Name"] for each in instances for i in each["Instances"]} <= {
+    assert {i["State"]["Name"] for reservation in instances for i in reservation["Instances"]} <= {
         "terminated",
         "shutting-down",
     }
 
 
-def test_a_group_that_does_not_empty_in_time_stays_and_says_so(
+def test_deleting_a_group_times_out_if_it_does_not_empty(
     make: Any, boto: Boto, subnet: Any, template: Any
 ) -> None:
-    made = make(
-        GROUP, name="stuck", **asked(subnet, template, initialLifecycleHooks=[hook("leave", "TERMINATING")])
+    created = make(
+        GROUP,
+        name="stuck",
+        **group_inputs(subnet, template, initialLifecycleHooks=[hook("leave", "TERMINATING")]),
     )
 
     with pytest.raises(Failed, match=r"group stuck empty: timed out after 0.2 s"):
-        make.provider.delete(GROUP, made.id, made.inputs, 0.2)
+        make.provider.delete(GROUP, created.id, created.inputs, 0.2)
 
     assert group_of(boto, "stuck")["MaxSize"] == 0
 
 
-def test_a_group_changes_bounds_and_tags_and_keeps_its_desired_count(
+def test_updating_group_limits_and_tags_keeps_its_desired_capacity(
     make: Any, boto: Boto, subnet: Any, template: Any
 ) -> None:
-    made = make(GROUP, name="bounds", **asked(subnet, template, minSize=0, maxSize=2, desiredCapacity=0))
+    created = make(
+        GROUP, name="bounds", **group_inputs(subnet, template, minSize=0, maxSize=2, desiredCapacity=0)
+    )
     boto("autoscaling").set_desired_capacity(AutoScalingGroupName="bounds", DesiredCapacity=1)
 
-    wider = {**made.inputs, "maxSize": 5, "tags": [{"key": "a", "value": "b", "propagateAtLaunch": False}]}
-    changed = make.update(GROUP, made, **wider)
+    wider = {**created.inputs, "maxSize": 5, "tags": [{"key": "a", "value": "b", "propagateAtLaunch": False}]}
+    changed = make.update(GROUP, created, **wider)
 
     seen = group_of(boto, "bounds")
     assert (seen["MinSize"], seen["MaxSize"], seen["DesiredCapacity"]) == (0, 5, 1)
@@ -240,55 +250,57 @@ def test_a_group_changes_bounds_and_tags_and_keeps_its_desired_count(
     make.provider.delete(GROUP, changed.id, changed.inputs)
 
 
-def test_other_initial_hooks_replace_a_group_and_a_retention_policy_does_not(
+def test_changing_initial_hooks_replaces_a_group_but_a_retention_policy_does_not(
     make: Any, boto: Boto, subnet: Any, template: Any
 ) -> None:
     more = {"desiredCapacity": 0, "minSize": 0, "initialLifecycleHooks": [hook("leave", "TERMINATING")]}
-    made = make(GROUP, name="retaining", **asked(subnet, template, **more))
+    created = make(GROUP, name="retaining", **group_inputs(subnet, template, **more))
     policy = {"retentionTriggers": {"terminateHookAbandon": "retain"}}
 
     def retention() -> Any:
         return group_of(boto, "retaining")["InstanceLifecyclePolicy"]["RetentionTriggers"]
 
-    retaining = make.update(GROUP, made, **{**made.inputs, "instanceLifecyclePolicy": policy})
+    retaining = make.update(GROUP, created, **{**created.inputs, "instanceLifecyclePolicy": policy})
     assert retention() == {"TerminateHookAbandon": "retain"}
     assert make.unchanged(GROUP, retaining)
-    without = make.update(GROUP, retaining, **made.inputs)
+    without = make.update(GROUP, retaining, **created.inputs)
     assert retention() == {"TerminateHookAbandon": "terminate"}
     assert make.unchanged(GROUP, without)
 
     other = {
-        **made.inputs,
+        **created.inputs,
         "initialLifecycleHooks": [hook("leave", "TERMINATING") | {"heartbeatTimeout": 60}],
     }
-    assert make.provider.diff(GROUP, made.inputs, other).replaces == ("initialLifecycleHooks",)
+    assert make.provider.diff(GROUP, created.inputs, other).replaces == ("initialLifecycleHooks",)
 
 
-def test_a_hook_of_its_own_changes_the_one_that_its_group_was_made_with(
+def test_a_hook_resource_updates_the_groups_initial_hook_of_the_same_name(
     make: Any, boto: Boto, subnet: Any, template: Any
 ) -> None:
     more = {"desiredCapacity": 0, "minSize": 0, "initialLifecycleHooks": [hook("leave", "TERMINATING")]}
-    make(GROUP, name="rehooked", **asked(subnet, template, **more))
+    make(GROUP, name="rehooked", **group_inputs(subnet, template, **more))
 
     def stored() -> list[tuple[str, int, str]]:
         found = boto("autoscaling").describe_lifecycle_hooks(AutoScalingGroupName="rehooked")
         return [
-            (each["LifecycleHookName"], each["HeartbeatTimeout"], each["DefaultResult"])
-            for each in found["LifecycleHooks"]
+            (stored_hook["LifecycleHookName"], stored_hook["HeartbeatTimeout"], stored_hook["DefaultResult"])
+            for stored_hook in found["LifecycleHooks"]
         ]
 
     own = {"name": "leave", "autoscalingGroupName": "rehooked", "lifecycleTransition": TERMINATING}
-    made = make(HOOK, **own, defaultResult="CONTINUE", heartbeatTimeout=60)
+    created = make(HOOK, **own, defaultResult="CONTINUE", heartbeatTimeout=60)
     assert stored() == [("leave", 60, "CONTINUE")]
-    assert make.unchanged(HOOK, made)
-    changed = make.update(HOOK, made, **{**made.inputs, "defaultResult": "ABANDON"})
+    assert make.unchanged(HOOK, created)
+    changed = make.update(HOOK, created, **{**created.inputs, "defaultResult": "ABANDON"})
     assert stored() == [("leave", 60, "ABANDON")]
 
     make.delete(HOOK, changed)
     assert stored() == []
 
 
-def test_a_mixed_group_names_its_instance_types(make: Any, boto: Boto, subnet: Any, template: Any) -> None:
+def test_a_mixed_instances_group_passes_its_instance_types_to_aws(
+    make: Any, boto: Boto, subnet: Any, template: Any
+) -> None:
     policy = {
         "instancesDistribution": {
             "onDemandBaseCapacity": 1.0,
@@ -299,48 +311,54 @@ def test_a_mixed_group_names_its_instance_types(make: Any, boto: Boto, subnet: A
             "overrides": [{"instanceType": "t3.small"}, {"instanceType": "t3a.small"}],
         },
     }
-    inputs = asked(subnet, template, minSize=0, maxSize=3, desiredCapacity=0, mixedInstancesPolicy=policy)
+    inputs = group_inputs(
+        subnet, template, minSize=0, maxSize=3, desiredCapacity=0, mixedInstancesPolicy=policy
+    )
     del inputs["launchTemplate"]
-    made = make(GROUP, name="mixed", **inputs, capacityRebalance=True)
+    created = make(GROUP, name="mixed", **inputs, capacityRebalance=True)
 
     seen = group_of(boto, "mixed")
     assert seen["CapacityRebalance"] is True
     overrides = seen["MixedInstancesPolicy"]["LaunchTemplate"]["Overrides"]
-    assert [each["InstanceType"] for each in overrides] == ["t3.small", "t3a.small"]
-    assert make.unchanged(GROUP, made)
+    assert [override["InstanceType"] for override in overrides] == ["t3.small", "t3a.small"]
+    assert make.unchanged(GROUP, created)
 
 
-def test_a_warm_pool_comes_changes_and_goes_with_its_group(
+def test_a_warm_pool_is_created_updated_and_deleted_with_its_group(
     make: Any, boto: Boto, subnet: Any, template: Any
 ) -> None:
     def size() -> int:
         return group_of(boto, "warm").get("WarmPoolConfiguration", {}).get("MinSize", 0)
 
     two = {"poolState": "Stopped", "minSize": 2, "maxGroupPreparedCapacity": 2}
-    inputs = asked(subnet, template, minSize=0, desiredCapacity=0, forceDeleteWarmPool=True)
-    made = make(GROUP, name="warm", **inputs, warmPool=two)
+    inputs = group_inputs(subnet, template, minSize=0, desiredCapacity=0, forceDeleteWarmPool=True)
+    created = make(GROUP, name="warm", **inputs, warmPool=two)
     assert size() == 2
-    assert make.unchanged(GROUP, made)
-    one = make.update(
-        GROUP, made, **{**made.inputs, "warmPool": {**two, "minSize": 1, "maxGroupPreparedCapacity": 1}}
+    assert make.unchanged(GROUP, created)
+    smaller = make.update(
+        GROUP, created, **{**created.inputs, "warmPool": {**two, "minSize": 1, "maxGroupPreparedCapacity": 1}}
     )
     assert size() == 1
-    make.delete(GROUP, one)
+    make.delete(GROUP, smaller)
     assert not boto("autoscaling").describe_auto_scaling_groups(AutoScalingGroupNames=["warm"])[
         "AutoScalingGroups"
     ]
 
 
-def test_a_group_waits_for_its_capacity_when_asked_to(
-    make: Any, boto: Boto, subnet: Any, template: Any, attended: None
+def test_group_creation_waits_for_capacity_if_a_timeout_is_set(
+    make: Any, boto: Boto, subnet: Any, template: Any, completing_hooks: None
 ) -> None:
     more = {"initialLifecycleHooks": [hook("launch", "LAUNCHING")], "waitForCapacityTimeout": "60s"}
-    make(GROUP, name="awaited", **asked(subnet, template, **more))
+    make(GROUP, name="awaited", **group_inputs(subnet, template, **more))
 
-    assert [each["LifecycleState"] for each in group_of(boto, "awaited")["Instances"]] == ["InService"]
+    assert [instance["LifecycleState"] for instance in group_of(boto, "awaited")["Instances"]] == [
+        "InService"
+    ]
 
 
-def test_a_group_accepts_one_kind_of_template(make: Any, subnet: Any, template: Any) -> None:
-    inputs = asked(subnet, template)
+def test_a_group_needs_exactly_one_of_launch_template_and_mixed_policy(
+    make: Any, subnet: Any, template: Any
+) -> None:
+    inputs = group_inputs(subnet, template)
     del inputs["launchTemplate"]
     assert "exactly one" in make.provider.check(GROUP, "x", {}, inputs).failures[0].reason

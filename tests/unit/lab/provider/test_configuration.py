@@ -1,4 +1,4 @@
-"""Tests that the provider speaks to this lab's cloud and to no other."""
+"""The provider calls only this lab's cloud."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ def given(endpoint: str, **more: Any) -> dict[str, Any]:
     return {"region": "us-east-1", "endpoints": json.dumps([dict.fromkeys(AWS_SERVICES, endpoint)]), **more}
 
 
-def test_the_endpoints_come_as_json_text_from_the_cli_and_as_lists_from_a_file() -> None:
+def test_endpoints_are_parsed_from_a_json_string_or_a_list() -> None:
     as_text = Configuration.parse(given("http://127.0.0.1:1"))
     as_list = Configuration.parse({"region": "us-east-1", "endpoints": [{"ec2": "http://127.0.0.1:1"}]})
     assert as_text.endpoints["ec2"] == as_list.endpoints["ec2"] == "http://127.0.0.1:1"
@@ -43,13 +43,13 @@ def test_an_endpoint_that_is_not_loopback_is_refused_before_any_call(endpoint: s
         Provider.configure(Configuration.parse(given(endpoint)), cloud.nonce)
 
 
-def test_a_single_service_elsewhere_is_refused(cloud: Any) -> None:
+def test_one_non_loopback_service_endpoint_is_refused(cloud: Any) -> None:
     endpoints = {**dict.fromkeys(AWS_SERVICES, cloud.endpoint), "iam": "https://iam.amazonaws.com"}
     with pytest.raises(Refused, match=r"iam.amazonaws.com"):
         verify(Configuration("us-east-1", endpoints), cloud.nonce)
 
 
-def test_a_service_without_an_endpoint_would_be_the_real_aws(cloud: Any) -> None:
+def test_a_missing_service_endpoint_is_refused_because_it_would_reach_real_aws(cloud: Any) -> None:
     endpoints = {service: cloud.endpoint for service in AWS_SERVICES if service != "kms"}
     with pytest.raises(Refused, match="aws:endpoints without kms"):
         verify(Configuration("us-east-1", endpoints), cloud.nonce)
@@ -60,12 +60,12 @@ def test_another_labs_cloud_is_refused(cloud: Any) -> None:
         verify(Configuration.everywhere(cloud.endpoint, "us-east-1"), "another")
 
 
-def test_without_a_nonce_nothing_is_trusted(cloud: Any) -> None:
+def test_the_provider_refuses_any_cloud_without_a_nonce(cloud: Any) -> None:
     with pytest.raises(Refused, match="QUORATE_LAB_NONCE is not set"):
         verify(Configuration.everywhere(cloud.endpoint, "us-east-1"), "")
 
 
-def test_a_cloud_that_does_not_run_is_reported() -> None:
+def test_a_cloud_that_is_not_running_is_reported() -> None:
     with socket.socket() as free:
         free.bind(("127.0.0.1", 0))
         endpoint = f"http://127.0.0.1:{free.getsockname()[1]}"
@@ -73,7 +73,7 @@ def test_a_cloud_that_does_not_run_is_reported() -> None:
         verify(Configuration.everywhere(endpoint, "us-east-1"), "any")
 
 
-def test_the_lab_itself_is_accepted_and_answers(cloud: Any) -> None:
+def test_the_provider_accepts_and_queries_the_labs_own_cloud(cloud: Any) -> None:
     provider = Provider.configure(
         Configuration.parse(given(cloud.endpoint, skipRegionValidation="true")), cloud.nonce
     )
@@ -93,12 +93,12 @@ def test_a_proxy_in_the_environment_is_not_used(cloud: Any, monkeypatch: pytest.
     assert provider.invoke("aws:index/getCallerIdentity:getCallerIdentity", {})["accountId"]
 
 
-def test_a_setting_that_the_lab_would_ignore_is_refused() -> None:
+def test_a_provider_setting_that_the_lab_would_ignore_is_refused() -> None:
     with pytest.raises(UsageError, match="aws:defaultTags"):
         Configuration.parse(given("http://127.0.0.1:1", defaultTags='{"tags":{"a":"b"}}'))
 
 
-def test_a_cloud_that_stops_answering_is_reported_in_one_line(cloud: Any) -> None:
+def test_a_cloud_that_stops_responding_is_reported_in_one_line(cloud: Any) -> None:
     from quorate_lab.cloud.faults import Fault
 
     provider = Provider.configure(Configuration.everywhere(cloud.endpoint, "us-east-1"), cloud.nonce)

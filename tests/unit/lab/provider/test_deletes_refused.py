@@ -1,4 +1,4 @@
-"""Tests that a delete which AWS would refuse is refused, and names what uses the resource."""
+"""The provider refuses a delete that AWS would refuse, and names the dependent resource."""
 
 from __future__ import annotations
 
@@ -18,9 +18,9 @@ def vpc(make: Any) -> Any:
     return make("aws:ec2/vpc:Vpc", cidrBlock="10.1.0.0/16")
 
 
-def refused(make: Any, token: str, thing: Any, holder: str) -> None:
+def refused(make: Any, token: str, resource: Any, holder: str) -> None:
     with pytest.raises(Refused, match=holder):
-        make.provider.delete(token, thing.id, thing.inputs)
+        make.provider.delete(token, resource.id, resource.inputs)
 
 
 @pytest.mark.parametrize(
@@ -33,7 +33,7 @@ def refused(make: Any, token: str, thing: Any, holder: str) -> None:
         ("aws:ec2/vpcEndpoint:VpcEndpoint", {"serviceName": "com.amazonaws.us-east-1.s3"}),
     ],
 )
-def test_a_vpc_with_something_in_it_stays(
+def test_deleting_a_vpc_with_a_dependent_resource_is_refused(
     make: Any, boto: Boto, vpc: Any, token: str, inputs: dict[str, Any]
 ) -> None:
     holder = make(token, vpcId=vpc.id, **inputs)
@@ -42,7 +42,7 @@ def test_a_vpc_with_something_in_it_stays(
     make.delete(token, holder)
 
 
-def test_a_subnet_with_an_instance_stays(make: Any, boto: Boto, vpc: Any) -> None:
+def test_deleting_a_subnet_with_an_instance_is_refused(make: Any, boto: Boto, vpc: Any) -> None:
     subnet = make(
         "aws:ec2/subnet:Subnet", vpcId=vpc.id, cidrBlock="10.1.1.0/24", availabilityZoneId="use1-az1"
     )
@@ -55,7 +55,7 @@ def test_a_subnet_with_an_instance_stays(make: Any, boto: Boto, vpc: Any) -> Non
     make.delete("aws:ec2/subnet:Subnet", subnet)
 
 
-def test_a_group_that_another_ones_rule_names_stays(make: Any, vpc: Any) -> None:
+def test_deleting_a_security_group_that_a_rule_references_is_refused(make: Any, vpc: Any) -> None:
     group = make("aws:ec2/securityGroup:SecurityGroup", name="named", description="x", vpcId=vpc.id)
     other = make("aws:ec2/securityGroup:SecurityGroup", name="naming", description="x", vpcId=vpc.id)
     make(
@@ -67,7 +67,7 @@ def test_a_group_that_another_ones_rule_names_stays(make: Any, vpc: Any) -> None
     refused(make, "aws:ec2/securityGroup:SecurityGroup", group, other.id)
 
 
-def test_an_address_of_a_nat_gateway_stays(make: Any, vpc: Any) -> None:
+def test_deleting_the_address_or_subnet_of_a_nat_gateway_is_refused(make: Any, vpc: Any) -> None:
     subnet = make(
         "aws:ec2/subnet:Subnet", vpcId=vpc.id, cidrBlock="10.1.2.0/24", availabilityZoneId="use1-az1"
     )
@@ -77,7 +77,7 @@ def test_an_address_of_a_nat_gateway_stays(make: Any, vpc: Any) -> None:
     refused(make, "aws:ec2/subnet:Subnet", subnet, nat.id)
 
 
-def test_a_route_table_in_use_stays(make: Any, vpc: Any) -> None:
+def test_deleting_an_associated_route_table_is_refused(make: Any, vpc: Any) -> None:
     subnet = make(
         "aws:ec2/subnet:Subnet", vpcId=vpc.id, cidrBlock="10.1.3.0/24", availabilityZoneId="use1-az1"
     )
@@ -86,7 +86,7 @@ def test_a_route_table_in_use_stays(make: Any, vpc: Any) -> None:
     refused(make, "aws:ec2/routeTable:RouteTable", table, "rtbassoc-")
 
 
-def test_a_role_with_policies_or_profiles_stays(make: Any) -> None:
+def test_deleting_a_role_in_an_instance_profile_is_refused(make: Any) -> None:
     valid = json.dumps(
         {
             "Version": "2012-10-17",

@@ -1,4 +1,4 @@
-"""The lab's provider functions beside those of pulumi_aws: the program names their properties as texts."""
+"""Compares the lab's provider functions with pulumi_aws, because the program names properties by string."""
 
 from __future__ import annotations
 
@@ -40,18 +40,18 @@ def arguments(boto: Callable[[str], Any]) -> dict[str, dict[str, Any]]:
     }
 
 
-def unknown_names(answer: dict[str, Any], result: type) -> list[str]:
-    """Returns the names in an answer, also in its lists of objects, that the result's type does not have."""
+def unknown_names(response: dict[str, Any], result: type) -> list[str]:
+    """Return the names in a response, including nested objects, that the result type lacks."""
     known = _types.output_type_types(result)
-    unknown = [name for name in answer if name not in known]
-    for name in answer.keys() & known.keys():
-        for one in answer[name] if isinstance(answer[name], list) else ():
-            unknown += unknown_names(one, get_args(known[name])[0]) if isinstance(one, dict) else []
+    unknown = [name for name in response if name not in known]
+    for name in response.keys() & known.keys():
+        for item in response[name] if isinstance(response[name], list) else ():
+            unknown += unknown_names(item, get_args(known[name])[0]) if isinstance(item, dict) else []
     return unknown
 
 
 @pytest.mark.parametrize("token", [*account_functions.FUNCTIONS, *vpc_functions.FUNCTIONS])
-def test_a_function_has_its_arguments_and_results_from_pulumi_aws(
+def test_provider_function_arguments_and_results_match_pulumi_aws(
     cloud: Cloud, arguments: dict[str, dict[str, Any]], token: str
 ) -> None:
     service, name = token.split(":")[1].split("/")
@@ -59,22 +59,24 @@ def test_a_function_has_its_arguments_and_results_from_pulumi_aws(
     source = inspect.getsource(import_module(result.__module__))
     aws = AwsClients(dict.fromkeys(AWS_SERVICES, cloud.endpoint), cloud.region)
 
-    answer = functions.invoke(aws, token, arguments[name])
+    response = functions.invoke(aws, token, arguments[name])
 
     assert f"invoke('{token}'" in source
-    assert [one for one in functions.FUNCTIONS[token][1] if f"__args__['{one}']" not in source] == []
-    assert unknown_names(answer, result) == []
+    assert [
+        argument for argument in functions.FUNCTIONS[token][1] if f"__args__['{argument}']" not in source
+    ] == []
+    assert unknown_names(response, result) == []
 
 
-def test_the_targets_that_preflight_looks_for_are_those_of_a_route() -> None:
+def test_the_route_targets_that_preflight_checks_exist_in_pulumi_aws() -> None:
     route = import_module("pulumi_aws.ec2").outputs.GetRouteTableRouteResult
 
     assert unknown_names(dict.fromkeys(ROUTE_TARGETS), route) == []
 
 
-def test_an_instance_type_has_the_size_that_ec2_states(cloud: Cloud) -> None:
+def test_get_instance_type_returns_the_size_that_ec2_reports(cloud: Cloud) -> None:
     aws = AwsClients(dict.fromkeys(AWS_SERVICES, cloud.endpoint), cloud.region)
 
-    answer = functions.invoke(aws, "aws:ec2/getInstanceType:getInstanceType", {"instanceType": "m5.xlarge"})
+    response = functions.invoke(aws, "aws:ec2/getInstanceType:getInstanceType", {"instanceType": "m5.xlarge"})
 
-    assert (answer["defaultVcpus"], answer["memorySize"]) == (4, 16_384)
+    assert (response["defaultVcpus"], response["memorySize"]) == (4, 16_384)

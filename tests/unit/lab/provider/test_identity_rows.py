@@ -1,4 +1,4 @@
-"""Tests the rows of IAM and KMS as boto3 sees them."""
+"""The provider's IAM and KMS resource types, checked with boto3."""
 
 from __future__ import annotations
 
@@ -33,116 +33,118 @@ def role_of(make: Any, name: str) -> Any:
     return make(ROLE, name=name, assumeRolePolicy=json.dumps(TRUST), tags={"Name": name})
 
 
-def test_a_role_trusts_the_principals_of_its_policy(make: Any, boto: Boto) -> None:
-    made = make(ROLE, name="boss", description="of all", assumeRolePolicy=json.dumps(TRUST), tags={"a": "1"})
+def test_a_role_is_created_and_updated_with_its_trust_policy(make: Any, boto: Boto) -> None:
+    created = make(
+        ROLE, name="boss", description="of all", assumeRolePolicy=json.dumps(TRUST), tags={"a": "1"}
+    )
 
     seen = boto("iam").get_role(RoleName="boss")["Role"]
     assert seen["AssumeRolePolicyDocument"] == TRUST
     assert seen["Description"] == "of all"
-    assert made.id == "boss"
-    assert made.outputs["arn"] == seen["Arn"]
-    assert make.unchanged(ROLE, made)
+    assert created.id == "boss"
+    assert created.outputs["arn"] == seen["Arn"]
+    assert make.unchanged(ROLE, created)
 
     narrower = {**TRUST, "Statement": [{**TRUST["Statement"][0], "Effect": "Deny"}]}
-    changed = make.update(ROLE, made, name="boss", assumeRolePolicy=json.dumps(narrower), tags={"b": "2"})
+    changed = make.update(ROLE, created, name="boss", assumeRolePolicy=json.dumps(narrower), tags={"b": "2"})
     assert boto("iam").get_role(RoleName="boss")["Role"]["AssumeRolePolicyDocument"] == narrower
     assert boto("iam").list_role_tags(RoleName="boss")["Tags"] == [{"Key": "b", "Value": "2"}]
 
     make.delete(ROLE, changed)
-    assert "boss" not in [each["RoleName"] for each in boto("iam").list_roles()["Roles"]]
+    assert "boss" not in [role["RoleName"] for role in boto("iam").list_roles()["Roles"]]
 
 
-def test_an_inline_policy_is_part_of_its_role(make: Any, boto: Boto) -> None:
+def test_an_inline_policy_is_created_updated_and_deleted_on_its_role(make: Any, boto: Boto) -> None:
     role = role_of(make, "inlined")
-    made = make(POLICY, name="small", role=role.id, policy=allowing("ssm:GetParameter"))
+    created = make(POLICY, name="small", role=role.id, policy=allowing("ssm:GetParameter"))
 
     def document() -> dict[str, Any]:
         return boto("iam").get_role_policy(RoleName="inlined", PolicyName="small")["PolicyDocument"]
 
-    assert made.id == "inlined:small"
+    assert created.id == "inlined:small"
     assert document() == json.loads(allowing("ssm:GetParameter"))
-    assert make.unchanged(POLICY, made)
-    changed = make.update(POLICY, made, name="small", role=role.id, policy=allowing("ssm:PutParameter"))
+    assert make.unchanged(POLICY, created)
+    changed = make.update(POLICY, created, name="small", role=role.id, policy=allowing("ssm:PutParameter"))
     assert document() == json.loads(allowing("ssm:PutParameter"))
 
     make.delete(POLICY, changed)
     assert boto("iam").list_role_policies(RoleName="inlined")["PolicyNames"] == []
 
 
-def test_a_profile_has_one_role_and_can_change_it(make: Any, boto: Boto) -> None:
+def test_an_instance_profile_has_one_role_and_can_change_it(make: Any, boto: Boto) -> None:
     first, second = role_of(make, "first"), role_of(make, "second")
-    made = make(PROFILE, name="carrier", role=first.id, tags={"a": "1"})
+    created = make(PROFILE, name="carrier", role=first.id, tags={"a": "1"})
 
     def roles() -> list[str]:
         profile = boto("iam").get_instance_profile(InstanceProfileName="carrier")["InstanceProfile"]
-        return [each["RoleName"] for each in profile["Roles"]]
+        return [role["RoleName"] for role in profile["Roles"]]
 
     assert roles() == ["first"]
-    assert make.unchanged(PROFILE, made)
-    changed = make.update(PROFILE, made, name="carrier", role=second.id, tags={"a": "1"})
+    assert make.unchanged(PROFILE, created)
+    changed = make.update(PROFILE, created, name="carrier", role=second.id, tags={"a": "1"})
     assert roles() == ["second"]
 
     make.delete(PROFILE, changed)
     assert boto("iam").list_instance_profiles()["InstanceProfiles"] == []
 
 
-def test_a_key_is_created_with_rotation_and_deleted_after_its_window(make: Any, boto: Boto) -> None:
-    asked = {
+def test_a_key_is_created_with_rotation_and_scheduled_for_deletion(make: Any, boto: Boto) -> None:
+    inputs = {
         "description": "token",
         "enableKeyRotation": True,
         "deletionWindowInDays": 7.0,
         "tags": {"a": "1"},
     }
-    made = make(KEY, **asked)
+    created = make(KEY, **inputs)
 
-    seen = boto("kms").describe_key(KeyId=made.id)["KeyMetadata"]
+    seen = boto("kms").describe_key(KeyId=created.id)["KeyMetadata"]
     assert seen["Description"] == "token"
-    assert made.outputs["arn"] == seen["Arn"]
-    assert made.outputs["keyId"] == made.id
-    assert boto("kms").get_key_rotation_status(KeyId=made.id)["KeyRotationEnabled"] is True
-    assert make.unchanged(KEY, made)
+    assert created.outputs["arn"] == seen["Arn"]
+    assert created.outputs["keyId"] == created.id
+    assert boto("kms").get_key_rotation_status(KeyId=created.id)["KeyRotationEnabled"] is True
+    assert make.unchanged(KEY, created)
 
     policy = json.dumps({"Version": "2012-10-17", "Statement": []})
     changed = make.update(
-        KEY, made, description="more", deletionWindowInDays=7, policy=policy, tags={"b": "2"}
+        KEY, created, description="more", deletionWindowInDays=7, policy=policy, tags={"b": "2"}
     )
-    assert boto("kms").describe_key(KeyId=made.id)["KeyMetadata"]["Description"] == "more"
-    assert boto("kms").get_key_rotation_status(KeyId=made.id)["KeyRotationEnabled"] is False
+    assert boto("kms").describe_key(KeyId=created.id)["KeyMetadata"]["Description"] == "more"
+    assert boto("kms").get_key_rotation_status(KeyId=created.id)["KeyRotationEnabled"] is False
     assert json.loads(
-        boto("kms").get_key_policy(KeyId=made.id, PolicyName="default")["Policy"]
+        boto("kms").get_key_policy(KeyId=created.id, PolicyName="default")["Policy"]
     ) == json.loads(policy)
-    assert boto("kms").list_resource_tags(KeyId=made.id)["Tags"] == [{"TagKey": "b", "TagValue": "2"}]
+    assert boto("kms").list_resource_tags(KeyId=created.id)["Tags"] == [{"TagKey": "b", "TagValue": "2"}]
 
     make.delete(KEY, changed)
-    assert boto("kms").describe_key(KeyId=made.id)["KeyMetadata"]["KeyState"] == "PendingDeletion"
+    assert boto("kms").describe_key(KeyId=created.id)["KeyMetadata"]["KeyState"] == "PendingDeletion"
 
 
-def test_a_key_takes_a_deletion_window_of_seven_to_thirty_days(make: Any) -> None:
+def test_a_key_deletion_window_must_be_seven_to_thirty_days(make: Any) -> None:
     checked = make.provider.check(KEY, "x", {}, {"deletionWindowInDays": 3})
     assert checked.failures[0].reason == "is 3; KMS takes 7 to 30 days"
 
 
-def test_an_alias_points_to_a_key_and_moves(make: Any, boto: Boto) -> None:
+def test_a_kms_alias_can_be_moved_to_another_key(make: Any, boto: Boto) -> None:
     first, second = make(KEY, description="1"), make(KEY, description="2")
-    made = make(ALIAS, name="alias/token", targetKeyId=first.outputs["keyId"])
+    created = make(ALIAS, name="alias/token", targetKeyId=first.outputs["keyId"])
 
     def target() -> list[str]:
         aliases = boto("kms").list_aliases()["Aliases"]
-        return [each["TargetKeyId"] for each in aliases if each["AliasName"] == "alias/token"]
+        return [alias["TargetKeyId"] for alias in aliases if alias["AliasName"] == "alias/token"]
 
     assert target() == [first.id]
-    assert made.outputs["targetKeyArn"] == first.outputs["arn"]
-    assert make.unchanged(ALIAS, made)
-    changed = make.update(ALIAS, made, name="alias/token", targetKeyId=second.outputs["arn"])
+    assert created.outputs["targetKeyArn"] == first.outputs["arn"]
+    assert make.unchanged(ALIAS, created)
+    changed = make.update(ALIAS, created, name="alias/token", targetKeyId=second.outputs["arn"])
     assert target() == [second.id]
 
     make.delete(ALIAS, changed)
     assert target() == []
 
 
-def test_a_grant_lets_one_principal_do_some_operations(make: Any, boto: Boto) -> None:
+def test_a_kms_grant_is_created_with_its_principal_and_operations(make: Any, boto: Boto) -> None:
     key, role = make(KEY, description="granted"), role_of(make, "grantee")
-    made = make(
+    created = make(
         GRANT,
         name="launch",
         keyId=key.id,
@@ -153,8 +155,8 @@ def test_a_grant_lets_one_principal_do_some_operations(make: Any, boto: Boto) ->
     (seen,) = boto("kms").list_grants(KeyId=key.id)["Grants"]
     assert (seen["Name"], seen["GranteePrincipal"]) == ("launch", role.outputs["arn"])
     assert set(seen["Operations"]) == {"Decrypt", "CreateGrant"}
-    assert made.id == f"{key.id}:{seen['GrantId']}"
-    assert make.unchanged(GRANT, made)
+    assert created.id == f"{key.id}:{seen['GrantId']}"
+    assert make.unchanged(GRANT, created)
 
-    make.delete(GRANT, made)
+    make.delete(GRANT, created)
     assert boto("kms").list_grants(KeyId=key.id)["Grants"] == []

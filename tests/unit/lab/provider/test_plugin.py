@@ -29,8 +29,8 @@ def struct(values: dict[str, Any]) -> Struct:
     return made
 
 
-def made_in_part(error: grpc.RpcError) -> Any:
-    """Reads the state that the CLI finds in the status of a create that failed after the thing existed."""
+def partial_state(error: grpc.RpcError) -> Any:
+    """Return the partial state that a failed create reports in its gRPC status."""
     details = dict(error.trailing_metadata())["grpc-status-details-bin"]
     (detail,) = status_pb2.Status.FromString(details).details
     found = provider_pb2.ErrorResourceInitFailed()
@@ -57,8 +57,8 @@ def plugin(cloud: Cloud) -> Iterator[Any]:
         process.terminate()
 
 
-def same_again(partly: Any) -> Any:
-    """Builds the update to the same inputs that the CLI asks for after a create has failed in part."""
+def repeated_update(partly: Any) -> Any:
+    """Build the update with unchanged inputs that the CLI sends after a partly failed create."""
     return provider_pb2.UpdateRequest(
         urn=URN,
         type=GATEWAY,
@@ -69,7 +69,7 @@ def same_again(partly: Any) -> Any:
     )
 
 
-def test_a_resource_created_in_part_is_completed_by_an_update_without_changes(
+def test_a_partly_created_resource_is_completed_by_an_update_without_changes(
     plugin: Any, cloud: Cloud, boto: Callable[[str], Any]
 ) -> None:
     ec2 = boto("ec2")
@@ -78,17 +78,17 @@ def test_a_resource_created_in_part_is_completed_by_an_update_without_changes(
     cloud.faults.add(Fault(kind="error", action="ec2:AttachInternetGateway", times=1))
     with pytest.raises(grpc.RpcError) as failed:
         plugin.Create(provider_pb2.CreateRequest(urn=URN, type=GATEWAY, properties=struct(inputs)))
-    partly = made_in_part(failed.value)
+    partly = partial_state(failed.value)
     assert "attach-internet-gateway" in partly.reasons[0]
 
     cloud.faults.add(Fault(kind="error", action="ec2:AttachInternetGateway", times=1))
     with pytest.raises(grpc.RpcError) as again:
-        plugin.Update(same_again(partly))
-    assert made_in_part(again.value).id == partly.id
+        plugin.Update(repeated_update(partly))
+    assert partial_state(again.value).id == partly.id
 
-    finished = MessageToDict(plugin.Update(same_again(partly)).properties)
+    finished = MessageToDict(plugin.Update(repeated_update(partly)).properties)
     (gateway,) = ec2.describe_internet_gateways(InternetGatewayIds=[partly.id])["InternetGateways"]
-    assert [each["VpcId"] for each in gateway["Attachments"]] == [vpc]
+    assert [attachment["VpcId"] for attachment in gateway["Attachments"]] == [vpc]
     assert finished["vpcId"] == vpc
     assert not any(name.startswith("__") for name in finished)
 
@@ -101,9 +101,9 @@ def test_an_update_of_a_missing_resource_fails_in_one_line(
     cloud.faults.add(Fault(kind="error", action="ec2:AttachInternetGateway", times=1))
     with pytest.raises(grpc.RpcError) as failed:
         plugin.Create(provider_pb2.CreateRequest(urn=URN, type=GATEWAY, properties=struct(inputs)))
-    partly = made_in_part(failed.value)
+    partly = partial_state(failed.value)
     ec2.delete_internet_gateway(InternetGatewayId=partly.id)
     with pytest.raises(grpc.RpcError) as refused:
-        plugin.Update(same_again(partly))
+        plugin.Update(repeated_update(partly))
     assert "is gone" in refused.value.details()
     assert "\n" not in refused.value.details()

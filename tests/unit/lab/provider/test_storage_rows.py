@@ -1,4 +1,4 @@
-"""Tests the rows of DynamoDB and SSM as boto3 sees them."""
+"""The provider's DynamoDB and SSM resource types, checked with boto3."""
 
 from __future__ import annotations
 
@@ -28,8 +28,8 @@ def table_of(make: Any, name: str, **more: Any) -> Any:
     )
 
 
-def test_a_table_has_its_key_recovery_and_protection(make: Any, boto: Boto) -> None:
-    made = table_of(
+def test_a_table_is_created_with_its_key_recovery_and_deletion_protection(make: Any, boto: Boto) -> None:
+    created = table_of(
         make,
         "cluster",
         pointInTimeRecovery={"enabled": True},
@@ -47,11 +47,11 @@ def test_a_table_has_its_key_recovery_and_protection(make: Any, boto: Boto) -> N
     assert seen()["BillingModeSummary"]["BillingMode"] == "PAY_PER_REQUEST"
     assert seen()["DeletionProtectionEnabled"] is True
     assert backups["PointInTimeRecoveryDescription"]["PointInTimeRecoveryStatus"] == "ENABLED"
-    assert made.outputs["arn"] == seen()["TableArn"]
-    assert make.unchanged(TABLE, made)
+    assert created.outputs["arn"] == seen()["TableArn"]
+    assert make.unchanged(TABLE, created)
 
     open_ = make.update(
-        TABLE, made, **{**made.inputs, "deletionProtectionEnabled": False, "tags": {"b": "2"}}
+        TABLE, created, **{**created.inputs, "deletionProtectionEnabled": False, "tags": {"b": "2"}}
     )
     assert seen()["DeletionProtectionEnabled"] is False
     tags = boto("dynamodb").list_tags_of_resource(ResourceArn=seen()["TableArn"])["Tags"]
@@ -62,25 +62,25 @@ def test_a_table_has_its_key_recovery_and_protection(make: Any, boto: Boto) -> N
 
 
 def test_a_protected_table_is_not_deleted(make: Any) -> None:
-    made = table_of(make, "guarded", deletionProtectionEnabled=True)
+    created = table_of(make, "guarded", deletionProtectionEnabled=True)
     with pytest.raises(Exception, match="DeletionProtectionEnabled"):
-        make.provider.delete(TABLE, made.id, made.inputs)
+        make.provider.delete(TABLE, created.id, created.inputs)
 
 
-def test_an_item_is_written_once_and_changed_beside_what_others_wrote(make: Any, boto: Boto) -> None:
+def test_an_item_is_created_once_and_updates_keep_other_writers_attributes(make: Any, boto: Boto) -> None:
     table = table_of(make, "items")
-    asked = {"tableName": table.id, "hashKey": "id"}
+    inputs = {"tableName": table.id, "hashKey": "id"}
     item = {"id": {"S": "plan"}, "document": {"S": "one"}, "old": {"N": "1"}}
-    made = make(ITEM, **asked, item=json.dumps(item))
+    created = make(ITEM, **inputs, item=json.dumps(item))
 
     def seen() -> Any:
         return boto("dynamodb").get_item(TableName="items", Key={"id": {"S": "plan"}}).get("Item")
 
     assert seen() == item
-    assert made.id == "items|id|plan"
-    assert make.unchanged(ITEM, made)
+    assert created.id == "items|id|plan"
+    assert make.unchanged(ITEM, created)
     with pytest.raises(Exception, match="ConditionalCheckFailed"):
-        make(ITEM, **asked, item=json.dumps(item))
+        make(ITEM, **inputs, item=json.dumps(item))
 
     boto("dynamodb").update_item(
         TableName="items",
@@ -89,7 +89,7 @@ def test_an_item_is_written_once_and_changed_beside_what_others_wrote(make: Any,
         ExpressionAttributeValues={":note": {"S": "theirs"}},
     )
     changed = make.update(
-        ITEM, made, **asked, item=json.dumps({"id": {"S": "plan"}, "document": {"S": "two"}})
+        ITEM, created, **inputs, item=json.dumps({"id": {"S": "plan"}, "document": {"S": "two"}})
     )
     assert seen() == {"id": {"S": "plan"}, "document": {"S": "two"}, "note": {"S": "theirs"}}
 
@@ -97,12 +97,12 @@ def test_an_item_is_written_once_and_changed_beside_what_others_wrote(make: Any,
     assert seen() is None
 
 
-def test_an_item_that_gets_another_key_leaves_no_old_one(make: Any, boto: Boto) -> None:
+def test_changing_an_items_key_deletes_the_old_item(make: Any, boto: Boto) -> None:
     table = table_of(make, "moving")
-    asked = {"tableName": table.id, "hashKey": "id"}
-    made = make(ITEM, **asked, item=json.dumps({"id": {"S": "a"}, "n": {"N": "1"}}))
+    inputs = {"tableName": table.id, "hashKey": "id"}
+    created = make(ITEM, **inputs, item=json.dumps({"id": {"S": "a"}, "n": {"N": "1"}}))
 
-    moved = make.update(ITEM, made, **asked, item=json.dumps({"id": {"S": "b"}, "n": {"N": "1"}}))
+    moved = make.update(ITEM, created, **inputs, item=json.dumps({"id": {"S": "b"}, "n": {"N": "1"}}))
 
     assert boto("dynamodb").scan(TableName="moving")["Items"] == [{"id": {"S": "b"}, "n": {"N": "1"}}]
     assert moved.id == "moving|id|b"
@@ -125,39 +125,39 @@ class TestParameter:
         )
 
     def test_a_parameter_is_encrypted_with_the_named_key(self, make: Any, boto: Boto) -> None:
-        made = self.make(make, "/cluster/token")
+        created = self.make(make, "/cluster/token")
 
         seen = boto("ssm").get_parameter(Name="/cluster/token", WithDecryption=True)["Parameter"]
         about = boto("ssm").describe_parameters()["Parameters"][0]
         assert (seen["Type"], seen["Value"]) == ("SecureString", self.SECRET)
-        assert about["KeyId"] == made.inputs["keyId"]
-        assert made.outputs["arn"] == seen["ARN"]
-        assert make.unchanged(PARAMETER, made)
+        assert about["KeyId"] == created.inputs["keyId"]
+        assert created.outputs["arn"] == seen["ARN"]
+        assert make.unchanged(PARAMETER, created)
 
-        make.delete(PARAMETER, made)
+        make.delete(PARAMETER, created)
         assert boto("ssm").describe_parameters()["Parameters"] == []
 
-    def test_the_value_is_not_stored_also_after_a_read(self, make: Any) -> None:
-        made = self.make(make, "/kept/nowhere")
-        read = make.provider.read(PARAMETER, made.id, made.inputs)
+    def test_a_parameter_value_is_never_stored_even_after_a_read(self, make: Any) -> None:
+        created = self.make(make, "/kept/nowhere")
+        read = make.provider.read(PARAMETER, created.id, created.inputs)
 
-        assert self.SECRET not in repr(made)
+        assert self.SECRET not in repr(created)
         assert self.SECRET not in repr(read)
 
-    def test_only_a_new_value_version_writes_the_value_again(self, make: Any, boto: Boto) -> None:
-        made = self.make(make, "/written/anew")
+    def test_only_a_new_value_version_rewrites_the_parameter_value(self, make: Any, boto: Boto) -> None:
+        created = self.make(make, "/written/anew")
         boto("ssm").put_parameter(
             Name="/written/anew",
             Value="the steward's",
             Type="SecureString",
-            KeyId=made.inputs["keyId"],
+            KeyId=created.inputs["keyId"],
             Overwrite=True,
         )
 
         def value() -> str:
             return boto("ssm").get_parameter(Name="/written/anew", WithDecryption=True)["Parameter"]["Value"]
 
-        tagged = make.update(PARAMETER, made, **{**made.inputs, "valueWo": "x", "tags": {"b": "2"}})
+        tagged = make.update(PARAMETER, created, **{**created.inputs, "valueWo": "x", "tags": {"b": "2"}})
         assert value() == "the steward's"
         rewritten = make.update(
             PARAMETER, tagged, **{**tagged.inputs, "valueWo": "second", "valueWoVersion": 2}
@@ -165,24 +165,22 @@ class TestParameter:
         assert value() == "second"
         assert "second" not in repr(rewritten)
 
-    def test_aws_refuses_every_change_but_that_of_tags_without_a_new_value_version(
-        self, make: Any, boto: Boto
-    ) -> None:
-        made = self.make(make, "/described")
+    def test_parameter_changes_other_than_tags_need_a_new_value_version(self, make: Any, boto: Boto) -> None:
+        created = self.make(make, "/described")
         other = make("aws:kms/key:Key", description="other")
 
         for change in ({"description": "other"}, {"keyId": other.outputs["arn"]}):
             with pytest.raises(Failed, match=r"ssm put-parameter: ValidationException.*length"):
-                make.update(PARAMETER, made, **{**made.inputs, "valueWo": "x", **change})
+                make.update(PARAMETER, created, **{**created.inputs, "valueWo": "x", **change})
 
         seen = boto("ssm").get_parameter(Name="/described", WithDecryption=True)["Parameter"]
         assert (seen["Value"], seen["Version"]) == (self.SECRET, 1)
 
-    def test_a_secure_string_names_its_key(self, make: Any) -> None:
-        asked = {"type": "SecureString", "valueWo": "x", "valueWoVersion": 1}
-        assert make.provider.check(PARAMETER, "x", {}, asked).failures[0].property == "keyId"
+    def test_a_secure_string_parameter_requires_a_key(self, make: Any) -> None:
+        inputs = {"type": "SecureString", "valueWo": "x", "valueWoVersion": 1}
+        assert make.provider.check(PARAMETER, "x", {}, inputs).failures[0].property == "keyId"
 
-    def test_a_value_that_would_be_stored_is_refused_by_name(self, make: Any) -> None:
+    def test_a_parameter_value_that_would_be_stored_in_state_is_refused(self, make: Any) -> None:
         checked = make.provider.check(PARAMETER, "x", {}, {"type": "String", "value": "seen by all"})
         assert checked.failures[0].property == "value"
         assert "seen by all" not in repr(checked.failures)

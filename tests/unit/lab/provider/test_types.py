@@ -1,4 +1,4 @@
-"""Compares the rows with pulumi_aws: names, types, required properties and outputs."""
+"""Compares the provider's resource types with pulumi_aws: names, types, required properties and outputs."""
 
 from __future__ import annotations
 
@@ -45,20 +45,20 @@ def parameters(cls: type) -> dict[str, inspect.Parameter]:
     """Returns a constructor's parameters by their Pulumi names."""
     names = _types.input_type_py_to_pulumi_names(cls)
     found = inspect.signature(cls.__init__).parameters
-    return {names[name]: each for name, each in found.items() if name in names}
+    return {names[name]: parameter for name, parameter in found.items() if name in names}
 
 
 def plain(annotation: Any) -> Any:
     """Reduces a type to its plain value, without awaitables, outputs and enumerations."""
-    members = [each for each in typing.get_args(annotation) if each is not type(None)]
+    members = [member for member in typing.get_args(annotation) if member is not type(None)]
     if typing.get_origin(annotation) not in (typing.Union, types.UnionType):
         return annotation
-    kept = [each for each in members if typing.get_origin(each) not in (Awaitable, pulumi.Output)]
+    kept = [member for member in members if typing.get_origin(member) not in (Awaitable, pulumi.Output)]
     return str if str in kept else plain(kept[0])
 
 
 def problems(cls: type, properties: Mapping[str, Property], where: str) -> list[str]:
-    """Lists where the row disagrees with the class."""
+    """List the differences between a resource type's properties and the pulumi_aws class."""
     found = []
     theirs = parameters(cls)
     shapes = _types.input_type_types(cls)
@@ -94,14 +94,16 @@ def disagreement(type_: Any, wanted: Property, where: str) -> list[str]:
 
 
 @pytest.mark.parametrize("row", ROWS.values(), ids=ROWS)
-def test_a_row_knows_its_properties_as_pulumi_aws_has_them(row: Row) -> None:
+def test_each_resource_type_has_the_property_types_of_pulumi_aws(row: Row) -> None:
     assert problems(args_class(row), row.properties, "") == []
 
 
 @pytest.mark.parametrize("row", ROWS.values(), ids=ROWS)
-def test_a_row_requires_what_pulumi_aws_requires_and_nothing_else_without_a_reason(row: Row) -> None:
+def test_required_properties_match_pulumi_aws_apart_from_listed_exceptions(row: Row) -> None:
     theirs = {
-        name for name, each in parameters(args_class(row)).items() if each.default is inspect.Parameter.empty
+        name
+        for name, parameter in parameters(args_class(row)).items()
+        if parameter.default is inspect.Parameter.empty
     }
     assert {name for name, wanted in row.properties.items() if wanted.required} == theirs | EXTRA.get(
         row.token, set()
@@ -118,13 +120,13 @@ EXTRA = {
 
 
 @pytest.mark.parametrize("row", ROWS.values(), ids=ROWS)
-def test_the_outputs_of_a_row_are_attributes_of_the_class(row: Row) -> None:
+def test_each_resource_output_is_an_attribute_of_the_pulumi_aws_class(row: Row) -> None:
     theirs = set(_types.resource_py_to_pulumi_names(resource_class(row)).values())
     assert set(row.outputs) <= theirs
 
 
 @pytest.mark.parametrize("row", ROWS.values(), ids=ROWS)
-def test_the_token_of_a_row_is_the_one_that_the_class_registers(row: Row) -> None:
+def test_each_type_token_matches_the_one_that_pulumi_aws_registers(row: Row) -> None:
     source = inspect.getsource(resource_class(row)._internal_init)
     assert re.search(r"super\(.*?\).__init__\(\s*'([^']+)'", source).group(1) == row.token
 
@@ -138,7 +140,7 @@ def test_secrets_of_pulumi_aws_are_write_only_in_the_lab(row: Row) -> None:
     assert not names & kept
 
 
-def test_every_function_is_one_of_pulumi_aws() -> None:
+def test_every_provider_function_exists_in_pulumi_aws() -> None:
     from quorate_lab.provider.functions import FUNCTIONS
 
     for token, (_, arguments) in FUNCTIONS.items():
@@ -146,5 +148,5 @@ def test_every_function_is_one_of_pulumi_aws() -> None:
         module = token.split(":")[1].partition("/")[0]
         function = getattr(pulumi_aws if module == "index" else getattr(pulumi_aws, module), name)
         assert token in inspect.getsource(function)
-        taken = {re.sub(r"[A-Z]", lambda one: f"_{one[0].lower()}", each) for each in arguments}
+        taken = {re.sub(r"[A-Z]", lambda match: f"_{match[0].lower()}", argument) for argument in arguments}
         assert taken <= set(inspect.signature(function).parameters)

@@ -1,4 +1,4 @@
-"""The shell on a serial port: a real bash behind the socket, and a port that loses what comes too early."""
+"""The serial console: a real bash behind a socket, and a port that drops early input."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from quorate_lab.vms.console import Console
 
 @contextmanager
 def shell_that_loses(first: int, path: Path) -> Iterator[None]:
-    """A bash behind a socket; of all that it is sent, the first bytes never arrive."""
+    """Run bash behind a socket that drops the first bytes that it receives."""
     with (
         socket.socket(socket.AF_UNIX) as listener,
         subprocess.Popen(
@@ -34,7 +34,7 @@ def shell_that_loses(first: int, path: Path) -> Iterator[None]:
         listener.listen()
         peers: list[socket.socket] = []
 
-        def hear() -> None:
+        def forward_input() -> None:
             left = first
             while True:
                 try:
@@ -43,20 +43,20 @@ def shell_that_loses(first: int, path: Path) -> Iterator[None]:
                     return
                 peers.append(peer)
                 with contextlib.suppress(ConnectionError):  # The console reconnects after a timeout.
-                    while words := peer.recv(4096):
-                        lost, left = min(left, len(words)), max(left - len(words), 0)
+                    while chunk := peer.recv(4096):
+                        lost, left = min(left, len(chunk)), max(left - len(chunk), 0)
                         assert bash.stdin is not None
-                        bash.stdin.write(words[lost:])
+                        bash.stdin.write(chunk[lost:])
 
-        def say() -> None:
+        def forward_output() -> None:
             assert bash.stdout is not None
-            with contextlib.suppress(OSError, ValueError):  # it is over
-                while words := bash.stdout.read(4096):
+            with contextlib.suppress(OSError, ValueError):  # the shell has exited
+                while chunk := bash.stdout.read(4096):
                     with contextlib.suppress(ConnectionError):
-                        peers[-1].sendall(words)
+                        peers[-1].sendall(chunk)
 
-        for each in (hear, say):
-            Thread(target=each, daemon=True).start()
+        for forward in (forward_input, forward_output):
+            Thread(target=forward, daemon=True).start()
         try:
             yield
         finally:
@@ -64,7 +64,7 @@ def shell_that_loses(first: int, path: Path) -> Iterator[None]:
             bash.kill()
 
 
-def test_no_end_of_a_greeting_is_a_program_that_would_read_all_that_follows(
+def test_a_truncated_console_greeting_never_runs_a_program_that_reads_stdin(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("quorate_lab.vms.console.token_hex", lambda count: f"{'0' * (2 * count - 2)}dd")
@@ -76,23 +76,23 @@ def test_no_end_of_a_greeting_is_a_program_that_would_read_all_that_follows(
 
 
 @pytest.mark.parametrize("lost", range(0, 30))
-def test_a_greeting_of_which_the_port_lost_the_beginning_is_followed_by_one_that_is_heard(
+def test_the_console_retries_a_greeting_whose_first_bytes_were_lost(
     tmp_path: Path, lost: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("quorate_lab.vms.console.RETRY_SECONDS", 0.01)
-    said = ""
+    output = ""
     with shell_that_loses(lost, tmp_path / "shell"):
         console = Console(tmp_path / "shell")
-        for seconds in (0.2, 2.0, 10.0):  # on a busy machine an answer takes longer than that
+        for seconds in (0.2, 2.0, 10.0):  # a busy machine needs the longer timeouts
             monkeypatch.setattr("quorate_lab.vms.console.GREETING_SECONDS", seconds)
             with contextlib.suppress(Failed):
-                said = console.run("echo heard", timeout=10 * seconds)
+                output = console.run("echo heard", timeout=10 * seconds)
                 break
         console.close()
-    assert said == "heard\n"
+    assert output == "heard\n"
 
 
-def test_a_command_fails_as_any_other_when_its_vm_is_switched_off_meanwhile(tmp_path: Path) -> None:
+def test_a_console_command_fails_cleanly_if_its_vm_is_powered_off(tmp_path: Path) -> None:
     begun = tmp_path / "begun"
     os.mkfifo(begun)
     console = Console(tmp_path / "shell")

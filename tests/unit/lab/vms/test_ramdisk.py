@@ -1,4 +1,4 @@
-"""Files for a node come in an archive of their own behind its ramdisk."""
+"""Files for a node are appended to its ramdisk as a separate archive."""
 
 from __future__ import annotations
 
@@ -39,13 +39,13 @@ def unpack(archive: bytes, into: Path) -> None:
         path.chmod(mode & 0o7777)
 
 
-def test_the_kernel_unpacks_the_added_archive(tmp_path: Path) -> None:
+def test_the_appended_archive_follows_the_initramfs_format(tmp_path: Path) -> None:
     # given a ramdisk whose length is no multiple of four
     initrd = tmp_path / "initrd"
     initrd.write_bytes(b"first" * 3)
     # when files are added
     target = with_files(initrd, tmp_path / "with", {"systemd/system/a.service": "[Unit]\n"})
-    # then it begins as it was, and what follows is unpacked
+    # then the original bytes are unchanged, and the rest unpacks
     body = target.read_bytes()
     assert body.startswith(b"first" * 3) and body[16:22] == MAGIC
     out = tmp_path / "out"

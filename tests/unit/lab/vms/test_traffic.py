@@ -1,4 +1,4 @@
-"""Frames, put together by hand as the standards say, are taken for what they are."""
+"""Ethernet frames, built from the standards, are classified as expected or unexpected traffic."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import pytest
 from quorate_lab.hosts.fabric import AWS_ADDRESS
 from quorate_lab.vms.traffic import flow_of, strangers
 
-OWN, NEIGHBOUR, ANYBODY = "10.20.0.4", "10.20.32.4", "192.0.2.1"
+OWN, NEIGHBOUR, OUTSIDER = "10.20.0.4", "10.20.32.4", "192.0.2.1"
 VM = bytes.fromhex("02000a140004")
 ALL_ROUTERS, MDNS = bytes.fromhex("333300000016"), bytes.fromhex("3333000000fb")
 TCP, UDP, ICMP, IGMP, ICMP6, OPTIONS = 6, 17, 1, 2, 58, 0
@@ -26,7 +26,7 @@ def ipv6(group: bytes, following: int) -> bytes:
     return group + VM + b"\x86\xdd" + struct.pack(">IHBB", 6 << 28, 8, following, 1) + bytes(40)
 
 
-MEANT = {
+EXPECTED = {
     "a question to AWS": ipv4(OWN, AWS_ADDRESS, TCP, (40000, 4615)),
     "AWS's answer": ipv4(AWS_ADDRESS, OWN, TCP, (4615, 40000)),
     "a manager that answers": ipv4(NEIGHBOUR, OWN, TCP, (2377, 40000)),
@@ -38,20 +38,20 @@ MEANT = {
     "neighbour discovery": ipv6(ALL_ROUTERS, ICMP6),
     "ARP": VM + VM + b"\x08\x06" + bytes(28),
 }
-NOT_MEANT = {
-    "https to anybody": ipv4(OWN, ANYBODY, TCP, (40000, 443)),
-    "a name server": ipv4(OWN, ANYBODY, UDP, (40000, 53)),
-    "a ping to anybody": ipv4(OWN, ANYBODY, ICMP),
-    "telling anybody that a host is unreachable": ipv4(OWN, ANYBODY, ICMP, (0x0301, 0)),
+UNEXPECTED = {
+    "https to anybody": ipv4(OWN, OUTSIDER, TCP, (40000, 443)),
+    "a name server": ipv4(OWN, OUTSIDER, UDP, (40000, 53)),
+    "a ping to anybody": ipv4(OWN, OUTSIDER, ICMP),
+    "telling anybody that a host is unreachable": ipv4(OWN, OUTSIDER, ICMP, (0x0301, 0)),
     "ssh to a neighbour": ipv4(OWN, NEIGHBOUR, TCP, (40000, 22)),
-    "a manager elsewhere": ipv4(OWN, ANYBODY, TCP, (40000, 2377)),
+    "a manager elsewhere": ipv4(OWN, OUTSIDER, TCP, (40000, 2377)),
     "multicast DNS": ipv6(MDNS, UDP),
     "IPv6 to a host": ipv6(VM, TCP),
     "ICMPv6 to a host": ipv6(VM, ICMP6),
 }
 
 
-@pytest.mark.parametrize("kind", [*MEANT, *NOT_MEANT])
-def test_only_the_links_own_aws_and_the_swarm_are_meant(kind: str) -> None:
-    flow = flow_of((MEANT | NOT_MEANT)[kind], OWN)
-    assert (strangers({flow: 64}, {NEIGHBOUR}) == {}) == (kind in MEANT), flow
+@pytest.mark.parametrize("kind", [*EXPECTED, *UNEXPECTED])
+def test_only_link_local_aws_and_swarm_traffic_is_expected_from_a_vm(kind: str) -> None:
+    flow = flow_of((EXPECTED | UNEXPECTED)[kind], OWN)
+    assert (strangers({flow: 64}, {NEIGHBOUR}) == {}) == (kind in EXPECTED), flow

@@ -43,7 +43,7 @@ class Node:
 
 
 def is_denied(call: Callable[[], Any]) -> str | None:
-    """Returns AWS's message for a denied call, None for an allowed one, whether it succeeds or not."""
+    """Return AWS's message if a call is denied, or None if IAM allows it, even if it then fails."""
     try:
         call()
     except ClientError as error:

@@ -1,4 +1,4 @@
-"""Tests how denials are answered, logged and listed, and that calls with two readings are refused."""
+"""How IAM denials are returned, logged and listed, and that ambiguous requests are refused."""
 
 from __future__ import annotations
 
@@ -15,8 +15,8 @@ from .conftest import Node, allow
 
 
 def listed(node: Node) -> list[dict[str, Any]]:
-    with urlopen(f"{node.aws.cloud.endpoint}/quorate-lab/denials") as answer:
-        document = json.load(answer)
+    with urlopen(f"{node.aws.cloud.endpoint}/quorate-lab/denials") as response:
+        document = json.load(response)
     assert document["schema"] == 1
     return list(document["denials"])
 
@@ -43,7 +43,7 @@ def test_a_denial_has_the_error_format_of_its_service(node: Node, service: str) 
     assert "because no identity-based policy allows the " in response["Error"]["Message"]
 
 
-def test_the_list_and_the_log_name_who_asked_for_what_and_what_is_missing(
+def test_denials_are_listed_and_logged_with_caller_action_and_missing_statement(
     node: Node, caplog: pytest.LogCaptureFixture
 ) -> None:
     node.aws.cloud.denials.clear()
@@ -67,7 +67,7 @@ def test_the_list_and_the_log_name_who_asked_for_what_and_what_is_missing(
     assert logged == [f"denied: node/{node.instance}, ssm:GetParameter: {denial['reason']}"]
 
 
-def test_recent_denials_are_reported_but_not_expired_credentials(node: Node) -> None:
+def test_recent_denials_are_reported_but_expired_credentials_are_not(node: Node) -> None:
     node.aws.cloud.denials.clear()
     node.may(allow("none:None"))
     old = node.aws.cloud.credentials(node.instance)
@@ -82,14 +82,14 @@ def test_recent_denials_are_reported_but_not_expired_credentials(node: Node) -> 
     assert len(listed(node)) == 2
 
 
-def test_what_is_allowed_is_not_listed(node: Node) -> None:
+def test_an_allowed_call_is_not_listed_as_a_denial(node: Node) -> None:
     node.aws.cloud.denials.clear()
     node.may(allow("ec2:DescribeInstances"))
     node.client("ec2").describe_instances()
     assert listed(node) == []
 
 
-def test_credentials_that_aws_would_not_take_are_listed(node: Node) -> None:
+def test_rejected_credentials_are_listed_as_a_denial(node: Node) -> None:
     node.aws.cloud.denials.clear()
     credentials = node.aws.cloud.credentials(node.instance)
     node.aws.cloud.expire_credentials(node.instance)
@@ -103,7 +103,7 @@ def test_credentials_that_aws_would_not_take_are_listed(node: Node) -> None:
 SSM = "application/x-amz-json-1.1"
 FORM = "application/x-www-form-urlencoded; charset=utf-8"
 PUT = "Name=%2Fcluster%2Fplain&Value=x&Type=String&Overwrite=true"
-TWO_READINGS: dict[str, tuple[str, str, bytes, dict[str, str]]] = {
+AMBIGUOUS_REQUESTS: dict[str, tuple[str, str, bytes, dict[str, str]]] = {
     "an action in the URL": ("ssm", "?Action=DeleteParameter", b'{"Name": "/cluster/plain"}', {}),
     "an action in the document": ("ssm", "", b'{"Name": "/cluster/plain", "x": "&Action=PutParameter"}', {}),
     "an action in a header": ("ssm", "", b'{"Name": "/cluster/plain"}', {"Action": "DeleteParameter"}),
@@ -124,11 +124,11 @@ TWO_READINGS: dict[str, tuple[str, str, bytes, dict[str, str]]] = {
 }  # fmt: skip
 
 
-@pytest.mark.parametrize("case", TWO_READINGS)
-def test_a_request_that_can_be_read_in_two_ways_is_refused(node: Node, case: str) -> None:
-    # given a role that may do what one of the readings says
+@pytest.mark.parametrize("case", AMBIGUOUS_REQUESTS)
+def test_a_request_with_an_ambiguous_action_is_refused(node: Node, case: str) -> None:
+    # given a role that is allowed one of the possible actions
     node.may(allow("ssm:GetParameter"), allow("ec2:DescribeInstances"))
-    service, query, body, more = TWO_READINGS[case]
+    service, query, body, more = AMBIGUOUS_REQUESTS[case]
     credentials = node.aws.cloud.credentials(node.instance)
     assert credentials is not None
     scope = f"Credential={credentials.access_key_id}/20260101/us-east-1/{service}/aws4_request"

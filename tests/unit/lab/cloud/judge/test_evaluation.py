@@ -1,4 +1,4 @@
-"""Compares the judge's decisions with AWS's documented cases and with a second, small evaluator."""
+"""Compares the lab's IAM decisions with AWS's documented cases and with an independent evaluator."""
 
 from __future__ import annotations
 
@@ -100,7 +100,7 @@ WITHOUT_CONDITIONS: dict[str, tuple[list[Statement], str, str | None, EvalDecisi
 
 
 @pytest.mark.parametrize("case", WITHOUT_CONDITIONS)
-def test_a_statement_applies_to_actions_and_resources_as_aws_documents(case: str) -> None:
+def test_statements_match_actions_and_resources_as_aws_documents(case: str) -> None:
     raw, action, resource, expected = WITHOUT_CONDITIONS[case]
     assert kind(raw, action, resource) is expected
 
@@ -159,7 +159,7 @@ CONDITIONS: dict[str, tuple[dict[str, Any], list[str], EvalDecision]] = {
 
 
 @pytest.mark.parametrize("case", CONDITIONS)
-def test_a_condition_holds_as_aws_documents(case: str) -> None:
+def test_policy_conditions_are_evaluated_as_aws_documents(case: str) -> None:
     block, values, expected = CONDITIONS[case]
     assert kind([allow(READ, TABLE, Condition=block)], READ, TABLE, dynamodb__leadingkeys=values) is expected
 
@@ -167,13 +167,13 @@ def test_a_condition_holds_as_aws_documents(case: str) -> None:
 @pytest.mark.parametrize(
     "case", [case for case, (_, _, expected) in CONDITIONS.items() if expected is UNJUDGED]
 )
-def test_a_deny_whose_condition_the_lab_cannot_judge_denies(case: str) -> None:
+def test_a_deny_with_an_unsupported_condition_still_denies(case: str) -> None:
     block, values, _ = CONDITIONS[case]
     raw = [allow("*"), deny(READ, TABLE, Condition=block)]
     assert kind(raw, READ, TABLE, dynamodb__leadingkeys=values) is UNJUDGED
 
 
-def test_what_is_missing_is_named_by_statement_operator_key_and_value() -> None:
+def test_a_near_miss_names_the_statement_operator_key_and_value() -> None:
     block = when("ForAllValues:StringLike", KEY, "claim", "request#*")
     raw = [allow(READ, TABLE, Sid="ReadClaim", Condition=block), allow(READ, QUEUE, Sid="Other")]
 
@@ -229,17 +229,17 @@ KEY_POLICIES: dict[str, tuple[list[Statement], list[Statement], EvalDecision]] =
 
 
 @pytest.mark.parametrize("case", KEY_POLICIES)
-def test_a_key_decides_first_and_may_leave_it_to_the_account(case: str) -> None:
+def test_a_kms_key_policy_decides_first_and_may_delegate_to_the_account(case: str) -> None:
     key, own, expected = KEY_POLICIES[case]
     assert (
         decide_key(read(*key), read(*own), AccessRequest("kms:Decrypt", KMS, {}, OWN), WHO).kind is expected
     )
 
 
-# Any policies at all
+# Generated policies
 
 NAMES = st.sampled_from(["a", "b", "ab", "aab", "*", "a*", "*b", "?", "a?b"])
-WORDS = st.sampled_from(["a", "b", "ab", "aab", "axb"])
+VALUES = st.sampled_from(["a", "b", "ab", "aab", "axb"])
 ACTIONS = st.builds("s:{}".format, NAMES)
 RESOURCES = st.one_of(st.just("*"), st.builds("arn:aws:s:r:1:{}".format, NAMES))
 OPERATORS = st.sampled_from(
@@ -265,22 +265,22 @@ STATEMENTS = st.builds(
     BLOCKS,
 )  # fmt: skip
 POLICIES = st.lists(STATEMENTS, max_size=5)
-ASKS = st.builds(
-    lambda action, resource, one, two: AccessRequest(
+REQUESTS = st.builds(
+    lambda action, resource, first, second: AccessRequest(
         f"s:{action}",
         f"arn:aws:s:r:1:{resource}",
-        {key: tuple(values) for key, values in {"k:one": one, "k:two": two}.items() if values},
+        {key: tuple(values) for key, values in {"k:one": first, "k:two": second}.items() if values},
         frozenset({"k:one", "k:two"}),
     ),
-    WORDS,
-    WORDS,
-    st.lists(WORDS, max_size=2),
-    st.lists(WORDS, max_size=1),
+    VALUES,
+    VALUES,
+    st.lists(VALUES, max_size=2),
+    st.lists(VALUES, max_size=1),
 )
 
 
 def matches(pattern: str, text: str) -> bool:
-    """Matches a pattern letter by letter, without regular expressions."""
+    """Match a pattern character by character, without regular expressions."""
     if not pattern:
         return not text
     if pattern[0] == "*":
@@ -289,7 +289,7 @@ def matches(pattern: str, text: str) -> bool:
 
 
 def holds(operator: str, wanted: list[str], values: tuple[str, ...]) -> bool | None:
-    """Evaluates a condition. Returns None where AWS documents no answer."""
+    """Evaluate a condition. Return None if AWS does not document the result."""
     quantifier, _, name = operator.rpartition(":")
     found = []
     for value in values:
@@ -304,42 +304,42 @@ def holds(operator: str, wanted: list[str], values: tuple[str, ...]) -> bool | N
     return found[0] if found else "Not" in name
 
 
-def applies(statement: Statement, ask: AccessRequest) -> bool | None:
-    if not any(matches(pattern, ask.action) for pattern in statement["Action"]):
+def applies(statement: Statement, access: AccessRequest) -> bool | None:
+    if not any(matches(pattern, access.action) for pattern in statement["Action"]):
         return False
-    if not any(matches(pattern, ask.resource or "") for pattern in statement["Resource"]):
+    if not any(matches(pattern, access.resource or "") for pattern in statement["Resource"]):
         return False
-    each: list[bool | None] = []
+    results: list[bool | None] = []
     for operator, tests in statement["Condition"].items():
         for key, wanted in tests.items():
-            values = ask.context.get(key, ())
+            values = access.context.get(key, ())
             if operator == "Null":
-                each.append((wanted == "true") == (len(values) == 0))
+                results.append((wanted == "true") == (len(values) == 0))
             else:
-                each.append(holds(operator, wanted, values))
-    if False in each:
+                results.append(holds(operator, wanted, values))
+    if False in results:
         return False
-    return None if None in each else True
+    return None if None in results else True
 
 
-@given(POLICIES, ASKS)
+@given(POLICIES, REQUESTS)
 @settings(max_examples=2 * settings().max_examples)
-def test_any_policy_is_decided_as_a_second_evaluator_decides(
-    raw: list[Statement], ask: AccessRequest
+def test_any_policy_gets_the_same_decision_as_an_independent_evaluator(
+    raw: list[Statement], access: AccessRequest
 ) -> None:
-    hits = [(statement["Effect"], applies(statement, ask)) for statement in raw]
+    hits = [(statement["Effect"], applies(statement, access)) for statement in raw]
     denied = any(effect == "Deny" and hit is not False for effect, hit in hits)
     allowed = any(effect == "Allow" and hit is True for effect, hit in hits)
 
-    assert decide(read(*raw), ask).allowed is (allowed and not denied)
+    assert decide(read(*raw), access).allowed is (allowed and not denied)
 
 
-@given(POLICIES, STATEMENTS, st.integers(0, 5), ASKS)
-def test_another_allow_removes_no_permission_and_another_deny_adds_none(
-    raw: list[Statement], another: Statement, place: int, ask: AccessRequest
+@given(POLICIES, STATEMENTS, st.integers(0, 5), REQUESTS)
+def test_an_extra_allow_removes_no_permission_and_an_extra_deny_adds_none(
+    raw: list[Statement], another: Statement, place: int, access: AccessRequest
 ) -> None:
-    before = decide(read(*raw), ask).allowed
-    with_it = decide(read(*raw[:place], another, *raw[place:]), ask).allowed
+    before = decide(read(*raw), access).allowed
+    with_it = decide(read(*raw[:place], another, *raw[place:]), access).allowed
 
     if another["Effect"] == "Allow":
         assert with_it >= before
@@ -347,22 +347,22 @@ def test_another_allow_removes_no_permission_and_another_deny_adds_none(
         assert with_it <= before
 
 
-@given(POLICIES, st.permutations(range(5)), ASKS)
-def test_the_order_of_statements_does_not_matter(
-    raw: list[Statement], order: list[int], ask: AccessRequest
+@given(POLICIES, st.permutations(range(5)), REQUESTS)
+def test_the_order_of_policy_statements_does_not_matter(
+    raw: list[Statement], order: list[int], access: AccessRequest
 ) -> None:
     other = [raw[place] for place in order if place < len(raw)]
-    assert decide(read(*raw), ask).kind is decide(read(*other), ask).kind
+    assert decide(read(*raw), access).kind is decide(read(*other), access).kind
 
 
-@given(POLICIES, POLICIES, STATEMENTS, ASKS, st.sampled_from(["*", ROOT, {"AWS": ROLE}, ELSE]))
-def test_for_a_key_too_another_allow_removes_nothing_and_another_deny_adds_nothing(
-    key: list[Statement], own: list[Statement], another: Statement, ask: AccessRequest, principal: Any
+@given(POLICIES, POLICIES, STATEMENTS, REQUESTS, st.sampled_from(["*", ROOT, {"AWS": ROLE}, ELSE]))
+def test_kms_decisions_are_monotonic_in_added_allows_and_denies(
+    key: list[Statement], own: list[Statement], another: Statement, access: AccessRequest, principal: Any
 ) -> None:
     named = [{**statement, "Principal": principal} for statement in key]
-    before = decide_key(read(*named), read(*own), ask, WHO).allowed
-    more_own = decide_key(read(*named), read(*own, another), ask, WHO).allowed
-    more_key = decide_key(read(*named, {**another, "Principal": ROOT}), read(*own), ask, WHO).allowed
+    before = decide_key(read(*named), read(*own), access, WHO).allowed
+    more_own = decide_key(read(*named), read(*own, another), access, WHO).allowed
+    more_key = decide_key(read(*named, {**another, "Principal": ROOT}), read(*own), access, WHO).allowed
 
     for with_it in (more_own, more_key):
         assert with_it >= before if another["Effect"] == "Allow" else with_it <= before

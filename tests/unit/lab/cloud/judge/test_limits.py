@@ -1,4 +1,4 @@
-"""Tests what narrows a role's own policies: tags, a permissions boundary, and the way that a call takes."""
+"""What restricts a role's policies: resource tags, a permissions boundary, and VPC endpoints."""
 
 from __future__ import annotations
 
@@ -27,15 +27,17 @@ def inside(node: Node) -> Inside:
     with socket.create_server(("127.0.0.1", 0)) as listener:
         node.aws.cloud.serve(listener)
         url = f"http://127.0.0.1:{listener.getsockname()[1]}"
-    held = node.aws.cloud.credentials(node.instance)
-    assert held is not None
-    session = boto3.Session(held.access_key_id, held.secret_access_key, held.token, "us-east-1")
+    credentials = node.aws.cloud.credentials(node.instance)
+    assert credentials is not None
+    session = boto3.Session(
+        credentials.access_key_id, credentials.secret_access_key, credentials.token, "us-east-1"
+    )
     return lambda service: session.client(service, endpoint_url=url)
 
 
 @contextmanager
 def endpoint(node: Node, service: str, **more: Any) -> Iterator[str]:
-    """Gives the node's VPC an endpoint until the block ends, and yields its id."""
+    """Create an endpoint in the node's VPC for the duration of the block, and yield its ID."""
     place = node.aws.instance(node.instance)
     usual = {"VpcEndpointType": "Interface", "SubnetIds": [place["SubnetId"]], "PrivateDnsEnabled": True}
     arguments = {"VpcId": place["VpcId"], **({} if service == "dynamodb" else usual), **more}
@@ -51,7 +53,7 @@ def from_its_vpc(node: Node, action: str) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("prefix", ["aws", "autoscaling"])
-def test_the_tags_of_a_group_are_condition_keys_of_calls_on_it_and_on_its_instances(
+def test_group_tags_are_condition_keys_for_calls_on_the_group_and_its_instances(
     node: Node, prefix: str
 ) -> None:
     scaling = node.client("autoscaling")
@@ -75,7 +77,7 @@ def test_the_tags_of_a_group_are_condition_keys_of_calls_on_it_and_on_its_instan
         assert denied() == {value != "us"}
 
 
-def test_a_boundary_grants_nothing_and_takes_away_what_it_does_not_allow(node: Node) -> None:
+def test_a_permissions_boundary_grants_nothing_and_limits_the_role(node: Node) -> None:
     iam, ec2 = node.aws.client("iam"), node.client("ec2")
     never = {"Effect": "Deny", "Action": "ec2:DescribeSubnets", "Resource": "*"}
     limit = document(
@@ -94,19 +96,19 @@ def test_a_boundary_grants_nothing_and_takes_away_what_it_does_not_allow(node: N
     assert is_denied(ec2.describe_instances) is None
 
 
-def test_a_call_has_a_source_vpc_only_through_an_endpoint_of_its_service(node: Node, inside: Inside) -> None:
+def test_source_vpc_is_set_only_for_calls_through_the_services_endpoint(node: Node, inside: Inside) -> None:
     node.may(from_its_vpc(node, "ec2:*"))
-    asks = inside("ec2").describe_vpcs
+    describe = inside("ec2").describe_vpcs
 
     with endpoint(node, "ssm"), endpoint(node, "ec2", PrivateDnsEnabled=False):
-        assert is_denied(asks)
+        assert is_denied(describe)
     with endpoint(node, "ec2"):
-        assert is_denied(asks) is None
+        assert is_denied(describe) is None
         assert is_denied(node.client("ec2").describe_vpcs), "the same credentials, from outside"
-    assert is_denied(asks)
+    assert is_denied(describe)
 
 
-def test_a_gateway_serves_the_subnets_of_its_route_tables(node: Node, inside: Inside) -> None:
+def test_a_gateway_endpoint_serves_only_the_subnets_of_its_route_tables(node: Node, inside: Inside) -> None:
     node.may(from_its_vpc(node, "dynamodb:*"))
     ec2, place, table = node.aws.ec2, node.aws.instance(node.instance), inside("dynamodb")
     routes = ec2.create_route_table(VpcId=place["VpcId"])["RouteTable"]["RouteTableId"]
@@ -117,7 +119,7 @@ def test_a_gateway_serves_the_subnets_of_its_route_tables(node: Node, inside: In
         assert is_denied(lambda: table.get_item(**CLAIM)) is None
 
 
-def test_parameter_store_uses_a_key_via_the_service_and_from_no_vpc(node: Node, inside: Inside) -> None:
+def test_parameter_store_calls_kms_via_the_service_without_a_source_vpc(node: Node, inside: Inside) -> None:
     ssm, kms = inside("ssm"), inside("kms")
 
     def read() -> Any:
@@ -132,7 +134,7 @@ def test_parameter_store_uses_a_key_via_the_service_and_from_no_vpc(node: Node, 
 
 
 @pytest.mark.parametrize(("owner", "passes"), [(ACCOUNT, True), ("210987654321", False)])
-def test_an_endpoint_s_policy_has_to_allow_what_passes_it(
+def test_a_call_through_an_endpoint_must_be_allowed_by_its_policy(
     node: Node, inside: Inside, owner: str, passes: bool
 ) -> None:
     node.may(allow("ssm:*"))

@@ -1,6 +1,6 @@
-"""Tests which permissions a call needs: boto3 makes it with exactly these, and with one less.
+"""The permissions that each call needs: boto3 makes it with exactly these, and with each one removed.
 
-The permissions, ARNs and condition keys are written down from the Service Authorization Reference.
+The permissions, ARNs and condition keys are taken from the Service Authorization Reference.
 """
 
 from __future__ import annotations
@@ -256,11 +256,11 @@ CASES: dict[str, Case] = {
 
 
 @pytest.mark.parametrize("case", CASES)
-def test_a_call_needs_exactly_these_permissions(node: Node, case: str) -> None:
+def test_each_aws_call_needs_exactly_its_documented_permissions(node: Node, case: str) -> None:
     service, request, needed = CASES[case]
     client, statements = node.client(service), needed(node)
 
-    # given all of them, then it is let through
+    # given all of the permissions, then the call is allowed
     node.may(*statements)
     assert is_denied(lambda: request(client, node)) is None
 
@@ -271,7 +271,7 @@ def test_a_call_needs_exactly_these_permissions(node: Node, case: str) -> None:
         assert message is not None
         assert missing["Action"] in message
         assert f"assumed-role/node/{node.instance} " in message
-        # a group's own id stands where the policy leaves it open
+        # The message has the group's real ID where the policy has a wildcard.
         ends = missing["Resource"].rpartition(":*:")[2]
         assert ends == "*" or ends in message
         assert node.aws.cloud.denials.all()[-1].denial.action == missing["Action"]
@@ -356,7 +356,7 @@ NOT_ENOUGH: dict[str, tuple[str, Callable[[Any, Node], Any], Callable[[Node], li
 
 
 @pytest.mark.parametrize("case", NOT_ENOUGH)
-def test_a_permission_for_something_else_does_not_help(node: Node, case: str) -> None:
+def test_a_permission_for_another_resource_does_not_allow_the_call(node: Node, case: str) -> None:
     service, request, statements = NOT_ENOUGH[case]
     node.may(*statements(node))
     client = node.client(service)
@@ -364,7 +364,7 @@ def test_a_permission_for_something_else_does_not_help(node: Node, case: str) ->
     assert is_denied(lambda: request(client, node)) is not None
 
 
-def test_a_write_to_a_table_that_is_gone_is_answered_with_that_and_not_denied(node: Node) -> None:
+def test_a_write_to_a_missing_table_is_not_found_instead_of_denied(node: Node) -> None:
     node.may(items("PutItem", "epoch", table=f"{TABLE}-gone"))
     item = {**key("epoch"), "n": {"N": "1"}}
     with pytest.raises(ClientError, match="ResourceNotFoundException"):

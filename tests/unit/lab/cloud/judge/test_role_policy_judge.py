@@ -1,4 +1,4 @@
-"""Tests whose calls are judged by which policies, and which calls are denied whatever they say."""
+"""Which policies apply to which caller, and which calls are denied regardless of policy."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ UNMAPPED: dict[str, tuple[str, Callable[[Any, Node], Any]]] = {
 
 
 @pytest.mark.parametrize("call", UNMAPPED)
-def test_a_call_that_the_lab_cannot_judge_is_denied_whatever_is_allowed(node: Node, call: str) -> None:
+def test_a_call_that_the_lab_cannot_evaluate_is_always_denied(node: Node, call: str) -> None:
     service, request = UNMAPPED[call]
     node.may(allow("*"))
     client = node.client(service)
@@ -36,7 +36,7 @@ def test_a_call_that_the_lab_cannot_judge_is_denied_whatever_is_allowed(node: No
     assert f"the lab cannot evaluate permissions for {call}" in message
 
 
-def test_every_role_may_ask_for_its_caller_identity(node: Node) -> None:
+def test_every_role_may_call_get_caller_identity(node: Node) -> None:
     node.may({"Effect": "Deny", "Action": "*", "Resource": "*"})
     assert node.client("sts").get_caller_identity()["Arn"].endswith(f":assumed-role/node/{node.instance}")
 
@@ -52,15 +52,15 @@ def test_a_deny_wins_over_every_allow(node: Node) -> None:
     assert is_denied(node.client("autoscaling").describe_auto_scaling_groups) is None
 
 
-def test_a_policy_holds_as_soon_as_it_is_stored(node: Node) -> None:
-    asks = node.client("ec2").describe_instances
+def test_an_inline_policy_change_takes_effect_immediately(node: Node) -> None:
+    call_api = node.client("ec2").describe_instances
     node.may(allow("ec2:DescribeInstances"))
-    assert is_denied(asks) is None
+    assert is_denied(call_api) is None
     node.aws.client("iam").delete_role_policy(RoleName="node", PolicyName="given")
-    assert is_denied(asks) is not None
+    assert is_denied(call_api) is not None
 
 
-def test_an_attached_policy_holds_in_its_default_version(node: Node) -> None:
+def test_an_attached_policy_applies_in_its_default_version(node: Node) -> None:
     iam = node.aws.client("iam")
     node.may(allow("none:None"))
     document = {"Version": "2012-10-17", "Statement": [allow("ec2:DescribeInstances")]}
@@ -75,17 +75,17 @@ def test_an_attached_policy_holds_in_its_default_version(node: Node) -> None:
     iam.detach_role_policy(RoleName="node", PolicyArn=made)
 
 
-def test_no_role_may_use_a_key_whose_policy_does_not_name_the_account(node: Node) -> None:
+def test_a_key_whose_policy_does_not_delegate_to_the_account_is_denied_to_roles(node: Node) -> None:
     node.may(allow("*"))
-    asks = node.client("ssm").get_parameter
-    assert is_denied(lambda: asks(Name="/cluster/token", WithDecryption=True)) is None
+    call_api = node.client("ssm").get_parameter
+    assert is_denied(lambda: call_api(Name="/cluster/token", WithDecryption=True)) is None
     kms = node.aws.client("kms")
     before = kms.get_key_policy(KeyId=node.key, PolicyName="default")["Policy"]
     other = {"AWS": f"arn:aws:iam::{ACCOUNT}:role/other"}
     closed = {"Version": "2012-10-17", "Statement": [{**allow("kms:*"), "Principal": other}]}
     kms.put_key_policy(KeyId=node.key, PolicyName="default", Policy=json.dumps(closed))
     try:
-        message = is_denied(lambda: asks(Name="/cluster/token", WithDecryption=True))
+        message = is_denied(lambda: call_api(Name="/cluster/token", WithDecryption=True))
         assert message is not None
         assert "kms:Decrypt" in message
         assert "the key's policy does not delegate" in message
@@ -93,12 +93,12 @@ def test_no_role_may_use_a_key_whose_policy_does_not_name_the_account(node: Node
         kms.put_key_policy(KeyId=node.key, PolicyName="default", Policy=before)
 
 
-def test_the_operator_is_not_judged(node: Node) -> None:
+def test_the_labs_operator_credentials_bypass_iam_evaluation(node: Node) -> None:
     node.may({"Effect": "Deny", "Action": "*", "Resource": "*"})
     assert is_denied(node.aws.ec2.describe_instances) is None
 
 
-def test_a_user_s_own_keys_may_do_what_the_user_s_policies_allow(node: Node) -> None:
+def test_an_iam_users_keys_are_limited_by_the_users_policies(node: Node) -> None:
     iam = node.aws.client("iam")
     iam.create_user(UserName="operator")
     key = iam.create_access_key(UserName="operator")["AccessKey"]
