@@ -30,7 +30,7 @@ ALIASES = {
 # Files that `quorate init` creates in the user's project.
 PROJECT_FILES = {"Pulumi.prod.yaml", "image.pkrvars.hcl", "ingress.yaml"}
 
-# Flags of other programs that the pages speak of.
+# Flags of other programs that the pages mention.
 FOREIGN_FLAGS = {"--dispatcher-heartbeat", "--network"}
 
 
@@ -79,32 +79,40 @@ def exists(arguments: list[str]) -> bool:
     for previous, argument in zip(["", *arguments], arguments, strict=False):
         if (*path, argument) in tree:
             path = (*path, argument)
-        elif re.match(r"[a-z]", argument) and previous[:1] != "-" and any(one[:-1] == path for one in tree):
+        elif (
+            re.match(r"[a-z]", argument)
+            and previous[:1] != "-"
+            and any(command[:-1] == path for command in tree)
+        ):
             return False
     return set(re.findall(r"(?<!\w)--[a-z][\w-]*", " ".join(arguments))) <= tree[path]
 
 
-def test_a_wrong_subcommand_or_flag_is_noticed() -> None:
+def test_the_docs_check_detects_an_unknown_subcommand_or_flag() -> None:
     assert exists(["cluster", "--region", "eu-west-1", "drain", "node", "--check"])
     assert not exists(["cluster", "drian"])
     assert not exists(["cluster", "drain", "--surge"])
 
 
 @pytest.mark.parametrize("page", PAGES, ids=relative)
-def test_the_commands_of_a_page_exist(page: Path) -> None:
+def test_every_documented_command_exists(page: Path) -> None:
     wrong = [" ".join(arguments) for arguments in commands(page) if not exists(arguments)]
     targets = re.findall(r"^([a-z][\w-]*):", (ROOT / "Makefile").read_text(), re.MULTILINE)
-    verbs = re.findall(r"^#   setup (\w+)", (ROOT / "scripts/setup").read_text(), re.MULTILINE)
+    setup_commands = re.findall(r"^#   setup (\w+)", (ROOT / "scripts/setup").read_text(), re.MULTILINE)
     for piece in code(page):
         made = re.findall(r"(?:^|[$;&|(] *)make ([a-z][\w-]*)", piece)
         wrong += [f"make {target}" for target in made if target not in targets]
-        wrong += [f"setup {verb}" for verb in re.findall(r"scripts/setup (\w+)", piece) if verb not in verbs]
+        wrong += [
+            f"setup {name}"
+            for name in re.findall(r"scripts/setup (\w+)", piece)
+            if name not in setup_commands
+        ]
     assert wrong == []
 
 
 @pytest.mark.parametrize("page", PAGES, ids=relative)
-def test_the_flags_of_a_page_exist(page: Path) -> None:
-    """A flag that stands alone in the text belongs to one of our commands."""
+def test_every_documented_flag_exists(page: Path) -> None:
+    """A flag that is mentioned on its own must belong to one of our commands."""
     alone = {flag for piece in code(page) for flag in re.findall(r"^(--[a-z][\w-]*)", piece)} - FOREIGN_FLAGS
     assert alone.difference(*command_tree().values()) == set()
 
@@ -121,7 +129,7 @@ def repository() -> frozenset[str]:
 
 
 @pytest.mark.parametrize("page", PAGES, ids=relative)
-def test_the_paths_of_a_page_exist(page: Path) -> None:
+def test_every_documented_path_exists(page: Path) -> None:
     paths = repository()
     tops = "|".join(re.escape(path) for path in paths if "/" not in path and (ROOT / path).is_dir())
     text = re.sub(r"\]\([^)]*\)|https?://\S+", "", page.read_text())
@@ -135,7 +143,7 @@ def test_the_paths_of_a_page_exist(page: Path) -> None:
 
 
 @pytest.mark.parametrize("page", PAGES, ids=relative)
-def test_the_links_of_a_page_lead_somewhere(page: Path) -> None:
+def test_every_relative_documentation_link_has_a_target(page: Path) -> None:
     wrong = []
     for link in re.findall(r"\]\(([^)\s]+)\)", page.read_text()):
         if re.match(r"[a-z]+:", link):

@@ -1,4 +1,4 @@
-"""The examples are whole, and the ingress stack answers where the program and the steward expect it."""
+"""The examples are complete, and the ingress stack uses the ports that the program and steward expect."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ FOLDERS = sorted(path for path in EXAMPLES.iterdir() if path.is_dir() and not pa
 
 
 @pytest.mark.parametrize("folder", FOLDERS, ids=lambda folder: folder.name)
-def test_an_example_has_a_page_and_the_files_that_its_configs_name(folder: Path):
+def test_each_example_has_a_readme_link_and_the_config_files_that_it_names(folder: Path):
     documents = [yaml.safe_load(file.read_text()) for file in folder.glob("*.yaml")]
     named = [config["file"] for document in documents for config in document.get("configs", {}).values()]
     defaults = [re.sub(r"\$\{\w+:-(.*)\}", r"\1", name) for name in named]
@@ -25,7 +25,7 @@ def test_an_example_has_a_page_and_the_files_that_its_configs_name(folder: Path)
     assert f"]({folder.name}/README.md)" in (EXAMPLES / "README.md").read_text()
 
 
-def test_the_health_service_has_the_ports_and_the_label_of_the_contract():
+def test_the_example_health_service_uses_the_contracts_ports_and_label():
     health = yaml.safe_load((EXAMPLES / "ingress/compose.yaml").read_text())["services"]["health"]
 
     assert [port["published"] for port in health["ports"]] == [HEALTH_PORT, PROXY_HEALTH_PORT]

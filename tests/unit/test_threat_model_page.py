@@ -1,4 +1,4 @@
-"""docs/reference/threat-model.md names a test for each of its rows: each of them has to exist."""
+"""docs/reference/threat-model.md cites a test for each row, and each of those tests exists."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ def rows() -> list[str]:
     return [line for line in PAGE.splitlines() if line.startswith("| ") and not line.startswith(HEADER)]
 
 
-def test_every_row_names_a_test() -> None:
+def test_every_row_of_the_threat_model_cites_a_test() -> None:
     assert len(rows()) > 25
     assert [row for row in rows() if not re.search(r"`test_\w+\.py::test_\w+`", row)] == []
 
 
-def test_every_test_that_is_named_exists() -> None:
+def test_every_test_cited_by_the_threat_model_exists() -> None:
     tests = {path: path.read_text() for path in (ROOT / "tests").rglob("test_*.py")}
     missing = [
         f"{file}::{name}"
@@ -29,7 +29,7 @@ def test_every_test_that_is_named_exists() -> None:
     assert missing == []
 
 
-def test_every_case_that_is_named_exists() -> None:
+def test_every_steward_case_cited_by_the_threat_model_exists() -> None:
     cases = re.findall(r"\(`([\w-]+)`, `([\w-]+)`\)", PAGE)
     assert cases
     folder = ROOT / "tests/unit/agent/cases"

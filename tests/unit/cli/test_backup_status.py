@@ -1,4 +1,4 @@
-"""`status` says whether a cluster has backups, how old the last one is, and whether they fail."""
+"""`status` shows whether a cluster has backups, the age of the last one, and failures."""
 
 import pytest
 

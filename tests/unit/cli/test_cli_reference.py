@@ -4,12 +4,12 @@ from quorate.cli import reference
 from quorate.resources import source_checkout
 
 
-def test_the_page_is_current():
+def test_the_cli_reference_page_is_up_to_date():
     text = (source_checkout() / reference.PAGE).read_text()
     assert text == reference.page(text), "run: make reference"
 
 
-def test_shared_options_appear_once_with_their_commands():
+def test_the_cli_reference_lists_shared_options_once_with_their_commands():
     text = reference.page("")
     assert text.count("- `--delete-volumes") == 1
     assert "**scale, roll, replace, upgrade, recover**\n\n- `--delete-volumes" in text

@@ -1,4 +1,4 @@
-"""The runner of every command, in real processes: exit codes, interrupts, faults, and output that is lost."""
+"""The command runner, in real processes: exit codes, interrupts, unexpected errors and lost output."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from quorate.errors import UsageError
 
 ROOT = Path(__file__).resolve().parents[3]
 START = "import os, signal, sys\nfrom quorate.cli.command import *\nfrom quorate.errors import *\n"
-"""What each program below begins with; it then says in `run` what the command does."""
+"""The preamble of each program below, which then defines the command in `run`."""
 
 
 def command(body, redirections="", **settings):
@@ -34,7 +34,7 @@ def command(body, redirections="", **settings):
 
 
 @pytest.mark.parametrize(
-    ("body", "code", "said"),
+    ("body", "code", "message"),
     [
         ("return 0", 0, ""),
         ("return 1", 1, ""),
@@ -50,27 +50,29 @@ def command(body, redirections="", **settings):
         ("raise KeyboardInterrupt('One instance is left')", 130, "interrupted. One instance is left"),
     ],
 )
-def test_each_end_has_its_exit_code_and_at_most_one_line(body, code, said):
-    ran = command(body)
-    assert (ran.returncode, ran.stdout) == (code, "")
-    assert ran.stderr.startswith(f"tool: {said}") if said else ran.stderr == ""
-    assert len(ran.stderr.splitlines()) == bool(said)
+def test_each_outcome_has_its_exit_code_and_at_most_one_line_of_error(body, code, message):
+    process = command(body)
+    assert (process.returncode, process.stdout) == (code, "")
+    assert process.stderr.startswith(f"tool: {message}") if message else process.stderr == ""
+    assert len(process.stderr.splitlines()) == bool(message)
 
 
-def test_a_fault_is_one_line_and_exit_code_3_and_its_traceback_is_in_a_file(tmp_path):
-    ran = command("raise KeyError('zone\\nlost')", TMPDIR=str(tmp_path))
-    assert ran.returncode == 3
-    assert len(ran.stderr.splitlines()) == 1
-    assert "Traceback" not in ran.stderr
-    said = re.search(r"tool: stopped by an unexpected KeyError: .* the traceback is in (\S+)$", ran.stderr)
-    assert said, ran.stderr
-    log = Path(said[1])
+def test_an_unexpected_error_exits_3_and_writes_its_traceback_to_a_file(tmp_path):
+    process = command("raise KeyError('zone\\nlost')", TMPDIR=str(tmp_path))
+    assert process.returncode == 3
+    assert len(process.stderr.splitlines()) == 1
+    assert "Traceback" not in process.stderr
+    match = re.search(
+        r"tool: stopped by an unexpected KeyError: .* the traceback is in (\S+)$", process.stderr
+    )
+    assert match, process.stderr
+    log = Path(match[1])
     assert log.parent == tmp_path
     assert "Traceback (most recent call last)" in log.read_text()
     assert log.stat().st_mode & 0o077 == 0
 
 
-def test_ctrl_c_ends_a_command_with_130_also_when_pressed_twice():
+def test_ctrl_c_exits_with_130_even_when_pressed_twice():
     program = f"""{START}
 def run(words):
     print("here", flush=True)
@@ -92,63 +94,65 @@ run_command("tool", run, "Run it again")
     )
     assert process.stdout.readline() == "here\n"
     process.send_signal(signal.SIGINT)
-    _, said = process.communicate(timeout=60)
-    assert (process.returncode, said) == (130, "tool: interrupted. Run it again\n")
+    _, stderr = process.communicate(timeout=60)
+    assert (process.returncode, stderr) == (130, "tool: interrupted. Run it again\n")
 
 
-def test_sigterm_is_an_interrupt_where_a_command_has_to_clean_up():
-    ran = command("interrupt_on_sigterm()\nos.kill(os.getpid(), signal.SIGTERM)\nsignal.pause()")
-    assert (ran.returncode, ran.stderr) == (130, "tool: interrupted. Run it again\n")
+def test_sigterm_acts_as_an_interrupt_for_commands_that_clean_up():
+    process = command("interrupt_on_sigterm()\nos.kill(os.getpid(), signal.SIGTERM)\nsignal.pause()")
+    assert (process.returncode, process.stderr) == (130, "tool: interrupted. Run it again\n")
 
 
-ANSWER = "print('x' * {size})\nreturn 1"
+PRINTS_OUTPUT = "print('x' * {size})\nreturn 1"
 
 
 @pytest.mark.parametrize("size", [1, 100_000])
-def test_an_answer_that_a_full_disk_swallows_is_not_known(size):
-    ran = command(ANSWER.format(size=size), "> /dev/full")
-    assert ran.returncode == 3
-    assert ran.stderr == "tool: standard output cannot be written: No space left on device\n"
+def test_output_lost_to_a_full_disk_gives_exit_code_3(size):
+    process = command(PRINTS_OUTPUT.format(size=size), "> /dev/full")
+    assert process.returncode == 3
+    assert process.stderr == "tool: standard output cannot be written: No space left on device\n"
 
 
-def test_a_reader_that_has_seen_enough_leaves_the_verdict_as_it_is():
-    ran = command("import time; time.sleep(0.3)\nprint('no')\nreturn 1", "> >(exit)")
-    assert (ran.returncode, ran.stderr) == (1, "")
+def test_a_reader_that_closes_after_a_short_output_does_not_change_the_exit_code():
+    process = command("import time; time.sleep(0.3)\nprint('no')\nreturn 1", "> >(exit)")
+    assert (process.returncode, process.stderr) == (1, "")
 
 
-def test_a_reader_that_leaves_before_the_verdict_makes_it_unknown_without_a_word():
-    ran = command("import time; time.sleep(0.3)\nprint('x' * 100_000)\nreturn 0", "> >(exit)")
-    assert (ran.returncode, ran.stderr) == (3, "")
+def test_a_pipe_closed_during_a_long_output_gives_a_silent_exit_code_3():
+    process = command("import time; time.sleep(0.3)\nprint('x' * 100_000)\nreturn 0", "> >(exit)")
+    assert (process.returncode, process.stderr) == (3, "")
 
 
-def test_a_pipe_that_broke_elsewhere_is_no_reader_that_left():
-    ran = command("raise BrokenPipeError('the engine went away')")
-    assert ran.returncode == 3
-    assert "the engine went away" in ran.stderr
+def test_a_broken_pipe_other_than_stdout_is_reported_as_an_error():
+    process = command("raise BrokenPipeError('the engine went away')")
+    assert process.returncode == 3
+    assert "the engine went away" in process.stderr
 
 
 @pytest.mark.parametrize("closed", [">&-", "2>&-", "<&-", "<&- >&- 2>&-", "2> /dev/full"])
-def test_closed_streams_change_no_exit_code(closed):
+def test_closed_standard_streams_do_not_change_the_exit_code(closed):
     body = "print('no')\ncomplain('tool', 'no')\nreturn 1"
     assert command(body, closed).returncode == 1
 
 
-def test_a_file_opened_while_standard_output_is_closed_gets_none_of_its_text(tmp_path):
+def test_a_file_opened_while_stdout_is_closed_receives_no_stray_output(tmp_path):
     copy = tmp_path / "copy"
-    ran = command(f"file = open({str(copy)!r}, 'w')\nprint('lost')\nos.system('echo lost')\nreturn 0", ">&-")
-    assert (ran.returncode, copy.read_text()) == (0, "")
+    process = command(
+        f"file = open({str(copy)!r}, 'w')\nprint('lost')\nos.system('echo lost')\nreturn 0", ">&-"
+    )
+    assert (process.returncode, copy.read_text()) == (0, "")
 
 
 def parser():
     parser = Parser(prog="tool")
-    verbs = parser.add_subparsers(required=True, metavar="VERB")
-    verb = verbs.add_parser("status")
-    verb.add_argument("--zone", choices=["east", "west"])
+    subparsers = parser.add_subparsers(required=True, metavar="VERB")
+    status = subparsers.add_parser("status")
+    status.add_argument("--zone", choices=["east", "west"])
     return parser
 
 
 @pytest.mark.parametrize(
-    ("words", "said"),
+    ("arguments", "message"),
     [
         (["stats"], r"^unknown command 'stats' \(did you mean 'status'\?\): use one of status$"),
         (
@@ -162,15 +166,16 @@ def parser():
         (["status", "--zone"], r"--zone: expected one argument\. `tool status --help` shows examples$"),
     ],
 )
-def test_a_parser_names_the_nearest_word(words, said):
-    with pytest.raises(UsageError, match=said):
-        parser().parse_args(words)
+def test_the_parser_suggests_the_closest_command_option_or_choice(arguments, message):
+    with pytest.raises(UsageError, match=message):
+        parser().parse_args(arguments)
 
 
 @pytest.mark.parametrize(
-    ("word", "shown"), [("-\n", r"-\n"), ("a\rb", r"a\rb"), ("\x1b[2J", r"\x1b[2J"), ("é\u2028", r"é\u2028")]
+    ("argument", "shown"),
+    [("-\n", r"-\n"), ("a\rb", r"a\rb"), ("\x1b[2J", r"\x1b[2J"), ("é\u2028", r"é\u2028")],
 )
-def test_an_unknown_word_neither_breaks_the_line_nor_steers_the_terminal(word, shown):
+def test_control_characters_in_an_unknown_argument_are_escaped_in_the_error(argument, shown):
     with pytest.raises(UsageError) as refusal:
-        Parser(prog="tool").parse_args([word])
+        Parser(prog="tool").parse_args([argument])
     assert str(refusal.value) == f"unrecognized arguments: {shown}. `tool --help` shows examples"

@@ -79,11 +79,11 @@ def problems(capsys):
     return run
 
 
-def test_a_new_project_passes_before_any_image_exists(cloud, problems):
+def test_a_new_project_passes_doctor_before_any_image_exists(cloud, problems):
     assert problems(code=0) == "skipped images: not built yet -> Run `quorate image build`"
 
 
-def test_a_new_accounts_quota_is_reported_with_the_command_that_raises_it(cloud, problems):
+def test_a_low_quota_is_reported_with_the_command_that_raises_it(cloud, problems):
     quota = {"ServiceCode": "ec2", "QuotaCode": "L-1216C47A", "DesiredValue": 5}
     client("service-quotas").request_service_quota_increase(**quota)
     assert "-> Run `aws service-quotas request-service-quota-increase" in problems()
@@ -91,7 +91,7 @@ def test_a_new_accounts_quota_is_reported_with_the_command_that_raises_it(cloud,
     assert "warning preflight" in problems(code=0)
 
 
-def test_the_service_linked_role_is_created_only_with_fix(cloud, problems):
+def test_doctor_creates_the_service_linked_role_only_with_fix(cloud, problems):
     client("iam").delete_service_linked_role(RoleName="AWSServiceRoleForAutoScaling")
     assert "quorate doctor --fix" in problems()
     assert not client("iam").list_roles()["Roles"]
@@ -106,7 +106,7 @@ def test_the_service_linked_role_is_created_only_with_fix(cloud, problems):
         ({"image": "ami-00000000"}, "failed preflight: quorate:image"),
     ],
 )
-def test_settings_are_checked_against_the_account(cloud, problems, keys, expected):
+def test_doctor_checks_the_settings_against_the_account(cloud, problems, keys, expected):
     configure(**keys)
     assert expected in problems()
 
@@ -135,7 +135,7 @@ def test_an_existing_vpc_needs_nat_gateways_or_endpoints(cloud, problems):
         ("sts:*", "InternalFailure", 3, "unknown credentials"),
     ],
 )
-def test_a_failed_call_is_never_a_pass(cloud, problems, *, action, error, code, expected):
+def test_doctor_never_reports_a_failed_aws_call_as_a_pass(cloud, problems, *, action, error, code, expected):
     cloud.faults.add(Fault("error", action, code=error, status=403))
     assert expected in problems("--fix", code=code)
 
@@ -165,7 +165,7 @@ def test_all_local_problems_are_reported_in_one_run(problems):
     ]
 
 
-def test_the_stacks_profile_is_used(problems):
+def test_doctor_uses_the_aws_profile_of_the_stack(problems):
     configure(**{"aws:profile": "nope"})
     assert "(nope) could not be found" in problems()
 

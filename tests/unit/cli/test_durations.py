@@ -10,7 +10,7 @@ from quorate.durations import format_duration, parse_duration
 @pytest.mark.parametrize(
     ("text", "seconds"), [("90", 90), ("1.5", 1.5), ("10m", 600), ("1h30m", 5400), ("1d", 86_400)]
 )
-def test_valid_durations(text, seconds):
+def test_a_valid_duration_is_parsed_into_seconds(text, seconds):
     assert parse_duration(text, 1, 86_400) == seconds
 
 

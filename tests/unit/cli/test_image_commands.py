@@ -66,7 +66,7 @@ def test_publishing_for_an_unknown_cluster_warns(capsys):
 
 
 @pytest.mark.parametrize("option", ["--check", "--no-cluster"])
-def test_these_options_leave_the_cluster_alone(option):
+def test_publish_with_check_or_no_cluster_does_not_change_the_clusters_image(option):
     built = register()
     image.run(["publish", option])
     assert boots() is None

@@ -84,7 +84,7 @@ def test_a_newer_engine_is_refused_until_every_manager_has_the_new_agent():
     assert publish(NEW) == published("shop")
 
 
-def test_missing_information_does_not_allow_a_newer_engine(running_image):
+def test_a_newer_engine_is_refused_if_the_cluster_state_is_unknown(running_image):
     boto3.client("ec2").deregister_image(ImageId=running_image)
     with pytest.raises(Unknown, match="no status report"):
         publish(NEW)
@@ -95,7 +95,7 @@ def test_missing_information_does_not_allow_a_newer_engine(running_image):
     ("variables", "bound"),
     [(f'engine_version = "{NEW}"', "newer agent"), ('architecture = "arm64"', "must be for x86_64")],
 )
-def test_a_build_is_refused_before_it_starts(variables, bound, monkeypatch):
+def test_an_incompatible_image_build_is_refused_before_it_starts(variables, bound, monkeypatch):
     monkeypatch.setattr(Packer, "version", lambda _: (1, 6, 6))
     report_agents("")
     Path("vars.hcl").write_text(variables)
@@ -103,7 +103,7 @@ def test_a_build_is_refused_before_it_starts(variables, bound, monkeypatch):
         image.run(["build", "--check", "--cluster=shop", "--vars=vars.hcl", "--directory=."])
 
 
-def test_only_workers_can_return_to_an_older_engine_once_all_managers_have_left_it(running_image):
+def test_only_workers_can_return_to_an_older_engine_after_managers_upgrade(running_image):
     report_agents("1.0")
     publish(OLD)
     old_worker, _ = publish(OLD, role="worker"), publish(NEW, role="worker")
@@ -123,7 +123,7 @@ def test_only_workers_can_return_to_an_older_engine_once_all_managers_have_left_
     assert publish(OLD, role="worker") == published("shop", "worker")
 
 
-def test_a_rollback_on_the_same_engine_works_while_instances_cannot_be_listed():
+def test_a_same_engine_rollback_works_while_instances_cannot_be_listed():
     previous, _ = publish(OLD), publish(OLD)
     with mock.patch("quorate.operations.image.compatibility._manager_images", side_effect=Unknown("outage")):
         image.run(["roll-back", "manager", "--cluster=shop"])

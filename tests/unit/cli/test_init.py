@@ -63,7 +63,7 @@ def test_a_lab_project_reaches_only_the_lab_and_costs_nothing(generate):
     assert result["cost"] is None and result["next"][:2] == ["cd mine", "quorate lab up"]
 
 
-def test_a_trial_and_its_successor_fit_a_new_accounts_quotas(capsys):
+def test_a_trial_cluster_and_a_replacement_fit_a_new_accounts_quotas(capsys):
     init.run(["mine", *TRIAL])
 
     settings = parse(config("trial"), project="quorate", stack="trial")
@@ -132,7 +132,7 @@ def test_a_failed_lookup_suggests_working_offline(generate, monkeypatch):
         (("--region", "us-east-1", "--zones", "euc1-az1"), "not in us-east-1"),
     ],
 )
-def test_invalid_options_write_nothing(generate, options, message):
+def test_init_with_invalid_options_writes_nothing(generate, options, message):
     with pytest.raises(UsageError, match=message):
         generate(*options)
     assert not Path("mine").exists()
@@ -143,13 +143,13 @@ def test_a_name_that_yaml_reads_as_a_boolean_stays_a_string(generate):
     assert yaml.safe_load(Path("mine/Pulumi.yaml").read_text())["name"] == "no"
 
 
-def test_check_writes_nothing(generate):
+def test_init_check_writes_nothing(generate):
     assert "Pulumi.yaml" in generate(*TRIAL, "--check")["created"]
     assert not Path("mine").exists()
 
 
 @pytest.mark.parametrize("create", [Path.write_text, Path.symlink_to])
-def test_one_conflict_prevents_every_write(generate, create):
+def test_one_existing_file_prevents_init_from_writing_any(generate, create):
     Path("mine").mkdir()
     create(Path("mine/requirements.txt"), "flask")
     with pytest.raises(Failed, match="never overwrites"):
@@ -157,7 +157,7 @@ def test_one_conflict_prevents_every_write(generate, create):
     assert [path.name for path in Path("mine").iterdir()] == ["requirements.txt"]
 
 
-def test_a_second_run_adds_only_missing_files_and_keeps_the_users_compose_file(generate):
+def test_a_second_init_adds_only_missing_files_and_keeps_the_compose_file(generate):
     generate("--lab")
     Path("mine/__main__.py").unlink()
     Path("mine/compose.yaml").write_text("mine")
@@ -194,7 +194,7 @@ def test_the_requirement_names_the_install_source_without_credentials(url, detai
 
 
 @pytest.mark.parametrize("record", ["", "[]", "{}", '{"url": 1}'])
-def test_an_unknown_source_never_falls_back_to_pypi(record):
+def test_an_unknown_install_source_never_falls_back_to_pypi(record):
     requirement = requirement_from(record)
     assert requirement.line.startswith("#") and requirement.warning
 

@@ -25,7 +25,7 @@ def generate(tmp_path, monkeypatch, capsys):
 
 
 @pytest.mark.parametrize("options", [TRIAL, PRODUCTION, ["--lab"]])
-def test_the_listener_forwards_to_the_proxy_of_the_sample(generate, tmp_path, options):
+def test_the_generated_listener_forwards_to_the_sample_proxy(generate, tmp_path, options):
     result = generate(*options, "--domain", "*.Example.com.")
     stack, ingress, sample = (
         yaml.safe_load((tmp_path / f"mine/{name}.yaml").read_text())

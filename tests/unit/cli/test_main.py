@@ -42,13 +42,13 @@ def printed(capsys):
 
 
 def test_every_command_has_a_version_and_an_example(commands, printed):
-    for path in (one for one in commands if len(one) <= 2):
+    for path in (candidate for candidate in commands if len(candidate) <= 2):
         assert printed(*path, "--version") == f"quorate {__version__}\n", path
         assert "quor" in printed(*path, "--help").partition("examples:")[2], path
 
 
 def test_the_examples_of_cluster_commands_are_valid(commands):
-    lines = [line for one in commands.values() for line in (one.epilog or "").splitlines()]
+    lines = [line for command in commands.values() for line in (command.epilog or "").splitlines()]
     examples = [shlex.split(line.split(" -- ")[0]) for line in lines if line.startswith("  quorate cluster ")]
     assert len(examples) > 30
     for _, _, *argv in examples:
@@ -56,7 +56,7 @@ def test_the_examples_of_cluster_commands_are_valid(commands):
         commands["cluster", name].parse_args([*options, *rest])
 
 
-def test_help_is_a_command(printed):
+def test_the_help_command_matches_the_help_option(printed):
     assert printed("cluster", "help") == printed("cluster", "--help")
     assert printed("help", "cluster", "drain") == printed("cluster", "drain", "--help")
 
@@ -91,7 +91,7 @@ def test_common_options_may_come_before_or_after_the_subcommand(line, monkeypatc
         ("cluster drain w1 --timeout 10x", "'10x': expected a duration from 1s to 1d"),
     ],
 )
-def test_usage_errors(line, message):
+def test_a_usage_error_names_the_mistake_or_suggests_a_correction(line, message):
     with pytest.raises(UsageError, match=message):
         main.run(line.split())
 
@@ -121,7 +121,7 @@ def test_only_the_selected_subcommand_is_imported(line):
         ("layout plan --survive 2", "2-zones"),
     ],
 )
-def test_bash_completion(typed, expected, printed, tmp_path):
+def test_bash_completes_commands_options_values_and_files(typed, expected, printed, tmp_path):
     (tmp_path / "shop.yaml").touch()
     script = printed("completion", "bash")
     script += f"COMP_WORDS=(quorate {typed}); COMP_CWORD={len(typed.split())}; _shtab_quorate\n"
@@ -129,7 +129,7 @@ def test_bash_completion(typed, expected, printed, tmp_path):
     assert subprocess.check_output(["bash"], input=script, cwd=tmp_path, text=True).strip() == expected
 
 
-def test_without_the_lab_extra_only_the_lab_fails(monkeypatch, printed):
+def test_without_the_lab_extra_only_lab_commands_fail(monkeypatch, printed):
     monkeypatch.setattr(lab_extra, "REQUIRED", ["no_such_package"])
     with pytest.raises(Failed, match=r"quorate-swarm\[lab\]"):
         main.run(["lab", "up"])

@@ -10,7 +10,7 @@ import pytest
 from quorate.cli.progress import Steps
 
 
-def test_steps_elsewhere_than_on_a_terminal_are_plain_lines_with_times():
+def test_steps_outside_a_terminal_are_plain_lines_with_durations():
     stream = io.StringIO()
     with Steps(stream) as steps:
         steps.begin("local cloud")
@@ -24,7 +24,7 @@ def test_steps_elsewhere_than_on_a_terminal_are_plain_lines_with_times():
     assert re.fullmatch(r"  local cloud +\d+\.\d s  AWS on 127\.0\.0\.1:4615", line)
 
 
-def test_a_step_that_fails_is_marked():
+def test_a_failed_progress_step_is_marked():
     stream = io.StringIO()
     with pytest.raises(ValueError, match="no"), Steps(stream) as steps:
         steps.begin("joined")

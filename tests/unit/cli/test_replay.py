@@ -1,4 +1,4 @@
-"""`scripts/cluster scaling --replay` tries labels on a record or on a range query, with no cluster."""
+"""`cluster scaling --replay` evaluates labels on a recording or a range query, without a cluster."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def load(at: int) -> float:
 
 
 def report(at: int) -> str:
-    """Returns a line of a record, in which `web` had two replicas all along."""
+    """Return one line of a recording in which `web` always has two replicas."""
     web = {"name": "web", "replicas": 2, "running": 2, "reason": "", "cpus": 0.5, "memory": 0}
     web |= {"labels": {"cpu": "50%", "max": "20"}, "load": {"cpu": load(at)}}
     pool = {**POOL, "node_cpus": 1, "node_memory": 2**30}
@@ -36,7 +36,7 @@ def report(at: int) -> str:
 
 
 def range_query(**series: dict[str, str]) -> str:
-    """Returns an answer of Prometheus, a minute apart; each series has half of the load, in cores."""
+    """Return a Prometheus response with samples a minute apart. Each series has half the load, in cores."""
     values = [[at, str(load(at) / 4)] for at in TIMES[::4]]
     result = [{"metric": labels, "values": [*values, [TIMES[-1], "NaN"]]} for labels in series.values()]
     return json.dumps({"status": "success", "data": {"resultType": "matrix", "result": result}}, indent=1)
@@ -48,20 +48,20 @@ QUERY = range_query(a={"service": "web", "task": "a"}, b={"service": "web", "tas
 
 @pytest.fixture
 def replay(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> Replay:
-    def run(content: str, *words: str) -> Any:
+    def run(content: str, *options: str) -> Any:
         (tmp_path / "load").write_text(content)
-        assert cluster_command.run(["scaling", "--replay", str(tmp_path / "load"), *words]) == 0
-        said = capsys.readouterr()
-        return json.loads(said.out) if "--json" in words else said.out + said.err
+        assert cluster_command.run(["scaling", "--replay", str(tmp_path / "load"), *options]) == 0
+        printed = capsys.readouterr()
+        return json.loads(printed.out) if "--json" in options else printed.out + printed.err
 
     return run
 
 
 def changes(document: Any) -> list[tuple[float, int]]:
-    return [(one["at"] - BEGIN, one["replicas"]) for one in document["services"][0]["changes"]]
+    return [(change["at"] - BEGIN, change["replicas"]) for change in document["services"][0]["changes"]]
 
 
-def test_a_record_is_replayed_with_its_own_labels_or_with_others(replay: Replay) -> None:
+def test_a_recording_is_replayed_with_its_own_labels_or_with_overrides(replay: Replay) -> None:
     own = replay(RECORD, "--json")
     assert changes(own) == [(300, 4), (315, 6), (1185, 1)]
     assert [(at - BEGIN, nodes) for at, nodes in own["nodes"]] == [(0, 2), (300, 2), (315, 3), (1185, 2)]
@@ -72,31 +72,31 @@ def test_a_record_is_replayed_with_its_own_labels_or_with_others(replay: Replay)
     assert other["services"][0]["replica_hours"] < web["replica_hours"]
 
 
-def test_people_get_each_change_with_its_numbers(replay: Replay) -> None:
-    said = replay(f"{RECORD}\n{report(BEGIN)[:30]}", "--service", "web")
-    assert "2027-01-15T08:05:15Z  4 -> 6 replicas: cpu is 75% (target 50%) on 4 tasks: needs 6" in said
-    assert "1 to 6 replicas, 3 changes, 1.80 replica hours (recorded: 1.00), 30 s above the target" in said
-    assert "invalid lines skipped" in said
+def test_replay_text_output_explains_each_change_with_its_numbers(replay: Replay) -> None:
+    output = replay(f"{RECORD}\n{report(BEGIN)[:30]}", "--service", "web")
+    assert "2027-01-15T08:05:15Z  4 -> 6 replicas: cpu is 75% (target 50%) on 4 tasks: needs 6" in output
+    assert "1 to 6 replicas, 3 changes, 1.80 replica hours (recorded: 1.00), 30 s above the target" in output
+    assert "invalid lines skipped" in output
 
 
-def test_the_series_of_a_range_query_are_added_by_service(replay: Replay) -> None:
+def test_the_series_of_a_range_query_are_summed_by_service(replay: Replay) -> None:
     found = replay(QUERY, "--json", "--label", "cpu=50%", "--label", "max=20", "--per-task", "0.5")
     assert changes(found) == [(300, 2), (315, 4), (330, 6), (1185, 1)]
 
 
-def test_a_gap_in_the_record_is_no_window(replay: Replay) -> None:
+def test_a_gap_in_the_recording_does_not_count_toward_the_scale_in_window(replay: Replay) -> None:
     lines = [report(at) for at in TIMES if not 800 < at - BEGIN < 1400]
     assert changes(replay("\n".join(reversed(lines)), "--json"))[-1] == (1710, 1)
 
 
-def test_the_picture_has_load_replicas_and_nodes_at_their_heights(replay: Replay, tmp_path: Path) -> None:
+def test_the_replay_chart_plots_load_replicas_and_nodes_to_scale(replay: Replay, tmp_path: Path) -> None:
     replay(RECORD.replace('"web"', '"<web>"'), "--svg", str(tmp_path / "load.svg"))
     svg = ElementTree.parse(tmp_path / "load.svg").getroot()
 
     def values(panel: ElementTree.Element, kind: str) -> list[float]:
         """Reads a curve's values off the panel's axis."""
         zero, _, top = (
-            float(one.get("d", "").split()[1].split("H")[0]) for one in panel.iterfind("*[@class='grid']")
+            float(line.get("d", "").split()[1].split("H")[0]) for line in panel.iterfind("*[@class='grid']")
         )
         highest = float(panel.findall("{*}text")[3].text or "")
         path = panel.findall(f"*[@class='{kind}']")[-1].get("d", "")
@@ -112,7 +112,7 @@ def test_the_picture_has_load_replicas_and_nodes_at_their_heights(replay: Replay
 
 
 @pytest.mark.parametrize(
-    ("content", "words", "said"),
+    ("content", "options", "message"),
     [
         ("", [], "expected a file from --record"),
         ("[" * 100_000, [], "expected a file from --record"),
@@ -133,31 +133,31 @@ def test_the_picture_has_load_replicas_and_nodes_at_their_heights(replay: Replay
     ],
     ids=lambda value: value[:20] if isinstance(value, str) else " ".join(value),
 )
-def test_what_cannot_be_replayed_gets_one_line(
-    replay: Replay, content: str, words: list[str], said: str
+def test_invalid_replay_input_gets_a_one_line_error(
+    replay: Replay, content: str, options: list[str], message: str
 ) -> None:
-    with pytest.raises(UsageError, match=re.escape(said)) as error:
-        replay(content, *words)
+    with pytest.raises(UsageError, match=re.escape(message)) as error:
+        replay(content, *options)
     assert "\n" not in str(error.value)
 
 
-def test_the_picture_never_takes_the_place_of_the_record(replay: Replay, tmp_path: Path) -> None:
+def test_the_replay_chart_never_overwrites_the_recording(replay: Replay, tmp_path: Path) -> None:
     with pytest.raises(UsageError, match="the same file"):
         replay(RECORD, "--svg", str(tmp_path / "load"))
 
 
-def test_the_published_picture_is_that_of_the_published_record(replay: Replay, tmp_path: Path) -> None:
+def test_the_documented_chart_matches_the_documented_recording(replay: Replay, tmp_path: Path) -> None:
     examples = Path(__file__).parents[3] / "docs/examples"
     replay((examples / "ab-load.jsonl").read_text(), "--svg", str(tmp_path / "load.svg"))
     assert (tmp_path / "load.svg").read_text() == (examples / "ab-load.svg").read_text()
 
 
-def test_key_order_and_leading_blank_lines_do_not_matter(replay: Replay) -> None:
+def test_key_order_and_leading_blank_lines_do_not_affect_a_replay(replay: Replay) -> None:
     lines = [json.dumps(json.loads(line), sort_keys=True) for line in RECORD.splitlines()]
     assert replay("\n".join(["", *lines])) == replay(RECORD)
 
 
-def test_a_long_span_is_refused_before_any_service_is_replayed(replay: Replay, monkeypatch) -> None:
+def test_a_time_span_over_the_limit_is_refused_before_any_replay(replay: Replay, monkeypatch) -> None:
     monkeypatch.setattr("quorate.scaling.replay.decide_replicas", lambda *_, **__: pytest.fail("replayed"))
     result = [
         {"metric": {"service": name}, "values": [[start, "1"], [BEGIN, "1"]]}

@@ -18,7 +18,7 @@ EXTRAS = PYPROJECT["project"]["optional-dependencies"]
 GROUPS = PYPROJECT["dependency-groups"]
 LOCKS = GROUPS | {
     "program": RUNTIME,
-    "dev": [*GROUPS["dev"], *RUNTIME, *(one for extra in EXTRAS.values() for one in extra)],
+    "dev": [*GROUPS["dev"], *RUNTIME, *(requirement for extra in EXTRAS.values() for requirement in extra)],
 }
 DISTRIBUTIONS = {
     "ansible": "ansible-core",
@@ -55,12 +55,12 @@ def test_each_lock_satisfies_its_requirements(lock):
 
 
 @pytest.mark.parametrize("lock", ["agent", "pip", "program"])
-def test_users_get_the_versions_that_are_tested(lock):
+def test_user_locks_have_the_same_versions_as_the_tested_dev_lock(lock):
     assert locked(lock).items() <= locked("dev").items()
 
 
 def names(requirements):
-    return {canonicalize_name(Requirement(one).name) for one in requirements}
+    return {canonicalize_name(Requirement(requirement).name) for requirement in requirements}
 
 
 def locked(name):

@@ -49,7 +49,7 @@ def test_a_failed_install_is_not_recorded_as_done(setup, tmp_path):
 
 
 @pytest.mark.parametrize("arguments", [["--help"], ["venv", "-h"]])
-def test_help_succeeds_and_installs_nothing(setup, tmp_path, arguments):
+def test_setup_help_succeeds_and_installs_nothing(setup, tmp_path, arguments):
     done = setup(*arguments)
 
     assert done.returncode == 0
@@ -57,7 +57,7 @@ def test_help_succeeds_and_installs_nothing(setup, tmp_path, arguments):
     assert not (tmp_path / "calls").exists()
 
 
-def test_an_unknown_command_is_a_usage_error(setup):
+def test_an_unknown_setup_command_is_a_usage_error(setup):
     done = setup("vnev")
 
     assert done.returncode == 2
@@ -66,7 +66,7 @@ def test_an_unknown_command_is_a_usage_error(setup):
 
 @pytest.mark.parametrize("old_folder", [False, True])
 @pytest.mark.parametrize("command", ["venv", "ansible"])
-def test_the_first_releases_ansible_commands_run_in_the_main_environment(
+def test_ansible_commands_of_the_first_release_run_in_the_main_environment(
     setup, tmp_path, command, old_folder
 ):
     assert setup("venv").returncode == 0

@@ -7,7 +7,7 @@ from quorate.contract.architectures import architecture_of
 from quorate.layout.cost import LIST_PRICES, SIZES
 
 
-def test_sizes_and_architectures_match_ec2():
+def test_instance_sizes_and_architectures_match_ec2():
     for name, (cpus, gib) in SIZES.items():
         actual = INSTANCE_TYPES[name]
         assert (actual["VCpuInfo"]["DefaultVCpus"], actual["MemoryInfo"]["SizeInMiB"]) == (

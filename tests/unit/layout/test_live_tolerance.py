@@ -1,4 +1,4 @@
-"""A living swarm's live, against enumeration over its members."""
+"""The fault tolerance of a running swarm, compared with enumeration over its members."""
 
 from __future__ import annotations
 
@@ -16,54 +16,54 @@ MEMBERS = st.lists(st.tuples(st.sampled_from("abcd"), st.booleans()), min_size=1
 )
 
 
-def quorum_stands(members, zones_lost=(), names_lost=()):
-    answering = [m for m in members if m.reachable and m.zone not in zones_lost and m.name not in names_lost]
-    return 2 * len(answering) > len(members)
+def has_quorum(members, zones_lost=(), names_lost=()):
+    reachable = [m for m in members if m.reachable and m.zone not in zones_lost and m.name not in names_lost]
+    return 2 * len(reachable) > len(members)
 
 
 @given(members=MEMBERS)
-def test_what_may_still_fail_is_what_enumeration_says(members):
+def test_live_fault_tolerance_matches_enumeration(members):
     live = live_tolerance(members)
     zones = sorted({m.zone for m in members})
-    assert live.has_quorum == quorum_stands(members)
-    assert live.meets_goal == all(quorum_stands(members, zones_lost=z) for z in zones)
+    assert live.has_quorum == has_quorum(members)
+    assert live.meets_goal == all(has_quorum(members, zones_lost=z) for z in zones)
     if live.tolerates:
         up = [m.name for m in members if m.reachable]
         nodes = max(
             n
             for n in range(len(up) + 1)
-            if all(quorum_stands(members, names_lost=gone) for gone in combinations(up, n))
+            if all(has_quorum(members, names_lost=failed) for failed in combinations(up, n))
         )
         assert live.tolerates.nodes == nodes
 
 
 @given(members=MEMBERS)
-def test_a_failure_is_fatal_exactly_where_it_takes_the_quorum(members):
+def test_a_failure_is_fatal_exactly_if_it_breaks_the_quorum(members):
     for failure in live_tolerance(members).failures:
         if failure.kind == "zone":
-            assert (failure.slack >= 0) == quorum_stands(members, zones_lost=failure.name)
+            assert (failure.slack >= 0) == has_quorum(members, zones_lost=failure.name)
         else:
-            assert (failure.slack >= 0) == quorum_stands(members, names_lost=[failure.name])
+            assert (failure.slack >= 0) == has_quorum(members, names_lost=[failure.name])
 
 
 @given(members=MEMBERS)
-def test_with_a_zone_away_the_rest_is_judged(members):
+def test_an_assumed_zone_outage_is_applied_before_checking_the_quorum(members):
     zone = members[0].zone
     live = live_tolerance(members, zones_lost=[zone])
-    assert live.has_quorum == quorum_stands(members, zones_lost=zone)
+    assert live.has_quorum == has_quorum(members, zones_lost=zone)
 
 
 def healthy(**zones):
     return [Member(f"{zone}{n}", zone, True) for zone, count in zones.items() for n in range(count)]
 
 
-def test_the_most_dangerous_failure_comes_first():
+def test_the_most_dangerous_failure_is_listed_first():
     live = live_tolerance(healthy(a=2, b=2, c=1))
     assert (live.failures[0].kind, live.failures[0].slack) == ("zone", 0)
     assert not live.fatal
 
 
-def test_what_differs_from_the_plan_is_named_by_zone():
+def test_differences_from_the_planned_layout_are_listed_by_zone():
     live = live_tolerance(healthy(a=2, b=1, c=1), planned={"a": 2, "b": 2, "d": 1})
     assert [(d.zone, d.planned, d.found) for d in live.differences] == [
         ("b", 2, 1),
@@ -72,7 +72,7 @@ def test_what_differs_from_the_plan_is_named_by_zone():
     ]
 
 
-def test_a_member_without_a_zone_label_counts_as_if_in_the_zone_that_is_lost():
+def test_a_member_without_a_zone_label_is_assumed_to_be_in_the_lost_zone():
     labelled = healthy(a=2, b=2)
     live = live_tolerance([*labelled, Member("stray", "", True)])
     assert not live.meets_goal
@@ -80,12 +80,12 @@ def test_a_member_without_a_zone_label_counts_as_if_in_the_zone_that_is_lost():
 
 
 @pytest.mark.parametrize(
-    ("members", "lost", "said"),
+    ("members", "lost", "message"),
     [
         ([], [], "the count of managers is 0"),
         (healthy(a=3), ["x"], "zone 'x' is unknown: this swarm has a"),
     ],
 )
-def test_a_question_about_nothing_gets_one_clear_line(members, lost, said):
-    with pytest.raises(LayoutError, match=said):
+def test_no_members_or_an_unknown_zone_gives_a_clear_error(members, lost, message):
+    with pytest.raises(LayoutError, match=message):
         live_tolerance(members, zones_lost=lost)

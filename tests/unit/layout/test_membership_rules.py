@@ -1,4 +1,4 @@
-"""The gate: Swarm's own rule as swarmkit states it, and the zone rule by enumeration on top."""
+"""The quorum check: SwarmKit's own rule, plus the zone rule verified by enumeration."""
 
 from __future__ import annotations
 
@@ -11,18 +11,18 @@ from hypothesis import strategies as st
 from quorate.layout import Goal, LayoutError, ZoneView, may_promote, may_remove
 
 
-def swarmkit_lets_it_go(members, reachable, target_up):
-    """CanRemoveMember: the reachable ones but the target, against the majority of those that stay."""
+def swarmkit_allows_removal(members, reachable, target_up):
+    """SwarmKit's CanRemoveMember: the other reachable members must be a majority of those that remain."""
     reachable_others = reachable - 1 if target_up else reachable
     return reachable_others >= (members - 1) // 2 + 1 and members > 1
 
 
 def can_commit(members, reachable):
-    """A change of membership is an entry of raft's log: a majority of the members of now must store it."""
+    """A membership change is a Raft log entry, so a majority of the current members must store it."""
     return 2 * reachable > members
 
 
-def every_question():
+def every_case():
     for members in range(1, 12):
         for reachable in range(members + 1):
             for target in (True, False):
@@ -31,38 +31,38 @@ def every_question():
                 yield members, reachable, target
 
 
-def test_without_zones_the_gate_is_swarms_own_rule_where_there_is_a_quorum_to_commit_it():
-    for members, reachable, target in every_question():
+def test_without_zones_removal_follows_swarmkits_rule_given_a_quorum():
+    for members, reachable, target in every_case():
         found = may_remove(members, reachable, target)
-        expected = can_commit(members, reachable) and swarmkit_lets_it_go(members, reachable, target)
+        expected = can_commit(members, reachable) and swarmkit_allows_removal(members, reachable, target)
         assert found.allowed == expected
 
 
-def test_without_a_quorum_nobody_may_go_and_the_way_back_is_said():
+def test_without_a_quorum_removal_is_refused_with_recovery_advice():
     found = may_remove(4, 2, False)
     assert (found.allowed, found.slack) == (False, -1)
     assert "no quorum now: 2 of 4 members are reachable and any change requires 3" in found.reason
     assert "Restore an unreachable manager" in found.reason
 
 
-def test_slack_is_how_many_more_may_fail_afterwards():
-    for members, reachable, target in every_question():
+def test_slack_is_the_number_of_failures_tolerated_after_the_removal():
+    for members, reachable, target in every_case():
         if members == 1 or not can_commit(members, reachable):
             continue
         found = may_remove(members, reachable, target)
         others = reachable - target
-        stands = [lost for lost in range(others + 1) if 2 * (others - lost) > members - 1]
-        assert found.slack == (max(stands) if stands else found.slack)
+        tolerated = [lost for lost in range(others + 1) if 2 * (others - lost) > members - 1]
+        assert found.slack == (max(tolerated) if tolerated else found.slack)
         assert found.allowed == (found.slack >= 0)
 
 
-def test_one_more_is_admitted_only_if_its_failure_leaves_a_quorum():
+def test_a_promotion_is_allowed_only_if_the_quorum_survives_its_failure():
     for members in range(2, 12):
         for reachable in range(members + 1):
             assert may_promote(members, reachable).allowed == (2 * reachable > members + 1)
 
 
-def test_a_lone_manager_may_grow():
+def test_a_single_manager_may_promote_a_second_one():
     found = may_promote(1, 1)
     assert found.allowed
     assert found.slack == -1
@@ -78,7 +78,7 @@ VIEWS = st.lists(st.tuples(st.integers(0, 3), st.integers(0, 3)), min_size=1, ma
 
 
 @given(view=VIEWS, target=st.booleans(), data=st.data())
-def test_a_zone_goal_that_holds_now_must_hold_afterwards(view, target, data):
+def test_a_removal_must_preserve_a_zone_goal_that_currently_holds(view, target, data):
     members, reachable = view
     candidates = [
         z for z in range(len(members)) if (reachable[z] if target else members[z] - reachable[z]) > 0
@@ -100,14 +100,14 @@ def test_a_zone_goal_that_holds_now_must_hold_afterwards(view, target, data):
         assert found.keeps_goal == after_holds
 
 
-def test_a_refusal_by_the_zone_rule_says_what_to_do_first():
+def test_a_removal_refused_by_the_zone_rule_says_what_to_do_first():
     found = may_remove(5, 5, True, ZoneView((2, 2, 1), (2, 2, 1), 2, Goal.ZONE))
     assert not found.allowed
     assert "with 2,2,0 reachable of 4, the quorum would no longer survive" in found.reason
     assert "Add a manager elsewhere first" in found.reason
 
 
-def test_admitting_says_whether_the_goal_holds_and_does_not_depend_on_it():
+def test_a_promotion_reports_whether_the_goal_holds_but_does_not_require_it():
     found = may_promote(3, 3, ZoneView((1, 1, 1), (1, 1, 1), 0, Goal.ZONE))
     assert found.allowed
     assert found.keeps_goal is False
@@ -115,7 +115,7 @@ def test_admitting_says_whether_the_goal_holds_and_does_not_depend_on_it():
 
 
 @pytest.mark.parametrize(
-    ("question", "said"),
+    ("question", "message"),
     [
         ((3, 4, True), "the count of reachable members is 4: expected 0 to 3"),
         ((0, 0, False), "the count of members is 0"),
@@ -127,13 +127,13 @@ def test_admitting_says_whether_the_goal_holds_and_does_not_depend_on_it():
         ((3, 2, True, ZoneView((1, 1, 1), (1, 1, 0), 2, Goal.ZONE)), "has no member that is up"),
     ],
 )
-def test_a_question_that_contradicts_itself_gets_one_clear_line(question, said):
-    with pytest.raises(LayoutError, match=said):
+def test_contradictory_member_counts_give_a_clear_error(question, message):
+    with pytest.raises(LayoutError, match=message):
         may_remove(*question)
 
 
-def test_every_verdict_has_a_reason_in_one_line():
-    for (members, reachable, target), view in product(every_question(), [None]):
+def test_every_removal_verdict_has_a_one_line_reason():
+    for (members, reachable, target), view in product(every_case(), [None]):
         reason = may_remove(members, reachable, target, view).reason
         assert reason
         assert "\n" not in reason

@@ -1,4 +1,4 @@
-"""Moves against exhaustive search over slots that are members, old or new, each by itself."""
+"""Move plans, compared with an exhaustive search over individual old and new members."""
 
 from __future__ import annotations
 
@@ -13,15 +13,15 @@ from quorate.layout.move_advice import advise_move
 from quorate.layout.moves import plan_move
 
 
-def takes_quorum(spread, extra=0):
-    """Whether some zone's loss, with `extra` members out beside it, leaves no majority."""
+def breaks_quorum(spread, extra=0):
+    """Return whether losing some zone, plus `extra` members, leaves no majority."""
     return any(2 * (sum(spread) - held - extra) <= sum(spread) for held in spread)
 
 
-def least_cost(start, end, most, replaced=frozenset(), first=None):
-    """(unsafe, exposed, steps) of the best sequence, by relaxing every state until nothing changes.
+def least_cost(start, end, limit, replaced=frozenset(), first=None):
+    """Return (unsafe, exposed, steps) of the best sequence, by relaxing every state until nothing changes.
 
-    A state is, for each zone, a tuple of slots; True in a slot: its first member, which must go.
+    A state has a tuple of slots for each zone. True marks a slot whose original member must be replaced.
     """
     zones = range(len(start))
 
@@ -32,21 +32,21 @@ def least_cost(start, end, most, replaced=frozenset(), first=None):
         return (*state[:zone], slots, *state[zone + 1 :])
 
     def joining(before, after):
-        # the new member is out while it catches up: any zone of the layout before may be lost beside it
+        # The new member cannot vote while it catches up, and any earlier zone may be lost meanwhile.
         exposed = any(2 * (sum(before) - held) <= sum(after) for held in before)
-        return (takes_quorum(after), exposed, 1)
+        return (breaks_quorum(after), exposed, 1)
 
     def leaving(after):
-        return (takes_quorum(after), 0, 1)
+        return (breaks_quorum(after), 0, 1)
 
     def changes(state):
         now = spread(state)
         for zone in zones:
             slots = state[zone]
-            if sum(now) < most:
+            if sum(now) < limit:
                 after = put(state, zone, (*slots, False))
                 yield after, joining(now, spread(after))
-                # the successor joins while the old member is still there, and that leaves
+                # The successor joins first, and then the old member leaves.
                 for index, old in enumerate(slots):
                     if old:
                         both = zip(joining(now, spread(after)), leaving(now), strict=True)
@@ -79,7 +79,7 @@ def least_cost(start, end, most, replaced=frozenset(), first=None):
 
 
 def walked(move):
-    """The steps replayed; each must change one zone by one."""
+    """Replay the steps, each of which must change one zone by one manager."""
     layout = move.start
     for step in move.steps:
         by = {"add": 1, "remove": -1}[step.action]
@@ -94,7 +94,7 @@ def cost_of(move):
     before = move.start
     unsafe = exposed = 0
     for step in walked(move):
-        unsafe += takes_quorum(step.layout)
+        unsafe += breaks_quorum(step.layout)
         if step.action == "add":
             exposed += any(2 * (sum(before) - held) <= sum(step.layout) for held in before)
         assert sum(step.layout) <= move.max_managers
@@ -108,15 +108,15 @@ SPREADS = st.lists(st.integers(0, 3), min_size=3, max_size=3).filter(lambda s: 1
 @given(start=SPREADS, end=SPREADS, room=st.integers(0, 2), spare=st.booleans())
 @example(start=[1, 1, 1], end=[2, 2, 1], room=2, spare=True)
 @example(start=[1, 1, 1], end=[2, 2, 1], room=2, spare=False)
-def test_no_sequence_is_safer_less_exposed_or_shorter(start, end, room, spare):
-    most = max(sum(start), sum(end)) + room
+def test_a_planned_move_is_as_safe_and_short_as_exhaustive_search_finds(start, end, room, spare):
+    limit = max(sum(start), sum(end)) + room
     padding = (0,) if spare else ()
-    least = least_cost((*start, *padding), (*end, *padding), most)
+    least = least_cost((*start, *padding), (*end, *padding), limit)
     if least is None:
         with pytest.raises(LayoutError, match="the last one can only leave once another has joined"):
-            plan_move(tuple(start), tuple(end), max_managers=most, spare_zone=spare)
+            plan_move(tuple(start), tuple(end), max_managers=limit, spare_zone=spare)
         return
-    move = plan_move(tuple(start), tuple(end), max_managers=most, spare_zone=spare)
+    move = plan_move(tuple(start), tuple(end), max_managers=limit, spare_zone=spare)
     found = cost_of(move)
     assert found == (move.unsafe_steps, move.unsafe_catch_ups, len(move.steps))
     assert found == least
@@ -128,20 +128,20 @@ def test_no_sequence_is_safer_less_exposed_or_shorter(start, end, room, spare):
     room=st.integers(0, 2),
 )
 @example(start=[2, 2, 1], data=None, room=1)
-def test_a_replacement_is_as_good_as_exhaustive_search_over_slots_finds(start, data, room):
+def test_replacing_whole_zones_is_as_good_as_exhaustive_search_finds(start, data, room):
     if data is None:
         end, replaced = start, frozenset({0, 1, 2})
     else:
         same_size = st.lists(st.integers(0, 2), min_size=len(start), max_size=len(start)).filter(sum)
         end = data.draw(st.one_of(st.just(start), same_size))
         replaced = data.draw(st.frozensets(st.integers(0, len(start) - 1)))
-    most = max(sum(start), sum(end)) + room
-    least = least_cost(start, end, most, replaced)
+    limit = max(sum(start), sum(end)) + room
+    least = least_cost(start, end, limit, replaced)
     if least is None:
         with pytest.raises(LayoutError, match="the last one can only leave once another has joined"):
-            plan_move(tuple(start), tuple(end), max_managers=most, replaced=replaced)
+            plan_move(tuple(start), tuple(end), max_managers=limit, replaced=replaced)
         return
-    assert cost_of(plan_move(tuple(start), tuple(end), max_managers=most, replaced=replaced)) == least
+    assert cost_of(plan_move(tuple(start), tuple(end), max_managers=limit, replaced=replaced)) == least
 
 
 @given(
@@ -149,17 +149,17 @@ def test_a_replacement_is_as_good_as_exhaustive_search_over_slots_finds(start, d
     data=st.data(),
     room=st.integers(0, 2),
 )
-def test_single_members_are_replaced_as_well_as_exhaustive_search_finds(start, data, room):
+def test_replacing_single_members_is_as_good_as_exhaustive_search_finds(start, data, room):
     every = [(zone, slot) for zone, count in enumerate(start) for slot in range(1, count + 1)]
     chosen = data.draw(st.sets(st.sampled_from(every), min_size=1))
     first = tuple(tuple((zone, slot) in chosen for slot in range(1, c + 1)) for zone, c in enumerate(start))
-    most = sum(start) + room
-    least = least_cost(start, start, most, first=first)
+    limit = sum(start) + room
+    least = least_cost(start, start, limit, first=first)
     if least is None:
         with pytest.raises(LayoutError, match="the last one can only leave once another has joined"):
-            plan_move(tuple(start), tuple(start), max_managers=most, slots=chosen)
+            plan_move(tuple(start), tuple(start), max_managers=limit, slots=chosen)
         return
-    assert cost_of(plan_move(tuple(start), tuple(start), max_managers=most, slots=chosen)) == least
+    assert cost_of(plan_move(tuple(start), tuple(start), max_managers=limit, slots=chosen)) == least
 
 
 @given(
@@ -191,14 +191,14 @@ def test_after_a_replacement_every_slot_holds_a_new_member(start, data):
             assert set(members.values()) <= {"new"}
 
 
-def test_all_of_five_are_replaced_in_their_slots_with_one_slot_more_for_a_while():
+def test_five_managers_are_replaced_in_place_with_one_temporary_extra_slot():
     move = plan_move((2, 2, 1), (2, 2, 1), replaced=range(3))
     assert (move.replacements, move.unsafe_steps, len(move.steps)) == (5, 0, 12)
     assert sum(move.config_layouts()[0]) == 6
     assert max(sum(config) for config in move.config_layouts()) == 6
 
 
-def test_the_config_layout_stays_through_both_halves_of_a_replacement_in_a_slot():
+def test_the_layout_setting_is_unchanged_while_a_slot_is_replaced_in_place():
     move = plan_move((2, 2, 1), (2, 2, 1), replaced={2})
     pairs = list(zip(move.steps, move.config_layouts(), strict=True))
     halves = [(step.layout, config) for step, config in pairs if step.in_slot]
@@ -206,14 +206,14 @@ def test_the_config_layout_stays_through_both_halves_of_a_replacement_in_a_slot(
     assert all(step.layout == config for step, config in pairs if not step.in_slot)
 
 
-def test_three_zones_cannot_grow_from_one_each_to_five_without_risk_and_a_spare_zone_helps():
+def test_growing_from_three_to_five_managers_is_safe_only_with_a_spare_zone():
     plain = plan_move((1, 1, 1), (2, 2, 1), max_managers=7)
     assert plain.unsafe_steps == 1
     assert any("--spare-zone" in line for line in advise_move(plain))
     assert plan_move((1, 1, 1), (2, 2, 1), max_managers=7, spare_zone=True).unsafe_steps == 0
 
 
-def test_a_move_to_a_layout_that_does_not_survive_a_zone_says_so():
+def test_a_move_to_a_layout_that_cannot_survive_a_zone_gets_a_warning():
     advice = advise_move(plan_move((2, 2, 1), (3, 2, 0)))
     assert any("the target layout does not survive" in line for line in advice)
 
@@ -222,18 +222,18 @@ def test_a_safe_move_needs_no_advice():
     assert advise_move(plan_move((3, 3, 3), (3, 3, 3))) == ()
 
 
-def test_the_same_move_is_planned_the_same_way_each_time():
+def test_move_planning_is_deterministic():
     assert plan_move((3, 3, 1), (1, 3, 3)) == plan_move((3, 3, 1), (1, 3, 3))
 
 
-def test_other_goals_are_kept_on_the_way_too():
+def test_a_move_preserves_the_node_goal_at_every_step():
     for goal, (start, end) in product(["node", "zone+node"], [((3, 3, 3), (2, 2, 2, 2, 1)[:3])]):
         move = plan_move(start, end, goal)
         assert all(step.meets_goal or goal == "zone+node" for step in move.steps)
 
 
 @pytest.mark.parametrize(
-    ("arguments", "options", "said"),
+    ("arguments", "options", "message"),
     [
         (((1, 1, 1), (2, 2)), {}, "from 1,1,1 to 2,2: the layouts have 3 and 2 zones"),
         (((2, 2, 1), (3, 3, 3)), {"max_managers": 7}, "at most 7 managers: the larger layout has 9"),
@@ -243,13 +243,13 @@ def test_other_goals_are_kept_on_the_way_too():
         (((1,) * 16, (1,) * 16), {"spare_zone": True}, "the count of zones is 17"),
     ],
 )
-def test_a_move_that_cannot_be_gets_one_clear_line(arguments, options, said):
-    with pytest.raises(LayoutError, match=said):
+def test_an_invalid_move_gets_a_one_line_error(arguments, options, message):
+    with pytest.raises(LayoutError, match=message):
         plan_move(*arguments, **options)
 
 
 @pytest.mark.parametrize("effort", [8_000, pytest.param(moves.EFFORT, marks=pytest.mark.part("properties"))])
-def test_a_move_too_large_to_search_is_given_up_with_a_next_step(effort, monkeypatch):
+def test_a_move_too_large_to_search_is_refused_with_a_next_step(effort, monkeypatch):
     monkeypatch.setattr(moves, "EFFORT", effort)
     with pytest.raises(LayoutError, match=r"is too large to search\. Allow fewer managers"):
         plan_move((50, 49, *[0] * 10), (*[0] * 10, 50, 49))

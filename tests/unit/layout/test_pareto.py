@@ -1,4 +1,4 @@
-"""The frontier against all layouts, compared two by two."""
+"""The Pareto frontier, compared with a pairwise comparison of all layouts."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ ROW = st.lists(st.sampled_from([0.2, 1.0, 2.0, 30.0]), min_size=4, max_size=4)
 
 
 def figures(layout, gateway, round_trips):
-    """Returns cost, tolerances and latency, each the smaller the better."""
+    """Return cost, tolerances and latency, such that smaller is better for each."""
     seats = [zone for zone, count in enumerate(layout) for _ in range(count)]
     nodes = (len(seats) - 1) // 2
     zones = max(size for size in range(4) if all(sum(lost) <= nodes for lost in combinations(layout, size)))
@@ -41,7 +41,7 @@ def figures(layout, gateway, round_trips):
     st.integers(0, 5),
     st.none() | st.lists(ROW, min_size=4, max_size=4),
 )
-def test_it_has_each_unbeaten_layout_or_an_equal_one_and_no_other(counts, fewest, gateway, round_trips):
+def test_the_frontier_has_exactly_the_non_dominated_layouts(counts, fewest, gateway, round_trips):
     every = {
         figures(layout, gateway, round_trips)
         for layout in product(range(8), repeat=4)
@@ -59,5 +59,5 @@ def test_it_has_each_unbeaten_layout_or_an_equal_one_and_no_other(counts, fewest
         ),
         round_trips=round_trips,
     )
-    assert [figures(one.layout, gateway, round_trips) for one in found] == sorted(unbeaten)
-    assert [(one.cost, one.latency or 0) for one in found] == [(a[0], a[-1]) for a in sorted(unbeaten)]
+    assert [figures(point.layout, gateway, round_trips) for point in found] == sorted(unbeaten)
+    assert [(point.cost, point.latency or 0) for point in found] == [(a[0], a[-1]) for a in sorted(unbeaten)]

@@ -1,4 +1,4 @@
-"""Which layouts are best: against a ranking of every layout there is."""
+"""The best layouts, compared with a ranking of every possible layout."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def too_many_lost(spread, goal):
         "zone+node": fullest[0] + 1,
         "2-zones": sum(fullest[:2]),
     }
-    # more than half must stay
+    # More than half must remain.
     return max(0, lost[goal] - (sum(spread) - 1) // 2)
 
 
@@ -50,7 +50,7 @@ def too_many_lost(spread, goal):
     outages=st.lists(st.floats(1e-6, 0.9), min_size=1, max_size=4, unique=True),
     goal=st.sampled_from(list(Goal)),
 )
-def test_the_plan_is_the_head_of_all_layouts_sorted_by_goal_and_probability(managers, outages, goal):
+def test_a_plan_lists_the_best_layouts_by_goal_and_then_by_unavailability(managers, outages, goal):
     ranked = sorted(
         (too_many_lost(s, goal), float(f"{unavailability(s, outages, NODE_OUTAGE):.9g}"), s)
         for s in every_layout(managers, len(outages))
@@ -64,35 +64,35 @@ def test_the_plan_is_the_head_of_all_layouts_sorted_by_goal_and_probability(mana
 
 
 @given(managers=st.integers(1, 9), zones=st.integers(1, 6), outage=st.floats(1e-6, 0.6))
-def test_over_alike_zones_each_layout_stands_once_with_the_fuller_zones_first(managers, zones, outage):
+def test_with_identical_zones_each_layout_is_listed_once_fullest_zone_first(managers, zones, outage):
     planned = plan(managers, [Zone(f"z{i}", outage) for i in range(zones)], "none", top=1000).layouts
     expected = {tuple(sorted(s, reverse=True)) for s in every_layout(managers, zones)}
     assert {c.layout for c in planned} == expected
     assert len(planned) == len(expected)
 
 
-def test_the_order_of_a_plan_is_the_same_each_time():
+def test_the_order_of_planned_layouts_is_deterministic():
     first, second = (plan([3, 5, 7], 4, "zone").to_json() for _ in range(2))
     assert first == second
 
 
-def test_five_over_three_is_two_two_one():
+def test_five_managers_over_three_zones_are_planned_as_2_2_1():
     assert plan(5, 3).layouts[0].layout == (2, 2, 1)
 
 
 def test_the_even_spread_is_not_best_when_zones_differ():
     zones = [Zone("good", 0.0001), Zone("bad", 0.2), Zone("also-good", 0.0001)]
     assert plan(3, zones, "none").layouts[0].layout != (1, 1, 1)
-    # the goal is kept where it can be, and the flaky zone gets the fewest
+    # The goal is met if possible, and the unreliable zone gets the fewest managers.
     assert plan(5, zones, "zone").layouts[0].layout == (2, 1, 2)
 
 
-def test_a_range_of_managers_is_planned_together():
+def test_a_range_of_manager_counts_is_planned_together():
     counts = {c.managers for c in plan(range(3, 8), 3, "zone", top=100).layouts}
     assert counts == {3, 4, 5, 6, 7}
 
 
-def test_no_spread_of_as_many_managers_tolerates_more_zones_than_the_even_one():
+def test_no_layout_tolerates_more_zone_losses_than_the_even_spread():
     for managers in range(1, 10):
         for zones in range(1, 7):
             even = tolerance(even_spread(managers, zones))
@@ -100,7 +100,7 @@ def test_no_spread_of_as_many_managers_tolerates_more_zones_than_the_even_one():
 
 
 @pytest.mark.parametrize("goal", list(Goal))
-def test_the_best_spread_is_refused_exactly_where_no_layout_meets_the_goal(goal):
+def test_best_spread_fails_exactly_if_no_layout_meets_the_goal(goal):
     for managers in range(1, 8):
         for zones in range(1, 6):
             possible = any(meets(s, goal) for s in every_layout(managers, zones))
@@ -112,7 +112,7 @@ def test_the_best_spread_is_refused_exactly_where_no_layout_meets_the_goal(goal)
 
 
 @pytest.mark.parametrize("goal", list(Goal))
-def test_alternatives_meet_the_goal_are_odd_and_none_is_nearer(goal):
+def test_alternative_layouts_meet_the_goal_are_odd_and_are_the_closest(goal):
     for managers in range(1, 9):
         for zones in range(1, 6):
             found = alternatives(managers, zones, goal)
@@ -131,26 +131,26 @@ def test_alternatives_meet_the_goal_are_odd_and_none_is_nearer(goal):
             assert not nearer
 
 
-def test_four_over_three_says_use_three_and_why():
+def test_advice_for_four_managers_in_three_zones_is_to_use_three():
     advice = " ".join(check((2, 1, 1)).advice)
     assert "use 3 over 3 (1,1,1)" in advice
     assert "4 managers tolerate no more failures than 3" in advice
 
 
-def test_seven_over_five_says_that_five_over_five_survives_more_zones():
+def test_advice_for_seven_managers_in_five_zones_is_that_five_survive_more():
     assert any(
         "5 over 5 (1,1,1,1,1) survives the loss of 2 zones" in a for a in check((2, 2, 1, 1, 1)).advice
     )
 
 
-def test_five_over_two_says_that_no_spread_over_two_zones_survives_a_zone():
+def test_advice_for_two_zones_is_that_no_layout_survives_a_zone_outage():
     advice = " ".join(check((3, 2)).advice)
     assert "no spread of 5 over 2 survives the loss of any one zone" in advice
     assert "3 over 3 (1,1,1)" in advice
 
 
 @pytest.mark.parametrize(
-    ("arguments", "said"),
+    ("arguments", "message"),
     [
         ((0, 3), "the count of managers is 0: expected 1 to 99"),
         ((10**9, 3), "the count of managers is 1000000000: expected 1 to 99"),
@@ -160,13 +160,13 @@ def test_five_over_two_says_that_no_spread_over_two_zones_survives_a_zone():
         ((5, 3, "planet"), "goal 'planet' is unknown"),
     ],
 )
-def test_a_wish_that_cannot_be_planned_gets_one_clear_line(arguments, said):
-    with pytest.raises(LayoutError, match=said):
+def test_invalid_plan_arguments_get_a_one_line_error(arguments, message):
+    with pytest.raises(LayoutError, match=message):
         plan(*arguments)
 
 
 def exchanged(spread, outages):
-    """The spread with the fuller ones first among zones that are alike."""
+    """Return the spread with the larger counts first among identical zones."""
     counts = {p: sorted((c for c, q in zip(spread, outages, strict=True) if q == p)) for p in outages}
     return tuple(counts[p].pop() for p in outages)
 
@@ -177,17 +177,17 @@ def exchanged(spread, outages):
     goal=st.sampled_from(list(Goal)),
     top=st.integers(1, 40),
 )
-def test_over_zones_of_which_some_are_alike_the_plan_is_the_head_of_all_layouts(managers, outages, goal, top):
+def test_a_plan_lists_the_best_layouts_when_some_zones_are_identical(managers, outages, goal, top):
     expected = {}
     for spread in every_layout(managers, len(outages)):
         chance = float(f"{unavailability(spread, outages, NODE_OUTAGE):.9g}")
         expected[exchanged(spread, outages)] = (too_many_lost(spread, goal), chance)
     zones = [Zone(f"z{i}", outage) for i, outage in enumerate(outages)]
     made = plan(managers, zones, goal, NODE_OUTAGE, top=top)
-    found = [one.layout for one in made.layouts]
+    found = [checked.layout for checked in made.layouts]
     assert made.floor is None
     assert len(set(found)) == len(found) == min(top, len(expected))
-    assert [expected[one] for one in found] == sorted(expected.values())[:top]
+    assert [expected[layout] for layout in found] == sorted(expected.values())[:top]
 
 
 @given(
@@ -195,7 +195,7 @@ def test_over_zones_of_which_some_are_alike_the_plan_is_the_head_of_all_layouts(
     outages=st.lists(st.floats(0.001, 0.9), min_size=4, max_size=4, unique=True),
     effort=st.integers(0, 1500),
 )
-def test_a_search_that_is_stopped_says_what_no_other_layout_is_below(managers, outages, effort):
+def test_a_truncated_search_reports_a_valid_lower_bound_on_unavailability(managers, outages, effort):
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(ranking, "EFFORT", effort)
         made = plan(managers, [Zone(f"z{i}", outage) for i, outage in enumerate(outages)], "none", top=1)
@@ -206,7 +206,7 @@ def test_a_search_that_is_stopped_says_what_no_other_layout_is_below(managers, o
         assert min(made.floor, made.layouts[0].unavailability) <= least * (1 + 1e-9)
 
 
-def test_an_interrupt_ends_a_search_with_the_best_so_far():
+def test_an_interrupted_search_returns_the_best_layouts_so_far():
     def interrupt(_share, best):
         if best:
             raise KeyboardInterrupt
@@ -220,10 +220,12 @@ def test_an_interrupt_ends_a_search_with_the_best_so_far():
     assert 0 < made.floor <= made.layouts[0].unavailability
 
 
-def test_of_a_range_the_smallest_that_meets_the_goal_is_first_and_each_count_stands_once():
+def test_a_range_lists_each_count_once_from_the_smallest_that_meets_the_goal():
     zones = as_zones(3)
-    found = [one.layout for one in plan_each(range(1, 100), zones, Goal.ZONE, NODE_OUTAGE, top=5).layouts]
+    found = [
+        checked.layout for checked in plan_each(range(1, 100), zones, Goal.ZONE, NODE_OUTAGE, top=5).layouts
+    ]
     assert found[0] == (1, 1, 1)
     assert [sum(layout) for layout in found] == [3, 5, 6, 7, 8]
     missed = plan_each([3, 4, 5], as_zones(2), Goal.ZONE, NODE_OUTAGE).layouts
-    assert not any(one.meets_goal for one in missed)
+    assert not any(checked.meets_goal for checked in missed)

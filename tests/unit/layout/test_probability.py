@@ -1,4 +1,4 @@
-"""The probability that no quorum stands, against the sum over every outage in exact fractions."""
+"""The probability of quorum loss, compared with the exact sum over every outage."""
 
 from __future__ import annotations
 
@@ -21,8 +21,8 @@ def summed_over_all_outages(spread, zone_outages, node_outage):
     total = Fraction(0)
     for zones_up in product((True, False), repeat=len(spread)):
         for nodes_up in product((True, False), repeat=len(zone_of)):
-            answering = sum(up and zones_up[zone] for up, zone in zip(nodes_up, zone_of, strict=True))
-            if 2 * answering <= len(zone_of):
+            reachable = sum(up and zones_up[zone] for up, zone in zip(nodes_up, zone_of, strict=True))
+            if 2 * reachable <= len(zone_of):
                 chance = Fraction(1)
                 for up, outage in zip(zones_up, zone_outages, strict=True):
                     chance *= 1 - outage if up else outage
@@ -33,7 +33,7 @@ def summed_over_all_outages(spread, zone_outages, node_outage):
 
 
 @given(spread=SPREADS, chances=st.lists(CHANCES, min_size=4, max_size=4), node_outage=CHANCES)
-def test_in_fractions_it_equals_the_sum_over_every_outage(spread, chances, node_outage):
+def test_exact_unavailability_equals_the_sum_over_every_outage(spread, chances, node_outage):
     outages = chances[: len(spread)]
     exact = unavailability(tuple(spread), outages, node_outage)
     assert exact == summed_over_all_outages(spread, outages, node_outage)
@@ -44,26 +44,26 @@ def test_in_fractions_it_equals_the_sum_over_every_outage(spread, chances, node_
     outage=st.floats(1e-9, 1),
     node_outage=st.floats(1e-9, 1),
 )
-def test_in_floats_it_keeps_twelve_digits_of_the_exact_value(spread, outage, node_outage):
+def test_floating_point_unavailability_is_accurate_to_twelve_digits(spread, outage, node_outage):
     found = unavailability(tuple(spread), [outage] * len(spread), node_outage)
-    # 1 - p itself rounds: the exact value is taken at the complements that floats have
+    # 1 - p is itself rounded, so the exact value uses the floats' own complements.
     exact = unavailability(tuple(spread), [Fraction(outage)] * len(spread), Fraction(node_outage))
     assert isclose(found, exact, rel_tol=1e-12)
 
 
-def test_floats_after_equal_fractions_stay_floats():
+def test_float_inputs_give_a_float_even_after_equal_fraction_inputs():
     exact = unavailability((1, 1, 1), [Fraction(1, 2)] * 3, Fraction(1, 2))
     assert isinstance(exact, Fraction)
     assert isinstance(unavailability((1, 1, 1), [0.5] * 3, 0.5), float)
 
 
-def test_a_cluster_is_out_for_certain_when_every_zone_is_and_never_when_nothing_fails():
+def test_unavailability_is_one_if_all_zones_fail_and_zero_if_nothing_fails():
     assert unavailability((2, 2, 1), [1, 1, 1], 0) == 1
     assert unavailability((2, 2, 1), [0, 0, 0], 0) == 0
 
 
 @pytest.mark.parametrize(
-    ("outages", "node", "said"),
+    ("outages", "node", "message"),
     [
         ([0.1, 0.1, 1.5], 0.1, "the outage of zone 2 is 1.5: expected a probability between 0 and 1"),
         ([0.1, 0.1, float("nan")], 0.1, "the outage of zone 2 is nan"),
@@ -72,6 +72,6 @@ def test_a_cluster_is_out_for_certain_when_every_zone_is_and_never_when_nothing_
         ([0.1, 0.1, "x"], 0.1, "the outage of zone 2 is 'x': expected a probability"),
     ],
 )
-def test_what_is_no_probability_gets_one_clear_line(outages, node, said):
-    with pytest.raises(LayoutError, match=said):
+def test_an_invalid_probability_gets_a_one_line_error(outages, node, message):
+    with pytest.raises(LayoutError, match=message):
         unavailability((2, 2, 1), outages, node)

@@ -1,4 +1,4 @@
-"""The tables that Docker, etcd and Raft publish, as they stand in their documents."""
+"""Results match the tables that Docker, etcd and Raft publish."""
 
 from __future__ import annotations
 

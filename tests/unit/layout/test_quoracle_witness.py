@@ -1,4 +1,4 @@
-"""quoracle (Whittaker et al., "Read-Write Quorum Systems Made Practical") answers the same question."""
+"""Results match quoracle (Whittaker et al., "Read-Write Quorum Systems Made Practical")."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import pytest
 
 from quorate.layout import tolerance
 
-# quoracle is imported where it is used: it brings matplotlib, for which every worker would wait two seconds.
+# quoracle is imported where it is used, because it loads matplotlib, which takes two seconds per worker.
 pytestmark = pytest.mark.filterwarnings("ignore:PULP_CBC_CMD:DeprecationWarning")
 
 
@@ -19,25 +19,25 @@ def resilience_to_zones(spread):
     from quoracle import Node, QuorumSystem
 
     names = [Node(f"zone{zone}") for zone in range(len(spread))]
-    ways = [
+    quorums = [
         reduce(mul, [names[zone] for zone in chosen])
         for size in range(1, len(spread) + 1)
         for chosen in combinations(range(len(spread)), size)
         if 2 * sum(spread[zone] for zone in chosen) > sum(spread)
     ]
-    return QuorumSystem(reads=reduce(add, ways)).read_resilience()
+    return QuorumSystem(reads=reduce(add, quorums)).read_resilience()
 
 
 @pytest.mark.parametrize(
     "spread",
     [(1, 1, 1), (2, 2, 1), (3, 1, 1), (2, 1, 1), (3, 2, 2), (2, 2, 2, 1), (1, 1, 1, 1, 1), (2, 2, 1, 1, 1)],
 )
-def test_tolerated_zones_are_quoracles_resilience_over_zones(spread):
+def test_tolerated_zone_losses_match_quoracles_resilience(spread):
     assert tolerance(spread).zones == resilience_to_zones(spread)
 
 
 @pytest.mark.parametrize("managers", range(1, 10))
-def test_tolerated_nodes_are_quoracles_resilience_of_a_majority(managers):
+def test_tolerated_node_losses_match_quoracles_majority_resilience(managers):
     from quoracle import Node, QuorumSystem, choose
 
     nodes = [Node(f"manager{m}") for m in range(managers)]

@@ -1,4 +1,4 @@
-"""Weights, groups, joint consensus, arbiters and common causes, against every outage counted one by one."""
+"""Weights, groups, joint consensus, arbiters and common causes, compared with enumeration of outages."""
 
 from __future__ import annotations
 
@@ -50,14 +50,14 @@ def systems(draw):
     return QuorumSystem(peers, QuorumRule(rule), ZONES)
 
 
-def stands(peers, rule, lost):
-    """Applies the rule as its sources word it; `lost` has names of zones and of peers."""
+def has_quorum(peers, rule, lost):
+    """Apply the quorum rule as its sources define it. `lost` has names of zones and of peers."""
     up = [p for p in peers if p.reachable is not False and p.name not in lost and p.zone not in lost]
     won = []
     for group in {group for peer in peers for group in peer.groups} or {None}:
-        have, whole = (sum(p.weight for p in some if group in (None, *p.groups)) for some in (up, peers))
-        if whole:
-            won.append(have > whole / 2)
+        have, total = (sum(p.weight for p in some if group in (None, *p.groups)) for some in (up, peers))
+        if total:
+            won.append(have > total / 2)
     return any(not p.arbiter for p in up) and (all(won) if rule == "joint" else sum(won) > len(won) / 2)
 
 
@@ -71,7 +71,7 @@ def holds(peers, rule, goal):
         "2-zones": product(ZONES, ZONES),
         "region": [("eu/a", "eu/b"), ("us/a",), ("ap/a",)],
     }
-    return all(stands(peers, rule, lost) for lost in losses[goal])
+    return all(has_quorum(peers, rule, lost) for lost in losses[goal])
 
 
 def subsets(items):
@@ -89,46 +89,46 @@ def chance_of_loss(peers, rule, model):
     return sum(
         node ** len(down)
         * (1 - node) ** (len(names) - len(down))
-        * sum(chance for out, chance in by_zones.items() if not stands(peers, rule, {*out, *down}))
+        * sum(chance for out, chance in by_zones.items() if not has_quorum(peers, rule, {*out, *down}))
         for down in subsets(names)
     )
 
 
 @MORE
 @given(systems(), GOALS)
-def test_tolerance_goal_and_failing_zones_are_what_enumeration_says(system, goal):
+def test_tolerance_goal_and_failing_zones_match_enumeration(system, goal):
     peers, rule = system.peers, system.rule
 
     def tolerated(items, *beside):
-        return min(len(lost) for lost in subsets(items) if not stands(peers, rule, (*lost, *beside))) - 1
+        return min(len(lost) for lost in subsets(items) if not has_quorum(peers, rule, (*lost, *beside))) - 1
 
     names = [peer.name for peer in peers]
     counted = (tolerated(names), tolerated(ZONES), max(0, min(tolerated(names, zone) for zone in ZONES)))
-    assert system.tolerance() == (counted if stands(peers, rule, ()) else None)
+    assert system.tolerance() == (counted if has_quorum(peers, rule, ()) else None)
     assert (system.counterexample(goal) is None) == holds(peers, rule, goal)
-    fatal = [lost for lost in subsets(ZONES) if not stands(peers, rule, lost)]
+    fatal = [lost for lost in subsets(ZONES) if not has_quorum(peers, rule, lost)]
     assert set(system.failing_sets()) == {a for a in fatal if not any(set(b) < set(a) for b in fatal)}
 
 
 @MORE
 @given(systems(), GOALS, st.data())
-def test_a_member_may_go_if_quorum_and_goal_stay(system, goal, data):
+def test_a_member_may_be_removed_if_the_quorum_and_the_goal_still_hold(system, goal, data):
     peers, rule = system.peers, system.rule
     leaving = data.draw(st.sampled_from(peers))
     rest = [peer for peer in peers if peer is not leaving]
-    safe = rule != "joint" and stands(peers, rule, ()) and stands(rest, rule, ())
+    safe = rule != "joint" and has_quorum(peers, rule, ()) and has_quorum(rest, rule, ())
     expected = safe and (holds(rest, rule, goal) or not holds(peers, rule, goal))
     assert system.may_remove(leaving, goal).allowed == expected
 
 
 @given(systems(), MODELS)
-def test_the_probability_equals_the_sum_over_every_outage(system, model):
+def test_unavailability_of_any_quorum_system_equals_the_sum_over_outages(system, model):
     assert model.unavailability(system) == chance_of_loss(system.peers, system.rule, model)
 
 
 @settings(max_examples=settings().max_examples // 3)
 @given(st.sampled_from([3, 4, 2]), MODELS, GOALS)
-def test_the_best_layout_is_the_best_of_all_that_meet_the_goal(managers, model, goal):
+def test_the_common_cause_search_finds_the_best_layout_that_meets_the_goal(managers, model, goal):
     chances = {}
     for layout in product(range(managers + 1), repeat=len(ZONES)):
         peers = [Peer(f"{z}{n}", z) for z, count in zip(ZONES, layout, strict=True) for n in range(count)]
@@ -143,7 +143,7 @@ def test_the_best_layout_is_the_best_of_all_that_meet_the_goal(managers, model, 
         assert float(chances[best.layout]) == pytest.approx(float(min(chances.values())), rel=1e-10, abs=0)
 
 
-def test_a_search_that_runs_out_of_effort_says_so_and_has_met_the_goal():
+def test_a_search_that_hits_its_effort_limit_says_so_and_still_meets_the_goal():
     model = FailureModel([Zone(name) for name in ZONES], 0.01)
     model.effort = 1000
     search = CommonCauseSearch(9, model, "region")
@@ -151,7 +151,7 @@ def test_a_search_that_runs_out_of_effort_says_so_and_has_met_the_goal():
     assert (search.complete, min(search.found.values()).missed) == (False, 0)
 
 
-def test_galeras_example_of_a_primary_node():
+def test_galeras_weighted_example_fails_only_with_its_primary_node():
     """Weights 2, 1 and 0 (https://galeracluster.com/library/documentation/weighted-quorum.html)."""
     system = QuorumSystem([Peer("1", "a", 2), Peer("2", "b", 1), Peer("3", "c", 0)], QuorumRule.WEIGHTED)
     assert system.failing_sets() == [("a",)]

@@ -1,4 +1,4 @@
-"""Slots: names of places that stay as a layout grows and shrinks."""
+"""Slot names stay stable as a layout grows and shrinks."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def test_slots_are_named_by_zone_and_counted_from_one():
 
 
 @given(spread=st.tuples(*[st.integers(0, 4)] * 3).filter(sum), zone=st.integers(0, 2))
-def test_one_more_manager_in_a_zone_adds_exactly_one_name(spread, zone):
+def test_adding_a_manager_to_a_zone_adds_exactly_one_slot_name(spread, zone):
     grown = tuple(count + (index == zone) for index, count in enumerate(spread))
     before, after = ({slot.name for slot in slots(ZONES, s)} for s in (spread, grown))
     assert before < after
@@ -33,12 +33,12 @@ def test_one_more_manager_in_a_zone_adds_exactly_one_name(spread, zone):
 
 
 @pytest.mark.parametrize("zones", [("a", "b"), ("a", "a", "b"), ("a", "b", "")])
-def test_zones_must_be_as_many_as_the_numbers_and_differ(zones):
+def test_slots_need_one_distinct_zone_name_per_layout_entry(zones):
     with pytest.raises(LayoutError):
         slots(zones, (1, 1, 1))
 
 
-def test_no_module_of_the_package_hides_a_function_of_the_same_name() -> None:
-    """A module becomes an attribute of its package as soon as anybody imports it."""
+def test_no_layout_module_shadows_a_function_of_the_same_name() -> None:
+    """Importing a module makes it an attribute of its package."""
     package = Path(layout.__file__).parent
     assert {path.stem for path in package.glob("*.py")}.isdisjoint(layout.__all__)

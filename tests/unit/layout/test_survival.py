@@ -1,4 +1,4 @@
-"""Every layout up to 9 managers and 6 zones against plain enumeration of what can be lost."""
+"""Every layout of up to 9 managers and 6 zones, compared with plain enumeration of losses."""
 
 from __future__ import annotations
 
@@ -11,8 +11,8 @@ from quorate.layout import Goal, LayoutError, failing_sets, meets, outages, surv
 ZONES = range(1, 7)
 
 
-def layouts(most_managers: int, zones: int):
-    return (s for s in product(range(most_managers + 1), repeat=zones) if 1 <= sum(s) <= most_managers)
+def layouts(max_managers: int, zones: int):
+    return (s for s in product(range(max_managers + 1), repeat=zones) if 1 <= sum(s) <= max_managers)
 
 
 def members(spread):
@@ -20,7 +20,7 @@ def members(spread):
     return [zone for zone, count in enumerate(spread) for _ in range(count)]
 
 
-def majority_stands(spread, zones_lost=(), managers_lost=()):
+def has_majority(spread, zones_lost=(), managers_lost=()):
     everyone = members(spread)
     left = [m for m, zone in enumerate(everyone) if zone not in zones_lost and m not in managers_lost]
     return 2 * len(left) > len(everyone)
@@ -34,8 +34,8 @@ def any_zones(spread, how_many):
     return combinations(range(len(spread)), min(how_many, len(spread)))
 
 
-def most(holds_for, limit):
-    """The largest number for which it holds, from 0 upwards without a gap."""
+def largest(holds_for, limit):
+    """Return the largest n for which the condition holds at every number up to n."""
     number = 0
     while number < limit and holds_for(number + 1):
         number += 1
@@ -43,10 +43,10 @@ def most(holds_for, limit):
 
 
 @pytest.mark.parametrize("zones", ZONES)
-def test_outages_of_zones_are_counted_as_enumeration_counts_them(zones):
+def test_survived_zone_outages_match_enumeration(zones):
     for spread in layouts(9, zones):
         counted = [
-            (lost, [majority_stands(spread, chosen) for chosen in combinations(range(zones), lost)])
+            (lost, [has_majority(spread, chosen) for chosen in combinations(range(zones), lost)])
             for lost in range(1, zones + 1)
         ]
         assert [(o.zones_lost, o.survived, o.total) for o in outages(spread)] == [
@@ -55,36 +55,36 @@ def test_outages_of_zones_are_counted_as_enumeration_counts_them(zones):
 
 
 @pytest.mark.parametrize("zones", ZONES)
-def test_the_failing_sets_are_exactly_the_smallest_ones_that_take_the_majority(zones):
+def test_failing_zone_sets_are_exactly_the_minimal_ones_that_break_the_quorum(zones):
     for spread in layouts(9, zones):
         every = chain.from_iterable(combinations(range(zones), size) for size in range(zones + 1))
-        failing = [set(chosen) for chosen in every if not majority_stands(spread, chosen)]
-        smallest = [one for one in failing if not any(other < one for other in failing)]
+        failing = [set(chosen) for chosen in every if not has_majority(spread, chosen)]
+        smallest = [zone_set for zone_set in failing if not any(other < zone_set for other in failing)]
         assert sorted(map(sorted, failing_sets(spread))) == sorted(map(sorted, smallest))
 
 
 @pytest.mark.parametrize("zones", ZONES)
-def test_tolerance_is_what_survives_every_choice_of_that_many(zones):
+def test_tolerance_is_the_largest_loss_that_every_combination_survives(zones):
     for spread in layouts(9, zones):
         if list(spread) != sorted(spread, reverse=True):
-            continue  # which zone is which does not matter here; the order is tested below
+            continue  # the order of zones is tested below
 
-        def stands(zones_lost, nodes_lost, spread=spread):
+        def survives_all(zones_lost, nodes_lost, spread=spread):
             return all(
-                majority_stands(spread, lost, gone)
+                has_majority(spread, lost, failed)
                 for lost in any_zones(spread, zones_lost)
-                for gone in any_managers(spread, nodes_lost)
+                for failed in any_managers(spread, nodes_lost)
             )
 
         held = tolerance(spread)
-        assert held.nodes == most(lambda n: stands(0, n), sum(spread))
-        assert held.zones == most(lambda k: stands(k, 0), zones)
-        after_a_zone = most(lambda n: stands(1, n), sum(spread)) if held.zones else 0
+        assert held.nodes == largest(lambda n: survives_all(0, n), sum(spread))
+        assert held.zones == largest(lambda k: survives_all(k, 0), zones)
+        after_a_zone = largest(lambda n: survives_all(1, n), sum(spread)) if held.zones else 0
         assert held.zone_plus_nodes == after_a_zone
 
 
 @pytest.mark.parametrize("zones", ZONES)
-def test_a_goal_is_met_exactly_where_every_such_loss_leaves_a_majority(zones):
+def test_a_goal_is_met_exactly_if_every_matching_loss_leaves_a_majority(zones):
     losses = {
         Goal.NONE: (0, 0),
         Goal.NODE: (0, 1),
@@ -95,15 +95,15 @@ def test_a_goal_is_met_exactly_where_every_such_loss_leaves_a_majority(zones):
     for spread in layouts(7, zones):
         for goal, (zones_lost, nodes_lost) in losses.items():
             survived = all(
-                majority_stands(spread, lost, gone)
+                has_majority(spread, lost, failed)
                 for lost in any_zones(spread, zones_lost)
-                for gone in any_managers(spread, nodes_lost)
+                for failed in any_managers(spread, nodes_lost)
             )
-            # a loss of two zones is worse than nothing left to lose where there is but one zone
+            # With a single zone, the loss of two zones means the loss of that zone.
             assert meets(spread, goal) == survived, (spread, goal)
 
 
-def test_the_order_of_zones_changes_no_tolerance():
+def test_the_order_of_zones_does_not_affect_tolerance():
     for spread in layouts(6, 4):
         assert tolerance(spread) == tolerance(tuple(sorted(spread)))
 
@@ -115,7 +115,7 @@ def test_a_lost_zone_and_lost_nodes_elsewhere_add_up():
 
 
 @pytest.mark.parametrize(
-    ("spread", "said"),
+    ("spread", "message"),
     [
         ((), "the count of zones is 0"),
         ((0, 0), "the count of managers in layout 0,0 is 0"),
@@ -127,14 +127,14 @@ def test_a_lost_zone_and_lost_nodes_elsewhere_add_up():
         ((1,) * 17, "the count of zones is 17"),
     ],
 )
-def test_a_spread_that_is_none_gets_one_clear_line(spread, said):
-    with pytest.raises(LayoutError, match=said.replace("^", r"\^").replace(".", r"\.")) as caught:
+def test_an_invalid_spread_gets_a_one_line_error(spread, message):
+    with pytest.raises(LayoutError, match=message.replace("^", r"\^").replace(".", r"\.")) as caught:
         tolerance(spread)
     assert "\n" not in str(caught.value)
     assert len(str(caught.value)) < 200
 
 
-def test_an_unknown_goal_is_answered_with_the_known_ones():
+def test_an_unknown_goal_is_refused_with_the_list_of_valid_goals():
     with pytest.raises(
         LayoutError, match=r"goal 'region' is unknown: use one of none, node, zone, zone\+node"
     ):

@@ -1,4 +1,4 @@
-"""Mean time to quorum loss, commit latency, durability and cost, each against its own long way round."""
+"""Mean time to quorum loss, commit latency, durability and cost, compared with brute-force calculations."""
 
 from __future__ import annotations
 
@@ -21,18 +21,18 @@ SMALL = [(1,), (2,), (1, 1), (1, 1, 1), (2, 1), (3,), (2, 0, 1)]
 
 
 def passage_time(spread, rates):
-    """Every zone and every node by itself, in fractions, by Gauss and Jordan."""
+    """Solve the Markov chain over every zone and node exactly, by Gauss-Jordan elimination."""
     node_fails, node_returns, zone_fails, zone_returns = (
         1 / Fraction(hours) for hours in (rates.node_mtbf, rates.node_mttr, rates.zone_mtbf, rates.zone_mttr)
     )
     zone_of = [zone for zone, count in enumerate(spread) for _ in range(count)]
     parts = len(spread) + len(zone_of)
 
-    def stands(state):
+    def has_quorum(state):
         zones, nodes = state[: len(spread)], state[len(spread) :]
         return 2 * sum(up and zones[zone_of[i]] for i, up in enumerate(nodes)) > len(zone_of)
 
-    states = [state for state in product((True, False), repeat=parts) if stands(state)]
+    states = [state for state in product((True, False), repeat=parts) if has_quorum(state)]
     number = {state: i for i, state in enumerate(states)}
     rows = []
     for i, state in enumerate(states):
@@ -61,12 +61,12 @@ HOURS = st.integers(1, 20_000)
 
 @given(spread=st.sampled_from(SMALL), hours=st.tuples(HOURS, HOURS, HOURS, HOURS))
 @example(spread=(1,), hours=(179, 1, 1607, 1))
-def test_the_mean_time_to_quorum_loss_is_the_markov_chains(spread, hours):
+def test_mean_time_to_quorum_loss_matches_the_full_markov_chain(spread, hours):
     rates = Rates(*hours)
     assert isclose(mean_time_to_quorum_loss(spread, rates), passage_time(spread, rates), rel_tol=1e-9)
 
 
-def test_a_loss_in_a_million_years_keeps_its_digits():
+def test_a_very_long_mean_time_to_quorum_loss_stays_accurate():
     rates = Rates(node_mtbf=50_000, node_mttr=0.05, zone_mtbf=500_000, zone_mttr=0.5)
     assert isclose(mean_time_to_quorum_loss((1, 1, 1), rates), passage_time((1, 1, 1), rates), rel_tol=1e-9)
 
@@ -75,7 +75,7 @@ def test_one_node_in_one_zone_fails_at_the_sum_of_both_rates():
     assert isclose(mean_time_to_quorum_loss((1,), Rates(1000, 1, 1000, 1)), 500)
 
 
-def test_the_usual_layouts_are_within_reach_and_five_over_three_outlives_three():
+def test_mean_time_to_quorum_loss_grows_with_the_common_layouts():
     rates = Rates(2000, 1, 8760, 2)
     times = [
         mean_time_to_quorum_loss(s, rates) for s in [(1, 1, 1), (2, 2, 1), (3, 3, 3), (2, 2, 2, 1, 1, 1)]
@@ -84,12 +84,12 @@ def test_the_usual_layouts_are_within_reach_and_five_over_three_outlives_three()
 
 
 @pytest.mark.parametrize("bad", [0, -1, float("nan"), float("inf"), True, "1"])
-def test_rates_must_be_hours_above_zero(bad):
+def test_failure_rates_must_be_positive_hours(bad):
     with pytest.raises(LayoutError, match="expected hours above 0"):
         Rates(1000, bad, 1000, 1)
 
 
-def test_a_chain_with_too_many_states_is_refused_with_their_number():
+def test_a_markov_chain_with_too_many_states_is_refused():
     with pytest.raises(LayoutError, match="states, more than 20000"):
         mean_time_to_quorum_loss((9, 8, 7, 6), Rates(2000, 1, 8760, 2))
 
@@ -100,35 +100,35 @@ MATRIX = ((0.2, 1.0, 3.0), (1.0, 0.3, 2.0), (3.0, 2.0, 0.4))
 
 
 def commit_by_hand(spread, leader, lost=None):
-    """The smallest time within which a majority, the leader with it, can have answered."""
+    """Return the shortest time in which a majority, including the leader, can respond."""
     everyone = [zone for zone, count in enumerate(spread) for _ in range(count)]
     others = [zone for zone in everyone if zone != lost]
     others.remove(leader)
     majority = len(everyone) // 2 + 1
-    ways = [
+    latencies = [
         max((MATRIX[leader][z] for z in chosen), default=0.0) for chosen in combinations(others, majority - 1)
     ]
-    return min(ways) if ways else None
+    return min(latencies) if latencies else None
 
 
 @pytest.mark.parametrize(
     "spread", [(1, 1, 1), (2, 2, 1), (1, 0, 0), (3, 1, 1), (1, 2, 2), (0, 2, 1), (2, 2, 0)]
 )
-def test_a_commit_takes_as_long_as_the_nearest_majority_from_each_leader(spread):
+def test_commit_latency_is_the_round_trip_to_the_nearest_majority(spread):
     for latency in commit_latency(spread, MATRIX):
         assert latency.whole == commit_by_hand(spread, latency.zone)
         for lost, time in enumerate(latency.without):
             assert time == (None if lost == latency.zone else commit_by_hand(spread, latency.zone, lost))
 
 
-def test_only_zones_that_hold_a_manager_may_hold_the_leader():
+def test_commit_latency_is_listed_only_for_zones_with_a_manager():
     assert [latency.zone for latency in commit_latency((2, 0, 1), MATRIX)] == [0, 2]
 
 
 @pytest.mark.parametrize(
     "matrix", [((1.0,),), ((1, 2, 3), (1, 2), (1, 2, 3)), ((1, 2, -3),) * 3, ((1, 2, "3"),) * 3]
 )
-def test_round_trips_must_be_a_square_of_times(matrix):
+def test_round_trip_times_must_be_a_square_matrix_of_valid_numbers(matrix):
     with pytest.raises(LayoutError, match="round trip"):
         commit_latency((1, 1, 1), matrix)
 
@@ -139,7 +139,7 @@ def test_round_trips_must_be_a_square_of_times(matrix):
 @pytest.mark.parametrize(
     "spread", [(1, 1, 1), (2, 2, 1), (2, 1, 1), (3, 2, 2), (1,), (2, 2), (4, 1, 0), (1,) * 6]
 )
-def test_a_write_is_lost_exactly_when_all_its_holders_may_be_destroyed(spread):
+def test_a_write_is_lost_exactly_if_all_of_its_copies_can_be_destroyed(spread):
     everyone = [zone for zone, count in enumerate(spread) for _ in range(count)]
     majority = len(everyone) // 2 + 1
     holders = [set(chosen) for chosen in combinations(range(len(everyone)), majority)]
@@ -151,14 +151,14 @@ def test_a_write_is_lost_exactly_when_all_its_holders_may_be_destroyed(spread):
     nodes = max(
         n
         for n in range(len(everyone) + 1)
-        if all(outlives(set(gone)) for gone in combinations(range(len(everyone)), n))
+        if all(outlives(set(lost)) for lost in combinations(range(len(everyone)), n))
     )
     zones = max(
         n
         for n in range(len(spread) + 1)
         if all(
-            outlives({m for m, zone in enumerate(everyone) if zone in gone})
-            for gone in combinations(range(len(spread)), n)
+            outlives({m for m, zone in enumerate(everyone) if zone in lost})
+            for lost in combinations(range(len(spread)), n)
         )
     )
     assert (held.copies, held.nodes) == (majority, nodes)
@@ -166,13 +166,13 @@ def test_a_write_is_lost_exactly_when_all_its_holders_may_be_destroyed(spread):
     assert held.last_copy_zones == sum(count > 0 for count in spread) - 1
 
 
-def test_an_even_count_keeps_writes_through_one_more_than_it_keeps_its_quorum_through():
+def test_four_managers_keep_writes_through_more_node_losses_than_three():
     assert durability((1, 1, 1, 1)).nodes == 2
     assert durability((1, 1, 1)).nodes == 1
 
 
 @given(zone=st.fractions(0, 1, max_denominator=20), node=st.fractions(0, 1, max_denominator=20))
-def test_the_chance_of_loss_is_the_sum_over_every_destruction(zone, node):
+def test_write_loss_probability_equals_the_sum_over_every_destruction(zone, node):
     spread = (2, 1, 1)
     zone_of = [0, 0, 1, 2]
     total = Fraction(0)
@@ -181,10 +181,10 @@ def test_the_chance_of_loss_is_the_sum_over_every_destruction(zone, node):
             destroyed = sum(nodes[i] or zones[zone_of[i]] for i in range(4))
             if destroyed >= 3:
                 chance = Fraction(1)
-                for gone in zones:
-                    chance *= zone if gone else 1 - zone
-                for gone in nodes:
-                    chance *= node if gone else 1 - node
+                for lost in zones:
+                    chance *= zone if lost else 1 - zone
+                for lost in nodes:
+                    chance *= node if lost else 1 - node
                 total += chance
     assert loss_probability(spread, [zone] * 3, node) == total
 
@@ -192,7 +192,7 @@ def test_the_chance_of_loss_is_the_sum_over_every_destruction(zone, node):
 # cost
 
 
-def test_a_month_is_managers_with_their_disks_and_a_way_out_of_each_zone():
+def test_monthly_cost_covers_managers_disks_and_a_nat_gateway_per_zone():
     # t3.small 0.0208 and a NAT gateway 0.045 an hour, gp3 0.08 a GiB and month, 730 hours
     assert round(monthly((2, 2, 1)), 2) == round(
         5 * (0.0208 * 730 + 30 * 0.08) + 3 * (0.045 + 0.005) * 730, 2
@@ -207,7 +207,7 @@ def test_the_price_table_is_dated():
 
 
 @pytest.mark.parametrize("goal", list(Goal))
-def test_nothing_that_meets_the_goal_is_cheaper_than_the_cheapest(goal):
+def test_the_cheapest_layout_for_a_goal_has_no_cheaper_alternative(goal):
     found = cheapest(goal)
     assert meets(found, goal)
     others = [s for n in range(1, 6) for s in product(range(4), repeat=n) if sum(s) % 2 and meets(s, goal)]
@@ -215,11 +215,11 @@ def test_nothing_that_meets_the_goal_is_cheaper_than_the_cheapest(goal):
 
 
 @pytest.mark.parametrize(
-    ("bill", "said"),
+    ("bill", "message"),
     [(Bill(instance_type="t9.huge"), "instance type 't9.huge' is not in"), (Bill(egress="x"), "egress 'x'")],
 )
-def test_what_has_no_price_gets_one_clear_line(bill, said):
-    with pytest.raises(LayoutError, match=said):
+def test_an_unpriced_instance_type_or_egress_mode_gets_a_one_line_error(bill, message):
+    with pytest.raises(LayoutError, match=message):
         monthly((1, 1, 1), bill)
 
 
@@ -231,7 +231,7 @@ def test_what_has_no_price_gets_one_clear_line(bill, said):
         ("both", "endpoints", 2 * 0.0225 + 3 * 0.005 + 3 * 0.01),
     ],
 )
-def test_a_way_in_costs_its_load_balancers_their_public_addresses_and_an_endpoint(
+def test_ingress_cost_covers_load_balancers_public_addresses_and_an_endpoint(
     ingress: str, egress: str, hourly: float
 ) -> None:
     more = monthly((1, 1, 1), Bill(egress=egress, ingress=ingress)) - monthly((1, 1, 1), Bill(egress=egress))

@@ -1,4 +1,4 @@
-"""Whatever words `quorum-layout` gets: an answer with the right code, or one line that says why not."""
+"""For any arguments, `quorum-layout` prints a result with the right exit code, or a one-line error."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ FIGURES = {
 }
 RATES = ("--node-mtbf", "--node-mttr", "--zone-mtbf", "--zone-mttr")
 SHARED = {"--survive": GOALS, "--zone": NAMES, "--json": None}
-VERBS = {
+SUBCOMMANDS = {
     "check": (1, {**SHARED, **FIGURES, "--zones": NUMBERS, "--strict": None}),
     "plan": (
         0,
@@ -79,40 +79,40 @@ VERBS = {
 
 @st.composite
 def calls(draw: st.DrawFn) -> list[str]:
-    """Draws a call of one verb with any of its options."""
-    verb = draw(st.sampled_from(sorted(VERBS)))
-    layouts, options = VERBS[verb]
-    words = [verb, *(draw(LAYOUTS) for _ in range(layouts))]
-    if verb in ("plan", "frontier"):
-        words += ["--managers", draw(COUNTS), "--zones", draw(st.integers(1, 5).map(str))]
+    """Draw a call of one subcommand with any of its options."""
+    subcommand = draw(st.sampled_from(sorted(SUBCOMMANDS)))
+    layouts, options = SUBCOMMANDS[subcommand]
+    arguments = [subcommand, *(draw(LAYOUTS) for _ in range(layouts))]
+    if subcommand in ("plan", "frontier"):
+        arguments += ["--managers", draw(COUNTS), "--zones", draw(st.integers(1, 5).map(str))]
     for option in draw(st.lists(st.sampled_from(sorted(options)), max_size=4)):
-        words += [option] if options[option] is None else [option, draw(options[option])]
-    if verb in ("check", "plan") and draw(st.booleans()):
-        words += [word for rate in RATES for word in (rate, draw(st.floats(1e-9, 1e9).map(str)))]
-    return words
+        arguments += [option] if options[option] is None else [option, draw(options[option])]
+    if subcommand in ("check", "plan") and draw(st.booleans()):
+        arguments += [argument for rate in RATES for argument in (rate, draw(st.floats(1e-9, 1e9).map(str)))]
+    return arguments
 
 
 def refuse_constant(name: str) -> None:
-    """Refuses NaN and Infinity, which are no JSON."""
+    """Reject NaN and Infinity, which are not valid JSON."""
     raise AssertionError(f"{name} in the answer")
 
 
-@given(words=calls())
-def test_any_words_get_an_answer_or_one_line(words: list[str]) -> None:
-    said, complaint = io.StringIO(), io.StringIO()
-    with contextlib.redirect_stdout(said), contextlib.redirect_stderr(complaint):
+@given(arguments=calls())
+def test_any_planner_arguments_give_a_result_or_a_one_line_error(arguments: list[str]) -> None:
+    stdout, stderr = io.StringIO(), io.StringIO()
+    with contextlib.redirect_stdout(stdout), contextlib.redirect_stderr(stderr):
         try:
-            code = run(words)
+            code = run(arguments)
         except QuorateError as error:
-            assert said.getvalue() == ""
+            assert stdout.getvalue() == ""
             assert "\n" not in str(error)
             assert len(str(error)) < 600
             return
     assert code in (0, 1)
-    # A long search says meanwhile how far it is.
-    lines = [line for line in complaint.getvalue().splitlines() if ": searching, " not in line]
+    # A long search also reports its progress.
+    lines = [line for line in stderr.getvalue().splitlines() if ": searching, " not in line]
     assert len(lines) == code
-    if "--json" in words:
-        assert json.loads(said.getvalue(), parse_constant=refuse_constant)["schema"] == 1
+    if "--json" in arguments:
+        assert json.loads(stdout.getvalue(), parse_constant=refuse_constant)["schema"] == 1
     else:
-        assert "nan" not in said.getvalue().split()
+        assert "nan" not in stdout.getvalue().split()

@@ -48,7 +48,7 @@ MISTAKES = [
 
 
 @pytest.mark.parametrize(("command", "content", "cause"), MISTAKES, ids=[row[2] for row in MISTAKES])
-def test_a_mistake_is_refused(planner, command, content, cause):
+def test_a_common_input_mistake_is_refused_with_its_cause(planner, command, content, cause):
     with pytest.raises(UsageError, match=cause) as error:
         planner(command, f=content, abc=members(*"abc"))
     assert str(error.value).isprintable()
@@ -67,9 +67,9 @@ def test_unused_entries_and_default_prices_are_reported(planner, command, conten
     assert warning in planner(command, f=content, abc=members(*"abc"))["stderr"]
 
 
-def test_another_currency_needs_only_the_prices_in_use(planner):
+def test_another_currency_needs_prices_only_for_the_items_in_use(planner):
     found = planner("pool --zones 2 --compose c --prices f", c="services: {a: {}}", f=YEN | {"disk_gib": 10})
-    assert [one["monthly_cost"] for one in found["workers"]] == [pytest.approx(2 * (8.2 * 730 + 300))]
+    assert [offer["monthly_cost"] for offer in found["workers"]] == [pytest.approx(2 * (8.2 * 730 + 300))]
 
 
 def test_a_move_from_the_first_release_is_verified_in_any_key_order(planner):

@@ -21,15 +21,17 @@ def web(*deploy):
     return "services:\n  web:\n    image: ${IMAGE:?}\n    deploy:\n" + "".join(f"      {x}\n" for x in deploy)
 
 
-def test_an_override_keeps_the_base_reservations(planner):
+def test_a_compose_override_keeps_the_reservations_of_the_base_file(planner):
     base = web("replicas: 2", "resources: {reservations: {cpus: '1', memory: 3G}}")
     found = planner(f"{POOL} --compose prod", base=base, prod="services: {web: {deploy: {replicas: 12}}}")
-    offers = [(one["per_zone"], one["instance_type"], one["monthly_cost"]) for one in found["workers"]]
+    offers = [
+        (offer["per_zone"], offer["instance_type"], offer["monthly_cost"]) for offer in found["workers"]
+    ]
     assert offers[0] == (3, "t3a.large", 515.66)
     assert (6, "t3a.medium", 537.26) in offers
 
 
-def test_standard_input_and_a_default_value():
+def test_a_compose_file_is_read_from_stdin_with_default_variable_values():
     content = web("replicas: ${UNSET:-3}", "placement: {max_replicas_per_node: 1}")
     command = [ROOT / "scripts/quorum-layout", "pool", "--zones=2", "--compose", "-", "--json"]
     found = json.loads(subprocess.check_output(command, input=content, text=True))
@@ -45,7 +47,7 @@ def test_standard_input_and_a_default_value():
         ("node.platform.arch==x86_64", "--instance-type r7g.large --instance-type r7i.large", "r7i.large"),
     ],
 )
-def test_8_gib_gets_a_16_gib_type_of_an_eligible_architecture(planner, constraint, options, best):
+def test_an_8_gib_task_gets_a_16_gib_instance_of_an_eligible_architecture(planner, constraint, options, best):
     base = web("resources: {reservations: {memory: 8G}}", f"placement: {{constraints: [{constraint}]}}")
     offer = planner(f"{POOL} {options}", base=base)["workers"][0]
     assert (offer["instance_type"], offer["memory_gib"]) == (best, 16)
@@ -54,7 +56,7 @@ def test_8_gib_gets_a_16_gib_type_of_an_eligible_architecture(planner, constrain
 @pytest.mark.parametrize(
     "file", sorted(ROOT.glob("examples/*/*.yaml")), ids=lambda f: f"{f.parent.name}/{f.name}"
 )
-def test_every_example_works_alone_and_as_an_override(planner, file):
+def test_every_example_compose_file_works_alone_and_as_an_override(planner, file):
     assert planner(POOL, base=file.read_text())["code"] == 0
     base = file.with_name("compose.yaml").read_text()
     assert planner(f"{POOL} --compose more", base=base, more=file.read_text())["code"] == 0
@@ -90,12 +92,12 @@ MISTAKES = [
 
 
 @pytest.mark.parametrize(("content", "line", "cause"), MISTAKES, ids=[row[2] for row in MISTAKES])
-def test_a_mistake_is_reported_with_file_line_and_cause(planner, content, line, cause):
+def test_a_compose_mistake_is_reported_with_file_line_and_cause(planner, content, line, cause):
     with pytest.raises(UsageError, match=f"'prod', line {line}: .*{cause}"):
         planner(f"{POOL} --compose prod", base=web(), prod=content)
 
 
-def test_aliases_are_limited_in_project_files_too(tmp_path, monkeypatch):
+def test_yaml_alias_expansion_is_limited_in_stack_files_too(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     Path("Pulumi.yaml").write_text("name: quorate\nruntime: python")
     Path("Pulumi.dev.yaml").write_text(ALIASES)

@@ -1,4 +1,4 @@
-"""`quorum-layout gate --node` finds a manager by whatever it is called."""
+"""`quorum-layout gate --node` finds a manager by any of its names."""
 
 from __future__ import annotations
 
@@ -22,13 +22,13 @@ def test_a_manager_is_found_by_host_name_id_and_slot(name):
 
 
 @pytest.mark.parametrize(
-    ("name", "said"),
+    ("name", "message"),
     [
         ("twin", "2 managers match 'twin': select one by ID .q1, q2."),
         ("k3", "2 managers match 'k3'"),
         ("manager-az9-1", "the managers are ip-10-0-0-4 \\(manager-az1-1\\)"),
     ],
 )
-def test_a_name_of_none_or_several_is_refused_with_the_names_there_are(name, said):
-    with pytest.raises(UsageError, match=said):
+def test_an_unknown_or_ambiguous_manager_name_is_refused_with_the_candidates(name, message):
+    with pytest.raises(UsageError, match=message):
         chosen_member(MEMBERS, name)

@@ -21,16 +21,16 @@ WORKERS = "pool --compose FILE --zones 3"
 
 
 @pytest.fixture
-def ask(tmp_path, monkeypatch, capsys):
-    """Returns exit code and document of a call in which FILE has that content."""
+def run_planner(tmp_path, monkeypatch, capsys):
+    """Run a command in which FILE has the given content, and return its exit code and JSON document."""
     monkeypatch.chdir(EXAMPLES)
 
-    def answer(call, content=""):
+    def run_call(call, content=""):
         (tmp_path / "given").write_text(content)
         code = run([*call.replace("FILE", str(tmp_path / "given")).split(), "--json"])
         return code, json.loads(capsys.readouterr().out)
 
-    return answer
+    return run_call
 
 
 def compose(**deploy):
@@ -46,41 +46,41 @@ def compose(**deploy):
         ("vault.txt", {"one": 1}),
     ],
 )
-def test_members_are_read_as_their_own_programs_print_them(ask, file, weights):
-    _, found = ask(f"check --members {file} --zone-of zones.txt")
+def test_member_lists_are_parsed_from_etcd_consul_nomad_and_vault_output(run_planner, file, weights):
+    _, found = run_planner(f"check --members {file} --zone-of zones.txt")
     assert {member["name"]: member["weight"] for member in found["members"]} == weights
 
 
-def test_a_non_voter_has_no_vote(ask):
+def test_a_non_voter_has_no_vote(run_planner):
     table = (EXAMPLES / "consul.txt").read_text().replace("follower  true", "follower  false")
-    assert ask(f"check {MEMBERS}", table)[1]["layout"] == [1, 0]
+    assert run_planner(f"check {MEMBERS}", table)[1]["layout"] == [1, 0]
 
 
-def test_an_etcd_member_that_knows_no_leader_is_down(ask):
-    _, found = ask(f"live {MEMBERS}", ETCD.replace('"leader":2533347876291518694,', "", 1))
+def test_an_etcd_member_without_a_leader_counts_as_down(run_planner):
+    _, found = run_planner(f"live {MEMBERS}", ETCD.replace('"leader":2533347876291518694,', "", 1))
     assert "two" in found["unreachable"]
     assert not found["has_quorum"]
 
 
-def test_a_lost_zone_comes_on_top_of_those_who_are_down(ask):
-    assert [ask(f"live {MEMBERS} --zone-lost {zone}", ETCD)[0] for zone in "abc"] == [1, 1, 0]
+def test_a_zone_outage_adds_to_the_members_that_are_already_down(run_planner):
+    assert [run_planner(f"live {MEMBERS} --zone-lost {zone}", ETCD)[0] for zone in "abc"] == [1, 1, 0]
 
 
-def test_a_move_begins_at_the_voters_and_waits_for_one_that_is_down(ask, tmp_path):
-    _, plan = ask(f"move 2,2,1 --spare-zone {MEMBERS} --out {tmp_path}/plan", ETCD)
+def test_a_move_starts_from_the_current_voters_and_waits_for_a_down_member(run_planner, tmp_path):
+    _, plan = run_planner(f"move 2,2,1 --spare-zone {MEMBERS} --out {tmp_path}/plan", ETCD)
     assert plan["from"] == [1, 1, 1, 0]
     verify = f"move --verify {tmp_path}/plan {MEMBERS}"
-    assert "1 of 3 managers are unreachable" in ask(verify, ETCD)[1]["reason"]
-    assert ask(f"{verify} --all-up", ETCD.splitlines()[0])[1]["allowed"]
+    assert "1 of 3 managers are unreachable" in run_planner(verify, ETCD)[1]["reason"]
+    assert run_planner(f"{verify} --all-up", ETCD.splitlines()[0])[1]["allowed"]
 
 
-def test_arbiters_are_no_quorum_without_the_data(ask):
-    assert ask("check 1,1,1 --arbiter c")[0] == 0
-    assert ask("check 1,1,1 --arbiter b --arbiter c")[1]["failing_zones"] == [["a"], ["b", "c"]]
+def test_arbiters_alone_do_not_form_a_quorum(run_planner):
+    assert run_planner("check 1,1,1 --arbiter c")[0] == 0
+    assert run_planner("check 1,1,1 --arbiter b --arbiter c")[1]["failing_zones"] == [["a"], ["b", "c"]]
 
 
-def test_the_frontier_names_a_layout_that_misses_the_goal_and_is_more_available(ask):
-    _, found = ask("frontier --managers 3,5 --zones 1-3 --zone-outage 1e-9")
+def test_frontier_mentions_a_more_available_layout_that_misses_the_goal(run_planner):
+    _, found = run_planner("frontier --managers 3,5 --zones 1-3 --zone-outage 1e-9")
     assert found["advice"] == ["5,0,0 misses the goal, but has higher availability than 1,1,1"]
 
 
@@ -94,14 +94,17 @@ def test_the_frontier_names_a_layout_that_misses_the_goal_and_is_more_available(
         ("node.labels.gpu==yes", []),
     ],
 )
-def test_workers_are_counted_in_the_zones_that_suit_a_service(ask, constraint, per_zone):
+def test_workers_are_counted_only_in_zones_that_meet_the_constraints(run_planner, constraint, per_zone):
     content = compose(replicas=6, placement={"max_replicas_per_node": 1, "constraints": [constraint]})
-    code, found = ask(f"{WORKERS} --top 1 --label disk=ssd", content)
-    assert (code, [one["per_zone"] for one in found["workers"]]) == (int(not per_zone), per_zone)
+    code, found = run_planner(f"{WORKERS} --top 1 --label disk=ssd", content)
+    assert (code, [offer["per_zone"] for offer in found["workers"]]) == (int(not per_zone), per_zone)
 
 
-def test_reservations_have_dockers_units():
-    found = [(one.replicas, one.cpus, one.memory) for one in read_services(str(EXAMPLES / "shop.yaml"))]
+def test_compose_reservations_are_parsed_with_dockers_units():
+    found = [
+        (service.replicas, service.cpus, service.memory)
+        for service in read_services(str(EXAMPLES / "shop.yaml"))
+    ]
     assert found == [(12, 250_000_000, 536870912), (2, 500_000_000, 1610612736), (None, 0, 134217728)]
 
 
@@ -145,10 +148,12 @@ REFUSALS = [
 ]
 
 
-@pytest.mark.parametrize(("call", "content", "said"), REFUSALS, ids=[said for _, _, said in REFUSALS])
-def test_what_cannot_be_answered_truly_is_refused(ask, call, content, said):
-    with pytest.raises(UsageError, match=said):
-        ask(call, content)
+@pytest.mark.parametrize(
+    ("call", "content", "message"), REFUSALS, ids=[message for _, _, message in REFUSALS]
+)
+def test_invalid_or_unsupported_planner_input_is_refused(run_planner, call, content, message):
+    with pytest.raises(UsageError, match=message):
+        run_planner(call, content)
 
 
 @settings(max_examples=3 * settings().max_examples)
@@ -158,13 +163,15 @@ def test_what_cannot_be_answered_truly_is_refused(ask, call, content, said):
     length=st.integers(0, 12),
     damage=st.sampled_from(["", "null", "[]", "{}", "-1", "9" * 30, "\n", "\\n"]) | st.text(max_size=3),
 )
-def test_a_damaged_file_gets_an_answer_or_one_line(tmp_path_factory, example, where, length, damage):
+def test_a_corrupted_input_file_gives_a_result_or_a_one_line_error(
+    tmp_path_factory, example, where, length, damage
+):
     content, file = example.read_text(), tmp_path_factory.getbasetemp() / "damaged"
     at = int(where * len(content))
     file.write_text(content[:at] + damage + content[at + length :])
     call = WORKERS if example.suffix == ".yaml" else f"check {MEMBERS}"
     paths = {"FILE": file, "zones.txt": EXAMPLES / "zones.txt"}
     try:
-        assert run([str(paths.get(word, word)) for word in call.split()]) in (0, 1)
+        assert run([str(paths.get(argument, argument)) for argument in call.split()]) in (0, 1)
     except UsageError as error:
         assert str(error).isprintable()

@@ -23,12 +23,12 @@ def _account(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
         yield
 
 
-def plan(words: str, capsys: pytest.CaptureFixture[str]) -> Any:
-    assert run(["plan", "--from-aws", "--json", *words.split()]) == 0
+def plan(options: str, capsys: pytest.CaptureFixture[str]) -> Any:
+    assert run(["plan", "--from-aws", "--json", *options.split()]) == 0
     return json.loads(capsys.readouterr().out)
 
 
-def test_a_zone_that_lacks_the_instance_type_is_left_out_and_named(
+def test_a_zone_without_the_instance_type_is_excluded_and_named(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     found = plan("--managers 5 --region us-east-1", capsys)
@@ -37,30 +37,32 @@ def test_a_zone_that_lacks_the_instance_type_is_left_out_and_named(
     assert "excluded because t3.small is not offered there: use1-az3" in found["advice"]
 
 
-def test_no_more_zones_are_paid_for_than_there_are_managers_or_than_are_asked_for(
+def test_a_plan_uses_no_more_zones_than_managers_or_than_requested(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     assert plan("--managers 3 --region us-east-1", capsys)["layouts"][0]["layout"] == [1, 1, 1]
     assert plan("--managers 5 --zones 3 --region us-east-1", capsys)["layouts"][0]["layout"] == [2, 2, 1]
 
 
-def test_prices_of_another_region_are_said_to_be_so(capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_plan_for_another_region_notes_that_prices_are_for_us_east_1(
+    capsys: pytest.CaptureFixture[str],
+) -> None:
     advice = plan("--managers 3 --region eu-central-1", capsys)["advice"]
     assert "prices are for us-east-1: pass --prices FILE for eu-central-1" in advice
 
 
-def test_with_round_trips_the_zones_are_those_that_were_timed(
+def test_with_an_rtt_file_the_plan_uses_the_measured_zones(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     zones = ["use1-az2", "use1-az4", "use1-az6"]
     (tmp_path / "rtt").write_text(json.dumps({"zones": zones, "rtt_ms": [[0, 1, 2], [1, 0, 3], [2, 3, 0]]}))
     best = plan(f"--managers 3 --region us-east-1 --rtt {tmp_path}/rtt", capsys)["layouts"][0]
-    latencies = {one["leader_zone"]: one["whole"] for one in best["commit_latency_ms"]}
+    latencies = {latency["leader_zone"]: latency["whole"] for latency in best["commit_latency_ms"]}
     assert latencies == {"use1-az2": 1, "use1-az4": 1, "use1-az6": 2}
 
 
 @pytest.mark.parametrize(
-    ("words", "error", "said"),
+    ("options", "error", "message"),
     [
         (
             "--from-aws --region us-east-1 --zone use1-az3",
@@ -74,6 +76,8 @@ def test_with_round_trips_the_zones_are_those_that_were_timed(
         ("--from-aws", Unknown, "no AWS region is set"),
     ],
 )
-def test_what_the_account_cannot_answer_is_one_line(words: str, error: type[Exception], said: str) -> None:
-    with pytest.raises(error, match=said):
-        run(["plan", "--managers", "3", *words.split()])
+def test_a_plan_from_aws_that_cannot_be_made_is_a_one_line_error(
+    options: str, error: type[Exception], message: str
+) -> None:
+    with pytest.raises(error, match=message):
+        run(["plan", "--managers", "3", *options.split()])

@@ -1,6 +1,6 @@
-"""`quorum-layout` from words to exit code: JSON, files, one clear line for words that cannot be used.
+"""`quorum-layout` from arguments to exit code: JSON, files, and one-line errors for invalid arguments.
 
-Most calls start a process. Refusals are many and alike, so `refusal` makes them in this one.
+Most tests start a process. There are many similar refusals, so `refusal` runs them in this process.
 """
 
 from __future__ import annotations
@@ -23,10 +23,10 @@ ROOT = Path(__file__).resolve().parents[4]
 SCRIPT = ROOT / "scripts" / "quorum-layout"
 
 
-def call(*words, script=SCRIPT, **settings):
+def call(*arguments, script=SCRIPT, **settings):
     environment = {k: v for k, v in os.environ.items() if k not in ("DOCKER_HOST", "PYTHONPATH")}
     return subprocess.run(
-        [str(script), *words],
+        [str(script), *arguments],
         capture_output=True,
         check=False,
         text=True,
@@ -38,34 +38,34 @@ def call(*words, script=SCRIPT, **settings):
 
 @pytest.fixture
 def refusal(monkeypatch, capfd):
-    """Returns the one line that a call ends with, which exits with 2 and answers nothing."""
+    """Run a call that must exit with 2 and print nothing, and return its one-line error."""
 
-    def refused(*words):
-        monkeypatch.setattr(sys, "argv", [PROGRAM, *words])
-        monkeypatch.setattr(sys, "stdout", sys.stdout)  # run_command puts one of its own there
+    def refused(*arguments):
+        monkeypatch.setattr(sys, "argv", [PROGRAM, *arguments])
+        monkeypatch.setattr(sys, "stdout", sys.stdout)  # run_command replaces it
         with pytest.raises(SystemExit) as end:
             run_command(PROGRAM, run)
-        output, complaint = capfd.readouterr()
-        assert end.value.code == 2, complaint
+        output, stderr = capfd.readouterr()
+        assert end.value.code == 2, stderr
         assert output == ""
-        assert len(complaint.splitlines()) == 1
-        assert complaint.startswith("quorum-layout: ")
-        return complaint
+        assert len(stderr.splitlines()) == 1
+        assert stderr.startswith("quorum-layout: ")
+        return stderr
 
     return refused
 
 
-def test_words_that_cannot_be_used_end_the_process_with_2_and_one_line():
-    ran = call("check", "2,2,x")
-    assert (ran.returncode, ran.stdout) == (2, "")
-    assert ran.stderr.startswith("quorum-layout: invalid layout '2,2,x': expected the number of managers")
-    assert len(ran.stderr.splitlines()) == 1
+def test_invalid_arguments_end_the_process_with_exit_code_2_and_one_line():
+    process = call("check", "2,2,x")
+    assert (process.returncode, process.stdout) == (2, "")
+    assert process.stderr.startswith("quorum-layout: invalid layout '2,2,x': expected the number of managers")
+    assert len(process.stderr.splitlines()) == 1
 
 
-def test_check_answers_in_the_keys_that_scripts_rely_on():
-    ran = call("check", "2,2,1", "--json")
-    found = json.loads(ran.stdout)
-    assert ran.returncode == 0
+def test_check_json_has_the_keys_that_scripts_rely_on():
+    process = call("check", "2,2,1", "--json")
+    found = json.loads(process.stdout)
+    assert process.returncode == 0
     assert found["schema"] == 1
     assert (found["layout"], found["managers"], found["quorum"]) == ([2, 2, 1], 5, 3)
     assert found["tolerates"] == {"nodes": 2, "zones": 1, "zone_plus_nodes": 0}
@@ -75,10 +75,10 @@ def test_check_answers_in_the_keys_that_scripts_rely_on():
 
 
 def test_check_exits_1_with_the_failing_zones_named():
-    ran = call("check", "3,1,1", "--zone", "az1", "--zone", "az2", "--zone", "az4", "--json")
-    assert ran.returncode == 1
-    assert json.loads(ran.stdout)["failing_zones"] == [["az1"]]
-    assert "losing az1 breaks the quorum" in ran.stderr
+    process = call("check", "3,1,1", "--zone", "az1", "--zone", "az2", "--zone", "az4", "--json")
+    assert process.returncode == 1
+    assert json.loads(process.stdout)["failing_zones"] == [["az1"]]
+    assert "losing az1 breaks the quorum" in process.stderr
 
 
 def test_plan_lists_the_best_layout_first():
@@ -87,18 +87,20 @@ def test_plan_lists_the_best_layout_first():
     assert found["layouts"][0]["layout"] == [2, 2, 1]
 
 
-def test_plan_names_the_cheapest_that_does_where_none_here_does():
-    ran = call("plan", "--managers", "5", "--zones", "2")
-    assert ran.returncode == 1
-    assert "no spread of 5 managers over 2 zones survives the loss of any one zone" in ran.stderr
-    said = " ".join(ran.stdout.split())
-    assert "the cheapest that survives the loss of any one zone: 3 over 3 (1,1,1), 162.25 USD a month" in said
+def test_plan_suggests_the_cheapest_alternative_if_no_layout_meets_the_goal():
+    process = call("plan", "--managers", "5", "--zones", "2")
+    assert process.returncode == 1
+    assert "no spread of 5 managers over 2 zones survives the loss of any one zone" in process.stderr
+    output = " ".join(process.stdout.split())
+    assert (
+        "the cheapest that survives the loss of any one zone: 3 over 3 (1,1,1), 162.25 USD a month" in output
+    )
 
 
-def test_move_answers_in_the_keys_that_scripts_rely_on():
-    ran = call("move", "1,1,1", "2,2,1", "--max-managers", "7", "--spare-zone", "--json")
-    found = json.loads(ran.stdout)
-    assert ran.returncode == 0
+def test_move_json_has_the_keys_that_scripts_rely_on():
+    process = call("move", "1,1,1", "2,2,1", "--max-managers", "7", "--spare-zone", "--json")
+    found = json.loads(process.stdout)
+    assert process.returncode == 0
     assert (found["schema"], found["unsafe_steps"]) == (1, 0)
     first = found["steps"][0]
     assert (first["action"], first["zone"], first["layout"]) == ("add", 3, [1, 1, 1, 1])
@@ -106,16 +108,16 @@ def test_move_answers_in_the_keys_that_scripts_rely_on():
     assert first["catch_up_safe"] is False
 
 
-def test_a_move_that_cannot_be_safe_exits_1_and_marks_its_steps():
-    ran = call("move", "1,1,1", "2,2,1", "--max-managers", "7")
-    assert ran.returncode == 1
-    assert "UNSAFE" in ran.stdout
-    assert "--spare-zone" in ran.stdout
-    assert len(ran.stderr.splitlines()) == 1
+def test_an_unsafe_move_exits_1_and_marks_its_unsafe_steps():
+    process = call("move", "1,1,1", "2,2,1", "--max-managers", "7")
+    assert process.returncode == 1
+    assert "UNSAFE" in process.stdout
+    assert "--spare-zone" in process.stdout
+    assert len(process.stderr.splitlines()) == 1
 
 
 @pytest.mark.parametrize(
-    ("words", "code", "allowed", "slack"),
+    ("arguments", "code", "allowed", "slack"),
     [
         (["--members", "5", "--reachable", "3", "--target", "up"], 1, False, -1),
         (["--members", "5", "--reachable", "3", "--target", "down"], 0, True, 0),
@@ -136,10 +138,10 @@ def test_a_move_that_cannot_be_safe_exits_1_and_marks_its_steps():
         ),
     ],
 )
-def test_gate_answers_with_slack_and_reason(words, code, allowed, slack):
-    ran = call("gate", *words, "--json")
-    found = json.loads(ran.stdout)
-    assert ran.returncode == code
+def test_gate_json_has_the_verdict_slack_and_reason(arguments, code, allowed, slack):
+    process = call("gate", *arguments, "--json")
+    found = json.loads(process.stdout)
+    assert process.returncode == code
     assert (found["allowed"], found["slack"]) == (allowed, slack)
     assert found["reason"]
 
@@ -232,38 +234,40 @@ BAD = [
 ]
 
 
-@pytest.mark.parametrize(("words", "said"), BAD, ids=[" ".join(words)[:40] for words, _ in BAD])
-def test_words_that_cannot_be_used_get_one_clear_line_and_exit_2(refusal, words, said):
-    complaint = refusal(*words)
-    assert said in complaint
-    assert len(complaint) < 400
+@pytest.mark.parametrize(
+    ("arguments", "message"), BAD, ids=[" ".join(arguments)[:40] for arguments, _ in BAD]
+)
+def test_each_invalid_argument_gets_a_one_line_error_and_exit_code_2(refusal, arguments, message):
+    stderr = refusal(*arguments)
+    assert message in stderr
+    assert len(stderr) < 400
 
 
 def examples():
-    for verb in ("check", "plan", "frontier", "pool", "move", "gate"):
-        module = importlib.import_module(f"quorate.cli.planner.commands.{verb}")
+    for subcommand in ("check", "plan", "frontier", "pool", "move", "gate"):
+        module = importlib.import_module(f"quorate.cli.planner.commands.{subcommand}")
         yield from module.EXAMPLES
 
 
 @pytest.mark.parametrize(("line", "shown"), list(examples()), ids=lambda text: text.splitlines()[0][:50])
-def test_the_worked_examples_of_the_help_show_what_the_command_prints(line, shown):
-    program, *words = line.split()
+def test_the_examples_in_the_help_match_the_real_output(line, shown):
+    program, *arguments = line.split()
     assert program == "quorum-layout"
-    assert call(*words, cwd=ROOT).stdout == shown
-    assert line in call(words[0], "--help").stdout
+    assert call(*arguments, cwd=ROOT).stdout == shown
+    assert line in call(arguments[0], "--help").stdout
 
 
-@pytest.mark.parametrize("verb", VERBS)
-def test_help_fits_80_columns(verb):
-    ran = call(verb, "--help")
-    assert ran.returncode == 0
-    long = [line for line in ran.stdout.splitlines() if len(line) > 80 and "$ quorum-layout" not in line]
-    # an example stands four columns in
+@pytest.mark.parametrize("subcommand", VERBS)
+def test_help_fits_80_columns(subcommand):
+    process = call(subcommand, "--help")
+    assert process.returncode == 0
+    long = [line for line in process.stdout.splitlines() if len(line) > 80 and "$ quorum-layout" not in line]
+    # Examples are indented by four columns.
     assert [line for line in long if len(line) > 84] == []
 
 
 @pytest.mark.parametrize(
-    "words",
+    "arguments",
     [
         ["check", "2,2,1"],
         ["check", "1,1,1,1,1,1", "--survive", "2-zones"],
@@ -273,32 +277,32 @@ def test_help_fits_80_columns(verb):
         ["gate", "--layout", "2,2,1", "--leaves", "c", "--target", "up"],
     ],
 )
-def test_answers_fit_80_columns_and_have_no_colour_in_a_pipe(words):
-    shown = call(*words).stdout
+def test_output_fits_80_columns_and_has_no_colour_in_a_pipe(arguments):
+    shown = call(*arguments).stdout
     assert max(len(line) for line in shown.splitlines()) <= 80
     assert "\033" not in shown
 
 
-def test_no_verb_shows_the_verbs_and_exits_2():
-    ran = call()
-    assert ran.returncode == 2
-    assert "check" in ran.stderr
+def test_without_a_subcommand_the_planner_lists_them_and_exits_2():
+    process = call()
+    assert process.returncode == 2
+    assert "check" in process.stderr
     assert call("--help").returncode == 0
 
 
-def test_it_works_through_a_symlink_and_from_any_directory(tmp_path):
+def test_the_planner_script_works_through_a_symlink_and_from_any_directory(tmp_path):
     link = tmp_path / "ql"
     link.symlink_to(SCRIPT)
     assert call("check", "2,2,1", script=link, cwd=tmp_path).returncode == 0
     assert call("check", "2,2,1", script="./ql", cwd=tmp_path).returncode == 0
 
 
-def test_a_file_beside_the_caller_is_never_imported(tmp_path):
+def test_a_module_in_the_working_directory_is_never_imported(tmp_path):
     (tmp_path / "enum.py").write_text("raise SystemExit('the wrong module')")
     assert call("check", "2,2,1", cwd=tmp_path).returncode == 0
 
 
-def test_without_a_virtual_environment_the_systems_python_answers(tmp_path):
+def test_the_planner_script_uses_the_system_python_without_a_virtualenv(tmp_path):
     for part in ("scripts/quorum-layout", "infra/quorate"):
         source, target = ROOT / part, tmp_path / part
         target.parent.mkdir(parents=True, exist_ok=True)
@@ -309,7 +313,7 @@ def test_without_a_virtual_environment_the_systems_python_answers(tmp_path):
     on_path = tmp_path / "bin"
     on_path.mkdir()
     (on_path / "python3").symlink_to(sys.executable)
-    ran = call(
+    process = call(
         "plan",
         "--managers",
         "5",
@@ -318,36 +322,36 @@ def test_without_a_virtual_environment_the_systems_python_answers(tmp_path):
         script=tmp_path / "scripts/quorum-layout",
         env={"PATH": f"{on_path}:/usr/bin:/bin"},
     )
-    assert ran.returncode == 0, ran.stderr
+    assert process.returncode == 0, process.stderr
 
 
-def test_the_script_may_be_executed():
+def test_the_planner_script_is_executable():
     assert SCRIPT.stat().st_mode & stat.S_IXUSR
 
 
-def test_a_reader_that_stops_early_ends_it_quietly():
-    ran = subprocess.run(
+def test_a_closed_output_pipe_ends_the_planner_quietly():
+    process = subprocess.run(
         ["sh", "-c", f"{SCRIPT} plan --managers 3-9 --zones 4 --top 1000 --json | head -n 1"],
         capture_output=True,
         check=False,
         text=True,
         timeout=120,
     )
-    assert ran.stdout == "{\n"
-    assert ran.stderr == ""
+    assert process.stdout == "{\n"
+    assert process.stderr == ""
 
 
-def test_the_tables_that_a_person_gives_are_used(tmp_path):
+def test_user_supplied_price_and_rtt_tables_are_used(tmp_path):
     rtt, prices = tmp_path / "rtt.json", tmp_path / "prices.json"
-    # the table's own order of zones does not matter
+    # The order of zones in the table does not matter.
     rtt.write_text(json.dumps({"zones": ["b", "a"], "rtt_ms": [[0.1, 2], [2, 0.3]]}))
     prices.write_text(
         json.dumps(
             {"date": "2030-01-01", "instances": {"x1": 1}, "hours": 10, "nat_gateway": 0, "public_address": 0}
         )
     )
-    words = ["check", "1,2", "--survive", "none", "--rtt", str(rtt), "--prices", str(prices)]
-    found = json.loads(call(*words, "--instance-type", "x1", "--json").stdout)
+    arguments = ["check", "1,2", "--survive", "none", "--rtt", str(rtt), "--prices", str(prices)]
+    found = json.loads(call(*arguments, "--instance-type", "x1", "--json").stdout)
     assert found["monthly_cost"]["amount"] == 3 * (10 + 30 * 0.08)
     assert found["monthly_cost"]["prices_of"] == "2030-01-01"
     assert found["commit_latency_ms"] == [
@@ -357,7 +361,7 @@ def test_the_tables_that_a_person_gives_are_used(tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("option", "content", "said"),
+    ("option", "content", "message"),
     [
         ("--rtt", "{", "is not valid JSON"),
         ("--rtt", "[]", "is not a JSON object"),
@@ -377,46 +381,46 @@ def test_the_tables_that_a_person_gives_are_used(tmp_path):
         ("--prices", '{"date": "2030", "instances": []}', "instances must map"),
     ],
 )
-def test_a_table_that_cannot_be_used_gets_one_clear_line(refusal, tmp_path, option, content, said):
+def test_an_invalid_price_or_rtt_table_gets_a_one_line_error(refusal, tmp_path, option, content, message):
     table = tmp_path / "table.json"
     table.write_text(content)
-    assert said in refusal("check", "1,1,1", option, str(table))
+    assert message in refusal("check", "1,1,1", option, str(table))
 
 
-def test_rates_give_the_mean_time_to_quorum_loss_and_the_outages():
+def test_failure_rates_give_the_mean_time_to_quorum_loss_and_unavailability():
     rates = ["--node-mtbf", "199", "--node-mttr", "1", "--zone-mtbf", "9999", "--zone-mttr", "1"]
     found = json.loads(call("check", "2,2,1", *rates, "--json").stdout)
     usual = json.loads(call("check", "2,2,1", "--json").stdout)
     assert found["mean_hours_to_quorum_loss"] > 1000
-    # 1 hour in 200 and in 10000 are the usual outages
+    # 1 hour in 200 and 1 in 10000 are the default outage probabilities.
     assert found["unavailability"] == pytest.approx(usual["unavailability"], rel=1e-9)
     assert call("check", "2,2,1", *rates, "--node-outage", "0.1").returncode == 2
 
 
-def test_rates_that_leave_no_digits_are_refused_and_no_answer_is_nan():
+def test_extreme_failure_rates_are_refused_instead_of_giving_nan():
     rates = {"--node-mtbf": "1e-300", "--node-mttr": "1e300", "--zone-mtbf": "1", "--zone-mttr": "1"}
-    ran = call("check", "2,2,1", *(word for pair in rates.items() for word in pair), "--json")
-    assert (ran.returncode, ran.stdout) == (2, "")
-    assert "cannot be computed from these rates" in ran.stderr
+    process = call("check", "2,2,1", *(argument for pair in rates.items() for argument in pair), "--json")
+    assert (process.returncode, process.stdout) == (2, "")
+    assert "cannot be computed from these rates" in process.stderr
 
 
-def test_a_time_that_is_too_large_to_compute_leaves_the_rest_of_the_answer():
+def test_an_uncomputable_mean_time_is_omitted_from_an_otherwise_full_result():
     rates = ["--node-mtbf", "199", "--node-mttr", "1", "--zone-mtbf", "9999", "--zone-mttr", "1"]
     found = json.loads(call("check", "9,8,7,5", *rates, "--json").stdout)
     assert found["meets_goal"]
     assert found["mean_hours_to_quorum_loss"] is None
 
 
-def test_a_range_begins_with_the_smallest_that_meets_the_goal_and_says_what_more_adds():
-    ran = call("plan", "--managers", "1-99", "--zones", "3", "--strict", "--top", "3", "--json")
-    layouts = json.loads(ran.stdout)["layouts"]
-    assert [one["layout"] for one in layouts] == [[1, 1, 1], [2, 2, 1], [3, 2, 2]]
+def test_a_manager_range_lists_the_smallest_layout_first_and_what_more_adds():
+    process = call("plan", "--managers", "1-99", "--zones", "3", "--strict", "--top", "3", "--json")
+    layouts = json.loads(process.stdout)["layouts"]
+    assert [layout["layout"] for layout in layouts] == [[1, 1, 1], [2, 2, 1], [3, 2, 2]]
     adds = layouts[1]["adds"]
     assert (adds["managers"], adds["nodes"], adds["zones"], adds["goals"]) == (2, 1, 0, [])
     assert adds["monthly_cost"] == 35.17
 
 
-def test_a_plan_counts_the_way_in_into_its_cost():
+def test_the_plan_cost_includes_the_ingress_load_balancer():
     def best(*more):
         found = json.loads(call("plan", "--managers", "3", "--zones", "3", "--json", *more).stdout)
         return found["layouts"][0]["monthly_cost"]
@@ -426,64 +430,69 @@ def test_a_plan_counts_the_way_in_into_its_cost():
     assert (without["ingress"], with_ingress["ingress"]) == ("none", "internet")
 
 
-def test_a_terminal_without_the_signs_gets_the_whole_answer_with_escapes():
-    ran = call("check", "2,1", *("--zone", "é", "--zone", "b"), env={"PYTHONIOENCODING": "ascii"})
-    assert ran.returncode == 1
-    assert "fails with  \\xe9" in ran.stdout
+def test_an_ascii_terminal_gets_the_full_output_with_escapes():
+    process = call("check", "2,1", *("--zone", "é", "--zone", "b"), env={"PYTHONIOENCODING": "ascii"})
+    assert process.returncode == 1
+    assert "fails with  \\xe9" in process.stdout
 
 
-def test_chances_of_destruction_give_the_chance_of_losing_a_write():
-    words = ["check", "1,1,1", "--zone-loss", "0.1", "--json"]
-    held = json.loads(call(*words).stdout)["durability"]
+def test_zone_loss_probabilities_give_the_probability_of_losing_a_write():
+    arguments = ["check", "1,1,1", "--zone-loss", "0.1", "--json"]
+    held = json.loads(call(*arguments).stdout)["durability"]
     # two or three of three zones: 3 x 0.1^2 x 0.9 + 0.1^3
     assert held["loss_probability"] == pytest.approx(0.028)
     assert "loss_probability" not in json.loads(call("check", "1,1,1", "--json").stdout)["durability"]
 
 
-def test_a_plan_file_is_written_whole(tmp_path):
+def test_a_move_plan_file_is_written_atomically(tmp_path):
     out = tmp_path / "move.json"
     assert call("move", "1,1,1", "2,2,1", "--spare-zone", "--out", str(out)).returncode == 0
     assert json.loads(out.read_text())["kind"] == "quorate-move"
     assert [path.name for path in tmp_path.iterdir()] == ["move.json"]
-    ran = call("move", "1,1,1", "2,2,1", "--out", "/nonexistent/move.json")
-    assert ran.returncode == 2
-    assert "cannot be written" in ran.stderr
+    process = call("move", "1,1,1", "2,2,1", "--out", "/nonexistent/move.json")
+    assert process.returncode == 2
+    assert "cannot be written" in process.stderr
 
 
-def test_verifying_without_a_swarm_says_what_to_give(tmp_path):
+def test_verifying_a_move_without_a_reachable_engine_exits_3(tmp_path):
     out = tmp_path / "move.json"
     call("move", "1,1,1", "2,2,1", "--spare-zone", "--out", str(out))
-    ran = call("move", "--verify", str(out), "--docker-host", f"unix://{tmp_path}/none.sock")
-    assert ran.returncode == 3
-    assert "the engine did not respond" in ran.stderr
-    assert len(ran.stderr.splitlines()) == 1
+    process = call("move", "--verify", str(out), "--docker-host", f"unix://{tmp_path}/none.sock")
+    assert process.returncode == 3
+    assert "the engine did not respond" in process.stderr
+    assert len(process.stderr.splitlines()) == 1
 
 
-def test_bash_completes_verbs_options_and_values():
+def test_bash_completes_subcommands_options_and_values():
     script = call("completion", "bash").stdout
-    asks = {
+    completions = {
         "ch": "check",
         "plan --man": "--managers",
         "plan --survive 2": "2-zones",
         "move --spa": "--spare-zone",
     }
-    for typed, expected in asks.items():
-        words = ["quorum-layout", *typed.split(" ")]
+    for typed, expected in completions.items():
+        arguments = ["quorum-layout", *typed.split(" ")]
         line = (
-            f"{script}\nCOMP_WORDS=({' '.join(words)}); COMP_CWORD={len(words) - 1}; _shtab_quorum_layout; "
+            f"{script}\nCOMP_WORDS=({' '.join(arguments)}); COMP_CWORD={len(arguments) - 1}; "
+            "_shtab_quorum_layout; "
             'echo "${COMPREPLY[@]}"'
         )
-        ran = subprocess.run(["bash", "-c", line], check=False, capture_output=True, text=True, timeout=30)
-        assert ran.stdout.strip() == expected, ran.stderr
+        process = subprocess.run(
+            ["bash", "-c", line], check=False, capture_output=True, text=True, timeout=30
+        )
+        assert process.stdout.strip() == expected, process.stderr
 
 
 @pytest.mark.parametrize("shell", ["zsh", "fish"])
-def test_other_shells_get_every_verb(shell):
+def test_zsh_and_fish_completions_list_every_subcommand(shell):
     script = call("completion", shell).stdout
-    assert all(verb in script for verb in ("check", "plan", "move", "gate", "live", "--survive"[2:]))
+    assert all(
+        subcommand in script for subcommand in ("check", "plan", "move", "gate", "live", "--survive"[2:])
+    )
 
 
-def test_a_drawing_is_well_formed_and_names_the_zones(tmp_path):
+def test_the_layout_svg_is_well_formed_and_names_the_zones(tmp_path):
     from xml.etree import ElementTree
 
     file = tmp_path / "layout.svg"
@@ -495,11 +504,11 @@ def test_a_drawing_is_well_formed_and_names_the_zones(tmp_path):
     space = "{http://www.w3.org/2000/svg}"
     assert len(root.findall(f".//{space}circle")) == 5
     assert not [box for box in root.iter(f"{space}rect") if box.get("class") != "zone"]
-    words = [text.text for text in root.iter(f"{space}text")]
-    assert words[:3] == ["a<b", "b&", "c"]
+    labels = [text.text for text in root.iter(f"{space}text")]
+    assert labels[:3] == ["a<b", "b&", "c"]
 
 
-def test_a_drawing_marks_the_zone_whose_loss_takes_the_quorum(tmp_path):
+def test_the_layout_svg_marks_a_zone_whose_loss_breaks_the_quorum(tmp_path):
     from xml.etree import ElementTree
 
     file = tmp_path / "layout.svg"
@@ -508,28 +517,28 @@ def test_a_drawing_marks_the_zone_whose_loss_takes_the_quorum(tmp_path):
     assert [box.get("class") for box in boxes] == ["zone", "zone weak", "zone"]
 
 
-def test_an_answer_in_json_carries_its_question():
+def test_json_output_includes_the_input_parameters():
     found = json.loads(call("check", "2,1", "--survive", "node", "--node-outage", "0.01", "--json").stdout)
-    asked = found["question"]
-    assert (asked["layout"], asked["survive"], asked["node_outage"]) == ([2, 1], "node", 0.01)
+    question = found["question"]
+    assert (question["layout"], question["survive"], question["node_outage"]) == ([2, 1], "node", 0.01)
 
 
 def documented():
-    """Each `$ quorum-layout …` of the planner's pages with what stands beneath it."""
-    words, shown, found = None, [], []
+    """Return each `$ quorum-layout …` command of the planner's pages, with its documented output."""
+    arguments, shown, found = None, [], []
     names = ("concepts/quorum.md", "reference/planner.md", "reference/other-systems.md")
     pages = "".join((ROOT / "docs" / name).read_text() for name in names)
     for line in [*pages.splitlines(), "end"]:
         if line.startswith("    $ quorum-layout "):
-            words, shown = line.split()[2:], []
-        elif words and (line.startswith("    ") or not line):
+            arguments, shown = line.split()[2:], []
+        elif arguments and (line.startswith("    ") or not line):
             shown.append(line.removeprefix("    "))
-        elif words:
-            found.append((words, "\n".join(shown).rstrip()))
-            words = None
+        elif arguments:
+            found.append((arguments, "\n".join(shown).rstrip()))
+            arguments = None
     return found
 
 
-@pytest.mark.parametrize(("words", "shown"), documented(), ids=lambda value: " ".join(value)[:40])
-def test_the_document_shows_what_the_command_prints(words, shown):
-    assert call(*words, cwd=ROOT).stdout.rstrip() == shown
+@pytest.mark.parametrize(("arguments", "shown"), documented(), ids=lambda value: " ".join(value)[:40])
+def test_the_planner_docs_match_the_real_output(arguments, shown):
+    assert call(*arguments, cwd=ROOT).stdout.rstrip() == shown
