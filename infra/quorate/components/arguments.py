@@ -49,6 +49,7 @@ class PoolArgs(TypedDict, total=False):
     security_groups: Sequence[Input[str]]
     labels: Mapping[str, str]
     volumes: VolumeArgs
+    sysctls: Mapping[str, int]
 
 
 class SubnetArgs(TypedDict, total=False):

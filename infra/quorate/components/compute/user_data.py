@@ -10,6 +10,7 @@ from quorate.contract.cluster_names import CONTAINER_LOGS, LAUNCH_HOOK, TERMINAT
 from quorate.contract.listeners import DEREGISTRATION_SECONDS, PlannedListener
 from quorate.contract.plan import Plan, PlannedPool, PlannedSlot, PoolVolumes
 from quorate.contract.pool_scaling import AutoscaledPool, NodeType
+from quorate.contract.sysctls import format_sysctls
 from quorate.contract.user_data import NO_IMAGES, UNSET, UserData
 from quorate.contract.zone_types import ZoneId
 from quorate.layout import Slot
@@ -30,7 +31,8 @@ def user_data(
     token_key: str | None = None,
 ) -> UserData:
     """Return a group's user data. `token_key` is a KMS key ARN, set only for managers."""
-    warm = next((one for one in settings.workers if one.name == pool and one.warm), None)
+    keys = next((worker for worker in settings.workers if worker.name == pool), None)
+    warm = keys if keys and keys.warm else None
     registry, engine, logs = settings.registry, settings.engine, settings.logs
     return UserData(
         cluster=naming.cluster,
@@ -55,6 +57,7 @@ def user_data(
         engine_no_proxy=" ".join(engine.no_proxy) or UNSET,
         agent_log_group=naming.log_group(role) if logs else UNSET,
         container_log_group=naming.log_group(CONTAINER_LOGS) if logs and logs.containers else UNSET,
+        sysctls=format_sysctls(keys.sysctls if keys else {}) or UNSET,
     )
 
 

@@ -22,6 +22,7 @@ from quorate.settings.schema.fields import (
     check_unique,
 )
 from quorate.settings.schema.policies import PolicyArns
+from quorate.settings.schema.sysctls import Sysctls
 
 POOL_NAME = r"^[a-z]([a-z0-9-]{0,30}[a-z0-9])?$"
 IMAGE_NAME = r"^[A-Za-z0-9][A-Za-z0-9._:/@-]{0,254}$"
@@ -222,6 +223,7 @@ class Pool(BaseModel):
         Field(description="Volumes and bind mounts that Quorate may delete without --delete-volumes."),
         Bound("must be an object {disposable, replicated}", "each key lists name patterns"),
     ] = VolumeKeys()
+    sysctls: Sysctls = {}
 
     @property
     def first_desired(self) -> int:

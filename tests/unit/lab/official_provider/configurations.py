@@ -132,6 +132,7 @@ CHANGES = {
     "pool-size": Change(pool(min=2, max=5)),
     "pool-types": Change(pool(instanceTypes=["m6i.large", "m5.large"])),
     "pool-spot": Change(pool(spot=True)),
+    "pool-sysctls": Change(pool(sysctls={"vm.overcommit_memory": 1})),
     "pool-warm": Change(pool(warm=1, warmImages=["nginx"])),
     "pool-securityGroups": Change(pool(securityGroups=[existing.security_group])),
     "pool-plan": Change(pool(labels={"a": "b"}, volumes={"disposable": ["cache"], "replicated": ["db"]})),
