@@ -1,6 +1,6 @@
 """The disk guard removes the least recently used images, and nothing that a task or a user needs.
 
-tests/lab/hosts/test_disk_guard.py runs it against real engines.
+tests/lab/cluster/test_host_resources.py runs it against real engines.
 """
 
 import json
