@@ -54,6 +54,12 @@ groups:
         annotations:
           summary: Services run fewer tasks than desired. First run `quorate cluster status`.
           runbook: docs/operations/monitoring.md#a-service-is-below-its-count
+      - alert: QuorateCrashLoop
+        expr: max by (cluster) (max_over_time(quorate_crash_looping_services[5m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: A service's tasks keep exiting and restarting. First run `quorate cluster status`.
+          runbook: docs/operations/monitoring.md#a-service-is-crash-looping
       - alert: QuorateFailedLaunches
         expr: min by (cluster) (quorate_failed_launches) > 0
         for: 5m
@@ -83,3 +89,17 @@ groups:
         annotations:
           summary: A manager's disk is nearly full. First run `quorate cluster status`.
           runbook: docs/operations/monitoring.md#a-manager-disk-is-nearly-full
+      - alert: QuorateWorkerDisk
+        expr: min by (cluster) (quorate_worker_disk_percent) > 85
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A worker's disk is nearly full. First run `quorate cluster status`.
+          runbook: docs/operations/monitoring.md#a-worker-disk-is-nearly-full
+      - alert: QuorateManagerMemory
+        expr: min by (cluster) (quorate_manager_memory_percent) > 90
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A manager is running out of memory. First run `quorate cluster status`.
+          runbook: docs/operations/monitoring.md#a-manager-is-low-on-memory

@@ -23,6 +23,9 @@ class Metric(StrEnum):
     BACKUP_AGE_SECONDS = "BackupAgeSeconds"
     BACKUP_FAILING = "BackupFailing"
     MANAGER_DISK_PERCENT = "ManagerDiskPercent"
+    WORKER_DISK_PERCENT = "WorkerDiskPercent"
+    MANAGER_MEMORY_PERCENT = "ManagerMemoryPercent"
+    CRASH_LOOPING_SERVICES = "CrashLoopingServices"
 
     @property
     def series(self) -> str:
@@ -41,6 +44,9 @@ DESCRIPTIONS = {
     Metric.BACKUP_AGE_SECONDS: "Age of the latest backup in seconds",
     Metric.BACKUP_FAILING: "1 if the latest backup attempt failed",
     Metric.MANAGER_DISK_PERCENT: "Highest percentage of disk space or inodes used on a manager",
+    Metric.WORKER_DISK_PERCENT: "Highest percentage of disk space or inodes used on a worker",
+    Metric.MANAGER_MEMORY_PERCENT: "Highest percentage of memory used on a manager",
+    Metric.CRASH_LOOPING_SERVICES: "Services whose tasks keep exiting and restarting",
 }
 
 

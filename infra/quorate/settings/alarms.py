@@ -15,6 +15,7 @@ BACKUP_SLACK_SECONDS = 600
 class Alarm:
     """Fires when every value in `periods` consecutive periods is beyond the threshold.
 
+    With `any_value`, one such value per period is enough.
     `runbook` is relative to docs/operations, and `command` is a subcommand of `quorate cluster`.
     """
 
@@ -27,11 +28,12 @@ class Alarm:
     periods: int = 5
     period_seconds: int = 60
     command: str = "status"
+    any_value: bool = False
 
     @property
     def statistic(self) -> str:
-        """The healthiest value decides, so that an isolated follower cannot overrule the leader."""
-        return "Maximum" if self.below else "Minimum"
+        """By default the healthiest value decides, so an isolated follower cannot overrule the leader."""
+        return "Maximum" if self.below != self.any_value else "Minimum"
 
 
 def alarms_of(settings: Settings) -> list[Alarm]:
@@ -42,6 +44,7 @@ def alarms_of(settings: Settings) -> list[Alarm]:
         Metric.SURVIVAL_GOAL_MET: settings.survive is not Goal.NONE,
         Metric.BACKUP_FAILING: bool(interval),
         Metric.BACKUP_AGE_SECONDS: bool(interval),
+        Metric.WORKER_DISK_PERCENT: bool(settings.workers),
     }
     alarms = [
         Alarm(
@@ -92,6 +95,15 @@ def alarms_of(settings: Settings) -> list[Alarm]:
             periods=10,
         ),
         Alarm(
+            "crash-loop",
+            Metric.CRASH_LOOPING_SERVICES,
+            "A service's tasks keep exiting and restarting",
+            "monitoring.md#a-service-is-crash-looping",
+            periods=1,
+            period_seconds=300,
+            any_value=True,
+        ),
+        Alarm(
             "failed-launches",
             Metric.FAILED_LAUNCHES,
             "A slot or pool cannot launch instances",
@@ -119,6 +131,20 @@ def alarms_of(settings: Settings) -> list[Alarm]:
             "A manager's disk is nearly full",
             "monitoring.md#a-manager-disk-is-nearly-full",
             threshold=85,
+        ),
+        Alarm(
+            "worker-disk",
+            Metric.WORKER_DISK_PERCENT,
+            "A worker's disk is nearly full",
+            "monitoring.md#a-worker-disk-is-nearly-full",
+            threshold=85,
+        ),
+        Alarm(
+            "manager-memory",
+            Metric.MANAGER_MEMORY_PERCENT,
+            "A manager is running out of memory",
+            "monitoring.md#a-manager-is-low-on-memory",
+            threshold=90,
         ),
     ]
     return [alarm for alarm in alarms if applies.get(alarm.metric, True)]

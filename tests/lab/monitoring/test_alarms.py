@@ -31,7 +31,7 @@ class Alarms:
     def set_delays(self, *, short):
         """Shorten the alarms that wait several minutes to one period, or restore them."""
         for alarm in self._declared:
-            changed = {"Period": 30, "EvaluationPeriods": 1} if short and alarm["Period"] == 60 else {}
+            changed = {"Period": 30, "EvaluationPeriods": 1} if short and alarm["Period"] >= 60 else {}
             self.client.put_metric_alarm(**{field: alarm[field] for field in ALARM_FIELDS} | changed)
 
     def not_ok(self):

@@ -13,7 +13,8 @@ from quorate.settings.alarms import alarms_of
 pytestmark = pytest.mark.part("monitoring")
 RULES = Path(__file__).parents[3] / "examples/prometheus-alerts.yml"
 STACK = {"zones": ["use1-az1", "use1-az2", "use1-az4"], "image": "ami-12345678", "backup": True}
-ALARMS = alarms_of(Settings.model_validate(STACK))
+POOL = {"name": "general", "min": 1, "max": 1, "instanceTypes": ["t3.small"]}
+ALARMS = alarms_of(Settings.model_validate(STACK | {"workers": [POOL]}))
 
 
 def case(changed, firing, follower="_"):
@@ -42,8 +43,12 @@ def test_prometheus_alert_rules_match_the_cloudwatch_alarms(prometheus, tmp_path
     cases = [
         case({}, {20: None}, follower="0+0x30"),
         case({Metric.LEADER_PRESENT: "1 stale _ _ _ 1"}, {2: None, 4: "NoMetrics", 6: None}),
+        case(
+            {Metric.CRASH_LOOPING_SERVICES: "0 1 0 1 0+0x20"},
+            {0: None, 2: "CrashLoop", 7: "CrashLoop", 10: None},
+        ),
     ]
-    for alarm in ALARMS:
+    for alarm in (alarm for alarm in ALARMS if not alarm.any_value):
         minutes, bad = (
             alarm.periods * alarm.period_seconds // 60,
             alarm.threshold + (-1 if alarm.below else 1),

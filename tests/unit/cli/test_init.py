@@ -76,7 +76,7 @@ def test_a_trial_cluster_and_a_replacement_fit_a_new_accounts_quotas(capsys):
 def test_the_cost_includes_workers_disks_gateways_addresses_and_keys(generate):
     cost = generate(*PRODUCTION, *THREE_ZONES)["cost"]
     hourly = 5 * 0.0208 + 3 * 0.096 + 3 * (0.045 + 0.005)
-    monitoring, logs = 8.08, 8 * 0.53
+    monitoring, logs = 9.28, 8 * 0.53
     assert cost["monthly"] == pytest.approx(hourly * 730 + 8 * 30 * 0.08 + 3 + monitoring + logs)
 
 

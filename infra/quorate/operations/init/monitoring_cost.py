@@ -18,7 +18,7 @@ BACKUP_METRICS = {Metric.BACKUP_AGE_SECONDS, Metric.BACKUP_FAILING}
 
 def monitoring_cost(settings: Settings) -> float:
     """Return the cost of the metrics, their publication, the alarms and the dashboard."""
-    metrics = len(Metric) - (0 if settings.backup else len(BACKUP_METRICS))
+    metrics = len(Metric) - (0 if settings.backup else len(BACKUP_METRICS)) - (0 if settings.workers else 1)
     alarms = sum(
         HIGH_RESOLUTION_ALARM_USD if one.period_seconds % 60 else ALARM_USD for one in alarms_of(settings)
     )

@@ -44,7 +44,7 @@ def observed(zones="abc", workers=(), groups=(), **plan):
         for number, zone in enumerate(zones)
     ]
     snapshot = Snapshot(0, "m0", "i-0", "swarm", (*managers, *workers), groups={g.name: g for g in groups})
-    return LeaderPass(snapshot, replace(PLAN, **plan), 0, True)
+    return LeaderPass(snapshot, replace(PLAN, **plan), 0, True, crash_looping_services=2)
 
 
 @pytest.fixture
@@ -110,9 +110,37 @@ def test_cloudwatch_and_prometheus_get_the_same_values(node, monkeypatch):
     node.aws.launch_failure.return_value = "no capacity"
     node.monitor.leads(observed(groups=[Group(POOL, 1), Group("empty", 0)]))
     values = published(node)
-    assert (values["FailedLaunches"], values["ManagerDiskPercent"]) == (1, 100)
+    assert (values["FailedLaunches"], values["ManagerDiskPercent"], values["CrashLoopingServices"]) == (
+        1,
+        100,
+        2,
+    )
     for metric in Metric:
         assert f'{metric.series}{{cluster="shop"}} {float(values[metric])}\n' in node.file.read()
+
+
+@pytest.mark.parametrize(
+    ("pages", "expected"),
+    [
+        ({"m/memory": b"91", "w1/disk": b"40", "w2/disk": b"88", "down/disk": b"99"}, (91, 88)),
+        ({"w1/memory": b"99", "w1/disk": b"40"}, (None, 40)),
+        ({}, (None, None)),
+    ],
+)
+def test_memory_and_worker_disks_are_the_highest_of_the_nodes_that_respond(
+    node, monkeypatch, pages, expected
+):
+    def fetch(addresses, *_limits):
+        return [FetchedPage(pages.get(address.host + address.path, b"")) for address in addresses]
+
+    monkeypatch.setattr(probes, "fetch_pages", fetch)
+    leader = Node("m0", "m", "manager", reachability="reachable", leader=True)
+    workers = [Node("a", "w1"), Node("b", "w2"), Node("c", "down", state="down")]
+    node.monitor.leads(observed("", [leader, *workers]))
+
+    values = published(node)
+
+    assert (values.get("ManagerMemoryPercent"), values.get("WorkerDiskPercent")) == expected
 
 
 def test_an_aws_outage_keeps_the_backup_age_and_the_prometheus_metrics(node):

@@ -63,4 +63,12 @@ def test_one_manager_without_backups_gets_no_alarm_that_could_never_clear():
         "services-below-count",
         "failed-launches",
         "manager-disk",
+        "manager-memory",
+        "crash-loop",
     }
+
+
+def test_a_good_sample_does_not_reset_the_crash_loop_alarm():
+    (alarm,) = [alarm for alarm in alarms_of(settings("true")) if alarm.name == "crash-loop"]
+    assert (alarm.statistic, alarm.below, alarm.threshold) == ("Maximum", False, 0)
+    assert (alarm.periods, alarm.period_seconds) == (1, 300)

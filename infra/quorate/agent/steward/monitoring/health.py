@@ -25,6 +25,7 @@ class LeaderPass:
     services_below_count: int | None
     writable: bool
     reports: bool = True
+    crash_looping_services: int | None = None
 
 
 def health_metrics(latest: LeaderPass) -> dict[Metric, float]:
@@ -49,6 +50,8 @@ def health_metrics(latest: LeaderPass) -> dict[Metric, float]:
         values[Metric.UNRESPONSIVE_WORKERS] = len(serving - ready)
     if latest.services_below_count is not None:
         values[Metric.SERVICES_BELOW_COUNT] = latest.services_below_count
+    if latest.crash_looping_services is not None:
+        values[Metric.CRASH_LOOPING_SERVICES] = latest.crash_looping_services
     return values
 
 

@@ -1,22 +1,22 @@
-"""Reads the metrics that a pass does not observe: failed launches, backups and the managers' disks."""
+"""Reads the metrics that a pass does not observe: failed launches, backups, disks and memory."""
 
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 
 from quorate.agent.disk_usage import disk_percent
 from quorate.agent.journal import Journal
 from quorate.agent.steward.monitoring.health import LeaderPass
 from quorate.contract.backups import BackupStatus
-from quorate.contract.metrics import DISK_PATH, Metric
+from quorate.contract.metrics import DISK_PATH, MEMORY_PATH, Metric
 from quorate.contract.port_numbers import SAMPLES_PORT
 from quorate.errors import Unknown
 from quorate.swarm.backup.requests import BackupRequests
 from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.metrics.scrape import PageAddress, fetch_pages
-from quorate.swarm.state.snapshot import Snapshot
+from quorate.swarm.state.snapshot import Node, Snapshot
 
 LAUNCH_HISTORY_SECONDS = 86400.0  # how far back a new leader looks; Auto Scaling retries ever less often
 DISK_TIMEOUT_SECONDS = 2.0
@@ -36,7 +36,7 @@ class Probes:
     _backups_since: float | None = None
 
     def read(self, latest: LeaderPass) -> dict[Metric, float]:
-        values: dict[Metric, float] = {Metric.MANAGER_DISK_PERCENT: _fullest_disk(latest.snapshot)}
+        values = _usage_metrics(latest)
         try:
             if latest.snapshot.groups is not None:
                 values[Metric.FAILED_LAUNCHES] = self._failed_launches(latest.snapshot)
@@ -71,9 +71,22 @@ class Probes:
         return values
 
 
-def _fullest_disk(snapshot: Snapshot) -> int:
-    """Return the highest disk use among this manager and the followers that respond."""
-    followers = [node for node in snapshot.nodes if node.reachable and node.address and not node.leader]
-    addresses = [PageAddress(node.address, SAMPLES_PORT, DISK_PATH) for node in followers]
+def _usage_metrics(latest: LeaderPass) -> dict[Metric, float]:
+    """Return the highest usage among the nodes that respond. The steward's sandbox hides its own memory."""
+    managers = [node for node in latest.snapshot.nodes if node.reachable]
+    workers = [node for node in latest.snapshot.nodes if node.ready and node.reachability is None]
+    followers = [node for node in managers if not node.leader]
+    readings = {
+        Metric.MANAGER_DISK_PERCENT: [disk_percent(), *_percentages(followers, DISK_PATH)],
+        Metric.MANAGER_MEMORY_PERCENT: _percentages(managers, MEMORY_PATH),
+    }
+    if latest.plan.pools:
+        # Zero clears the alarm when the last worker is gone.
+        readings[Metric.WORKER_DISK_PERCENT] = _percentages(workers, DISK_PATH) if workers else [0]
+    return {metric: max(values) for metric, values in readings.items() if values}
+
+
+def _percentages(nodes: Iterable[Node], path: str) -> list[int]:
+    addresses = [PageAddress(node.address, SAMPLES_PORT, path) for node in nodes if node.address]
     pages = fetch_pages(addresses, DISK_TIMEOUT_SECONDS, MAX_RESPONSE_BYTES)
-    return max([disk_percent(), *(min(100, int(page.body)) for page in pages if page.body.isdigit())])
+    return [min(100, int(page.body)) for page in pages if page.body.isdigit()]
