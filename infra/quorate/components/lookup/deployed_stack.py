@@ -23,6 +23,7 @@ from quorate.layout import slots
 from quorate.settings import LivingStack
 from quorate.settings.changes.ingress import LivingBalancer, LivingIngress
 from quorate.settings.network.load_balancers import Scheme
+from quorate.settings.preflight.check_ingress_network import deployed_ingress
 
 FRESH_SECONDS = 120.0
 """The maximum age of a usable report."""
@@ -68,6 +69,7 @@ def read_living_stack(cluster: str) -> LivingStack:
         pools=tuple(sorted({*known.pools, *(pool.name for pool in plan.pools)})),
         zones=tuple(sorted({*known.zones, *plan.zones})),
         managers_schedulable=plan.managers_schedulable,
+        ingress_network=deployed_ingress(report),
     )
 
 

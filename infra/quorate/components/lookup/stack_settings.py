@@ -39,6 +39,7 @@ from quorate.settings.changes.ingress import check_ingress_changes
 from quorate.settings.changes.pools import check_pool_changes
 from quorate.settings.changes.stack import slot_removal_warnings
 from quorate.settings.parsing import KEYS, NAMESPACE, parse_arguments
+from quorate.settings.preflight.check_ingress_network import ingress_network_warnings
 from quorate.settings.preflight.vpc_facts import VpcFacts
 from quorate.settings.problems import argument_namespace
 from quorate.settings.validation.region import check_alarm_topic
@@ -148,6 +149,7 @@ def _guard(settings: Settings, region: Region, namespace: str) -> LivingStack:
         *check_ingress_changes(settings, living.ingress, namespace),
         *check_pool_changes(settings, read_pools(settings, living, region), namespace),
         *slot_removal_warnings(settings, living),
+        *ingress_network_warnings(settings, living.ingress_network, namespace),
     ):
         pulumi.log.warn(line)
     return replace(living, disks=read_disks(living))

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
+from quorate.contract.reports import ReportedIngress
 from quorate.contract.zone_types import ZoneId
 from quorate.errors import Refused, UsageError
 from quorate.layout import LayoutError, Spread, quorum, slots
@@ -47,6 +48,8 @@ class LivingStack:
     zones: tuple[ZoneId, ...] = ()
     disks: Mapping[str, DeployedDisk] = field(default_factory=dict)
     managers_schedulable: bool | None = None
+    ingress_network: ReportedIngress | None = None
+    """None if the cluster does not exist yet."""
 
 
 class ExposureRefused(UsageError):

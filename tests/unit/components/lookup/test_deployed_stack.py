@@ -12,6 +12,8 @@ from pulumi.runtime.mocks import MockCallArgs
 from quorate.contract.reports import Report, ReportedManager
 from quorate_lab.pulumi_engine.monitor import InvokeRefused
 
+from ..conftest import changed, run
+
 
 def plan_in(stack: Any) -> str:
     """Returns the document of the plan that a run has declared."""
@@ -99,3 +101,12 @@ def test_the_slot_guard_uses_managers_schedulable_from_the_deployed_plan(deploy,
     deployed = answers(outputs=stack.outputs, documents={"plan": plan, "report": report_on(plan)})
     message, recorded = refusal(answers=deployed, managers=3, acceptExposure=True, protect=True)
     assert "while protect is true" in message and "local volumes" in message and recorded.resources == []
+
+
+def test_the_preview_warns_if_an_older_swarms_ingress_network_is_too_small(deployed, monkeypatch):
+    warnings = []
+    monkeypatch.setattr("pulumi.log.warn", warnings.append)
+    pool = {"name": "general", "min": 0, "max": 300, "instanceTypes": ["t3.small"]}
+    _, error = run(changed(workers=[pool]), answers=deployed)
+    assert error is None
+    assert sum("the ingress network has addresses for 253" in warning for warning in warnings) == 1
