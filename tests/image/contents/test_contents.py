@@ -1,4 +1,4 @@
-"""Finished disks hold what they should. They are looked at with testinfra and not booted."""
+"""Inspects the contents of the built disks with testinfra, without booting them."""
 
 from __future__ import annotations
 
@@ -20,16 +20,16 @@ ACCESS_KEY = re.compile(rb"\b(AKIA|ASIA)[0-9A-Z]{16}\b")
 
 def pinned(name: str) -> str:
     text = resource_path("images/packer/vars/engine.pkrvars.hcl").read_text()
-    found = re.search(rf'^{name}\s*=\s*"(.*)"', text, re.MULTILINE)
-    assert found
-    return found[1]
+    match = re.search(rf'^{name}\s*=\s*"(.*)"', text, re.MULTILINE)
+    assert match
+    return match[1]
 
 
 def enabled(root: Path) -> set[str]:
     return {link.name for link in (root / "etc/systemd/system").glob("*.wants/*")}
 
 
-def test_the_engine_is_the_pinned_one_and_is_held(node: Host) -> None:
+def test_docker_engine_is_installed_at_the_pinned_version_and_held(node: Host) -> None:
     engine = node.package(pinned("engine_package"))
     assert engine.is_installed
     installed = node.check_output("dpkg-query -W -f '${Version}' docker.io")
@@ -37,7 +37,7 @@ def test_the_engine_is_the_pinned_one_and_is_held(node: Host) -> None:
     assert node.check_output("dpkg-query -W -f '${db:Status-Want}' docker.io") == "hold"
 
 
-def test_the_engine_is_set_up_for_swarm(node: Host) -> None:
+def test_the_images_docker_daemon_settings_suit_swarm(node: Host) -> None:
     settings = json.loads(node.file("/etc/docker/daemon.json").content_string)
     assert settings["live-restore"] is False
     assert settings["storage-driver"] == "overlay2"
@@ -46,7 +46,7 @@ def test_the_engine_is_set_up_for_swarm(node: Host) -> None:
     assert [pool["base"] for pool in settings["default-address-pools"]] == ["172.17.0.0/16", "172.18.0.0/16"]
 
 
-def test_only_a_manager_has_a_steward(node: Host, root: Path, role: str) -> None:
+def test_only_the_manager_image_contains_the_steward_and_watchdog(node: Host, root: Path, role: str) -> None:
     packages = next(root.glob("opt/quorate/lib/python3*/site-packages"))
     managing = role == "manager"
     assert node.file("/usr/lib/systemd/system/quorate-steward.service").exists == managing
@@ -55,7 +55,7 @@ def test_only_a_manager_has_a_steward(node: Host, root: Path, role: str) -> None
     assert (packages / "quorate/agent/join").exists()
 
 
-def test_what_runs_on_a_laptop_is_not_on_a_node(root: Path) -> None:
+def test_the_node_image_contains_no_operator_or_lab_code(root: Path) -> None:
     packages = next(root.glob("opt/quorate/lib/python3*/site-packages"))
     for name in ("components", "operations", "settings"):
         assert (resource_path("infra/quorate") / name).is_dir(), f"{name} has moved"
@@ -64,28 +64,28 @@ def test_what_runs_on_a_laptop_is_not_on_a_node(root: Path) -> None:
     assert not (packages / "quorate_lab").exists()
 
 
-def test_the_planner_s_live_runs_on_a_node(node: Host) -> None:
+def test_the_node_image_provides_quorum_layout_live(node: Host) -> None:
     assert "--zone-lost" in node.check_output("/usr/local/bin/quorum-layout live --help")
     assert node.run("/usr/local/bin/quorum-layout plan").rc == 2
 
 
-def test_the_account_of_people_may_use_the_engine(root: Path) -> None:
+def test_the_admin_user_is_the_only_member_of_the_docker_group(root: Path) -> None:
     (group,) = [line for line in (root / "etc/group").read_text().splitlines() if line.startswith("docker:")]
     assert group.split(":")[3] == "admin"
 
 
-def test_the_agent_is_the_locked_one(root: Path) -> None:
+def test_the_agents_installed_packages_match_its_lock_file(root: Path) -> None:
     lock = resource_path("requirements/agent.txt").read_text()
     locked = dict(re.findall(r"^([a-z0-9-]+)==([^ ;\\]+)(?![^\\]*win32)", lock, re.MULTILINE))
     packages = next(root.glob("opt/quorate/lib/python3*/site-packages"))
-    there = {}
+    installed = {}
     for folder in packages.glob("*.dist-info"):
         name, _, version = folder.name.removesuffix(".dist-info").rpartition("-")
-        there[name.replace("_", "-").lower()] = version
-    assert there == locked
+        installed[name.replace("_", "-").lower()] = version
+    assert installed == locked
 
 
-def test_the_agent_runs_and_nobody_can_write_to_it(node: Host, root: Path) -> None:
+def test_the_installed_agent_imports_and_is_read_only(node: Host, root: Path) -> None:
     check = "import botocore.session, docker, quorate.agent.join.__main__"
     assert node.run("/opt/quorate/bin/python -B -c %s", check).rc == 0
     for path in (root / "opt/quorate").rglob("*"):
@@ -94,7 +94,7 @@ def test_the_agent_runs_and_nobody_can_write_to_it(node: Host, root: Path) -> No
             assert status.st_uid == 0 and not status.st_mode & 0o222, path
 
 
-def test_units_start_in_an_order_that_lets_join_and_engine_start_side_by_side(node: Host, root: Path) -> None:
+def test_the_join_unit_is_enabled_and_starts_in_parallel_with_docker(node: Host, root: Path) -> None:
     assert {"quorate-join.service", "quorate-hostname.service", "docker.service"} <= enabled(root)
     unit = node.file("/usr/lib/systemd/system/quorate-join.service").content_string
     after = next(line for line in unit.splitlines() if line.startswith("After="))
@@ -109,9 +109,7 @@ def test_the_engine_is_configured_at_its_first_boot_and_not_in_the_image(node: H
     assert not (root / "etc/docker/proxy.env").exists()
 
 
-def test_every_node_has_a_sampler_that_cannot_reach_the_instance_s_credentials(
-    node: Host, root: Path
-) -> None:
+def test_the_sampler_unit_is_enabled_and_cannot_reach_instance_credentials(node: Host, root: Path) -> None:
     assert "quorate-sampler.service" in enabled(root)
     unit = node.file("/usr/lib/systemd/system/quorate-sampler.service").content_string
     assert "IPAddressDeny=169.254.169.254 fd00:ec2::254" in unit.splitlines()
@@ -141,19 +139,19 @@ def test_the_docker_cli_matches_the_engine(node: Host) -> None:
     assert pinned("engine_version").partition("+")[0] in node.check_output("docker --version")
 
 
-def test_the_first_boot_has_no_unnecessary_work(root: Path) -> None:
+def test_the_image_leaves_no_unnecessary_work_for_the_first_boot(root: Path) -> None:
     assert sum(path.is_file() for path in (root / "etc/apparmor.d").iterdir()) < 10
     assert (root / "etc/.updated").stat().st_mtime >= (root / "usr").stat().st_mtime
 
 
-def test_nothing_works_on_packages_by_itself(node: Host, root: Path) -> None:
+def test_the_image_has_no_automatic_package_updates(node: Host, root: Path) -> None:
     for package in ("cloud-init", "unattended-upgrades", "needrestart"):
         assert not node.package(package).is_installed
     for unit in ("apt-daily.timer", "apt-daily-upgrade.timer"):
         assert (root / "etc/systemd/system" / unit).readlink() == Path("/dev/null")
 
 
-def test_the_host_has_no_identity_yet(root: Path) -> None:
+def test_the_image_has_no_machine_id_host_keys_or_docker_state(root: Path) -> None:
     assert (root / "etc/machine-id").read_text() == ""
     assert not list(root.glob("etc/ssh/ssh_host_*"))
     assert not (root / "var/lib/dbus/machine-id").exists() or (root / "var/lib/dbus/machine-id").is_symlink()
@@ -162,16 +160,16 @@ def test_the_host_has_no_identity_yet(root: Path) -> None:
     assert not (root / "var/lib/docker").exists()
 
 
-def test_there_is_no_key_no_history_no_log_of_the_build(root: Path) -> None:
+def test_the_build_leaves_no_keys_shell_history_or_logs_in_the_image(root: Path) -> None:
     for home in [root / "root", *(root / "home").iterdir()]:
-        left = {path.name for path in home.iterdir()} - {".bashrc", ".profile", ".bash_logout"}
-        assert not left, home
+        remaining = {path.name for path in home.iterdir()} - {".bashrc", ".profile", ".bash_logout"}
+        assert not remaining, home
     logs = [path for path in (root / "var/log").rglob("*") if path.is_file() and not path.is_symlink()]
     assert not logs
     assert not list((root / "var/tmp").iterdir()) and not list((root / "tmp").iterdir())
 
 
-def test_there_is_no_secret_on_the_disk(root: Path) -> None:
+def test_the_image_contains_no_private_keys_or_aws_access_keys(root: Path) -> None:
     for place in (
         "etc",
         "opt/quorate",
@@ -190,35 +188,35 @@ def test_there_is_no_secret_on_the_disk(root: Path) -> None:
                 assert examples or not ACCESS_KEY.search(body), path
 
 
-def test_no_password_opens_an_account(root: Path) -> None:
+def test_no_account_in_the_image_has_a_usable_password(root: Path) -> None:
     for line in (root / "etc/shadow").read_text().splitlines():
         user, password = line.split(":")[:2]
         assert password in {"*", "!", "!*"}, user
 
 
-def test_people_come_in_through_loopback_only(node: Host) -> None:
+def test_sshd_listens_only_on_loopback_and_rejects_root_and_passwords(node: Host) -> None:
     sshd = node.file("/etc/ssh/sshd_config.d/10-quorate.conf").content_string
     assert re.findall(r"^ListenAddress (.*)$", sshd, re.MULTILINE) == ["127.0.0.1"]
     assert "PermitRootLogin no" in sshd and "PasswordAuthentication no" in sshd
     assert node.run("/usr/sbin/sshd -t -h /dev/null -f /etc/ssh/sshd_config").rc in (0, 1)
 
 
-def test_containers_are_kept_from_the_metadata_service(node: Host, root: Path) -> None:
+def test_nftables_blocks_containers_from_the_metadata_service(node: Host, root: Path) -> None:
     assert "nftables.service" in enabled(root)
     assert "ip daddr 169.254.169.254 counter drop" in node.file("/etc/nftables.conf").content_string
 
 
-def test_no_program_has_more_power_than_debian_gives_it(root: Path) -> None:
+def test_the_image_has_only_debians_usual_setuid_programs(root: Path) -> None:
     known = {"chfn", "chsh", "gpasswd", "mount", "newgrp", "passwd", "su", "sudo", "umount"}
     known |= {"dbus-daemon-launch-helper", "ssh-keysign", "fusermount3"}
-    found = set()
+    setuid = set()
     for path in (root / "usr").rglob("*"):
         if not path.is_symlink() and path.is_file() and path.stat().st_mode & stat.S_ISUID:
-            found.add(path.name)
-    assert found <= known
+            setuid.add(path.name)
+    assert setuid <= known
 
 
-def test_the_manifest_says_what_was_built(disk: NodeDisk, role: str) -> None:
+def test_the_disk_manifest_records_role_engine_revision_and_build_time(disk: NodeDisk, role: str) -> None:
     manifest = json.loads(disk.manifest.read_text())
     assert manifest["schema"] == 1 and manifest["role"] == role
     assert manifest["engine_version"] == pinned("engine_version")
@@ -229,7 +227,7 @@ def test_the_manifest_says_what_was_built(disk: NodeDisk, role: str) -> None:
 def test_the_bill_of_materials_is_valid_and_lists_every_package(disk: NodeDisk, node: Host) -> None:
     text = disk.bill_of_materials.read_text()
     assert JsonStrictValidator(SchemaVersion.V1_5).validate_str(text) is None
-    listed = {(one["name"], one["version"]) for one in json.loads(text)["components"]}
+    listed = {(component["name"], component["version"]) for component in json.loads(text)["components"]}
     lines = node.check_output("dpkg-query -W -f '${Package} ${Version}\\n'").splitlines()
     assert {tuple(line.split()) for line in lines} <= listed
     assert any(name == "botocore" for name, _ in listed)

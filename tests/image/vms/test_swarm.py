@@ -1,4 +1,4 @@
-"""VMs from the built disk, their own kernel and units, join by themselves; nothing is installed at boot."""
+"""VMs boot the built disk with its own kernel and units, and form a swarm without installing anything."""
 
 from __future__ import annotations
 
@@ -23,8 +23,8 @@ from quorate_lab.vms.traffic import Flow, strangers
 from .conftest import Site, nodes, wait_for, whole
 
 PORT = 8080
-MEANT = {("tcp", "127.0.0.1:22"), ("tcp", "127.0.0.1:9323")}
-"""What may listen on loopback; beside it only Swarm's own ports, the sampler's, and DHCP's answer."""
+LOOPBACK_PORTS = {("tcp", "127.0.0.1:22"), ("tcp", "127.0.0.1:9323")}
+"""The ports allowed on loopback. Elsewhere, only Swarm, the sampler and the DHCP client may listen."""
 SWARM = {("tcp", 2377), ("tcp", 7946), ("udp", 7946), ("udp", 4789)}
 SAMPLER = ("tcp", 9377)
 DHCP = ("udp", 68)
@@ -33,11 +33,11 @@ DHCP = ("udp", 68)
 def leader(site: Site) -> Vm:
     rows = wait_for(partial(whole, site.managers()[0]), "three managers")
     (address,) = [row["address"] for row in rows.values() if row["leader"] == "true"]
-    return at(site, address)
+    return manager_at(site, address)
 
 
 def cluster_id(vm: Vm) -> str:
-    """The id that the VM's engine names; it names none while the leader is slow to answer."""
+    """Return the cluster ID from the VM's engine. It is empty while the leader is slow to respond."""
     return vm.qemu.console.run("docker info --format '{{.Swarm.Cluster.ID}}'").strip()
 
 
@@ -45,11 +45,11 @@ def has_steward(shell: Console) -> bool:
     return shell.attempt("systemctl is-active quorate-steward")[0] == 0
 
 
-def at(site: Site, address: str) -> Vm:
+def manager_at(site: Site, address: str) -> Vm:
     return next(vm for vm in site.managers() if vm.plug.address == address)
 
 
-def test_three_managers_form_one_swarm_by_themselves(swarm: Site) -> None:
+def test_three_manager_vms_form_one_swarm_unattended(swarm: Site) -> None:
     cluster = swarm.claim()["cluster_id"]["S"]
     for vm in swarm.managers():
         rows = wait_for(partial(whole, vm), "three managers")
@@ -59,7 +59,7 @@ def test_three_managers_form_one_swarm_by_themselves(swarm: Site) -> None:
     assert len({vm.view.zone_id for vm in swarm.managers()}) == 3
 
 
-def test_every_unit_of_a_node_is_well(swarm: Site) -> None:
+def test_no_systemd_unit_fails_on_a_booted_node(swarm: Site) -> None:
     for vm in swarm.managers():
         shell = vm.qemu.console
         wait_for(partial(has_steward, shell), "a steward")
@@ -110,68 +110,68 @@ def test_the_steward_probes_the_other_managers_from_inside_its_sandbox(swarm: Si
     assert wait_for(probes_succeed, "successful probes", 120)
 
 
-def test_nothing_listens_but_what_is_meant(swarm: Site) -> None:
+def test_a_node_listens_only_on_the_expected_ports(swarm: Site) -> None:
     for vm in swarm.managers():
         for line in vm.qemu.console.run("ss -Hlntu").splitlines():
             protocol, _, _, _, local = line.split()[:5]
             address, _, port = local.rpartition(":")
             loopback = address.startswith(("127.", "[::1]"))
             known = (
-                (protocol, local) in MEANT if loopback else (protocol, int(port)) in SWARM | {SAMPLER, DHCP}
+                (protocol, local) in LOOPBACK_PORTS
+                if loopback
+                else (protocol, int(port)) in SWARM | {SAMPLER, DHCP}
             )
             assert known, line
 
 
-def test_nothing_is_fetched_at_boot(swarm: Site) -> None:
+def test_a_booting_node_contacts_only_aws_and_its_swarm_peers(swarm: Site) -> None:
     assert len({cable.address for cable in swarm.first}) == 3
     for cable in swarm.first:
-        # given that every frame was counted, AWS's answers among them
+        # given that every frame was counted, including AWS's responses
         assert cable.missed == 0
         assert cable.flows[Flow(AWS_ADDRESS, "tcp", AWS_PORT)] > 0
-        # then there was no other traffic but the swarm's own, be it with a VM that was replaced meanwhile
+        # then the only other traffic was Swarm's, possibly with a VM that has since been replaced
         assert strangers(cable.flows, swarm.fleet.addresses) == {}
 
 
-def test_nothing_works_on_packages_at_boot(swarm: Site) -> None:
+def test_no_package_manager_runs_at_boot(swarm: Site) -> None:
     for vm in swarm.managers():
         shell = vm.qemu.console
         assert shell.attempt("journalctl -b --no-pager | grep -E 'apt-get|dpkg|pip '")[0] == 1
         assert shell.run("cat /var/lib/apt/lists/* 2>/dev/null | wc -c").strip() == "0"
 
 
-def test_a_single_question_to_anybody_else_would_have_been_counted(swarm: Site) -> None:
+def test_the_traffic_counter_detects_a_connection_to_an_unexpected_address(swarm: Site) -> None:
     vm = swarm.managers()[0]
     vm.qemu.console.attempt("timeout 5 bash -c 'echo >/dev/tcp/192.0.2.1/443'")
     addresses = {other.plug.address for other in swarm.managers()}
     assert strangers(vm.traffic.flows(), addresses)[Flow("192.0.2.1", "tcp", 443)] > 0
 
 
-def test_every_unit_of_ours_is_confined(swarm: Site) -> None:
+def test_every_quorate_systemd_unit_is_sandboxed(swarm: Site) -> None:
     shell = swarm.managers()[0].qemu.console
     units = shell.run("cd /usr/lib/systemd/system && ls quorate-*.service").split()
     assert set(units) == {path.name for path in resource_path("images/packer/rootfs").rglob("*.service")}
     for unit in units:
-        said = shell.run(f"systemd-analyze security --no-pager {unit} | tail -n 1")
-        found = re.search(r"([0-9.]+) (OK|SAFE|MEDIUM)", said)
+        output = shell.run(f"systemd-analyze security --no-pager {unit} | tail -n 1")
+        score = re.search(r"([0-9.]+) (OK|SAFE|MEDIUM)", output)
         # A backup is verified by a second engine, which needs namespaces and mounts.
         limit = 6.0 if unit == "quorate-backup.service" else 2.0
-        assert found and float(found[1]) <= limit, said
+        assert score and float(score[1]) <= limit, output
 
 
-def test_a_container_cannot_ask_the_metadata_service_unless_it_has_the_hosts_network(
-    swarm: Site, image: str
-) -> None:
+def test_only_host_network_containers_can_reach_the_metadata_service(swarm: Site, image: str) -> None:
     shell = swarm.managers()[0].qemu.console
-    ask = "nc -w 20 169.254.169.254 80"
+    connect = "nc -w 20 169.254.169.254 80"
     request = "printf 'GET /latest/meta-data/ HTTP/1.0\\r\\n\\r\\n'"
-    bridged = shell.attempt(f'docker run --rm {image} sh -c "{request} | {ask}"')
+    bridged = shell.attempt(f'docker run --rm {image} sh -c "{request} | {connect}"')
     assert "HTTP/" not in bridged[1]
-    hosted = shell.run(f'docker run --rm --network host {image} sh -c "{request} | {ask}"')
+    hosted = shell.run(f'docker run --rm --network host {image} sh -c "{request} | {connect}"')
     assert "401" in hosted
 
 
-def test_a_published_port_answers_on_every_node_and_a_virtual_ip_balances(swarm: Site, image: str) -> None:
-    # given a service of two tasks, each saying its own name, on three nodes
+def test_a_published_port_works_on_every_node_and_a_virtual_ip_balances(swarm: Site, image: str) -> None:
+    # given a service of two tasks that serve their hostnames, on three nodes
     shell = leader(swarm).qemu.console
     serve = f"mkdir /www; hostname >/www/index.html; exec httpd -f -p {PORT} -h /www"
     shell.run("docker network create -d overlay --attachable mesh")
@@ -182,31 +182,33 @@ def test_a_published_port_answers_on_every_node_and_a_virtual_ip_balances(swarm:
     running = "docker service ps web --filter desired-state=running --format '{{.CurrentState}}'"
     wait_for(lambda: shell.run(running).count("Running") == 2, "two tasks")
 
-    # then each node answers, its own tasks or not, and behind the port are both
+    # then the published port reaches both tasks from every node, even one without a task
     for vm in swarm.managers():
         url = f"http://{vm.plug.address}:{PORT}/"
-        heard: set[str] = set()
-        wait_for(partial(both_heard, swarm, url, heard), f"both tasks behind {url}")
+        responders: set[str] = set()
+        wait_for(partial(both_tasks_responded, swarm, url, responders), f"both tasks behind {url}")
 
-    # and inside the network one address stands for both tasks
+    # and inside the network, one virtual IP reaches both tasks
     get = f"printf 'GET / HTTP/1.0\\r\\n\\r\\n' | nc -w 60 web {PORT} | tail -n 1"
-    ask = f"for i in 1 2 3 4 5 6; do {get}; done"
-    said = shell.run(f'docker run --rm --network mesh {image} sh -c "nslookup web | tail -n 3; {ask}"', 300)
-    assert len(set(re.findall(r"^[0-9a-f]{12}$", said, re.MULTILINE))) == 2, said
+    requests = f"for i in 1 2 3 4 5 6; do {get}; done"
+    output = shell.run(
+        f'docker run --rm --network mesh {image} sh -c "nslookup web | tail -n 3; {requests}"', 300
+    )
+    assert len(set(re.findall(r"^[0-9a-f]{12}$", output, re.MULTILINE))) == 2, output
     mode = shell.run("docker service inspect web --format '{{.Endpoint.Spec.Mode}}'")
     assert mode.strip() == "vip"
     shell.run("docker service rm web")
 
 
-def test_a_node_that_boots_again_comes_back_as_itself(swarm: Site) -> None:
-    # given a manager that does not lead
+def test_a_rebooted_manager_rejoins_with_the_same_node_id(swarm: Site) -> None:
+    # given a manager that is not the leader
     before = wait_for(partial(whole, swarm.managers()[0]), "three managers")
     (address, *_) = [row["address"] for row in before.values() if row["leader"] != "true"]
-    vm = at(swarm, address)
-    # when its power is cut and comes back
+    vm = manager_at(swarm, address)
+    # when it loses power and boots again
     swarm.reboot(vm)
     # then it is the same member
-    other = next(one for one in swarm.managers() if one is not vm)
+    other = next(manager for manager in swarm.managers() if manager is not vm)
     wait_for(
         lambda: nodes(other).get(address, {}).get("reachability") != "reachable", "the others notice", 300
     )
@@ -215,18 +217,18 @@ def test_a_node_that_boots_again_comes_back_as_itself(swarm: Site) -> None:
     assert {row["id"] for row in after.values()} == {row["id"] for row in before.values()}
 
 
-def test_a_new_vm_in_a_dead_ones_slot_replaces_it(swarm: Site) -> None:
-    # given a manager that does not lead, and its slot
+def test_a_new_vm_replaces_a_failed_manager_in_the_same_slot(swarm: Site) -> None:
+    # given a manager that is not the leader
     before = wait_for(partial(whole, swarm.managers()[0]), "three managers")
     (address, *_) = [row["address"] for row in before.values() if row["leader"] != "true"]
-    vm = at(swarm, address)
-    others = [one for one in swarm.managers() if one is not vm]
-    # when its instance ends, as by a failed machine
+    vm = manager_at(swarm, address)
+    others = [manager for manager in swarm.managers() if manager is not vm]
+    # when its instance fails
     vm.qemu.power_off()
     swarm.client("autoscaling").set_instance_health(
         InstanceId=vm.view.id, HealthStatus="Unhealthy", ShouldRespectGracePeriod=False
     )
-    # then another instance of the same slot is a member, and the dead one is none
+    # then a new instance of the same slot is a member, and the failed one is removed
     after = wait_for(
         lambda: (
             (rows := whole(others[0]))
@@ -235,18 +237,18 @@ def test_a_new_vm_in_a_dead_ones_slot_replaces_it(swarm: Site) -> None:
         ),
         "the replacement",
     )
-    new = next(one for one in swarm.managers() if one.view.id not in {o.view.id for o in others})
+    new = next(manager for manager in swarm.managers() if manager.view.id not in {o.view.id for o in others})
     assert new.view.group == vm.view.group
     assert new.plug.address in after
 
 
-def test_a_node_that_finds_another_cluster_leaves_it_and_says_so(swarm: Site) -> None:
-    # given a table that names another cluster than the one that answers at its addresses
+def test_a_node_that_joins_the_wrong_cluster_leaves_it_and_prints_why(swarm: Site) -> None:
+    # given a claim whose cluster ID differs from that of the managers at its addresses
     table = swarm.client("dynamodb")
     before = wait_for(partial(whole, swarm.managers()[0]), "three managers")
     (address, *_) = [row["address"] for row in before.values() if row["leader"] != "true"]
-    vm = at(swarm, address)
-    others = [one for one in swarm.managers() if one is not vm]
+    vm = manager_at(swarm, address)
+    others = [manager for manager in swarm.managers() if manager is not vm]
     claim = swarm.claim()
     another = {"S": "another0cluster0than0this"}
     staying = {"L": [{"S": f"{other.plug.address}:2377"} for other in others]}
@@ -257,11 +259,11 @@ def test_a_node_that_finds_another_cluster_leaves_it_and_says_so(swarm: Site) ->
         swarm.client("autoscaling").set_instance_health(
             InstanceId=vm.view.id, HealthStatus="Unhealthy", ShouldRespectGracePeriod=False
         )
-        known = {one.view.id for one in swarm.managers()} | {vm.view.id}
+        known = {manager.view.id for manager in swarm.managers()} | {vm.view.id}
         new = wait_for(
             lambda: next((o for o in swarm.managers() if o.view.id not in known), None), "a new VM"
         )
-        # then it says on its console why it is no member, and is none
+        # then it prints the reason on its console, and is not a member
         log = wait_for(lambda: new.qemu.log if "the node has left it" in new.qemu.log else "", "its reason")
         assert "but expected another0cluster0than0this" in log
         wait_for(
@@ -270,13 +272,13 @@ def test_a_node_that_finds_another_cluster_leaves_it_and_says_so(swarm: Site) ->
         )
     finally:
         table.put_item(TableName="quorate-lab", Item=claim)
-    # and with the table as it was, the swarm is whole again
+    # and once the claim is restored, the swarm is healthy again
     wait_for(lambda: whole(others[0]), "three managers again")
 
 
 @pytest.fixture(scope="session")
 def image(swarm: Site, tmp_path_factory: pytest.TempPathFactory) -> str:
-    """A small image on every node, without a registry: busybox as a root filesystem."""
+    """Import a BusyBox root filesystem as an image on every node, without a registry."""
     folder: Path = tmp_path_factory.mktemp("image")
     with tarfile.open(folder / "busybox.tar", "w") as tar:
         tar.add("/bin/busybox", "bin/busybox")
@@ -311,18 +313,18 @@ def image(swarm: Site, tmp_path_factory: pytest.TempPathFactory) -> str:
     return "busybox:lab"
 
 
-def both_heard(site: Site, url: str, heard: set[str]) -> bool:
-    """Asks once more; whether two tasks have answered by now."""
-    heard |= {answer(site, url)} - {""}
-    return len(heard) == 2
+def both_tasks_responded(site: Site, url: str, responders: set[str]) -> bool:
+    """Send one more request, and return whether two different tasks have responded so far."""
+    responders |= {fetch_page(site, url)} - {""}
+    return len(responders) == 2
 
 
-def answer(site: Site, url: str) -> str:
-    def ask() -> str:
+def fetch_page(site: Site, url: str) -> str:
+    def get_page() -> str:
         try:
-            with urllib.request.urlopen(url, timeout=5) as said:
-                return str(said.read().decode().strip())
+            with urllib.request.urlopen(url, timeout=5) as output:
+                return str(output.read().decode().strip())
         except OSError:
             return ""
 
-    return inside(site.fleet.fabric.netns, ask)
+    return inside(site.fleet.fabric.netns, get_page)

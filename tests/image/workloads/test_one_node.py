@@ -52,7 +52,7 @@ def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VmCluster]:
         yield cluster
 
 
-def test_a_service_follows_its_load_up_and_down(cluster: VmCluster) -> None:
+def test_a_service_scales_out_and_in_with_its_cpu_load(cluster: VmCluster) -> None:
     assert engine_api.ask(cluster.engine, "/info")["CgroupVersion"] == "2"
     shell = cluster.manager.vm.qemu.console
     shell.run("mkdir /run/load")
@@ -70,10 +70,10 @@ def test_a_service_follows_its_load_up_and_down(cluster: VmCluster) -> None:
         cluster.wait_running("busy", 2)
         shell.run("rm /run/load/on")
         cluster.wait_running("busy", 1)
-        said = wait(lambda: "2 -> 1" in (out := cluster.operator("status", "--scaling").stdout) and out)
+        status = wait(lambda: "2 -> 1" in (out := cluster.operator("status", "--scaling").stdout) and out)
     finally:
         docker(cluster.engine, "service", "rm", "busy")
-    assert "service busy: 1 -> 2 replicas: cpu is " in said
+    assert "service busy: 1 -> 2 replicas: cpu is " in status
 
 
 def test_wordpress_reaches_its_database_by_a_virtual_ip(cluster: VmCluster, tmp_path: Path) -> None:
@@ -91,7 +91,7 @@ def test_wordpress_reaches_its_database_by_a_virtual_ip(cluster: VmCluster, tmp_
     cluster.at_task(member, "exec", "touch", "/tmp/first")
 
     wait(lambda: "front: serving" in cluster.at_task(front, "logs"))
-    # Without a database WordPress answers 500 instead of this form.
+    # Without a database, WordPress returns 500 instead of this form.
     assert "weblog_title" in wait(lambda: cluster.get(cluster.manager, 80, "/wp-admin/install.php"))
     (virtual,) = engine_api.ask(cluster.engine, "/services/wordpress_dbcluster")["Endpoint"]["VirtualIPs"]
     resolved = cluster.at_task(front, "exec", "getent", "hosts", "dbcluster").split()[0]
