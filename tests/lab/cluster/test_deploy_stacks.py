@@ -8,7 +8,9 @@ from pathlib import Path
 
 import pytest
 
+from quorate.agent.journal import Journal
 from quorate.agent.steward.reporting.service_warnings import service_warnings
+from quorate.agent.steward.reporting.service_watch import ServiceWatch
 from quorate.swarm.docker.stack_client import StackEngine
 
 from ...conda_packages import conda_prefix
@@ -76,7 +78,11 @@ def test_one_shot_services_complete_on_deploy_redeploy_and_update(deployer):
             (1, 1)
         ] * 3
     with closing(StackEngine(deployer.user.shared.manager())) as engine:
-        assert service_warnings(engine.demand()) == ()
+        demand = engine.demand()
+        assert (
+            service_warnings(demand, ServiceWatch(Journal("steward")).states(engine, demand, time.time()))
+            == ()
+        )
 
 
 def test_one_deploy_check_reports_every_problem_at_once(deployer):

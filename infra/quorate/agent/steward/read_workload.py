@@ -12,7 +12,7 @@ from functools import partial
 from quorate.agent.steward.ingress.read_targets import read_ingress
 from quorate.agent.steward.isolation import Isolation
 from quorate.contract.labels import LABEL_DRAIN_UNTIL, LABEL_MOVING, LABEL_UNNEEDED
-from quorate.contract.requests import PORTS
+from quorate.contract.requests import PORTS, REPLACE, ROLL, ROLL_MANAGERS, TERMINATE
 from quorate.placement import Occupancy
 from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.docker.client import Engine
@@ -21,6 +21,7 @@ from quorate.swarm.state.occupancy import read_service
 from quorate.swarm.state.pins import pin_of, with_pin
 from quorate.swarm.state.services import Workload
 from quorate.swarm.state.snapshot import GroupInstance, Snapshot
+from quorate.swarm.state.task_progress import with_finished_work
 
 
 @dataclass
@@ -93,12 +94,21 @@ class WorkloadReader:
         departing = any(node.member and node.instance in ending for node in snapshot.nodes)
         may_pause = departing and snapshot.plan is not None and snapshot.plan.managers_schedulable
         read_all = may_pause or any(request.kind == "level" for request in open_requests)
-        if not concerned and not read_all:
+        # A global service may have no live task on a new node, because the node rejects it.
+        kinds = {request.kind for request in open_requests}
+        read_globals = bool(kinds & {ROLL, TERMINATE, REPLACE, ROLL_MANAGERS})
+        if not (concerned or read_all or read_globals):
             return Workload()
         # The tasks of a dead node outlive their service, so `concerned` can name removed services.
-        services = tuple(one for one in self.engine.services() if one.id in concerned or read_all)
+        services = tuple(
+            service
+            for service in self.engine.services()
+            if service.id in concerned
+            or read_all
+            or (read_globals and service.is_global and not service.is_job)
+        )
         tasks = self.engine.tasks(services=[one.id for one in services]) if services else []
-        return Workload(services, tuple(tasks))
+        return with_finished_work(Workload(services, tuple(tasks)))
 
     def _count_tasks(self, snapshot: Snapshot) -> dict[str, int]:
         """Count live tasks on drained nodes whose instance is in Terminating:Wait."""

@@ -1,21 +1,33 @@
 """Decide from successive polls whether each service has converged or failed.
 
 Swarm reports neither: it restarts failing tasks and keeps tasks pending indefinitely, and a new service has
-no update status. This module therefore counts tasks. It performs no I/O, and times are in seconds.
+no update status. This module therefore follows `service_state` over time. It performs no I/O, and times are
+in seconds.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, replace
 from typing import Literal
 
+from quorate.swarm.state.health_checks import MAX_PROBES, UNHEALTHY
+from quorate.swarm.state.service_state import (
+    CRASH_LOOP_FAILURES,
+    Phase,
+    exited_during_update,
+    has_failed,
+    is_periodic,
+    service_state,
+    slot_name,
+    task_error,
+)
 from quorate.swarm.state.services import HALTED, UPDATING, ServiceTask, SwarmService
 from quorate.swarm.state.stacks import StackState, container_settings
 
 STABLE_SECONDS = 5.0
 """How long the same tasks must keep running, unless the service sets `update_config.monitor`."""
-ATTEMPTS = 3
+ATTEMPTS = CRASH_LOOP_FAILURES
 """The number of task failures in one slot after which the service counts as failed."""
 LOGIN_SECONDS = 15.0
 """Grace period after the first rejected task: a service gets its ECR credentials after it is written."""
@@ -35,7 +47,7 @@ class FailedTask:
 
 @dataclass(frozen=True)
 class ServiceProgress:
-    """A service's progress. `ready` counts up-to-date tasks that are running or have completed.
+    """A service's progress. `ready` counts up-to-date slots that are healthy.
 
     `task` is the last failed task, unless the service has converged. `reason` explains a failure.
     """
@@ -46,6 +58,20 @@ class ServiceProgress:
     wanted: int
     task: FailedTask | None = None
     reason: str = ""
+
+
+def with_probe_output(
+    services: Sequence[ServiceProgress], describe: Callable[[str, str], str]
+) -> list[ServiceProgress]:
+    """Append `describe(task ID, hostname)` to the errors of the first tasks that failed a health check."""
+    result = list(services)
+    found = [
+        (index, one.task) for index, one in enumerate(result) if one.task and UNHEALTHY in one.task.error
+    ]
+    for index, task in found[:MAX_PROBES]:
+        error = f"{task.error}; {describe(task.id, task.node)}"
+        result[index] = replace(result[index], task=replace(task, error=error))
+    return result
 
 
 def _at_count(stack: StackState, service: SwarmService) -> bool:
@@ -59,23 +85,14 @@ def _at_count(stack: StackState, service: SwarmService) -> bool:
 
 def _halted(stack: StackState, service: SwarmService) -> bool:
     """Return whether a paused update has failed or has left tasks on the previous spec."""
-    if service.update == "paused" and _exited_during_update(stack, service):
+    if exited_during_update(service, stack.tasks_of(service)):
         return any(task.id in stack.outdated for task in _latest(stack, service))
     return service.update in HALTED
 
 
-def _exited_during_update(stack: StackState, service: SwarmService) -> bool:
-    """Return whether Swarm stopped an update because a task exited, although it was meant to."""
-    return any(_completed(service, one) and one.id in service.update_says for one in stack.tasks_of(service))
-
-
-def _completed(service: SwarmService, task: ServiceTask) -> bool:
-    return task.state == "complete" and (service.is_job or service.restart_condition != "any")
-
-
 def _latest(stack: StackState, service: SwarmService) -> list[ServiceTask]:
-    """Return the newest task of each slot."""
-    return list({_slot(task): task for task in stack.tasks_of(service) if task.wanted != "remove"}.values())
+    """Return the current task of each slot."""
+    return [slot.task for slot in service_state(service, stack.tasks).slots]
 
 
 def found_whole(stack: StackState) -> bool:
@@ -154,7 +171,9 @@ class Convergence:
         if not _at_count(stack, service):
             self._stable.pop(service.id, None)
             return False
-        ready = _count(stack, service)[0]
+        slots = _count(stack, service)[0]
+        # A periodic service gets a new task after every run.
+        ready = frozenset(slots if is_periodic(service) else slots.values())
         if service.id not in self._stable or self._stable[service.id][0] != ready:
             self._stable[service.id] = ready, now
         # Swarm has already monitored an update for this long when it marks it completed.
@@ -182,15 +201,14 @@ class Convergence:
             return replace(
                 progress, state="failed", reason=f"a task has been unschedulable for {PENDING_SECONDS:g} s"
             )
-        served = {_slot(task) for task in stack.tasks if task.id in ready}
         for task in reversed(failed):
-            if _slot(task) not in served and (reason := self._given_up(service, task, failed)):
+            if slot_name(service, task) not in ready and (reason := self._given_up(service, task, failed)):
                 return replace(progress, state="failed", task=_named(stack, service, task), reason=reason)
         return progress
 
     def _update_ended(self, stack: StackState, service: SwarmService, now: float) -> str:
         """Return the reason that Swarm stopped applying the update, or an empty string."""
-        if _halted(stack, service) and _exited_during_update(stack, service):
+        if _halted(stack, service) and exited_during_update(service, stack.tasks_of(service)):
             return (
                 "Swarm paused the update when a task exited. Set `update_config.failure_action` to continue"
             )
@@ -204,7 +222,7 @@ class Convergence:
 
     def _given_up(self, service: SwarmService, task: ServiceTask, failed: Sequence[ServiceTask]) -> str:
         """Return the reason to stop waiting for this task's slot, or an empty string."""
-        count = sum(_slot(other) == _slot(task) for other in failed)
+        count = sum(slot_name(service, other) == slot_name(service, task) for other in failed)
         policy = (service.spec.get("TaskTemplate") or {}).get("RestartPolicy") or {}
         if service.restart_condition == "none" or 0 < policy.get("MaxAttempts", 0) < count:
             return "the restart policy allows no further attempts"
@@ -215,51 +233,27 @@ class Convergence:
         )
 
 
-def _count(stack: StackState, service: SwarmService) -> tuple[frozenset[str], int]:
-    """Return the IDs of the ready tasks and the desired number of tasks."""
-    tasks = [task for task in stack.tasks_of(service) if task.id not in stack.outdated]
-    mode = service.spec.get("Mode") or {}
-    if service.is_job:
-        ready = frozenset(task.id for task in tasks if task.state == "complete")
-        job = mode.get("ReplicatedJob")
-        nodes = {task.node for task in tasks}
-        return ready, len(nodes) if job is None else job.get("TotalCompletions", job.get("MaxConcurrent", 1))
-    # A task on a down node stays in the running state, so check its desired state too.
-    ready = frozenset(task.id for task in tasks if task.state == "running" and task.stays)
-    done = [
-        one for one in _latest(stack, service) if _completed(service, one) and one.id not in stack.outdated
-    ]
-    ready |= {task.id for task in done}
-    if service.replicas is not None:
-        return ready, service.replicas
-    given = (task for task in stack.tasks_of(service) if task.wanted in {"ready", "running"})
-    ended = (task for task in tasks if task.state in {"failed", "rejected"} and not _restarts(service))
-    return ready, len({task.node for task in (*given, *ended, *done)})
-
-
-def _restarts(service: SwarmService) -> bool:
-    policy = (service.spec.get("TaskTemplate") or {}).get("RestartPolicy") or {}
-    return policy.get("Condition") != "none" and not policy.get("MaxAttempts")
+def _count(stack: StackState, service: SwarmService) -> tuple[dict[str, str], int]:
+    """Return the task IDs of the ready slots by slot name, and the desired number of slots."""
+    state = service_state(service, stack.tasks)
+    ready = {
+        slot.name: slot.task.id
+        for slot in state.slots
+        if slot.task.id not in stack.outdated
+        and (slot.phase is Phase.FINISHED if service.is_job else slot.phase.healthy)
+    }
+    return ready, state.desired
 
 
 def _has_failed(stack: StackState, service: SwarmService, task: ServiceTask) -> bool:
     """Return whether the task stopped unexpectedly. Outdated tasks may fail during shutdown."""
     if task.id in stack.outdated and not service.update.startswith("rollback"):
         return False
-    return task.state in {"failed", "rejected"} or (
-        task.state == "complete" and not _completed(service, task)
-    )
-
-
-def _slot(task: ServiceTask) -> str:
-    """Return the task's slot number or, for a global service, its node."""
-    return str(task.slot or task.node)
+    return has_failed(service, task)
 
 
 def _named(stack: StackState, service: SwarmService, task: ServiceTask | None) -> FailedTask | None:
     if task is None:
         return None
-    error = " ".join(task.error.split()) or "the process exited with code 0"
-    return FailedTask(
-        task.id, f"{service.name}.{_slot(task)}", stack.hostnames.get(task.node, task.node), error
-    )
+    name = f"{service.name}.{slot_name(service, task)}"
+    return FailedTask(task.id, name, stack.hostnames.get(task.node, task.node), task_error(task))

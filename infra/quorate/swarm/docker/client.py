@@ -8,7 +8,7 @@ The Docker CLI is not used because it takes secrets as arguments, which any user
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, TypeVar, cast
 
@@ -26,7 +26,6 @@ from quorate.swarm.state.registry_login import RegistryLogin
 from quorate.swarm.state.services import UPDATING, ServiceTask, SwarmService, read_service, read_task
 from quorate.swarm.state.snapshot import Node
 from quorate.swarm.state.swarm_spec import SwarmSpec
-from quorate.swarm.state.task_progress import completed_slots
 
 T = TypeVar("T")
 
@@ -284,15 +283,34 @@ class Engine:
         # List tasks first, so that the node list includes any node that has just joined for a pending task.
         services = self._ask("service list", lambda api: cast(Any, api).services())
         tasks = self._summarize_tasks("running", "ready")
-        demand = tasks.demand(self._ask("node list", lambda api: api.nodes()), services)
-        stopped = {
-            one.id: one
-            for one in demand.services
-            if one.restart_condition != "any" and demand.desired.get(one.id, 0) < (one.replicas or 0)
-        }
-        history = self.tasks(services=stopped) if stopped else []
-        completed = {one.id: len(completed_slots(one, history)) for one in stopped.values()}
-        return replace(demand, completed=completed)
+        return tasks.demand(self._ask("node list", lambda api: api.nodes()), services)
+
+    def task_history(self, services: Collection[str]) -> list[ServiceTask]:
+        """Return all tasks of the services with these IDs. Unlike `tasks`, it holds each spec only once."""
+
+        def read(api: _Client) -> list[ServiceTask]:
+            tasks, templates = [], dict[str, Raw]()
+            for raw in api.iter_tasks({"service": sorted(services)}):
+                template = raw.get("Spec") or {}
+                tasks.append(read_task({**raw, "Spec": templates.setdefault(repr(template), template)}))
+            return tasks
+
+        try:
+            return self._ask("task list", read) if services else []
+        except EngineRefused as refusal:
+            if refusal.status != requests.codes.not_found:
+                raise
+        return self.tasks(services=services)  # It skips services that have just been removed.
+
+    def health_log(self, task_id: str) -> list[Raw]:
+        """Return the last health probes of a task's container on this engine, oldest first."""
+
+        def read(api: APIClient) -> list[Raw]:
+            found = api.containers(all=True, filters={"label": f"com.docker.swarm.task.id={task_id}"})
+            state = api.inspect_container(found[0]["Id"])["State"] if found else {}
+            return list((state.get("Health") or {}).get("Log") or ())
+
+        return self._ask("container inspect", read)
 
     def _summarize_tasks(self, *desired: str) -> TaskSummary:
         return self._ask("task list", lambda api: TaskSummary(api.iter_tasks({"desired-state": [*desired]})))
@@ -311,8 +329,8 @@ class Engine:
         return read_pending(self._list_tasks(wanted) if unsure else ())
 
     def tasks_alive(self, node_id: str) -> int:
-        """Count the node's unfinished tasks."""
-        return sum(task.alive for task in self.tasks(nodes=[node_id]))
+        """Count the node's tasks that a drain has to stop."""
+        return sum(task.occupies for task in self.tasks(nodes=[node_id]))
 
 
 def read_nodes(raws: Sequence[Mapping[str, Any]]) -> tuple[Node, ...]:

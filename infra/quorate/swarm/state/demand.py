@@ -51,7 +51,9 @@ class Demand:
     desired: Mapping[str, int] = field(default_factory=dict)
     """The number of tasks that Swarm wants running or ready, by service ID."""
     completed: Mapping[str, int] = field(default_factory=dict)
-    """The number of replicas that have exited successfully and will not restart, by service ID."""
+    """Deprecated and empty. `service_state` counts finished replicas."""
+    newest: Mapping[str, float] = field(default_factory=dict)
+    """The Unix time at which each service's newest task was created, by service ID."""
 
 
 def read_demand(nodes: Iterable[Raw], services: Sequence[Raw], tasks: Sequence[Raw]) -> Demand:
@@ -67,11 +69,13 @@ class TaskSummary:
         self._pending: list[PendingTask] = []
         self._running: dict[str, int] = defaultdict(int)
         self._desired: dict[str, int] = defaultdict(int)
+        self._newest: dict[str, str] = defaultdict(str)
         # The node of each task, by its service and its own reservations of CPU and memory.
         self._nodes: dict[tuple[str, int, int], list[str]] = defaultdict(list)
         for task in tasks:
             service, state = intern(task.get("ServiceID", "")), task.get("Status", {}).get("State")
             self._desired[service] += 1
+            self._newest[service] = max(self._newest[service], task.get("CreatedAt", ""))
             if state == "pending":
                 self._pending += read_pending([task])
             elif state in ALIVE and service and (node := intern(task.get("NodeID") or "")):
@@ -90,6 +94,7 @@ class TaskSummary:
             tuple(self._pending),
             running=dict(self._running),
             desired=dict(self._desired),
+            newest={service: unix_time(created) for service, created in self._newest.items()},
         )
 
     def _as_reserved(self, now: Occupancy) -> Occupancy:

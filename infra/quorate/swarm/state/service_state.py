@@ -10,6 +10,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
+from itertools import takewhile
 
 from quorate.swarm.state.services import PERIODIC_SECONDS, ServiceTask, SwarmService
 from quorate.swarm.state.stacks import container_settings
@@ -17,6 +18,10 @@ from quorate.swarm.state.stacks import container_settings
 CRASH_LOOP_FAILURES = 3
 RECOVERY_SECONDS = 600.0
 """How long a task must run before earlier failures in its slot are forgotten, as in Kubernetes."""
+REJECTION_SECONDS = 10.0
+"""How long a slot's tasks may be rejected, which gives the steward time to renew registry credentials."""
+MAX_REJECTIONS = 4
+"""Swarm keeps five tasks by default, which span less than REJECTION_SECONDS if the restart delay is short."""
 EVICTED = "assigned node no longer meets constraints"
 """The error of a task that Swarm rejected because its node changed."""
 
@@ -52,6 +57,7 @@ class Slot:
     `task`: the task that determines the phase.
     `failures`: its failed tasks of the current spec, oldest first, since the last successful run.
     `last_exit`: the newest task that exited or was rejected.
+    `rejections`: the tasks that nodes have rejected since any task last started, oldest first.
     """
 
     name: str
@@ -59,6 +65,22 @@ class Slot:
     task: ServiceTask
     failures: tuple[ServiceTask, ...] = ()
     last_exit: ServiceTask | None = None
+    rejections: tuple[ServiceTask, ...] = ()
+
+    @property
+    def evidence(self) -> ServiceTask:
+        """The task that best explains the phase."""
+        return self.failures[-1] if self.phase is Phase.FAILING else self.task
+
+    def cannot_start(self, now: float) -> bool:
+        """Return whether Swarm has given up, or nodes keep rejecting its tasks. A crash may be transient."""
+        if self.phase is not Phase.FAILING or not self.rejections:
+            return self.phase is Phase.FAILED
+        # While the newest task is still pulling its image, only the earlier attempts count.
+        until = now if self.task.state == "rejected" else self.rejections[-1].changed
+        return (
+            until - self.rejections[0].changed >= REJECTION_SECONDS or len(self.rejections) >= MAX_REJECTIONS
+        )
 
     @property
     def ended(self) -> bool:
@@ -83,6 +105,11 @@ class ServiceState:
     next_run: float | None
     reruns_on_update: bool
     """Whether a write to the spec could run work again that has ended. Any write restarts a job."""
+    has_finished_work: bool = False
+    """Whether its tasks have been seen to run to completion, so that no drain or rebalance may update it.
+
+    A replica that has only used up its restart attempts does not count: the others must remain movable.
+    """
 
     @property
     def healthy(self) -> bool:
@@ -123,15 +150,16 @@ def service_state(
         last_run=max(exits, default=None),
         next_run=min(waiting, default=None),
         reruns_on_update=service.is_job or any(slot.ended for slot in slots),
+        has_finished_work=any(_has_finished_work(service, slot) for slot in slots),
     )
     for slot in slots:
         if now is not None and (count := _recent_failures(service, slot, now)) >= CRASH_LOOP_FAILURES:
             last = slot.failures[-1]
-            cause = f"{count} consecutive tasks have failed, the last with: {task_error(last)}"
+            cause = f"at least {count} consecutive tasks have failed, the last with: {task_error(last)}"
             return replace(state, phase=Phase.CRASH_LOOPING, cause=cause, task=last)
     worst = min(slots, key=lambda slot: list(Phase).index(slot.phase), default=None)
     if worst and not worst.phase.healthy:
-        shown = worst.failures[-1] if worst.phase is Phase.FAILING else worst.task
+        shown = worst.evidence
         return replace(state, phase=worst.phase, cause=_cause(service, worst.phase, shown), task=shown)
     # A job runs only some of its slots at a time.
     if len(slots) < desired and not (service.is_job and state.count(Phase.RUNNING)):
@@ -174,6 +202,13 @@ def has_failed(service: SwarmService, task: ServiceTask) -> bool:
     return task.state in {"failed", "rejected"} and task.error != EVICTED
 
 
+def exited_during_update(service: SwarmService, tasks: Iterable[ServiceTask]) -> bool:
+    """Return whether Swarm paused an update because a task exited, although it was meant to."""
+    return service.update == "paused" and any(
+        has_succeeded(service, task) and task.id in service.update_says for task in tasks
+    )
+
+
 def task_error(task: ServiceTask) -> str:
     """Return why a task failed or is pending, on one line."""
     if task.state == "new":
@@ -204,11 +239,21 @@ def _slot(service: SwarmService, name: str, history: Sequence[ServiceTask]) -> S
         phase = Phase.WAITING if wanted and is_periodic(service) else Phase.FINISHED
     elif wanted:
         phase = _phase_before_running(service, task, history, failures)
-    elif service.is_global and not (has_failed(service, task) and _may_give_up(service)):
+    elif service.is_global and not (has_failed(service, task) and service.may_give_up):
         return None
     else:
-        phase = Phase.FAILED if _may_give_up(service) else Phase.STARTING
-    return Slot(name, phase, task, tuple(failures), exits[-1] if exits else None)
+        phase = Phase.FAILED if service.may_give_up else Phase.STARTING
+    earlier = history if has_failed(service, history[-1]) else history[:-1]
+    rejections = [*takewhile(lambda task: task.state == "rejected" and task in failures, reversed(earlier))]
+    return Slot(name, phase, task, tuple(failures), exits[-1] if exits else None, tuple(reversed(rejections)))
+
+
+def _has_finished_work(service: SwarmService, slot: Slot) -> bool:
+    if slot.phase is Phase.FAILED:
+        return service.restart_condition == "none"
+    return slot.ended or (
+        is_periodic(service) and bool(slot.last_exit and slot.last_exit.state == "complete")
+    )
 
 
 def _phase_before_running(
@@ -222,11 +267,6 @@ def _phase_before_running(
     if task.wanted == "ready" and is_periodic(service) and (not previous or previous.state == "complete"):
         return Phase.WAITING
     return Phase.UNSCHEDULABLE if task.state == "pending" and task.error else Phase.STARTING
-
-
-def _may_give_up(service: SwarmService) -> bool:
-    policy = service.template.get("RestartPolicy") or {}
-    return service.restart_condition == "none" or bool(policy.get("MaxAttempts"))
 
 
 def _desired(service: SwarmService, slots: Sequence[Slot]) -> int:

@@ -122,6 +122,8 @@ class SwarmService:
     """The spec that a rollback would restore, or an empty one."""
     iteration: int = 0
     """The current run of a job."""
+    has_finished_work: bool = False
+    """See `ServiceState.has_finished_work`. It depends on the tasks, so `with_finished_work` sets it."""
 
     @property
     def name(self) -> str:
@@ -169,10 +171,15 @@ class SwarmService:
         return _restart_delay(self.template)
 
     @property
+    def may_give_up(self) -> bool:
+        """Whether the restart policy can leave a failed task unreplaced."""
+        attempts = (self.template.get("RestartPolicy") or {}).get("MaxAttempts")
+        return self.restart_condition == "none" or bool(attempts)
+
+    @property
     def limits_restarts(self) -> bool:
         """Whether Swarm may leave a drained task unreplaced: it counts that replacement as a restart."""
-        attempts = (self.template.get("RestartPolicy") or {}).get("MaxAttempts")
-        return self.replicas is not None and (self.restart_condition == "none" or bool(attempts))
+        return self.replicas is not None and self.may_give_up
 
     @property
     def moving_from(self) -> frozenset[str]:
@@ -269,7 +276,7 @@ def image_of(template: Raw) -> str:
     return str((template.get("ContainerSpec") or {}).get("Image", ""))
 
 
-def fate_on_drain(service: SwarmService) -> tuple[Leaving, str]:
+def fate_on_drain(service: SwarmService) -> tuple[Leaving, str]:  # noqa: PLR0911 - one per fate
     """Return how a drain affects the service's tasks, and why."""
     rule = service.labels.get(LABEL_DRAIN_RULE)
     if service.replicas is None:
@@ -283,6 +290,8 @@ def fate_on_drain(service: SwarmService) -> tuple[Leaving, str]:
     if error := label_error(service.labels, LABEL_DRAIN_RULE):
         # Either value may have been meant, and waiting is the safe one.
         return Leaving.WAITS, f"it has an {error}"
+    if service.has_finished_work:
+        return Leaving.WAITS, "its tasks run to completion, and moving them would rerun the finished ones"
     reason = _bound_to_place(service) or _reason_to_stop_first(service)
     return (Leaving.INTERRUPTED, reason) if reason else (Leaving.MOVES, "")
 

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import replace
 
-from quorate.swarm.state.services import Leaving, ServiceTask, SwarmService, fate_on_drain
+from quorate.swarm.state.service_state import Phase, service_state, task_error
+from quorate.swarm.state.services import Leaving, ServiceTask, SwarmService, Workload, fate_on_drain
 from quorate.swarm.state.snapshot import Node
 
 
@@ -21,35 +24,51 @@ def abortable_replacements(service: SwarmService, tasks: Sequence[ServiceTask]) 
     return [task for task in placed if task.slot in slots and task.node not in leaving]
 
 
-def served_slots(service: SwarmService, tasks: Sequence[ServiceTask]) -> int:
-    """Count the slots that have converged.
+def with_finished_work(workload: Workload) -> Workload:
+    """Set `has_finished_work` on the services. The workload must have all of their tasks."""
+    tasks: dict[str, list[ServiceTask]] = defaultdict(list)
+    for task in workload.tasks:
+        tasks[task.service].append(task)
+    services = (
+        replace(service, has_finished_work=service_state(service, tasks[service.id]).has_finished_work)
+        for service in workload.services
+    )
+    return replace(workload, services=tuple(services))
 
-    A one-shot task may be complete instead of running. If drains ignore the service, any new task counts.
-    """
+
+def served_slots(service: SwarmService, tasks: Sequence[ServiceTask]) -> int:
+    """Count the healthy slots. If drains ignore the service, any new task counts."""
     ignored = fate_on_drain(service)[0] is Leaving.ENDS
-    slots = {task.slot for task in tasks if task.stays and (ignored or task.state == "running")}
-    return len(slots | completed_slots(service, tasks))
+    slots = service_state(service, tasks).slots
+    return sum(slot.phase.healthy or (ignored and slot.task.stays) for slot in slots)
 
 
 def completed_slots(service: SwarmService, tasks: Sequence[ServiceTask]) -> set[int]:
     """Return the slots whose task has exited with code 0 under a policy that does not restart it."""
-    if service.restart_condition == "any":
-        return set()
-    own = [task for task in tasks if task.service == service.id]
-    restarted = {task.slot for task in own if task.wanted in {"ready", "running"}}
-    return {task.slot for task in own if task.state == "complete"} - restarted
+    return {slot.task.slot for slot in service_state(service, tasks).slots if slot.phase is Phase.FINISHED}
+
+
+def describe_refusal(
+    service: SwarmService, tasks: Sequence[ServiceTask], wanted: int, hostnames: Mapping[str, str], now: float
+) -> str:
+    """Describe a task that cannot start, if such tasks keep the service below `wanted` healthy slots."""
+    state = service_state(service, tasks)
+    stuck = [slot for slot in state.slots if slot.cannot_start(now) and slot.failures]
+    if not stuck or state.desired - len(stuck) >= wanted or fate_on_drain(service)[0] is Leaving.ENDS:
+        return ""
+    return f"{service.name} cannot start: {describe_task(service, stuck[-1].evidence, hostnames)}"
 
 
 def stuck_tasks(tasks: Sequence[ServiceTask], nodes: Collection[str]) -> list[ServiceTask]:
     """Return the tasks of one service that delay a drain: those yet to start, or else those yet to leave."""
-    starting = [task for task in tasks if _is_starting(task)]
-    return starting or [task for task in tasks if task.alive and task.node in nodes]
+    starting = [task for task in tasks if task.wanted in {"ready", "running"} and task.state != "running"]
+    return starting or [task for task in tasks if task.occupies and task.node in nodes]
 
 
 def describe_task(service: SwarmService, task: ServiceTask, hostnames: Mapping[str, str]) -> str:
     """Name a task as `docker service ps` does, with its state, node and error."""
     where = f" on {hostnames.get(task.node, task.node)}" if task.node else ""
-    error = f" ({task.error:.200})" if task.error else ""
+    error = f" ({task_error(task):.200})" if task.error or task.state == "new" else ""
     return f"task {service.name}.{task.slot or task.node} ({task.id}) is {task.state}{where}{error}"
 
 
@@ -58,13 +77,10 @@ def starting_services(
 ) -> dict[str, str]:
     """Describe, by service name, a task that a ready node has accepted and that is not running yet."""
     hostnames = {node.id: node.hostname_or_id for node in nodes if node.ready}
-    starting = {
-        task.service: task for task in tasks if task.alive and _is_starting(task) and task.node in hostnames
-    }
+    tasks = list(tasks)
     return {
-        one.name: describe_task(one, starting[one.id], hostnames) for one in services if one.id in starting
+        service.name: describe_task(service, slot.task, hostnames)
+        for service in services
+        for slot in service_state(service, tasks).slots
+        if not slot.phase.healthy and slot.task.occupies and slot.task.node in hostnames
     }
-
-
-def _is_starting(task: ServiceTask) -> bool:
-    return task.wanted in {"ready", "running"} and task.state != "running"

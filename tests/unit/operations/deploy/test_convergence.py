@@ -236,3 +236,12 @@ def test_a_task_may_stay_pending_while_a_pool_grows():
     stack = read_stack([web := service()], [task("a", web, "pending", error="no suitable node")], NODES)
     convergence = Convergence(["web"], StackState(), stack, ["web"])
     assert [convergence.look(stack, at)[0].state for at in (0, 600)] == ["converging"] * 2
+
+
+@pytest.mark.parametrize(("delay", "state"), [(59, "converging"), (60, "converged")])
+def test_a_service_that_awaits_its_next_run_has_converged(delay, state):
+    report = service(RestartPolicy={"Delay": delay * 10**9})
+    tasks = task("done", report, "complete"), task("next", report, "ready", DesiredState="ready")
+    scenario = Scenario(report)
+    assert [scenario.at(at, *tasks).state for at in (0, 5)] == ["converging", state]
+    assert found_whole(read_stack([report], tasks, NODES)) == (state == "converged")

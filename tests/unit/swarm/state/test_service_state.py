@@ -85,7 +85,7 @@ def test_a_crash_loop_lasts_until_a_task_has_run_for_ten_minutes():
     service = make_service()
     tasks = history(service, "failed failed failed running/running", step=500)
     state = service_state(service, tasks, now=1500 + RECOVERY_SECONDS)
-    assert state.cause == f"3 consecutive tasks have failed, the last with: {EXIT_1}"
+    assert state.cause == f"at least 3 consecutive tasks have failed, the last with: {EXIT_1}"
     assert (state.task.id, state.ready) == ("t2", 1)
     assert service_state(service, tasks, now=1510 + RECOVERY_SECONDS).phase is Phase.RUNNING
 
@@ -122,3 +122,35 @@ def test_task_times_are_read_with_nanoseconds():
     status = {"Timestamp": "1970-01-01T00:00:02.500000789Z"}
     task = read_task({"ID": "t", "CreatedAt": "1970-01-01T00:00:01Z", "Status": status})
     assert (task.created, task.changed) == (1, 2.5)
+
+
+@pytest.mark.parametrize(
+    ("tasks", "step", "now", "stuck"),
+    [
+        ("rejected rejected/ready", 1, 5, False),
+        ("rejected rejected/ready", 1, 11, True),
+        ("rejected rejected preparing/running", 1, 600, False),
+        ("rejected rejected preparing/running", 30, 61, True),
+        ("rejected rejected rejected rejected/ready", 1, 4, True),
+        ("rejected rejected rejected shutdown rejected/ready", 30, 151, False),
+        ("failed failed failed failed ready/ready", 30, 151, False),
+    ],
+)
+def test_a_slot_cannot_start_once_rejections_have_continued(tasks, step, now, stuck):
+    service = make_service()
+    (slot,) = service_state(service, history(service, tasks, step)).slots
+    assert slot.cannot_start(now) == stuck
+
+
+@pytest.mark.parametrize(
+    ("policy", "tasks", "finished"),
+    [
+        (HOURLY, "complete running/running", True),
+        (HOURLY, "running/running", False),
+        (NEVER, "failed", True),
+        ({"MaxAttempts": 1}, "failed failed", False),
+    ],
+)
+def test_only_work_that_runs_to_completion_forbids_a_move(policy, tasks, finished):
+    service = make_service(policy=policy)
+    assert service_state(service, history(service, tasks)).has_finished_work == finished

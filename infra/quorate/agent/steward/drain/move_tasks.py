@@ -36,6 +36,7 @@ from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.labels import LABEL_DRAIN_UNTIL
 from quorate.contract.numbers import finite
 from quorate.swarm.state.ingress import serves_on_its_node
+from quorate.swarm.state.service_state import exited_during_update
 from quorate.swarm.state.services import (
     HALTED,
     UPDATING,
@@ -78,6 +79,8 @@ class Moves:
         self._written: set[str] = set()
         self._stops: frozenset[str] = frozenset()
         self._widened: set[str] = set()
+        self.postponed: set[str] = set()
+        """The IDs of terminating nodes that must be neither drained nor removed in this pass."""
 
     @cached_property
     def _tasks(self) -> Mapping[str, list[ServiceTask]]:
@@ -172,15 +175,16 @@ class Moves:
         return self._tasks[service.id]
 
     def tasks_on(self, node: Node) -> int:
-        """Count the live tasks on the node. An unknown workload counts as one task."""
+        """Count the tasks that have to leave the node. An unknown workload counts as one task."""
         if not self._workload_known:
             return 1
-        return sum(task.alive and task.node == node.id for task in self._workload.tasks)
+        return sum(task.occupies and task.node == node.id for task in self._workload.tasks)
 
     def failure(self, nodes: Iterable[str]) -> str | None:
         """Describe a failed replacement task that blocks the drain of these node IDs, if any."""
         for service in self._workload.services:
-            if service.touched and service.update in HALTED and service.moving_from & set(nodes):
+            halted = service.update in HALTED and not exited_during_update(service, self._tasks[service.id])
+            if service.touched and halted and service.moving_from & set(nodes):
                 return f"{service.name}: {self._reason_to_leave_alone(service)}"
         return None
 
@@ -214,7 +218,7 @@ class Moves:
         """Move the service off the nodes if it is due, and return the number of attempts so far."""
         tasks, moves = self._tasks[service.id], self._draft.before.moves.get(service.id, 0)
         leaving = {node.id for node in nodes if self._is_due(service, node)}
-        there = {task.node for task in tasks if task.alive} & leaving
+        there = {task.node for task in tasks if task.occupies} & leaving
         if not there:
             # The move is complete. Reset the count for the next drain.
             return 0
@@ -224,7 +228,7 @@ class Moves:
             or self._reason_to_leave_alone(service)
         ):
             return moves
-        count = sum(task.alive and task.node in there for task in tasks)
+        count = sum(task.occupies and task.node in there for task in tasks)
         mode = MoveMode.STOP_FIRST if self._has_to_stop(service) else MoveMode.START_FIRST
         self._draft.do(
             MoveService(service.id, tuple(sorted(leaving)), count, bool(there & self._hurried), mode)
@@ -269,7 +273,7 @@ class Moves:
         """Describe the tasks that have to leave the node before it may be drained."""
         reasons = []
         for service in self._workload.services:
-            if count := sum(task.alive and task.node == node.id for task in self._tasks[service.id]):
+            if count := sum(task.occupies and task.node == node.id for task in self._tasks[service.id]):
                 reason = f"{service.name} is skipped after an error: see `status`"
                 with self._draft.isolated(f"service {service.name}"):
                     reason = self._reason_to_wait(service, node, count)
@@ -287,6 +291,8 @@ class Moves:
 
     def _is_due(self, service: SwarmService, node: Node) -> bool:
         """Return whether it is time for an update to move the service's tasks off the node."""
+        if service.has_finished_work:
+            return False
         if self._has_to_stop(service):
             return service.limits_restarts and node.id in self._stopping
         return fate_on_drain(service)[0] is Leaving.MOVES and not self._has_to_serve(service, node)
@@ -306,8 +312,8 @@ class Moves:
         """Return why the service cannot be updated now, or None."""
         if service.update in HALTED:
             # Any write would resume the update.
-            errors = sorted({task.error for task in self._tasks[service.id] if task.error})
-            said = f": {errors[0]}" if errors else ""
+            failed = [task for task in self._tasks[service.id] if task.error]
+            said = f": {max(failed, key=lambda task: task.created).error}" if failed else ""
             whose = "a replacement task failed" if service.touched else "its last update failed"
             return f"{whose}, and Swarm has paused the update{said}"
         if service.update in UPDATING and not service.touched:

@@ -15,6 +15,7 @@ from quorate.agent.steward.state.decision import Draft
 from quorate.contract.forecasts import ServiceForecast
 from quorate.errors import Refused
 from quorate.placement import Leveller, Occupancy
+from quorate.swarm.state.service_state import Phase, service_state
 from quorate.swarm.state.services import (
     HALTED,
     UPDATING,
@@ -25,7 +26,6 @@ from quorate.swarm.state.services import (
     in_flight,
 )
 from quorate.swarm.state.snapshot import Snapshot
-from quorate.swarm.state.task_progress import completed_slots
 
 MOST_AT_ONCE = 5  # services rebalanced concurrently; each needs capacity for an extra replica
 STEP_SECONDS = 120.0  # timeout for the extra replica to start
@@ -49,7 +49,7 @@ def services_to_level(workload: Workload, names: Iterable[str]) -> list[SwarmSer
         if name not in by_name:
             raise Refused("service", f"{name!r:.80}", "no such service", "Nothing changed")
         fate, reason = fate_on_drain(by_name[name])
-        if fate is not Leaving.MOVES:
+        if fate is not Leaving.MOVES and not by_name[name].has_finished_work:
             raise Refused(
                 "service",
                 name,
@@ -63,7 +63,8 @@ def services_to_level(workload: Workload, names: Iterable[str]) -> list[SwarmSer
 def forecast_level(workload: Workload, now: Occupancy, names: Iterable[str]) -> tuple[ServiceForecast, ...]:
     """Return how many tasks a rebalance would move for each unbalanced service."""
     leveller = Leveller(now)
-    found = [(one.name, leveller.moves(one.id)) for one in services_to_level(workload, names)]
+    services = (one for one in services_to_level(workload, names) if not one.has_finished_work)
+    found = [(service.name, leveller.moves(service.id)) for service in services]
     return tuple(ServiceForecast(name, moves, Leaving.MOVES) for name, moves in found if moves)
 
 
@@ -80,7 +81,7 @@ def next_step(snapshot: Snapshot, moved: Mapping[str, int], moves: Moves, draft:
         if moved[service.id] == LEFT_ALONE:
             continue
         with draft.isolated(f"service {service.name}") as attempt:
-            if completed_slots(service, snapshot.workload.tasks):
+            if service_state(service, snapshot.workload.tasks).has_finished_work:
                 step.moved[service.id] = LEFT_ALONE
                 step.texts[service.name] = "skipped: its tasks run to completion"
                 continue
@@ -115,7 +116,7 @@ def _end_round(
 ) -> None:
     """Check a service's extra replica. Unless it is kept here, `Moves` restores the original count."""
     tasks = [task for task in snapshot.workload.tasks if task.service == service.id]
-    running = sum(task.stays and task.state == "running" for task in tasks)
+    running = service_state(service, tasks).count(Phase.RUNNING)
     if service.replicas != (service.own_count or 0) + 1:
         step.moved[service.id] = LEFT_ALONE
         step.texts[service.name] = f"skipped: another client scaled it to {service.replicas}"
@@ -134,7 +135,7 @@ def _end_round(
 def _reason_to_wait(workload: Workload, service: SwarmService) -> str:
     """Return why the service cannot be updated or has not converged, or an empty string."""
     tasks = [task for task in workload.tasks if task.service == service.id and task.stays]
-    running = sum(task.state == "running" for task in tasks)
+    running = service_state(service, tasks).count(Phase.RUNNING)
     if service.update in HALTED:
         return "its last update failed, and any change would resume it"
     if service.touched or service.update in UPDATING or in_flight(tasks):

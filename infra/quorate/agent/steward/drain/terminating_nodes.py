@@ -10,6 +10,8 @@ hook can be completed. Load balancer deregistration can take up to five minutes 
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from quorate.agent.steward.data.gate import Verdict
 from quorate.agent.steward.data.kept_managers import reason_to_keep, release_verdict
 from quorate.agent.steward.drain.move_tasks import Moves, drain_until
@@ -18,10 +20,14 @@ from quorate.agent.steward.state.actions import CompleteHook, EndRetained, Heart
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import Assignment, ClusterView
 from quorate.contract.hook_times import TERMINATION_SECONDS, longest_wait
+from quorate.contract.labels import LABEL_PREFIX
+from quorate.contract.membership_codes import MANAGER_KEPT
 from quorate.contract.membership_codes import MembershipCode as Code
 from quorate.swarm.retry import HEARTBEAT_SECONDS
 from quorate.swarm.state.snapshot import Node
 
+LABEL_KEPT = f"{LABEL_PREFIX}kept"
+"""Marks a former manager whose services did not start elsewhere. Its value is the failed request's ID."""
 LONGEST_SECONDS = longest_wait(TERMINATION_SECONDS)  # the AWS limit for extending a termination hook
 SLOW_SECONDS = 300.0  # log advice if no replacement has arrived after this long
 SPOT_DRAIN_SECONDS = 110.0  # the rest of the 120 s Spot notice is for stopping the remaining tasks
@@ -67,9 +73,14 @@ def drain_leaving(view: ClusterView, moves: Moves, draft: Draft) -> None:
     """Drain the nodes of each instance that AWS is terminating, and remove them once they are empty."""
     if any(_is_spot(view, one) for one in view.assignments):
         draft.look_within(SPOT_LOOK_SECONDS)
-    for one in _leaving(view, draft):
+    leaving = _leaving(view, draft)
+    kept = {one.id for one in leaving if one.slot and _keep_for_services(view, one, moves, draft)}
+    # The time for which a manager was kept does not count against its drain timeout.
+    held = {key: at for key, at in draft.before.kept_at.items() if key in draft.after.terminating_since}
+    draft.after = replace(draft.after, kept_at=held | dict.fromkeys(kept, draft.now))
+    for one in leaving:
         nodes = view.nodes_of(one)
-        if one.slot and not _may_drain_manager(view, one, draft):
+        if one.id in kept or (one.slot and not _may_drain_manager(view, one, draft)):
             continue
         if not one.listed.terminating_wait:
             _empty_early(view, one, nodes, moves, draft)
@@ -95,6 +106,41 @@ def _hold(one: Assignment, verdict: Verdict, draft: Draft) -> None:
     draft.waits(one.id, f"the termination is on hold: {verdict}", Code.TERMINATION_BLOCKED)
     if not one.group.retains:
         _send_heartbeat(one, draft)
+
+
+def _keep_for_services(view: ClusterView, one: Assignment, moves: Moves, draft: Draft) -> bool:
+    """Keep a demoted manager while its services do not run elsewhere, and return whether it is kept.
+
+    `requests/hand_over_services.py` decides this during a replacement, and leaves a label if that fails.
+    """
+    node = next((node for node in view.nodes_of(one) if not (node.member or node.down)), None)
+    if node is None:
+        return False
+    requests = view.snapshot.requests
+    progress = requests.progress if requests else None
+    labelled = LABEL_KEPT in node.labels and not (progress and progress.roll.current == one.id)
+    unknown = requests is None and view.plan.managers_schedulable
+    if not (labelled or unknown or node.id in moves.postponed):
+        return False
+    if labelled:
+        draft.warn(
+            MANAGER_KEPT,
+            one.id,
+            f"former manager {one.id} is kept, because a service did not start on another node. Fix the "
+            f"service, then run `quorate cluster replace {one.id}`",
+        )
+        # A later request may be the operator's own drain of this node.
+        last = requests.request if requests else None
+        if node.availability == "drain" and last and last.id == node.labels[LABEL_KEPT]:
+            moves.give_back(node)
+    if one.listed.terminating_wait:
+        _send_heartbeat(one, draft)
+    return True
+
+
+def _began(assignment: Assignment, draft: Draft) -> float:
+    """Return when the instance's drain timeout started, on the monotonic clock."""
+    return draft.after.kept_at.get(assignment.id, draft.after.terminating_since[assignment.id])
 
 
 def _may_drain_manager(view: ClusterView, one: Assignment, draft: Draft) -> bool:
@@ -164,7 +210,7 @@ def _drain_deadline(view: ClusterView, assignment: Assignment, node: Node, draft
     """Return the Unix time at which the node's remaining tasks are stopped."""
     utc, after = view.snapshot.utc, draft.after
     if assignment.id not in after.interrupted_since:
-        return utc + after.terminating_since[assignment.id] + _drain_seconds(view) - draft.now
+        return utc + _began(assignment, draft) + _drain_seconds(view) - draft.now
     until = utc + after.interrupted_since[assignment.id] + SPOT_DRAIN_SECONDS - draft.now
     # A new leader sees the interruption later, so keep any earlier deadline stored on the node.
     return min(until, drain_until(node) or until)
@@ -188,7 +234,7 @@ def _leaving(view: ClusterView, draft: Draft) -> list[Assignment]:
 def _wait(assignment: Assignment, text: str, draft: Draft, seconds: float) -> None:
     """Report why an instance is in Terminating:Wait, and extend its hook for at most `seconds`."""
     draft.waits(assignment.id, text, Code.TERMINATING)
-    if draft.now - draft.after.terminating_since[assignment.id] < seconds:
+    if draft.now - _began(assignment, draft) < seconds:
         _send_heartbeat(assignment, draft)
 
 

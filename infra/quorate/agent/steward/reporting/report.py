@@ -16,6 +16,7 @@ from quorate.agent.steward.apply import Leadership
 from quorate.agent.steward.ingress.targets_view import TargetsView
 from quorate.agent.steward.isolation import Isolation
 from quorate.agent.steward.reporting.service_warnings import BELOW_COUNT, CRASH_LOOP, service_warnings
+from quorate.agent.steward.reporting.service_watch import ServiceWatch
 from quorate.agent.steward.state.decision import Decision
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.compatibility import READER
@@ -63,6 +64,7 @@ class Reporter:
 
     def __post_init__(self) -> None:
         self._reads, self._writes = Isolation(self.clock), Isolation(self.clock)
+        self._watch = ServiceWatch(self.journal)
 
     def report(self, snapshot: Snapshot, decision: Decision, troubles: Sequence[str]) -> float:
         """Write the report if it is due, and return the number of seconds until the next one.
@@ -127,7 +129,8 @@ class Reporter:
         self.crash_looping_services = None
         demand = snapshot.demand or self.leadership.engine.demand()
         self._fragile = find_fragile(demand.occupancy, snapshot.utc)
-        self._service_warnings = service_warnings(demand)
+        states = self._watch.states(self.leadership.engine, demand, snapshot.utc)
+        self._service_warnings = service_warnings(demand, states)
         self.services_below_count = sum(one.code == BELOW_COUNT for one in self._service_warnings)
         self.crash_looping_services = sum(warning.code == CRASH_LOOP for warning in self._service_warnings)
         self._services_due = began + max(SERVICES_SECONDS, (self.clock() - began) / SHARE_OF_TIME)

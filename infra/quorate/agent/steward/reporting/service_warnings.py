@@ -1,8 +1,8 @@
-"""Finds services that run fewer tasks than they should or have an invalid `quorate.*` label."""
+"""Finds services that run too few tasks, fail repeatedly or have an invalid `quorate.*` label."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 
 from quorate.agent.steward.autoscale.service_load import rule_of
 from quorate.agent.steward.failures import skipped
@@ -18,8 +18,10 @@ from quorate.contract.reports import ReportedWarning
 from quorate.scaling.scale_labels import WrongLabel
 from quorate.swarm.state.demand import Demand
 from quorate.swarm.state.drain_labels import invalid_labels
+from quorate.swarm.state.health_checks import UNHEALTHY, health_check_warning
 from quorate.swarm.state.reduced_count import intended_count
-from quorate.swarm.state.services import SwarmService
+from quorate.swarm.state.service_state import Phase, ServiceState, task_error
+from quorate.swarm.state.services import ServiceTask, SwarmService
 
 BELOW_COUNT = "service-below-count"
 CRASH_LOOP = "service-crash-loop"
@@ -28,13 +30,22 @@ VALIDATED_PREFIXES = (LABEL_DRAIN_RULE, LABEL_SCALE, f"{LABEL_PREFIX}volume")
 """Label families that have their own validation. data/warnings.py reports the volume labels."""
 
 
-def service_warnings(demand: Demand) -> tuple[ReportedWarning, ...]:
-    """Return the warnings for all services. An error in one service skips only that service."""
+def service_warnings(
+    demand: Demand, states: Mapping[str, ServiceState] | None = None
+) -> tuple[ReportedWarning, ...]:
+    """Return the warnings for all services. An error in one service skips only that service.
+
+    `states` has the services whose task history was read, by ID. The others' task counts suffice.
+    """
     warnings: list[ReportedWarning] = []
+    hostnames = {node.id: node.hostname or node.id for node in demand.occupancy.nodes}
     reasons = {task.service: task.error for task in demand.pending if task.error}
     for service in demand.services:
         try:
-            warnings += _below_count(service, demand, reasons.get(service.id, ""))
+            state = (states or {}).get(service.id)
+            warnings += _below_count(service, demand, state, reasons.get(service.id, ""))
+            if state and state.task:
+                warnings += _failures(service, state, state.task, hostnames)
             warnings += [
                 ReportedWarning(INVALID_LABEL, service.name, f"service {service.name}: {message}")
                 for message in label_errors(service)
@@ -44,18 +55,40 @@ def service_warnings(demand: Demand) -> tuple[ReportedWarning, ...]:
     return tuple(warnings)
 
 
-def _below_count(service: SwarmService, demand: Demand, reason: str) -> Iterator[ReportedWarning]:
-    running = demand.running.get(service.id, 0)
-    # A global service should run the tasks that Swarm has created for it.
+def desired_count(service: SwarmService, demand: Demand) -> int:
+    """Return how many tasks should run. For a global service, these are the ones Swarm has created."""
     count = intended_count(service)
-    desired = demand.desired.get(service.id, 0) if count is None else count
-    if running + demand.completed.get(service.id, 0) < desired and not service.is_job:
+    return demand.desired.get(service.id, 0) if count is None else count
+
+
+def _below_count(
+    service: SwarmService, demand: Demand, state: ServiceState | None, reason: str
+) -> Iterator[ReportedWarning]:
+    ready, desired = demand.running.get(service.id, 0), desired_count(service, demand)
+    if state:
+        ready, desired = state.ready, state.desired if service.is_global else desired
+        reason = task_error(state.task) if state.task and state.phase is Phase.CRASH_LOOPING else state.cause
+    if ready < desired and not service.is_job:
         yield ReportedWarning(
             BELOW_COUNT,
             service.name,
-            f"service {service.name} is running {running}/{desired} tasks{f': {reason}' if reason else ''}. "
+            f"service {service.name} is running {ready}/{desired} tasks{f': {reason}' if reason else ''}. "
             f"Run `docker service ps --no-trunc {service.name}` for details",
         )
+
+
+def _failures(
+    service: SwarmService, state: ServiceState, task: ServiceTask, hostnames: Mapping[str, str]
+) -> Iterator[ReportedWarning]:
+    if state.phase is Phase.CRASH_LOOPING:
+        yield ReportedWarning(
+            CRASH_LOOP,
+            service.name,
+            f"service {service.name} is crash-looping: {state.cause}. "
+            f"Run `docker service logs {service.name}`",
+        )
+    if UNHEALTHY in task.error:
+        yield health_check_warning(service.name, task.id, hostnames.get(task.node, task.node))
 
 
 def label_errors(service: SwarmService) -> Iterator[str]:

@@ -15,6 +15,7 @@ from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.forecasts import DrainForecast
 from quorate.contract.requests import PROTOCOL, ROLL, SCALE_IN, ReasonCode, Request, RequestRefused
 from quorate.errors import Refused
+from quorate.swarm.state.global_health import global_health
 from quorate.swarm.state.services import Leaving
 from quorate.swarm.state.snapshot import Node
 from quorate.swarm.state.task_progress import starting_services
@@ -63,6 +64,9 @@ def check_termination(view: ClusterView, check: Request, draft: Draft) -> DrainF
         chosen={instance: node.id if node else "" for instance, node in chosen.items()},
         active=tuple(one for one, node in chosen.items() if node and node.availability == "active"),
         starting=starting_services(global_services, snapshot.workload.tasks, snapshot.nodes),
+        global_health=None
+        if check.kind == SCALE_IN
+        else global_health(snapshot.workload, nodes, snapshot.utc),
     )
 
 

@@ -51,7 +51,7 @@ def choose_instances(
     }
     costs = Counter({node.id: 0 for node in nodes.values()})
     for task in workload.tasks:
-        if task.alive and task.node in costs:
+        if task.occupies and task.node in costs:
             costs[task.node] += price.get(task.service, 1)
     ids = {node.id for node in snapshot.nodes if node.labels.get(LABEL_POOL) == pool}
     by_node = {node.id: ranks[f"{instance}"] for instance, node in nodes.items()}

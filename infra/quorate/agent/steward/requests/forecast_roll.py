@@ -48,7 +48,8 @@ def forecast_roll(
     )
     blocked = {one.service for one in forecasts if one.fate == Leaving.BLOCKED}
     # Services with restart limits are stopped by an update, so a paused update blocks them too.
-    blocked |= {one.name for one in workload.services if one.name in services and one.limits_restarts}
+    stopped = (one for one in workload.services if one.limits_restarts and not one.has_finished_work)
+    blocked |= {service.name for service in stopped if service.name in services}
     if paused := ", ".join(
         one.name for one in workload.services if one.name in blocked and one.update in HALTED
     ):

@@ -11,6 +11,8 @@ from dataclasses import dataclass, replace
 
 from quorate.agent.steward.data.gate import Gate, Outcome
 from quorate.agent.steward.data.kept_managers import kept_managers
+from quorate.agent.steward.drain.move_tasks import Moves
+from quorate.agent.steward.drain.terminating_nodes import LABEL_KEPT
 from quorate.agent.steward.ingress.targets_view import TargetsView, leaving_seconds
 from quorate.agent.steward.membership.remove_dead_nodes import may_count_dead
 from quorate.agent.steward.requests.check_managers import (
@@ -20,8 +22,9 @@ from quorate.agent.steward.requests.check_managers import (
     why_degraded,
 )
 from quorate.agent.steward.requests.check_termination import CODES, gate_refusals
+from quorate.agent.steward.requests.hand_over_services import check_handover
 from quorate.agent.steward.requests.validation import summarize
-from quorate.agent.steward.state.actions import ReplaceManager, RequestBackup
+from quorate.agent.steward.state.actions import Label, ReplaceManager, RequestBackup
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import Assignment, ClusterView
 from quorate.contract.membership_codes import MembershipCode
@@ -36,6 +39,7 @@ from quorate.contract.requests import (
     RollProgress,
     StewardAnswer,
 )
+from quorate.swarm.state.snapshot import Node
 from quorate.timestamps import format_timestamp
 
 MAX_FAILED_LAUNCHES = 2  # a single failure may be the hardware's fault rather than the image's
@@ -66,8 +70,46 @@ class ManagerRoll:
     view: ClusterView
     request: Request
     draft: Draft
+    moves: Moves | None = None
 
     def advance(self, answer: StewardAnswer) -> StewardAnswer:
+        if self.moves and (demoted := self._demoted_node(answer)):
+            handover = check_handover(self.view, self.request, answer, demoted, self.moves)
+            answer = replace(answer, counts=handover.counts)
+            if handover.obstacle:
+                self.moves.postponed.add(demoted.id)
+                return self._keep(answer, demoted, handover.obstacle, failed=handover.failed)
+        return self._advance(answer)
+
+    def _demoted_node(self, answer: StewardAnswer) -> Node | None:
+        """Return the node that is being replaced, once it has left Raft, if it may run tasks."""
+        old = self.view.assignment_of.get(answer.roll.current)
+        if old is None or old.stays or not self.view.plan.managers_schedulable:
+            return None
+        return next((node for node in self.view.nodes_of(old) if not (node.member or node.down)), None)
+
+    def _keep(self, answer: StewardAnswer, old: Node, obstacle: str, *, failed: bool) -> StewardAnswer:
+        """Wait for the old node's services. Label the node before the request ends, so that it stays."""
+        instance = answer.roll.current
+        if not (failed or self.request.cancel or self.view.snapshot.utc >= answer.until):
+            return _noted(self.view, answer, instance, f"waiting: {obstacle}")
+        if old.labels.get(LABEL_KEPT) != self.request.id:
+            self.draft.do(Label(old.id, {LABEL_KEPT: self.request.id}))
+            self.draft.look_within(0.0)
+            return answer
+        reason = (
+            f"{obstacle}. {instance} is no longer a manager, but is kept with its tasks. Fix the service, "
+            f"then run `quorate cluster replace {instance}`"
+        )
+        if failed:
+            return self._stop(answer, ReasonCode.TASK_FAILED, reason)
+        if self.request.cancel:
+            return self._stop(answer, ReasonCode.CANCELLED, f"cancelled: {reason}")
+        return self._stop(
+            answer, ReasonCode.TIMED_OUT, f"timed out after {self.request.seconds:.0f} s: {reason}"
+        )
+
+    def _advance(self, answer: StewardAnswer) -> StewardAnswer:
         if self.request.cancel:
             return self._stop(answer, ReasonCode.CANCELLED, "cancelled")
         if answer.roll.awaits_backup:
@@ -179,7 +221,7 @@ class ManagerRoll:
     def _next_step(self, answer: StewardAnswer, roll: RollProgress) -> StewardAnswer:
         """Restart the timeout, which applies to each step."""
         seconds = self.request.seconds + leaving_seconds(self.view.plan)
-        return replace(answer, roll=roll, until=self.view.snapshot.utc + seconds)
+        return replace(answer, roll=roll, counts={}, until=self.view.snapshot.utc + seconds)
 
     def _wait(
         self, answer: StewardAnswer, about: str, text: str, code: str = ReasonCode.TIMED_OUT

@@ -54,9 +54,9 @@ from quorate.contract.requests import (
 from quorate.errors import Refused
 from quorate.placement import Occupancy
 from quorate.swarm.state.pins import pin_of
-from quorate.swarm.state.services import Leaving
+from quorate.swarm.state.services import Leaving, SwarmService, fate_on_drain
 from quorate.swarm.state.snapshot import Node
-from quorate.swarm.state.task_progress import describe_task, served_slots, stuck_tasks
+from quorate.swarm.state.task_progress import describe_refusal, describe_task, served_slots, stuck_tasks
 from quorate.timestamps import format_timestamp
 
 EMPTY = "it is drained and empty"
@@ -86,7 +86,7 @@ def serve_request(view: ClusterView, moves: Moves, draft: Draft) -> None:
         elif request.kind in {PIN, UNPIN}:
             after = _change_home(view, request, after)
         elif request.kind in {REPLACE, ROLL_MANAGERS}:
-            after = ManagerRoll(view, request, draft).advance(after)
+            after = ManagerRoll(view, request, draft, moves).advance(after)
             if before is None or after.roll != before.roll:
                 draft.look_within(NEXT_STEP_SECONDS)
         else:
@@ -213,10 +213,19 @@ def _begin_drain(
         with draft.isolated(f"service {service.name}"):
             if fates[service.name] == Leaving.NOWHERE:
                 stops.append(service.id)
-            elif service.replicas and not pin_of(service.spec):
+                continue
+            if request.interrupt and _may_stop_unfinished_tasks(service):
+                stops.append(service.id)
+            if service.replicas and not pin_of(service.spec):
                 # A service that is already below its count must not make every drain fail.
                 counts[service.id] = served_slots(service, moves.tasks_of(service))
     return replace(answer, nodes=ids, stops=tuple(stops), counts=counts)
+
+
+def _may_stop_unfinished_tasks(service: SwarmService) -> bool:
+    """Return whether only finished work prevents a move, and Swarm would restart the other tasks itself."""
+    fate, _ = fate_on_drain(replace(service, has_finished_work=False))
+    return service.has_finished_work and not service.limits_restarts and fate is not Leaving.WAITS
 
 
 def _drain(
@@ -227,7 +236,8 @@ def _drain(
     short = _below_count(view, answer, moves, draft)
     if not answer.code:
         # Record the cause now, because Swarm clears it when the service's settings are restored.
-        answer = _note_end(view, request, answer, answer.reason or moves.failure(answer.nodes))
+        failure = answer.reason or moves.failure(answer.nodes) or _refusal(view, answer, moves, draft)
+        answer = _note_end(view, request, answer, failure)
         if answer.code and (stuck := _describe_stuck(view, answer, moves, short)):
             answer = replace(answer, stuck=stuck)
     if answer.code:
@@ -264,6 +274,17 @@ def _below_count(view: ClusterView, answer: StewardAnswer, moves: Moves, draft: 
     return short
 
 
+def _refusal(view: ClusterView, answer: StewardAnswer, moves: Moves, draft: Draft) -> str:
+    """Describe a drained service that cannot start on another node, or return an empty string."""
+    hostnames = {node.id: node.hostname_or_id for node in view.snapshot.nodes}
+    for service in (one for one in view.snapshot.workload.services if one.id in answer.counts):
+        with draft.isolated(f"service {service.name}"):
+            tasks, wanted = moves.tasks_of(service), min(answer.counts[service.id], service.replicas or 0)
+            if refusal := describe_refusal(service, tasks, wanted, hostnames, view.snapshot.utc):
+                return refusal
+    return ""
+
+
 def _describe_stuck(
     view: ClusterView, answer: StewardAnswer, moves: Moves, short: dict[str, str]
 ) -> tuple[str, ...]:
@@ -272,7 +293,7 @@ def _describe_stuck(
         return ("the steward cannot read services and tasks",)
     hostnames = {node.id: node.hostname_or_id for node in view.snapshot.nodes}
     there = {
-        task.service for task in view.snapshot.workload.tasks if task.alive and task.node in answer.nodes
+        task.service for task in view.snapshot.workload.tasks if task.occupies and task.node in answer.nodes
     }
     tasks = sorted(
         (task.state == "running", service.id not in answer.counts, describe_task(service, task, hostnames))
@@ -311,6 +332,8 @@ def _roll_back_drain(view: ClusterView, answer: StewardAnswer, nodes: Sequence[N
         return _with(view, answer, dict.fromkeys(paused, "its drain is being rolled back"))
     drained = ", ".join(node.hostname_or_id for node in nodes if node.availability == "drain")
     outcome = f"drained {drained}" if drained else "nothing is drained"
+    if drained and answer.code == ReasonCode.TASK_FAILED:
+        outcome += ", which `undrain` reverses"
     if paused:
         outcome += f". The steward reactivates {', '.join(paused)} once no task is being replaced"
     if answer.stuck:

@@ -47,6 +47,8 @@ class Memory:
     """Tasks that are replacing another task, by ID."""
     awaited_successors: Mapping[str, AwaitedSuccessor] | None = None
     """By pool; None until this leader's first complete poll."""
+    kept_at: Mapping[str, float] = field(default_factory=dict)
+    """When each former manager was last kept for its services, by instance."""
 
 
 Since = Literal[

@@ -7,6 +7,7 @@ engine. Anything that only a current leader can do safely is refused.
 from __future__ import annotations
 
 import secrets
+import time
 from collections.abc import Collection, Iterator
 from contextlib import closing
 from dataclasses import dataclass, replace
@@ -23,6 +24,7 @@ from quorate.operations.cluster.access.leader_engine import leader_engine
 from quorate.operations.cluster.follow import forecast, now
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.global_health import global_health
 from quorate.swarm.state.services import Leaving, Workload
 from quorate.swarm.state.snapshot import Node
 from quorate.swarm.state.task_progress import starting_services
@@ -73,6 +75,9 @@ def check_for_older_leader(table: RequestTable, check: Request, protected: Colle
         code=code,
         refused=refused or found.refused,
         starting=starting_services(services, swarm.workload.tasks, swarm.nodes),
+        global_health=global_health(
+            swarm.workload, [nodes[one] for one in found.chosen if one in nodes], time.time()
+        ),
         active=tuple(one for one in found.chosen if one in nodes and nodes[one].availability == "active"),
     )
 

@@ -23,6 +23,7 @@ from quorate.contract.pool_rolls import is_abandoned
 from quorate.contract.requests import ROLL, ReasonCode, Request
 from quorate.errors import Failed, UsageError
 from quorate.operations.cluster.follow import RequestFailed, Say, find_open, follow
+from quorate.operations.cluster.pools.global_services import GlobalServices
 from quorate.operations.cluster.pools.group import PoolGroup, PoolInstance
 from quorate.operations.cluster.pools.group_states import GroupState
 from quorate.operations.cluster.pools.roll_heartbeat import RollHeartbeat, RollLost
@@ -171,6 +172,7 @@ class _Roll:
 
     def __post_init__(self) -> None:
         self._heartbeat = RollHeartbeat(self.table, self.record)
+        self._globals = GlobalServices(self.table, self.pool, self.request, self.say, self.plan)
 
     def run(self, *, resumed: bool) -> Scaling:
         with self._heartbeat.running():
@@ -221,6 +223,8 @@ class _Roll:
         surge, before_asking = self.pace.surge or max(1, math.ceil(size / 4)), frozenset[str]()
         while left := self._left():
             _wait_for_window(self.pace, pool, self.say)
+            if not self.went:
+                self._globals.require_on(self._replaced_earlier())
             if self._in_place():
                 if not self.went:
                     self._launch(size)  # An earlier roll may have left the pool one node short.
@@ -257,6 +261,13 @@ class _Roll:
         due = _due(self.table, self.pool, self.pace)
         return [one for one in due if one in self.plan.chosen and one not in self.went]
 
+    def _replaced_earlier(self) -> list[str]:
+        """Return the schedulable nodes that are up to date. An earlier roll may have failed on one."""
+        if self.pace.instances:
+            return []
+        old, active = {one.id for one in outdated(self.pool)}, reported_nodes(self.table, self.pool)
+        return [one.id for one in self.pool.instances() if one.id not in old and active.get(one.id)]
+
     def _in_place(self) -> bool:
         # Auto Scaling launches into the zone that lost a node, so a selected zone keeps its size.
         return bool(self.pace.only) or self.record.count >= self.pool.size().largest
@@ -271,7 +282,11 @@ class _Roll:
         new = sorted({*done.came, *spare} - {*self.plan.chosen, *self.came})
         self.came += new
         await_targets(table, pool, new, seconds, self.say)
-        _require_steady(table, pool, self.came, self.pace.bake_seconds if new and not self.went else 0.0)
+        self._globals.require_on(new)
+        bake_seconds = self.pace.bake_seconds if new and not self.went else 0.0
+        _require_steady(table, pool, self.came, bake_seconds)
+        if bake_seconds:
+            self._globals.require_on(new)
         # A canary may fail its checks only once it gets connections.
         await_targets(table, pool, self.came, seconds, self.say)
         return new

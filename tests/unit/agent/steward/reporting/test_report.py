@@ -26,6 +26,9 @@ class Ledger:
     def demand(self) -> Demand:
         return Demand(Occupancy((), (), ()))
 
+    def task_history(self, services):
+        return []
+
     def prove(self, node: str) -> None: ...
 
     def prove_leadership(self, node: str) -> None: ...

@@ -1,0 +1,90 @@
+"""Follow the services that may be unhealthy, and record when a crash loop begins and ends."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Iterator, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+
+from quorate.agent.journal import Journal
+from quorate.agent.steward.reporting.service_warnings import desired_count
+from quorate.contract.events import EventKind
+from quorate.swarm.docker.client import Engine
+from quorate.swarm.state.demand import Demand
+from quorate.swarm.state.service_state import (
+    RECOVERY_SECONDS,
+    Phase,
+    ServiceState,
+    is_periodic,
+    service_state,
+    slot_name,
+)
+from quorate.swarm.state.services import ServiceTask, SwarmService
+
+MAX_FAILURES = 10  # remembered per slot
+FORGOTTEN = "the task ended, and Swarm's task history is too short to keep its error"
+
+
+@dataclass
+class ServiceWatch:
+    """Remembers failed tasks between reads, because Swarm may be configured to keep none."""
+
+    journal: Journal
+    _last: dict[str, tuple[int, ServiceState]] = field(default_factory=dict)
+    """The version and state of each service that was last read, by ID."""
+
+    def states(self, engine: Engine, demand: Demand, now: float) -> dict[str, ServiceState]:
+        """Return the states of the services that `demand` does not show to be healthy, by ID."""
+        services = [service for service in demand.services if _needs_history(service, demand, now)]
+        tasks: dict[str, list[ServiceTask]] = defaultdict(list)
+        for task in engine.task_history([service.id for service in services]) if services else ():
+            tasks[task.service].append(task)
+        active = {node.id for node in demand.occupancy.nodes if node.ready and node.active}
+        states = {}
+        for service in services:
+            history = [*self._forgotten(service, tasks[service.id], active, now), *tasks[service.id]]
+            states[service.id] = service_state(service, history, now)
+        for service in demand.services:
+            self._record(service, states.get(service.id))
+        self._last = {service.id: (service.version, states[service.id]) for service in services}
+        return states
+
+    def _forgotten(
+        self, service: SwarmService, tasks: Sequence[ServiceTask], active: Collection[str], now: float
+    ) -> Iterator[ServiceTask]:
+        """Yield the failed tasks of the service's present slots that Swarm no longer lists."""
+        if service.id not in self._last:
+            return
+        version, before = self._last[service.id]
+        listed, present = {task.id for task in tasks}, {slot_name(service, task) for task in tasks}
+        for slot in (slot for slot in before.slots if slot.name in present):
+            yield from (task for task in slot.failures[-MAX_FAILURES:] if task.id not in listed)
+            # Unless the service or the node has changed, Swarm replaces a task only after it has ended.
+            task, unchanged = slot.task, version == service.version and slot.task.node in active
+            if task.id not in listed and task not in slot.failures and unchanged and not is_periodic(service):
+                yield replace(task, state="failed", wanted="shutdown", error=FORGOTTEN, changed=now)
+
+    def _record(self, service: SwarmService, state: ServiceState | None) -> None:
+        was_looping = service.id in self._last and self._last[service.id][1].phase is Phase.CRASH_LOOPING
+        if state and state.phase is Phase.CRASH_LOOPING:
+            if not was_looping:
+                self.journal.event(EventKind.SERVICE, "crash-loop", service.name, "task-failed", state.cause)
+        elif was_looping:
+            phase = state.phase if state else Phase.RUNNING if service.replicas != 0 else Phase.IDLE
+            self.journal.event(
+                EventKind.SERVICE, "end-crash-loop", service.name, phase, f"its state is {phase}"
+            )
+
+
+def _needs_history(service: SwarmService, demand: Demand, now: float) -> bool:
+    """Return whether its live tasks leave its state open. A crash loop always has a recent task."""
+    with suppress(TypeError, ValueError):  # `service_warnings` reports an unreadable spec.
+        return (
+            service.is_job
+            or demand.running.get(service.id, 0) < desired_count(service, demand)
+            or now - demand.newest.get(service.id, 0.0) <= RECOVERY_SECONDS + service.restart_delay
+            # Swarm creates no new task for a node on which it has given up.
+            or (service.is_global and service.may_give_up)
+        )
+    return False

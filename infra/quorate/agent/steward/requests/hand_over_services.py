@@ -1,0 +1,76 @@
+"""Keep a manager that is being replaced until its services run elsewhere.
+
+AWS cannot undo the termination, but the hook delays it. Before the drain, the successor must run the global
+services. Before the node is removed, the moved tasks must run. If the request ends first, a label keeps the
+demoted node in service until the operator replaces it again (see `drain/terminating_nodes.py`).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+
+from quorate.agent.steward.drain.move_tasks import Moves
+from quorate.agent.steward.state.view import ClusterView
+from quorate.contract.requests import Request, StewardAnswer
+from quorate.swarm.state.global_health import global_health
+from quorate.swarm.state.pins import pin_of
+from quorate.swarm.state.service_state import Phase, service_state
+from quorate.swarm.state.snapshot import Node
+from quorate.swarm.state.task_progress import describe_refusal, served_slots
+
+
+@dataclass(frozen=True)
+class Handover:
+    """`obstacle` is why the old node must stay, and `failed` means that waiting will not help.
+
+    `counts` has the number of tasks that must be healthy after the drain, by service ID.
+    """
+
+    obstacle: str = ""
+    failed: bool = False
+    counts: Mapping[str, int] = field(default_factory=dict)
+
+
+def check_handover(
+    view: ClusterView, request: Request, answer: StewardAnswer, old: Node, moves: Moves
+) -> Handover:
+    """Return whether the drain or removal of a demoted manager may continue."""
+    if not view.snapshot.workload_known:
+        return Handover("the steward cannot read services and tasks", counts=answer.counts)
+    if old.availability == "drain":
+        return _after_drain(view, request, answer.counts, old, moves)
+    counts = {
+        service.id: served_slots(service, moves.tasks_of(service))
+        for service in view.snapshot.workload.services
+        if service.replicas and not pin_of(service.spec)
+        if any(task.occupies and task.node == old.id for task in moves.tasks_of(service))
+    } | dict(answer.counts)
+    if failure := moves.failure([old.id]):
+        return Handover(failure, True, counts)
+    staying = [one for one in view.assignments if one.slot == answer.roll.slot and one.stays]
+    new = list(filter(None, map(view.only_ready_node, staying)))
+    workload, now = view.snapshot.workload, view.snapshot.utc
+    required = global_health(workload, [old], now, successors={node.id for node in new}).required
+    health = global_health(workload, new, now)
+    failed = [health.failed[name] for name in required if name in health.failed]
+    waiting = [health.waiting[name] for name in required if name in health.waiting]
+    return Handover("; ".join(failed or waiting), bool(failed), counts)
+
+
+def _after_drain(
+    view: ClusterView, request: Request, counts: Mapping[str, int], old: Node, moves: Moves
+) -> Handover:
+    hostnames = {node.id: node.hostname_or_id for node in view.snapshot.nodes}
+    short = []
+    for service in (service for service in view.snapshot.workload.services if service.id in counts):
+        # Swarm stops the old node's tasks only shortly after the drain.
+        tasks = [task for task in moves.tasks_of(service) if not (task.occupies and task.node == old.id)]
+        wanted, served = min(counts[service.id], service.replicas or 0), served_slots(service, tasks)
+        if request.force:
+            served += service_state(service, tasks).count(Phase.UNSCHEDULABLE)
+        if refusal := describe_refusal(service, tasks, wanted, hostnames, view.snapshot.utc):
+            return Handover(refusal, True, counts)
+        if served < wanted:
+            short.append(f"{service.name}: {served} of {wanted} tasks are running")
+    return Handover("; ".join(short), counts=counts)

@@ -1,0 +1,75 @@
+"""Wait until a pool's new nodes run the global services that were healthy on the old ones."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Collection
+from dataclasses import dataclass
+from functools import cached_property
+
+from quorate.contract.forecasts import DrainForecast, GlobalHealth
+from quorate.contract.requests import ReasonCode, Request
+from quorate.errors import Failed, Unknown
+from quorate.operations.cluster.follow import RequestFailed, Say
+from quorate.operations.cluster.pools import older_leader
+from quorate.operations.cluster.pools.group import PoolGroup
+from quorate.operations.cluster.pools.termination import RETRY_SECONDS, ask_gate
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.waiting import polls
+from quorate.swarm.state.global_health import global_health
+
+
+@dataclass
+class GlobalServices:
+    """The global services of one roll. `plan` is its forecast, from before any node was replaced."""
+
+    table: RequestTable
+    pool: PoolGroup
+    request: Request
+    say: Say
+    plan: DrainForecast
+
+    def require_on(self, instances: Collection[str]) -> None:
+        """Wait until they are healthy on these instances. Raises Failed on a failure or timeout."""
+        if not self._required or not instances:
+            return
+        shown = ""
+        for _ in polls(RETRY_SECONDS, self.request.seconds):
+            health = self._ask(instances)
+            if failed := [health.failed[name] for name in self._required if name in health.failed]:
+                raise RequestFailed(
+                    f"a global service cannot start on a new node: {'; '.join(failed)}. Fix the service, "
+                    "then run the command again",
+                    ReasonCode.TASK_FAILED,
+                )
+            waiting = "; ".join(health.waiting[name] for name in self._required if name in health.waiting)
+            if not waiting:
+                return
+            if waiting != shown:
+                self.say(self.pool.pool, f"waiting: {waiting}")
+            shown = waiting
+        raise RequestFailed(f"timed out after {self.request.seconds:.0f} s: {shown}", ReasonCode.TIMED_OUT)
+
+    @cached_property
+    def _required(self) -> tuple[str, ...]:
+        if self.plan.global_health is not None:
+            return self.plan.global_health.required
+        try:
+            return self._read_from_engine(self.plan.chosen).required
+        except (Failed, Unknown) as error:
+            self.say(
+                self.pool.pool,
+                f"warning: global services are not checked on the new nodes: {older_leader.OLDER}, and its "
+                f"engine is unreachable ({error})",
+            )
+            return ()
+
+    def _ask(self, instances: Collection[str]) -> GlobalHealth:
+        # The leader, and so the agent's version, can change during a roll.
+        found = ask_gate(self.table, self.pool, self.request, instances)
+        return found.global_health or self._read_from_engine(instances)
+
+    def _read_from_engine(self, instances: Collection[str]) -> GlobalHealth:
+        swarm = older_leader.read_swarm(self.table)
+        nodes = [node for node in swarm.nodes if node.instance in instances and not node.down]
+        return global_health(swarm.workload, nodes, time.time())

@@ -1,0 +1,51 @@
+"""Add the output of failed health probes to messages. Only a task's node has it, so this connects there."""
+
+from __future__ import annotations
+
+from contextlib import closing
+from dataclasses import dataclass, field, replace
+
+from quorate.contract.reports import Report
+from quorate.errors import QuorateError
+from quorate.operations.cluster.access.engine_tunnel import engine_tunnel
+from quorate.operations.cluster.access.find_nodes import named_node, running_nodes
+from quorate.operations.cluster.access.ssh import require_ssh
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.health_checks import MAX_PROBES, describe_probe, unhealthy_task
+
+CALL_SECONDS = 10.0
+
+
+@dataclass
+class ProbeOutput:
+    """Reads each task's output at most once. A failed read becomes part of the message."""
+
+    table: RequestTable
+    _known: dict[str, str] = field(default_factory=dict)
+
+    def describe(self, task_id: str, hostname: str) -> str:
+        if task_id not in self._known:
+            try:
+                self._known[task_id] = self._read(task_id, hostname)
+            except QuorateError as error:
+                self._known[task_id] = f"cannot read the probe's output: {error!s:.200}"
+        return self._known[task_id]
+
+    def add_to_report(self, report: Report) -> Report:
+        """Append the output to the first warnings about health checks."""
+        warnings = list(report.warnings)
+        found = [(index, task) for index, one in enumerate(warnings) if (task := unhealthy_task(one))]
+        for index, task in found[:MAX_PROBES]:
+            message = f"{warnings[index].message}; {self.describe(*task)}"
+            warnings[index] = replace(warnings[index], message=message)
+        return replace(report, warnings=tuple(warnings))
+
+    def _read(self, task_id: str, hostname: str) -> str:
+        require_ssh()
+        node = named_node(hostname, running_nodes(self.table))
+        with (
+            engine_tunnel(self.table.session, node) as tunnel,
+            closing(StackEngine(tunnel.docker_host, CALL_SECONDS)) as engine,
+        ):
+            return describe_probe(engine.health_log(task_id))

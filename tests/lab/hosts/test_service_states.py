@@ -1,0 +1,117 @@
+"""`service_state` for every mode and restart policy, all at once on one real engine."""
+
+import itertools
+import time
+
+import pytest
+
+from quorate.swarm.docker.client import Engine
+from quorate.swarm.state.health_checks import UNHEALTHY, describe_probe
+from quorate.swarm.state.service_state import Phase, service_state
+from quorate_lab.hosts.registry import busybox_rootfs
+
+pytestmark = [pytest.mark.part("aging"), pytest.mark.every_engine]
+
+MODES = ("replicated", "global", "replicated-job", "global-job")
+POLICIES = {
+    "any": {"Condition": "any", "Delay": 3 * 10**9},
+    "hourly": {"Condition": "any", "Delay": 3600 * 10**9},
+    "on-failure": {"Condition": "on-failure", "Delay": 3 * 10**9},
+    "limited": {"Condition": "on-failure", "Delay": 0, "MaxAttempts": 1},
+    "none": {"Condition": "none"},
+}
+AFTER_EXIT_0 = {"any": Phase.CRASH_LOOPING, "hourly": Phase.WAITING}
+AFTER_EXIT_1 = {"any": Phase.CRASH_LOOPING, "on-failure": Phase.CRASH_LOOPING, "hourly": Phase.FAILING}
+
+
+class Swarm:
+    def __init__(self, bare):
+        self.host = bare.host(1)
+        bare.engines(self.host)
+        self.docker = lambda *arguments: bare.docker(self.host, *arguments)
+        self.docker("swarm", "init", "--advertise-addr", self.host.spec.plug.address)
+        self.engine = Engine(f"unix://{self.host.socket}", 60)
+        self.api = self.engine._client()
+        self.api.import_image_from_data(busybox_rootfs(), repository="busybox")
+
+    def create(self, name, script, mode="replicated", policy="any", container=None, **template):
+        spec = {"Image": "busybox", "Command": ["/bin/sh", "-c", script], "StopGracePeriod": 10**6}
+        template |= {"ContainerSpec": spec | (container or {}), "RestartPolicy": POLICIES[policy]}
+        template["Networks"] = [{"Target": "host"}]  # A network namespace for each task costs CPU time.
+        key = mode.title().replace("-", "")
+        body = {"Name": name, "Mode": {key: {"Replicas": 1} if key == "Replicated" else {}}}
+        self.engine._post("service create", "/services/create", body | {"TaskTemplate": template}, 60)
+
+    def states(self):
+        services = self.engine.services()
+        tasks = self.engine.task_history([service.id for service in services])
+        return {service.name: service_state(service, tasks, time.time()) for service in services}
+
+
+def test_every_mode_and_restart_policy_reaches_its_state(ground, eventually):
+    swarm, expected = Swarm(ground), {}
+    for mode, policy in itertools.product(MODES, POLICIES):
+        after_success = Phase.FINISHED if "job" in mode else AFTER_EXIT_0.get(policy, Phase.FINISHED)
+        for code, phase in enumerate((after_success, AFTER_EXIT_1.get(policy, Phase.FAILED))):
+            swarm.create(f"{mode}-{policy}-{code}", f"exit {code}", mode, policy)
+            expected[f"{mode}-{policy}-{code}"] = phase
+    for mode in MODES:
+        swarm.create(f"{mode}-runs", "sleep 1d", mode)
+        swarm.create(f"{mode}-huge", "true", mode, Resources={"Reservations": {"MemoryBytes": 2**50}})
+        expected |= {f"{mode}-runs": Phase.RUNNING, f"{mode}-huge": Phase.UNSCHEDULABLE}
+    probe = {"Test": ["CMD-SHELL", "echo no database; exit 1"], "Interval": 10**9, "Retries": 1}
+    swarm.create("sick", "sleep 1d", policy="hourly", container={"Healthcheck": probe})
+    swarm.create("slow", "sleep 1d", container={"Healthcheck": probe | {"Interval": 3600 * 10**9}})
+    swarm.create("nowhere", "true", "global", Placement={"Constraints": ["node.role==worker"]})
+    expected |= {"sick": Phase.FAILING, "slow": Phase.STARTING, "nowhere": Phase.IDLE}
+    reached = {}
+
+    def all_reached():
+        for name, state in swarm.states().items():
+            if state.phase is expected[name] and name not in reached:
+                reached[name] = state
+                if state.phase is Phase.CRASH_LOOPING:
+                    swarm.api.remove_service(name)
+        assert reached.keys() == expected.keys(), {
+            n: s.phase for n, s in swarm.states().items() if n not in reached
+        }
+        return True
+
+    eventually(all_reached, pause=2)
+
+    states = swarm.states()
+    assert {name: state.phase for name, state in states.items()} == {name: expected[name] for name in states}
+    assert "non-zero exit (1)" in reached["global-any-1"].cause
+    assert "insufficient resources" in states["replicated-huge"].cause
+    assert states["replicated-hourly-0"].next_run == pytest.approx(time.time() + 3600, abs=300)
+    assert UNHEALTHY in states["sick"].cause
+    log = swarm.engine.health_log(states["sick"].task.id)
+    assert describe_probe(log) == "the last probe exited with 1: no database"
+
+
+def test_a_node_drain_reruns_no_ended_work_but_a_forced_update_does(ground, eventually):
+    swarm = Swarm(ground)
+    for mode, policy in itertools.product(MODES[:2], ("none", "hourly")):
+        swarm.create(f"{mode}-{policy}", "true", mode, policy)
+
+    def last_runs():
+        states = swarm.states()
+        assert all(state.has_finished_work and state.reruns_on_update for state in states.values())
+        return {name: state.last_run for name, state in states.items()}
+
+    before = eventually(last_runs)
+    eventually(lambda: [task.state for task in swarm.engine.tasks(wanted="ready")] == ["ready"] * 2)
+    (node,) = swarm.engine.nodes()
+    swarm.docker("node", "update", "--availability=drain", node.id)
+    eventually(lambda: swarm.states()["global-hourly"].phase is Phase.IDLE)
+    assert swarm.states()["replicated-hourly"].phase is Phase.WAITING
+    assert swarm.engine.tasks_alive(node.id) == 0
+
+    # A global service gets a new task on a reactivated node, unless its restart policy forbids that.
+    swarm.docker("node", "update", "--availability=active", node.id)
+    after = eventually(lambda: (runs := last_runs())["global-hourly"] > before["global-hourly"] and runs)
+    assert {name for name in after if after[name] != before[name]} == {"global-hourly"}
+
+    for name in after:
+        swarm.docker("service", "update", "--detach", "--force", "--no-resolve-image", name)
+    eventually(lambda: all(run > after[name] for name, run in last_runs().items()))

@@ -1,0 +1,115 @@
+"""A roll keeps the old nodes until the new ones run the global services that were healthy."""
+
+from dataclasses import replace
+from types import SimpleNamespace
+
+import pytest
+
+from quorate.agent.steward.requests import check_termination
+from quorate.errors import Unknown
+from quorate.operations.cluster.pools import global_services, older_leader
+from quorate.swarm.state.services import ServiceTask, SwarmService, Workload
+
+from .simulated_pool import ORIGINAL, World
+from .test_safety import assert_restored, assert_rolled, interrupt_roll, raises_code
+
+TEMPLATE = {"ContainerSpec": {"Image": "proxy"}}
+PROXY = SwarmService("g", 1, {"Name": "proxy", "Mode": {"Global": {}}, "TaskTemplate": TEMPLATE})
+ERRORS = {"rejected": "No such image: proxy", "pending": "unsupported platform"}
+
+
+class GlobalWorld(World):
+    """`old` and `new` are the states of the proxy's task on each kind of node; None means no task."""
+
+    old, new, service = "running", "running", PROXY
+
+    def snapshot(self):
+        found = super().snapshot()
+        tasks = [
+            ServiceTask(
+                f"g-{node}", "g", node, 0, state, error=ERRORS.get(state, ""), template=TEMPLATE, changed=900
+            )
+            for node, availability in self.swarm.available.items()
+            if availability != "drain" and (state := self.old if f"i-{node[2:]}" in ORIGINAL else self.new)
+        ]
+        workload = Workload((*found.workload.services, self.service), (*found.workload.tasks, *tasks))
+        return replace(found, workload=workload)
+
+
+@pytest.fixture
+def world(monkeypatch):
+    return GlobalWorld(monkeypatch)
+
+
+def test_a_rejected_task_fails_the_roll_at_once_and_the_old_nodes_stay(world):
+    world.new = "rejected"
+    with raises_code("task-failed", r"task proxy\.n-w5 .* is rejected on w5 \(No such image: proxy\)"):
+        world.roll()
+    assert_restored(world)
+    assert world.now < 15
+
+
+@pytest.mark.parametrize(("state", "text"), [("pending", "unsupported platform"), (None, "no task on w5")])
+def test_a_task_that_never_runs_makes_the_roll_time_out(world, state, text):
+    world.new = state
+    with raises_code("timed-out", text):
+        world.roll()
+    assert_restored(world)
+
+
+def test_a_service_that_was_broken_before_does_not_stop_the_roll(world):
+    world.old = world.new = "rejected"
+    world.roll()
+    assert_rolled(world)
+
+
+def test_a_service_whose_constraints_exclude_the_new_nodes_is_not_awaited(world):
+    template = {**TEMPLATE, "Placement": {"Constraints": ["node.hostname==w1"]}}
+    world.service, world.new = replace(PROXY, spec={**PROXY.spec, "TaskTemplate": template}), None
+    world.roll()
+    assert_rolled(world)
+
+
+def test_a_resumed_roll_does_not_take_its_broken_canary_for_an_earlier_fault(world):
+    world.new = "rejected"
+    interrupt_roll(world, lambda: "n-w5" in world.swarm.available)
+    with raises_code("task-failed"):
+        world.roll(resume=True)
+    assert_restored(world)
+
+
+def test_a_pool_at_its_max_loses_one_old_node_however_often_the_roll_is_tried(world):
+    world.new, world.pool.largest = "rejected", 4
+    for _ in range(2):
+        with raises_code("task-failed"):
+            world.roll()
+    assert list(world.pool.members) == [*ORIGINAL[1:], "i-w5"]
+
+
+@pytest.fixture
+def older(world, monkeypatch):
+    """The leader's checks lack the global services."""
+    monkeypatch.setattr(check_termination, "global_health", lambda *_: None)
+    monkeypatch.setattr(global_services, "time", SimpleNamespace(time=lambda: 1000 + world.now))
+    return world
+
+
+def test_under_an_older_leader_the_command_reads_the_tasks_itself(older, monkeypatch):
+    def read_swarm(_):
+        snapshot = older.snapshot()
+        return older_leader.SwarmState(snapshot.nodes, snapshot.workload)
+
+    monkeypatch.setattr(older_leader, "read_swarm", read_swarm)
+    older.new = "rejected"
+    with raises_code("task-failed", "No such image"):
+        older.roll()
+    assert_restored(older)
+
+
+def test_a_roll_warns_once_if_an_older_leaders_engine_is_unreachable(older, monkeypatch):
+    def read_swarm(_):
+        raise Unknown("ssh failed")
+
+    monkeypatch.setattr(older_leader, "read_swarm", read_swarm)
+    older.roll()
+    assert sum("global services are not checked" in line for line in older.lines) == 1
