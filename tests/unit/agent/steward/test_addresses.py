@@ -9,7 +9,7 @@ from quorate.agent.steward.decide import decide
 from quorate.agent.steward.drain.forecast import forecast_services
 from quorate.agent.steward.reporting.report import compose
 from quorate.agent.steward.state.memory import Memory
-from quorate.contract.reports import FragileServices
+from quorate.contract.reports import FragileServices, ReportedIngress
 from quorate.errors import Unknown
 from quorate.placement import NodeInfo, Occupancy, Service, Task
 from quorate.placement.addresses import NetworkUse
@@ -102,6 +102,7 @@ def test_a_node_without_ingress_is_reported_as_unschedulable():
     ingress = NetworkUse("n", "ingress", "10.0.0.0/29", 5, ingress=True, all_nodes=tuple("abcdef"))
     report = report_of(ingress, ["n-w2"])
     assert report.pools[0].nodes == {"i-w1": True, "i-w2": False}
+    assert report.ingress == ReportedIngress(size=5, services=0, nodes=7)
     assert report.resting == {"w2": "no ingress network"}
     assert [(warning.code, warning.subject) for warning in report.warnings] == [
         ("network-full", "ingress"),

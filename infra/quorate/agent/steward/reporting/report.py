@@ -26,6 +26,7 @@ from quorate.contract.reports import (
     REPORT_SECONDS,
     FragileServices,
     Report,
+    ReportedIngress,
     ReportedManager,
     ReportedPool,
     ReportedVersions,
@@ -186,8 +187,17 @@ def compose(
         agent=__version__,
         writable=True,
         versions=_versions(snapshot),
+        ingress=_ingress(snapshot),
         note_codes=shortened_texts(note.code for note in decision.notes),
     )
+
+
+def _ingress(snapshot: Snapshot) -> ReportedIngress:
+    network = snapshot.addresses.ingress if snapshot.addresses else None
+    if network is None:
+        return ReportedIngress()
+    # The node list is newer than the count.
+    return ReportedIngress(network.size, len(network.tasks) + len(network.virtual_ips), len(snapshot.nodes))
 
 
 def _versions(snapshot: Snapshot) -> tuple[ReportedVersions, ...]:
