@@ -58,10 +58,10 @@ class Reporter:
     _services_due: float = float("-inf")
     _service_warnings: tuple[ReportedWarning, ...] = ()
     services_below_count: int | None = None
-    crash_looping_services: int | None = None
     writable: bool = True
     reports: bool = True
     _probed_at: float = float("-inf")
+    crash_looping_services: int | None = None
 
     def __post_init__(self) -> None:
         self._reads, self._writes = Isolation(self.clock), Isolation(self.clock)
