@@ -63,12 +63,15 @@ def run(argv: Sequence[str]) -> int:
 
 def status(arguments: argparse.Namespace) -> int:
     from quorate.cli.cluster.render.status import shown
+    from quorate.operations.cluster.probe_output import ProbeOutput
 
     table = common.open_table(arguments)
     if arguments.scaling:
         return show_scaling(table, watch=arguments.watch, as_json=arguments.json)
+    probes = ProbeOutput(table)
     for clear in _refreshes(arguments.watch):
         state = _state(table)
+        state = replace(state, report=state.report and probes.add_to_report(state.report))
         print(json.dumps(state.to_json()) if arguments.json else clear + shown(state), flush=True)
     if state.unknown:
         complain(common.PROGRAM, state.unknown)
