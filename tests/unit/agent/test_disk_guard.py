@@ -31,7 +31,7 @@ class FakeNode(LocalImages):
     def add_images(self, *names):
         self.tags |= {name: [f"{name}:1"] for name in names}
 
-    def add_container(self, name, image, state, *, task=True, volume="data", age=0):
+    def add_container(self, name, image, state, *, task=True, mount=None, age=0):
         self.containers[name] = {
             "Id": name,
             "ImageID": image,
@@ -39,7 +39,7 @@ class FakeNode(LocalImages):
             "Created": self.now - age,
             "FinishedAt": self.now - age,
             "Labels": {"com.docker.swarm.task.id": name} if task else {},
-            "Mounts": [{"Type": "volume", "Name": volume}],
+            "Mounts": [mount or {"Type": "volume", "Name": "data"}],
         }
 
     def pull(self, name):
@@ -142,7 +142,8 @@ def test_the_least_recently_used_images_are_removed_until_usage_is_below_the_lim
         {"state": "created"},
         {"state": "a-new-state"},
         {"state": "exited", "task": False},
-        {"state": "exited", "volume": "0" * 64},
+        {"state": "exited", "mount": {"Type": "volume", "Name": "0" * 64}},
+        {"state": "exited", "mount": {"Type": "bind", "Source": "/srv/exports", "RW": True}},
     ],
     ids=str,
 )

@@ -15,6 +15,7 @@ from urllib.parse import quote
 from quorate.agent.sampler.inventory import ANONYMOUS_NAME
 from quorate.errors import Failed, Unknown
 from quorate.swarm.docker.local_socket import UnixHTTPConnection, socket_path
+from quorate.swarm.state.volumes import is_runtime_path
 
 _TIMEOUT_SECONDS = 120.0  # removing a large image from a busy disk is slow
 _LABEL_TASK = "com.docker.swarm.task.id"
@@ -28,8 +29,9 @@ _USES = {"event": ["pull", "tag", "create", "die"], "type": ["image", "container
 class Container:
     """A container of the image with the ID `image`.
 
-    It is `disposable` if it belongs to a finished task, which Swarm never restarts, and has no anonymous
-    volume, which Swarm could no longer delete without the container.
+    It is `disposable` if it belongs to a finished task, which Swarm never restarts, and is not the only
+    record of any data: Swarm deletes an anonymous volume through its container, and the sampler finds
+    writable bind mounts there.
     """
 
     id: str
@@ -151,10 +153,16 @@ def _image_name(event: Mapping[str, Any]) -> str:
     return str(actor["ID"] if event["Type"] == "image" else actor["Attributes"]["image"])
 
 
+def _is_known_only_by_container(mount: Mapping[str, Any]) -> bool:
+    if mount["Type"] == "bind":
+        return bool(mount["RW"]) and not is_runtime_path(mount["Source"])
+    return bool(ANONYMOUS_NAME.fullmatch(mount.get("Name", "")))
+
+
 def _read_container(raw: Mapping[str, Any]) -> Container:
     finished = raw["State"] in _FINISHED
-    anonymous = any(ANONYMOUS_NAME.fullmatch(mount.get("Name", "")) for mount in raw["Mounts"] or ())
-    disposable = finished and _LABEL_TASK in (raw["Labels"] or {}) and not anonymous
+    records_data = any(map(_is_known_only_by_container, raw["Mounts"] or ()))
+    disposable = finished and _LABEL_TASK in (raw["Labels"] or {}) and not records_data
     return Container(raw["Id"], raw["ImageID"], float(raw["Created"]), finished, disposable)
 
 
