@@ -9,6 +9,7 @@ from types import SimpleNamespace
 import pytest
 
 from quorate.agent.disk_guard.local_images import LocalImages
+from quorate.contract.metrics import Metric
 from quorate.resources import resource_path
 from quorate_lab.lab import Lab
 
@@ -37,7 +38,8 @@ def site():
     workers = [pool | {"sysctls": {"fs.aio-max-nr": max(65536, aio_max + 1)}}]
     with folder() as directory:
         lab = Lab(directory)
-        lab.up({"quorate:managers": "1", "quorate:survive": "none", "quorate:workers": json.dumps(workers)})
+        config = {"managers": "1", "survive": "none", "monitoring": "true", "workers": json.dumps(workers)}
+        lab.up({f"quorate:{key}": value for key, value in config.items()})
         hosts = {host.role: host for host in lab.hosts()}
         use_small_disk(lab, hosts["worker"].name, mib=32)
         yield SimpleNamespace(lab=lab, aio_max=aio_max, **hosts)
@@ -115,6 +117,20 @@ def test_tasks_and_volumes_survive_a_disk_that_stays_full_and_status_reports_it(
     assert [(image["age_days"], len(image["instances"])) for image in status["images"]] == [(0, 2)]
     assert tasks() == before
     assert on_host(lab, worker, "cat /var/lib/docker/volumes/data/_data/runs") == "ran\n"
+
+
+def test_the_leader_publishes_the_workers_disk_and_its_own_memory(site):
+    def metrics():
+        text = on_host(site.lab, site.manager.name, "cat /run/quorate/metrics.prom")
+        return {line.partition("{")[0]: float(line.split()[-1]) for line in text.splitlines()}
+
+    def worker_disk_is_current():
+        published = metrics().get(Metric.WORKER_DISK_PERCENT.series)
+        return published == pytest.approx(disk_percent(site.lab, site.worker.name), abs=1)
+
+    eventually(worker_disk_is_current, 150, pause=3)
+
+    assert 0 < metrics()[Metric.MANAGER_MEMORY_PERCENT.series] < 100
 
 
 def test_a_lab_host_writes_its_sysctls_but_does_not_apply_them(site):
