@@ -28,13 +28,25 @@ MOVED_NAMES: dict[str, dict[str, str]] = {
         "Since": "quorate.agent.steward.state.memory",
         "Tone": "quorate.agent.steward.state.decision",
     },
+    "quorate.agent.steward.autoscale.pool_view": {
+        "LEAST_MEMORY": "quorate.swarm.rules.node_template",
+        "USABLE_MEMORY": "quorate.swarm.rules.node_template",
+        "node_template": "quorate.swarm.rules.node_template",
+    },
     "quorate.agent.steward.chores": {"facts": ":expected_labels", "label": ":label_nodes"},
+    "quorate.agent.steward.data.gate": {
+        "Outcome": "quorate.swarm.rules.termination",
+        "REMEDIES": "quorate.swarm.rules.termination",
+        "Verdict": "quorate.swarm.rules.termination",
+        "raise_if_refused": "quorate.swarm.rules.termination",
+    },
     "quorate.agent.steward.departed": {
         "dead_members": ":gone_members",
         "notice": ":record_gone",
         "remove_ghosts": ":remove_gone_nodes",
         "demote_dead": "quorate.agent.steward.promotion:demote_gone_member",
     },
+    "quorate.agent.steward.drain.forecast": {"named": "quorate.swarm.rules.refusals"},
     "quorate.agent.steward.follow": {"Seen": ":LocalNode"},
     "quorate.agent.steward.leaving": {
         "dissolve": "quorate.agent.steward.dissolve",
@@ -53,6 +65,19 @@ MOVED_NAMES: dict[str, dict[str, str]] = {
         "CATCH_UP_SECONDS": "quorate.compat.constants",
         "ENTRY_SECONDS": "quorate.compat.constants",
         "SNAPSHOT_ENTRIES": "quorate.compat.constants",
+    },
+    "quorate.agent.steward.reporting.service_warnings": {
+        "VALIDATED_PREFIXES": "quorate.swarm.rules.service_labels",
+        "label_errors": "quorate.swarm.rules.service_labels",
+    },
+    "quorate.agent.steward.requests.check_termination": {
+        "CODES": "quorate.swarm.rules.termination",
+        "gate_refusals": "quorate.swarm.rules.termination",
+        "with_verdicts": "quorate.swarm.rules.termination",
+    },
+    "quorate.agent.steward.requests.validation": {
+        "service_refusals": "quorate.swarm.rules.refusals",
+        "summarize": "quorate.swarm.rules.refusals",
     },
     "quorate.agent.steward.standing": {
         "Place": ":Assignment",

@@ -4,7 +4,7 @@ from collections import Counter
 
 import pytest
 
-from quorate.agent.steward.data.store import decode
+from quorate.swarm.cloud.inventory_store import decode
 
 from ..example_stacks import wait_running
 from ..waiting import eventually

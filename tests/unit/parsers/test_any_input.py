@@ -20,7 +20,6 @@ from hypothesis import strategies as st
 
 from quorate import contract
 from quorate.agent.steward.autoscale.collect_samples import FIELDS, read_samples
-from quorate.agent.steward.data.store import decode
 from quorate.agent.steward.drain.move_tasks import drain_until
 from quorate.agent.steward.ingress.targets_view import left_at
 from quorate.agent.steward.membership.handover import _recent_handover
@@ -36,6 +35,7 @@ from quorate.errors import QuorateError, Unknown
 from quorate.scaling.recorded_load import read_range_query
 from quorate.scaling.scale_labels import KEYS, METRIC_EXAMPLE, WrongLabel, read_rule
 from quorate.swarm.cloud.dynamodb import TableItems, _epoch_in
+from quorate.swarm.cloud.inventory_store import decode
 from quorate.swarm.state.drain_labels import invalid_labels
 from quorate.swarm.state.homes import Home, read_home
 from quorate.swarm.state.inventories import NodeInventory

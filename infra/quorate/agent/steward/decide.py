@@ -16,7 +16,6 @@ from dataclasses import replace
 from quorate.agent.steward.addresses.warnings import address_warnings
 from quorate.agent.steward.autoscale.pool_rules import note_silence, scale_pools
 from quorate.agent.steward.data.kept_managers import warn_about_kept_managers
-from quorate.agent.steward.data.pool_marks import with_pool_marks
 from quorate.agent.steward.data.warnings import warn_about_data
 from quorate.agent.steward.drain.move_tasks import Moves
 from quorate.agent.steward.drain.terminating_nodes import (
@@ -49,6 +48,7 @@ from quorate.agent.steward.state.poll_gaps import bridge_failed_poll, bridge_fai
 from quorate.agent.steward.state.view import ClusterView
 from quorate.agent.timers import DEFAULT_TIMERS, Timers
 from quorate.contract.membership_codes import MembershipCode as Code
+from quorate.swarm.rules.pool_marks import with_pool_marks
 from quorate.swarm.state.snapshot import Snapshot
 
 UNKNOWN_WORKLOAD_SECONDS = 5.0  # until the next poll after the workload could not be read

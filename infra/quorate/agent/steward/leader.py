@@ -22,7 +22,6 @@ from quorate.agent.steward.autoscale.pool_scaler import PoolScaler
 from quorate.agent.steward.autoscale.scaling_report import DecisionLog, ScalingReporter
 from quorate.agent.steward.autoscale.service_scaler import ServiceScaler
 from quorate.agent.steward.data.collector import InventoryCollector
-from quorate.agent.steward.data.store import InventoryStore
 from quorate.agent.steward.decide import decide_membership, decide_workload
 from quorate.agent.steward.failures import SKIPPED
 from quorate.agent.steward.membership.check_voters import VoterCheck
@@ -45,6 +44,7 @@ from quorate.contract.user_data import UserData
 from quorate.errors import Failed, Unknown
 from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.cloud.dynamodb import CoordinationTable
+from quorate.swarm.cloud.inventory_store import InventoryStore
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.docker.local_socket import NodeEvents, ServiceEvents
 from quorate.swarm.docker.stack_client import StackEngine

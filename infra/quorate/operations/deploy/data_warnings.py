@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from quorate.agent.steward.pins.local_data import why_not_pinnable
 from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_REPLICATED
+from quorate.swarm.rules.local_data import why_not_pinnable
 from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.volume_marks import MountClass, invalid_marks, marked_class
 from quorate.swarm.state.volumes import local_mounts

@@ -9,16 +9,6 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 
-from quorate.agent.steward.data.specs import may_run_on
-from quorate.agent.steward.data.store import decode
-from quorate.agent.steward.pins.local_data import (
-    data_mounts,
-    find_copies,
-    first_home,
-    task_instance,
-    unpinned,
-    why_not_pinnable,
-)
 from quorate.contract.inventory import MountKind
 from quorate.contract.items import INVENTORY_ITEM
 from quorate.contract.labels import LABEL_INSTANCE
@@ -28,8 +18,18 @@ from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.deploy.preview import replaces_tasks
 from quorate.operations.deploy.stack_specs import Problem
 from quorate.placement import Occupancy, with_services
+from quorate.swarm.cloud.inventory_store import decode
 from quorate.swarm.docker.home_store import HomeStore
 from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.rules.local_data import (
+    data_mounts,
+    find_copies,
+    first_home,
+    task_instance,
+    unpinned,
+    why_not_pinnable,
+)
+from quorate.swarm.rules.service_mounts import may_run_on
 from quorate.swarm.state.homes import Home
 from quorate.swarm.state.inventories import NodeInventory
 from quorate.swarm.state.occupancy import read_service

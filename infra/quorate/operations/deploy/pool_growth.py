@@ -5,11 +5,11 @@ from __future__ import annotations
 import time
 from collections import Counter
 
-from quorate.agent.steward.autoscale.pool_view import node_template
 from quorate.contract.labels import LABEL_POOL
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.placement import Occupancy
 from quorate.placement.offers import Offer
+from quorate.swarm.rules.node_template import node_template
 
 
 def read_offers(table: RequestTable, now: Occupancy) -> list[Offer]:

@@ -12,7 +12,6 @@ import re
 from collections.abc import Iterator, Mapping
 from http import HTTPStatus
 
-from quorate.agent.steward.reporting.service_warnings import label_errors
 from quorate.contract.labels import LABEL_PREFIX
 from quorate.operations.deploy.compose import PASSING, STACK_NAME
 from quorate.operations.deploy.host_needs import sysctl_problems
@@ -30,6 +29,7 @@ from quorate.operations.deploy.stack_specs import (
 from quorate.operations.docker_cli import parse_api_version
 from quorate.swarm.docker.client import EngineRefused
 from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.rules.service_labels import label_errors
 from quorate.swarm.state.services import Raw, SwarmService
 from quorate.swarm.state.stacks import LABEL_STACK
 

@@ -2,9 +2,9 @@
 
 from dataclasses import dataclass, field
 
-from quorate.agent.steward.data.store import decode
 from quorate.contract.items import DOCUMENT, INVENTORY_ITEM
 from quorate.swarm.cloud.dynamodb import TableItems
+from quorate.swarm.cloud.inventory_store import decode
 
 from .processes import Violation
 

@@ -2,7 +2,8 @@
 
 import pytest
 
-from quorate.agent.steward.data.gate import Gate, Verdict
+from quorate.agent.steward.data.gate import Gate
+from quorate.swarm.rules.termination import Verdict
 
 from .processes import Violation
 from .traces import replay

@@ -6,10 +6,10 @@ import pytest
 
 from quorate.agent.steward import apply
 from quorate.agent.steward.data import collector
-from quorate.agent.steward.data.gate import Verdict
 from quorate.agent.steward.drain import terminating_nodes
 from quorate.agent.steward.membership import pause_departing
 from quorate.contract.inventory import LocalMount, MountKind
+from quorate.swarm.rules.termination import Verdict
 
 from . import cloud
 from .processes import Violation

@@ -18,10 +18,10 @@ from quorate.agent.steward.autoscale.collect_samples import (
     collect_round,
     read_samples,
 )
-from quorate.agent.steward.autoscale.service_load import task_loads
 from quorate.contract.samples import TaskSample
 from quorate.scaling.replica_count import ScaleHistory, decide_replicas
 from quorate.scaling.scale_labels import read_rule
+from quorate.swarm.rules.service_load import task_loads
 from quorate.swarm.state.services import ServiceTask, SwarmService
 from quorate.swarm.state.snapshot import Node
 

@@ -5,7 +5,6 @@ from unittest.mock import Mock
 
 import pytest
 
-from quorate.agent.steward.data.store import encode
 from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.forecasts import DrainForecast
 from quorate.contract.inventory import LocalMount, MountKind
@@ -15,6 +14,7 @@ from quorate.errors import Unknown
 from quorate.operations.cluster.follow import RequestFailed
 from quorate.operations.cluster.managers import older_leader, slots, stored_volumes
 from quorate.operations.cluster.pools.group_states import GroupState
+from quorate.swarm.cloud.inventory_store import encode
 from quorate.swarm.state.inventories import NodeInventory
 
 ROWS = (LocalMount(MountKind.VOLUME, "rows"),)

@@ -10,7 +10,6 @@ import pytest
 from quorate.agent.backup.survivor import Survivor
 from quorate.agent.journal import Journal
 from quorate.agent.metadata import InstanceIdentity
-from quorate.agent.steward.data.store import encode
 from quorate.cli.cluster import recover
 from quorate.contract.inventory import LocalMount, MountKind
 from quorate.contract.items import INVENTORY_ITEM
@@ -25,6 +24,7 @@ from quorate.operations.cluster.request_table import RequestTable
 from quorate.swarm.backup import archive
 from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.cloud.dynamodb import CoordinationTable
+from quorate.swarm.cloud.inventory_store import encode
 from quorate.swarm.retry import Backoff, Deadline
 from quorate.swarm.state.inventories import NodeInventory
 from quorate_lab.cloud import Cloud

@@ -8,13 +8,12 @@ from dataclasses import dataclass, replace
 
 from quorate.agent.steward.state.pool_memory import PoolMemory
 from quorate.agent.steward.state.view import Assignment, ClusterView
-from quorate.contract.architectures import machine_of
 from quorate.contract.hook_times import LAUNCH_SECONDS
-from quorate.contract.labels import LABEL_INSTANCE, LABEL_POOL, LABEL_ROLE, LABEL_ZONE
+from quorate.contract.labels import LABEL_INSTANCE, LABEL_POOL
 from quorate.contract.plan import PlannedPool
 from quorate.contract.pool_scaling import AutoscaledPool, PoolHold
-from quorate.placement import NodeInfo
 from quorate.placement.offers import Offer
+from quorate.swarm.rules.node_template import node_template
 from quorate.swarm.state.demand import Demand
 from quorate.swarm.state.pool_size import PoolSize
 from quorate.swarm.state.snapshot import Group
@@ -22,8 +21,6 @@ from quorate.swarm.state.snapshot import Group
 SHOWN_SECONDS = 10.0  # a change that the group does not reflect within this time is treated as failed
 RETRY_SECONDS = 20.0  # time for Auto Scaling to retry a failed launch with another zone or instance type
 AVOID_SECONDS = 300.0  # how long a pool has the lowest priority after failing to add nodes
-USABLE_MEMORY = 0.9  # assumed fraction of instance memory, until a node reports the actual amount
-LEAST_MEMORY = 0.8  # reports below this fraction are ignored
 
 
 @dataclass(frozen=True)
@@ -175,19 +172,3 @@ def _failure(group: Group, demand: Demand, pool: str, refused_for: float, *, sta
     if refused_for >= RETRY_SECONDS:
         return f"a launch failed: {demand.launch_failures[pool]}"
     return f"no new node has joined for {LAUNCH_SECONDS} s" if stalled else ""
-
-
-def node_template(
-    planned: AutoscaledPool, plain: PlannedPool, zone: str, members: list[NodeInfo]
-) -> NodeInfo:
-    """Return a new node of the pool's smallest type, with the labels that the steward would give it."""
-    smallest = planned.smallest
-    alike = (node.memory for node in members if LEAST_MEMORY <= node.memory / smallest.memory <= 1)
-    return NodeInfo(
-        id="",
-        zone=zone,
-        cpus=smallest.cpus * 10**9,
-        memory=min(alike, default=int(USABLE_MEMORY * smallest.memory)),
-        arch=machine_of(smallest.name),
-        labels={**plain.labels, LABEL_ZONE: zone, LABEL_ROLE: "worker", LABEL_POOL: planned.name},
-    )

@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterable
 from functools import cached_property
 
-from quorate.agent.steward.data.gate import Gate, Verdict
+from quorate.agent.steward.data.gate import Gate
 from quorate.agent.steward.drain.move_tasks import Moves
 from quorate.agent.steward.failures import describe_error
 from quorate.agent.steward.ingress.targets_view import TargetsView, leaving_seconds
@@ -14,6 +14,7 @@ from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.pool_memory import PoolMemory
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.labels import LABEL_POOL
+from quorate.swarm.rules.termination import Verdict
 from quorate.swarm.state.ingress import HEALTHY
 from quorate.swarm.state.services import HALTED, UPDATING, Leaving, SwarmService, fate_on_drain
 from quorate.swarm.state.snapshot import Node

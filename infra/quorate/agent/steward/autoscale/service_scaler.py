@@ -18,7 +18,6 @@ from quorate.agent.steward.autoscale.blockers import reason_to_leave
 from quorate.agent.steward.autoscale.collect_samples import SampleCollector
 from quorate.agent.steward.autoscale.restore_counts import CountRestorer
 from quorate.agent.steward.autoscale.scaling_report import DecisionLog
-from quorate.agent.steward.autoscale.service_load import for_report, rule_of, task_loads, unsampled_signals
 from quorate.agent.steward.failures import describe_error
 from quorate.contract.samples import TaskSample
 from quorate.contract.scaling_reports import ScaledService
@@ -28,6 +27,7 @@ from quorate.scaling.scale_labels import ScaleRule, WrongLabel
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.docker.local_socket import ServiceEvents
 from quorate.swarm.docker.pending_tasks import count_unschedulable
+from quorate.swarm.rules.service_load import for_report, rule_of, task_loads, unsampled_signals
 from quorate.swarm.state.reduced_count import intended_count
 from quorate.swarm.state.services import ServiceTask, SwarmService
 from quorate.swarm.state.snapshot import Node

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from enum import StrEnum
 
-from quorate.agent.steward.data.gate import Gate, Outcome, Verdict, responds
+from quorate.agent.steward.data.gate import Gate, responds
 from quorate.agent.steward.state.actions import (
     AbandonLaunch,
     Action,
@@ -26,6 +26,7 @@ from quorate.agent.steward.state.deletion import being_deleted
 from quorate.agent.steward.state.memory import Memory
 from quorate.agent.steward.state.view import Assignment, ClusterView
 from quorate.errors import Failed
+from quorate.swarm.rules.termination import Outcome, Verdict
 from quorate.swarm.state.snapshot import Snapshot
 
 Termination = AbandonLaunch | CompleteHook | EndInstance | EndRetained | MarkUnhealthy | ReplaceManager

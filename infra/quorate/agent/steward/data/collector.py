@@ -10,9 +10,9 @@ from threading import Thread
 
 from quorate.agent.journal import Journal
 from quorate.agent.steward.data.poll import Fetch, Target, fetch_inventories, poll
-from quorate.agent.steward.data.store import InventoryStore
 from quorate.agent.steward.failures import describe_error
 from quorate.errors import Failed, Unknown
+from quorate.swarm.cloud.inventory_store import InventoryStore
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.state.inventories import Inventories, NodeInventory
 from quorate.swarm.state.snapshot import Snapshot

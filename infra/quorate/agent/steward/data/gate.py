@@ -7,91 +7,18 @@ It reads only the snapshot. When it needs a newer inventory it requests one and 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable
-from dataclasses import dataclass, replace
-from enum import StrEnum
+from dataclasses import replace
 from functools import cached_property
 
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.inventory import LocalMount
-from quorate.contract.labels import LABEL_DISPOSABLE, LABEL_REPLICATED
-from quorate.errors import Refused
+from quorate.swarm.rules.termination import Outcome, Verdict
 from quorate.swarm.state.inventories import NodeInventory
 from quorate.swarm.state.snapshot import Node
 from quorate.swarm.state.volume_marks import matches
 
 PENDING_SECONDS = 0.3  # until the next pass while an inventory is being fetched
-
-
-class Outcome(StrEnum):
-    ALLOWED = "allowed"
-    PENDING = "pending"
-    """A fresh inventory is being fetched. Check again in the next pass."""
-    WAIT = "wait"
-    """The node holds a replica, and its service is unhealthy or is losing another replica."""
-    DATA = "data"
-    PROTECTED = "protected"
-    UNKNOWN = "unknown"
-
-
-REMEDIES = {
-    Outcome.WAIT: "Wait until the service is healthy",
-    Outcome.DATA: (
-        f"Move the data, label its service {LABEL_DISPOSABLE} or {LABEL_REPLICATED}, "
-        "or pass --delete-volumes to `scale`, `roll`, `replace` or `upgrade`"
-    ),
-    Outcome.PROTECTED: "Remove the protection with `aws autoscaling set-instance-protection`",
-    Outcome.UNKNOWN: (
-        "Check quorate-sampler on the node, "
-        "or pass --delete-volumes without names to `scale`, `roll`, `replace` or `upgrade`"
-    ),
-}
-
-
-@dataclass(frozen=True)
-class Verdict:
-    """The gate's decision about one instance.
-
-    `name` identifies it in messages, and `reason` completes a sentence that begins with that name. `data`
-    lists everything that termination would destroy, with or without consent. `note` says where the inventory
-    came from if the node did not just report it. Unless `complete`, the node may hold further data.
-    """
-
-    instance: str
-    name: str
-    outcome: Outcome = Outcome.ALLOWED
-    reason: str = ""
-    data: tuple[LocalMount, ...] = ()
-    replicated: tuple[LocalMount, ...] = ()
-    note: str = ""
-    complete: bool = True
-
-    @property
-    def allowed(self) -> bool:
-        return self.outcome is Outcome.ALLOWED
-
-    @property
-    def pending(self) -> bool:
-        return self.outcome is Outcome.PENDING
-
-    @property
-    def refused(self) -> bool:
-        """Whether an operator has to act before the instance can be terminated."""
-        return self.outcome in {Outcome.DATA, Outcome.PROTECTED, Outcome.UNKNOWN}
-
-    @property
-    def remedy(self) -> str:
-        return REMEDIES.get(self.outcome, "")
-
-    def __str__(self) -> str:
-        return f"{self.name} {self.reason or 'may be terminated'}" + (f" ({self.note})" if self.note else "")
-
-
-def raise_if_refused(verdicts: Iterable[Verdict]) -> None:
-    """Raise Refused, listing every refused node and its volumes."""
-    if refused := [verdict for verdict in verdicts if verdict.refused]:
-        remedies = ". ".join(dict.fromkeys(verdict.remedy for verdict in refused))
-        raise Refused("nodes", f"{len(refused)} cannot be terminated", "; ".join(map(str, refused)), remedies)
 
 
 class Gate:

@@ -7,11 +7,12 @@ worker and keeps its tasks, while its group retains the instance.
 from __future__ import annotations
 
 from quorate.agent.steward.data.clearance import clearance, consent_for, exemption
-from quorate.agent.steward.data.gate import Gate, Outcome, Verdict
+from quorate.agent.steward.data.gate import Gate
 from quorate.agent.steward.state.actions import CompleteHook
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import Assignment, ClusterView
 from quorate.contract.membership_codes import MANAGER_KEPT
+from quorate.swarm.rules.termination import Outcome, Verdict
 
 
 def release_verdict(view: ClusterView, one: Assignment, draft: Draft) -> Verdict:

@@ -7,7 +7,6 @@ from dataclasses import dataclass, replace
 from http import HTTPStatus
 
 from quorate.agent.steward.data.gate import responds
-from quorate.agent.steward.data.specs import ServiceSpecs
 from quorate.agent.steward.failures import describe_error
 from quorate.contract.inventory import (
     INVENTORY_PATH,
@@ -20,6 +19,7 @@ from quorate.contract.labels import LABEL_REPLICATED
 from quorate.contract.port_numbers import SAMPLES_PORT
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.metrics.scrape import FetchedPage, PageAddress, fetch_pages
+from quorate.swarm.rules.service_mounts import ServiceSpecs
 from quorate.swarm.state.inventories import Inventories, NodeInventory
 from quorate.swarm.state.snapshot import Node
 from quorate.swarm.state.volume_marks import invalid_marks

@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Container, Iterable, Sequence
+from collections.abc import Container, Sequence
 from contextlib import nullcontext
-from functools import partial
 
 from quorate.agent.steward.ingress.describe_ports import forecast_leaving
 from quorate.agent.steward.ingress.targets_view import TargetsView
@@ -152,9 +151,3 @@ def _refusals(outcome: PlacementOutcome) -> str:
     most = sorted(outcome.reasons, key=lambda refusal: -refusal[1])[:MOST_NODES]
     reasons = ", ".join(f"{reason} ({nodes} nodes)" for reason, nodes in most) or "no node is left"
     return f"{outcome.wanted - outcome.placed} of its {outcome.wanted} tasks cannot be rescheduled: {reasons}"
-
-
-def named(forecasts: Iterable[ServiceForecast], fate: Leaving) -> str:
-    """List the services with the given outcome and their reasons, or return an empty string."""
-    say = partial("{0.service}, because {0.reason}".format)
-    return "; ".join(say(one) for one in forecasts if one.fate == fate)

@@ -12,7 +12,6 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from quorate.agent.steward.data.gate import Verdict
 from quorate.agent.steward.data.kept_managers import reason_to_keep, release_verdict
 from quorate.agent.steward.drain.move_tasks import Moves, drain_until
 from quorate.agent.steward.ingress.targets_view import leaving_seconds
@@ -24,6 +23,7 @@ from quorate.contract.labels import LABEL_PREFIX
 from quorate.contract.membership_codes import MANAGER_KEPT
 from quorate.contract.membership_codes import MembershipCode as Code
 from quorate.swarm.retry import HEARTBEAT_SECONDS
+from quorate.swarm.rules.termination import Verdict
 from quorate.swarm.state.snapshot import Node
 
 LABEL_KEPT = f"{LABEL_PREFIX}kept"

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from quorate.agent.steward.data.kept_managers import reason_to_keep, release_verdict
-from quorate.agent.steward.data.specs import may_run_on
 from quorate.agent.steward.drain.move_tasks import Moves, drain_until
 from quorate.agent.steward.ingress.targets_view import TargetsView
 from quorate.agent.steward.state.actions import LABEL_DEPARTING, Label, NodeAction
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import ClusterView
+from quorate.swarm.rules.service_mounts import may_run_on
 from quorate.swarm.state.snapshot import Node
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from quorate.agent.steward.data.clearance import exemption
-from quorate.agent.steward.data.gate import Gate, Outcome
+from quorate.agent.steward.data.gate import Gate
 from quorate.agent.steward.data.kept_managers import held_managers
 from quorate.agent.steward.membership.replacement_brake import ReplacementBrake
 from quorate.agent.steward.state.actions import MarkUnhealthy
@@ -15,6 +15,7 @@ from quorate.agent.steward.state.view import Assignment, ClusterView
 from quorate.agent.timers import DEFAULT_TIMERS
 from quorate.contract.labels import LABEL_SCHEDULABLE, LABEL_UNNEEDED
 from quorate.contract.membership_codes import MembershipCode as Code
+from quorate.swarm.rules.termination import Outcome
 
 HANG_SECONDS = DEFAULT_TIMERS.unresponsive
 MARK_AGAIN_SECONDS = 900.0  # how long the steward remembers marking an instance unhealthy

@@ -5,7 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from quorate.agent.steward.pins.local_data import (
+from quorate.agent.steward.state.view import ClusterView
+from quorate.contract.labels import LABEL_INSTANCE
+from quorate.contract.requests import PIN, REPLACE, ROLL_MANAGERS, TERMINATE, UNPIN
+from quorate.swarm.rules.local_data import (
     data_mounts,
     find_copies,
     first_home,
@@ -13,9 +16,6 @@ from quorate.agent.steward.pins.local_data import (
     task_instance,
     why_not_pinnable,
 )
-from quorate.agent.steward.state.view import ClusterView
-from quorate.contract.labels import LABEL_INSTANCE
-from quorate.contract.requests import PIN, REPLACE, ROLL_MANAGERS, TERMINATE, UNPIN
 from quorate.swarm.state.homes import Home
 from quorate.swarm.state.pins import Pin
 from quorate.swarm.state.services import ServiceTask, SwarmService

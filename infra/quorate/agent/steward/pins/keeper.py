@@ -17,7 +17,6 @@ from quorate.agent.journal import Journal
 from quorate.agent.steward import apply
 from quorate.agent.steward.failures import describe_error
 from quorate.agent.steward.pins.home_rules import is_available, is_gone, next_home
-from quorate.agent.steward.pins.local_data import unpinned, why_not_pinnable
 from quorate.agent.steward.pins.warnings import stopped_services
 from quorate.agent.steward.pins.write_rules import may_run_again, reason_to_wait, rollback_undoes_pin
 from quorate.agent.steward.state.view import ClusterView
@@ -28,6 +27,7 @@ from quorate.errors import Unknown
 from quorate.swarm.docker.home_store import HomeStore
 from quorate.swarm.docker.local_socket import ServiceEvents
 from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.rules.local_data import unpinned, why_not_pinnable
 from quorate.swarm.state.homes import Home, PinState
 from quorate.swarm.state.pins import Pin, has_pin, pin_of, with_pin, with_respelled_pin
 from quorate.swarm.state.services import ServiceTask, SwarmService

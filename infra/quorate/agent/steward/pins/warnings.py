@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from quorate.agent.steward.data.specs import may_run_on
 from quorate.agent.steward.pins.home_rules import is_available, is_gone
-from quorate.agent.steward.pins.local_data import unpinned
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.reports import ReportedWarning
+from quorate.swarm.rules.local_data import unpinned
+from quorate.swarm.rules.service_mounts import may_run_on
 from quorate.swarm.state.homes import PinState
 from quorate.swarm.state.pins import pin_of
 from quorate.swarm.state.reruns import finished_slots

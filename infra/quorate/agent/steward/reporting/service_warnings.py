@@ -4,20 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from quorate.agent.steward.autoscale.service_load import rule_of
 from quorate.agent.steward.failures import skipped
-from quorate.contract.labels import (
-    LABEL_DRAIN_RULE,
-    LABEL_MOVING,
-    LABEL_PIN,
-    LABEL_PREFIX,
-    LABEL_REDUCED,
-    LABEL_SCALE,
-)
 from quorate.contract.reports import ReportedWarning
-from quorate.scaling.scale_labels import WrongLabel
+from quorate.swarm.rules.service_labels import label_errors
 from quorate.swarm.state.demand import Demand
-from quorate.swarm.state.drain_labels import invalid_labels
 from quorate.swarm.state.health_checks import UNHEALTHY, health_check_warning
 from quorate.swarm.state.reduced_count import intended_count
 from quorate.swarm.state.service_state import Phase, ServiceState, task_error
@@ -26,8 +16,6 @@ from quorate.swarm.state.services import ServiceTask, SwarmService
 BELOW_COUNT = "service-below-count"
 CRASH_LOOP = "service-crash-loop"
 INVALID_LABEL = "invalid-label"
-VALIDATED_PREFIXES = (LABEL_DRAIN_RULE, LABEL_SCALE, f"{LABEL_PREFIX}volume")
-"""Label families that have their own validation. data/warnings.py reports the volume labels."""
 
 
 def service_warnings(
@@ -89,16 +77,3 @@ def _failures(
         )
     if UNHEALTHY in task.error:
         yield health_check_warning(service.name, task.id, hostnames.get(task.node, task.node))
-
-
-def label_errors(service: SwarmService) -> Iterator[str]:
-    """Describe the service's invalid `quorate.*` labels, except for volume labels."""
-    yield from invalid_labels(service.labels)
-    try:
-        rule_of(service)
-    except WrongLabel as error:
-        yield f"invalid {error}"
-    for key in sorted(service.labels.keys() - {LABEL_MOVING, LABEL_PIN, LABEL_REDUCED}):
-        if key.startswith(LABEL_PREFIX) and not key.startswith(VALIDATED_PREFIXES):
-            expected = "quorate.drain, quorate.drain.*, quorate.scale.* or quorate.volumes.*"
-            yield f"invalid label {key!r:.60}: expected {expected}"

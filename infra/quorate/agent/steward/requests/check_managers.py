@@ -6,9 +6,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from quorate.agent.steward.data.gate import Gate
-from quorate.agent.steward.requests.check_termination import gate_refusals, with_verdicts
 from quorate.agent.steward.requests.forecast_roll import forecast_roll
-from quorate.agent.steward.requests.validation import resolve_nodes, summarize
+from quorate.agent.steward.requests.validation import resolve_nodes
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.quorum import verdict_on_demotion
 from quorate.agent.steward.state.view import Assignment, ClusterView
@@ -17,6 +16,8 @@ from quorate.contract.forecasts import DrainForecast
 from quorate.contract.requests import REPLACE, ReasonCode, Request, RequestRefused
 from quorate.errors import Refused
 from quorate.layout.live_tolerance import LiveTolerance, Member, live_tolerance
+from quorate.swarm.rules.refusals import summarize
+from quorate.swarm.rules.termination import gate_refusals, with_verdicts
 from quorate.swarm.state.snapshot import Node
 
 

@@ -2,30 +2,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from quorate.agent.steward.data.gate import Gate, Outcome, Verdict
+from quorate.agent.steward.data.gate import Gate
 from quorate.agent.steward.drain.forecast import forecast_nodes
 from quorate.agent.steward.requests.choose_instances import choose_instances
 from quorate.agent.steward.requests.forecast_roll import forecast_roll
-from quorate.agent.steward.requests.validation import node_refusals, service_refusals, summarize
+from quorate.agent.steward.requests.validation import node_refusals
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.forecasts import DrainForecast
 from quorate.contract.requests import PROTOCOL, ROLL, SCALE_IN, ReasonCode, Request, RequestRefused
 from quorate.errors import Refused
+from quorate.swarm.rules.refusals import service_refusals, summarize
+from quorate.swarm.rules.termination import Verdict, gate_refusals, with_verdicts
 from quorate.swarm.state.global_health import global_health
 from quorate.swarm.state.services import Leaving
 from quorate.swarm.state.snapshot import Node
 from quorate.swarm.state.task_progress import starting_services
-
-CODES = {
-    Outcome.DATA: ReasonCode.HOLDS_DATA,
-    Outcome.PROTECTED: ReasonCode.PROTECTED,
-    Outcome.UNKNOWN: ReasonCode.DATA_UNKNOWN,
-    Outcome.WAIT: ReasonCode.REPLICAS_UNHEALTHY,
-}
 
 
 def check_termination(view: ClusterView, check: Request, draft: Draft) -> DrainForecast | None:
@@ -67,40 +62,6 @@ def check_termination(view: ClusterView, check: Request, draft: Draft) -> DrainF
         global_health=None
         if check.kind == SCALE_IN
         else global_health(snapshot.workload, nodes, snapshot.utc),
-    )
-
-
-def gate_refusals(verdicts: Sequence[Verdict], candidates: Iterable[Verdict] = ()) -> Iterator[Refused]:
-    """Yield one refusal for each outcome that forbids a termination, with every node and volume.
-
-    If one of `verdicts` is refused, so are the refused `candidates`: the operator may prefer one of those.
-    """
-    if any(verdict.refused for verdict in verdicts):
-        verdicts = list(dict.fromkeys([*verdicts, *(one for one in candidates if one.refused)]))
-    for outcome, code in CODES.items():
-        if found := [verdict for verdict in verdicts if verdict.outcome is outcome]:
-            listed = "; ".join(map(str, found))
-            yield RequestRefused(code, "nodes", f"{len(found)} cannot be terminated", listed, found[0].remedy)
-
-
-def with_verdicts(forecast: DrainForecast, verdicts: Sequence[Verdict]) -> DrainForecast:
-    """Add what the instances hold to a forecast, as fields and as lines for the operator."""
-    notes = []
-    for one in verdicts:
-        if one.data:
-            notes.append(f"Terminating {one.name} deletes {', '.join(map(str, one.data))}")
-        if one.replicated:
-            mounts = ", ".join(map(str, one.replicated))
-            notes.append(f"{one.name} holds replicated {mounts}: such nodes are terminated one at a time")
-    for note in sorted({one.note for one in verdicts} - {""}):
-        notes.append(
-            f"{', '.join(one.name for one in verdicts if one.note == note)}: volumes are listed {note}"
-        )
-    return replace(
-        forecast,
-        notes=(*notes, *forecast.notes),
-        volumes={one.instance: tuple(mount.name for mount in one.data) for one in verdicts if one.data},
-        replicated=tuple(one.instance for one in verdicts if one.replicated),
     )
 
 

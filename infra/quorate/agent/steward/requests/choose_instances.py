@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Mapping
 
-from quorate.agent.steward.data.gate import Outcome, Verdict
 from quorate.contract.labels import LABEL_POOL
 from quorate.contract.requests import Request
 from quorate.errors import Refused
 from quorate.placement import choose_nodes
+from quorate.swarm.rules.termination import Outcome, Verdict
 from quorate.swarm.state.services import Leaving, fate_on_drain
 from quorate.swarm.state.snapshot import Node, Snapshot
 

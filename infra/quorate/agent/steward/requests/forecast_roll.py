@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from quorate.agent.steward.drain.forecast import forecast_services, service_notes
-from quorate.agent.steward.requests.validation import node_refusals, service_refusals
+from quorate.agent.steward.requests.validation import node_refusals
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.forecasts import DrainForecast, ServiceForecast
@@ -14,6 +14,7 @@ from quorate.contract.labels import LABEL_INSTANCE, LABEL_POOL, LABEL_PREFIX
 from quorate.contract.requests import ReasonCode, Request, RequestRefused
 from quorate.errors import Refused
 from quorate.placement import NodeInfo, Occupancy
+from quorate.swarm.rules.refusals import service_refusals
 from quorate.swarm.state.services import HALTED, Leaving, fate_on_drain
 from quorate.swarm.state.snapshot import Node
 

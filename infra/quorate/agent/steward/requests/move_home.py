@@ -5,15 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from quorate.agent.steward.data.gate import PENDING_SECONDS
-from quorate.agent.steward.data.specs import may_run_on
 from quorate.agent.steward.pins.home_rules import is_available, is_gone, is_usable
-from quorate.agent.steward.pins.local_data import (
-    find_copies,
-    named_mounts,
-    task_instance,
-    unpinned,
-    why_not_pinnable,
-)
 from quorate.agent.steward.pins.write_rules import may_run_again
 from quorate.agent.steward.requests.validation import require_schedulable, resolve_nodes
 from quorate.agent.steward.state.decision import Draft
@@ -22,6 +14,14 @@ from quorate.contract.forecasts import DrainForecast
 from quorate.contract.labels import LABEL_INSTANCE
 from quorate.contract.requests import PIN, ReasonCode, Request, RequestRefused
 from quorate.errors import Refused
+from quorate.swarm.rules.local_data import (
+    find_copies,
+    named_mounts,
+    task_instance,
+    unpinned,
+    why_not_pinnable,
+)
+from quorate.swarm.rules.service_mounts import may_run_on
 from quorate.swarm.state.homes import Home, is_mount
 from quorate.swarm.state.pins import Pin, has_pin
 from quorate.swarm.state.services import SwarmService

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 
-from quorate.agent.steward.data.gate import Gate, Outcome
+from quorate.agent.steward.data.gate import Gate
 from quorate.agent.steward.data.kept_managers import kept_managers
 from quorate.agent.steward.drain.move_tasks import Moves
 from quorate.agent.steward.drain.terminating_nodes import LABEL_KEPT
@@ -21,9 +21,7 @@ from quorate.agent.steward.requests.check_managers import (
     in_order,
     why_degraded,
 )
-from quorate.agent.steward.requests.check_termination import CODES, gate_refusals
 from quorate.agent.steward.requests.hand_over_services import check_handover
-from quorate.agent.steward.requests.validation import summarize
 from quorate.agent.steward.state.actions import Label, ReplaceManager, RequestBackup
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import Assignment, ClusterView
@@ -39,6 +37,8 @@ from quorate.contract.requests import (
     RollProgress,
     StewardAnswer,
 )
+from quorate.swarm.rules.refusals import summarize
+from quorate.swarm.rules.termination import CODES, Outcome, gate_refusals
 from quorate.swarm.state.snapshot import Node
 from quorate.timestamps import format_timestamp
 

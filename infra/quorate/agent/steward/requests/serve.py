@@ -25,8 +25,6 @@ from quorate.agent.steward.requests.validation import (
     require_known,
     require_schedulable,
     resolve_nodes,
-    service_refusals,
-    summarize,
 )
 from quorate.agent.steward.state.actions import WriteAnswer, WriteForecast
 from quorate.agent.steward.state.decision import Draft
@@ -53,6 +51,7 @@ from quorate.contract.requests import (
 )
 from quorate.errors import Refused
 from quorate.placement import Occupancy
+from quorate.swarm.rules.refusals import service_refusals, summarize
 from quorate.swarm.state.pins import pin_of
 from quorate.swarm.state.services import Leaving, SwarmService, fate_on_drain
 from quorate.swarm.state.snapshot import Node

@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 
-from quorate.agent.steward.drain.forecast import named
 from quorate.agent.steward.ingress.targets_view import TargetsView
 from quorate.agent.steward.state.view import ClusterView
-from quorate.contract.forecasts import ServiceForecast
 from quorate.contract.requests import KINDS, PORTS, SCHEMA, UNPIN, ReasonCode, Request, RequestRefused
 from quorate.errors import Refused
-from quorate.swarm.state.services import Leaving
 from quorate.swarm.state.snapshot import Node
 
 
@@ -66,29 +63,3 @@ def node_refusals(view: ClusterView, request: Request, nodes: Sequence[Node]) ->
         reason = "no healthy target would be left"
         next_step = "Add another healthy target first, or retry with --interrupt"
         yield RequestRefused(ReasonCode.NEEDS_INTERRUPT, "listeners", unserved, reason, next_step)
-
-
-def service_refusals(request: Request, services: Sequence[ServiceForecast]) -> Iterator[Refused]:
-    """Yield a refusal for services that would stop without the operator's consent."""
-    if not request.force and (nowhere := named(services, Leaving.NOWHERE)):
-        next_step = "Add capacity, or use --force to stop them"
-        yield RequestRefused(
-            ReasonCode.NO_CAPACITY, "services", "they cannot be rescheduled", nowhere, next_step
-        )
-    if not request.interrupt and (interrupted := named(services, Leaving.INTERRUPTED)):
-        effect, next_step = "they would be interrupted", "Retry with --interrupt"
-        yield RequestRefused(ReasonCode.NEEDS_INTERRUPT, "services", effect, interrupted, next_step)
-    if not request.interrupt and (pinned := named(services, Leaving.PINNED)):
-        effect, next_step = "they would stop while their node is drained", "Retry with --interrupt"
-        yield RequestRefused(ReasonCode.NEEDS_INTERRUPT, "services", effect, pinned, next_step)
-
-
-def summarize(refusals: Iterable[Refused]) -> tuple[str, str]:
-    """Return the first reason code and all messages, so that one retry can address every refusal."""
-    # A client retries while replicas are unhealthy, so any other code takes precedence.
-    ordered = sorted(refusals, key=lambda refusal: _code(refusal) is ReasonCode.REPLICAS_UNHEALTHY)
-    return _code(ordered[0]) if ordered else "", ". Also ".join(dict.fromkeys(map(str, ordered)))
-
-
-def _code(refusal: Refused) -> ReasonCode:
-    return refusal.code if isinstance(refusal, RequestRefused) else ReasonCode.INVALID

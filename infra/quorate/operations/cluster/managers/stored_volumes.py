@@ -4,14 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable
 
-from quorate.agent.steward.data.gate import Outcome, Verdict
-from quorate.agent.steward.data.store import decode
-from quorate.agent.steward.requests.check_termination import CODES
 from quorate.contract.items import INVENTORY_ITEM
 from quorate.errors import Unknown
 from quorate.operations.cluster.documents import Documents
 from quorate.operations.cluster.follow import RequestFailed
 from quorate.operations.cluster.request_table import RequestTable
+from quorate.swarm.cloud.inventory_store import decode
+from quorate.swarm.rules.termination import CODES, Outcome, Verdict
 from quorate.swarm.state.inventories import NodeInventory
 
 

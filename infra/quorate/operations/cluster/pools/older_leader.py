@@ -12,10 +12,6 @@ from collections.abc import Collection, Iterator
 from contextlib import closing
 from dataclasses import dataclass, replace
 
-from quorate.agent.steward.data.gate import Outcome, Verdict
-from quorate.agent.steward.data.specs import ServiceSpecs
-from quorate.agent.steward.requests.check_termination import gate_refusals, with_verdicts
-from quorate.agent.steward.requests.validation import service_refusals, summarize
 from quorate.contract.forecasts import DrainForecast, ServiceForecast
 from quorate.contract.labels import LABEL_PREFIX
 from quorate.contract.requests import ROLL, SCALE_IN, ReasonCode, Request, RequestRefused
@@ -24,6 +20,9 @@ from quorate.operations.cluster.access.leader_engine import leader_engine
 from quorate.operations.cluster.follow import forecast, now
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.rules.refusals import service_refusals, summarize
+from quorate.swarm.rules.service_mounts import ServiceSpecs
+from quorate.swarm.rules.termination import Outcome, Verdict, gate_refusals, with_verdicts
 from quorate.swarm.state.global_health import global_health
 from quorate.swarm.state.services import Leaving, Workload
 from quorate.swarm.state.snapshot import Node

@@ -4,10 +4,10 @@ from types import SimpleNamespace
 
 import pytest
 
-from quorate.agent.steward.autoscale.pool_view import node_template
 from quorate.contract.pool_scaling import NodeType
 from quorate.placement import Service
 from quorate.placement.filters import suits
+from quorate.swarm.rules.node_template import node_template
 
 
 @pytest.mark.parametrize(("instance_type", "fits"), [("m7g.large", True), ("m7i.large", False)])

@@ -9,9 +9,9 @@ from typing import Any
 import pytest
 
 from quorate.agent.steward.autoscale import service_scaler as scale_services
-from quorate.agent.steward.autoscale.service_load import task_loads
 from quorate.agent.steward.autoscale.service_scaler import MOST_WRITES
 from quorate.contract.samples import TaskSample
+from quorate.swarm.rules.service_load import task_loads
 from quorate.swarm.state.services import ServiceTask, SwarmService
 from quorate.swarm.state.start_first import moved_spec, replacing_spec, restored_spec, widened_spec
 

@@ -6,13 +6,14 @@ from threading import Event
 import pytest
 
 from quorate.agent.steward.data.collector import in_thread
-from quorate.agent.steward.data.gate import Gate, Outcome, raise_if_refused
+from quorate.agent.steward.data.gate import Gate
 from quorate.agent.steward.requests.choose_instances import choose_instances
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.memory import Memory
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.requests import Request
 from quorate.errors import Refused, Unknown
+from quorate.swarm.rules.termination import Outcome, raise_if_refused
 from quorate.swarm.state.snapshot import Requests
 
 from ..autoscale.played_pools import Fleet, PlayedPools

@@ -2,8 +2,8 @@
 
 import pytest
 
-from quorate.agent.steward.data.specs import ServiceSpecs, may_run_on
 from quorate.contract.inventory import LocalMount, MountKind
+from quorate.swarm.rules.service_mounts import ServiceSpecs, may_run_on
 from quorate.swarm.state.services import read_service
 from quorate.swarm.state.snapshot import Node
 

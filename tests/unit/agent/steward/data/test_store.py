@@ -11,11 +11,11 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from quorate.agent.steward.data.store import InventoryStore, decode, encode
 from quorate.contract.inventory import LocalMount, MountKind, read_inventory
 from quorate.contract.items import INVENTORY_ITEM
 from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.cloud.errors import ConditionFailed
+from quorate.swarm.cloud.inventory_store import InventoryStore, decode, encode
 from quorate.swarm.state.inventories import NodeInventory
 from quorate.swarm.state.volume_marks import MARKS, MountClass, invalid_marks, marked_class
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from quorate.agent.steward.data.specs import may_run_on
 from quorate.contract.labels import LABEL_POOL
+from quorate.swarm.rules.service_mounts import may_run_on
 from quorate.swarm.state.services import SwarmService
 from quorate.swarm.state.snapshot import Snapshot
 from quorate.swarm.state.volume_marks import MountClass, marked_class, matches

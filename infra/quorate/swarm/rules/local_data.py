@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 
-from quorate.agent.steward.data.pool_marks import with_pool_marks
-from quorate.agent.steward.data.specs import may_run_on
 from quorate.contract.inventory import LocalMount, MountKind
 from quorate.contract.plan import Plan
 from quorate.scaling.scale_labels import scale_labels
+from quorate.swarm.rules.pool_marks import with_pool_marks
+from quorate.swarm.rules.service_mounts import may_run_on
 from quorate.swarm.state.homes import is_mount
 from quorate.swarm.state.inventories import NodeInventory
 from quorate.swarm.state.pins import with_pin

@@ -1,0 +1,34 @@
+"""Validate a service's `quorate.*` labels."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from quorate.contract.labels import (
+    LABEL_DRAIN_RULE,
+    LABEL_MOVING,
+    LABEL_PIN,
+    LABEL_PREFIX,
+    LABEL_REDUCED,
+    LABEL_SCALE,
+)
+from quorate.scaling.scale_labels import WrongLabel
+from quorate.swarm.rules.service_load import rule_of
+from quorate.swarm.state.drain_labels import invalid_labels
+from quorate.swarm.state.services import SwarmService
+
+VALIDATED_PREFIXES = (LABEL_DRAIN_RULE, LABEL_SCALE, f"{LABEL_PREFIX}volume")
+"""Label families that have their own validation. data/warnings.py reports the volume labels."""
+
+
+def label_errors(service: SwarmService) -> Iterator[str]:
+    """Describe the service's invalid `quorate.*` labels, except for volume labels."""
+    yield from invalid_labels(service.labels)
+    try:
+        rule_of(service)
+    except WrongLabel as error:
+        yield f"invalid {error}"
+    for key in sorted(service.labels.keys() - {LABEL_MOVING, LABEL_PIN, LABEL_REDUCED}):
+        if key.startswith(LABEL_PREFIX) and not key.startswith(VALIDATED_PREFIXES):
+            expected = "quorate.drain, quorate.drain.*, quorate.scale.* or quorate.volumes.*"
+            yield f"invalid label {key!r:.60}: expected {expected}"
