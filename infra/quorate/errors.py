@@ -15,23 +15,23 @@ its systemd units only check whether a process succeeded or was killed by a sign
 
 from __future__ import annotations
 
-HOLDS = 0
-DOES_NOT_HOLD = 1
-BAD_USAGE = 2
-NOT_KNOWN = 3
+EXIT_SUCCESS = 0
+EXIT_FAILURE = 1
+EXIT_USAGE = 2
+EXIT_UNKNOWN = 3
 INTERRUPTED = 130
 
 
 class QuorateError(Exception):
     """The base class. `str()` is a one-line message, and `exit_code` is the command's exit code."""
 
-    exit_code = DOES_NOT_HOLD
+    exit_code = EXIT_FAILURE
 
 
 class UsageError(QuorateError):
     """An argument or a configuration value is invalid."""
 
-    exit_code = BAD_USAGE
+    exit_code = EXIT_USAGE
 
 
 class Refused(QuorateError):
@@ -51,7 +51,7 @@ class Unknown(QuorateError):
     The separate exit code lets scripts distinguish an unknown result from a negative one.
     """
 
-    exit_code = NOT_KNOWN
+    exit_code = EXIT_UNKNOWN
 
 
 class Failed(QuorateError):

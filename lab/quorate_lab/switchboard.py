@@ -7,7 +7,7 @@ from quorate_lab.daemon import control_socket
 from quorate_lab.daemon.client import DaemonClient
 from quorate_lab.hosts.states import HostState
 
-ANSWER_SECONDS = 90.0
+RESPONSE_SECONDS = 90.0
 """The timeout for the daemon's response. A graceful shutdown waits for the host's containers."""
 
 INTERRUPTION_SECONDS = 120.0
@@ -147,7 +147,7 @@ class Switchboard:
 
     def _post(self, path: str, **document: str) -> bool:
         return bool(
-            control_socket.ask(self._lab.directory, "POST", path, document, ANSWER_SECONDS)["changed"]
+            control_socket.ask(self._lab.directory, "POST", path, document, RESPONSE_SECONDS)["changed"]
         )
 
 

@@ -7,7 +7,7 @@ import time
 
 from .waiting import PATIENCE
 
-OVERTAKEN = "update out of sequence"
+CONCURRENT_WRITE = "update out of sequence"
 """Swarm's error when an object changed after the CLI read it. Operators simply retry."""
 
 
@@ -20,7 +20,7 @@ def run_docker(engine: str, *arguments: str, timeout: float = PATIENCE) -> subpr
     deadline = time.monotonic() + timeout
     while True:
         result = subprocess.run(command, capture_output=True, text=True, timeout=timeout, check=False)
-        if OVERTAKEN not in result.stderr or time.monotonic() > deadline:
+        if CONCURRENT_WRITE not in result.stderr or time.monotonic() > deadline:
             return result
 
 

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from . import engine_api
-from .docker_cli import OVERTAKEN, run_docker
+from .docker_cli import CONCURRENT_WRITE, run_docker
 from .waiting import PATIENCE, eventually
 
 EXAMPLES = Path(__file__).parents[2] / "examples"
@@ -25,7 +25,7 @@ def deploy_stack(engine: str, stack: str, *files: str, **variables: object) -> N
         result = subprocess.run(
             command, env=environment, capture_output=True, text=True, timeout=PATIENCE, check=False
         )
-        if OVERTAKEN not in result.stderr:
+        if CONCURRENT_WRITE not in result.stderr:
             break
     assert result.returncode == 0, result.stderr
 

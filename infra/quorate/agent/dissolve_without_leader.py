@@ -15,7 +15,7 @@ def release_hook(user_data: UserData, identity: InstanceIdentity, metadata: str)
     """Complete this instance's termination hook if the cluster is being destroyed.
 
     Return whether the hook was completed. Errors from `Aws` propagate. The conditions match the leader's, in
-    `quorate.agent.steward.state.deletion.being_deleted`. A teardown is exempt from the termination gate.
+    `quorate.agent.steward.state.deletion.being_deleted`. A teardown is exempt from the termination check.
     """
     aws = Aws(user_data.region, metadata)
     items = CoordinationTable(aws, user_data.table).read_items()

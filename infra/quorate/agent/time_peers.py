@@ -36,7 +36,7 @@ TCP_INFO = struct.Struct("68xI")
 """Linux's `struct tcp_info` (include/uapi/linux/tcp.h) up to `tcpi_rtt`, which is in microseconds."""
 
 
-def time_peers_for_ever() -> None:
+def time_peers_forever() -> None:
     """Run this module periodically. The steward calls this in a thread."""
     environment = {**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)}
     for pause in chain(FIRST_PAUSES, repeat(ROUND_TRIP_SECONDS)):

@@ -13,7 +13,7 @@ import os
 import sys
 from collections.abc import Callable, Iterable, Sequence
 
-from quorate.errors import INTERRUPTED, NOT_KNOWN, QuorateError, UsageError
+from quorate.errors import EXIT_UNKNOWN, INTERRUPTED, QuorateError, UsageError
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -49,7 +49,7 @@ def run_command(program: str, run: Callable[[Sequence[str]], int], interrupted: 
         complain(program, _describe_aws_setup(error.__cause__) or str(error))
         code = error.exit_code
     except Exception as error:  # noqa: BLE001  users get one line, never a traceback
-        code = NOT_KNOWN
+        code = EXIT_UNKNOWN
         if output.failure is None:
             complain(program, _describe_aws_setup(error) or _describe_fault(program, error))
     sys.exit(_deliver(program, output, code))
@@ -221,7 +221,7 @@ def _escape_unencodable(error: UnicodeError) -> tuple[bytes, int]:
 
 
 def _deliver(program: str, output: _StandardOutput, code: int | str | None) -> int | str | None:
-    """Flush standard output and return `code`, or NOT_KNOWN if the output could not be written.
+    """Flush standard output and return `code`, or EXIT_UNKNOWN if the output could not be written.
 
     A reader that closes the pipe early, such as head or less, is not an error.
     """
@@ -235,7 +235,7 @@ def _deliver(program: str, output: _StandardOutput, code: int | str | None) -> i
     if isinstance(output.failure, BrokenPipeError):
         return code
     complain(program, f"standard output cannot be written: {output.failure.strerror}")
-    return NOT_KNOWN
+    return EXIT_UNKNOWN
 
 
 def _discard(number: int) -> None:

@@ -13,7 +13,7 @@ from importlib.util import find_spec
 from quorate._version import __version__
 from quorate.cli import lab_extra
 from quorate.cli.command import Parser, new_parser, printable
-from quorate.errors import DOES_NOT_HOLD, HOLDS, NOT_KNOWN, QuorateError, UsageError
+from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS, EXIT_UNKNOWN, QuorateError, UsageError
 from quorate.operations.doctor.check import Check, Status
 from quorate.project import find_project
 
@@ -52,9 +52,13 @@ def run(argv: Sequence[str]) -> int:
             if check.fix:
                 print(printable(f"{'':<8} -> {check.fix}"), flush=True)
     counts = Counter(check.status for check in checks)
-    code = DOES_NOT_HOLD if counts[Status.FAILED] else NOT_KNOWN if counts[Status.UNKNOWN] else HOLDS
+    code = EXIT_FAILURE if counts[Status.FAILED] else EXIT_UNKNOWN if counts[Status.UNKNOWN] else EXIT_SUCCESS
     if arguments.json:
-        print(json.dumps({"schema": 1, "ok": code == HOLDS, "checks": [asdict(check) for check in checks]}))
+        print(
+            json.dumps(
+                {"schema": 1, "ok": code == EXIT_SUCCESS, "checks": [asdict(check) for check in checks]}
+            )
+        )
     else:
         print("\n" + ", ".join(f"{status}: {counts[status]}" for status in Status if counts[status]))
     return code

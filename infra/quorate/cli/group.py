@@ -16,7 +16,7 @@ from collections.abc import Sequence
 from importlib import import_module
 
 from quorate.cli.command import Parser, nearest, new_parser
-from quorate.errors import BAD_USAGE, HOLDS, UsageError
+from quorate.errors import EXIT_SUCCESS, EXIT_USAGE, UsageError
 
 COMMON_OPTIONS = ("--cluster", "--region", "--stack", "--directory", "--prefix", "--timeout")
 COMMON_FLAGS = ("--json", "--check", "--verbose", "-v")
@@ -58,10 +58,10 @@ class Group:
             rest = [*rest[1:], "--help"]
         if not rest:
             self._parser(load=False).print_help(sys.stderr)
-            return BAD_USAGE
+            return EXIT_USAGE
         if rest[0] in ("-h", "--help"):
             self._parser(load=False).print_help()
-            return HOLDS
+            return EXIT_SUCCESS
         if rest[0] == "--version":
             Parser(prog=self.program).parse_args(rest[:1])
         code: int = import_module(self._find(rest[0]).module).run([*options, *rest[1:]])

@@ -7,7 +7,7 @@ import sys
 
 from quorate.cli.command import EXIT_CODES, complain, run_command
 from quorate.cli.group import Group, Subcommand
-from quorate.errors import NOT_KNOWN
+from quorate.errors import EXIT_UNKNOWN
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -41,6 +41,6 @@ def main() -> NoReturn:
     """Run the command line of this process and exit."""
     if sys.version_info < (3, 11):  # noqa: UP036  the system Python may be older
         complain(PROGRAM, f"Python {sys.version.split()[0]} is too old: 3.11 or newer is required")
-        sys.exit(NOT_KNOWN)
+        sys.exit(EXIT_UNKNOWN)
     gc.disable()  # The process is too short-lived to benefit from garbage collection.
     run_command(PROGRAM, run)

@@ -16,7 +16,7 @@ from pulumi_aws import iam, kms, s3
 from quorate.components.iam.arns import Arns
 from quorate.components.iam.backup_policies import BackupBucket, bucket_policy, manager_backup_policy
 from quorate.components.iam.policies import key_policy
-from quorate.components.naming import DIGEST_LETTERS
+from quorate.components.naming import DIGEST_LENGTH
 from quorate.contract.backups import SUPERSEDED_TAG, BackupConfig
 from quorate.settings import Settings
 from quorate.settings.schema.backup import BackupKeys
@@ -138,5 +138,5 @@ def bucket_stem(cluster: str) -> str:
     """Return the start of a valid bucket name that differs for each cluster name."""
     stem = re.sub("[_-]+", "-", cluster.lower())[:LONGEST_STEM]
     if stem != cluster:
-        stem += f"-{hashlib.sha256(cluster.encode()).hexdigest()[:DIGEST_LETTERS]}"
+        stem += f"-{hashlib.sha256(cluster.encode()).hexdigest()[:DIGEST_LENGTH]}"
     return f"{stem}-backups"

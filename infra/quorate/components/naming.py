@@ -15,7 +15,7 @@ from quorate.settings.schema.ingress import ListenerKeys
 
 LONGEST_ROLE = 64  # IAM limit, in characters
 LONGEST_BALANCER = 32  # limit for load balancers and target groups
-DIGEST_LETTERS = 8
+DIGEST_LENGTH = 8
 
 
 @dataclass(frozen=True)
@@ -68,8 +68,8 @@ def fit_role_name(name: str) -> str:
     """Return `name`, truncated and suffixed with a hash if it exceeds the IAM limit."""
     if len(name) <= LONGEST_ROLE:
         return name
-    digest = hashlib.sha256(name.encode()).hexdigest()[:DIGEST_LETTERS]
-    return f"{name[: LONGEST_ROLE - DIGEST_LETTERS - 1]}-{digest}"
+    digest = hashlib.sha256(name.encode()).hexdigest()[:DIGEST_LENGTH]
+    return f"{name[: LONGEST_ROLE - DIGEST_LENGTH - 1]}-{digest}"
 
 
 def child(parent: pulumi.Resource) -> pulumi.ResourceOptions:

@@ -14,13 +14,13 @@ from typing import Any, Self, TypeVar
 
 from quorate.contract.codec import Record
 from quorate.contract.published_ports import SwarmIngress
-from quorate.contract.requests import MOST_CHARACTERS, PROTOCOL
+from quorate.contract.requests import MAX_CHARACTERS, PROTOCOL
 
 _T = TypeVar("_T")
 
-MOST_SERVICES = 500
+MAX_SERVICES = 500
 """Limit per forecast, because a DynamoDB item holds at most 400 KB."""
-MOST_BYTES = 40_000
+MAX_BYTES = 40_000
 """Applies separately to the refusal, the notes and the volumes of a forecast."""
 
 
@@ -94,13 +94,13 @@ class DrainForecast(Record):
 def shortened(forecast: DrainForecast) -> DrainForecast:
     """Truncate a forecast to fit in a DynamoDB item."""
     services = tuple(
-        replace(one, reason=one.reason[:MOST_CHARACTERS]) for one in forecast.services[:MOST_SERVICES]
+        replace(one, reason=one.reason[:MAX_CHARACTERS]) for one in forecast.services[:MAX_SERVICES]
     )
-    unplaced = {zone: names[:MOST_SERVICES] for zone, names in forecast.unplaced.items()}
+    unplaced = {zone: names[:MAX_SERVICES] for zone, names in forecast.unplaced.items()}
     left_out = len(forecast.services) - len(services)
     refused, notes = forecast.refused, _fitting(forecast.notes)
-    if len(refused) > MOST_BYTES:
-        refused = f"{refused[: MOST_BYTES // 2]} ... (shortened) ... {refused[-MOST_BYTES // 2 :]}"
+    if len(refused) > MAX_BYTES:
+        refused = f"{refused[: MAX_BYTES // 2]} ... (shortened) ... {refused[-MAX_BYTES // 2 :]}"
     if len(notes) < len(forecast.notes):
         notes.append(f"and {len(forecast.notes) - len(notes)} more lines")
     if health := forecast.global_health:
@@ -119,4 +119,4 @@ def shortened(forecast: DrainForecast) -> DrainForecast:
 
 def _fitting(items: Sequence[_T]) -> list[_T]:
     sizes = accumulate(len(json.dumps(item)) for item in items)
-    return [item for item, size in zip(items, sizes, strict=True) if size <= MOST_BYTES]
+    return [item for item, size in zip(items, sizes, strict=True) if size <= MAX_BYTES]

@@ -28,8 +28,8 @@ ROLL_ITEM = "request#roll"
 """The roll in progress and the original size of its pool. Written only by operators."""
 HOLD_PREFIX = "hold#"
 """Followed by a pool name. Written only by operators and read by the leader; see `pool_scaling.py`."""
-ASKED_ITEMS = (REQUEST_ITEM, CHECK_ITEM)
-LOOK_ITEMS = (PLAN_ITEM, CLAIM_ITEM, DISSOLVE_ITEM, ANSWER_ITEM, FORECAST_ITEM, *ASKED_ITEMS)
+REQUEST_ITEMS = (REQUEST_ITEM, CHECK_ITEM)
+POLLED_ITEMS = (PLAN_ITEM, CLAIM_ITEM, DISSOLVE_ITEM, ANSWER_ITEM, FORECAST_ITEM, *REQUEST_ITEMS)
 """The items that the leader reads on every poll."""
 
 DOCUMENT = "document"

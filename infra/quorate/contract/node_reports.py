@@ -12,7 +12,7 @@ from dataclasses import asdict, dataclass, replace
 from typing import Any, Self
 
 from quorate.contract.codec import SCHEMA, Record, without_control_characters
-from quorate.contract.requests import MOST_CHARACTERS
+from quorate.contract.requests import MAX_CHARACTERS
 
 NODE_REPORT = "report#"
 """The prefix of the item ID, followed by the instance ARN."""
@@ -37,12 +37,12 @@ class NodeReport(Record):
     _name = "node report"
 
     def to_json(self) -> str:
-        return json.dumps({"schema": SCHEMA, **asdict(self), "failure": self.failure[:MOST_CHARACTERS]})
+        return json.dumps({"schema": SCHEMA, **asdict(self), "failure": self.failure[:MAX_CHARACTERS]})
 
     @classmethod
     def from_dict(cls, raw: Mapping[str, Any]) -> Self:
         report = super().from_dict(raw)
-        return replace(report, failure=without_control_characters(report.failure[:MOST_CHARACTERS]))
+        return replace(report, failure=without_control_characters(report.failure[:MAX_CHARACTERS]))
 
 
 def node_report_item(partition: str, region: str, account: str, instance: str) -> str:

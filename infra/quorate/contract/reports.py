@@ -12,13 +12,13 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from quorate.contract.codec import Record
-from quorate.contract.requests import MOST_CHARACTERS
+from quorate.contract.requests import MAX_CHARACTERS
 
 REPORT_SECONDS = 60.0
 """The report interval when nothing changes."""
 OLD_SECONDS = 100.0
 """The age at which a report is stale. It allows for some clock skew."""
-MOST_NAMES = 200
+MAX_NAMES = 200
 """Limit per list in a report, because a DynamoDB item holds at most 400 KB."""
 MAX_WARNINGS_BYTES = 64_000
 """Limit on the JSON size of all warnings in one report."""
@@ -148,7 +148,7 @@ class Report(Record):
 
 def shortened_texts(texts: Any) -> tuple[str, ...]:
     """Limit the number and length of the strings so that they fit in a report."""
-    return tuple(str(text)[:MOST_CHARACTERS] for text in list(texts)[:MOST_NAMES])
+    return tuple(str(text)[:MAX_CHARACTERS] for text in list(texts)[:MAX_NAMES])
 
 
 def bounded_warnings(warnings: Iterable[ReportedWarning]) -> tuple[ReportedWarning, ...]:
@@ -162,7 +162,7 @@ def bounded_warnings(warnings: Iterable[ReportedWarning]) -> tuple[ReportedWarni
         counts[warning.code] += 1
         ranked.append((counts[warning.code], warning))
     kept, size = [], 0
-    for _, warning in sorted(ranked)[:MOST_NAMES]:
+    for _, warning in sorted(ranked)[:MAX_NAMES]:
         short = ReportedWarning(*shortened_texts([warning.code, warning.subject, warning.message]))
         size += len(json.dumps(vars(short)))
         if size > MAX_WARNINGS_BYTES:

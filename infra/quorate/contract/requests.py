@@ -17,7 +17,7 @@ from quorate.contract.codec import SCHEMA, Record, convert
 from quorate.errors import Refused
 
 PROTOCOL = 2
-"""Written into requests and forecasts. A peer that omits it predates the termination gate."""
+"""Written into requests and forecasts. A peer that omits it predates the termination check."""
 REPLACE = "replace"
 """The kind of a request that replaces one manager, whatever its image."""
 ROLL_MANAGERS = "roll-managers"
@@ -31,15 +31,15 @@ SCALE_IN = "scale-in"
 ROLL = "roll"
 """The kind of a check that forecasts the replacement of instances; `count` is 0 without spare capacity."""
 TERMINATE = "terminate"
-"""The kind of a check that asks the termination gate about instances."""
+"""The kind of a check that asks the termination check about instances."""
 PORTS = "ports"
 """The kind of a check that asks which ports services publish."""
 
 OPEN, DONE, REFUSED, FAILED, CANCELLED = "open", "done", "refused", "failed", "cancelled"
 FINISHED = frozenset({DONE, REFUSED, FAILED, CANCELLED})
 
-MOST_EVENTS = 100
-MOST_CHARACTERS = 300
+MAX_EVENTS = 100
+MAX_CHARACTERS = 300
 """Limit per event, because a DynamoDB item holds at most 400 KB."""
 
 
@@ -203,11 +203,11 @@ class StewardAnswer(Record):
         """Append an event for each subject whose message has changed, and return all events."""
         last = {event.about: event.text for event in self.events}
         new = [
-            ProgressEvent(at, about, text[:MOST_CHARACTERS])
+            ProgressEvent(at, about, text[:MAX_CHARACTERS])
             for about, text in texts.items()
-            if last.get(about) != text[:MOST_CHARACTERS]
+            if last.get(about) != text[:MAX_CHARACTERS]
         ]
-        return (*self.events, *new)[-MOST_EVENTS:]
+        return (*self.events, *new)[-MAX_EVENTS:]
 
     @classmethod
     def from_dict(cls, raw: Mapping[str, Any]) -> Self:

@@ -1,7 +1,7 @@
 """Task resource usage, as a node's sampler serves it to the leader.
 
 `GET /metrics` on SAMPLES_PORT returns these series in the Prometheus text format. The leader sends a
-`SampleQuestion` as the query string, because a worker's engine does not expose service labels.
+`SampleQuery` as the query string, because a worker's engine does not expose service labels.
 """
 
 from __future__ import annotations
@@ -63,7 +63,7 @@ class OwnMetric:
 
 
 @dataclass(frozen=True)
-class SampleQuestion:
+class SampleQuery:
     """The leader's request for a sample. `seconds` is its poll interval; `metrics` is by service ID."""
 
     seconds: float = SAMPLE_SECONDS
@@ -76,7 +76,7 @@ class SampleQuestion:
         return f"{METRICS_PATH}?{urlencode({'seconds': self.seconds, 'metric': words}, doseq=True)}"
 
 
-def read_question(query: str) -> SampleQuestion:
+def read_sample_query(query: str) -> SampleQuery:
     """Parse a query string, ignoring unknown keys. Raises ValueError if it is invalid."""
     keys = parse_qs(query)
     seconds = float(keys.get("seconds", [SAMPLE_SECONDS])[0])
@@ -88,4 +88,4 @@ def read_question(query: str) -> SampleQuestion:
     for words in keys.get("metric", ()):
         service, port, path, name, kind = words.split(" ")
         metrics[service] = OwnMetric(int(port), path, name, kind)
-    return SampleQuestion(seconds, metrics)
+    return SampleQuery(seconds, metrics)

@@ -14,15 +14,15 @@ from typing import Annotated, Any, Self
 from msgspec import Meta
 
 from quorate.contract.codec import SCHEMA, Record, without_control_characters
-from quorate.contract.requests import MOST_CHARACTERS
+from quorate.contract.requests import MAX_CHARACTERS
 
 SCALING_SECONDS = 15.0
 """The report interval when there are no new decisions."""
 STALE_SECONDS = 90.0
 """The age at which a report is stale. It allows for some clock skew."""
-MOST_BYTES = 100_000
+MAX_BYTES = 100_000
 """The size limit of a report. DynamoDB charges for writes by the kilobyte."""
-MOST_DECISIONS = 100
+MAX_DECISIONS = 100
 LAST_SECOND = 253_402_214_400
 """An upper limit on Unix times, so that they can be formatted in every time zone."""
 
@@ -115,12 +115,12 @@ class ScalingReport(Record):
 
 
 def within_size(report: ScalingReport) -> ScalingReport:
-    """Return as much of the report as fits into MOST_BYTES, and count the rest in `left_out`.
+    """Return as much of the report as fits into MAX_BYTES, and count the rest in `left_out`.
 
     Pools, the newest decisions and the notes may each take a fifth. Services get the rest, in their order.
     """
     frame = replace(report, services=(), pools=(), decisions=(), notes=(), left_out=10**9)
-    room = MOST_BYTES - len(frame.to_json())
+    room = MAX_BYTES - len(frame.to_json())
 
     def take(entries: Any, most: int) -> tuple[Any, ...]:
         nonlocal room
@@ -132,10 +132,10 @@ def within_size(report: ScalingReport) -> ScalingReport:
                 taken.append(entry)
         return tuple(taken)
 
-    fifth = MOST_BYTES // 5
+    fifth = MAX_BYTES // 5
     pools = take(report.pools, fifth)
     decisions = take(reversed(report.decisions), fifth)[::-1]
-    notes = take((note[: 2 * MOST_CHARACTERS] for note in report.notes), fifth)
+    notes = take((note[: 2 * MAX_CHARACTERS] for note in report.notes), fifth)
     services = take(report.services, room)
     fitting = replace(report, services=services, pools=pools, decisions=decisions, notes=notes)
     return replace(fitting, left_out=report.left_out + _entries(report) - _entries(fitting))

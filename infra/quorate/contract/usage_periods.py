@@ -12,7 +12,7 @@ from dataclasses import asdict, dataclass, fields
 HISTORY_PATH = "/history"
 PERIOD_SECONDS = 300
 HISTORY_SECONDS = 24 * 3600
-MOST_HISTORY_BYTES = 10_000_000
+MAX_HISTORY_BYTES = 10_000_000
 LARGEST_NUMBER = 2**50
 
 

@@ -17,7 +17,7 @@ from quorate.layout.spreads import even_spread
 from quorate.layout.survival import Tolerance, tolerance
 from quorate.layout.zones import Zone
 
-MOST_LAYOUTS = 60_000
+MAX_LAYOUTS = 60_000
 """Limit on the exhaustive search that round-trip times require, which keeps it to a few seconds."""
 
 
@@ -87,9 +87,9 @@ def _even(sizes: Sequence[tuple[int, int]], outages: Sequence[float]) -> Iterato
 
 def _every(sizes: Sequence[tuple[int, int]], zones: int) -> Iterator[Spread]:
     total = sum(comb(zones, width) * comb(count - 1, width - 1) for count, width in sizes)
-    if total > MOST_LAYOUTS:
+    if total > MAX_LAYOUTS:
         raise LayoutError(
-            f"{total:,} layouts exceed the limit of {MOST_LAYOUTS:,}: round-trip times require an "
+            f"{total:,} layouts exceed the limit of {MAX_LAYOUTS:,}: round-trip times require an "
             "exhaustive search. Use fewer managers or zones"
         )
     for count, width in sizes:

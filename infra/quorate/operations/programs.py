@@ -72,7 +72,7 @@ def run_logged(
                 if word := progress(line.rstrip()):
                     say(word)
         except BaseException as error:
-            with _killed_in_the_end(process):
+            with _killing_on_exit(process):
                 if isinstance(error, KeyboardInterrupt):
                     with contextlib.suppress(OSError):  # The output may be closed.
                         say(f"interrupted: waiting until {Path(words[0]).name} has cleaned up")
@@ -80,7 +80,7 @@ def run_logged(
             with contextlib.suppress(OSError):  # the disk may be full
                 book.write(rest())
             raise
-    with _killed_in_the_end(process):
+    with _killing_on_exit(process):
         return process.wait()
 
 
@@ -141,7 +141,7 @@ def _interrupt(process: subprocess.Popen[str]) -> Callable[[], str]:
 
 
 @contextlib.contextmanager
-def _killed_in_the_end(process: subprocess.Popen[str]) -> Iterator[None]:
+def _killing_on_exit(process: subprocess.Popen[str]) -> Iterator[None]:
     """Kill the remaining processes on exit: orphaned children, or all after a second interrupt."""
     try:
         yield

@@ -10,7 +10,7 @@ from quorate.placement.filters import satisfies
 from quorate.placement.inputs import NodeInfo, Occupancy
 from quorate.placement.scheduler import without_nodes
 
-MOST_REFUSED = 30
+MAX_REFUSED = 30
 """Stop after this many rejected candidates, because each requires simulating the entire swarm."""
 
 
@@ -56,7 +56,7 @@ def choose_nodes(
         return NodeChoice(tuple(together))
     chosen: list[str] = []
     left, first = dict(costs), None
-    while len(chosen) < count and len(costs) - len(left) - len(chosen) < MOST_REFUSED:
+    while len(chosen) < count and len(costs) - len(left) - len(chosen) < MAX_REFUSED:
         following = _in_order([node for node in nodes if node.id not in chosen], left, 1, ranks)
         if not following:
             break

@@ -15,7 +15,7 @@ Evenness = tuple[int, int]
 """The sums of squared task counts per zone and per node. Lower is more balanced."""
 
 
-class Leveller:
+class Rebalancer:
     """Simulates rebalancing services one at a time on a shared set of nodes."""
 
     def __init__(self, now: Occupancy) -> None:

@@ -15,8 +15,8 @@ from quorate.placement.offers import Offer
 from quorate.placement.purchase import lacks_headroom
 from quorate.placement.simulation import Simulation, TaskCounts
 
-MOST_TRIALS = 30
-MOST_REFUSALS = 3  # per pass; most nodes are usually needed, and confirming that is not urgent
+MAX_TRIALS = 30
+MAX_REFUSALS = 3  # per pass; most nodes are usually needed, and confirming that is not urgent
 EFFORT = 400_000
 """The budget per pass, in nodes times services. It allows one trial at 1,000 nodes and 20,000 tasks."""
 EFFORT_OF_A_TASK = 10
@@ -78,7 +78,7 @@ def find_unneeded(
             shortages[order.pool_of[more[0]]] = shortage
             # The previously chosen nodes may be the cause, so test them separately.
             step, refusals = int(verified), refusals + 1
-        if verified and refusals >= MOST_REFUSALS:
+        if verified and refusals >= MAX_REFUSALS:
             break
     return UnneededNodes(tuple(chosen), verified, step, frozenset(refused & order.nodes), shortages)
 
@@ -86,7 +86,7 @@ def find_unneeded(
 def _trials(now: Simulation) -> int:
     tasks = sum(load.tasks for load in now.loads.values())
     effort = len(now.loads) * len(now.services) + EFFORT_OF_A_TASK * tasks
-    return max(1, min(MOST_TRIALS, EFFORT // max(1, effort)))
+    return max(1, min(MAX_TRIALS, EFFORT // max(1, effort)))
 
 
 def shortage_without(now: Simulation, offers: Sequence[Offer], gone: set[str]) -> Shortage | None:

@@ -19,7 +19,7 @@ from quorate.scaling.recorded_load import LoadPoint, RecordedService
 from quorate.scaling.replica_count import TOLERANCE, ScaleHistory, TaskLoad, decide_replicas
 from quorate.scaling.scale_labels import ScaleRule
 
-MOST_DAYS = 92  # per replay, at 5,760 decisions per day
+MAX_DAYS = 92  # per replay, at 5,760 decisions per day
 
 
 @dataclass(frozen=True)
@@ -68,10 +68,10 @@ class ServiceReplay:
 
 
 def check_span(service: RecordedService) -> None:
-    """Raise UsageError if the service's load covers more than MOST_DAYS, not counting gaps."""
-    if sum(end - point.at for point, end in _periods(service.points)) > MOST_DAYS * 86_400 + SCALING_SECONDS:
+    """Raise UsageError if the service's load covers more than MAX_DAYS, not counting gaps."""
+    if sum(end - point.at for point, end in _periods(service.points)) > MAX_DAYS * 86_400 + SCALING_SECONDS:
         raise UsageError(
-            f"service {service.name}: its load spans over {MOST_DAYS} days. Replay a shorter period"
+            f"service {service.name}: its load spans over {MAX_DAYS} days. Replay a shorter period"
         )
 
 

@@ -14,7 +14,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from quorate.scaling.scale_labels import ReplicaBounds, ScaleRule
-from quorate.scaling.schedule import MOST_REPLICAS
+from quorate.scaling.schedule import MAX_REPLICAS
 
 TOLERANCE = 0.1
 DOUBLING_SECONDS = 15.0
@@ -124,7 +124,7 @@ def _by_signal(rule: ScaleRule, signal: str, replicas: int, tasks: Sequence[Task
         return Recommendation(replicas, f"no sample of {name}{why and f' because {why}'}: no change")
     missing = len(tasks) - young - len(samples)
     # Cap each sample so that the sum stays finite.
-    needed = sum(min(sample / target, MOST_REPLICAS) for sample in samples)
+    needed = sum(min(sample / target, MAX_REPLICAS) for sample in samples)
     ratio = needed / len(samples)
     found = f"{name} is {_shown(rule, signal, ratio * target)} (target {_shown(rule, signal, target)})"
     found += f" on {len(samples)} task{'s' * (len(samples) != 1)}"

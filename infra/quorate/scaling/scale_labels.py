@@ -19,7 +19,7 @@ KEYS = ("min", "max", "cpu", "memory", "metric", "schedule", "down-window")
 DOWN_WINDOW_SECONDS = 300
 WINDOW_BOUNDS = (30, 86_400)
 """A window spans at least two samples, because the first one after a change includes earlier load."""
-MOST_PERCENT = 1000  # a task may use more than it reserves
+MAX_PERCENT = 1000  # a task may use more than it reserves
 METRIC_EXAMPLE = "http://:9100/metrics requests_total rate 50"
 METRIC = re.compile(
     r"http://:(?P<port>[0-9]{1,5})(?P<path>/[!-~]{0,200})? +(?P<name>[a-zA-Z_:][a-zA-Z0-9_:]{0,200})"
@@ -27,7 +27,7 @@ METRIC = re.compile(
 )
 
 
-class WrongLabel(UsageError):
+class InvalidLabel(UsageError):
     """A scale label is invalid. The message includes its name, its value and the requirement."""
 
     def __init__(self, key: str, value: str | None, bound: str) -> None:
@@ -97,19 +97,19 @@ def scale_labels(labels: Mapping[str, str]) -> dict[str, str]:
 
 
 def read_rule(labels: Mapping[str, str]) -> ScaleRule:
-    """Parse unprefixed labels into a rule. Raise WrongLabel for the first invalid one."""
+    """Parse unprefixed labels into a rule. Raise InvalidLabel for the first invalid one."""
 
     def read(key: str, reader: Callable[[str], T], default: T) -> T:
         try:
             return reader(labels[key].strip()) if key in labels else default
         except ValueError as error:
-            raise WrongLabel(key, labels[key], str(error)) from None
+            raise InvalidLabel(key, labels[key], str(error)) from None
 
     for key in sorted(labels.keys() - set(KEYS)):
         near = "".join(f" (did you mean {one}?)" for one in get_close_matches(key, KEYS, n=1))
-        raise WrongLabel(key, labels[key], f"unknown label{near}; expected one of {', '.join(KEYS)}")
+        raise InvalidLabel(key, labels[key], f"unknown label{near}; expected one of {', '.join(KEYS)}")
     if "max" not in labels:
-        raise WrongLabel("max", None, "autoscaling requires a maximum replica count")
+        raise InvalidLabel("max", None, "autoscaling requires a maximum replica count")
     rule = ScaleRule(
         minimum=read("min", read_count, 1),
         maximum=read("max", read_count, 0),
@@ -147,23 +147,23 @@ def read_metric(text: str) -> MetricSignal:
 
 def _read_share(text: str) -> float:
     found = re.fullmatch(r"([0-9]{1,4}(?:\.[0-9]{1,6})?) ?%", text)
-    if found is None or not 1 <= float(found[1]) <= MOST_PERCENT:
-        raise ValueError(f"expected a percentage from 1% to {MOST_PERCENT}%, including the percent sign")
+    if found is None or not 1 <= float(found[1]) <= MAX_PERCENT:
+        raise ValueError(f"expected a percentage from 1% to {MAX_PERCENT}%, including the percent sign")
     return float(found[1]) / 100
 
 
 def _check_bounds(rule: ScaleRule, labels: Mapping[str, str]) -> None:
     if rule.maximum < max(1, rule.minimum):
         bound = f"at least {LABEL_SCALE}min ({rule.minimum})" if rule.minimum > 1 else "at least 1"
-        raise WrongLabel("max", labels["max"], f"expected {bound}")
+        raise InvalidLabel("max", labels["max"], f"expected {bound}")
     scheduled = [rule.bounds_under(entry) for entry in rule.schedule]
     for bounds in scheduled:
         if bounds.minimum > bounds.maximum:
             said = f"min={bounds.minimum} exceeds the max of {bounds.maximum} at that time"
-            raise WrongLabel("schedule", bounds.entry, said)
+            raise InvalidLabel("schedule", bounds.entry, said)
     # A service without tasks produces no samples, so only a schedule can scale it up from zero.
     ends = len(rule.schedule) <= 1 or any(entry.seconds for entry in rule.schedule)
     if not any(bounds.minimum for bounds in scheduled) and not (ends and rule.minimum):
         key = "schedule" if rule.minimum else "min"
         said = "scaling to zero requires a schedule that raises min to 1 or more: load cannot scale up from 0"
-        raise WrongLabel(key, labels[key], said)
+        raise InvalidLabel(key, labels[key], said)

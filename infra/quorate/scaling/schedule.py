@@ -19,8 +19,8 @@ from cronsim import CronSim, CronSimError
 from quorate.durations import parse_duration
 
 EXAMPLE = "0 7 * * 1-5 Europe/Berlin min=5"
-MOST_ENTRIES = 20
-MOST_REPLICAS = 10_000
+MAX_ENTRIES = 20
+MAX_REPLICAS = 10_000
 LONGEST_SECONDS = 366 * 86_400  # maximum value of `for`
 DAYS_BACK = 8 * 366  # the longest gap between leap days
 _FIELDS = {"minute": "0 to 59", "hour": "0 to 23", "day": "1 to 31", "month": "1 to 12", "weekday": "0 to 7"}
@@ -92,15 +92,15 @@ def entry_in_force(entries: Sequence[ScheduleEntry], utc: float) -> ScheduleEntr
 def read_schedule(text: str) -> tuple[ScheduleEntry, ...]:
     """Parse semicolon-separated entries. Raises ValueError for invalid input."""
     parts = [" ".join(part.split()) for part in re.split(r"[;\n]", text) if part.strip()]
-    if not 1 <= len(parts) <= MOST_ENTRIES:
-        raise ValueError(f"expected 1 to {MOST_ENTRIES} entries separated by semicolons, such as '{EXAMPLE}'")
+    if not 1 <= len(parts) <= MAX_ENTRIES:
+        raise ValueError(f"expected 1 to {MAX_ENTRIES} entries separated by semicolons, such as '{EXAMPLE}'")
     return tuple(map(_read_entry, parts))
 
 
 def read_count(text: str) -> int:
     """Parse a replica count. Raises ValueError, which states the limits."""
-    if not re.fullmatch(r"[0-9]{1,6}", text) or int(text) > MOST_REPLICAS:
-        raise ValueError(f"expected a whole number from 0 to {MOST_REPLICAS}")
+    if not re.fullmatch(r"[0-9]{1,6}", text) or int(text) > MAX_REPLICAS:
+        raise ValueError(f"expected a whole number from 0 to {MAX_REPLICAS}")
     return int(text)
 
 

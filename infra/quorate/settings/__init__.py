@@ -11,7 +11,7 @@ reference.py  the configuration reference generator
 
 from __future__ import annotations
 
-from quorate.settings.changes.stack import LivingStack, check_changes, check_names
+from quorate.settings.changes.stack import DeployedStack, check_changes, check_names
 from quorate.settings.network.cidrs import private_subnet, public_subnet
 from quorate.settings.parsing import config_namespace, parse
 from quorate.settings.problems import Problem, SettingsRefused
@@ -21,9 +21,9 @@ from quorate.settings.schema.pools import Pool
 from quorate.settings.validation.region import Region, check_image_keys, check_policies, check_zones
 
 __all__ = [
+    "DeployedStack",
     "Disk",
     "Egress",
-    "LivingStack",
     "Pool",
     "Problem",
     "Region",

@@ -30,7 +30,7 @@ from quorate_lab.packet_filter import security_groups
 if TYPE_CHECKING:
     from quorate_lab.cloud import Cloud
 
-LOOK_SECONDS = 0.2
+POLL_SECONDS = 0.2
 """The interval between polls of the cloud's load balancers. `IDLE_SECONDS` applies while there are none."""
 IDLE_SECONDS = 1.0
 
@@ -87,7 +87,7 @@ class BalancerService:
                 log.exception("failed to sync the load balancers with the cloud")
                 await asyncio.sleep(IDLE_SECONDS)
             with suppress(TimeoutError):
-                await asyncio.wait_for(due.wait(), LOOK_SECONDS if self._addresses else IDLE_SECONDS)
+                await asyncio.wait_for(due.wait(), POLL_SECONDS if self._addresses else IDLE_SECONDS)
         names.close()
         await relays.follow(())
 

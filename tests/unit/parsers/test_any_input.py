@@ -29,11 +29,11 @@ from quorate.contract.codec import Record
 from quorate.contract.events import Event, read_history
 from quorate.contract.inventory import LocalMount, read_inventory
 from quorate.contract.plan import Plan, read_plan
-from quorate.contract.samples import read_question
+from quorate.contract.samples import read_sample_query
 from quorate.contract.usage_periods import UsagePeriod, read_period
 from quorate.errors import QuorateError, Unknown
 from quorate.scaling.recorded_load import read_range_query
-from quorate.scaling.scale_labels import KEYS, METRIC_EXAMPLE, WrongLabel, read_rule
+from quorate.scaling.scale_labels import KEYS, METRIC_EXAMPLE, InvalidLabel, read_rule
 from quorate.swarm.cloud.dynamodb import TableItems, _epoch_in
 from quorate.swarm.cloud.inventory_store import decode
 from quorate.swarm.state.drain_labels import invalid_labels
@@ -114,7 +114,7 @@ def time_label(key, read):
 
 
 def scale_label(key):
-    return Parser(lambda text: read_rule(SCALE | {key: text}), SCALE[key], (WrongLabel,))
+    return Parser(lambda text: read_rule(SCALE | {key: text}), SCALE[key], (InvalidLabel,))
 
 
 def claim_expiry(text):
@@ -178,7 +178,7 @@ PARSERS = {
         lambda text: read_samples(text, {"t": ServiceTask("t", "s")}),
         "".join(f'{name}{{task="t"}} 1 17\n' for name in FIELDS),
     ),
-    "sample query": Parser(read_question, "seconds=5&metric=s+9100+/metrics+hits+rate", (ValueError,)),
+    "sample query": Parser(read_sample_query, "seconds=5&metric=s+9100+/metrics+hits+rate", (ValueError,)),
     "usage history": Parser(
         lambda text: read_period(text.encode()), example_of(UsagePeriod).to_line().decode()
     ),

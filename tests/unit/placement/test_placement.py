@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from quorate.placement import Leveller, NodeInfo, Occupancy, Service, Task
+from quorate.placement import NodeInfo, Occupancy, Rebalancer, Service, Task
 from quorate.placement import without_zone as without_zone_of
 from quorate.placement.filters import NodeLoad, refusal, satisfies
 
@@ -138,7 +138,7 @@ def test_a_node_must_match_one_of_the_services_platforms():
 def test_a_rebalance_moves_the_fewest_tasks_that_even_out_the_nodes(tasks, moves):
     listed = tuple(Task("s", name) for name, count in tasks.items() for _ in range(count))
     web = Service("s", "web", len(listed))
-    assert Leveller(Occupancy(tuple(NODES), (web,), listed)).moves("s") == moves
+    assert Rebalancer(Occupancy(tuple(NODES), (web,), listed)).moves("s") == moves
 
 
 def test_a_rebalance_evens_out_zones_before_nodes():
@@ -146,4 +146,4 @@ def test_a_rebalance_evens_out_zones_before_nodes():
     nodes = (node("a1", "a"), node("a2", "a"), node("a3", "a"), node("b1", "b"))
     web = Service("s", "web", 3, spread=("node.labels.quorate.zone",))
     tasks = tuple(Task("s", name) for name in ("a1", "a2", "a3"))
-    assert Leveller(Occupancy(nodes, (web,), tasks)).moves("s") == 1
+    assert Rebalancer(Occupancy(nodes, (web,), tasks)).moves("s") == 1

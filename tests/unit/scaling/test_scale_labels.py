@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from quorate.scaling.scale_labels import KEYS, MetricSignal, WrongLabel, read_rule, scale_labels
+from quorate.scaling.scale_labels import KEYS, InvalidLabel, MetricSignal, read_rule, scale_labels
 
 OFFICE = "0 7 * * 1-5 Europe/Berlin min=5"
 BERLIN = ZoneInfo("Europe/Berlin")
@@ -79,14 +79,14 @@ def test_the_defaults_are_one_replica_and_a_five_minute_scale_in_window() -> Non
 def test_an_invalid_scale_label_is_reported_with_its_value_and_limit(
     key: str, value: str, bound: str
 ) -> None:
-    with pytest.raises(WrongLabel) as wrong:
+    with pytest.raises(InvalidLabel) as wrong:
         read_rule({"min": "2", "max": "20", "cpu": "70%", key: value})
     assert f"label quorate.scale.{key} is {value!r}: " in str(wrong.value)
     assert bound in str(wrong.value)
 
 
 def test_autoscaling_requires_the_max_label() -> None:
-    with pytest.raises(WrongLabel, match=r"quorate\.scale\.max is missing"):
+    with pytest.raises(InvalidLabel, match=r"quorate\.scale\.max is missing"):
         read_rule({"cpu": "70%"})
 
 
@@ -100,7 +100,7 @@ FRAGMENTS = st.sampled_from(
 def test_any_label_value_parses_or_gives_a_one_line_error(key: str, value: str) -> None:
     try:
         read_rule({"max": "9", key: value}).bounds_at(2e9)
-    except WrongLabel as wrong:
+    except InvalidLabel as wrong:
         assert len(str(wrong).splitlines()) == 1
 
 

@@ -20,7 +20,7 @@ from quorate.agent.environment import Environment, read_environment
 from quorate.agent.journal import Journal
 from quorate.agent.metadata import Metadata
 from quorate.contract.user_data import read_user_data
-from quorate.errors import DOES_NOT_HOLD, HOLDS, NOT_KNOWN, QuorateError
+from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS, EXIT_UNKNOWN, QuorateError
 from quorate.swarm.retry import Deadline
 
 _METADATA_SECONDS = 30.0
@@ -49,8 +49,8 @@ def main() -> int:
         journal.warning(problems)
         _report(problems, environment.run / "disk-guard-reported")
     if not known:
-        return NOT_KNOWN
-    return DOES_NOT_HOLD if problems else HOLDS
+        return EXIT_UNKNOWN
+    return EXIT_FAILURE if problems else EXIT_SUCCESS
 
 
 def _warm_images(environment: Environment) -> tuple[str, ...]:

@@ -18,7 +18,7 @@ from quorate.agent.join.context import JoinContext
 from quorate.agent.join.launch_hook import LaunchHook, ServiceRecord
 from quorate.agent.join.local_data import may_hold_data
 from quorate.agent.join.restore_wait import RestoreWait
-from quorate.agent.join.warming import pull_images, stands_by
+from quorate.agent.join.warming import is_warm_standby, pull_images
 from quorate.agent.journal import Journal, redact
 from quorate.agent.metadata import METADATA_SECONDS, Metadata
 from quorate.agent.report_node import report_node
@@ -26,7 +26,7 @@ from quorate.agent.restore.context import RestoreContext
 from quorate.agent.shipping.shipper import FAILURE_FLUSH_SECONDS, Shipper
 from quorate.contract.cluster_names import LAUNCH_HOOK
 from quorate.contract.user_data import UNSET, UserData, group_in, read_user_data
-from quorate.errors import NOT_KNOWN, Failed, QuorateError
+from quorate.errors import EXIT_UNKNOWN, Failed, QuorateError
 from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.cloud.dynamodb import CoordinationTable
 from quorate.swarm.docker.client import Engine
@@ -102,7 +102,11 @@ def _boot(environment: Environment, journal: Journal, metadata: Metadata, user_d
         _wait_for_engine(environment.docker)
         _require_configured_engine(user_data, environment)
         stood_by = ServiceRecord(environment.state / STANDBY_RECORD)
-        if user_data.warm == "yes" and not stood_by.names(identity.instance) and stands_by(metadata, journal):
+        if (
+            user_data.warm == "yes"
+            and not stood_by.names(identity.instance)
+            and is_warm_standby(metadata, journal)
+        ):
             pull_images(context.engine, user_data.images_to_pull, hook.heartbeat, journal)
             # Write the marker first: AWS stops the instance as soon as the hook completes.
             stood_by.write(identity.instance)
@@ -129,7 +133,7 @@ def _describe(error: Exception) -> tuple[str, int]:
         return str(error), error.exit_code
     at = traceback.extract_tb(error.__traceback__)[-1]
     place = f"{Path(at.filename).name}:{at.lineno}"
-    return f"internal error: {type(error).__name__} in {place}: {error}. Please report it", NOT_KNOWN
+    return f"internal error: {type(error).__name__} in {place}: {error}. Please report it", EXIT_UNKNOWN
 
 
 def _wait_for_engine(docker: str) -> None:

@@ -12,7 +12,7 @@ from quorate.agent.join.context import JoinContext
 from quorate.agent.join.evidence import evidence_of_swarm
 from quorate.agent.join.founding import Founding
 from quorate.agent.join.init_claim import ClaimAction, ClaimWatch, OwnerState, new_claim, next_action
-from quorate.agent.join.joining import Joining, OutOfReach
+from quorate.agent.join.joining import Joining, ManagersUnreachable
 from quorate.agent.join.launch_hook import LaunchHook
 from quorate.contract.plan import Plan
 from quorate.contract.port_numbers import MANAGER_PORT
@@ -321,7 +321,7 @@ class Boot:
     def _join(self, claim: Claim) -> bool:
         try:
             self._joining.attempt(claim)
-        except OutOfReach as error:
+        except ManagersUnreachable as error:
             self._wait_for_leader(f"swarm {claim.cluster_id}: {error}")
             return False
         self.context.journal.info(f"joined swarm {claim.cluster_id} as a drained worker")

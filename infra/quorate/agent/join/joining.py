@@ -19,7 +19,7 @@ ACTIVE_SECONDS = 4.0  # how long to wait for a join that continues after the API
 LOCAL_ERRORS = ("x509", "fingerprint", "invalid join token", "already part of a swarm", "remote ca", "alpn")
 
 
-class OutOfReach(Unknown):
+class ManagersUnreachable(Unknown):
     """No manager responded, or there is no leader. The node must wait, not fail or create a swarm."""
 
 
@@ -32,8 +32,8 @@ class Joining:
     def attempt(self, claim: Claim) -> None:
         """Make one attempt to join and verify. Read the token each time, because it may be rotated.
 
-        OutOfReach, Unknown and EngineRefused are retryable. Failed means that the node joined the wrong
-        swarm.
+        ManagersUnreachable, Unknown and EngineRefused are retryable. Failed means that the node joined the
+        wrong swarm.
         """
         context = self.context
         self._leave_former_attempt()
@@ -46,7 +46,9 @@ class Joining:
         # The engine picks any address and waits 20 s if it is unreachable.
         reachable = listening(managers, LISTEN_SECONDS)
         if not reachable:
-            raise OutOfReach(f"cannot reach a leader through {', '.join(managers)}: no manager is listening")
+            raise ManagersUnreachable(
+                f"cannot reach a leader through {', '.join(managers)}: no manager is listening"
+            )
         try:
             context.engine.join(context.identity.address, reachable, token)
         except (EngineRefused, Unknown) as error:
@@ -100,8 +102,8 @@ class Joining:
 
 
 def _classified(error: QuorateError, managers: tuple[str, ...]) -> QuorateError:
-    """Classify an engine error as Unknown if it is local to this node, or otherwise as OutOfReach."""
+    """Classify an engine error as Unknown if it is local to this node, or else as ManagersUnreachable."""
     said = str(error)
     if any(mark in said.lower() for mark in LOCAL_ERRORS):
         return Unknown(said)
-    return OutOfReach(f"cannot reach a leader through {', '.join(managers)}: {said}")
+    return ManagersUnreachable(f"cannot reach a leader through {', '.join(managers)}: {said}")

@@ -146,7 +146,7 @@ class LaunchHook:
         """Complete the termination hook of an abandoned instance.
 
         The group may retain an instance whose termination hook is never completed, and only this node knows
-        for certain that it never joined. If it has data after all, the steward's gate decides.
+        for certain that it never joined. If it has data after all, the steward's termination check decides.
         """
         if self.may_hold_data():
             self.journal.warning("termination hook not completed because this disk may hold data")

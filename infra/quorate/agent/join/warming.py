@@ -19,7 +19,7 @@ STATE_SECONDS = 180.0  # how long to wait for the target lifecycle state
 PULL_SECONDS = 120.0  # how long to retry a failing pull before skipping the image
 
 
-def stands_by(metadata: Metadata, journal: Journal) -> bool:
+def is_warm_standby(metadata: Metadata, journal: Journal) -> bool:
     """Return whether the instance is entering the warm pool. If that is unknown, the node joins."""
     path = "meta-data/autoscaling/target-lifecycle-state"
     try:

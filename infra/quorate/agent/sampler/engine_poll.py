@@ -9,7 +9,7 @@ ENGINE_SECONDS = 30.0
 """The timeout of a background request to the engine."""
 
 
-class EngineLook:
+class EnginePoll:
     """Runs `look` on demand, one call at a time. A late result is available to the next caller."""
 
     def __init__(self, look: Callable[[], None]) -> None:

@@ -19,7 +19,7 @@ from quorate.agent.sampler.task_containers import TaskContainer
 from quorate.contract.samples import TaskSample
 from quorate.contract.usage_periods import (
     HISTORY_SECONDS,
-    MOST_HISTORY_BYTES,
+    MAX_HISTORY_BYTES,
     PERIOD_SECONDS,
     UsagePeriod,
     read_period,
@@ -51,7 +51,7 @@ _Key = tuple[int, str, float, int]
 class HistoryFile:
     """A node's usage history. Thread-safe. Times are Unix times."""
 
-    def __init__(self, file: Path, journal: Journal, most_bytes: int = MOST_HISTORY_BYTES) -> None:
+    def __init__(self, file: Path, journal: Journal, most_bytes: int = MAX_HISTORY_BYTES) -> None:
         self._file, self._journal, self._most_bytes = file, journal, most_bytes
         self._lock = threading.Lock()
         self._open: dict[_Key, _Samples] = defaultdict(_Samples)

@@ -23,7 +23,7 @@ from urllib.parse import parse_qs
 from quorate.agent.disk_usage import disk_percent
 from quorate.agent.memory_usage import memory_percent
 from quorate.agent.metrics_file import MetricsFile
-from quorate.agent.sampler.engine_poll import ENGINE_SECONDS, EngineLook
+from quorate.agent.sampler.engine_poll import ENGINE_SECONDS, EnginePoll
 from quorate.agent.sampler.history_file import HistoryFile
 from quorate.agent.sampler.inventory import InventoryReader
 from quorate.agent.sampler.metrics import samples_text
@@ -31,7 +31,7 @@ from quorate.agent.sampler.take_samples import Sampler
 from quorate.contract.bridge_pools import BRIDGE_POOLS
 from quorate.contract.inventory import INVENTORY_PATH, write_inventory
 from quorate.contract.metrics import DISK_PATH, MEMORY_PATH
-from quorate.contract.samples import METRICS_PATH, read_question
+from quorate.contract.samples import METRICS_PATH, read_sample_query
 from quorate.contract.usage_periods import HISTORY_PATH
 from quorate.errors import Unknown
 from quorate.swarm.docker.local_socket import ask
@@ -47,7 +47,7 @@ class ManagerAddresses:
 
     def __init__(self, docker_host: str) -> None:
         self._docker_host = docker_host
-        self._look = EngineLook(self._ask)
+        self._look = EnginePoll(self._ask)
         self._addresses: set[str] = set()
         self._asked_at = -math.inf
 
@@ -121,7 +121,7 @@ class _Handler(BaseHTTPRequestHandler):
 
     def _answer_manager(self, path: str, query: str) -> None:
         if path == METRICS_PATH:
-            tasks = self.server.sampler.answer(read_question(query))
+            tasks = self.server.sampler.answer(read_sample_query(query))
             self._send(HTTPStatus.OK, CONTENT_TYPE, samples_text(tasks).encode())
         elif path == DISK_PATH:
             self._send(HTTPStatus.OK, "text/plain", str(disk_percent()).encode())

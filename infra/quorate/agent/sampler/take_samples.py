@@ -15,21 +15,21 @@ from dataclasses import dataclass, replace
 
 from quorate.agent.journal import Journal
 from quorate.agent.sampler.cgroups import CgroupCounters
-from quorate.agent.sampler.engine_poll import EngineLook
+from quorate.agent.sampler.engine_poll import EnginePoll
 from quorate.agent.sampler.history_file import HistoryFile
 from quorate.agent.sampler.task_containers import TaskContainer, TaskContainers
-from quorate.contract.samples import SAMPLE_SECONDS, OwnMetric, SampleQuestion, TaskSample
+from quorate.contract.samples import SAMPLE_SECONDS, OwnMetric, SampleQuery, TaskSample
 from quorate.errors import Unknown
 from quorate.swarm.metrics.prometheus import read_series
 from quorate.swarm.metrics.scrape import FetchedPage, PageAddress, fetch_pages
 
 SHORTEST_SECONDS = 0.5  # minimum interval between readings; shorter ones give noisy rates
 LATE_SECONDS = 3.0  # grace period for the leader's next request before sampling without it
-QUESTION_SECONDS = 300.0  # keep scraping the last requested metrics this long, for the next leader
+QUERY_SECONDS = 300.0  # keep scraping the last requested metrics this long, for the next leader
 READINGS_SECONDS = 60.0  # how long readings are kept
-LOOK_SECONDS = 1.0  # how long to wait for the container list before using the previous one
+POLL_SECONDS = 1.0  # how long to wait for the container list before using the previous one
 METRIC_SECONDS = 2.0  # scrape timeout
-MOST_METRIC_BYTES = 2_000_000
+MAX_METRIC_BYTES = 2_000_000
 
 
 @dataclass(frozen=True)
@@ -91,13 +91,13 @@ class Sampler:
     ) -> None:
         self._containers, self._history, self._journal, self._clock = containers, history, journal, clock
         self._lock = threading.Lock()
-        self._look = EngineLook(self._ask_engine)
+        self._look = EnginePoll(self._ask_engine)
         self._readings: dict[str, list[TaskReading]] = {}
-        self._question = SampleQuestion()
+        self._question = SampleQuery()
         self._read_at = self._asked_at = -math.inf
         self.latest: tuple[SampledTask, ...] = ()
 
-    def answer(self, question: SampleQuestion) -> tuple[SampledTask, ...]:
+    def answer(self, question: SampleQuery) -> tuple[SampledTask, ...]:
         """Take a sample for the leader, unless one was just taken."""
         with self._lock:
             same = question.metrics == self._question.metrics
@@ -109,8 +109,8 @@ class Sampler:
     def tick(self) -> float:
         """Take a sample if one is due; return the seconds until the next."""
         with self._lock:
-            if self._clock() - self._asked_at > QUESTION_SECONDS:
-                self._question = SampleQuestion()
+            if self._clock() - self._asked_at > QUERY_SECONDS:
+                self._question = SampleQuery()
             if self._seconds_left() <= 0:
                 self._take()
             return max(0.0, self._seconds_left())
@@ -120,7 +120,7 @@ class Sampler:
         return self._read_at + SAMPLE_SECONDS + LATE_SECONDS * asked - self._clock()
 
     def _take(self) -> None:
-        self._look.run(LOOK_SECONDS)
+        self._look.run(POLL_SECONDS)
         utc = time.time()
         self._read_at = now = self._clock()
         containers = self._containers.known
@@ -167,7 +167,7 @@ class Sampler:
                 pages.append(PageAddress(container.address, metric.port, metric.path))
             else:
                 found[key] = replace(reading, trouble="the task has no address on docker_gwbridge")
-        fetched = fetch_pages(pages, METRIC_SECONDS, MOST_METRIC_BYTES)
+        fetched = fetch_pages(pages, METRIC_SECONDS, MAX_METRIC_BYTES)
         for (key, metric), page in zip(asked.items(), fetched, strict=True):
             found[key] = _with_metric(readings[key], metric, page)
         return found

@@ -12,6 +12,6 @@ requests/     operator requests
 autoscale/    service and pool autoscaling
 ingress/      load balancer targets
 registry/     ECR logins
-data/         volume inventories and the termination gate
+data/         volume inventories and the termination check
 reporting/    the leader's report and the status file
 """

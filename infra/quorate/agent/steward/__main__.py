@@ -15,7 +15,7 @@ from quorate.agent.shipping.shipper import Shipper
 from quorate.agent.steward.follower import Follower
 from quorate.agent.steward.monitoring.monitor import Monitor
 from quorate.agent.steward.reporting.status_file import StatusFile
-from quorate.agent.time_peers import time_peers_for_ever
+from quorate.agent.time_peers import time_peers_forever
 from quorate.contract.user_data import read_user_data
 from quorate.errors import QuorateError
 from quorate.swarm.retry import Deadline
@@ -56,7 +56,7 @@ def main() -> int:
         follower = Follower(user_data, identity, metadata, environment, status_file, journal)
         follower.monitor = Monitor(user_data, environment, journal)
         Thread(target=follower.monitor.run, daemon=True).start()
-        Thread(target=time_peers_for_ever, daemon=True).start()
+        Thread(target=time_peers_forever, daemon=True).start()
         follower.run(lambda: False)
     except _Stop:
         journal.info("stopped")

@@ -162,7 +162,7 @@ class Applier:
                     proved_at = self.clock()
                     retries.succeeded(PROOF)
                 subject = name
-                self._carry_out(action, snapshot)
+                self._execute(action, snapshot)
             except Exception as error:  # noqa: BLE001 - one service's spec must not stop the steward
                 self.journal.warning(f"{name} failed: {describe_error(error)}", once=f"failed {name}")
                 retries.failed(subject, error)
@@ -182,7 +182,7 @@ class Applier:
         ]
         return len(self.done) == len(decision.actions)
 
-    def _carry_out(self, action: Action, snapshot: Snapshot) -> None:
+    def _execute(self, action: Action, snapshot: Snapshot) -> None:
         if isinstance(action, NodeAction):
             node = next(node for node in snapshot.nodes if node.id == action.node)
             update_node(self.engine, action, node)

@@ -14,7 +14,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from quorate.agent.steward.addresses.warnings import address_warnings
-from quorate.agent.steward.autoscale.pool_rules import note_silence, scale_pools
+from quorate.agent.steward.autoscale.pool_rules import note_unresponsive_workers, scale_pools
 from quorate.agent.steward.data.kept_managers import warn_about_kept_managers
 from quorate.agent.steward.data.warnings import warn_about_data
 from quorate.agent.steward.drain.move_tasks import Moves
@@ -38,10 +38,10 @@ from quorate.agent.steward.membership.managers import (
 from quorate.agent.steward.membership.mixed_engines import manage_snapshots
 from quorate.agent.steward.membership.pause_departing import pause_departing_managers
 from quorate.agent.steward.membership.remove_dead_nodes import record_gone, remove_gone_nodes
-from quorate.agent.steward.membership.replace_unresponsive import replace_silent_instance
+from quorate.agent.steward.membership.replace_unresponsive import replace_unresponsive_instance
 from quorate.agent.steward.membership.role_changes import finish_last_change
 from quorate.agent.steward.membership.teardown import being_deleted, dissolve, note_closing_slots
-from quorate.agent.steward.requests.serve import answer_check, serve_request
+from quorate.agent.steward.requests.serve import respond_to_check, serve_request
 from quorate.agent.steward.state.decision import Decision, Draft
 from quorate.agent.steward.state.memory import Memory
 from quorate.agent.steward.state.poll_gaps import bridge_failed_poll, bridge_failed_zones
@@ -74,8 +74,8 @@ def decide_membership(snapshot: Snapshot, draft: Draft) -> bool:
         missing = "the plan" if snapshot.plan is None else "a complete list of the groups"
         draft.unknown("aws", f"AWS did not return {missing}: node changes are paused", Code.AWS_UNKNOWN)
         bridge_failed_poll(draft)
-        note_silence(draft)
-        draft.look_within(2.0)
+        note_unresponsive_workers(draft)
+        draft.poll_within(2.0)
         return False
     view = ClusterView(snapshot, snapshot.plan, snapshot.groups)
 
@@ -124,7 +124,7 @@ def decide_membership(snapshot: Snapshot, draft: Draft) -> bool:
 
     # Replacing a hung engine has no deadline, so it waits until no membership change is in progress.
     with draft.isolated("replacement of unresponsive instances"):
-        replace_silent_instance(view, draft)
+        replace_unresponsive_instance(view, draft)
 
     # Dead non-voting nodes are harmless, so they are removed last.
     remove_gone_nodes(view, draft)
@@ -139,7 +139,7 @@ def decide_workload(snapshot: Snapshot, draft: Draft) -> None:
     if not snapshot.workload_known:
         # A forecast or a scale-in would treat every node as empty.
         snapshot = replace(snapshot, occupancy=None, demand=None)
-        draft.look_within(UNKNOWN_WORKLOAD_SECONDS)
+        draft.poll_within(UNKNOWN_WORKLOAD_SECONDS)
     with draft.isolated("pool volume patterns"):
         snapshot = with_pool_marks(snapshot)
     view = ClusterView(snapshot, plan, groups)
@@ -160,7 +160,7 @@ def decide_workload(snapshot: Snapshot, draft: Draft) -> None:
             # The drains that this rule wants are unknown, so none may be rolled back.
             moves.hold()
     with draft.isolated("moving tasks"):
-        moves.carry_on()
+        moves.advance()
 
     # The set of draining nodes is now final. All other nodes can receive connections.
     with draft.isolated("load balancer targets"):
@@ -172,7 +172,7 @@ def decide_workload(snapshot: Snapshot, draft: Draft) -> None:
 
     # Forecasts and warnings change nothing, so they come last.
     with draft.isolated("forecasts"):
-        answer_check(view, draft)
+        respond_to_check(view, draft)
     with draft.isolated("volume warnings"):
         warn_about_data(view, draft)
     with draft.isolated("address warnings"):

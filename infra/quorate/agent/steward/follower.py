@@ -29,9 +29,9 @@ from quorate.swarm.docker.local_socket import NodeEvents, answers, ask
 if TYPE_CHECKING:
     from quorate.agent.steward.leader import Leader
 
-LOOK_SECONDS = (2.0, 3.0)  # poll interval, jittered so that managers do not poll in lockstep
+POLL_SECONDS = (2.0, 3.0)  # poll interval, jittered so that managers do not poll in lockstep
 LEADERLESS_SECONDS = 10.0  # time without a leader before checking for a pending termination
-ANSWER_SECONDS = 60.0  # minimum interval between AWS probes requested by the leader
+RESPONSE_SECONDS = 60.0  # minimum interval between AWS probes requested by the leader
 
 
 @dataclass(frozen=True)
@@ -79,7 +79,7 @@ class Follower:
                     events.wait(1.0)
                     continue
                 self._follow(local)
-                events.wait(random.uniform(*LOOK_SECONDS))  # noqa: S311 - jitter
+                events.wait(random.uniform(*POLL_SECONDS))  # noqa: S311 - jitter
 
     def look(self) -> LocalNode:
         """Poll the local node with at most two lightweight Docker API calls."""
@@ -121,7 +121,7 @@ class Follower:
         nonce = local.labels.get(LABEL_AWS_QUESTION)
         if local.node_id is None or nonce is None or nonce == local.labels.get(LABEL_AWS_ANSWER):
             return
-        if self.clock() - self._looked_at_aws < ANSWER_SECONDS:
+        if self.clock() - self._looked_at_aws < RESPONSE_SECONDS:
             return
         self._looked_at_aws = self.clock()
         from quorate.agent.steward.membership import handover_probe  # noqa: PLC0415 - heavy

@@ -50,7 +50,7 @@ from quorate.swarm.docker.local_socket import NodeEvents, ServiceEvents
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.snapshot import Node, Snapshot
 
-CHANGE_LOOK_SECONDS = 0.1  # node poll interval during a membership change
+CHANGE_POLL_SECONDS = 0.1  # node poll interval during a membership change
 CHANGE_SECONDS = 10.0  # how long to watch a membership change before the next full pass
 REQUEST_SECONDS = 2.0  # interval for polling the table for operator requests
 NEXT_REQUEST_SECONDS = 0.25  # the same while an operator is active: commands send requests in series
@@ -320,7 +320,7 @@ class Leader:
     def _watch_change(self, events: NodeEvents) -> None:
         end = time.monotonic() + CHANGE_SECONDS
         while time.monotonic() < end and self._pending.update(self._engine.nodes()):
-            if events.wait(CHANGE_LOOK_SECONDS):
+            if events.wait(CHANGE_POLL_SECONDS):
                 time.sleep(BURST_SECONDS)
 
 

@@ -43,14 +43,16 @@ T = TypeVar("T")
 
 TOKEN_CACHE_SECONDS = 300.0
 TAGGED_CACHE_SECONDS = 60.0
-FIRST_LOOKS_SECONDS = 5.0  # defer non-urgent reads this long after cluster creation or an election
+FIRST_POLLS_SECONDS = 5.0  # defer non-urgent reads this long after cluster creation or an election
 CHECK_EXPIRY_SECONDS = 60.0  # longer than the CLI waits for the response to a check
 REUSE_SECONDS = 2.0  # while tasks move, Swarm is polled four times a second, but AWS only this often
-KNOCK_SECONDS = 0.5  # probe timeout for hosts in an unresponsive zone; typical latency is a few milliseconds
+CONNECT_SECONDS = (
+    0.5  # probe timeout for hosts in an unresponsive zone; typical latency is a few milliseconds
+)
 
 
 @dataclass
-class CachedAnswer(Generic[T]):
+class CachedResponse(Generic[T]):
     """A cached response and its monotonic timestamp."""
 
     value: T | None = None
@@ -76,8 +78,8 @@ class Observer:
     troubles: list[str] = field(default_factory=list)
     unlisted: bool = False
     _zone_ids: dict[ZoneName, ZoneId] = field(default_factory=dict)
-    _token_digest: CachedAnswer[str] = field(default_factory=CachedAnswer)
-    _tagged_groups: CachedAnswer[frozenset[str]] = field(default_factory=CachedAnswer)
+    _token_digest: CachedResponse[str] = field(default_factory=CachedResponse)
+    _tagged_groups: CachedResponse[frozenset[str]] = field(default_factory=CachedResponse)
     _labelled_groups: set[str] = field(default_factory=set)
     _vpc: str | None = None
     _zones_answered: bool = True
@@ -88,14 +90,14 @@ class Observer:
     def __post_init__(self) -> None:
         self._table = CoordinationTable(self.aws, self.user_data.table)
         self._began = self.clock()
-        self._check_seen = CachedAnswer[str]()
+        self._check_seen = CachedResponse[str]()
         self.isolation = Isolation(self.clock)
         self._workload = WorkloadReader(self.engine, self.aws, self.isolation)
         self._addresses = AddressCounter(Networks(self.engine), self.clock)
 
     @property
-    def _past_first_looks(self) -> bool:
-        return self.clock() - self._began >= FIRST_LOOKS_SECONDS
+    def _past_first_polls(self) -> bool:
+        return self.clock() - self._began >= FIRST_POLLS_SECONDS
 
     def look(self, node_id: str) -> Snapshot:
         """Return a complete snapshot: `poll`, then `with_workload`."""
@@ -178,7 +180,7 @@ class Observer:
 
     def token_was_published(self, token: str) -> None:
         """Cache a token that was just published, to avoid reading it back."""
-        self._token_digest = CachedAnswer(_digest(token), self.clock())
+        self._token_digest = CachedResponse(_digest(token), self.clock())
 
     def asked(self) -> bool:
         """Return whether a request has arrived since the last poll. Raises Unknown if the read fails."""
@@ -207,7 +209,7 @@ class Observer:
         if requests is None or requests.check is None:
             return requests
         if self._check_seen.value != requests.check.id:
-            self._check_seen = CachedAnswer(requests.check.id, self.clock())
+            self._check_seen = CachedResponse(requests.check.id, self.clock())
         expired = self.clock() - self._check_seen.at > CHECK_EXPIRY_SECONDS
         return replace(requests, check=None) if expired else requests
 
@@ -215,7 +217,7 @@ class Observer:
         """Return whether the published token matches the swarm's, or None if unknown."""
         if self.clock() - self._token_digest.at < TOKEN_CACHE_SECONDS:
             return self._token_digest.value == _digest(token)
-        if not self._past_first_looks:
+        if not self._past_first_polls:
             return None
         try:
             published = self.aws.get_parameter(self.user_data.token_parameter)
@@ -224,7 +226,7 @@ class Observer:
         except Unknown as error:
             self.troubles.append(f"worker token: {error}")
             return None
-        self._token_digest = CachedAnswer(_digest(published), self.clock())
+        self._token_digest = CachedResponse(_digest(published), self.clock())
         return self._token_digest.value == _digest(token)
 
     def _read_plan(self, items: TableItems | None) -> Plan | None:
@@ -278,10 +280,10 @@ class Observer:
 
     def _read_tagged_groups(self, plan: Plan) -> frozenset[str]:
         """Find groups by tag: one missing from the plan and labels may still have terminating instances."""
-        if self._past_first_looks and self.clock() - self._tagged_groups.at >= TAGGED_CACHE_SECONDS:
+        if self._past_first_polls and self.clock() - self._tagged_groups.at >= TAGGED_CACHE_SECONDS:
             found = self._or_none("tagged groups", lambda: self.aws.groups_tagged(plan.cluster))
             if found is not None:
-                self._tagged_groups = CachedAnswer(frozenset(found), self.clock())
+                self._tagged_groups = CachedResponse(frozenset(found), self.clock())
         return self._tagged_groups.value or frozenset()
 
     def _read_zone_ids(self, names: Iterable[ZoneName]) -> None:
@@ -406,7 +408,7 @@ def _powered_in_silent_zones(
         there = [one.address for one in instances.values() if one.id in serving and one.address]
         if not answering & set(there):
             asked += [f"{address}:{GOSSIP_PORT}" for address in there]
-    return frozenset(address.rpartition(":")[0] for address in powered(asked, KNOCK_SECONDS))
+    return frozenset(address.rpartition(":")[0] for address in powered(asked, CONNECT_SECONDS))
 
 
 def _digest(token: str) -> str:

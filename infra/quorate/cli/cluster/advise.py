@@ -17,7 +17,7 @@ from quorate.cli.command import (
     nearest,
 )
 from quorate.cli.options import invalid_value
-from quorate.errors import HOLDS, QuorateError, UsageError
+from quorate.errors import EXIT_SUCCESS, QuorateError, UsageError
 
 if TYPE_CHECKING:
     from quorate.operations.advise.service_advice import ServiceAdvice
@@ -87,7 +87,7 @@ def advise(
         )
     if error is not None:
         raise error
-    return HOLDS
+    return EXIT_SUCCESS
 
 
 def _ask_for_advice(

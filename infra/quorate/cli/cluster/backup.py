@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from quorate.cli import output
 from quorate.cli.cluster import common
 from quorate.cli.command import Parser
-from quorate.errors import HOLDS, UsageError
+from quorate.errors import EXIT_SUCCESS, UsageError
 from quorate.timestamps import format_timestamp
 
 if TYPE_CHECKING:
@@ -66,7 +66,7 @@ def backup(arguments: argparse.Namespace) -> int:
         document["backup"] = asdict(manifest)
         text = f"{_listing({manifest.id: manifest})}\nVerified and stored in s3://{bucket}."
     print(json.dumps(document) if arguments.json else text)
-    return HOLDS
+    return EXIT_SUCCESS
 
 
 def _listing(found: Mapping[str, Manifest | BackupError]) -> str:

@@ -13,7 +13,7 @@ from quorate.cli.command import (
     Parser,
     printable,
 )
-from quorate.errors import HOLDS
+from quorate.errors import EXIT_SUCCESS
 
 DESCRIPTION = """\
 Cancel the active request. No more tasks are moved, and nodes that the request
@@ -39,10 +39,10 @@ def cancel(arguments: argparse.Namespace) -> int:
     table = common.open_table(arguments)
     request = open_request(table)
     if not getattr(arguments, "check", False):
-        table.take_back(request)
+        table.cancel(request)
         watch_request(table, request, as_json=arguments.json)
     elif arguments.json:
         print(json.dumps({"schema": 1, "check": True, "request": asdict(request)}))
     else:
         print(printable(f"would cancel {request.subject}, requested by {request.by} at {request.at}"))
-    return HOLDS
+    return EXIT_SUCCESS

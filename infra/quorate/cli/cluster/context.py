@@ -12,7 +12,7 @@ from quorate.cli.cluster import access, common
 from quorate.cli.command import (
     Parser,
 )
-from quorate.errors import HOLDS
+from quorate.errors import EXIT_SUCCESS
 
 if TYPE_CHECKING:
     from quorate.operations.cluster.request_table import RequestTable
@@ -62,4 +62,4 @@ def context(table: RequestTable, arguments: argparse.Namespace) -> int:
         print(f"context {name} is ready; next: docker --context {name} node ls")
     if needs_api_override():
         print(CONTEXT_WARNING, file=sys.stderr)
-    return HOLDS
+    return EXIT_SUCCESS

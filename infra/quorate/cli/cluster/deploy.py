@@ -16,7 +16,7 @@ from quorate.cli.command import (
     Parser,
     printable,
 )
-from quorate.errors import HOLDS, Failed, QuorateError, UsageError
+from quorate.errors import EXIT_SUCCESS, Failed, QuorateError, UsageError
 
 if TYPE_CHECKING:
     from quorate.operations.deploy.deploy_stack import ComposeFiles, DeployOutcome, StackDeploy
@@ -114,7 +114,7 @@ def deploy(arguments: argparse.Namespace) -> int:
             _show_revisions(leader.ask(lambda engine: read_revisions(engine, arguments.stack)), arguments)
         else:
             deadline = Deadline(arguments.timeout)
-            _carry_out(
+            _execute(
                 StackDeploy(
                     leader,
                     arguments.stack,
@@ -127,7 +127,7 @@ def deploy(arguments: argparse.Namespace) -> int:
                 ),
                 arguments,
             )
-    return HOLDS
+    return EXIT_SUCCESS
 
 
 def _read_files(arguments: argparse.Namespace) -> ComposeFiles:
@@ -165,7 +165,7 @@ def _read_files(arguments: argparse.Namespace) -> ComposeFiles:
     return replace(files, services=services)
 
 
-def _carry_out(job: StackDeploy, arguments: argparse.Namespace) -> None:
+def _execute(job: StackDeploy, arguments: argparse.Namespace) -> None:
     """Check or deploy, and print the outcome and the rollback command even if the deployment fails."""
     outcome, error = job.outcome, None
     try:
@@ -233,11 +233,11 @@ def _require_converged(outcome: DeployOutcome, arguments: argparse.Namespace) ->
     if not short:
         return
     first = min(short, key=lambda one: one.state != "failed")
-    verdict = "has failed" if first.state == "failed" else f"did not converge in {arguments.timeout:g} s"
+    result = "has failed" if first.state == "failed" else f"did not converge in {arguments.timeout:g} s"
     others = ", ".join(one.service for one in short if one is not first)
     tasks = common.suggest(arguments, "docker", passed_on=["service", "ps", "--no-trunc", first.service])
     raise Failed(
-        f"{first.service} {verdict}: {progress_text(first)}. {others and f'Also not converged: {others}. '}"
+        f"{first.service} {result}: {progress_text(first)}. {others and f'Also not converged: {others}. '}"
         f"See `{tasks}` and the service's logs"
     )
 

@@ -14,7 +14,7 @@ from quorate.cli.cluster import common
 from quorate.cli.command import Parser
 from quorate.cli.options import duration
 from quorate.durations import UNITS, format_duration
-from quorate.errors import HOLDS
+from quorate.errors import EXIT_SUCCESS
 from quorate.timestamps import format_timestamp
 
 if TYPE_CHECKING:
@@ -57,7 +57,7 @@ def events(arguments: argparse.Namespace) -> int:
     if arguments.follow:
         for event in history.follow(since, warn_once):
             print(json.dumps(header | _fields(event)) if arguments.json else _line(event), flush=True)
-        return HOLDS
+        return EXIT_SUCCESS
     stored = history.events(0, warn_once)
     recent = [event for event in stored if event.at >= since]
     if arguments.json:
@@ -70,7 +70,7 @@ def events(arguments: argparse.Namespace) -> int:
     else:
         upgrade = common.suggest(arguments, "upgrade")
         print(f"No events are recorded. On an older cluster, run `pulumi up`, then `{upgrade}`.")
-    return HOLDS
+    return EXIT_SUCCESS
 
 
 def _fields(event: Event) -> dict[str, object]:

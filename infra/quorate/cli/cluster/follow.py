@@ -15,7 +15,7 @@ from quorate.cli.command import (
     on_interrupt,
     printable,
 )
-from quorate.errors import DOES_NOT_HOLD, HOLDS
+from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS
 
 if TYPE_CHECKING:
     from quorate.contract.requests import Request
@@ -51,7 +51,7 @@ def watch_request(table: RequestTable, request: Request, *, as_json: bool) -> in
         print(json.dumps({**document, "kind": request.kind, "named": request.nodes or request.services}))
     if not requests.succeeded(answer):
         complain(common.PROGRAM, f"{request.subject}: {answer.state}: {answer.reason}")
-        return DOES_NOT_HOLD
+        return EXIT_FAILURE
     if not as_json:
         print(printable(f"{request.subject}: done"))
-    return HOLDS
+    return EXIT_SUCCESS

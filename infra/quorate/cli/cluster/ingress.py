@@ -17,7 +17,7 @@ from quorate.cli.command import (
     printable,
 )
 from quorate.cli.options import integer
-from quorate.errors import DOES_NOT_HOLD, HOLDS, Unknown
+from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS, Unknown
 
 if TYPE_CHECKING:
     from quorate.contract.listeners import PlannedListener
@@ -77,7 +77,7 @@ def ingress(
     if gaps:
         more = f" (and {len(gaps) - 1} more)" if gaps[1:] else ""
         complain(common.PROGRAM, f"{gaps[0].about}: {gaps[0].text}{more}")
-    return DOES_NOT_HOLD if gaps else HOLDS
+    return EXIT_FAILURE if gaps else EXIT_SUCCESS
 
 
 def _document(

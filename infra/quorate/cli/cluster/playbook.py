@@ -17,7 +17,7 @@ from quorate.cli.command import (
     printable,
 )
 from quorate.cli.options import invalid_value
-from quorate.errors import HOLDS
+from quorate.errors import EXIT_SUCCESS
 
 DRAIN_TIMEOUT = "Drain timeout. Tasks that have not moved stay on the node"
 _ARGUMENTS = {"seconds": "timeout", "bake_seconds": "bake_time", "most": "max", "hold_seconds": "hold"}
@@ -93,8 +93,8 @@ def execute(name: str, arguments: argparse.Namespace, *, resume_hint: str = "", 
         message = resume_hint or str(interrupt) or common.REQUEST_CONTINUES
         raise KeyboardInterrupt("Nothing was changed" if arguments.check else message) from None
     document = result and (result.get("forecast") or result.get("answer"))
-    code = _print_result(result, document, as_json=arguments.json) if result and document else HOLDS
-    if error is not None and code == HOLDS:
+    code = _print_result(result, document, as_json=arguments.json) if result and document else EXIT_SUCCESS
+    if error is not None and code == EXIT_SUCCESS:
         raise error
     return code
 
@@ -144,11 +144,11 @@ def _print_result(result: Mapping[str, Any], document: Mapping[str, Any], *, as_
     if as_json:
         print(json.dumps({"schema": 1, **document}))
     else:
-        outcome = result["msg"].split("\n") if code == HOLDS else []
+        outcome = result["msg"].split("\n") if code == EXIT_SUCCESS else []
         forecast = shown(DrainForecast.from_json(json.dumps(document))) if "forecast" in result else []
         for line in (*outcome, *forecast):
             print(printable(line), flush=True)
-    if code != HOLDS:
+    if code != EXIT_SUCCESS:
         complain(common.PROGRAM, result["msg"])
     return code
 

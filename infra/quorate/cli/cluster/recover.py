@@ -14,7 +14,7 @@ from quorate.cli import output
 from quorate.cli.cluster import common
 from quorate.cli.cluster.playbook import add_delete_volumes
 from quorate.cli.command import Parser, printable
-from quorate.errors import HOLDS
+from quorate.errors import EXIT_SUCCESS
 
 if TYPE_CHECKING:
     from quorate.operations.cluster.recover.choose import RecoveryPlan
@@ -76,7 +76,7 @@ def recover(arguments: argparse.Namespace) -> int:
         print(json.dumps({**document, **asdict(plan), "deleted_data": deleted}))
     elif not arguments.check:
         print("Quorum is restored, and all managers are reachable.")
-    return HOLDS
+    return EXIT_SUCCESS
 
 
 def _describe(plan: RecoveryPlan) -> str:

@@ -14,7 +14,7 @@ from quorate.cli import output
 from quorate.cli.cluster import common
 from quorate.cli.command import Parser, clock_time, on_interrupt, printable
 from quorate.durations import format_duration
-from quorate.errors import HOLDS
+from quorate.errors import EXIT_SUCCESS
 
 if TYPE_CHECKING:
     from quorate.operations.cluster.restore.check import RestorePreview
@@ -67,7 +67,7 @@ def restore(arguments: argparse.Namespace) -> int:
             print(json.dumps({**document, "state": "failed", "code": error.code, "reason": str(error)}))
         raise
     print(json.dumps(document) if arguments.json else "\n".join(map(printable, summary)))
-    return HOLDS
+    return EXIT_SUCCESS
 
 
 def _restore(arguments: argparse.Namespace, document: dict[str, Any]) -> list[str]:

@@ -14,7 +14,7 @@ from quorate.cli.cluster import common
 from quorate.cli.command import (
     Parser,
 )
-from quorate.errors import HOLDS, Unknown
+from quorate.errors import EXIT_SUCCESS, Unknown
 
 if TYPE_CHECKING:
     from quorate.operations.cluster.latencies import ZoneLatencies
@@ -42,7 +42,7 @@ def rtt(arguments: argparse.Namespace) -> int:
 
 def report_latencies(table: RequestTable, out: str | None, *, as_json: bool) -> int:
     """Print the measurements and write them to the file `out`. Raises Unknown if any are missing."""
-    from quorate.cli.planner.files import write_whole
+    from quorate.cli.planner.files import write_atomically
     from quorate.operations.cluster.latencies import zone_latencies
     from quorate.operations.cluster.pools.group_states import group_states
 
@@ -56,9 +56,9 @@ def report_latencies(table: RequestTable, out: str | None, *, as_json: bool) -> 
     found = zone_latencies((one.zone for one in report.managers if one.zone), table.round_trips(instances))
     document = json.dumps(found.to_json())
     if out is not None:
-        write_whole(out, f"{document}\n")
+        write_atomically(out, f"{document}\n")
     print(document if as_json else _shown(found, out))
-    return HOLDS
+    return EXIT_SUCCESS
 
 
 def _shown(found: ZoneLatencies, out: str | None) -> str:

@@ -18,7 +18,7 @@ from quorate.cli.command import (
     clock_time,
 )
 from quorate.cli.options import duration, invalid_value
-from quorate.errors import HOLDS, UsageError
+from quorate.errors import EXIT_SUCCESS, UsageError
 
 if TYPE_CHECKING:
     from quorate.operations.cluster.request_table import RequestTable
@@ -97,7 +97,7 @@ def _record(table: RequestTable, arguments: argparse.Namespace) -> int:
         raise KeyboardInterrupt(outcome()) from None
     document = {"schema": 1, "file": arguments.record, "reports": recorder.count}
     print(json.dumps(document) if arguments.json else outcome())
-    return HOLDS
+    return EXIT_SUCCESS
 
 
 def _amount(word: str) -> float:

@@ -20,7 +20,7 @@ from quorate.cli.command import (
     printable,
 )
 from quorate.cli.options import duration
-from quorate.errors import DOES_NOT_HOLD, HOLDS, NOT_KNOWN, Unknown
+from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS, EXIT_UNKNOWN, Unknown
 
 if TYPE_CHECKING:
     from quorate.cli.cluster.render.status import ClusterState
@@ -75,14 +75,14 @@ def status(arguments: argparse.Namespace) -> int:
         print(json.dumps(state.to_json()) if arguments.json else clear + shown(state), flush=True)
     if state.unknown:
         complain(common.PROGRAM, state.unknown)
-        return NOT_KNOWN
+        return EXIT_UNKNOWN
     if state.trouble:
         complain(common.PROGRAM, state.trouble)
-    return DOES_NOT_HOLD if state.trouble else HOLDS
+    return EXIT_FAILURE if state.trouble else EXIT_SUCCESS
 
 
 def show_scaling(table: RequestTable, *, watch: float | None, as_json: bool) -> int:
-    """Run `status --scaling`. The exit code is NOT_KNOWN if there is no current report."""
+    """Run `status --scaling`. The exit code is EXIT_UNKNOWN if there is no current report."""
     for clear in _refreshes(watch):
         now = time.time()
         report = table.scaling_report()
@@ -98,7 +98,7 @@ def show_scaling(table: RequestTable, *, watch: float | None, as_json: bool) -> 
         sys.stdout.flush()
     if unknown:
         complain(common.PROGRAM, unknown)
-    return NOT_KNOWN if unknown else HOLDS
+    return EXIT_UNKNOWN if unknown else EXIT_SUCCESS
 
 
 def _refreshes(interval: float | None) -> Iterator[str]:

@@ -44,13 +44,13 @@ def prune(arguments: argparse.Namespace) -> int:
     rule = RetentionRule(arguments.newest, arguments.days)
     region = ImageRegion.of(select_account().region(arguments))
     delete = arguments.yes and not getattr(arguments, "check", False)
-    verdicts = publish.prune(region, options.ROLES, rule, prefix=arguments.prefix, really=delete)
+    decisions = publish.prune(region, options.ROLES, rule, prefix=arguments.prefix, really=delete)
     if arguments.json:
-        images = [{"image": one.image.id, "name": one.image.name, "stays": one.stays} for one in verdicts]
+        images = [{"image": one.image.id, "name": one.image.name, "stays": one.stays} for one in decisions]
         print(json.dumps({"schema": 1, "removed": delete, "images": images}))
         return 0
     action = "deleted" if delete else "would be deleted by --yes"
-    for verdict in verdicts:
-        print(f"{verdict.image.id}  {verdict.image.name}  {verdict.stays or action}")
-    print(f"{sum(one.stays is None for one in verdicts)} of {len(verdicts)} images {action}")
+    for decision in decisions:
+        print(f"{decision.image.id}  {decision.image.name}  {decision.stays or action}")
+    print(f"{sum(one.stays is None for one in decisions)} of {len(decisions)} images {action}")
     return 0

@@ -70,7 +70,7 @@ def _is_output(name: str) -> bool:
     return there is not None and stat.S_ISREG(there.st_mode) and os.path.samestat(there, os.fstat(1))
 
 
-def write_whole(name: str, content: str) -> None:
+def write_atomically(name: str, content: str) -> None:
     """Write `content` to the file of that name.
 
     A regular file is replaced atomically, preserving its mode and symbolic links to it. Pipes and devices are

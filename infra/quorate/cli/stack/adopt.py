@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from quorate.cli.command import Parser, new_parser, on_interrupt
-from quorate.errors import HOLDS, Failed
+from quorate.errors import EXIT_SUCCESS, Failed
 
 DESCRIPTION = """\
 Find the resources that a killed `pulumi up` created but did not record, and
@@ -59,11 +59,11 @@ def adopt(arguments: argparse.Namespace) -> int:
         if not (repaired.found or repaired.absent):
             print("No interrupted create operations found. Run `pulumi up`")
     if not (repaired.found or repaired.absent):
-        return HOLDS
+        return EXIT_SUCCESS
     if not arguments.yes:
         if not arguments.json:
             print("Nothing was changed. Pass --yes to update and refresh the stack's state")
-        return HOLDS
+        return EXIT_SUCCESS
     with tempfile.TemporaryDirectory(prefix="quorate-stack-") as folder:
         file = Path(folder) / "state.json"
         file.touch(mode=0o600)
@@ -72,4 +72,4 @@ def adopt(arguments: argparse.Namespace) -> int:
     output_of([*pulumi, "refresh", *stack, "--yes", "--skip-preview"])
     if not arguments.json:
         print("The stack's state was updated. Run `pulumi up`")
-    return HOLDS
+    return EXIT_SUCCESS

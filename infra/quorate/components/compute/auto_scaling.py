@@ -25,7 +25,7 @@ from quorate.contract.cluster_names import LAUNCH_HOOK, TERMINATION_HOOK
 from quorate.contract.hook_times import LAUNCH_SECONDS, TERMINATION_SECONDS
 from quorate.contract.user_data import write_user_data
 from quorate.contract.zone_types import ZoneId
-from quorate.settings import Disk, LivingStack, Region, Settings
+from quorate.settings import DeployedStack, Disk, Region, Settings
 from quorate.settings.changes.disks import template_disk, template_suffix
 from quorate.settings.preflight.check_images import ROOT_DEVICE
 
@@ -50,7 +50,7 @@ class GroupDependencies:
     identity: Identity
     prerequisites: Sequence[pulumi.Resource]
     """Every group depends on these, so nodes can reach AWS until they terminate."""
-    deployed: LivingStack = field(default_factory=lambda: LivingStack(""))
+    deployed: DeployedStack = field(default_factory=lambda: DeployedStack(""))
 
     def user_data(self, group: str, role: str, **assignment: str) -> pulumi.Output[str]:
         """Return a group's user data. `assignment` is either `slot` or `pool`."""

@@ -15,7 +15,7 @@ def endpoint_policy(service: str, settings: Settings, region: Region) -> str:
     """Return an endpoint's policy. Callers still need their own IAM permissions."""
     if settings.egress is not Egress.ENDPOINTS:
         # Set it explicitly, because the provider keeps the previous policy if none is given.
-        return _for_anybody([allow("Everything", ["*"], "*")])
+        return _for_any_principal([allow("Everything", ["*"], "*")])
     statements = [
         allow(
             "ThisAccount",
@@ -32,7 +32,7 @@ def endpoint_policy(service: str, settings: Settings, region: Region) -> str:
         statements.append(allow("ImageLayers", ["s3:GetObject"], layers))
     if further := [arn for arn in settings.endpoint_resources if leads_to(service, arn)]:
         statements.append(allow("FurtherResources", ["*"], further))
-    return _for_anybody(statements)
+    return _for_any_principal(statements)
 
 
 def vpc_only_policy(vpc: str) -> str:
@@ -48,6 +48,6 @@ def vpc_only_policy(vpc: str) -> str:
     )
 
 
-def _for_anybody(statements: list[PolicyStatement]) -> str:
+def _for_any_principal(statements: list[PolicyStatement]) -> str:
     # Gateway endpoints require the principal "*".
     return policy_document([{**statement, "Principal": "*"} for statement in statements])

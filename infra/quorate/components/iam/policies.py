@@ -32,16 +32,16 @@ from quorate.contract.cluster_names import SLOT_PREFIX, TAG_CLUSTER
 from quorate.contract.events import EVENTS_PREFIX
 from quorate.contract.items import (
     ANSWER_ITEM,
-    ASKED_ITEMS,
     CHECK_ITEM,
     CLAIM_ITEM,
     EPOCH_ITEM,
     FORECAST_ITEM,
     INVENTORY_ITEM,
-    LOOK_ITEMS,
     PLAN_ITEM,
+    POLLED_ITEMS,
     REPORT_ITEM,
     REQUEST_ITEM,
+    REQUEST_ITEMS,
     ROLL_ITEM,
     SCALING_ITEM,
 )
@@ -142,7 +142,7 @@ def manager_policy(inputs: RoleInputs) -> str:
     statements = [
         *_every_node(inputs),
         _items(arns, "ReadItems", ["dynamodb:GetItem"], [PLAN_ITEM, CLAIM_ITEM, EPOCH_ITEM, INVENTORY_ITEM]),
-        _items(arns, "ReadLook", ["dynamodb:BatchGetItem"], LOOK_ITEMS),
+        _items(arns, "ReadLook", ["dynamodb:BatchGetItem"], POLLED_ITEMS),
         _items(arns, "WriteItems", ["dynamodb:PutItem"], written),
         _items(arns, "Events", ["dynamodb:GetItem", "dynamodb:PutItem"], [f"{EVENTS_PREFIX}*"]),
         *node_logs(arns, inputs.settings, "manager"),
@@ -179,7 +179,7 @@ def operator_policy(arns: Arns, settings: Settings, bucket: BackupBucket | None 
                 "ReadAnswers",
                 ["dynamodb:BatchGetItem", "dynamodb:GetItem"],
                 [
-                    *ASKED_ITEMS,
+                    *REQUEST_ITEMS,
                     ANSWER_ITEM,
                     FORECAST_ITEM,
                     INVENTORY_ITEM,
@@ -189,7 +189,7 @@ def operator_policy(arns: Arns, settings: Settings, bucket: BackupBucket | None 
                     f"{NODE_REPORT}*",
                 ],
             ),
-            _items(arns, "Ask", ["dynamodb:PutItem"], [*ASKED_ITEMS, ROLL_ITEM]),
+            _items(arns, "Ask", ["dynamodb:PutItem"], [*REQUEST_ITEMS, ROLL_ITEM]),
             _items(arns, "Withdraw", ["dynamodb:DeleteItem"], [REQUEST_ITEM, CHECK_ITEM, ROLL_ITEM]),
             _groups(arns, "Scale", SCALING, [arns.naming.pool_group("*")]),
             _items(arns, "Hold", ["dynamodb:GetItem", "dynamodb:PutItem"], [hold_item("*")]),

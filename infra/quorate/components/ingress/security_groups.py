@@ -13,7 +13,7 @@ from pulumi_aws import ec2, vpc
 from quorate.components.naming import Naming, child, named_child
 from quorate.components.vpc.network_ids import NetworkIds
 from quorate.settings import Settings
-from quorate.settings.network.load_balancers import health_question, source_networks
+from quorate.settings.network.load_balancers import health_probe, source_networks
 
 
 class IngressFirewall(pulumi.ComponentResource):
@@ -46,7 +46,7 @@ class IngressFirewall(pulumi.ComponentResource):
             for source in source_networks(listener, network.blocks):
                 self._from_clients(listener.transport, listener.port, str(source))
         targets = {(one.transport, one.target_port) for one in settings.ingress}
-        checks = {("tcp", health_question(one).port) for one in settings.ingress}
+        checks = {("tcp", health_probe(one).port) for one in settings.ingress}
         for protocol, port in sorted(targets | checks):
             self._to_nodes(protocol, port, nodes)
         self.register_outputs({})

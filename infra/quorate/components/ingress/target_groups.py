@@ -12,7 +12,7 @@ from quorate.components.vpc.network_ids import NetworkIds
 from quorate.contract.listeners import PlannedListener
 from quorate.layout import slots
 from quorate.settings import Settings
-from quorate.settings.network.load_balancers import health_question, scheme_of, source_networks, target_pools
+from quorate.settings.network.load_balancers import health_probe, scheme_of, source_networks, target_pools
 from quorate.settings.schema.ingress import ClientAddress, ListenerKeys
 
 # The AWS minimums. A dead node receives connections for interval x threshold + timeout.
@@ -44,7 +44,7 @@ def planned_listeners(
     """Return the plan's listeners, which resolve once the target groups exist."""
 
     def planned(listener: ListenerKeys, arn: str) -> PlannedListener:
-        question = health_question(listener)
+        question = health_probe(listener)
         return PlannedListener(
             name=listener.name,
             port=listener.port,
@@ -70,7 +70,7 @@ def _target_group(
     parent: pulumi.Resource, listener: ListenerKeys, settings: Settings, network: NetworkIds, naming: Naming
 ) -> lb.TargetGroup:
     name, udp = naming.target_group(listener), listener.transport == "udp"
-    question = health_question(listener)
+    question = health_probe(listener)
     keep_connections = lb.TargetGroupTargetHealthStateArgs(enable_unhealthy_connection_termination=False)
     return lb.TargetGroup(
         naming.logical(f"ingress-{listener.name}"),

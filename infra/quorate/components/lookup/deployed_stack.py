@@ -11,7 +11,7 @@ from typing import Any
 import pulumi
 import pulumi_aws as aws
 
-from quorate.components.lookup.invokes import ask_aws, invoke_options, is_absent
+from quorate.components.lookup.invokes import invoke_aws, invoke_options, is_absent
 from quorate.components.lookup.records import stack_records
 from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.items import DOCUMENT, ITEM_KEY, PLAN_ITEM, REPORT_ITEM
@@ -20,8 +20,8 @@ from quorate.contract.reports import Report
 from quorate.contract.zone_types import ZoneId
 from quorate.errors import QuorateError
 from quorate.layout import slots
-from quorate.settings import LivingStack
-from quorate.settings.changes.ingress import LivingBalancer, LivingIngress
+from quorate.settings import DeployedStack
+from quorate.settings.changes.ingress import DeployedBalancer, DeployedIngress
 from quorate.settings.network.load_balancers import Scheme
 from quorate.settings.preflight.check_ingress_network import deployed_ingress
 
@@ -29,13 +29,13 @@ FRESH_SECONDS = 120.0
 """The maximum age of a usable report."""
 
 
-def read_living_stack(cluster: str) -> LivingStack:
+def read_deployed_stack(cluster: str) -> DeployedStack:
     """Return a cluster's deployed state. Raise `Unknown` if AWS does not respond.
 
     If the plan is missing or invalid, the previous stack outputs are used instead.
     """
     outputs = stack_records().previous.get(cluster, {})
-    known = LivingStack(
+    known = DeployedStack(
         cluster=str(outputs.get("cluster", "")),
         region=str(outputs.get("region", "")),
         vpc_cidr=str(outputs.get("vpcCidr", "")),
@@ -43,7 +43,7 @@ def read_living_stack(cluster: str) -> LivingStack:
         vpc=str(outputs.get("vpc", "")),
         existing_subnets=outputs["subnets"]["private"] if outputs.get("existingVpc") else {},
         protected_files=str(outputs["efs"]["id"]) if outputs.get("efs", {}).get("protected") else "",
-        ingress=LivingIngress(_balancers_in(outputs)),
+        ingress=DeployedIngress(_balancers_in(outputs)),
         pools=tuple(outputs.get("groups", {}).get("workers", ())),
         zones=tuple(outputs.get("zones", ())),
     )
@@ -53,7 +53,7 @@ def read_living_stack(cluster: str) -> LivingStack:
     report, planned = _read_report(cluster), {slot.name: slot.zone for slot in plan.slots}
     members = {one.slot: ZoneId(one.zone) for one in report.managers if one.slot} if report else planned
     silent = frozenset(one.slot for one in report.managers if not one.reachable) if report else None
-    return LivingStack(
+    return DeployedStack(
         cluster=cluster,
         region=plan.region or known.region,
         vpc_cidr=known.vpc_cidr,
@@ -80,9 +80,9 @@ def _slots_in(outputs: Mapping[str, Any]) -> Mapping[str, ZoneId]:
     return {slot.name: ZoneId(slot.zone) for slot in slots(zones, tuple(map(int, layout)))}
 
 
-def _balancers_in(outputs: Mapping[str, Any]) -> Mapping[Scheme, LivingBalancer]:
+def _balancers_in(outputs: Mapping[str, Any]) -> Mapping[Scheme, DeployedBalancer]:
     return {
-        Scheme(scheme): LivingBalancer(one["dnsName"], one["subnets"], one["protected"])
+        Scheme(scheme): DeployedBalancer(one["dnsName"], one["subnets"], one["protected"])
         for scheme, one in (outputs.get("ingress") or {}).get("loadBalancers", {}).items()
     }
 
@@ -114,10 +114,10 @@ def _read_document(cluster: str, item: str) -> str | None:
     def ask() -> str | None:
         try:
             found = aws.dynamodb.get_table_item(table_name=table, key=key, opts=invoke_options()).item
-        except Exception as error:  # as in ask_aws
+        except Exception as error:  # as in invoke_aws
             if not is_absent(error):
                 raise
             return None
         return str(json.loads(found or "{}").get(DOCUMENT, {}).get("S", "")) or None
 
-    return ask_aws(f"the {item} in the table {table}", ask)
+    return invoke_aws(f"the {item} in the table {table}", ask)

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import asyncio
 
-from quorate.components.lookup.invokes import require_answer, wait_for_answers
+from quorate.components.lookup.invokes import require_answer, wait_for_responses
 from quorate.contract.cluster_names import ClusterNames
-from quorate.settings import LivingStack
+from quorate.settings import DeployedStack
 from quorate.settings.changes.disks import DeployedDisk
 
 
-def read_disks(living: LivingStack) -> dict[str, DeployedDisk]:
+def read_disks(living: DeployedStack) -> dict[str, DeployedDisk]:
     """Return the disk of each template that is named after a group. Raise `Unknown` if a request fails."""
     names = ClusterNames(living.cluster)
     groups = [*map(names.slot_group, living.slots), *map(names.pool_group, living.pools)]
@@ -18,7 +18,7 @@ def read_disks(living: LivingStack) -> dict[str, DeployedDisk]:
     async def read_all() -> list[DeployedDisk | None]:
         return await asyncio.gather(*map(_read_disk, groups))
 
-    return {group: disk for group, disk in zip(groups, wait_for_answers(read_all()), strict=True) if disk}
+    return {group: disk for group, disk in zip(groups, wait_for_responses(read_all()), strict=True) if disk}
 
 
 async def _read_disk(name: str) -> DeployedDisk | None:

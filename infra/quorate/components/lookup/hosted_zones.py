@@ -6,7 +6,7 @@ import re
 
 import pulumi
 
-from quorate.components.lookup.invokes import Questions, require_answer, wait_for_answers
+from quorate.components.lookup.invokes import Questions, require_answer, wait_for_responses
 from quorate.domains import HOSTED_ZONE_ID, HostedZone, canonical_name, enclosing_names
 from quorate.errors import Unknown
 from quorate.settings import Settings
@@ -53,7 +53,7 @@ def _require_zone(key: str, listener: ListenerKeys, namespace: str) -> HostedZon
 def _read_zone(reference: str) -> HostedZone | None:
     # A lookup by name matches only public zones.
     query = {"zoneId" if HOSTED_ZONE_ID.fullmatch(reference) else "name": reference}
-    found = wait_for_answers(
+    found = wait_for_responses(
         require_answer(f"the hosted zone {reference}", "aws:route53/getZone:getZone", **query)
     )
     if not found:
@@ -62,7 +62,7 @@ def _read_zone(reference: str) -> HostedZone | None:
 
 
 def _read_records(zone: HostedZone, questions: Questions) -> list[DnsRecord]:
-    found = wait_for_answers(
+    found = wait_for_responses(
         questions.ask("DNS records", "aws:route53/getRecords:getRecords", zoneId=zone.id)
     )
     return [

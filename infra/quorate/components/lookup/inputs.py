@@ -14,7 +14,7 @@ from typing import Any
 
 import pulumi
 
-from quorate.components.lookup.invokes import wait_for_answers
+from quorate.components.lookup.invokes import wait_for_responses
 from quorate.settings import Problem, Region, SettingsRefused
 
 IMAGES = "image|worker_image"
@@ -55,14 +55,14 @@ class InputResolver:
 
     def _resolve_output(self, output: pulumi.Output[Any], path: str) -> Any:
         # The provider marks every SSM parameter value as secret, including an AMI ID.
-        secret = wait_for_answers(output.is_secret())
+        secret = wait_for_responses(output.is_secret())
         if secret and not re.fullmatch(IMAGES, path):
             reason = "it would appear in names, tags or user data; use Output.unsecret() if that is intended"
             raise SettingsRefused(
                 self._namespace, [Problem(path, "(secret)", "must not be a secret", reason)]
             )
-        known = not secret and wait_for_answers(output.is_known())
-        value = wait_for_answers(output.future()) if known else self._placeholder(path)
+        known = not secret and wait_for_responses(output.is_known())
+        value = wait_for_responses(output.future()) if known else self._placeholder(path)
         if isinstance(value, str):
             self.outputs[value] = output
         return value

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 
-from quorate.components.lookup.invokes import require_answer, wait_for_answers
+from quorate.components.lookup.invokes import require_answer, wait_for_responses
 from quorate.settings import Problem, Settings, SettingsRefused
 
 GET_TYPE = "aws:ec2/getInstanceType:getInstanceType"
@@ -13,7 +13,7 @@ GET_TYPE = "aws:ec2/getInstanceType:getInstanceType"
 def read_instance_sizes(settings: Settings, namespace: str) -> dict[str, tuple[int, int]]:
     """Return (vCPUs, bytes) by type. Raise `Unknown` on failure, or `SettingsRefused` for an unknown type."""
     names = sorted({name for pool in settings.workers if pool.autoscale for name in pool.instance_types})
-    sizes = wait_for_answers(_read(names)) if names else {}
+    sizes = wait_for_responses(_read(names)) if names else {}
     problems = [
         Problem(
             f"workers[{position}].instanceTypes[{nth}]",

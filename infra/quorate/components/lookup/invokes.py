@@ -53,14 +53,14 @@ def is_absent(error: Exception) -> bool:
     return ABSENT.search(str(error)) is not None
 
 
-def ask_aws(what: str, ask: Callable[[], Answer]) -> Answer:
+def invoke_aws(what: str, ask: Callable[[], Answer]) -> Answer:
     """Return the result of `ask`. On failure, raise `Unknown` with `what` as the subject."""
     try:
         return ask()
     except QuorateError:
         raise
     except Exception as error:  # Pulumi raises a plain Exception for an invoke that failed
-        raise _not_said(what, error) from error
+        raise _unavailable(what, error) from error
 
 
 async def require_answer(what: str, function: str, **arguments: Any) -> Mapping[str, Any]:
@@ -69,8 +69,8 @@ async def require_answer(what: str, function: str, **arguments: Any) -> Mapping[
         return await _invoke(function, arguments)
     except QuorateError:
         raise
-    except Exception as error:  # as in ask_aws
-        raise _not_said(what, error) from error
+    except Exception as error:  # as in invoke_aws
+        raise _unavailable(what, error) from error
 
 
 class Questions:
@@ -86,7 +86,7 @@ class Questions:
             return await _invoke(function, arguments)
         except QuorateError:
             raise
-        except Exception as error:  # noqa: BLE001 - as in ask_aws
+        except Exception as error:  # noqa: BLE001 - as in invoke_aws
             self.unanswered[subject] = _one_line(error)
             return None
 
@@ -99,7 +99,7 @@ class Questions:
         )
 
 
-def wait_for_answers(questions: Awaitable[Answer]) -> Answer:
+def wait_for_responses(questions: Awaitable[Answer]) -> Answer:
     """Block until an awaitable completes, as Pulumi's synchronous functions do."""
     return _sync_await(questions)
 
@@ -109,13 +109,13 @@ async def _invoke(function: str, arguments: Mapping[str, Any]) -> Mapping[str, A
     # options include the provider version; without it, Pulumi would start a second provider.
     try:
         return await pulumi.runtime.invoke_async(function, arguments, invoke_options()) or {}
-    except Exception as error:  # as in ask_aws
+    except Exception as error:  # as in invoke_aws
         if not is_absent(error):
             raise
         return {}
 
 
-def _not_said(what: str, error: Exception) -> Unknown:
+def _unavailable(what: str, error: Exception) -> Unknown:
     return Unknown(
         f"could not read {what}: {_one_line(error)}; nothing was changed. "
         "Check credentials, aws:region and the network, then retry"

@@ -5,23 +5,23 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Sequence
 
-from quorate.components.lookup.invokes import require_answer, wait_for_answers
+from quorate.components.lookup.invokes import require_answer, wait_for_responses
 from quorate.contract.cluster_names import ClusterNames
-from quorate.settings import LivingStack, Region, Settings
+from quorate.settings import DeployedStack, Region, Settings
 from quorate.settings.changes.pools import DeployedPool
 
 
-def read_pools(settings: Settings, living: LivingStack, region: Region) -> list[DeployedPool]:
+def read_pools(settings: Settings, living: DeployedStack, region: Region) -> list[DeployedPool]:
     """Return each pool whose group exists. Raise `Unknown` if a request fails."""
 
     async def read_all() -> list[DeployedPool | None]:
         return await asyncio.gather(*(_read_pool(name, settings, living, region) for name in living.pools))
 
-    return [pool for pool in wait_for_answers(read_all()) if pool is not None]
+    return [pool for pool in wait_for_responses(read_all()) if pool is not None]
 
 
 async def _read_pool(
-    name: str, settings: Settings, living: LivingStack, region: Region
+    name: str, settings: Settings, living: DeployedStack, region: Region
 ) -> DeployedPool | None:
     group = ClusterNames(living.cluster).pool_group(name)
     found = await require_answer(f"the group {group}", "aws:autoscaling/getGroup:getGroup", name=group)

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 import pulumi
 
 from quorate.components.lookup.account import read_account
-from quorate.components.lookup.invokes import Questions, wait_for_answers
+from quorate.components.lookup.invokes import Questions, wait_for_responses
 from quorate.components.lookup.vpc import read_vpc
 from quorate.settings import Region, Settings
 from quorate.settings.preflight.account_facts import AccountFacts
@@ -27,7 +27,7 @@ def run_preflight(
     """
     namespace = namespace or pulumi.get_project()
     questions = Questions()
-    account, vpc = wait_for_answers(_read(settings, region, questions, namespace))
+    account, vpc = wait_for_responses(_read(settings, region, questions, namespace))
     if questions.unanswered:
         pulumi.log.warn(questions.warning())
     findings = [one for one in account_findings(settings, region, account) if one.value not in unchecked]

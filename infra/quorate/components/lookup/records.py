@@ -14,7 +14,7 @@ from weakref import WeakKeyDictionary
 import pulumi
 from pulumi.runtime.settings import get_root_resource
 
-from quorate.components.lookup.invokes import ask_aws
+from quorate.components.lookup.invokes import invoke_aws
 from quorate.components.program_end import refuse
 from quorate.errors import UsageError
 
@@ -95,7 +95,7 @@ def stack_records() -> StackRecords:
         raise UsageError("a cluster can only be declared in a Pulumi program; run `pulumi up`")
     if root not in _RUNS:
         name = f"{pulumi.get_organization()}/{pulumi.get_project()}/{pulumi.get_stack()}"
-        result = ask_aws("the stack outputs", lambda: pulumi.runtime.invoke(OWN_OUTPUTS, {"name": name}))
+        result = invoke_aws("the stack outputs", lambda: pulumi.runtime.invoke(OWN_OUTPUTS, {"name": name}))
         _RUNS[root] = StackRecords((result.value or {}).get("outputs") or {})
     return _RUNS[root]
 

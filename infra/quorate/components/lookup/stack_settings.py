@@ -11,12 +11,18 @@ import pulumi
 import pulumi_aws as aws
 from pulumi.runtime.config import CONFIG, get_config_env
 
-from quorate.components.lookup.deployed_stack import read_living_stack
+from quorate.components.lookup.deployed_stack import read_deployed_stack
 from quorate.components.lookup.disks import read_disks
 from quorate.components.lookup.hosted_zones import resolve_hosted_zones
 from quorate.components.lookup.inputs import InputResolver
 from quorate.components.lookup.instance_sizes import read_instance_sizes
-from quorate.components.lookup.invokes import ask_aws, aws_provider, invoke_options, is_absent, using_provider
+from quorate.components.lookup.invokes import (
+    aws_provider,
+    invoke_aws,
+    invoke_options,
+    is_absent,
+    using_provider,
+)
 from quorate.components.lookup.pools import read_pools
 from quorate.components.lookup.preflight import run_preflight
 from quorate.components.lookup.records import StackRecords, stack_records
@@ -24,7 +30,7 @@ from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.zone_types import ZoneId, ZoneName
 from quorate.errors import UsageError
 from quorate.settings import (
-    LivingStack,
+    DeployedStack,
     Region,
     Settings,
     check_changes,
@@ -57,7 +63,7 @@ class CheckedSettings:
     vpc: VpcFacts | None
     namespace: str
     outputs: Mapping[str, pulumi.Output[str]] = field(default_factory=dict)
-    deployed: LivingStack = field(default_factory=lambda: LivingStack(""))
+    deployed: DeployedStack = field(default_factory=lambda: DeployedStack(""))
 
 
 # What `load_settings` checked in each run and with which provider, so that `Cluster` does not repeat it.
@@ -86,7 +92,7 @@ def load_settings(opts: pulumi.ResourceOptions | None = None) -> tuple[Settings,
     with using_provider(opts):
         region, records = _read_region(), stack_records()
         if name not in records.previous:
-            check_names(LivingStack(records.unprefixed_cluster()), name, region.name, namespace)
+            check_names(DeployedStack(records.unprefixed_cluster()), name, region.name, namespace)
         checked = _look_up(settings, region, namespace, _guard(settings, region, namespace))
     _LOADED[records] = checked, aws_provider(opts)
     return checked.settings, checked.region, checked.vpc
@@ -135,13 +141,13 @@ def check_arguments(
         return CheckedSettings(settings, region, vpc, namespace, inputs.outputs, deployed=living)
 
 
-def _guard(settings: Settings, region: Region, namespace: str) -> LivingStack:
+def _guard(settings: Settings, region: Region, namespace: str) -> DeployedStack:
     """Check the settings against the region and the deployed cluster, and return the latter."""
     check_zones(settings, region, namespace)
     check_policies(settings, region, namespace)
     check_image_keys(settings, region, namespace)
     check_alarm_topic(settings, region, namespace)
-    living = read_living_stack(settings.cluster)
+    living = read_deployed_stack(settings.cluster)
     check_names(living, settings.cluster, region.name, namespace)
     for line in check_changes(settings, living, namespace):
         pulumi.log.info(line)
@@ -156,7 +162,7 @@ def _guard(settings: Settings, region: Region, namespace: str) -> LivingStack:
 
 
 def _look_up(
-    settings: Settings, region: Region, namespace: str, living: LivingStack, unchecked: Sequence[str] = ()
+    settings: Settings, region: Region, namespace: str, living: DeployedStack, unchecked: Sequence[str] = ()
 ) -> CheckedSettings:
     """Pin the images, run preflight, and read the instance sizes and hosted zones."""
     images = {
@@ -197,17 +203,17 @@ def _read_parameter(name: str) -> aws.ssm.GetParameterResult | None:
     def ask() -> aws.ssm.GetParameterResult | None:
         try:
             return aws.ssm.get_parameter(name=name, opts=invoke_options())
-        except Exception as error:  # as in ask_aws
+        except Exception as error:  # as in invoke_aws
             if not is_absent(error):
                 raise
             return None
 
-    return ask_aws(f"the parameter {name}", ask)
+    return invoke_aws(f"the parameter {name}", ask)
 
 
 def _read_region() -> Region:
     opts = invoke_options()
-    zones = ask_aws("the availability zones", lambda: aws.get_availability_zones(opts=opts))
+    zones = invoke_aws("the availability zones", lambda: aws.get_availability_zones(opts=opts))
     if zones.zone_ids is None:
         raise UsageError(
             "the AWS provider's configuration must be known during a preview, because Quorate checks the "
@@ -215,8 +221,8 @@ def _read_region() -> Region:
         )
     return Region(
         name=zones.region,
-        partition=ask_aws("the partition", lambda: aws.get_partition(opts=opts)).partition,
-        account=ask_aws("the account ID", lambda: aws.get_caller_identity(opts=opts)).account_id,
+        partition=invoke_aws("the partition", lambda: aws.get_partition(opts=opts)).partition,
+        account=invoke_aws("the account ID", lambda: aws.get_caller_identity(opts=opts)).account_id,
         zones={
             ZoneId(zone_id): ZoneName(name) for zone_id, name in zip(zones.zone_ids, zones.names, strict=True)
         },

@@ -87,7 +87,7 @@ class Network(pulumi.ComponentResource):
         self.public = {zone: self._public_subnet(zone) for zone in settings.zones}
         self.private_routes = {zone: self._private_route_table(zone) for zone in settings.zones}
         self.gateways = {service: self._gateway_endpoint(service, region) for service in GATEWAY_SERVICES}
-        ways_out = self._ways_out()
+        ways_out = self._default_routes()
         self.private = {zone: self._private_subnet(zone, ways_out.get(zone)) for zone in settings.zones}
         self.register_outputs({"vpc": self.vpc.id})
 
@@ -190,7 +190,7 @@ class Network(pulumi.ComponentResource):
             f"{self._name}-{part}", subnet_id=subnet.id, route_table_id=table.id, opts=opts
         )
 
-    def _ways_out(self) -> dict[ZoneId, ec2.Route]:
+    def _default_routes(self) -> dict[ZoneId, ec2.Route]:
         """Declare the NAT gateways and return each zone's default route. There are none with endpoints."""
         zones = self._settings.zones
         match self._settings.egress:

@@ -13,7 +13,7 @@ from urllib.parse import urlencode
 from quorate.contract.port_numbers import SAMPLES_PORT
 from quorate.contract.usage_periods import (
     HISTORY_PATH,
-    MOST_HISTORY_BYTES,
+    MAX_HISTORY_BYTES,
     PERIOD_SECONDS,
     UsagePeriod,
     read_period,
@@ -25,7 +25,7 @@ from quorate.swarm.state.snapshot import Node
 
 AT_ONCE = 16  # concurrent sessions on the shared SSH connection, one per node
 NODE_SECONDS = 30
-MOST_BYTES = 2 * MOST_HISTORY_BYTES  # allows for the file and the period that is not stored yet
+MAX_BYTES = 2 * MAX_HISTORY_BYTES  # allows for the file and the period that is not stored yet
 
 LeaderShell = Callable[[str, bytes], bytes]
 """Runs a command on the leader with the given input and returns its output, or raises Unknown."""
@@ -86,11 +86,11 @@ def _fetch(shell: LeaderShell, address: PageAddress) -> bytes | str:
     """Return a node's history lines, or an error message."""
     try:
         connect = f"exec 3<>/dev/tcp/{IPv4Address(address.host)}/{address.port}"
-        script = f"{connect} && cat >&3 && head -c {MOST_BYTES} <&3"
+        script = f"{connect} && cat >&3 && head -c {MAX_BYTES} <&3"
         late = f"[ $? != 124 ] || echo timed out after {NODE_SECONDS} s >&2; exit 1"
         command = f"timeout {NODE_SECONDS} bash -c {shlex.quote(script)} || {{ {late}; }}"
         page = read_page(shell(command, address.request))
-        return page.trouble or zlib.decompressobj(wbits=31).decompress(page.body, MOST_BYTES)
+        return page.trouble or zlib.decompressobj(wbits=31).decompress(page.body, MAX_BYTES)
     except Unknown as error:
         return str(error).rpartition(": ")[2].lower()
     except (ValueError, zlib.error):

@@ -32,7 +32,7 @@ from quorate.swarm.state.services import (
 )
 from quorate.swarm.state.start_first import resized_spec, restored_spec
 
-LOOK_SECONDS = 1.0
+POLL_SECONDS = 1.0
 BACK_SECONDS = 300.0  # rollback timeout after a failed resize
 
 
@@ -151,8 +151,8 @@ class ServiceResize:
             return
         self.say(service.name, f"{failure}; rolling back to the previous size")
         deadline = Deadline(BACK_SECONDS)
-        for _ in polls(LOOK_SECONDS, deadline.left):
-            if (former := self.leader.ask(lambda engine: _turn_back(engine, service))) is not None:
+        for _ in polls(POLL_SECONDS, deadline.left):
+            if (former := self.leader.ask(lambda engine: _roll_back(engine, service))) is not None:
                 break
         back = former is not None and self._follow(service, former, deadline) is None
         state = (
@@ -179,7 +179,7 @@ class ServiceResize:
             return service, tasks, over or service.former_resources is None
 
         said = ""
-        for _ in polls(LOOK_SECONDS, deadline.left):
+        for _ in polls(POLL_SECONDS, deadline.left):
             service, tasks, over = self.leader.ask(step)
             if not same_resources(service.resources, resources) or service.update.startswith("rollback"):
                 raise Failed(
@@ -214,7 +214,7 @@ def _look(engine: Engine, named: SwarmService) -> tuple[SwarmService, list[Servi
     raise Failed(f"service {named.name} was removed during the resize")
 
 
-def _turn_back(engine: Engine, named: SwarmService) -> Raw | None:
+def _roll_back(engine: Engine, named: SwarmService) -> Raw | None:
     """Restore and return the previous resources.
 
     Return None while an update would stop an old task immediately.

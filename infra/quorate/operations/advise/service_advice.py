@@ -9,7 +9,7 @@ from typing import Any
 
 from quorate.contract.usage_periods import PERIOD_SECONDS, UsagePeriod
 from quorate.placement import NodeInfo
-from quorate.scaling.scale_labels import WrongLabel, read_rule, scale_labels
+from quorate.scaling.scale_labels import InvalidLabel, read_rule, scale_labels
 from quorate.scaling.task_sizes import MIB, ResourceSize, SizeAdvice, advise_size
 from quorate.swarm.state.services import SwarmService
 
@@ -67,7 +67,7 @@ def advise_service(
         return ServiceAdvice(service)
     try:
         targets = read_rule(scale_labels(service.labels)).targets
-    except WrongLabel:
+    except InvalidLabel:
         targets = {}  # The service is not autoscaled.
     takers = [node for node in nodes if node.ready and node.active] or nodes
     most = {

@@ -13,7 +13,7 @@ from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.waiting import polls
 from quorate.timestamps import format_timestamp
 
-TAKEN_SECONDS = 45.0  # time for a steward to accept a request: an election plus one poll
+ACCEPT_SECONDS = 45.0  # time for a steward to accept a request: an election plus one poll
 OVERDUE_SECONDS = 300.0  # how long to keep following a request after its timeout
 TABLE_SECONDS = 0.25  # poll interval
 NO_STEWARD = (
@@ -77,10 +77,10 @@ def follow(table: RequestTable, request: Request, show: Callable[[ProgressEvent]
     for elapsed in polls(TABLE_SECONDS):
         answer = table.answer()
         if answer is None or answer.request != request.id:
-            if elapsed >= TAKEN_SECONDS:
+            if elapsed >= ACCEPT_SECONDS:
                 table.withdraw(request)
                 raise Unknown(
-                    f"no steward accepted the request within {TAKEN_SECONDS:.0f} s, so it was withdrawn. "
+                    f"no steward accepted the request within {ACCEPT_SECONDS:.0f} s, so it was withdrawn. "
                     f"{NO_STEWARD}"
                 )
             continue
@@ -90,7 +90,7 @@ def follow(table: RequestTable, request: Request, show: Callable[[ProgressEvent]
                 show(event)
         if answer.finished:
             return answer
-        if answer.until and time.time() > answer.until + OVERDUE_SECONDS and elapsed > TAKEN_SECONDS:
+        if answer.until and time.time() > answer.until + OVERDUE_SECONDS and elapsed > ACCEPT_SECONDS:
             break
     raise Unknown(
         f"{request.subject} has timed out, but the leader has not closed it. It remains active "
@@ -111,7 +111,7 @@ def forecast(table: RequestTable, request: Request) -> DrainForecast:
 
 def _await_forecast(table: RequestTable, request: Request) -> DrainForecast:
     table.post_check(request)
-    for _ in polls(TABLE_SECONDS, TAKEN_SECONDS):
+    for _ in polls(TABLE_SECONDS, ACCEPT_SECONDS):
         found = table.forecast()
         if found is not None and found.request == request.id:
             return found
@@ -119,7 +119,7 @@ def _await_forecast(table: RequestTable, request: Request) -> DrainForecast:
         if last is None or last.id != request.id:
             # Another client submitted a check concurrently, and is served first.
             table.post_check(request)
-    raise Unknown(f"no steward responded to the check within {TAKEN_SECONDS:.0f} s. {NO_STEWARD}")
+    raise Unknown(f"no steward responded to the check within {ACCEPT_SECONDS:.0f} s. {NO_STEWARD}")
 
 
 def succeeded(answer: StewardAnswer) -> bool:

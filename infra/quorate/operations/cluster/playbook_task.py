@@ -10,7 +10,7 @@ from typing import Any
 
 from quorate.contract.forecasts import DrainForecast
 from quorate.contract.requests import DONE, REPLACE, ROLL, ROLL_MANAGERS, Request, StewardAnswer
-from quorate.errors import DOES_NOT_HOLD, HOLDS, QuorateError, UsageError
+from quorate.errors import EXIT_FAILURE, EXIT_SUCCESS, QuorateError, UsageError
 from quorate.operations.cluster.find_cluster import find_cluster, find_region
 from quorate.operations.cluster.follow import (
     RequestFailed,
@@ -29,7 +29,7 @@ from quorate.operations.cluster.pools.group_states import group_states
 from quorate.operations.cluster.pools.hold import holding, require_hold
 from quorate.operations.cluster.pools.ingress_addresses import require_addresses
 from quorate.operations.cluster.pools.roll import Pace, outdated, plan_roll, require_named, roll_pool
-from quorate.operations.cluster.pools.scale import foresee_scale_in, require_size, scale_pool
+from quorate.operations.cluster.pools.scale import forecast_scale_in, require_size, scale_pool
 from quorate.operations.cluster.pools.time_window import read_time_window
 from quorate.operations.cluster.request_table import RequestTable
 
@@ -116,7 +116,7 @@ def run_operation(table: RequestTable, operation: Operation, say: Callable[[str]
     }
     if request.kind in runners:
         return runners[request.kind](table, replace(operation, request=request), say)
-    return _foresee(table, request) if operation.check else _carry_out(table, request, say)
+    return _forecast(table, request) if operation.check else _execute(table, request, say)
 
 
 def _upgrade(table: RequestTable, operation: Operation, say: Callable[[str], None]) -> dict[str, Any]:
@@ -193,13 +193,15 @@ def _replace_managers(
     request = active or prepare(table, operation.request, targets)
     if operation.check and (active or not targets):
         text = f"the {request.subject} is in progress" if active else "every manager is up to date"
-        return _result(HOLDS, text, changed=bool(active), forecast=json.loads(DrainForecast("").to_json()))
+        return _result(
+            EXIT_SUCCESS, text, changed=bool(active), forecast=json.loads(DrainForecast("").to_json())
+        )
     if not request.nodes:
         return _answer_result(request, StewardAnswer(request.id, DONE)) | {
             "msg": "every manager is up to date"
         }
     if active or current_report(table).agent:
-        return _foresee(table, request) if operation.check else _carry_out(table, request, say)
+        return _forecast(table, request) if operation.check else _execute(table, request, say)
     if operation.check:
         return _forecast_result(request, older_leader.check_roll(table, request, targets))
     answer = older_leader.roll(table, request, targets, lambda about, text: say(f"{now()}  {about}  {text}"))
@@ -214,9 +216,9 @@ def _change_pool(table: RequestTable, operation: Operation, say: Callable[[str],
     if request.kind == "scale":
         require_hold(pool, operation.size, operation.hold_seconds)
     if operation.check and request.kind == "scale":
-        return _foresee_scaling(table, request, pool, operation.size)
+        return _forecast_scaling(table, request, pool, operation.size)
     if operation.check:
-        return _foresee_roll(table, request, pool, pace)
+        return _forecast_roll(table, request, pool, pace)
 
     def show(about: str, text: str) -> None:
         say(f"{now()}  {about}  {text}")
@@ -227,10 +229,12 @@ def _change_pool(table: RequestTable, operation: Operation, say: Callable[[str],
         else:
             done = roll_pool(table, pool, pace, request, progress)
     changed = done.size_before != done.size or bool(done.came or done.went or operation.hold_seconds)
-    return _result(HOLDS, f"pool {pool.pool} has {done.size} nodes", changed=changed, answer=asdict(done))
+    return _result(
+        EXIT_SUCCESS, f"pool {pool.pool} has {done.size} nodes", changed=changed, answer=asdict(done)
+    )
 
 
-def _foresee(table: RequestTable, request: Request) -> dict[str, Any]:
+def _forecast(table: RequestTable, request: Request) -> dict[str, Any]:
     return _forecast_result(request, forecast(table, request))
 
 
@@ -238,14 +242,14 @@ def _forecast_result(request: Request, found: DrainForecast) -> dict[str, Any]:
     document = json.loads(found.to_json())
     if found.refused:
         refusal = f"the {request.command} would be refused: {found.refused}"
-        return _result(DOES_NOT_HOLD, refusal, code=found.code, forecast=document)
+        return _result(EXIT_FAILURE, refusal, code=found.code, forecast=document)
     words = f"{request.command} would change {', '.join(found.changes) or 'nothing'}"
     if request.kind in {REPLACE, ROLL_MANAGERS}:
         words = f"managers would be replaced in this order: {', '.join(found.changes)}"
-    return _result(HOLDS, words, changed=bool(found.changes), forecast=document)
+    return _result(EXIT_SUCCESS, words, changed=bool(found.changes), forecast=document)
 
 
-def _carry_out(table: RequestTable, request: Request, say: Callable[[str], None]) -> dict[str, Any]:
+def _execute(table: RequestTable, request: Request, say: Callable[[str], None]) -> dict[str, Any]:
     request, before = submit(table, request)
     if before:
         by = f"already requested by {request.by} at {request.at}"
@@ -259,15 +263,15 @@ def _carry_out(table: RequestTable, request: Request, say: Callable[[str], None]
 def _answer_result(request: Request, answer: StewardAnswer) -> dict[str, Any]:
     named = request.nodes or request.services
     document = {**json.loads(answer.to_json()), "kind": request.kind, "named": named}
-    code, outcome = HOLDS, answer.state
+    code, outcome = EXIT_SUCCESS, answer.state
     if not succeeded(answer):
-        code, outcome = DOES_NOT_HOLD, f"{answer.state}: {answer.reason}"
+        code, outcome = EXIT_FAILURE, f"{answer.state}: {answer.reason}"
     return _result(
         code, f"{request.subject}: {outcome}", changed=answer.changed, code=answer.code, answer=document
     )
 
 
-def _foresee_scaling(table: RequestTable, request: Request, pool: PoolGroup, size: int) -> dict[str, Any]:
+def _forecast_scaling(table: RequestTable, request: Request, pool: PoolGroup, size: int) -> dict[str, Any]:
     found = require_size(pool, size)
     change = f"pool {pool.pool} would scale from {found.desired} to {size} nodes"
     if size > len(found.staying):
@@ -275,26 +279,28 @@ def _foresee_scaling(table: RequestTable, request: Request, pool: PoolGroup, siz
     if size >= len(found.staying):
         same = found.desired == size == len(found.staying)
         words = f"pool {pool.pool} has {size} nodes: nothing would change" if same else change
-        return _result(HOLDS, words, changed=not same, forecast=json.loads(DrainForecast("").to_json()))
-    would = foresee_scale_in(table, pool, found, size, request)
+        return _result(
+            EXIT_SUCCESS, words, changed=not same, forecast=json.loads(DrainForecast("").to_json())
+        )
+    would = forecast_scale_in(table, pool, found, size, request)
     document = json.loads(would.to_json())
     if would.refused:
         return _result(
-            DOES_NOT_HOLD,
+            EXIT_FAILURE,
             f"the scaling would be refused: {would.refused}",
             code=would.code,
             forecast=document,
         )
     words = f"{change}: {', '.join(would.chosen)} would be terminated"
-    return _result(HOLDS, words, changed=True, forecast=document)
+    return _result(EXIT_SUCCESS, words, changed=True, forecast=document)
 
 
-def _foresee_roll(table: RequestTable, request: Request, pool: PoolGroup, pace: Pace) -> dict[str, Any]:
+def _forecast_roll(table: RequestTable, request: Request, pool: PoolGroup, pace: Pace) -> dict[str, Any]:
     plan = plan_roll(table, pool, pace, request)
     document = json.loads(plan.to_json())
     if plan.refused:
         return _result(
-            DOES_NOT_HOLD, f"the roll would be refused: {plan.refused}", code=plan.code, forecast=document
+            EXIT_FAILURE, f"the roll would be refused: {plan.refused}", code=plan.code, forecast=document
         )
     candidates = pool.instances() if pace.instances else outdated(pool, pace.only)
     behind = [one for one in candidates if one.id in plan.chosen]
@@ -308,9 +314,9 @@ def _foresee_roll(table: RequestTable, request: Request, pool: PoolGroup, pace: 
             f"{len(behind)} nodes of pool {pool.pool} would be replaced: {', '.join(now_as)}. New nodes use "
             f"{wanted.image} and template {wanted.template}"
         )
-    return _result(HOLDS, words, changed=bool(behind), forecast=document)
+    return _result(EXIT_SUCCESS, words, changed=bool(behind), forecast=document)
 
 
 def _result(exit_code: int, message: str, **more: Any) -> dict[str, Any]:
-    failed = exit_code != HOLDS
+    failed = exit_code != EXIT_SUCCESS
     return {"changed": False, "failed": failed, "exit_code": exit_code, "msg": message, "code": "", **more}

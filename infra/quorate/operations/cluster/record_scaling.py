@@ -8,11 +8,11 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
-from quorate.contract.scaling_reports import MOST_BYTES, ScalingReport
+from quorate.contract.scaling_reports import MAX_BYTES, ScalingReport
 from quorate.errors import Unknown, UsageError
 from quorate.swarm.retry import Backoff, Deadline
 
-LOOK_SECONDS = 5.0  # a third of the time between two reports, so that none is missed
+POLL_SECONDS = 5.0  # a third of the time between two reports, so that none is missed
 
 
 @dataclass
@@ -32,11 +32,11 @@ class ScalingRecorder:
         last = self.read()
         self._begin()
         # The existing report may be stale.
-        if last is None or time.time() - last.at > 4 * LOOK_SECONDS:
+        if last is None or time.time() - last.at > 4 * POLL_SECONDS:
             self.say("waiting for a report: the leader writes one only while autoscaling is in use")
         else:
             self._add(last)
-        rounds = Backoff(LOOK_SECONDS, LOOK_SECONDS, sleep=self.sleep, draw=max).rounds(deadline)
+        rounds = Backoff(POLL_SECONDS, POLL_SECONDS, sleep=self.sleep, draw=max).rounds(deadline)
         for _ in filter(None, rounds):  # Round 0 was the read above.
             try:
                 report, trouble = self.read(), ""
@@ -56,7 +56,7 @@ class ScalingRecorder:
                 if file.tell() == 0:
                     return
                 file.seek(0)
-                ScalingReport.from_json(file.readline(2 * MOST_BYTES).decode(errors="replace"))
+                ScalingReport.from_json(file.readline(2 * MAX_BYTES).decode(errors="replace"))
                 file.seek(-1, os.SEEK_END)
                 if file.read(1) != b"\n":
                     file.write(b"\n")

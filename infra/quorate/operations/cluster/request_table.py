@@ -42,7 +42,7 @@ T = TypeVar("T")
 
 CALLS = Config(connect_timeout=5, read_timeout=10, retries={"total_max_attempts": 3, "mode": "standard"})
 """AWS client settings for interactive commands."""
-MOST_ITEMS = 100  # the BatchGetItem limit
+MAX_ITEMS = 100  # the BatchGetItem limit
 CONDITION_FAILED = "ConditionalCheckFailedException"
 
 
@@ -131,7 +131,7 @@ class RequestTable:
         found: dict[str, T] = {}
         names = list(items)
         while names:
-            asked, names = names[:MOST_ITEMS], names[MOST_ITEMS:]
+            asked, names = names[:MAX_ITEMS], names[MAX_ITEMS:]
             keys = [{ITEM_KEY: {"S": name}} for name in asked]
             with asking(f"dynamodb BatchGetItem in {self._table}", self._not_found):
                 answer = self._dynamodb.batch_get_item(RequestItems={self._table: {"Keys": keys}})
@@ -147,10 +147,12 @@ class RequestTable:
             names += [key[ITEM_KEY]["S"] for key in unread]
         return found
 
-    def take_back(self, request: Request) -> None:
+    def cancel(self, request: Request) -> None:
         """Cancel a request. Raises Failed if a newer request has replaced it."""
         if not self.post(replace(request, cancel=True), request):
             raise Failed(f"request {request.id} is no longer the latest request: nothing was cancelled")
+
+    take_back = cancel  # the released name
 
     def roll(self) -> Request | None:
         """Return the active or interrupted roll. Its `count` is the pool's original size."""

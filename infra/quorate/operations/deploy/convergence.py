@@ -95,7 +95,7 @@ def _latest(stack: StackState, service: SwarmService) -> list[ServiceTask]:
     return [slot.task for slot in service_state(service, stack.tasks).slots]
 
 
-def found_whole(stack: StackState) -> bool:
+def has_converged(stack: StackState) -> bool:
     """Return whether a stack is a healthy rollback target, based on one poll.
 
     Counting running tasks is not enough, because a crash-looping task also runs intermittently.

@@ -15,7 +15,7 @@ from typing import TypeVar
 from quorate.errors import Failed, QuorateError, UsageError
 from quorate.operations.deploy.capacity import Offers
 from quorate.operations.deploy.content_names import unused_versions, with_content_names
-from quorate.operations.deploy.convergence import Convergence, ServiceProgress, found_whole
+from quorate.operations.deploy.convergence import Convergence, ServiceProgress, has_converged
 from quorate.operations.deploy.convert import convert
 from quorate.operations.deploy.deploy_lock import DeployLock
 from quorate.operations.deploy.jobs import plan_jobs
@@ -42,7 +42,7 @@ from quorate.swarm.state.stacks import StackState
 
 T = TypeVar("T")
 
-LOOKS = Backoff(first=0.25, most=1.5, factor=1.01)
+POLLS = Backoff(first=0.25, most=1.5, factor=1.01)
 REGISTRATION_SECONDS = 30.0
 """How long nodes may be unknown to a new leader before it marks them as down."""
 
@@ -145,7 +145,7 @@ class StackDeploy:
     def _wait(self, obstacle: Callable[[], str | None]) -> None:
         """Wait until nothing blocks the deployment, reporting each blocker. Raises Failed on timeout."""
         last = None
-        for _ in LOOKS.rounds(self.deadline):
+        for _ in POLLS.rounds(self.deadline):
             found = obstacle()
             if not found:
                 return
@@ -212,7 +212,7 @@ class StackDeploy:
         else:
             last = next(reversed(self._ask(partial(read_revisions, stack=self.stack))), None)
             changes = file_changes(specs.services, _fingerprints(source), current, last)
-        for _ in LOOKS.rounds(Deadline(REGISTRATION_SECONDS)):
+        for _ in POLLS.rounds(Deadline(REGISTRATION_SECONDS)):
             if all(node.state != "unknown" for node in self._ask(StackEngine.nodes)):
                 break
         pins = None
@@ -229,7 +229,7 @@ class StackDeploy:
         run = partial(
             convert, stack=self.stack, files=files.names, options=options, variables=files.variables
         )
-        specs = self._ask(lambda engine: run(engine, meanwhile=partial(self._go_on, engine)))
+        specs = self._ask(lambda engine: run(engine, meanwhile=partial(self._continue, engine)))
         for warning in specs.warnings:
             self.say(self.stack, warning)
         return specs.with_counts(files.counts)
@@ -245,7 +245,7 @@ class StackDeploy:
         """Store the current specs and select the rollback revision, before changing anything."""
         self.outcome.new_stack = not before.services
         if before.services:
-            converged = found_whole(before)
+            converged = has_converged(before)
             self._ask(
                 lambda engine: record_revision(engine, self.stack, before.specs, {}, converged=converged)
             )
@@ -281,7 +281,7 @@ class StackDeploy:
                 engine.remove_object(kind, existing[kind][name])
                 self.say(self.stack, f"removed unused {kind} {name}")
 
-    def _go_on(self, engine: StackEngine) -> None:
+    def _continue(self, engine: StackEngine) -> None:
         """Enforce the timeout while the CLI runs, and renew the lock, which also detects a lost leader."""
         if self._lock is not None:
             self._lock.renew(engine)
@@ -304,7 +304,7 @@ class StackDeploy:
 
     def _follow(self, convergence: Convergence) -> None:
         said: dict[str, str] = {}
-        for _ in LOOKS.rounds(self.deadline):
+        for _ in POLLS.rounds(self.deadline):
             self.outcome.services = convergence.look(self._look(), time.monotonic())
             for one in self.outcome.services:
                 if said.get(one.service) != (text := progress_text(one)):

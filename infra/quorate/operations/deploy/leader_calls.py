@@ -19,7 +19,7 @@ CALL_SECONDS = 30.0
 SUCCESSOR_SECONDS = 180.0
 """The retry period. It covers detecting a dead node, an election, and starting a new session."""
 PAUSES = Backoff(first=0.5, most=5.0)
-OVERTAKEN = "update out of sequence"
+CONCURRENT_WRITE = "update out of sequence"
 
 
 class _Connection(Protocol):
@@ -60,7 +60,7 @@ class LeaderCalls:
                 if deadline.passed:
                     last_error = error
                     break
-                if OVERTAKEN not in str(error):
+                if CONCURRENT_WRITE not in str(error):
                     self.close()
         raise Unknown(
             f"no leader has responded for {SUCCESSOR_SECONDS:g} s ({last_error}). Check the managers "

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from quorate.scaling.scale_labels import WrongLabel, read_rule, scale_labels
+from quorate.scaling.scale_labels import InvalidLabel, read_rule, scale_labels
 from quorate.swarm.state.services import Raw
 
 
@@ -27,7 +27,7 @@ def present_counts(
             continue
         try:
             rule = read_rule(scale_labels(own))
-        except WrongLabel:
+        except InvalidLabel:
             # The steward does not scale a service with an invalid label, so it would not restore the count.
             counts[name] = present.get("Replicas", 0)
             continue

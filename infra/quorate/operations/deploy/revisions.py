@@ -22,7 +22,7 @@ from quorate.swarm.state.stacks import LABEL_STACK, by_path
 
 LABEL_REVISION_OF = "quorate.revision-of"
 LABEL_CONVERGED = "quorate.converged"
-MOST_REVISIONS = 10
+MAX_REVISIONS = 10
 
 
 @dataclass(frozen=True)
@@ -76,7 +76,7 @@ def record_revision(
     engine.create_config(f"quorate-revision.{stack}.{new.number}", labels, data)
     # Keep the last good revision, however many deployments fail.
     good = [revision for revision, _ in stored if revision.converged][-1:]
-    for revision, config in stored[: 1 - MOST_REVISIONS]:
+    for revision, config in stored[: 1 - MAX_REVISIONS]:
         if revision not in good:
             engine.remove_config(config)
     return new

@@ -24,7 +24,7 @@ WIDEST = 16
 """The widest allowed caller network, which is the size of the largest VPC."""
 APPLIED_WITHIN = 120.0  # seconds
 PAUSE = 2.0
-SET_IT = "Set caller_cidr in the image variables to this machine's address, as a /32"
+SET_NETWORK_HINT = "Set caller_cidr in the image variables to this machine's address, as a /32"
 
 
 def caller_network(given: str, ssh_interface: str, check_ip: str = CHECK_IP) -> IPv4Network:
@@ -39,13 +39,15 @@ def caller_network(given: str, ssh_interface: str, check_ip: str = CHECK_IP) -> 
             f"ssh_interface {ssh_interface!r:.60}",
             "needs caller_cidr",
             "the builder sees this machine's private address, which cannot be detected automatically",
-            SET_IT,
+            SET_NETWORK_HINT,
         )
-    answer = download(check_ip, SET_IT).decode(errors="replace").strip()
+    answer = download(check_ip, SET_NETWORK_HINT).decode(errors="replace").strip()
     try:
         return IPv4Network(IPv4Address(answer))
     except ValueError:
-        raise Failed(f"{check_ip} returned {answer!r:.60}, which is not an IPv4 address. {SET_IT}") from None
+        raise Failed(
+            f"{check_ip} returned {answer!r:.60}, which is not an IPv4 address. {SET_NETWORK_HINT}"
+        ) from None
 
 
 def _given_network(given: str) -> IPv4Network:
@@ -58,7 +60,7 @@ def _given_network(given: str) -> IPv4Network:
             f"caller_cidr {given!r:.60}",
             f"must be an IPv4 network from /{WIDEST} to /32, no host bits set",
             "the entire range gets SSH access to the builder",
-            SET_IT,
+            SET_NETWORK_HINT,
         )
     return network
 

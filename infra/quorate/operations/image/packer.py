@@ -75,7 +75,7 @@ class Packer:
                 progress=_progress,
             )
             if code != 0:
-                raise Failed(_plainly(failure_in(log, Path(self.program).name, code)))
+                raise Failed(_plain_text(failure_in(log, Path(self.program).name, code)))
 
     def given(self, concern: str) -> dict[str, str]:
         """Return the string variables from PKR_VAR_<name>, overridden by those in a variable file."""
@@ -140,7 +140,7 @@ def _progress(line: str) -> str | None:
     return found[1] if found else None
 
 
-def _plainly(words: str) -> str:
+def _plain_text(words: str) -> str:
     if "waiting for SSH" in words:
         return f"the machine started, but SSH did not become available: {words}"
     return words

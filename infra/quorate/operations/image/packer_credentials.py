@@ -17,7 +17,7 @@ from pathlib import Path
 from botocore.configloader import load_config
 from botocore.exceptions import ConfigNotFound, NoCredentialsError
 
-from quorate.errors import NOT_KNOWN
+from quorate.errors import EXIT_UNKNOWN
 from quorate.operations.aws_errors import describe_setup_error
 from quorate.operations.aws_session import new_session
 
@@ -77,7 +77,7 @@ def main() -> int:
         json.dump(_current_credentials(), sys.stdout)
     except Exception as error:  # noqa: BLE001 - Packer shows this line to the operator
         sys.stderr.write(f"{describe_setup_error(error) or error}\n")
-        return NOT_KNOWN
+        return EXIT_UNKNOWN
     return 0
 
 

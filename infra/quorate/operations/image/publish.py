@@ -127,14 +127,14 @@ def prune(
     parameters = [parameter_of(prefix, role) for role in roles]
     named = {image for one in parameters if (image := region.published(one).current)}
     named |= {image for one in parameters for image in region.labelled_images(one)}
-    verdicts = judge(
+    decisions = judge(
         region.images(), rule, in_use=region.images_in_use(), published=named, now=datetime.now(UTC)
     )
     if really:
-        for verdict in verdicts:
-            if verdict.stays is None:
-                region.remove(verdict.image)
-    return verdicts
+        for decision in decisions:
+            if decision.stays is None:
+                region.remove(decision.image)
+    return decisions
 
 
 def _require_ready(region: ImageRegion, image: str, role: str) -> None:

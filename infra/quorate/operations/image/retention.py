@@ -39,12 +39,12 @@ def judge(
     """
     ordered = sorted(images, key=lambda image: image.created, reverse=True)
     ranks: dict[str, int] = {}
-    verdicts = []
+    decisions = []
     for image in ordered:
         ranks[image.role] = ranks.get(image.role, 0) + 1
         reason = _tied(image, in_use, published) or _recent(image, ranks[image.role], rule, now)
-        verdicts.append(Judged(image, reason))
-    return tuple(verdicts)
+        decisions.append(Judged(image, reason))
+    return tuple(decisions)
 
 
 def _tied(image: Image, in_use: Mapping[str, str], published: Collection[str]) -> str | None:

@@ -18,7 +18,7 @@ from quorate.settings.schema.cluster import Settings
 
 
 @dataclass(frozen=True)
-class LivingBalancer:
+class DeployedBalancer:
     """A deployed load balancer. `subnets` maps zone IDs to subnet IDs."""
 
     dns_name: str
@@ -27,14 +27,14 @@ class LivingBalancer:
 
 
 @dataclass(frozen=True)
-class LivingIngress:
+class DeployedIngress:
     """The deployed load balancers by scheme, and the listeners in the current plan."""
 
-    balancers: Mapping[Scheme, LivingBalancer] = field(default_factory=dict)
+    balancers: Mapping[Scheme, DeployedBalancer] = field(default_factory=dict)
     listeners: tuple[PlannedListener, ...] = ()
 
 
-def check_ingress_changes(settings: Settings, living: LivingIngress, namespace: str) -> tuple[str, ...]:
+def check_ingress_changes(settings: Settings, living: DeployedIngress, namespace: str) -> tuple[str, ...]:
     """Return a warning for each change that affects clients.
 
     Raises `SettingsRefused` if a protected load balancer would be deleted. Pulumi would only detect that
@@ -66,12 +66,12 @@ def check_ingress_changes(settings: Settings, living: LivingIngress, namespace: 
     return (*lines, *_changed_listeners(settings, living))
 
 
-def loses_subnet(settings: Settings, living: LivingIngress, scheme: Scheme) -> bool:
+def loses_subnet(settings: Settings, living: DeployedIngress, scheme: Scheme) -> bool:
     """Return whether a deployed load balancer loses a subnet, and must therefore be replaced."""
     return scheme in living.balancers and bool(_leaving_subnets(settings, scheme, living.balancers[scheme]))
 
 
-def _leaving_subnets(settings: Settings, scheme: Scheme, balancer: LivingBalancer) -> list[ZoneId]:
+def _leaving_subnets(settings: Settings, scheme: Scheme, balancer: DeployedBalancer) -> list[ZoneId]:
     """Return the zones whose subnet is removed from the load balancer."""
     named = settings.network.subnets if settings.network and scheme is Scheme.INTERNET_FACING else {}
     return [
@@ -81,7 +81,7 @@ def _leaving_subnets(settings: Settings, scheme: Scheme, balancer: LivingBalance
     ]
 
 
-def _changed_listeners(settings: Settings, living: LivingIngress) -> Iterator[str]:
+def _changed_listeners(settings: Settings, living: DeployedIngress) -> Iterator[str]:
     before = {listener.port: listener for listener in living.listeners}
     for listener in settings.ingress:
         former = before.get(listener.port)

@@ -17,13 +17,13 @@ from quorate.layout.moves import plan_move
 from quorate.layout.spreads import LOSSES
 from quorate.layout.transitions import exposed_layout, replaces_quorum
 from quorate.settings.changes.disks import DeployedDisk
-from quorate.settings.changes.ingress import LivingIngress
+from quorate.settings.changes.ingress import DeployedIngress
 from quorate.settings.problems import Problem, SettingsRefused, is_configuration, qualified_key
-from quorate.settings.schema.cluster import MOST_MANAGERS, MOST_ZONES, Settings
+from quorate.settings.schema.cluster import MAX_MANAGERS, MAX_ZONES, Settings
 
 
 @dataclass(frozen=True)
-class LivingStack:
+class DeployedStack:
     """The deployed state of a cluster. An empty string means unknown.
 
     `slots` maps each occupied slot to its zone. `silent` lists the slots with an unreachable manager, and is
@@ -43,7 +43,7 @@ class LivingStack:
     vpc: str = ""
     existing_subnets: Mapping[ZoneId, str] = field(default_factory=dict)
     protected_files: str = ""
-    ingress: LivingIngress = field(default_factory=LivingIngress)
+    ingress: DeployedIngress = field(default_factory=DeployedIngress)
     pools: tuple[str, ...] = ()
     zones: tuple[ZoneId, ...] = ()
     disks: Mapping[str, DeployedDisk] = field(default_factory=dict)
@@ -56,7 +56,7 @@ class ExposureRefused(UsageError):
     """A change requires `acceptExposure`. The lines after the first describe a safe alternative."""
 
 
-def check_names(living: LivingStack, cluster: str, region: str, namespace: str) -> None:
+def check_names(living: DeployedStack, cluster: str, region: str, namespace: str) -> None:
     """Raise an error if the cluster's name or region would change."""
     if living.cluster and living.cluster != cluster:
         problem = Problem(
@@ -76,7 +76,7 @@ def check_names(living: LivingStack, cluster: str, region: str, namespace: str) 
         )
 
 
-def check_changes(settings: Settings, living: LivingStack, namespace: str) -> tuple[str, ...]:
+def check_changes(settings: Settings, living: DeployedStack, namespace: str) -> tuple[str, ...]:
     """Return one line per manager that describes the change, or nothing if no manager changes.
 
     Raises an error if the change is not allowed, is currently unsafe, or requires `acceptExposure`.
@@ -123,7 +123,7 @@ def check_changes(settings: Settings, living: LivingStack, namespace: str) -> tu
     )
 
 
-def slot_removal_warnings(settings: Settings, living: LivingStack) -> list[str]:
+def slot_removal_warnings(settings: Settings, living: DeployedStack) -> list[str]:
     """Return a warning for each removed slot whose manager may hold data."""
     return [
         f"removing {slot} terminates a manager that runs tasks. If it holds local volumes, the update waits "
@@ -132,14 +132,14 @@ def slot_removal_warnings(settings: Settings, living: LivingStack) -> list[str]:
     ]
 
 
-def _removed_schedulable_slots(settings: Settings, living: LivingStack) -> list[str]:
+def _removed_schedulable_slots(settings: Settings, living: DeployedStack) -> list[str]:
     deployed = living.managers_schedulable
     if not (settings.managers_schedulable if deployed is None else deployed):
         return []
     return sorted(living.slots.keys() - {slot.name for slot in slots(settings.zones, settings.spread)})
 
 
-def _changed_vpc(settings: Settings, living: LivingStack) -> Iterator[Problem]:
+def _changed_vpc(settings: Settings, living: DeployedStack) -> Iterator[Problem]:
     """Yield a problem if nodes would have to move to another VPC or subnet."""
     network, step = settings.network, "revert the change or create a new stack"
     if network is None:
@@ -165,7 +165,7 @@ def _changed_vpc(settings: Settings, living: LivingStack) -> Iterator[Problem]:
                 yield Problem(f"network.subnets.{zone}.private", given, f"must stay {present}", reason)
 
 
-def _changed_networks(settings: Settings, living: LivingStack) -> Iterator[Problem]:
+def _changed_networks(settings: Settings, living: DeployedStack) -> Iterator[Problem]:
     own_cidr = living.vpc_cidr if settings.network is None else ""
     for key, given, present, what in (
         ("vpcCidr", settings.vpc_cidr, own_cidr, "a VPC's primary CIDR block cannot be changed"),
@@ -181,7 +181,7 @@ def _changed_networks(settings: Settings, living: LivingStack) -> Iterator[Probl
             yield Problem(key, str(given), f"must stay {present}", reason)
 
 
-def _silent_managers(living: LivingStack, leaving: Mapping[str, ZoneId]) -> Iterator[Problem]:
+def _silent_managers(living: DeployedStack, leaving: Mapping[str, ZoneId]) -> Iterator[Problem]:
     """Yield a problem if removing managers would leave too few reachable ones for a quorum."""
     staying = living.slots.keys() - leaving.keys() - (living.silent or frozenset())
     needed = quorum(len(living.slots)) if living.slots else 0
@@ -196,7 +196,7 @@ def _silent_managers(living: LivingStack, leaving: Mapping[str, ZoneId]) -> Iter
 
 
 def _exposure(
-    settings: Settings, living: LivingStack, planned: Mapping[str, ZoneId], leaving: Mapping[str, ZoneId]
+    settings: Settings, living: DeployedStack, planned: Mapping[str, ZoneId], leaving: Mapping[str, ZoneId]
 ) -> str:
     """Describe the risk of the change, or return an empty string if it is safe."""
     if not living.slots or living.slots.keys() == planned.keys():
@@ -220,17 +220,17 @@ def _exposure(
 
 
 def _steps(
-    settings: Settings, living: LivingStack, planned: Mapping[str, ZoneId], namespace: str
+    settings: Settings, living: DeployedStack, planned: Mapping[str, ZoneId], namespace: str
 ) -> Iterator[str]:
     """Yield instructions for making the change safely, one manager at a time."""
     zones = [*settings.zones, *sorted(set(living.slots.values()) - set(settings.zones))]
     before, after = _spread(living.slots, zones), _spread(planned, zones)
-    most = min(max(sum(before), sum(after)) + 1, MOST_MANAGERS)
+    most = min(max(sum(before), sum(after)) + 1, MAX_MANAGERS)
     try:
         move = plan_move(before, after, settings.survive, max_managers=most)
     except LayoutError:
         move = None
-    if move is None or move.unsafe_steps or len(zones) > MOST_ZONES:
+    if move is None or move.unsafe_steps or len(zones) > MAX_ZONES:
         words = f"{_listed(before)} {_listed(after)} --survive {settings.survive} --spare-zone"
         yield (
             "No safe sequence exists in these zones. To plan one with an extra zone: quorate layout move "

@@ -68,7 +68,7 @@ def block_problems(key: str, block: IPv4Network, overlay: IPv4Network) -> Iterat
         )
 
 
-def most_nodes(settings: Settings) -> int:
+def maximum_nodes(settings: Settings) -> int:
     """Return the number of instances with every pool at its maximum."""
     workers = sum(pool.max + pool.warm for pool in settings.workers)
     return (sum(settings.layout) or settings.managers) + workers
@@ -111,7 +111,7 @@ def _taken_addresses(key: str, network: IPv4Network) -> Iterator[Problem]:
 
 
 def _capacity(settings: Settings) -> Iterator[Problem]:
-    nodes = most_nodes(settings)
+    nodes = maximum_nodes(settings)
     endpoints = len(interface_services(settings))
     room = private_subnet(settings.vpc_cidr, settings.zones[0]).num_addresses - RESERVED_BY_AWS
     if nodes + endpoints > room:

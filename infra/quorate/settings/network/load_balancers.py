@@ -25,7 +25,7 @@ class Scheme(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class HealthQuestion:
+class HealthProbe:
     """A health check's port and HTTP path. The path is empty for a TCP check."""
 
     port: int
@@ -60,12 +60,12 @@ def source_networks(listener: ListenerKeys, vpc: Sequence[IPv4Network]) -> tuple
     return tuple(dict.fromkeys(network for networks in found for network in networks))
 
 
-def health_question(listener: ListenerKeys) -> HealthQuestion:
+def health_probe(listener: ListenerKeys) -> HealthProbe:
     """Return the listener's custom health check, or the default check of the health service."""
     if listener.health is not None:
-        return HealthQuestion(listener.health.port or listener.target_port, listener.health.path)
+        return HealthProbe(listener.health.port or listener.target_port, listener.health.path)
     with_header = listener.client_address is ClientAddress.PROXY_PROTOCOL
-    return HealthQuestion(PROXY_HEALTH_PORT if with_header else HEALTH_PORT, HEALTH_PATH)
+    return HealthProbe(PROXY_HEALTH_PORT if with_header else HEALTH_PORT, HEALTH_PATH)
 
 
 def target_pools(settings: Settings, listener: ListenerKeys) -> tuple[str, ...]:

@@ -54,7 +54,7 @@ VCPU_QUOTAS: Mapping[str, tuple[Quota, Quota]] = {
 SIZE = re.compile(r"(\d*)xlarge|metal-(\d+)xl")
 
 
-def least_vcpus(instance_type: str) -> int:
+def minimum_vcpus(instance_type: str) -> int:
     """Return a lower bound, nearly always exact, on the vCPUs of a type covered by `VCPU_QUOTAS`.
 
     Deriving it from the size saves one provider call per type.
@@ -76,7 +76,7 @@ def quota_demands(settings: Settings) -> list[QuotaDemand]:
         quotas, *others = {VCPU_QUOTAS.get(re.split(r"[^a-z]", name)[0]) for name in demand.types}
         if quotas is None or others:
             continue
-        vcpus = min(map(least_vcpus, demand.types))
+        vcpus = min(map(minimum_vcpus, demand.types))
         first[quotas[demand.spot]] += demand.first * vcpus
         most[quotas[demand.spot]] += demand.most * vcpus
     return [QuotaDemand(quota, first[quota], count) for quota, count in most.items() if count]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from quorate.contract.zone_types import ZoneId
-from quorate.settings.network.cidrs import RESERVED_BY_AWS, block_problems, most_nodes
+from quorate.settings.network.cidrs import RESERVED_BY_AWS, block_problems, maximum_nodes
 from quorate.settings.network.endpoints import GATEWAY_SERVICES
 from quorate.settings.preflight.check_balancers import balancer_subnet_findings
 from quorate.settings.preflight.findings import Finding
@@ -38,7 +38,10 @@ def vpc_findings(
             yield from misplaced
             continue
         subnet_id = network.subnets[zone].private
-        lacks = [*_room(settings, subnet_id, facts, first_up=first_up), *_way_out(settings, zone, facts)]
+        lacks = [
+            *_room(settings, subnet_id, facts, first_up=first_up),
+            *_egress_findings(settings, zone, facts),
+        ]
         for lack in lacks:
             yield Finding(f"network.subnets.{zone}.private", subnet_id, *lack)
     yield from balancer_subnet_findings(settings, network, facts, first_up=first_up)
@@ -65,7 +68,7 @@ def _misplaced_subnets(zone: ZoneId, network: ExistingNetwork, facts: VpcFacts) 
 def _room(
     settings: Settings, subnet_id: str, facts: VpcFacts, *, first_up: bool
 ) -> Iterator[tuple[str, str]]:
-    subnet, nodes = facts.subnets.get(subnet_id), most_nodes(settings)
+    subnet, nodes = facts.subnets.get(subnet_id), maximum_nodes(settings)
     if subnet is None:
         return
     room = subnet.free if first_up else subnet.block.num_addresses - RESERVED_BY_AWS
@@ -76,7 +79,7 @@ def _room(
         )
 
 
-def _way_out(settings: Settings, zone: ZoneId, facts: VpcFacts) -> Iterator[tuple[str, str]]:
+def _egress_findings(settings: Settings, zone: ZoneId, facts: VpcFacts) -> Iterator[tuple[str, str]]:
     routes = facts.routes.get(zone)
     if routes is None:
         return

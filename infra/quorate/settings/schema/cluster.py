@@ -49,10 +49,10 @@ from quorate.settings.schema.policies import BoundaryArn, PolicyArns
 from quorate.settings.schema.pools import Pool
 from quorate.settings.schema.storage import EfsSetting
 
-MOST_MANAGERS = 7
-MOST_ZONES = 7
-MOST_POOLS = 20
-MOST_TAGS = 40
+MAX_MANAGERS = 7
+MAX_ZONES = 7
+MAX_POOLS = 20
+MAX_TAGS = 40
 MANAGER_TYPE = "t3.small"
 LONGEST_CLUSTER = 56
 """IAM role names are limited to 64 characters, including the `-manager` suffix."""
@@ -85,7 +85,7 @@ def _check_odd(value: int) -> int:
 
 
 def _check_total(spread: Spread) -> Spread:
-    if spread and not 1 <= sum(spread) <= MOST_MANAGERS:
+    if spread and not 1 <= sum(spread) <= MAX_MANAGERS:
         raise ValueError("too few or too many managers")
     return spread
 
@@ -97,7 +97,7 @@ def _check_cluster(name: str) -> str:
 
 
 def _check_tags(tags: dict[str, str]) -> dict[str, str]:
-    if len(tags) > MOST_TAGS:
+    if len(tags) > MAX_TAGS:
         raise ValueError("too many")
     for key, value in tags.items():
         reserved = key == "Name" or key.lower().startswith(("aws:", "quorate:"))
@@ -128,12 +128,12 @@ class Settings(BaseModel):
     ] = ""
     managers: Annotated[
         Count,
-        Field(ge=1, le=MOST_MANAGERS, description="The number of managers."),
+        Field(ge=1, le=MAX_MANAGERS, description="The number of managers."),
         AfterValidator(_check_odd),
         Bound(
             "must be odd: 1, 3, 5 or 7",
             "an even count tolerates no more failures than the odd count below it, and Docker recommends "
-            f"at most {MOST_MANAGERS} because each manager slows down writes",
+            f"at most {MAX_MANAGERS} because each manager slows down writes",
         ),
     ] = 3
     survive: Annotated[
@@ -148,12 +148,12 @@ class Settings(BaseModel):
         tuple[ZoneIdText, ...],
         Field(
             min_length=1,
-            max_length=MOST_ZONES,
+            max_length=MAX_ZONES,
             description="The IDs of the availability zones to use. Their order only matters for layout.",
         ),
         AfterValidator(check_unique),
         Bound(
-            f"must be a list of 1 to {MOST_ZONES} unique zone IDs such as use1-az1",
+            f"must be a list of 1 to {MAX_ZONES} unique zone IDs such as use1-az1",
             "zone names such as us-east-1a differ between accounts; `aws ec2 describe-availability-zones` "
             "lists the IDs",
         ),
@@ -166,7 +166,7 @@ class Settings(BaseModel):
         ),
         AfterValidator(_check_total),
         Bound(
-            f"must be a list of managers per zone, 1 to {MOST_MANAGERS} in total, or [] for the best layout",
+            f"must be a list of managers per zone, 1 to {MAX_MANAGERS} in total, or [] for the best layout",
             "it overrides the automatic layout",
         ),
     ] = ()
@@ -325,9 +325,9 @@ class Settings(BaseModel):
     ] = None
     workers: Annotated[
         tuple[Pool, ...],
-        Field(max_length=MOST_POOLS, description="The worker pools."),
+        Field(max_length=MAX_POOLS, description="The worker pools."),
         Bound(
-            f"must be a list of at most {MOST_POOLS} pools {{name, min, max, desired, instanceTypes, spot, "
+            f"must be a list of at most {MAX_POOLS} pools {{name, min, max, desired, instanceTypes, spot, "
             "labels}",
             "one IAM policy lists every pool's Auto Scaling group, and its size is limited",
         ),
@@ -416,7 +416,7 @@ class Settings(BaseModel):
         Field(description="Additional tags for every resource."),
         AfterValidator(_check_tags),
         Bound(
-            f"must be a map of at most {MOST_TAGS} strings; keys (1 to 128 characters) and values (up to "
+            f"must be a map of at most {MAX_TAGS} strings; keys (1 to 128 characters) and values (up to "
             "256) can contain letters, digits, spaces and ._:/=+@-; Name and the prefixes aws: and "
             "quorate: are reserved",
             "AWS allows 50 tags per resource, including Quorate's",

@@ -17,7 +17,7 @@ from quorate.settings.problems import Problem
 from quorate.settings.schema.fields import KEY_MODEL, Bound, Count
 
 SMALLEST_GIB, LARGEST_GIB = 8, 16_384
-LEAST_THROUGHPUT, MOST_THROUGHPUT = 125, 1000  # MiB/s; pulumi_aws's documented launch template range
+LEAST_THROUGHPUT, MAX_THROUGHPUT = 125, 1000  # MiB/s; pulumi_aws's documented launch template range
 IOPS_PER_THROUGHPUT = 4
 """The IOPS that a gp3 volume requires per MiB/s."""
 
@@ -72,11 +72,11 @@ class Disk(BaseModel):
         Count | None,
         Field(
             ge=LEAST_THROUGHPUT,
-            le=MOST_THROUGHPUT,
+            le=MAX_THROUGHPUT,
             description="Throughput in MiB/s, for gp3 only. Defaults to 125.",
         ),
         Bound(
-            f"must be an integer from {LEAST_THROUGHPUT} to {MOST_THROUGHPUT}",
+            f"must be an integer from {LEAST_THROUGHPUT} to {MAX_THROUGHPUT}",
             "launch templates only support this range",
         ),
     ] = None

@@ -11,8 +11,8 @@ from pydantic import AfterValidator, BaseModel, Field, StringConstraints
 
 from quorate.settings.schema.fields import KEY_MODEL, Bound, Count, Text, check_unique
 
-MOST_RULES = 40
-MOST_RESOURCES = 40
+MAX_RULES = 40
+MAX_RESOURCES = 40
 LAST_PORT = 65_535
 PEER_ID = re.compile(r"(sg|pl)-([0-9a-f]{8}|[0-9a-f]{17})")
 # https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_IpRange.html
@@ -98,9 +98,9 @@ class OutboundRule(BaseModel):
 
 OutboundRules = Annotated[
     tuple[OutboundRule, ...],
-    Field(max_length=MOST_RULES),
+    Field(max_length=MAX_RULES),
     Bound(
-        f"must be a list of at most {MOST_RULES} rules {{to, port, lastPort, protocol, description}}",
+        f"must be a list of at most {MAX_RULES} rules {{to, port, lastPort, protocol, description}}",
         "the default quota is 60 outbound rules per security group, and Quorate uses some of them",
     ),
 ]
@@ -114,10 +114,10 @@ EndpointServices = Annotated[
 ]
 ResourceArns = Annotated[
     tuple[Annotated[Text, StringConstraints(pattern=RESOURCE_ARN)], ...],
-    Field(max_length=MOST_RESOURCES),
+    Field(max_length=MAX_RESOURCES),
     AfterValidator(check_unique),
     Bound(
-        f"must be a list of at most {MOST_RESOURCES} unique ARNs such as arn:aws:s3:::partner-data/*",
+        f"must be a list of at most {MAX_RESOURCES} unique ARNs such as arn:aws:s3:::partner-data/*",
         "endpoint policies are limited to 20,480 characters",
     ),
 ]

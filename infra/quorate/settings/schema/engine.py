@@ -19,7 +19,7 @@ from quorate.contract.user_data import DIRECT_HOST, LONGEST_CA, LONGEST_TEXT, SE
 from quorate.settings.problems import Problem
 from quorate.settings.schema.fields import KEY_MODEL, Bound, Text
 
-MOST_DIRECT_HOSTS = 20
+MAX_DIRECT_HOSTS = 20
 HIDDEN = "(not shown)"
 CERTIFICATES = re.compile(
     r"(\s*-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]+-----END CERTIFICATE-----)+\s*", re.ASCII
@@ -122,9 +122,9 @@ class EngineKeys(BaseModel):
     ] = ""
     no_proxy: Annotated[
         tuple[Annotated[Text, StringConstraints(pattern=f"^{DIRECT_HOST.pattern}$")], ...],
-        Field(max_length=MOST_DIRECT_HOSTS, description="Additional hosts that bypass the proxy."),
+        Field(max_length=MAX_DIRECT_HOSTS, description="Additional hosts that bypass the proxy."),
         Bound(
-            f"must be a list of at most {MOST_DIRECT_HOSTS} names, domains such as .amazonaws.com, "
+            f"must be a list of at most {MAX_DIRECT_HOSTS} names, domains such as .amazonaws.com, "
             "addresses or ranges",
             "they become the engine's NO_PROXY",
         ),

@@ -13,7 +13,7 @@ from quorate.settings.schema.egress import A_PORT, LAST_PORT
 from quorate.settings.schema.fields import KEY_MODEL, Bound, Count, Text, check_unique
 from quorate.settings.schema.pools import POOL_NAME
 
-MOST_LISTENERS = 20
+MAX_LISTENERS = 20
 LONGEST_DELAY = 3600  # seconds
 FROM_INTERNET, FROM_VPC = "internet", "vpc"
 CERTIFICATE = (
@@ -181,12 +181,12 @@ class ListenerKeys(BaseModel):
 IngressSetting = Annotated[
     tuple[ListenerKeys, ...],
     Field(
-        max_length=MOST_LISTENERS,
+        max_length=MAX_LISTENERS,
         description="Network Load Balancer listeners that forward to the nodes. Without listeners, "
         "services are not reachable from outside the cluster. See docs/guides/ingress.md.",
     ),
     Bound(
-        f"must be a list of at most {MOST_LISTENERS} listeners {{name, port, protocol, target, pools, from, "
+        f"must be a list of at most {MAX_LISTENERS} listeners {{name, port, protocol, target, pools, from, "
         "health, certificate, clientAddress, domain, hostedZone}",
         "each uses up to two of the 60 inbound rules in the nodes' security group",
     ),

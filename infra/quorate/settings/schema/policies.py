@@ -9,14 +9,14 @@ from pydantic import AfterValidator, Field, StringConstraints
 from quorate.settings.schema.fields import Bound, Text, check_unique
 
 POLICY_ARN = r"^arn:aws[a-z-]*:iam::(aws|[0-9]{12}):policy/[A-Za-z0-9+=,.@_/-]+$"
-MOST_POLICIES = 10
+MAX_POLICIES = 10
 
 PolicyArns = Annotated[
     tuple[Annotated[Text, StringConstraints(pattern=POLICY_ARN)], ...],
-    Field(max_length=MOST_POLICIES),
+    Field(max_length=MAX_POLICIES),
     AfterValidator(check_unique),
     Bound(
-        f"must be a list of at most {MOST_POLICIES} unique managed policy ARNs, such as "
+        f"must be a list of at most {MAX_POLICIES} unique managed policy ARNs, such as "
         "arn:aws:iam::123456789012:policy/uploads",
         "this is the default IAM quota per role; `aws iam list-policies` shows the ARNs",
     ),

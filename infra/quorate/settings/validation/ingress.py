@@ -17,7 +17,7 @@ from quorate.domains import MAX_CERTIFICATE_DOMAIN
 from quorate.settings.network.load_balancers import (
     EVERY_ADDRESS,
     Scheme,
-    health_question,
+    health_probe,
     scheme_of,
     source_networks,
 )
@@ -34,7 +34,7 @@ CLUSTER_PORTS = {
 SERVICE_PORTS = dict.fromkeys((HEALTH_PORT, PROXY_HEALTH_PORT), "the health service uses it")
 ENGINE_PORTS = (2375, 2376)
 """The Docker API ports, without and with TLS."""
-MOST_SOURCES = 60
+MAX_SOURCES = 60
 """The default quota of inbound rules per security group."""
 
 
@@ -113,7 +113,7 @@ def listener_protocol_problems(settings: Settings) -> Iterator[Problem]:
             reason = "omit it to use the ingress stack's health service"
             yield Problem(f"{key}.health", {}, "must have a path or a port", reason)
         elif listener.protocol == "udp" and listener.health and listener.health.port is None:
-            reason = f"health checks use TCP, but port {health_question(listener).port} is published for UDP"
+            reason = f"health checks use TCP, but port {health_probe(listener).port} is published for UDP"
             yield Problem(f"{key}.health.port", "(not set)", "must be set with protocol: udp", reason)
 
 
@@ -133,11 +133,11 @@ def listener_target_problems(settings: Settings) -> Iterator[Problem]:
 def listener_source_problems(settings: Settings) -> Iterator[Problem]:
     """Listeners can have 60 sources in total. With network, public listeners need public subnets."""
     sources = sum(len(listener.sources) for listener in settings.ingress)
-    if sources > MOST_SOURCES:
+    if sources > MAX_SOURCES:
         yield Problem(
             "ingress",
             f"{sources} sources",
-            f"must have at most {MOST_SOURCES} entries in from across all listeners",
+            f"must have at most {MAX_SOURCES} entries in from across all listeners",
             "each is an inbound rule in the same security group; merge adjacent networks",
         )
     outside = [one.name for one in settings.ingress if scheme_of(one) is Scheme.INTERNET_FACING]

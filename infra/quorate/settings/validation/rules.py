@@ -15,7 +15,7 @@ from quorate.settings.network.cidrs import network_problems
 from quorate.settings.network.endpoints import endpoint_problems, flow_log_problems, outbound_problems
 from quorate.settings.problems import Problem
 from quorate.settings.schema.access import Access
-from quorate.settings.schema.cluster import MANAGER_TYPE, MOST_MANAGERS, MOST_ZONES, Egress, Settings
+from quorate.settings.schema.cluster import MANAGER_TYPE, MAX_MANAGERS, MAX_ZONES, Egress, Settings
 from quorate.settings.schema.disks import disk_problems
 from quorate.settings.schema.engine import engine_problems, registry_problems
 from quorate.settings.schema.logs import log_problems
@@ -49,7 +49,7 @@ def _survival(settings: Settings) -> Iterator[Problem]:
     count, left = sum(spread), sum(spread) - min(worst_loss(spread, goal), sum(spread))
     reason = (
         f"after the loss of {LOSSES[goal]}, {left} of {count} managers may be left and the quorum is "
-        f"{quorum(count)}; alternatives: {_spreads_that_would_do(count, zones, goal)}"
+        f"{quorum(count)}; alternatives: {_suitable_spreads(count, zones, goal)}"
     )
     if settings.layout:
         yield Problem("layout", list(spread), f"must meet survive: {goal}", reason)
@@ -58,17 +58,17 @@ def _survival(settings: Settings) -> Iterator[Problem]:
         yield Problem("survive", goal.value, bound, reason)
 
 
-def _spreads_that_would_do(managers: int, zones: int, goal: Goal) -> str:
+def _suitable_spreads(managers: int, zones: int, goal: Goal) -> str:
     spreads = [
         spread
         for spread in alternatives(managers, zones, goal)
-        if sum(spread) <= MOST_MANAGERS and len(spread) <= MOST_ZONES
+        if sum(spread) <= MAX_MANAGERS and len(spread) <= MAX_ZONES
     ]
     named = [
         f"{_counted(sum(s), 'manager')} over {_counted(len(s), 'zone')} as {'-'.join(map(str, s))}"
         for s in spreads[:3]
     ]
-    return ", ".join(named) or f"none with at most {MOST_MANAGERS} managers, so lower survive"
+    return ", ".join(named) or f"none with at most {MAX_MANAGERS} managers, so lower survive"
 
 
 def _counted(count: int, thing: str) -> str:

@@ -15,7 +15,6 @@ from typing import Any, Protocol, TypeVar
 from quorate.contract.forecasts import DrainForecast, shortened
 from quorate.contract.items import (
     ANSWER_ITEM,
-    ASKED_ITEMS,
     CHECK_ITEM,
     CLAIM_ITEM,
     DISSOLVE_ITEM,
@@ -23,10 +22,11 @@ from quorate.contract.items import (
     EPOCH_ITEM,
     FORECAST_ITEM,
     ITEM_KEY,
-    LOOK_ITEMS,
     PLAN_ITEM,
+    POLLED_ITEMS,
     REPORT_ITEM,
     REQUEST_ITEM,
+    REQUEST_ITEMS,
     ROLL_ITEM,
     SCALING_ITEM,
 )
@@ -123,7 +123,7 @@ class CoordinationTable:
     def read_items(self) -> TableItems:
         """Read the items needed for a poll in one call. The epoch is not included."""
         try:
-            return TableItems(self._aws.get_items(self._table, LOOK_ITEMS))
+            return TableItems(self._aws.get_items(self._table, POLLED_ITEMS))
         except Absent as error:
             raise Absent(f"table {self._table} does not exist: {RECOVERY_HINT}") from error
 
@@ -184,7 +184,7 @@ class CoordinationTable:
 
     def read_asked(self) -> Requests:
         """Return the latest operator request and check, without their responses."""
-        return TableItems(self._aws.get_items(self._table, ASKED_ITEMS)).requests()
+        return TableItems(self._aws.get_items(self._table, REQUEST_ITEMS)).requests()
 
     def read_holds(self, pools: Sequence[str]) -> tuple[dict[str, PoolHold], Request | None]:
         """Return the autoscaling holds by pool name, and the roll in progress, if any."""

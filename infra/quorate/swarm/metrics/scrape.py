@@ -14,7 +14,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any, cast
 
-MOST_CONNECTIONS = 500
+MAX_CONNECTIONS = 500
 """Maximum concurrent connections, well below the usual limit of 1,024 open files."""
 
 
@@ -50,7 +50,7 @@ def fetch_pages(addresses: Sequence[PageAddress], seconds: float, most_bytes: in
     """Fetch the pages and return them in input order. The per-page timeout excludes time spent queued."""
 
     async def fetch_all() -> list[FetchedPage]:
-        turns = asyncio.Semaphore(MOST_CONNECTIONS)
+        turns = asyncio.Semaphore(MAX_CONNECTIONS)
 
         async def fetch(address: PageAddress) -> FetchedPage:
             try:

@@ -9,7 +9,7 @@ from quorate.contract.pool_scaling import AutoscaledPool
 from quorate.placement import NodeInfo
 
 USABLE_MEMORY = 0.9  # assumed fraction of instance memory, until a node reports the actual amount
-LEAST_MEMORY = 0.8  # reports below this fraction are ignored
+MIN_MEMORY_SHARE = 0.8  # reports below this fraction are ignored
 
 
 def node_template(
@@ -17,7 +17,7 @@ def node_template(
 ) -> NodeInfo:
     """Return a new node of the pool's smallest type, with the labels that the steward would give it."""
     smallest = planned.smallest
-    alike = (node.memory for node in members if LEAST_MEMORY <= node.memory / smallest.memory <= 1)
+    alike = (node.memory for node in members if MIN_MEMORY_SHARE <= node.memory / smallest.memory <= 1)
     return NodeInfo(
         id="",
         zone=zone,

@@ -12,7 +12,7 @@ from quorate.contract.labels import (
     LABEL_REDUCED,
     LABEL_SCALE,
 )
-from quorate.scaling.scale_labels import WrongLabel
+from quorate.scaling.scale_labels import InvalidLabel
 from quorate.swarm.rules.service_load import rule_of
 from quorate.swarm.state.drain_labels import invalid_labels
 from quorate.swarm.state.services import SwarmService
@@ -26,7 +26,7 @@ def label_errors(service: SwarmService) -> Iterator[str]:
     yield from invalid_labels(service.labels)
     try:
         rule_of(service)
-    except WrongLabel as error:
+    except InvalidLabel as error:
         yield f"invalid {error}"
     for key in sorted(service.labels.keys() - {LABEL_MOVING, LABEL_PIN, LABEL_REDUCED}):
         if key.startswith(LABEL_PREFIX) and not key.startswith(VALIDATED_PREFIXES):

@@ -10,7 +10,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from quorate.contract.samples import SAMPLE_SECONDS, TaskSample
 from quorate.contract.scaling_reports import ScaledService
 from quorate.scaling.replica_count import TaskLoad
-from quorate.scaling.scale_labels import ScaleRule, WrongLabel, read_rule, scale_labels
+from quorate.scaling.scale_labels import InvalidLabel, ScaleRule, read_rule, scale_labels
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
 
 RESOURCES = {"cpu": ("NanoCPUs", 1e9), "memory": ("MemoryBytes", 1)}
@@ -18,21 +18,21 @@ RESOURCES = {"cpu": ("NanoCPUs", 1e9), "memory": ("MemoryBytes", 1)}
 
 
 def rule_of(service: SwarmService) -> ScaleRule | None:
-    """Return the service's rule, or None without scale labels. Raise WrongLabel if one is invalid."""
+    """Return the service's rule, or None without scale labels. Raise InvalidLabel if one is invalid."""
     labels = scale_labels(service.labels)
     if not labels:
         container = service.template.get("ContainerSpec") or {}
         for key, value in sorted(scale_labels(container.get("Labels") or {}).items()):
-            raise WrongLabel(key, value, "it is set on the containers; move it under `deploy: labels:`")
+            raise InvalidLabel(key, value, "it is set on the containers; move it under `deploy: labels:`")
         return None
     if service.replicas is None:
         key = min(labels)
-        raise WrongLabel(key, labels[key], "global services and jobs have no replica count to scale")
+        raise InvalidLabel(key, labels[key], "global services and jobs have no replica count to scale")
     rule = read_rule(labels)
     for signal in RESOURCES:
         if signal in rule.targets and not _allowance(service.template, signal):
             bound = f"a percentage requires a {signal} limit or reservation, and the service has neither"
-            raise WrongLabel(signal, labels[signal], bound)
+            raise InvalidLabel(signal, labels[signal], bound)
     return rule
 
 

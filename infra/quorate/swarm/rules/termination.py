@@ -39,8 +39,8 @@ REMEDIES = {
 
 
 @dataclass(frozen=True)
-class Verdict:
-    """The gate's decision about one instance.
+class Assessment:
+    """The termination check's decision about one instance.
 
     `name` identifies it in messages, and `reason` completes a sentence that begins with that name. `data`
     lists everything that termination would destroy, with or without consent. `note` says where the inventory
@@ -77,10 +77,10 @@ class Verdict:
         return f"{self.name} {self.reason or 'may be terminated'}" + (f" ({self.note})" if self.note else "")
 
 
-def raise_if_refused(verdicts: Iterable[Verdict]) -> None:
+def raise_if_refused(verdicts: Iterable[Assessment]) -> None:
     """Raise Refused, listing every refused node and its volumes."""
-    if refused := [verdict for verdict in verdicts if verdict.refused]:
-        remedies = ". ".join(dict.fromkeys(verdict.remedy for verdict in refused))
+    if refused := [assessment for assessment in verdicts if assessment.refused]:
+        remedies = ". ".join(dict.fromkeys(assessment.remedy for assessment in refused))
         raise Refused("nodes", f"{len(refused)} cannot be terminated", "; ".join(map(str, refused)), remedies)
 
 
@@ -92,20 +92,22 @@ CODES = {
 }
 
 
-def gate_refusals(verdicts: Sequence[Verdict], candidates: Iterable[Verdict] = ()) -> Iterator[Refused]:
+def termination_refusals(
+    verdicts: Sequence[Assessment], candidates: Iterable[Assessment] = ()
+) -> Iterator[Refused]:
     """Yield one refusal for each outcome that forbids a termination, with every node and volume.
 
     If one of `verdicts` is refused, so are the refused `candidates`: the operator may prefer one of those.
     """
-    if any(verdict.refused for verdict in verdicts):
+    if any(assessment.refused for assessment in verdicts):
         verdicts = list(dict.fromkeys([*verdicts, *(one for one in candidates if one.refused)]))
     for outcome, code in CODES.items():
-        if found := [verdict for verdict in verdicts if verdict.outcome is outcome]:
+        if found := [assessment for assessment in verdicts if assessment.outcome is outcome]:
             listed = "; ".join(map(str, found))
             yield RequestRefused(code, "nodes", f"{len(found)} cannot be terminated", listed, found[0].remedy)
 
 
-def with_verdicts(forecast: DrainForecast, verdicts: Sequence[Verdict]) -> DrainForecast:
+def with_assessments(forecast: DrainForecast, verdicts: Sequence[Assessment]) -> DrainForecast:
     """Add what the instances hold to a forecast, as fields and as lines for the operator."""
     notes = []
     for one in verdicts:

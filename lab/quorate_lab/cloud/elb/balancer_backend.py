@@ -36,7 +36,7 @@ from moto.elbv2.models import (
 from quorate_lab.cloud.elb.instance_targets import InstanceTargetGroup
 from quorate_lab.cloud.elb.network_balancer import INTERNET_FACING, PROTECTION, NetworkBalancer
 
-MOST_TAGS = 50
+MAX_TAGS = 50
 _NAME = re.compile(r"(?!internal-)[A-Za-z0-9]([A-Za-z0-9-]{0,30}[A-Za-z0-9])?")
 _TARGET_PROTOCOLS = {
     "TCP": ("TCP", "TCP_UDP"),
@@ -323,7 +323,7 @@ class BalancerBackend(ELBv2Backend):
     def add_tags(self, resource_arns: list[str], tags: list[dict[str, str]]) -> None:
         """Add tags, up to AWS's limit. moto allows only ten."""
         for arn, present in self.describe_tags(resource_arns).items():
-            if len(present.keys() | {tag["Key"] for tag in tags}) > MOST_TAGS:
+            if len(present.keys() | {tag["Key"] for tag in tags}) > MAX_TAGS:
                 raise TooManyTagsError
             self.tagging_service.tag_resource(arn, tags)
 

@@ -213,7 +213,7 @@ class ReconciledGroup(FakeAutoScalingGroup):
     def _rebalance(self, now: float) -> None:
         """Start terminating interrupted Spot Instances, so that they are replaced before EC2 reclaims them.
 
-        Source: "Use Capacity Rebalancing to handle Amazon EC2 Spot interruptions".
+        Source: "Use Capacity ZoneBalancing to handle Amazon EC2 Spot interruptions".
         """
         backend = self.ec2_backend
         if not self.capacity_rebalance or not isinstance(backend, ec2.ComputeBackend):

@@ -15,7 +15,7 @@ from quorate.agent.join import __main__ as join_main
 from quorate.agent.join.cluster_id_check import NodeCertificate
 from quorate.agent.journal import Journal
 from quorate.contract.node_reports import NodeReport
-from quorate.errors import NOT_KNOWN, Failed, Unknown
+from quorate.errors import EXIT_UNKNOWN, Failed, Unknown
 from quorate.swarm.docker.client import Membership
 from quorate.swarm.state.snapshot import Claim
 
@@ -78,8 +78,8 @@ class FailingJoin:
     ("error", "code", "words"),
     [
         (Failed("it is the wrong swarm"), 1, "it is the wrong swarm"),
-        (KeyError("state"), NOT_KNOWN, "internal error: KeyError in test_abandon_launch.py"),
-        (RecursionError("deep"), NOT_KNOWN, "RecursionError"),
+        (KeyError("state"), EXIT_UNKNOWN, "internal error: KeyError in test_abandon_launch.py"),
+        (RecursionError("deep"), EXIT_UNKNOWN, "RecursionError"),
     ],
 )
 def test_any_join_error_abandons_the_launch_hook_and_logs_one_line(
@@ -106,7 +106,7 @@ def test_any_join_error_abandons_the_launch_hook_and_logs_one_line(
 def test_an_instance_that_may_be_a_member_is_not_abandoned(
     join: FailingJoin, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    assert join.run(monkeypatch) == NOT_KNOWN
+    assert join.run(monkeypatch) == EXIT_UNKNOWN
     assert join.answers == []
     assert "not abandoned because this node may be a member" in join.lines[-1]
 

@@ -22,7 +22,8 @@ def context():
 
 
 @pytest.mark.parametrize(
-    ("cause", "kind"), [("missing selected ALPN property", Unknown), ("no leader", joining.OutOfReach)]
+    ("cause", "kind"),
+    [("missing selected ALPN property", Unknown), ("no leader", joining.ManagersUnreachable)],
 )
 def test_a_refused_leave_does_not_hide_why_the_join_failed(context, monkeypatch, cause, kind):
     monkeypatch.setattr(joining, "listening", lambda addresses, seconds: addresses)
@@ -37,7 +38,7 @@ def test_a_refused_leave_does_not_hide_why_the_join_failed(context, monkeypatch,
 def test_the_engine_stays_idle_while_no_manager_listens(context, monkeypatch):
     monkeypatch.setattr(joining, "listening", lambda addresses, seconds: ())
 
-    with pytest.raises(joining.OutOfReach):
+    with pytest.raises(joining.ManagersUnreachable):
         joining.Joining(context).attempt(CLAIM)
 
     context.engine.join.assert_not_called()

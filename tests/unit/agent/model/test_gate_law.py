@@ -2,8 +2,8 @@
 
 import pytest
 
-from quorate.agent.steward.data.gate import Gate
-from quorate.swarm.rules.termination import Verdict
+from quorate.agent.steward.data.termination_checker import TerminationChecker
+from quorate.swarm.rules.termination import Assessment
 
 from .processes import Violation
 from .traces import replay
@@ -23,6 +23,8 @@ def test_the_data_gate_stops_a_new_leader_from_replacing_a_worker_with_data(monk
     world = replay({"layout": (1, 1, 1)}, events)
     assert sum(not host.user_data.manages for host in world.hosts.values()) == 1
 
-    monkeypatch.setattr(Gate, "preview", lambda _, instance, **__: Verdict(instance, instance))
+    monkeypatch.setattr(
+        TerminationChecker, "preview", lambda _, instance, **__: Assessment(instance, instance)
+    )
     with pytest.raises(Violation, match=law):
         replay({"layout": (1, 1, 1)}, events)

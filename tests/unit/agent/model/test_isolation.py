@@ -84,7 +84,7 @@ def test_an_unreadable_workload_is_reported_and_does_not_block_repair(world, lis
         (decide, "drain_leaving", "draining terminating instances"),
         (decide, "scale_pools", "pool autoscaling"),
         (decide, "place_targets", "load balancer targets"),
-        (decide, "answer_check", "forecasts"),
+        (decide, "respond_to_check", "forecasts"),
         (decide, "warn_about_data", "volume warnings"),
         (decide, "Moves", "all workload rules"),
         (decide.Moves, "carry_on", "moving tasks"),

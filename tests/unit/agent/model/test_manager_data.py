@@ -9,7 +9,7 @@ from quorate.agent.steward.data import collector
 from quorate.agent.steward.drain import terminating_nodes
 from quorate.agent.steward.membership import pause_departing
 from quorate.contract.inventory import LocalMount, MountKind
-from quorate.swarm.rules.termination import Verdict
+from quorate.swarm.rules.termination import Assessment
 
 from . import cloud
 from .processes import Violation
@@ -210,7 +210,7 @@ def test_the_final_clearance_check_keeps_a_disk_even_if_a_rule_skips_the_gate(
     world = start()
     old = instance(world, "leader")
     monkeypatch.setattr(
-        terminating_nodes, "release_verdict", lambda _, machine, __: Verdict(machine.id, machine.id)
+        terminating_nodes, "assess_release", lambda _, machine, __: Assessment(machine.id, machine.id)
     )
 
     def run():

@@ -36,7 +36,7 @@ if TYPE_CHECKING:
 STAYS = {"Pending:Wait", "InService"}
 LEAVES = {"Terminating:Wait", "Terminating:Retained"}
 ENDS = {*LEAVES, "Terminating"}  # in the last state, load balancers are still deregistering it
-ANSWER_SECONDS = 180.0  # how long another manager's proof of AWS access may take to reach the leader
+RESPONSE_SECONDS = 180.0  # how long another manager's proof of AWS access may take to reach the leader
 HANDOVER_SECONDS = 1800.0
 LAST_SECONDS = 15.0  # a spot instance's final seconds, in which its last tasks stop
 PROOF_SECONDS = 6.0  # the successor of a partitioned leader needs at least ten
@@ -332,7 +332,7 @@ class Witness:
     def _handed_over(self, node: Node) -> None:
         now = self.world.clock.now
         others = [at for instance, at in self.listed.items() if instance != node.instance]
-        heard = any(now - at <= ANSWER_SECONDS for at in others)
+        heard = any(now - at <= RESPONSE_SECONDS for at in others)
         law(heard or self.record.held, f"{node.id} gave up the lead, and AWS answered no other manager")
         law(
             all(now - at >= HANDOVER_SECONDS for at in self.handovers), f"{node.id} gave up the lead too soon"

@@ -18,9 +18,9 @@ from .played_node import PlayedNode
 @pytest.fixture(autouse=True)
 def _long_timeouts(monkeypatch: pytest.MonkeyPatch) -> None:
     """Raise the timeouts, so that a busy test machine does not look like a slow engine, task or node."""
-    monkeypatch.setattr(take_samples, "LOOK_SECONDS", 60.0)
+    monkeypatch.setattr(take_samples, "POLL_SECONDS", 60.0)
     monkeypatch.setattr(take_samples, "METRIC_SECONDS", 60.0)
-    monkeypatch.setattr(collect_samples, "ANSWER_SECONDS", 60.0)
+    monkeypatch.setattr(collect_samples, "RESPONSE_SECONDS", 60.0)
 
 
 @pytest.fixture

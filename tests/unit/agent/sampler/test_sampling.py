@@ -19,7 +19,7 @@ import pytest
 import quorate
 from quorate.agent.sampler.cgroups import CgroupCounters
 from quorate.agent.sampler.take_samples import MetricReading, TaskReading, sample_between
-from quorate.contract.samples import OwnMetric, SampleQuestion, TaskSample
+from quorate.contract.samples import OwnMetric, SampleQuery, TaskSample
 from quorate.swarm.metrics.scrape import FetchedPage
 
 from .played_node import MIB, PlayedNode, handler, serving
@@ -36,7 +36,7 @@ def get(node: PlayedNode, path: str, source: str = "127.0.0.1") -> tuple[int, by
 
 
 def query_samples(node: PlayedNode, **metrics: OwnMetric) -> dict[str, TaskSample]:
-    query = SampleQuestion(metrics={f"id-{service}": metric for service, metric in metrics.items()})
+    query = SampleQuery(metrics={f"id-{service}": metric for service, metric in metrics.items()})
     return {result.container.task: result.sample for result in node.sampler.answer(query)}
 
 
@@ -126,7 +126,7 @@ def test_a_slow_engine_delays_no_sample_and_its_late_response_is_still_used(
     node.start("a")
     query_samples(node)
     node.start("b")
-    monkeypatch.setattr("quorate.agent.sampler.take_samples.LOOK_SECONDS", 0.0)
+    monkeypatch.setattr("quorate.agent.sampler.take_samples.POLL_SECONDS", 0.0)
 
     with node.engine_held:
         node.work(15, a=0.5)
@@ -223,7 +223,7 @@ def test_an_unreadable_metric_reports_its_reason_and_other_samples_are_kept(
 ) -> None:
     node.start("a")
     node.gateway = {"a": address} if address else {}
-    query = SampleQuestion(metrics={"id-web": OwnMetric(exposing(stack, page, status), "/", "n", "value")})
+    query = SampleQuery(metrics={"id-web": OwnMetric(exposing(stack, page, status), "/", "n", "value")})
 
     text = get(node, query.path)[1].decode()
 

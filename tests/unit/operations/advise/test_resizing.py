@@ -135,7 +135,7 @@ class Swarm:
 
 @pytest.fixture(autouse=True)
 def _no_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(resize_service, "LOOK_SECONDS", 0.0)
+    monkeypatch.setattr(resize_service, "POLL_SECONDS", 0.0)
 
 
 def apply(swarm: Any, *found: ServiceAdvice, seconds: float = 600, **options: bool) -> dict[str, str]:
@@ -196,7 +196,7 @@ def test_a_drain_waits_for_a_service_that_is_being_resized() -> None:
     moves = Moves(ClusterView(snapshot, snapshot.plan, snapshot.groups), draft)
 
     assert moves.empty(node, 900) == "web: its tasks are being resized"
-    moves.carry_on()
+    moves.advance()
     assert draft.actions == []
 
 

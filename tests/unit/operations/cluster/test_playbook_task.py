@@ -103,7 +103,7 @@ def test_a_missing_cluster_is_a_one_line_error_with_exit_code_3() -> None:
 
 
 def test_an_unanswered_check_is_withdrawn(table, monkeypatch):
-    monkeypatch.setattr(follow, "TAKEN_SECONDS", 0.0)
+    monkeypatch.setattr(follow, "ACCEPT_SECONDS", 0.0)
     assert run(check=True)["exit_code"] == 3
     assert table.documents() == {}
 
@@ -116,7 +116,7 @@ def test_an_interrupted_check_is_withdrawn(table, monkeypatch):
 
 
 def test_the_command_fails_if_the_leader_leaves_a_request_open_past_its_timeout(table, monkeypatch):
-    monkeypatch.setattr(follow, "TAKEN_SECONDS", 0.0)
+    monkeypatch.setattr(follow, "ACCEPT_SECONDS", 0.0)
     monkeypatch.setattr(RequestTable, "answer", lambda _: StewardAnswer("r", until=1.0))
     with pytest.raises(Unknown, match="the leader has not closed it"):
         follow.follow(RequestTable(CLUSTER, REGION), Request("r", "drain"), print)

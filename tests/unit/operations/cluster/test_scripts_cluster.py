@@ -95,7 +95,7 @@ def done(request: Request) -> StewardAnswer:
 
 
 def test_a_request_that_no_steward_accepts_is_withdrawn(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(follow, "TAKEN_SECONDS", 0.1)
+    monkeypatch.setattr(follow, "ACCEPT_SECONDS", 0.1)
     with pytest.raises(Unknown, match=r"it was withdrawn\. Either the swarm has no leader"):
         cluster("drain", "w1")
     assert table().read_asked().request is None

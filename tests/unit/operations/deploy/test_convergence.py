@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from quorate.operations.deploy.convergence import Convergence, ServiceProgress, found_whole
+from quorate.operations.deploy.convergence import Convergence, ServiceProgress, has_converged
 from quorate.swarm.state.stacks import StackState, read_stack
 
 NODES = [{"ID": "n1", "Description": {"Hostname": "ip-1"}}]
@@ -185,7 +185,7 @@ def test_a_global_service_needs_a_running_task_on_each_assigned_node() -> None:
 def test_a_stack_observed_between_two_crashes_is_not_healthy() -> None:
     web, previous = service(), service(image="old")
     histories = [crashes(previous, 1), crashes(web, 1)]
-    found = [found_whole(read_stack([web], [*history, task("a", web)], NODES)) for history in histories]
+    found = [has_converged(read_stack([web], [*history, task("a", web)], NODES)) for history in histories]
     assert found == [True, False]
 
 
@@ -244,4 +244,4 @@ def test_a_service_that_awaits_its_next_run_has_converged(delay, state):
     tasks = task("done", report, "complete"), task("next", report, "ready", DesiredState="ready")
     scenario = Scenario(report)
     assert [scenario.at(at, *tasks).state for at in (0, 5)] == ["converging", state]
-    assert found_whole(read_stack([report], tasks, NODES)) == (state == "converged")
+    assert has_converged(read_stack([report], tasks, NODES)) == (state == "converged")

@@ -14,7 +14,7 @@ import pytest
 from quorate.contract.zone_types import ZoneId
 from quorate.errors import QuorateError
 from quorate.layout import slots
-from quorate.settings import LivingStack, Settings, check_changes, check_names, parse
+from quorate.settings import DeployedStack, Settings, check_changes, check_names, parse
 from quorate.settings.changes.stack import slot_removal_warnings
 
 from ..conftest import ACCEPTED, as_handed_over
@@ -27,12 +27,12 @@ def settings(**keys: Any) -> Settings:
     return parse(as_handed_over({**ACCEPTED, **keys}), project="quorate", stack="prod")
 
 
-def deployed_stack(current: Settings, silent: tuple[str, ...] = ()) -> LivingStack:
+def deployed_stack(current: Settings, silent: tuple[str, ...] = ()) -> DeployedStack:
     """Return a stack that is deployed with these settings, and whose leader has reported recently."""
     held: Mapping[str, ZoneId] = {
         slot.name: ZoneId(slot.zone) for slot in slots(current.zones, current.spread)
     }
-    return LivingStack(
+    return DeployedStack(
         cluster="quorate-prod",
         region="us-east-1",
         vpc_cidr=str(current.vpc_cidr),
@@ -43,7 +43,7 @@ def deployed_stack(current: Settings, silent: tuple[str, ...] = ()) -> LivingSta
     )
 
 
-def refused(wanted: Settings, stack: LivingStack) -> list[str]:
+def refused(wanted: Settings, stack: DeployedStack) -> list[str]:
     with pytest.raises(QuorateError) as refusal:
         check_changes(wanted, stack, "quorate")
     return str(refusal.value).splitlines()

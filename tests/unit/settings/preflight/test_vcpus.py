@@ -7,7 +7,7 @@ from typing import Any
 
 from moto.utilities.utils import load_resource
 
-from quorate.settings.preflight.check_quotas import VCPU_QUOTAS, least_vcpus, quota_demands
+from quorate.settings.preflight.check_quotas import VCPU_QUOTAS, minimum_vcpus, quota_demands
 
 
 def test_the_vcpu_estimate_is_never_too_high_and_rarely_too_low() -> None:
@@ -19,9 +19,9 @@ def test_the_vcpu_estimate_is_never_too_high_and_rarely_too_low() -> None:
     }
 
     assert len(real) > 1000
-    assert [name for name, vcpus in real.items() if least_vcpus(name) > vcpus] == []
+    assert [name for name, vcpus in real.items() if minimum_vcpus(name) > vcpus] == []
     fewer = [
-        name for name, vcpus in real.items() if least_vcpus(name) < vcpus and not name.endswith(".metal")
+        name for name, vcpus in real.items() if minimum_vcpus(name) < vcpus and not name.endswith(".metal")
     ]
     assert len(fewer) < 20
 

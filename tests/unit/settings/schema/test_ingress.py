@@ -8,7 +8,7 @@ import pytest
 
 from quorate.contract.listeners import PlannedListener
 from quorate.settings import SettingsRefused
-from quorate.settings.changes.ingress import LivingBalancer, LivingIngress, check_ingress_changes
+from quorate.settings.changes.ingress import DeployedBalancer, DeployedIngress, check_ingress_changes
 from quorate.settings.network.load_balancers import Scheme, scheme_of
 
 WEB = {"name": "web", "port": 80}
@@ -133,9 +133,9 @@ def test_in_an_existing_vpc_only_public_listeners_need_public_subnets(lines: Any
     assert settings(ingress=[WEB | {"from": "vpc"}], network=given).ingress
 
 
-def deployed(*, protected: bool, zones: tuple[str, ...] = ZONES) -> LivingIngress:
+def deployed(*, protected: bool, zones: tuple[str, ...] = ZONES) -> DeployedIngress:
     subnets = {zone: f"subnet-000000a{zone[-1]}" for zone in zones}
-    return LivingIngress({Scheme.INTERNET_FACING: LivingBalancer("old.example", subnets, protected)})
+    return DeployedIngress({Scheme.INTERNET_FACING: DeployedBalancer("old.example", subnets, protected)})
 
 
 PUBLIC = {"az1": "subnet-000000a1", "az2": "subnet-000000a2", "az4": "subnet-000000a4"}
@@ -191,6 +191,6 @@ def test_a_listener_change_that_affects_clients_gets_a_warning(
         **{"health_port": 8404, "health_path": "/health", "own_health": False},
     )
     warnings = check_ingress_changes(
-        settings(ingress=[WEB | keys]), LivingIngress({}, (previous,)), "quorate"
+        settings(ingress=[WEB | keys]), DeployedIngress({}, (previous,)), "quorate"
     )
     assert [message in line for line in warnings] == ([True] if message else [])

@@ -16,17 +16,17 @@ from threading import Thread
 from quorate.contract import samples as series
 from quorate.contract.labels import LABEL_SCALE
 from quorate.contract.port_numbers import SAMPLES_PORT
-from quorate.contract.samples import SAMPLE_SECONDS, OwnMetric, SampleQuestion, TaskSample
+from quorate.contract.samples import SAMPLE_SECONDS, OwnMetric, SampleQuery, TaskSample
 from quorate.scaling.scale_labels import read_metric
 from quorate.swarm.metrics.prometheus import read_series
 from quorate.swarm.metrics.scrape import PageAddress, fetch_pages
 from quorate.swarm.state.services import ServiceTask, SwarmService
 from quorate.swarm.state.snapshot import Node
 
-ANSWER_SECONDS = 4.0  # total response timeout; the node has its own engine and task timeouts
-MOST_BYTES = 1_000_000  # response size limit, about 1,500 tasks
-MOST_CORES, MOST_MEMORY, MOST_METRIC = 2048.0, 2.0**45, 1e18  # larger than any real machine
-MOST_TROUBLES = 20
+RESPONSE_SECONDS = 4.0  # total response timeout; the node has its own engine and task timeouts
+MAX_BYTES = 1_000_000  # response size limit, about 1,500 tasks
+MAX_CORES, MAX_MEMORY, MAX_METRIC = 2048.0, 2.0**45, 1e18  # larger than any real machine
+MAX_PROBLEMS = 20
 FIELDS = {
     series.SERIES_CPU: "cpu",
     series.SERIES_MEMORY: "memory",
@@ -120,18 +120,18 @@ def collect_round(
         own = {
             one.service: metrics[one.service] for one in running[node.id].values() if one.service in metrics
         }
-        addresses.append(PageAddress(node.address, port, SampleQuestion(interval, own).path))
+        addresses.append(PageAddress(node.address, port, SampleQuery(interval, own).path))
     samples: dict[str, TaskSample] = {}
     troubles: list[str] = []
-    for node, page in zip(asked, fetch_pages(addresses, ANSWER_SECONDS, MOST_BYTES), strict=True):
+    for node, page in zip(asked, fetch_pages(addresses, RESPONSE_SECONDS, MAX_BYTES), strict=True):
         if page.trouble:
             troubles.append(f"cannot read samples from {node.hostname_or_id} on port {port}: {page.trouble}")
             continue
         found, faults = read_samples(page.body.decode(errors="replace"), running[node.id])
         samples |= found
         troubles += [f"service {names[key]} on {node.hostname_or_id}: {text}" for key, text in faults.items()]
-    more = [f"and {len(troubles) - MOST_TROUBLES} more sampling errors"] * (len(troubles) > MOST_TROUBLES)
-    return SampleRound(samples, (*troubles[:MOST_TROUBLES], *more))
+    more = [f"and {len(troubles) - MAX_PROBLEMS} more sampling errors"] * (len(troubles) > MAX_PROBLEMS)
+    return SampleRound(samples, (*troubles[:MAX_PROBLEMS], *more))
 
 
 def read_samples(text: str, tasks: Mapping[str, ServiceTask]) -> tuple[dict[str, TaskSample], dict[str, str]]:
@@ -155,10 +155,10 @@ def _most(signal: str, task: ServiceTask) -> float:
     """Return the largest plausible value. Twice the limit allows for short or late samples."""
     limits = (task.template.get("Resources") or {}).get("Limits") or {}
     if signal == "cpu":
-        return float(2 * limits.get("NanoCPUs", 0) / 1e9 or MOST_CORES)
+        return float(2 * limits.get("NanoCPUs", 0) / 1e9 or MAX_CORES)
     if signal == "memory":
-        return float(2 * limits.get("MemoryBytes", 0) or MOST_MEMORY)
-    return MOST_METRIC
+        return float(2 * limits.get("MemoryBytes", 0) or MAX_MEMORY)
+    return MAX_METRIC
 
 
 def _own_metric(service: SwarmService) -> OwnMetric | None:

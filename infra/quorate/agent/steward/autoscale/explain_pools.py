@@ -16,7 +16,7 @@ from quorate.placement.offers import takes
 from quorate.placement.purchase import NodePurchase
 from quorate.swarm.state.demand import Demand
 
-MOST_NAMED = 3  # services listed per message
+MAX_NAMED = 3  # services listed per message
 GIB = 2**30
 
 
@@ -123,8 +123,8 @@ def _tasks(tasks: Counter[str], services: Mapping[str, Service]) -> str:
 
 
 def _some(names: Sequence[str]) -> str:
-    more = len(names) - MOST_NAMED
-    return ", ".join(names[:MOST_NAMED]) + (f" and {counted(more, 'other')}" if more > 0 else "")
+    more = len(names) - MAX_NAMED
+    return ", ".join(names[:MAX_NAMED]) + (f" and {counted(more, 'other')}" if more > 0 else "")
 
 
 def _size(cpus: int, memory: int) -> str:

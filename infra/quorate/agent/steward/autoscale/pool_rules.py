@@ -10,10 +10,10 @@ from dataclasses import replace
 
 from quorate.agent.steward.autoscale.explain_pools import counted, explain_lacks, explain_pool
 from quorate.agent.steward.autoscale.pool_view import PoolView, is_ending, view_pools
-from quorate.agent.steward.autoscale.rebalance import rebalance_pools
-from quorate.agent.steward.autoscale.scale_in import GivingBack
-from quorate.agent.steward.autoscale.scale_out import buy_nodes, take_back_launches
-from quorate.agent.steward.data.gate import Gate
+from quorate.agent.steward.autoscale.scale_in import ScaleIn
+from quorate.agent.steward.autoscale.scale_out import cancel_unneeded_launches, launch_nodes
+from quorate.agent.steward.autoscale.zone_balancing import balance_zones
+from quorate.agent.steward.data.termination_checker import TerminationChecker
 from quorate.agent.steward.drain.move_tasks import Moves
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.pool_memory import PoolMemory
@@ -28,18 +28,18 @@ from quorate.swarm.state.services import constraint_against
 
 PENDING_SECONDS = 5.0  # how long a task must be pending to trigger scale-out
 FIRST_SECONDS = DEFAULT_TIMERS.autoscale_warmup
-LAUNCH_LOOK_SECONDS = 5.0  # poll interval while a group is below its desired capacity
+LAUNCH_POLL_SECONDS = 5.0  # poll interval while a group is below its desired capacity
 
 
 def scale_pools(view: ClusterView, moves: Moves, draft: Draft) -> None:
-    """Take the next step of autoscaling and of zone rebalancing in every pool."""
+    """Take the next step of autoscaling and of zone balancing in every pool."""
     before, demand, warmup = draft.before.pools, view.snapshot.demand, draft.timers.autoscale_warmup
-    giving = GivingBack(view, moves, draft)
+    giving = ScaleIn(view, moves, draft)
     zones_out = _zones_out(view)
-    halt = _reason_not_to_give_back(view, zones_out, warmup)
+    halt = _reason_not_to_scale_in(view, zones_out, warmup)
 
     def continue_drains(memory: PoolMemory) -> PoolMemory:
-        return giving.carry_on(rebalance_pools(view, moves, draft, memory, halt), halt)
+        return giving.advance(balance_zones(view, moves, draft, memory, halt), halt)
 
     if not view.plan.autoscaled:
         draft.remember_pools(continue_drains(PoolMemory(rebalancing=before.rebalancing)))
@@ -50,7 +50,7 @@ def scale_pools(view: ClusterView, moves: Moves, draft: Draft) -> None:
         return
     pools, memory = view_pools(view, demand, before, zones_out)
     if demand.leading_seconds < warmup:
-        draft.look_within(warmup - demand.leading_seconds)
+        draft.poll_within(warmup - demand.leading_seconds)
         words = f"pool autoscaling is paused: the leader was elected less than {warmup:.0f} s ago"
         reported = tuple(explain_pool(view, pool, memory, words) for pool in pools)
         draft.remember_pools(continue_drains(replace(memory, reported=reported, notes=(words,))))
@@ -60,16 +60,16 @@ def scale_pools(view: ClusterView, moves: Moves, draft: Draft) -> None:
     now = Simulation.of(_as_capacity(view, demand.occupancy, memory))
     # During a zone outage, use the zone headroom rather than provisioning for a second outage.
     purchase = plan_purchase(now, pending, [pool.offer for pool in pools], cover_zones=not zones_out)
-    memory, reasons = buy_nodes(pools, purchase, memory, draft)
+    memory, reasons = launch_nodes(pools, purchase, memory, draft)
     if any(pool.offer.unlaunched or pool.failure for pool in pools):
-        draft.look_within(LAUNCH_LOOK_SECONDS)
+        draft.poll_within(LAUNCH_POLL_SECONDS)
 
     if not halt:
         idle = [pool for pool in pools if not giving.busy(pool.name, memory)]
-        memory = take_back_launches(idle, purchase, memory, draft, Gate(view, draft))
+        memory = cancel_unneeded_launches(idle, purchase, memory, draft, TerminationChecker(view, draft))
         memory = giving.find(pools, purchase, memory)
         # A newly pending task may need the node.
-        memory = memory if young else giving.end_drained(pools, purchase, giving.begin(pools, memory))
+        memory = memory if young else giving.terminate_drained(pools, purchase, giving.begin(pools, memory))
     memory = continue_drains(memory)
 
     halted = [f"scale-in is paused: {halt}"] if halt else []
@@ -79,7 +79,7 @@ def scale_pools(view: ClusterView, moves: Moves, draft: Draft) -> None:
     draft.remember_pools(replace(memory, reported=reported, notes=notes))
 
 
-def note_silence(draft: Draft) -> None:
+def note_unresponsive_workers(draft: Draft) -> None:
     """Preserve pool state while AWS is unreachable, and report that autoscaling is paused."""
     before = draft.before.pools
     words = "pool autoscaling is paused: AWS is not responding"
@@ -98,7 +98,7 @@ def _zones_out(view: ClusterView) -> frozenset[str]:
     )
 
 
-def _reason_not_to_give_back(view: ClusterView, zones_out: frozenset[str], warmup: float) -> str:
+def _reason_not_to_scale_in(view: ClusterView, zones_out: frozenset[str], warmup: float) -> str:
     requests, demand = view.snapshot.requests, view.snapshot.demand
     if zones_out:
         return f"zone {', '.join(sorted(zones_out))} is unavailable"
@@ -118,7 +118,7 @@ def _pending(view: ClusterView, demand: Demand, draft: Draft) -> tuple[Counter[s
     left = {task.id: task.since + PENDING_SECONDS - view.snapshot.utc for task in free}
     if young := [seconds for seconds in left.values() if seconds > 0]:
         # An update creates its tasks in quick succession, so handle them in one pass.
-        draft.look_within(min(max(young), min(young) + 1.0, PENDING_SECONDS))
+        draft.poll_within(min(max(young), min(young) + 1.0, PENDING_SECONDS))
     return Counter(task.service for task in free if left[task.id] <= 0), bool(young)
 
 
@@ -145,7 +145,7 @@ def _as_capacity(view: ClusterView, now: Occupancy, memory: PoolMemory) -> Occup
     )
 
 
-def _reason(pool: PoolView, giving: GivingBack, memory: PoolMemory, halt: str) -> str:
+def _reason(pool: PoolView, giving: ScaleIn, memory: PoolMemory, halt: str) -> str:
     """Explain the size of a pool that is not scaling out."""
     if pool.hold or pool.failure:
         return f"it {pool.reason_not_to_grow}"

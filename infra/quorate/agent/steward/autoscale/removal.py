@@ -1,4 +1,4 @@
-"""Checks shared by the two rules that remove workers automatically: scale-in and zone rebalancing."""
+"""Checks shared by the two rules that remove workers automatically: scale-in and zone balancing."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterable
 from functools import cached_property
 
-from quorate.agent.steward.data.gate import Gate
+from quorate.agent.steward.data.termination_checker import TerminationChecker
 from quorate.agent.steward.drain.move_tasks import Moves
 from quorate.agent.steward.failures import describe_error
 from quorate.agent.steward.ingress.targets_view import TargetsView, leaving_seconds
@@ -14,7 +14,7 @@ from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.pool_memory import PoolMemory
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.labels import LABEL_POOL
-from quorate.swarm.rules.termination import Verdict
+from quorate.swarm.rules.termination import Assessment
 from quorate.swarm.state.ingress import HEALTHY
 from quorate.swarm.state.services import HALTED, UPDATING, Leaving, SwarmService, fate_on_drain
 from quorate.swarm.state.snapshot import Node
@@ -28,22 +28,22 @@ class Removal:
 
     def __init__(self, view: ClusterView, moves: Moves, draft: Draft) -> None:
         self._view, self._moves = view, moves
-        self.gate = Gate(view, draft)
+        self.checker = TerminationChecker(view, draft)
         self.nodes = {node.id: node for node in view.snapshot.nodes}
         self.drain_seconds = view.plan.drain_seconds + leaving_seconds(view.plan)
 
-    def check(self, node: Node, memory: PoolMemory, also_leaving: Iterable[str] = ()) -> Verdict:
-        """Ask the gate about a node, counting every other automatic removal and the given node IDs."""
+    def check(self, node: Node, memory: PoolMemory, also_leaving: Iterable[str] = ()) -> Assessment:
+        """Assess a node's termination, counting every other automatic removal and the given node IDs."""
         ids = {
             *memory.leaving,
             *also_leaving,
             *(one.node for one in memory.rebalancing.values() if one.until),
         }
         leaving = {*memory.ended_at, *(f"{self.nodes[one].instance}" for one in ids & self.nodes.keys())}
-        return self.gate.check(f"{node.instance}", leaving=leaving, keep_copies=KEEP_COPIES)
+        return self.checker.check(f"{node.instance}", leaving=leaving, keep_copies=KEEP_COPIES)
 
-    def preview(self, node: Node) -> Verdict:
-        return self.gate.preview(f"{node.instance}", keep_copies=KEEP_COPIES)
+    def preview(self, node: Node) -> Assessment:
+        return self.checker.preview(f"{node.instance}", keep_copies=KEEP_COPIES)
 
     @cached_property
     def pinned(self) -> dict[str, str]:
@@ -106,13 +106,13 @@ class Removal:
         return f"timed out after {self.drain_seconds:.0f} s" if timed_out else ""
 
 
-def may_lower_capacity(gate: Gate, instances: Iterable[str]) -> bool:
+def may_lower_capacity(gate: TerminationChecker, instances: Iterable[str]) -> bool:
     """Return whether a pool can afford to withdraw a launch by lowering its desired capacity.
 
     If the launch has just succeeded, Auto Scaling terminates an unprotected instance of its own choice.
     """
-    verdicts = [gate.check(instance) for instance in instances]
-    return all(verdict.allowed and not verdict.replicated for verdict in verdicts)
+    assessments = [gate.check(instance) for instance in instances]
+    return all(assessment.allowed and not assessment.replicated for assessment in assessments)
 
 
 def _reason_not_to_move(service: SwarmService) -> str:

@@ -1,6 +1,6 @@
 """Remove unneeded nodes, using the same sequence as `quorate cluster scale`.
 
-Check the group and the termination gate, drain the node, and terminate its instance if the node is empty and
+Check the group and the termination check, drain the node, and terminate its instance if the node is empty and
 still unneeded. If any step fails, reactivate the node.
 
 A label distinguishes these nodes from manually drained ones. A new leader reactivates labelled nodes, because
@@ -29,10 +29,10 @@ from quorate.placement.unneeded import UnneededNodes, find_unneeded, shortage_wi
 from quorate.swarm.state.snapshot import Node
 
 SHARE_AT_ONCE = 10  # remove one in this many workers at a time
-MOST_AT_ONCE = 10
+MAX_AT_ONCE = 10
 
 
-class GivingBack:
+class ScaleIn:
     """The scale-in steps of one pass. Each returns the updated memory; `carry_on` must run last."""
 
     def __init__(self, view: ClusterView, moves: Moves, draft: Draft) -> None:
@@ -60,13 +60,13 @@ class GivingBack:
         """Start removing nodes that have been unneeded for long enough, a few at a time."""
         by_name, leaving = {pool.name: pool for pool in pools}, dict(memory.leaving)
         workers = sum(not node.member for node in self._nodes.values())
-        most = max(1, min(MOST_AT_ONCE, workers // SHARE_AT_ONCE))
+        most = max(1, min(MAX_AT_ONCE, workers // SHARE_AT_ONCE))
         waiting = {pool for pool, retry in memory.scale_in_retry.items() if retry.at > self._draft.now}
         for node in (self._nodes[one] for one in memory.search.nodes if one not in leaving):
             pool = by_name[node.labels[LABEL_POOL]]
             left = memory.unneeded_since[node.id] + pool.planned.unneeded_seconds - self._draft.now
             if left > 0 or not memory.search.verified:
-                self._draft.look_within(max(left, 1.0))
+                self._draft.poll_within(max(left, 1.0))
             if left > 0 or node.id in self._removal.updating:
                 # Later nodes wait too, because only this order keeps the zones balanced.
                 waiting.add(pool.name)
@@ -77,7 +77,7 @@ class GivingBack:
                     waiting.add(pool.name)
         return replace(memory, leaving=leaving)
 
-    def end_drained(
+    def terminate_drained(
         self, pools: Sequence[PoolView], purchase: NodePurchase, memory: PoolMemory
     ) -> PoolMemory:
         """Terminate drained nodes that this pass has confirmed to be unneeded."""
@@ -106,7 +106,9 @@ class GivingBack:
         retry = {pool: one for pool, one in memory.scale_in_retry.items() if pool not in dict(drained)}
         return replace(memory, leaving=leaving, ended_at=ended_at, scale_in_retry=retry)
 
-    def carry_on(self, memory: PoolMemory, halt: str) -> PoolMemory:
+    end_drained = terminate_drained  # the released name
+
+    def advance(self, memory: PoolMemory, halt: str) -> PoolMemory:
         """Advance each drain, and reactivate nodes whose drain was cancelled."""
         if halt:
             memory = replace(memory, search=UnneededNodes(), unneeded_since={})
@@ -122,7 +124,7 @@ class GivingBack:
                 called_off[node_id] = reason
                 continue
             leaving[node_id] = until
-            self._draft.look_within(1.0)
+            self._draft.poll_within(1.0)
             if LABEL_UNNEEDED in node.labels:
                 self._moves.empty(node, until + FORCE_SECONDS)
             else:
@@ -148,6 +150,8 @@ class GivingBack:
             unneeded_since=since,
             scale_in_retry=retry,
         )
+
+    carry_on = advance  # the released name
 
     def explain(self, pool: PoolView, memory: PoolMemory) -> str:
         """Describe the progress of scale-in, or why the pool is not scaling in."""
@@ -193,10 +197,10 @@ class GivingBack:
                 and one.listed.in_service
                 and self._stays(node, memory)
             ):
-                verdict = self._removal.preview(node)
+                assessment = self._removal.preview(node)
                 # A replicated service is briefly unhealthy while its own node is drained.
-                if verdict.refused or not (verdict.allowed or node.id in memory.leaving):
-                    self._refused[node.id] = str(verdict)
+                if assessment.refused or not (assessment.allowed or node.id in memory.leaving):
+                    self._refused[node.id] = str(assessment)
                 elif node.id not in self._removal.pinned:
                     yield node.id
 
@@ -230,8 +234,8 @@ class GivingBack:
         }
 
     def _reason_to_call_off(self, node: Node, pool: str, memory: PoolMemory) -> str:
-        if (verdict := self._removal.check(node, memory)).refused:
-            return f"it {verdict.reason}"
+        if (assessment := self._removal.check(node, memory)).refused:
+            return f"it {assessment.reason}"
         if node.id not in memory.unneeded_since:
             return self._barred.get(pool, "it is needed again")
         return self._removal.operation_on(pool)
@@ -245,11 +249,11 @@ class GivingBack:
         snapshot = self._view.snapshot
         if snapshot.requests is None or not snapshot.workload_known:
             return
-        self._draft.look_within(1.0)
+        self._draft.poll_within(1.0)
         request = snapshot.requests.open
         operators = request is not None and request.kind == "drain" and bool(node.names & set(request.nodes))
         if node.availability != "active" and not operators:
-            self._moves.give_back(node)
+            self._moves.reactivate(node)
         # Updating an active node would stop any tasks on it that violate a remaining drain constraint.
         elif operators or not any(node.id in service.moving_from for service in snapshot.workload.services):
             words = f"cancelled the removal of {node.hostname_or_id}: {reason}"

@@ -8,7 +8,7 @@ from dataclasses import replace
 from quorate.agent.steward.autoscale.explain_pools import explain_purchase
 from quorate.agent.steward.autoscale.pool_view import PoolView
 from quorate.agent.steward.autoscale.removal import may_lower_capacity
-from quorate.agent.steward.data.gate import Gate
+from quorate.agent.steward.data.termination_checker import TerminationChecker
 from quorate.agent.steward.state.actions import EndInstance, SetDesired
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.pool_memory import PoolMemory
@@ -16,7 +16,7 @@ from quorate.contract.hook_times import LAUNCH_SECONDS
 from quorate.placement.purchase import NodePurchase
 
 
-def buy_nodes(
+def launch_nodes(
     pools: Sequence[PoolView], purchase: NodePurchase, memory: PoolMemory, draft: Draft
 ) -> tuple[PoolMemory, dict[str, str]]:
     """Raise desired capacities, and return the updated memory and the reason for each increase.
@@ -27,7 +27,7 @@ def buy_nodes(
     for pool in pools:
         more = purchase.nodes[pool.name]
         if more and pool.in_doubt:
-            draft.look_within(1.0)
+            draft.poll_within(1.0)
         elif more:
             wanted = pool.size.desired + more
             reasons[pool.name] = explain_purchase(pool, pools, purchase)
@@ -36,12 +36,12 @@ def buy_nodes(
     return replace(memory, asked=asked), reasons
 
 
-def take_back_launches(
+def cancel_unneeded_launches(
     pools: Sequence[PoolView],
     purchase: NodePurchase,
     memory: PoolMemory,
     draft: Draft,
-    gate: Gate | None = None,
+    gate: TerminationChecker | None = None,
 ) -> PoolMemory:
     """Terminate instances that never joined, and cancel failed launches that are no longer needed.
 

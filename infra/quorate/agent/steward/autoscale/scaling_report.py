@@ -14,7 +14,7 @@ from quorate.agent.journal import Journal
 from quorate.agent.steward.apply import Leadership
 from quorate.contract.events import EventKind
 from quorate.contract.scaling_reports import (
-    MOST_DECISIONS,
+    MAX_DECISIONS,
     SCALING_SECONDS,
     ScaledPool,
     ScaledService,
@@ -34,7 +34,7 @@ class DecisionLog:
 
     journal: Journal
     wall_clock: Callable[[], float] = time.time
-    decisions: deque[ScalingDecision] = field(default_factory=lambda: deque(maxlen=MOST_DECISIONS))
+    decisions: deque[ScalingDecision] = field(default_factory=lambda: deque(maxlen=MAX_DECISIONS))
     count: int = 0
 
     def decided(self, about: str, text: str) -> None:

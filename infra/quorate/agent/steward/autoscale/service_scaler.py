@@ -23,7 +23,7 @@ from quorate.contract.samples import TaskSample
 from quorate.contract.scaling_reports import ScaledService
 from quorate.errors import Failed, Unknown
 from quorate.scaling.replica_count import ScaleHistory, decide_replicas
-from quorate.scaling.scale_labels import ScaleRule, WrongLabel
+from quorate.scaling.scale_labels import InvalidLabel, ScaleRule
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.docker.local_socket import ServiceEvents
 from quorate.swarm.docker.pending_tasks import count_unschedulable
@@ -37,7 +37,7 @@ CHANGE_SECONDS = 1.0  # minimum poll interval while services keep changing
 RETRY_SECONDS = 5.0  # delay after an engine error
 ROUND_SECONDS = 0.3  # poll interval while samples are being collected
 ADOPT_SECONDS = 30.0  # how long a count that was only observed may still be raised by another client
-MOST_WRITES = 20  # per step, to avoid delaying reconciliation
+MAX_WRITES = 20  # per step, to avoid delaying reconciliation
 
 
 @dataclass
@@ -90,7 +90,7 @@ class ServiceScaler:
     def step(self, nodes: Sequence[Node]) -> float:
         """Poll, sample and scale as needed. Return the seconds until the next step is due."""
         if self.events.wait(0.0):
-            self._look_soon()
+            self._poll_soon()
         if self.clock() >= self._retry_at:
             try:
                 self._follow_load(nodes)
@@ -127,7 +127,7 @@ class ServiceScaler:
             except Exception as error:  # noqa: BLE001 - one service must not stop the others
                 self._note(key, f"service {one.service.name} is not scaled: {describe_error(error)}")
 
-    def _look_soon(self) -> None:
+    def _poll_soon(self) -> None:
         self._look_at = min(self._look_at, self._looked_at + CHANGE_SECONDS)
 
     def _look(self) -> None:
@@ -139,7 +139,7 @@ class ServiceScaler:
         for service in services:
             try:
                 rule = rule_of(service)
-            except WrongLabel as error:
+            except InvalidLabel as error:
                 wrong[f"label {service.id}"] = f"service {service.name} is not scaled: its {error}"
                 continue
             except Exception as error:  # noqa: BLE001 - one service must not stop the others
@@ -202,9 +202,9 @@ class ServiceScaler:
     def _write(self, one: FollowedService, replicas: int) -> str:
         """Set the replica count and return any error message. Raise Unknown if the outcome is unknown."""
         self._writes += 1
-        if self._writes > MOST_WRITES:
-            self._look_soon()
-            return f"queued behind {MOST_WRITES} other services"
+        if self._writes > MAX_WRITES:
+            self._poll_soon()
+            return f"queued behind {MAX_WRITES} other services"
         spec = {**one.service.spec, "Mode": {"Replicated": {"Replicas": replicas}}}
         pending = count_unschedulable(one.tasks)
         needs_pending = pending > 0 and replicas > len(one.tasks) - pending
@@ -216,7 +216,7 @@ class ServiceScaler:
         except Unknown:
             one.count = None
             raise
-        self._look_soon()
+        self._poll_soon()
         return ""
 
     def _note(self, about: str, text: str) -> None:

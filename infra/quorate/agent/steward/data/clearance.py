@@ -1,8 +1,8 @@
 """The last check before an action that lets a disk be deleted.
 
-`apply.py` calls `require_clearance` for every AWS write, so a rule that forgets the gate cannot lose data. An
-action needs either the gate's verdict on a fresh inventory or an `Exemption`. Exemptions and the operator's
-consent are derived from the snapshot: a rule cannot claim them.
+`apply.py` calls `require_clearance` for every AWS write, so a rule that forgets the termination check cannot
+lose data. An action needs either the termination check's approval on a fresh inventory or an `Exemption`.
+Exemptions and the operator's consent are derived from the snapshot: a rule cannot claim them.
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from enum import StrEnum
 
-from quorate.agent.steward.data.gate import Gate, responds
+from quorate.agent.steward.data.termination_checker import TerminationChecker, responds
 from quorate.agent.steward.state.actions import (
     AbandonLaunch,
     Action,
@@ -26,7 +26,7 @@ from quorate.agent.steward.state.deletion import being_deleted
 from quorate.agent.steward.state.memory import Memory
 from quorate.agent.steward.state.view import Assignment, ClusterView
 from quorate.errors import Failed
-from quorate.swarm.rules.termination import Outcome, Verdict
+from quorate.swarm.rules.termination import Assessment, Outcome
 from quorate.swarm.state.snapshot import Snapshot
 
 Termination = AbandonLaunch | CompleteHook | EndInstance | EndRetained | MarkUnhealthy | ReplaceManager
@@ -43,26 +43,26 @@ class Exemption(StrEnum):
 
 
 def require_clearance(action: Action, snapshot: Snapshot) -> None:
-    """Raise Failed if the action could delete a disk that the gate has not cleared in this snapshot."""
+    """Raise Failed if the action could delete a disk that has not been cleared in this snapshot."""
     if not isinstance(action, Termination | SetDesired):
         return
     if snapshot.plan is None or snapshot.groups is None:
         raise Failed("no clearance: the plan or the groups are unknown")
     view = ClusterView(snapshot, snapshot.plan, snapshot.groups)
-    for verdict in _verdicts(view, action, Draft(snapshot.now, Memory())):
-        if not verdict.allowed:
-            raise Failed(f"no clearance: {verdict}")
+    for assessment in _verdicts(view, action, Draft(snapshot.now, Memory())):
+        if not assessment.allowed:
+            raise Failed(f"no clearance: {assessment}")
 
 
-def clearance(view: ClusterView, action: Termination, draft: Draft) -> Verdict:
-    """Return the verdict that `require_clearance` enforces, and request an inventory if it needs one."""
-    gate, instance = Gate(view, draft), action.instance
+def clearance(view: ClusterView, action: Termination, draft: Draft) -> Assessment:
+    """Return the assessment that `require_clearance` enforces, and request an inventory if it needs one."""
+    checker, instance = TerminationChecker(view, draft), action.instance
     if exempt := exemption(view, action):
-        return Verdict(instance, gate.name(instance), note=exempt)
+        return Assessment(instance, checker.name(instance), note=exempt)
     consent = consent_for(view, instance)
-    known = gate.preview(instance, delete_volumes=consent)
+    known = checker.preview(instance, delete_volumes=consent)
     # Routine polls notice when the data is removed, so a refusal needs no poll of its own.
-    return known if known.outcome is Outcome.DATA else gate.check(instance, delete_volumes=consent)
+    return known if known.outcome is Outcome.DATA else checker.check(instance, delete_volumes=consent)
 
 
 def exemption(view: ClusterView, action: Termination) -> Exemption | None:
@@ -103,9 +103,9 @@ def consent_for(view: ClusterView, instance: str) -> tuple[str, ...] | None:
     return request.delete_volumes if in_progress or instance in answer.roll.replaced else None
 
 
-def _verdicts(view: ClusterView, action: Termination | SetDesired, draft: Draft) -> Iterator[Verdict]:
+def _verdicts(view: ClusterView, action: Termination | SetDesired, draft: Draft) -> Iterator[Assessment]:
     if not isinstance(action, SetDesired):
         yield clearance(view, action, draft)
     elif action.count < (group := view.groups[action.group]).desired:
         # Auto Scaling chooses which instances to terminate.
-        yield from map(Gate(view, draft).check, sorted(group.size.unprotected))
+        yield from map(TerminationChecker(view, draft).check, sorted(group.size.unprotected))

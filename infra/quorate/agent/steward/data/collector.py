@@ -96,7 +96,7 @@ class InventoryCollector:
         try:
             try:
                 known = poll(self._restore(known), due, self.engine, self.fetch)
-            except Exception as error:  # noqa: BLE001 - the gate must get a result, even if it is "unknown"
+            except Exception as error:  # noqa: BLE001 - the termination check must get a result, even if it is "unknown"
                 problem = f"the inventory poll failed: {describe_error(error)}"
                 errors = {**known.errors, **dict.fromkeys(due, problem)}
                 known = replace(known, errors=errors, replicas={}, problems={"poll": problem})

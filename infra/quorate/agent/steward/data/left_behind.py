@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from dataclasses import dataclass
 
-from quorate.agent.steward.data.gate import Gate
+from quorate.agent.steward.data.termination_checker import TerminationChecker
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.memory import Memory
 from quorate.agent.steward.state.view import ClusterView
@@ -27,13 +27,13 @@ class LeftBehind:
 
 def left_behind(view: ClusterView) -> list[LeftBehind]:
     """Return the data of each replicated service that is on none of the instances that the service uses."""
-    gate, places = Gate(view, Draft(view.snapshot.now, Memory())), _places(view)
+    checker, places = TerminationChecker(view, Draft(view.snapshot.now, Memory())), _places(view)
     found: dict[tuple[str, str], list[LocalMount]] = defaultdict(list)
     for instance, inventory in view.snapshot.inventories.nodes.items():
         ec2 = view.instances.get(instance)
         if inventory.from_specs or instance not in view.assignment_of or (ec2 and ec2.ended):
             continue
-        for mount in gate.holdings(instance)[0]:
+        for mount in checker.holdings(instance)[0]:
             for service in mount.services if mount.kind is not MountKind.ANONYMOUS else ():
                 if places.get(service) and instance not in places[service]:
                     found[service, instance].append(mount)

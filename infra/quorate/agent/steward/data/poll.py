@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from http import HTTPStatus
 
-from quorate.agent.steward.data.gate import responds
+from quorate.agent.steward.data.termination_checker import responds
 from quorate.agent.steward.failures import describe_error
 from quorate.contract.inventory import (
     INVENTORY_PATH,

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Sequence
 
-from quorate.agent.steward.data.gate import Gate
 from quorate.agent.steward.data.left_behind import left_behind
+from quorate.agent.steward.data.termination_checker import TerminationChecker
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.inventory import MountKind
@@ -19,7 +19,7 @@ MAX_MOUNTS = 20  # mounts that get an individual warning
 
 def warn_about_data(view: ClusterView, draft: Draft) -> None:
     """Warn about mounts whose data exists on only one disk or was left behind, and incomplete inventories."""
-    known, gate = view.snapshot.inventories, Gate(view, draft)
+    known, checker = view.snapshot.inventories, TerminationChecker(view, draft)
     for subject, message in known.problems.items():
         draft.warn("inventory-unknown", subject, message)
     for service, message in known.invalid_labels.items():
@@ -34,8 +34,8 @@ def warn_about_data(view: ClusterView, draft: Draft) -> None:
             failing[known.errors[one.id]].append(node.hostname_or_id)
         if inventory and (inventory.data or inventory.replicated):
             source = " according to service specs" if inventory.from_specs else ""
-            for mount in gate.holdings(one.id)[0]:
-                holders[str(mount)].append(gate.name(one.id) + source)
+            for mount in checker.holdings(one.id)[0]:
+                holders[str(mount)].append(checker.name(one.id) + source)
                 if mount.kind is not MountKind.ANONYMOUS and single.intersection(mount.services):
                     pinnable.add(str(mount))
                 if one.pool and "AZRebalance" not in one.group.suspended:

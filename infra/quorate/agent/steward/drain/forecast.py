@@ -21,7 +21,7 @@ from quorate.swarm.state.snapshot import Node
 from quorate.swarm.state.volume_marks import MountClass, marked_class
 from quorate.swarm.state.volumes import local_mounts, zonal_volumes
 
-MOST_NODES = 5  # rejection reasons listed per message
+MAX_NODES = 5  # rejection reasons listed per message
 
 
 def forecast_nodes(view: ClusterView, request: str, nodes: Sequence[Node], draft: Draft) -> DrainForecast:
@@ -148,6 +148,6 @@ def _whereabouts(volumes: list[str], zones: list[str]) -> str:
 
 def _refusals(outcome: PlacementOutcome) -> str:
     """Describe how many tasks cannot be scheduled, and why."""
-    most = sorted(outcome.reasons, key=lambda refusal: -refusal[1])[:MOST_NODES]
+    most = sorted(outcome.reasons, key=lambda refusal: -refusal[1])[:MAX_NODES]
     reasons = ", ".join(f"{reason} ({nodes} nodes)" for reason, nodes in most) or "no node is left"
     return f"{outcome.wanted - outcome.placed} of its {outcome.wanted} tasks cannot be rescheduled: {reasons}"

@@ -21,8 +21,8 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from functools import cached_property
 
-from quorate.agent.steward.ingress.targets_view import TARGET_LOOK_SECONDS, TargetsView, left_at
-from quorate.agent.steward.registry.login_rules import lies_in
+from quorate.agent.steward.ingress.targets_view import TARGET_POLL_SECONDS, TargetsView, left_at
+from quorate.agent.steward.registry.login_rules import is_in_registry
 from quorate.agent.steward.state.actions import (
     Activate,
     Drain,
@@ -51,8 +51,8 @@ from quorate.swarm.state.snapshot import Node
 from quorate.swarm.state.start_first import MoveMode, is_aborted
 from quorate.swarm.state.task_progress import abortable_replacements
 
-MOST_MOVES = 5  # attempts to move a service whose moves another client keeps reverting
-MOVE_LOOK_SECONDS = 0.25  # poll interval during a move; Swarm emits no task events
+MAX_MOVES = 5  # attempts to move a service whose moves another client keeps reverting
+MOVE_POLL_SECONDS = 0.25  # poll interval during a move; Swarm emits no task events
 CLOCK_SECONDS = 5.0  # clock skew tolerated before a node's deadline is rewritten
 STUCK_SECONDS = 10.0  # grace period for a replacement task to start after its move is cancelled
 LAST_MOVE_SECONDS = 40.0  # tasks that serve listeners move this long before a termination deadline
@@ -118,14 +118,14 @@ class Moves:
         if node.availability == "drain":
             return None
         if not self._workload_known and self._utc < until:
-            self._draft.look_within(1.0)
+            self._draft.poll_within(1.0)
             return "its tasks are unknown"
         if self._utc < until and self._targets.is_in(node):
             self._serving.add(node.id)
             stays = None if ends else self._targets.reason_to_stay_in(node, self._wanted, interrupt=interrupt)
             if stays is None:
                 self._write(LeaveIngress(node.id, self._utc))
-            self._draft.look_within(TARGET_LOOK_SECONDS)
+            self._draft.poll_within(TARGET_POLL_SECONDS)
             return stays or "removing it from the load balancer"
         serves_on = self._targets.reason_to_serve_on(node)
         if serves_on and not (ends and self._utc >= until - LAST_MOVE_SECONDS):
@@ -141,7 +141,7 @@ class Moves:
             return None
         if (drain_until(node) or math.inf) > until + CLOCK_SECONDS:
             self._write(Pause(node.id, until))
-        self._draft.look_within(MOVE_LOOK_SECONDS if moving else TARGET_LOOK_SECONDS)
+        self._draft.poll_within(MOVE_POLL_SECONDS if moving else TARGET_POLL_SECONDS)
         return "; ".join(waits)
 
     def may_be_left(self, node: Node) -> bool:
@@ -161,15 +161,17 @@ class Moves:
             self._written.add(action.node)
             self._draft.do(action)
             # The update is synchronous, so the next step can run immediately.
-            self._draft.look_within(0.0)
+            self._draft.poll_within(0.0)
 
-    def give_back(self, node: Node) -> None:
+    def reactivate(self, node: Node) -> None:
         """Reactivate the node once no drain constraint excludes it.
 
         Until then, any update to the active node would stop tasks that violate the constraint.
         """
         if self._workload_known and not any(node.id in one.moving_from for one in self._workload.services):
             self._draft.do(Activate(node.id))
+
+    give_back = reactivate  # the released name
 
     def tasks_of(self, service: SwarmService) -> list[ServiceTask]:
         return self._tasks[service.id]
@@ -188,7 +190,7 @@ class Moves:
                 return f"{service.name}: {self._reason_to_leave_alone(service)}"
         return None
 
-    def carry_on(self) -> None:
+    def advance(self) -> None:
         """Advance each service move, and reactivate nodes that no longer need to be drained."""
         if not self._workload_known:
             self._draft.count_moves(self._draft.before.moves)
@@ -212,7 +214,9 @@ class Moves:
         if self._reasons_known:
             for node in paused:
                 if node.id not in self._wanted:
-                    self.give_back(node)
+                    self.reactivate(node)
+
+    carry_on = advance  # the released name
 
     def _move(self, service: SwarmService, nodes: Iterable[Node]) -> int:
         """Move the service off the nodes if it is due, and return the number of attempts so far."""
@@ -245,7 +249,7 @@ class Moves:
             # The original settings could replace the remaining tasks stop-first.
             and not is_being_resized(service, tasks)
             # `renew_logins.py` restores the services that it manages.
-            and not (service.renews_login and lies_in(service.image, self._ecr))
+            and not (service.renews_login and is_in_registry(service.image, self._ecr))
             # A rebalance may still be in progress if the table could not be read.
             and (self._requests_known or service.own_count is None)
         ):
@@ -259,7 +263,7 @@ class Moves:
         timed = [service.id] if is_aborted(service) else [task.id for task in stuck]
         if not timed:
             return []
-        self._draft.look_within(MOVE_LOOK_SECONDS)
+        self._draft.poll_within(MOVE_POLL_SECONDS)
         if all(now - self._draft.before.replacing_since.get(one, now) >= STUCK_SECONDS for one in timed):
             if is_aborted(service):
                 # The abort had no effect, and no task of the service can start until this is written.
@@ -306,7 +310,7 @@ class Moves:
 
     def moved_too_often(self, service: SwarmService) -> bool:
         """Return whether another client keeps reverting the move, so a drain would stop the tasks."""
-        return not service.touched and self._draft.before.moves.get(service.id, 0) >= MOST_MOVES
+        return not service.touched and self._draft.before.moves.get(service.id, 0) >= MAX_MOVES
 
     def _reason_to_leave_alone(self, service: SwarmService) -> str | None:
         """Return why the service cannot be updated now, or None."""

@@ -14,7 +14,7 @@ from quorate.agent.steward.state.actions import WidenService
 from quorate.agent.steward.state.decision import Draft
 from quorate.contract.forecasts import ServiceForecast
 from quorate.errors import Refused
-from quorate.placement import Leveller, Occupancy
+from quorate.placement import Occupancy, Rebalancer
 from quorate.swarm.state.service_state import Phase, service_state
 from quorate.swarm.state.services import (
     HALTED,
@@ -27,14 +27,14 @@ from quorate.swarm.state.services import (
 )
 from quorate.swarm.state.snapshot import Snapshot
 
-MOST_AT_ONCE = 5  # services rebalanced concurrently; each needs capacity for an extra replica
+MAX_AT_ONCE = 5  # services rebalanced concurrently; each needs capacity for an extra replica
 STEP_SECONDS = 120.0  # timeout for the extra replica to start
 LEFT_ALONE = -1
 """A sentinel move count that marks a service as skipped."""
 
 
 @dataclass
-class LevelStep:
+class RebalanceStep:
     """The result of one pass: messages and move counts by service, and whether all are done."""
 
     moved: dict[str, int]
@@ -42,7 +42,7 @@ class LevelStep:
     done: bool = True
 
 
-def services_to_level(workload: Workload, names: Iterable[str]) -> list[SwarmService]:
+def services_to_rebalance(workload: Workload, names: Iterable[str]) -> list[SwarmService]:
     """Return the named services, or all eligible ones. Raise Refused for an unknown or ineligible one."""
     by_name = {service.name: service for service in workload.services}
     for name in names:
@@ -60,23 +60,25 @@ def services_to_level(workload: Workload, names: Iterable[str]) -> list[SwarmSer
     return [by_name[name] for name in sorted(wanted)]
 
 
-def forecast_level(workload: Workload, now: Occupancy, names: Iterable[str]) -> tuple[ServiceForecast, ...]:
+def forecast_rebalance(
+    workload: Workload, now: Occupancy, names: Iterable[str]
+) -> tuple[ServiceForecast, ...]:
     """Return how many tasks a rebalance would move for each unbalanced service."""
-    leveller = Leveller(now)
-    services = (one for one in services_to_level(workload, names) if not one.has_finished_work)
+    leveller = Rebalancer(now)
+    services = (one for one in services_to_rebalance(workload, names) if not one.has_finished_work)
     found = [(service.name, leveller.moves(service.id)) for service in services]
     return tuple(ServiceForecast(name, moves, Leaving.MOVES) for name, moves in found if moves)
 
 
-def next_step(snapshot: Snapshot, moved: Mapping[str, int], moves: Moves, draft: Draft) -> LevelStep:
+def next_step(snapshot: Snapshot, moved: Mapping[str, int], moves: Moves, draft: Draft) -> RebalanceStep:
     """Advance the rebalance of each service whose ID is in `moved`."""
-    step = LevelStep(dict(moved))
+    step = RebalanceStep(dict(moved))
     if snapshot.occupancy is None or not snapshot.workload_known:
         return replace(step, done=False)
     services = [one for one in snapshot.workload.services if one.id in moved]
     since = draft.remember("widened_since", (one.id for one in services if one.own_count is not None))
-    room = MOST_AT_ONCE - len(since)
-    leveller = Leveller(snapshot.occupancy)
+    room = MAX_AT_ONCE - len(since)
+    leveller = Rebalancer(snapshot.occupancy)
     for service in services:
         if moved[service.id] == LEFT_ALONE:
             continue
@@ -112,7 +114,7 @@ def next_step(snapshot: Snapshot, moved: Mapping[str, int], moves: Moves, draft:
 
 
 def _end_round(
-    snapshot: Snapshot, service: SwarmService, waited: float, moves: Moves, step: LevelStep
+    snapshot: Snapshot, service: SwarmService, waited: float, moves: Moves, step: RebalanceStep
 ) -> None:
     """Check a service's extra replica. Unless it is kept here, `Moves` restores the original count."""
     tasks = [task for task in snapshot.workload.tasks if task.service == service.id]

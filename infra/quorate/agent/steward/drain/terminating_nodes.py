@@ -2,7 +2,8 @@
 
 The steward cannot prevent a worker's termination. A hook only delays it, and a Spot interruption cannot be
 delayed. If a graceful exit is blocked, the steward logs the reason and extends the hook while that can still
-help. A manager's group retains the instance, so each step needs the gate (see `data/kept_managers.py`).
+help. A manager's group retains the instance, so each step needs the termination check (see
+`data/kept_managers.py`).
 
 A drain starts as soon as the termination is known. The node is removed only in Terminating:Wait, when its
 hook can be completed. Load balancer deregistration can take up to five minutes before that state.
@@ -12,7 +13,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from quorate.agent.steward.data.kept_managers import reason_to_keep, release_verdict
+from quorate.agent.steward.data.kept_managers import assess_release, reason_to_keep
 from quorate.agent.steward.drain.move_tasks import Moves, drain_until
 from quorate.agent.steward.ingress.targets_view import leaving_seconds
 from quorate.agent.steward.state.actions import CompleteHook, EndRetained, Heartbeat, Remove
@@ -23,7 +24,7 @@ from quorate.contract.labels import LABEL_PREFIX
 from quorate.contract.membership_codes import MANAGER_KEPT
 from quorate.contract.membership_codes import MembershipCode as Code
 from quorate.swarm.retry import HEARTBEAT_SECONDS
-from quorate.swarm.rules.termination import Verdict
+from quorate.swarm.rules.termination import Assessment
 from quorate.swarm.state.snapshot import Node
 
 LABEL_KEPT = f"{LABEL_PREFIX}kept"
@@ -31,7 +32,7 @@ LABEL_KEPT = f"{LABEL_PREFIX}kept"
 LONGEST_SECONDS = longest_wait(TERMINATION_SECONDS)  # the AWS limit for extending a termination hook
 SLOW_SECONDS = 300.0  # log advice if no replacement has arrived after this long
 SPOT_DRAIN_SECONDS = 110.0  # the rest of the 120 s Spot notice is for stopping the remaining tasks
-SPOT_LOOK_SECONDS = 5.0  # Spot interruption poll interval, as the EC2 User Guide recommends
+SPOT_POLL_SECONDS = 5.0  # Spot interruption poll interval, as the EC2 User Guide recommends
 
 
 def record_leaving(view: ClusterView, draft: Draft) -> None:
@@ -52,12 +53,12 @@ def release_leaving(view: ClusterView, draft: Draft) -> None:
         nodes = view.nodes_of(one)
         waited = draft.now - draft.after.terminating_since[one.id]
         # A replacement can take hours if AWS has insufficient capacity.
-        draft.look_within(1.0 if waited < SLOW_SECONDS else 10.0)
+        draft.poll_within(1.0 if waited < SLOW_SECONDS else 10.0)
         if any(node.member for node in nodes):
             # Extend the hook until the manager is demoted (see demote_departing_member).
             _send_heartbeat(one, draft)
-        elif not (verdict := release_verdict(view, one, draft)).allowed:
-            _hold(one, verdict, draft)
+        elif not (assessment := assess_release(view, one, draft)).allowed:
+            _hold(one, assessment, draft)
         elif nodes:
             # Swarm has already rescheduled the tasks of a node that is down. drain_leaving has the others.
             draft.do(*(Remove(node.id, code=Code.TERMINATING) for node in nodes if node.down))
@@ -72,7 +73,7 @@ def release_leaving(view: ClusterView, draft: Draft) -> None:
 def drain_leaving(view: ClusterView, moves: Moves, draft: Draft) -> None:
     """Drain the nodes of each instance that AWS is terminating, and remove them once they are empty."""
     if any(_is_spot(view, one) for one in view.assignments):
-        draft.look_within(SPOT_LOOK_SECONDS)
+        draft.poll_within(SPOT_POLL_SECONDS)
     leaving = _leaving(view, draft)
     kept = {one.id for one in leaving if one.slot and _keep_for_services(view, one, moves, draft)}
     # The time for which a manager was kept does not count against its drain timeout.
@@ -95,15 +96,15 @@ def end_retained(view: ClusterView, draft: Draft) -> None:
     """
     for one in view.assignments:
         left_raft = one.listed.retained and not any(node.member for node in view.nodes_of(one))
-        if left_raft and release_verdict(view, one, draft).allowed:
+        if left_raft and assess_release(view, one, draft).allowed:
             draft.do(EndRetained(one.id, code=Code.RETAINED))
 
 
-def _hold(one: Assignment, verdict: Verdict, draft: Draft) -> None:
-    """Explain why the gate holds a manager, and extend its hook unless its group retains it anyway."""
-    if verdict.pending:
+def _hold(one: Assignment, assessment: Assessment, draft: Draft) -> None:
+    """Explain why a manager is not terminated, and extend its hook unless its group retains it anyway."""
+    if assessment.pending:
         return
-    draft.waits(one.id, f"the termination is on hold: {verdict}", Code.TERMINATION_BLOCKED)
+    draft.waits(one.id, f"the termination is on hold: {assessment}", Code.TERMINATION_BLOCKED)
     if not one.group.retains:
         _send_heartbeat(one, draft)
 
@@ -132,7 +133,7 @@ def _keep_for_services(view: ClusterView, one: Assignment, moves: Moves, draft: 
         # A later request may be the operator's own drain of this node.
         last = requests.request if requests else None
         if node.availability == "drain" and last and last.id == node.labels[LABEL_KEPT]:
-            moves.give_back(node)
+            moves.reactivate(node)
     if one.listed.terminating_wait:
         _send_heartbeat(one, draft)
     return True
@@ -151,7 +152,7 @@ def _may_drain_manager(view: ClusterView, one: Assignment, draft: Draft) -> bool
     if any(drain_until(node) is not None for node in nodes):
         # The drain itself outdates the inventory and degrades replicated services. Only a refusal cancels it.
         return not ((kept := reason_to_keep(view, one, draft)) and kept.refused)
-    return release_verdict(view, one, draft).allowed
+    return assess_release(view, one, draft).allowed
 
 
 def _empty_early(
@@ -164,7 +165,7 @@ def _empty_early(
     for node in nodes:
         if node.member or node.availability == "drain":
             continue
-        draft.look_within(1.0)
+        draft.poll_within(1.0)
         # Swarm has already rescheduled the tasks of a down node, so there is nothing to move.
         until = 0.0 if node.down else _drain_deadline(view, assignment, node, draft)
         waits = moves.empty(node, until, at_once=_is_spot(view, assignment), ends=True)

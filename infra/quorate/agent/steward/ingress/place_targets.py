@@ -10,11 +10,11 @@ from collections.abc import Callable
 
 from quorate.agent.steward.ingress.targets_view import (
     ARRIVING,
-    TARGET_LOOK_SECONDS,
+    TARGET_POLL_SECONDS,
     TargetsView,
     has_label,
-    is_to_serve,
     left_at,
+    should_serve,
 )
 from quorate.agent.steward.state.actions import (
     DeregisterTarget,
@@ -28,7 +28,7 @@ from quorate.agent.steward.state.view import Assignment
 from quorate.swarm.state.ingress import DEREGISTERED
 from quorate.swarm.state.snapshot import Node
 
-UNHEALTHY_LOOK_SECONDS = 5.0  # poll interval while waiting for a target to become healthy
+UNHEALTHY_POLL_SECONDS = 5.0  # poll interval while waiting for a target to become healthy
 
 
 def place_targets(targets: TargetsView, may_be_left: Callable[[Node], bool], draft: Draft) -> None:
@@ -61,9 +61,9 @@ def place_targets(targets: TargetsView, may_be_left: Callable[[Node], bool], dra
     draft.remember("unregistered_since", missing)
     draft.do(*(action for key, action in missing.items() if key in draft.before.unregistered_since))
     if missing:
-        draft.look_within(0.3)
+        draft.poll_within(0.3)
     if targets.awaited:
-        draft.look_within(UNHEALTHY_LOOK_SECONDS)
+        draft.poll_within(UNHEALTHY_POLL_SECONDS)
 
 
 def _change_of_label(
@@ -72,14 +72,14 @@ def _change_of_label(
     snapshot = targets.view.snapshot
     # These cases bypass the steward's drain: a manual drain, a manual promotion, and a terminating manager
     # that is still a Raft member.
-    unfit = node.availability == "drain" or not is_to_serve(one) or (node.member and one.pool is not None)
+    unfit = node.availability == "drain" or not should_serve(one) or (node.member and one.pool is not None)
     if unfit or not targets.planned(node):
         return LeaveIngress(node.id, snapshot.utc) if targets.is_in(node) else None
     if has_label(node) or not node.ready or node.availability != "active" or may_be_left(node):
         return None
     if node.id in snapshot.ingress.starting:
         # The health service starts quickly, and would pass its check before the application is ready.
-        draft.look_within(1.0)
+        draft.poll_within(1.0)
         draft.waits(one.id, f"{one.id} becomes a target once the tasks for its listeners are running")
         return None
     return EnterIngress(node.id)
@@ -94,12 +94,12 @@ def _follow_label(targets: TargetsView, one: Assignment, node: Node, draft: Draf
         state = targets.state(listener, node)
         registered = state not in {None, DEREGISTERED}
         if targets.awaits_failed_check(listener, node):
-            draft.look_within(TARGET_LOOK_SECONDS)
+            draft.poll_within(TARGET_POLL_SECONDS)
         elif listener not in planned or left_at(node) is not None:
             if registered:
                 draft.do(DeregisterTarget(listener.target_group, one.id))
         elif has_label(node) and node.ready and state in ARRIVING:
-            draft.look_within(TARGET_LOOK_SECONDS)
+            draft.poll_within(TARGET_POLL_SECONDS)
             # Auto Scaling registers an instance once, at the end of its launch.
             if not registered and one.listed.in_service:
                 missing.append(RegisterTarget(listener.target_group, one.id))

@@ -20,7 +20,7 @@ from quorate.swarm.state.ingress import DEREGISTERED, HEALTHY, INITIAL
 from quorate.swarm.state.snapshot import Node
 
 HEALTH_SECONDS = 45.0  # maximum wait for health checks to fail before deregistering anyway
-TARGET_LOOK_SECONDS = 2.0  # poll interval for targets in transition; AWS emits no events for them
+TARGET_POLL_SECONDS = 2.0  # poll interval for targets in transition; AWS emits no events for them
 ARRIVING = frozenset({None, INITIAL, DEREGISTERED})
 """Transient target states of a labelled node. None means not registered."""
 
@@ -30,7 +30,7 @@ def leaving_seconds(plan: Plan) -> float:
     return HEALTH_SECONDS + plan.deregistration_seconds if plan.listeners else 0.0
 
 
-def is_to_serve(one: Assignment) -> bool:
+def should_serve(one: Assignment) -> bool:
     """Return whether the instance is healthy and in service, or about to enter service."""
     arriving = one.listed.lifecycle.startswith("Pending")
     return (arriving or one.listed.in_service) and one.listed.healthy and not one.group.emptying
@@ -180,7 +180,7 @@ class TargetsView:
         return {
             one.id: node
             for one in self.view.assignments
-            if is_to_serve(one) and one.group.name in listener.groups
+            if should_serve(one) and one.group.name in listener.groups
             for node in self.view.nodes_labelled.get(one.id, ())
             if node.ready and node.availability == "active"
         }

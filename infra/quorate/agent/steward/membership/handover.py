@@ -25,7 +25,7 @@ from quorate.layout import may_remove
 from quorate.swarm.state.snapshot import Node, Snapshot
 
 SILENCE_SECONDS = DEFAULT_TIMERS.handover
-FEWEST_MEMBERS = 3  # with two members, a handover would leave a single point of failure
+MIN_MEMBERS = 3  # with two members, a handover would leave a single point of failure
 PAUSE = timedelta(minutes=30)  # minimum interval between handovers, in case they do not help
 TIME_FORMAT = timestamps.TIME_FORMAT
 
@@ -112,8 +112,8 @@ def _obstacle(look: Snapshot, decision: Decision, now: datetime) -> str | None:
     ):
         return "another membership change is in progress"
     members = [node for node in look.nodes if node.reachability is not None]
-    if len(members) < FEWEST_MEMBERS:
-        return f"a handover requires {FEWEST_MEMBERS} managers, but the cluster has {len(members)}"
+    if len(members) < MIN_MEMBERS:
+        return f"a handover requires {MIN_MEMBERS} managers, but the cluster has {len(members)}"
     # Ignore the survival goal: missing it for a few seconds is better than having no working steward.
     leads = any(node.reachable and node.id == look.node_id for node in members)
     verdict = may_remove(len(members), sum(node.reachable for node in members), leads)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from quorate.agent.steward.ingress.targets_view import TARGET_LOOK_SECONDS, TargetsView
+from quorate.agent.steward.ingress.targets_view import TARGET_POLL_SECONDS, TargetsView
 from quorate.agent.steward.state.actions import Label
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import Assignment, ClusterView
@@ -53,7 +53,7 @@ def label_nodes(view: ClusterView, draft: Draft) -> None:
         if not _needs_load_balancer(view, node, availability):
             # Each node is visited once, so skip the duplicate check in `do`, which would be quadratic.
             draft.actions.append(Label(node.id, labels, availability))
-            draft.look_within(0.3)
+            draft.poll_within(0.3)
     _note_strangers(view, accounted, draft)
 
 
@@ -67,7 +67,7 @@ def drain_unschedulable_managers(view: ClusterView, draft: Draft) -> None:
         if not _needs_load_balancer(view, node, _availability(view, assignment, node, labels)):
             continue
         if TargetsView(view).may_send(node):
-            draft.look_within(TARGET_LOOK_SECONDS)
+            draft.poll_within(TARGET_POLL_SECONDS)
             draft.waits(
                 assignment.id,
                 f"{assignment.id} will be drained after it leaves the load balancer",
@@ -117,7 +117,7 @@ def _note_crowd(view: ClusterView, assignment: Assignment, draft: Draft) -> None
     ready = [node.id for node in view.nodes_at.get(assignment.address or "", []) if node.ready]
     if len(ready) > 1:
         # The engine rejoined, and Swarm has not yet marked its previous node as down.
-        draft.look_within(1.0)
+        draft.poll_within(1.0)
         draft.waits(
             assignment.id,
             f"{len(ready)} Ready nodes at {assignment.address}, expected one: waiting until "
@@ -147,7 +147,7 @@ def _note_strangers(view: ClusterView, accounted: set[str], draft: Draft) -> Non
                 Code.UNMANAGED_NODE,
             )
         elif node.instance is None:
-            draft.look_within(1.0)
+            draft.poll_within(1.0)
             draft.waits(
                 node.id,
                 f"node {node.id} at {node.address or 'no address'} matches no instance in this cluster: "

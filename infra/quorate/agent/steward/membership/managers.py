@@ -41,7 +41,7 @@ def demote_gone_member(view: ClusterView, draft: Draft) -> None:
             draft.do(Demote(node.id, code=Code.INSTANCE_GONE))
             return
         # The reachable members would still lack a majority. Wait for a member to recover.
-        draft.look_within(2.0)
+        draft.poll_within(2.0)
         draft.refuses(
             node.id,
             f"dead manager {node.id} ({node.instance}) is not removed: {verdict.reason}",
@@ -80,7 +80,7 @@ def demote_departing_member(view: ClusterView, draft: Draft) -> None:
     # If a preferred member has to wait, do not fall back to one whose removal would break the goal.
     first = [node for node in free if _keeps_goal(view, node)] or free
     for node in free:
-        draft.look_within(1.0)
+        draft.poll_within(1.0)
         about, verdict = f"{node.instance}", verdict_on_demotion(view, node, zone_rule=False)
         draft.one_too_many |= verdict.allowed
         if not verdict.allowed:
@@ -92,7 +92,7 @@ def demote_departing_member(view: ClusterView, draft: Draft) -> None:
             )
         elif node.reachable and (unconfirmed := sorted(view.snapshot.unconfirmed - {node.id})):
             # The quorum check counted an unconfirmed voter. Wait for the result from check_voters.py.
-            draft.look_within(0.3)
+            draft.poll_within(0.3)
             draft.waits(
                 about,
                 f"{_why_departing(view, node)}: it stays a manager until {unconfirmed[0]} responds "
@@ -189,7 +189,7 @@ def promote_steady_node(view: ClusterView, draft: Draft) -> None:
     fit = _fit_nodes(view, draft)
     since = draft.remember("fit_since", (_fit_key(one, node) for one, node in fit))
     if fit:
-        draft.look_within(0.3)
+        draft.poll_within(0.3)
     if not draft.may_change_membership or gone_members(view) or draft.one_too_many:
         # First remove dead members, even unconfirmed ones, and members whose successor has joined.
         return
@@ -199,7 +199,7 @@ def promote_steady_node(view: ClusterView, draft: Draft) -> None:
     if len(view.members) >= len(view.plan.slots) and may_count_dead(view, draft):
         # With an undetected dead member, exceeding the planned count could cost the quorum. A new cluster is
         # below the planned count and does not wait.
-        draft.look_within(1.0)
+        draft.poll_within(1.0)
         return
     steady = [
         (one, node)
@@ -233,7 +233,7 @@ def promote_steady_node(view: ClusterView, draft: Draft) -> None:
     verdict = verdict_on_promotion(view, node)
     if not verdict.allowed:
         # Quorum would be lost if the new member failed immediately. Wait for a member to recover.
-        draft.look_within(2.0)
+        draft.poll_within(2.0)
         draft.refuses(one.id, f"{one.slot} ({one.id}) is not promoted: {verdict.reason}", Code.QUORUM_AT_RISK)
     elif prepare_promotion(view, node, draft):
         draft.do(Promote(node.id, code=Code.SLOT_VACANT))
@@ -275,7 +275,7 @@ def _fit_nodes(view: ClusterView, draft: Draft) -> list[tuple[Assignment, Node]]
             fit.append((staying[0], node))
         elif not view.members_of_slot.get(slot.name):
             # The slot is empty, so a new node is expected soon.
-            draft.look_within(1.0)
+            draft.poll_within(1.0)
     return fit
 
 

@@ -35,7 +35,7 @@ def manage_snapshots(view: ClusterView, draft: Draft) -> None:
         if not node.down and not view.proven(node) and _needs_snapshot(view, node)
     ]
     if waiting:
-        draft.look_within(2.0)
+        draft.poll_within(2.0)
         if any(not node.reachable for node in waiting):
             # This also repairs a member that was promoted manually or by an older agent.
             prepare_promotion(view, waiting[0], draft)

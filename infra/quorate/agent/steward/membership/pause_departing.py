@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from quorate.agent.steward.data.kept_managers import reason_to_keep, release_verdict
+from quorate.agent.steward.data.kept_managers import assess_release, reason_to_keep
 from quorate.agent.steward.drain.move_tasks import Moves, drain_until
 from quorate.agent.steward.ingress.targets_view import TargetsView
 from quorate.agent.steward.state.actions import LABEL_DEPARTING, Label, NodeAction
@@ -31,9 +31,9 @@ def pause_departing_managers(view: ClusterView, moves: Moves, draft: Draft) -> N
         replaceable = (one.listed.ending or one.listed.retained) and _others_can_take_over(view, node)
         if not replaceable or ((kept := reason_to_keep(view, one, draft)) and kept.refused):
             if paused:
-                moves.give_back(node)
+                moves.reactivate(node)
         # Swarm stops the load balancer's health service only on an active node.
-        elif not paused and not TargetsView(view).is_in(node) and release_verdict(view, one, draft).allowed:
+        elif not paused and not TargetsView(view).is_in(node) and assess_release(view, one, draft).allowed:
             draft.do(Label(node.id, {LABEL_DEPARTING: "true"}, "pause"))
 
 

@@ -24,9 +24,9 @@ def record_gone(view: ClusterView, draft: Draft) -> None:
     found = [*ended, *gone_members(view), *_gone_nodes(view)]
     since = draft.remember("gone_since", (node.id for node in found))
     if any(draft.now - at < GONE_SECONDS for at in since.values()):
-        draft.look_within(GONE_SECONDS / 2)
+        draft.poll_within(GONE_SECONDS / 2)
     if any(draft.now - since[node.id] < MISSED_SECONDS for node in ended):
-        draft.look_within(ENDED_SECONDS / 2)
+        draft.poll_within(ENDED_SECONDS / 2)
 
 
 def gone_members(view: ClusterView) -> list[Node]:

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from quorate.agent.steward.data.clearance import exemption
-from quorate.agent.steward.data.gate import Gate
 from quorate.agent.steward.data.kept_managers import held_managers
+from quorate.agent.steward.data.termination_checker import TerminationChecker
 from quorate.agent.steward.membership.replacement_brake import ReplacementBrake
 from quorate.agent.steward.state.actions import MarkUnhealthy
 from quorate.agent.steward.state.decision import Draft
@@ -23,7 +23,7 @@ RETRY_SECONDS = 45.0  # retry delay if the group does not show the mark: the cal
 BRAKE_REMEDY = "Check the pool's Auto Scaling activity, and that workers reach the managers on TCP port 2377"
 
 
-def replace_silent_instance(view: ClusterView, draft: Draft) -> None:
+def replace_unresponsive_instance(view: ClusterView, draft: Draft) -> None:
     """Mark at most one unresponsive instance unhealthy, and explain why each of the others stays."""
     _Replacement(view, draft).decide()
 
@@ -44,7 +44,10 @@ class _Replacement:
             key: at for key, at in draft.before.marked_at.items() if draft.now - at < MARK_AGAIN_SECONDS
         }
         self._busy_roles = _roles_being_replaced(view, draft, self._marked.keys() & self._silent.keys())
-        self._gate, self._brake = Gate(view, draft), ReplacementBrake(view, draft, self._silent, self._marked)
+        self._checker, self._brake = (
+            TerminationChecker(view, draft),
+            ReplacementBrake(view, draft, self._silent, self._marked),
+        )
         self._may_replace = draft.may_change_membership
         self._pauses: set[str] = set()
 
@@ -59,12 +62,12 @@ class _Replacement:
 
     def _consider(self, host: Assignment, trouble: str) -> None:
         """Leave the instance alone until its timeout, during a zone outage, and if it needs an operator."""
-        view, draft, gate = self._view, self._draft, self._gate
+        view, draft, checker = self._view, self._draft, self._checker
         mark, timeout = MarkUnhealthy(host.id, code=Code.UNRESPONSIVE), draft.timers.unresponsive
-        gated = not exemption(view, mark)
-        spared = (_gate_refusal(gate, host, self._marked) if gated else None) or _operator_drain(
-            view, gate, host
-        )
+        needs_check = not exemption(view, mark)
+        spared = (
+            _termination_refusal(checker, host, self._marked) if needs_check else None
+        ) or _operator_drain(view, checker, host)
         text = f"{host.id} is running, but {trouble} after {timeout:.0f} s"
         zone = host.ec2.zone if host.ec2 else "unknown"
         if draft.now - self._since[_silence_key(view, host)] < timeout:
@@ -82,9 +85,11 @@ class _Replacement:
             draft.refuses(host.id, f"{text}: not replaced: {spared}", Code.TERMINATION_BLOCKED)
             draft.warn("node-not-replaced", host.id, f"unresponsive node is not replaced: {spared}")
         else:
-            self._replace_if_safe(host, mark, text, gated=gated)
+            self._replace_if_safe(host, mark, text, needs_check=needs_check)
 
-    def _replace_if_safe(self, host: Assignment, mark: MarkUnhealthy, text: str, *, gated: bool) -> None:
+    def _replace_if_safe(
+        self, host: Assignment, mark: MarkUnhealthy, text: str, *, needs_check: bool
+    ) -> None:
         view, draft, first = self._view, self._draft, host.id not in self._marked
         if not self._may_replace or (first and _role(host) in self._busy_roles):
             # One manager and one worker at a time.
@@ -95,8 +100,8 @@ class _Replacement:
         elif reason := _reason_against_replacing(view, host):
             # It may still be alive, so the zone goal applies as well.
             draft.refuses(host.id, f"{text}: not replaced: {reason}", Code.QUORUM_AT_RISK)
-        elif gated and not (verdict := self._gate.check(host.id, leaving=self._marked)).allowed:
-            draft.waits(host.id, f"{text}: {verdict}", Code.TERMINATION_BLOCKED)
+        elif needs_check and not (assessment := self._checker.check(host.id, leaving=self._marked)).allowed:
+            draft.waits(host.id, f"{text}: {assessment}", Code.TERMINATION_BLOCKED)
         else:
             draft.do(mark)
             draft.waits(
@@ -118,7 +123,7 @@ def _roles_being_replaced(view: ClusterView, draft: Draft, marked: Collection[st
 
     Group listings lag, so the steward's own marks count. A reachable manager that waits for its successor
     does not: it may be waiting for the very instance that is unresponsive. Nor does a termination that may
-    never finish, because its zone has failed or the gate holds it.
+    never finish, because its zone has failed or the termination check holds it.
     """
     held = held_managers(view, draft)
     return {
@@ -140,17 +145,17 @@ def _is_worker(view: ClusterView, one: Assignment) -> bool:
     return one.pool is not None and not any(node.member for node in view.nodes_of(one))
 
 
-def _gate_refusal(gate: Gate, one: Assignment, marked: Collection[str]) -> str | None:
+def _termination_refusal(checker: TerminationChecker, one: Assignment, marked: Collection[str]) -> str | None:
     """Return why only an operator may terminate this instance, with the remedy, or None."""
-    verdict = gate.preview(one.id, leaving=marked)
-    if verdict.outcome is Outcome.PROTECTED:
-        return f"{verdict}. {verdict.remedy}"
-    if verdict.refused:
-        return f"{verdict}. Reboot the instance, or terminate it yourself to give up its data"
+    assessment = checker.preview(one.id, leaving=marked)
+    if assessment.outcome is Outcome.PROTECTED:
+        return f"{assessment}. {assessment.remedy}"
+    if assessment.refused:
+        return f"{assessment}. Reboot the instance, or terminate it yourself to give up its data"
     return None
 
 
-def _operator_drain(view: ClusterView, gate: Gate, one: Assignment) -> str | None:
+def _operator_drain(view: ClusterView, checker: TerminationChecker, one: Assignment) -> str | None:
     """Return why the instance is spared for an operator's maintenance, with the remedy, or None."""
     for node in view.nodes_of(one):
         # Quorate itself drains new nodes, unschedulable managers and nodes that it scales in.
@@ -158,7 +163,7 @@ def _operator_drain(view: ClusterView, gate: Gate, one: Assignment) -> str | Non
         by_operator = node.instance is not None and takes_tasks and LABEL_UNNEEDED not in node.labels
         if node.availability == "drain" and by_operator and not view.superseded(node):
             remedy = f"Restart its engine, or run `quorate cluster undrain {one.id}` to have it replaced"
-            return f"{gate.name(one.id)} was drained by an operator. {remedy}"
+            return f"{checker.name(one.id)} was drained by an operator. {remedy}"
     return None
 
 

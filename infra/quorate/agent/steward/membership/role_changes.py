@@ -11,7 +11,7 @@ from quorate.contract.membership_codes import MembershipCode as Code
 from quorate.swarm.state.snapshot import Node
 
 STUCK_SECONDS = 30.0  # timeout for a promotion or demotion
-INVENTORY_LEAD_SECONDS = 5.0  # refresh the inventory this long before the timeout, for the termination gate
+INVENTORY_LEAD_SECONDS = 5.0  # refresh the inventory this long before the timeout, for the termination check
 ARRIVAL_SECONDS = 10.0  # delay before draining a manually promoted worker
 
 
@@ -44,7 +44,7 @@ def finish_last_change(view: ClusterView, draft: Draft) -> bool:
             return False
     for node in changing:
         # Role changes are asynchronous and require the node to respond.
-        draft.look_within(0.3)
+        draft.poll_within(0.3)
         if node.reachability is None and _is_workers(view, node):
             _note_promoted_worker(node, draft.now - since[node.id], draft)
             continue
@@ -95,11 +95,11 @@ def _give_up_promotion(view: ClusterView, node: Node, draft: Draft) -> None:
             draft.do(AbandonLaunch(one.group.name, one.id, code=Code.PROMOTION_FAILED))
         elif one.listed.healthy:
             mark = MarkUnhealthy(one.id, code=Code.PROMOTION_FAILED)
-            if (verdict := clearance(view, mark, draft)).allowed:
+            if (assessment := clearance(view, mark, draft)).allowed:
                 draft.do(mark)
             else:
                 # The node blocks every membership change, so it is removed regardless. Without a node, the
-                # instance is left to replace_silent_instance.
-                outcome = f"Its instance is not replaced yet: {verdict}"
+                # instance is left to replace_unresponsive_instance.
+                outcome = f"Its instance is not replaced yet: {assessment}"
     draft.do(Remove(node.id, code=Code.PROMOTION_FAILED))
     draft.waits(node.id, f"{text}. {outcome}", Code.PROMOTION_FAILED)

@@ -32,7 +32,7 @@ def dissolve(view: ClusterView, draft: Draft) -> None:
     while a majority of managers is running.
     """
     own = view.assignment_of.get(view.snapshot.instance_id)
-    draft.look_within(1.0)
+    draft.poll_within(1.0)
     ours = [one for one in view.assignments if one.slot or one.pool]
     others = [one for one in ours if one is not own and not _has_ended(one)]
     workers = [one for one in others if one.pool]

@@ -121,7 +121,8 @@ def _with_consent(view: ClusterView, home: Home) -> Home:
         home = replace(home, consent_until=utc + CONSENT_SECONDS)
     if utc >= home.consent_until:
         return replace(home, consent_until=0.0)
-    # A terminating manager runs its tasks until it is drained, and the gate may yet keep its disk.
+    # A terminating manager runs its tasks until it is drained, and the termination check may yet keep its
+    # disk.
     nodes = view.nodes_labelled.get(home.place, ())
     in_use = any(node.availability != "drain" and not node.down for node in nodes)
     if is_gone(view, home.place) or (_is_leaving(view, home.place) and not in_use):

@@ -39,7 +39,7 @@ LONG_RUN_SECONDS = 3600.0
 
 
 @dataclass(frozen=True)
-class GivenLogin:
+class AppliedLogin:
     """The image for which this leader wrote credentials, and their renewal time (monotonic)."""
 
     image: str
@@ -74,12 +74,12 @@ class RenewalContext:
     on_demand: bool = False
 
 
-def lies_in(image: str, registry: str) -> bool:
+def is_in_registry(image: str, registry: str) -> bool:
     """Return whether the image is pulled from this host."""
     return image.startswith(f"{registry}/")
 
 
-def is_due(service: SwarmService, given: GivenLogin | None, now: float) -> bool:
+def is_due(service: SwarmService, given: AppliedLogin | None, now: float) -> bool:
     """Return whether the service needs to be checked for renewal."""
     return given is None or given.image != service.image or now >= given.renew_at or service.renews_login
 
@@ -176,7 +176,7 @@ def _paused_without_login(
     """
     return (
         service.update == "paused"
-        and (on_demand or not lies_in(service.former_image, registry))
+        and (on_demand or not is_in_registry(service.former_image, registry))
         and not _two_in_one_place(tasks)
         and any(task.state == "rejected" and image_of(task.template) == service.image for task in tasks)
     )

@@ -16,12 +16,12 @@ from quorate.agent.steward import apply
 from quorate.agent.steward.failures import describe_error
 from quorate.agent.steward.registry.login_rules import (
     LONG_RUN_SECONDS,
-    GivenLogin,
+    AppliedLogin,
     LoginStep,
     LoginWait,
     RenewalContext,
     is_due,
-    lies_in,
+    is_in_registry,
     next_step,
 )
 from quorate.agent.steward.state.decision import Note, Tone
@@ -37,7 +37,7 @@ QUIET_SECONDS = 60.0  # fallback poll interval, in case an event is lost
 WAIT_SECONDS = 5.0  # poll interval while a renewal is postponed; Swarm emits no task events
 RETRY_SECONDS = 10.0  # delay after an AWS or engine error, regardless of events
 ROLLBACK_SECONDS = 30.0  # how long a rollback status stays visible before a renewal clears it
-MOST_WRITES = 20  # per poll, to avoid delaying reconciliation
+MAX_WRITES = 20  # per poll, to avoid delaying reconciliation
 _MESSAGES = {
     LoginStep.WRITE: "renewed ECR credentials",
     LoginStep.REPLACE: "renewed ECR credentials, replacing tasks with outdated constraints start-first",
@@ -57,7 +57,7 @@ class LoginRenewal:
     """The ECR host from the latest plan, or an empty string."""
     clock: Callable[[], float] = time.monotonic
     notes: tuple[Note, ...] = ()
-    _given: dict[str, GivenLogin] = field(default_factory=dict)
+    _given: dict[str, AppliedLogin] = field(default_factory=dict)
     _look_at: float = float("-inf")
     _retry_at: float = float("-inf")
     wall_clock: Callable[[], float] = time.time
@@ -81,19 +81,19 @@ class LoginRenewal:
 
     def _look(self) -> None:
         now = self.clock()
-        services = [one for one in self.engine.services() if lies_in(one.image, self.registry)]
+        services = [one for one in self.engine.services() if is_in_registry(one.image, self.registry)]
         self._given = {one.id: self._after_rollback(one, now) for one in services if one.id in self._given}
         due = [one for one in services if is_due(one, self._given.get(one.id), now)]
         self._on_demand &= {service.id for service in due}
         steps, notes = self._decide(due, now)
-        notes += self._carry_out(steps[:MOST_WRITES])
+        notes += self._execute(steps[:MAX_WRITES])
         self.notes = tuple(notes)
-        pause = 0.0 if len(steps) > MOST_WRITES else WAIT_SECONDS if due else QUIET_SECONDS
+        pause = 0.0 if len(steps) > MAX_WRITES else WAIT_SECONDS if due else QUIET_SECONDS
         self._look_at = min(
             [now + pause, *(one.renew_at for one in self._given.values() if one.renew_at > now)]
         )
 
-    def _after_rollback(self, service: SwarmService, now: float) -> GivenLogin:
+    def _after_rollback(self, service: SwarmService, now: float) -> AppliedLogin:
         """Bring the renewal forward after a rollback, which restores older credentials or none."""
         given = self._given[service.id]
         if service.update != "rollback_completed":
@@ -125,7 +125,7 @@ class LoginRenewal:
                 steps.append((service, step))
         return steps, notes
 
-    def _carry_out(self, steps: Sequence[tuple[SwarmService, LoginStep]]) -> list[Note]:
+    def _execute(self, steps: Sequence[tuple[SwarmService, LoginStep]]) -> list[Note]:
         """Apply the updates with one new token, and return a note for each rejected update."""
         login: RegistryLogin | None = None
         carried: RegistryLogin | None
@@ -143,7 +143,7 @@ class LoginRenewal:
                 notes.append(self._note(service, Tone.UNKNOWN, describe_error(error)))
                 continue
             if carried is not None:
-                self._given[service.id] = GivenLogin(service.image, self.clock() + carried.seconds / 2)
+                self._given[service.id] = AppliedLogin(service.image, self.clock() + carried.seconds / 2)
                 self._long_run_seconds = min(LONG_RUN_SECONDS, carried.seconds / 2)
                 self._on_demand.discard(service.id)
             self.journal.info(f"service {service.name}: {_MESSAGES[step]}", service=service.id)

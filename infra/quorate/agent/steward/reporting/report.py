@@ -22,7 +22,7 @@ from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.compatibility import READER
 from quorate.contract.labels import LABEL_POOL, LABEL_SLOT, LABEL_ZONE
 from quorate.contract.reports import (
-    MOST_NAMES,
+    MAX_NAMES,
     REPORT_SECONDS,
     FragileServices,
     Report,
@@ -178,7 +178,7 @@ def compose(
             )
             for pool, there in sorted(workers.items())
         ),
-        resting=dict(sorted(resting)[:MOST_NAMES]),
+        resting=dict(sorted(resting)[:MAX_NAMES]),
         notes=shortened_texts(note.text for note in decision.notes),
         troubles=shortened_texts(troubles),
         fragile=fragile,

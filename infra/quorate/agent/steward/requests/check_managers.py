@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from quorate.agent.steward.data.gate import Gate
+from quorate.agent.steward.data.termination_checker import TerminationChecker
 from quorate.agent.steward.requests.forecast_roll import forecast_roll
 from quorate.agent.steward.requests.validation import resolve_nodes
 from quorate.agent.steward.state.decision import Draft
@@ -17,7 +17,7 @@ from quorate.contract.requests import REPLACE, ReasonCode, Request, RequestRefus
 from quorate.errors import Refused
 from quorate.layout.live_tolerance import LiveTolerance, Member, live_tolerance
 from quorate.swarm.rules.refusals import summarize
-from quorate.swarm.rules.termination import gate_refusals, with_verdicts
+from quorate.swarm.rules.termination import termination_refusals, with_assessments
 from quorate.swarm.state.snapshot import Node
 
 
@@ -27,14 +27,14 @@ def check_managers(view: ClusterView, request: Request, draft: Draft) -> DrainFo
     chosen = {one.id: next((node.id for node in view.nodes_of(one)), "") for one in targets}
     if workers := ", ".join(one.id for one in targets if one.slot is None):
         return DrainForecast(request.id, f"not a manager: {workers}", chosen=chosen, code=ReasonCode.INVALID)
-    gate = Gate(view, draft)
-    verdicts = [gate.check(one.id, delete_volumes=request.delete_volumes) for one in targets]
-    if any(verdict.pending for verdict in verdicts):
+    checker = TerminationChecker(view, draft)
+    assessments = [checker.check(one.id, delete_volumes=request.delete_volumes) for one in targets]
+    if any(assessment.pending for assessment in assessments):
         return None
     nodes = [node for one in targets for node in view.nodes_of(one) if not node.down]
     # The successor is schedulable before its predecessor is drained, so there is always a spare node.
     forecast, service_refusals = forecast_roll(view, replace(request, count=1), nodes, draft)
-    refusals = [*_engine_refusals(view, request), *gate_refusals(verdicts), *service_refusals]
+    refusals = [*_engine_refusals(view, request), *termination_refusals(assessments), *service_refusals]
     if problem := why_degraded(view, request, targets[0]):
         next_step = "Wait until `quorate cluster status` reports healthy managers"
         refusals.append(
@@ -45,7 +45,7 @@ def check_managers(view: ClusterView, request: Request, draft: Draft) -> DrainFo
     forecast = replace(
         forecast, code=code, refused=refused, chosen=chosen, changes=tuple(chosen), notes=notes
     )
-    return with_verdicts(forecast, verdicts)
+    return with_assessments(forecast, assessments)
 
 
 def in_order(view: ClusterView, targets: Sequence[Assignment]) -> list[Assignment]:

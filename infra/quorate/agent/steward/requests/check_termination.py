@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from quorate.agent.steward.data.gate import Gate
+from quorate.agent.steward.data.termination_checker import TerminationChecker
 from quorate.agent.steward.drain.forecast import forecast_nodes
 from quorate.agent.steward.requests.choose_instances import choose_instances
 from quorate.agent.steward.requests.forecast_roll import forecast_roll
@@ -16,7 +16,7 @@ from quorate.contract.forecasts import DrainForecast
 from quorate.contract.requests import PROTOCOL, ROLL, SCALE_IN, ReasonCode, Request, RequestRefused
 from quorate.errors import Refused
 from quorate.swarm.rules.refusals import service_refusals, summarize
-from quorate.swarm.rules.termination import Verdict, gate_refusals, with_verdicts
+from quorate.swarm.rules.termination import Assessment, termination_refusals, with_assessments
 from quorate.swarm.state.global_health import global_health
 from quorate.swarm.state.services import Leaving
 from quorate.swarm.state.snapshot import Node
@@ -25,35 +25,35 @@ from quorate.swarm.state.task_progress import starting_services
 
 def check_termination(view: ClusterView, check: Request, draft: Draft) -> DrainForecast | None:
     """Answer a scale-in, roll or terminate check; return None while inventories are being fetched."""
-    gate, snapshot = Gate(view, draft), view.snapshot
-    by_instance = {one: gate.check(one, delete_volumes=check.delete_volumes) for one in check.nodes}
-    if any(verdict.pending for verdict in by_instance.values()):
+    checker, snapshot = TerminationChecker(view, draft), view.snapshot
+    by_instance = {one: checker.check(one, delete_volumes=check.delete_volumes) for one in check.nodes}
+    if any(assessment.pending for assessment in by_instance.values()):
         return None
     try:
         chosen = _choose(view, check, by_instance)
     except Refused as shortage:
-        blocked = [verdict for verdict in by_instance.values() if verdict.refused]
+        blocked = [assessment for assessment in by_instance.values() if assessment.refused]
         unavoidable = blocked if len(by_instance) - len(blocked) < check.count else []
-        code, refused = summarize([*gate_refusals(unavoidable), shortage])
+        code, refused = summarize([*termination_refusals(unavoidable), shortage])
         return DrainForecast(check.id, refused, code=code if unavoidable else ReasonCode.NO_CAPACITY)
-    verdicts, nodes = [by_instance[one] for one in chosen], [node for node in chosen.values() if node]
+    assessments, nodes = [by_instance[one] for one in chosen], [node for node in chosen.values() if node]
     forecast, refusals = DrainForecast(check.id), list[Refused]()
     if check.kind == ROLL:
         forecast, refusals = forecast_roll(view, check, nodes, draft)
-        refusals += _rebalancing_refusals(view, check, draft)
+        refusals += _zone_balancing_refusals(view, check, draft)
     elif check.kind == SCALE_IN:
         forecast = forecast_nodes(view, check.id, nodes, draft)
         refusals = [*node_refusals(view, check, nodes), *service_refusals(check, forecast.services)]
     if check.protocol < PROTOCOL:
         refusals += _old_client_refusals(
-            [one for one in verdicts if one.replicated or one.data], "Upgrade it"
+            [one for one in assessments if one.replicated or one.data], "Upgrade it"
         )
-    refusals += _replica_refusals(view, check, forecast, verdicts, nodes)
-    code, refused = summarize([*gate_refusals(verdicts, by_instance.values()), *refusals])
+    refusals += _replica_refusals(view, check, forecast, assessments, nodes)
+    code, refused = summarize([*termination_refusals(assessments, by_instance.values()), *refusals])
     # Each drain waits for its own replicated services, but not for the global ones on a new node.
     global_services = [one for one in snapshot.workload.services if one.replicas is None and not one.is_job]
     return replace(
-        with_verdicts(forecast, verdicts),
+        with_assessments(forecast, assessments),
         code=code,
         refused=refused,
         chosen={instance: node.id if node else "" for instance, node in chosen.items()},
@@ -66,38 +66,42 @@ def check_termination(view: ClusterView, check: Request, draft: Draft) -> DrainF
 
 
 def check_old_roll(view: ClusterView, request: Request, draft: Draft) -> list[Refused] | None:
-    """Apply the gate to a drain that may be a step of an older client's roll; None while it is pending.
+    """Check a drain that may be a step of an older client's roll. Return None while that is pending.
 
     Such a client names the nodes by instance ID, and terminates them after the drain without asking.
     """
     instances = [view.assignment_of.get(name) for name in request.nodes]
     if request.protocol >= PROTOCOL or not all(one and one.pool for one in instances):
         return []
-    gate = Gate(view, draft)
-    verdicts = [gate.check(instance) for instance in request.nodes]
-    if any(verdict.pending for verdict in verdicts):
+    checker = TerminationChecker(view, draft)
+    assessments = [checker.check(instance) for instance in request.nodes]
+    if any(assessment.pending for assessment in assessments):
         return None
-    unsafe = [verdict for verdict in verdicts if verdict.replicated or not verdict.allowed]
+    unsafe = [assessment for assessment in assessments if assessment.replicated or not assessment.allowed]
     return _old_client_refusals(unsafe, "Upgrade it. To only drain a node, use its host name")
 
 
-def _old_client_refusals(verdicts: Sequence[Verdict], next_step: str) -> list[Refused]:
-    if not verdicts:
+def _old_client_refusals(assessments: Sequence[Assessment], next_step: str) -> list[Refused]:
+    if not assessments:
         return []
-    listed = "; ".join(f"{one.name} holds replicated data" if one.allowed else str(one) for one in verdicts)
+    listed = "; ".join(
+        f"{one.name} holds replicated data" if one.allowed else str(one) for one in assessments
+    )
     reason = "this version of the quorate command cannot terminate such nodes safely"
     return [RequestRefused(ReasonCode.OLD_CLIENT, "nodes", listed, reason, next_step)]
 
 
-def _choose(view: ClusterView, check: Request, verdicts: Mapping[str, Verdict]) -> dict[str, Node | None]:
+def _choose(
+    view: ClusterView, check: Request, assessments: Mapping[str, Assessment]
+) -> dict[str, Node | None]:
     """Return the instances to terminate, each with its node, or None if there is nothing to drain."""
     if check.kind != SCALE_IN:
         nodes = {node.instance: node for node in view.snapshot.nodes if not node.down}
         return {instance: nodes.get(instance) for instance in check.nodes}
-    return choose_instances(view.snapshot, check, verdicts)
+    return choose_instances(view.snapshot, check, assessments)
 
 
-def _rebalancing_refusals(view: ClusterView, check: Request, draft: Draft) -> Iterator[Refused]:
+def _zone_balancing_refusals(view: ClusterView, check: Request, draft: Draft) -> Iterator[Refused]:
     """Refuse a roll that would keep a zone move's extra node. An autoscaled pool removes that node itself."""
     autoscaled = {pool.name for pool in view.plan.autoscaled}
     sizes = {one.pool: one.group.desired for one in map(view.assignment_of.get, check.nodes) if one}
@@ -106,7 +110,7 @@ def _rebalancing_refusals(view: ClusterView, check: Request, draft: Draft) -> It
             yield RequestRefused(
                 ReasonCode.REBALANCING,
                 f"pool {pool}",
-                "zone rebalancing has added a temporary node",
+                "zone balancing has added a temporary node",
                 "a roll would keep it",
                 f"Try again in a few minutes, or run `quorate cluster scale {pool}={move.size}` first",
             )
@@ -116,10 +120,10 @@ def _replica_refusals(
     view: ClusterView,
     check: Request,
     forecast: DrainForecast,
-    verdicts: Sequence[Verdict],
+    assessments: Sequence[Assessment],
     nodes: Sequence[Node],
 ) -> Iterator[Refused]:
-    """Refuse now what the gate would refuse halfway: a replica with nowhere to go, or the last copy."""
+    """Refuse now what would be refused halfway: a replica with nowhere to go, or the last copy."""
     homeless = {one.service for one in forecast.services if one.fate == Leaving.NOWHERE}
     if check.kind == SCALE_IN:
         leaving = {node.id for node in nodes}
@@ -127,7 +131,7 @@ def _replica_refusals(
         homeless |= {
             name for name, one in replicas.items() if one.is_global and set(one.running_on) <= leaving
         }
-    for mount in sorted({mount for verdict in verdicts for mount in verdict.replicated}):
+    for mount in sorted({mount for assessment in assessments for mount in assessment.replicated}):
         if homeless & set(mount.services) and mount.name not in (check.delete_volumes or ()):
             next_step = "Provide another node for its service, or name it in --delete-volumes"
             yield RequestRefused(

@@ -9,7 +9,7 @@ from quorate.contract.labels import LABEL_POOL
 from quorate.contract.requests import Request
 from quorate.errors import Refused
 from quorate.placement import choose_nodes
-from quorate.swarm.rules.termination import Outcome, Verdict
+from quorate.swarm.rules.termination import Assessment, Outcome
 from quorate.swarm.state.services import Leaving, fate_on_drain
 from quorate.swarm.state.snapshot import Node, Snapshot
 
@@ -17,13 +17,13 @@ INTERRUPTION = 1000  # cost of interrupting a task, relative to moving one grace
 
 
 def choose_instances(
-    snapshot: Snapshot, request: Request, verdicts: Mapping[str, Verdict] | None = None
+    snapshot: Snapshot, request: Request, verdicts: Mapping[str, Assessment] | None = None
 ) -> dict[str, Node | None]:
     """Choose `request.count` instances and their nodes. Raise Refused if too few can be removed.
 
-    All candidates must be in one pool. Instances without data come first, according to the gate's `verdicts`;
-    the caller must still reject a chosen instance that is not allowed. Ties favor instances without a
-    responsive node, which map to None.
+    All candidates must be in one pool. Instances without data come first, according to the termination
+    check's `verdicts`; the caller must still reject a chosen instance that is not allowed. Ties favor
+    instances without a responsive node, which map to None.
     """
     ranks = dict.fromkeys(request.nodes, 0) | {key: _rank(one) for key, one in (verdicts or {}).items()}
     nodes = {
@@ -69,8 +69,8 @@ def choose_instances(
     return chosen | {f"{node.instance}": node for node in nodes.values() if node.id in choice.nodes}
 
 
-def _rank(verdict: Verdict) -> int:
+def _rank(assessment: Assessment) -> int:
     """Rank an instance by what its termination costs. Consent to delete data is no reason to prefer it."""
-    if verdict.refused:
-        return 4 if verdict.outcome is Outcome.PROTECTED else 3
-    return 2 if verdict.data or not verdict.complete else int(bool(verdict.replicated))
+    if assessment.refused:
+        return 4 if assessment.outcome is Outcome.PROTECTED else 3
+    return 2 if assessment.data or not assessment.complete else int(bool(assessment.replicated))

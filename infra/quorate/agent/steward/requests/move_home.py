@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from quorate.agent.steward.data.gate import PENDING_SECONDS
+from quorate.agent.steward.data.termination_checker import PENDING_SECONDS
 from quorate.agent.steward.pins.home_rules import is_available, is_gone, is_usable
 from quorate.agent.steward.pins.write_rules import may_run_again
 from quorate.agent.steward.requests.validation import require_schedulable, resolve_nodes
@@ -76,7 +76,7 @@ def _check_pin(
         return HomeChange(instance, False, f"{name} is already pinned to {host}")
     if instance not in known.fresh:
         draft.refresh_inventories.add(instance)
-        draft.look_within(PENDING_SECONDS)
+        draft.poll_within(PENDING_SECONDS)
         return None
     wanted = Home(name, instance, named_mounts(service)) if service else home
     assert wanted is not None

@@ -9,8 +9,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 
-from quorate.agent.steward.data.gate import Gate
 from quorate.agent.steward.data.kept_managers import kept_managers
+from quorate.agent.steward.data.termination_checker import TerminationChecker
 from quorate.agent.steward.drain.move_tasks import Moves
 from quorate.agent.steward.drain.terminating_nodes import LABEL_KEPT
 from quorate.agent.steward.ingress.targets_view import TargetsView, leaving_seconds
@@ -38,7 +38,7 @@ from quorate.contract.requests import (
     StewardAnswer,
 )
 from quorate.swarm.rules.refusals import summarize
-from quorate.swarm.rules.termination import CODES, Outcome, gate_refusals
+from quorate.swarm.rules.termination import CODES, Outcome, termination_refusals
 from quorate.swarm.state.snapshot import Node
 from quorate.timestamps import format_timestamp
 
@@ -95,7 +95,7 @@ class ManagerRoll:
             return _noted(self.view, answer, instance, f"waiting: {obstacle}")
         if old.labels.get(LABEL_KEPT) != self.request.id:
             self.draft.do(Label(old.id, {LABEL_KEPT: self.request.id}))
-            self.draft.look_within(0.0)
+            self.draft.poll_within(0.0)
             return answer
         reason = (
             f"{obstacle}. {instance} is no longer a manager, but is kept with its tasks. Fix the service, "
@@ -160,10 +160,12 @@ class ManagerRoll:
             view, self.draft
         ):
             return self._wait(answer, "managers", "verifying the voters", ReasonCode.DEGRADED)
-        verdict = Gate(view, self.draft).check(old.id, delete_volumes=self.request.delete_volumes)
-        if verdict.refused:
-            return self._stop(answer, *summarize(gate_refusals([verdict])))
-        return None if verdict.allowed else self._wait(answer, old.id, verdict.reason)
+        assessment = TerminationChecker(view, self.draft).check(
+            old.id, delete_volumes=self.request.delete_volumes
+        )
+        if assessment.refused:
+            return self._stop(answer, *summarize(termination_refusals([assessment])))
+        return None if assessment.allowed else self._wait(answer, old.id, assessment.reason)
 
     def _await_successor(self, answer: StewardAnswer) -> StewardAnswer:
         view, roll = self.view, answer.roll
@@ -177,7 +179,7 @@ class ManagerRoll:
             return self._await_promotion(answer, staying)
         if kept := kept_managers(view, self.draft).get(roll.current):
             if kept.outcome in {Outcome.DATA, Outcome.PROTECTED}:
-                return self._stop(answer, *summarize(gate_refusals([kept])))
+                return self._stop(answer, *summarize(termination_refusals([kept])))
             return self._wait(answer, roll.current, kept.reason, CODES[kept.outcome])
         if text := self._unfinished(roll, successor.instance if successor else None):
             return self._wait(answer, roll.current, text)

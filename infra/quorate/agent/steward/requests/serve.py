@@ -13,7 +13,7 @@ from datetime import datetime
 from quorate.agent.steward.data.left_behind import left_behind
 from quorate.agent.steward.drain.forecast import forecast_nodes, forecast_services, service_notes
 from quorate.agent.steward.drain.move_tasks import Moves
-from quorate.agent.steward.drain.rebalance import forecast_level, next_step, services_to_level
+from quorate.agent.steward.drain.rebalance import forecast_rebalance, next_step, services_to_rebalance
 from quorate.agent.steward.ingress.describe_ports import describe_ports
 from quorate.agent.steward.ingress.targets_view import TargetsView, leaving_seconds
 from quorate.agent.steward.requests.check_managers import check_managers
@@ -61,7 +61,7 @@ from quorate.timestamps import format_timestamp
 EMPTY = "it is drained and empty"
 ROLLBACK_SECONDS = 45.0  # maximum wait for the rollback of a failed or cancelled request
 NEXT_STEP_SECONDS = 0.05  # a manager roll records each step in one pass, and takes it in the next
-MOST_TASKS = 5  # tasks listed per message
+MAX_TASKS = 5  # tasks listed per message
 
 
 def serve_request(view: ClusterView, moves: Moves, draft: Draft) -> None:
@@ -70,7 +70,7 @@ def serve_request(view: ClusterView, moves: Moves, draft: Draft) -> None:
     request = requests.open if requests else None
     if requests is None or request is None:
         return
-    draft.look_within(1.0)
+    draft.poll_within(1.0)
     before = requests.progress
     after = _begin(view, request, moves, draft) if before is None else before
     if after is None:
@@ -87,7 +87,7 @@ def serve_request(view: ClusterView, moves: Moves, draft: Draft) -> None:
         elif request.kind in {REPLACE, ROLL_MANAGERS}:
             after = ManagerRoll(view, request, draft, moves).advance(after)
             if before is None or after.roll != before.roll:
-                draft.look_within(NEXT_STEP_SECONDS)
+                draft.poll_within(NEXT_STEP_SECONDS)
         else:
             after = _level(view, request, after, moves, draft)
         after = replace(after, changed=after.changed or len(draft.actions) > done_before)
@@ -95,7 +95,7 @@ def serve_request(view: ClusterView, moves: Moves, draft: Draft) -> None:
         draft.do(WriteAnswer(after))
 
 
-def answer_check(view: ClusterView, draft: Draft) -> None:
+def respond_to_check(view: ClusterView, draft: Draft) -> None:
     """Respond to a dry run with its predicted effect and any reason to reject it."""
     check = view.snapshot.requests.check if view.snapshot.requests else None
     if check is None or view.snapshot.occupancy is None or not view.snapshot.workload_known:
@@ -126,7 +126,7 @@ def _forecast(view: ClusterView, check: Request, draft: Draft) -> DrainForecast 
 
 def _forecast_moves(view: ClusterView, check: Request, now: Occupancy, draft: Draft) -> DrainForecast:
     if check.kind == "level":
-        services = forecast_level(view.snapshot.workload, now, check.services)
+        services = forecast_rebalance(view.snapshot.workload, now, check.services)
         changes = tuple(one.service for one in services)
         return DrainForecast(
             check.id, services=services, changes=changes, notes=(*_data_notes(view).values(),)
@@ -165,7 +165,7 @@ def _accept(
     if request.kind in {REPLACE, ROLL_MANAGERS}:
         return begin_roll(view, request, draft)
     if request.kind == "level":
-        meant = services_to_level(view.snapshot.workload, request.services)
+        meant = services_to_rebalance(view.snapshot.workload, request.services)
         return _with(view, replace(answer, levelled={one.id: 0 for one in meant}), _data_notes(view))
     if request.kind in {PIN, UNPIN}:
         return _accept_home_change(view, request, answer, draft)
@@ -301,7 +301,7 @@ def _describe_stuck(
         for task in stuck_tasks(moves.tasks_of(service), answer.nodes)
     )
     counts = [f"{name}: {text}" for name, text in short.items()]
-    return (*counts[:MOST_TASKS], *(text for *_, text in tasks[:MOST_TASKS]))
+    return (*counts[:MAX_TASKS], *(text for *_, text in tasks[:MAX_TASKS]))
 
 
 def _note_end(
@@ -325,7 +325,7 @@ def _ended(answer: StewardAnswer, outcome: str) -> StewardAnswer:
 
 
 def _roll_back_drain(view: ClusterView, answer: StewardAnswer, nodes: Sequence[Node]) -> StewardAnswer:
-    """Wait a limited time for `Moves.carry_on` to reactivate the paused nodes, and end the request."""
+    """Wait a limited time for `Moves.advance` to reactivate the paused nodes, and end the request."""
     paused = [node.hostname_or_id for node in nodes if node.availability == "pause"]
     if paused and view.snapshot.utc < answer.rollback_until:
         return _with(view, answer, dict.fromkeys(paused, "its drain is being rolled back"))
@@ -344,7 +344,7 @@ def _undrain(view: ClusterView, request: Request, answer: StewardAnswer, moves: 
     """Reactivate the nodes, and wait until load balancers report them healthy."""
     drained = [n for n in view.snapshot.nodes if n.id in answer.nodes and n.availability != "active"]
     for node in drained:
-        moves.give_back(node)
+        moves.reactivate(node)
     awaited = TargetsView(view).awaited
     texts = {node.hostname_or_id: "it is being activated" for node in drained} or {
         node.hostname_or_id: f"it is active; {awaited[node.instance]}"

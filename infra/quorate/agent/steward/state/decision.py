@@ -77,7 +77,7 @@ class Draft:
     warnings: list[ReportedWarning] = field(default_factory=list)
     timers: Timers = DEFAULT_TIMERS
     refresh_inventories: set[str] = field(default_factory=set)
-    """Instances for which the termination gate needs a fresh inventory."""
+    """Instances for which the termination check needs a fresh inventory."""
 
     def __post_init__(self) -> None:
         self._blank = self.after
@@ -96,7 +96,7 @@ class Draft:
         """Add actions, skipping duplicates, and schedule an early poll to observe their effect."""
         self.actions.extend(one for one in actions if one not in self.actions)
         if actions:
-            self.look_within(0.3)
+            self.poll_within(0.3)
 
     def waits(self, about: str, text: str, code: str = "") -> None:
         self.notes.append(Note(about, Tone.WAITS, text, code))
@@ -122,9 +122,11 @@ class Draft:
             self.after, attempt.failed = memory, True
             self.warnings.append(skipped(subject, error))
 
-    def look_within(self, seconds: float) -> None:
+    def poll_within(self, seconds: float) -> None:
         """Schedule the next poll at most `seconds` from now."""
         self.look_again = min(self.look_again, seconds)
+
+    look_within = poll_within  # the released name
 
     def remember(self, what: Since, keys: Iterable[str]) -> Mapping[str, float]:
         """Start or continue a timer for each key, drop all other keys, and return the start times."""

@@ -27,8 +27,8 @@ class Retry:
 
 
 @dataclass(frozen=True)
-class Rebalancing:
-    """The state of zone rebalancing in one pool."""
+class ZoneBalancing:
+    """The state of zone balancing in one pool."""
 
     node: str = ""
     """The ID of the node being removed; empty between moves."""
@@ -78,4 +78,4 @@ class PoolMemory:
     notes: tuple[str, ...] = ()
     scale_in_retry: Mapping[str, Retry] = field(default_factory=dict)
     """Pools whose last scale-in drain failed."""
-    rebalancing: Mapping[str, Rebalancing] = field(default_factory=dict)
+    rebalancing: Mapping[str, ZoneBalancing] = field(default_factory=dict)

@@ -13,14 +13,14 @@ from typing import Any
 from quorate.cli.cluster.common import PROGRAM
 from quorate.cli.cluster.render.chart import draw_replay
 from quorate.cli.command import clock_time, complain, nearest, printable
-from quorate.cli.planner.files import refuse_clashes, write_whole
+from quorate.cli.planner.files import refuse_clashes, write_atomically
 from quorate.contract.labels import LABEL_SCALE
-from quorate.errors import HOLDS, UsageError
+from quorate.errors import EXIT_SUCCESS, UsageError
 from quorate.scaling.recorded_load import RecordedService, Recording, read_range_query, read_recording
 from quorate.scaling.replay import ServiceReplay, check_span, replay_nodes, replay_service
-from quorate.scaling.scale_labels import WrongLabel, read_rule
+from quorate.scaling.scale_labels import InvalidLabel, read_rule
 
-MOST_CHARACTERS = 200_000_000  # per range query or line, because the file may be an endless device
+MAX_CHARACTERS = 200_000_000  # per range query or line, because the file may be an endless device
 SCHEMA_FIELD = re.compile(r'"schema"\s*:\s*\d')  # A Prometheus label of that name has a string value.
 SHOWN_CHANGES = 20
 SIGNALS = ("cpu", "memory", "metric")
@@ -38,19 +38,19 @@ def replay_file(arguments: argparse.Namespace) -> int:
     # With several pools the recording does not show which pool would run a task.
     nodes = replay_nodes(replays, recording.pools[0]) if len(recording.pools) == 1 else ()
     if arguments.svg:
-        write_whole(arguments.svg, draw_replay(replays, recording.nodes, nodes))
+        write_atomically(arguments.svg, draw_replay(replays, recording.nodes, nodes))
     if recording.skipped:
         complain(PROGRAM, f"invalid lines skipped in {arguments.replay}: {recording.skipped}")
     if arguments.json:
         document = {"schema": 1, "services": [_document(one, labels) for one in replays]}
         print(json.dumps({**document, "nodes": nodes, "recorded_nodes": _changes(recording.nodes)}))
-        return HOLDS
+        return EXIT_SUCCESS
     for one in replays:
         print(*map(printable, _lines(one, labels)), "", sep="\n")
     for title, counts in (("nodes, as recorded", recording.nodes), ("nodes for these reservations", nodes)):
         if counts:
             print(f"{title}: {min(count for _, count in counts)} to {max(count for _, count in counts)}")
-    return HOLDS
+    return EXIT_SUCCESS
 
 
 def _label(word: str) -> tuple[str, str]:
@@ -64,14 +64,14 @@ def _read(name: str, labels: Mapping[str, str], per_task: float | None) -> Recor
     """Read a range query, or a recording line by line because it may not fit in memory."""
     try:
         with Path(name).open(encoding="utf-8-sig") as file:
-            first = file.readline(MOST_CHARACTERS)
+            first = file.readline(MAX_CHARACTERS)
             while first.isspace():
-                first = file.readline(MOST_CHARACTERS)
+                first = file.readline(MAX_CHARACTERS)
             if SCHEMA_FIELD.search(first):
                 if per_task is not None:
                     raise UsageError("a recording is already relative to the task size. Omit --per-task")
                 return read_recording(chain([first], file))
-            answer = json.loads(first + file.read(MOST_CHARACTERS))
+            answer = json.loads(first + file.read(MAX_CHARACTERS))
         signals = [signal for signal in SIGNALS if labels.get(signal)]
         if len(signals) != 1 and isinstance(answer, dict) and "data" in answer:
             raise UsageError("a range query has one signal. Name it with --label cpu=, memory= or metric=")
@@ -103,7 +103,7 @@ def _labels(service: RecordedService, given: Mapping[str, str]) -> dict[str, str
 def _replay(service: RecordedService, given: Mapping[str, str]) -> ServiceReplay:
     try:
         rule = read_rule(_labels(service, given))
-    except WrongLabel as error:
+    except InvalidLabel as error:
         raise UsageError(f"service {service.name}: {error}. Set it with --label") from None
     for signal in rule.targets:
         if given.get(signal) and not any(signal in point.load for point in service.points):

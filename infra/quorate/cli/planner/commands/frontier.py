@@ -89,7 +89,9 @@ def run(given: Sequence[str]) -> int:
         if best and one.unavailability < best.unavailability and not meets(one.layout, asked.survive)
     ][:1]
     if asked.svg:
-        files.write_whole(asked.svg, svg.draw_frontier(found, asked.survive, terms.prices.currency, answer))
+        files.write_atomically(
+            asked.svg, svg.draw_frontier(found, asked.survive, terms.prices.currency, answer)
+        )
     if asked.json:
         layouts = [_document(one, asked.survive, terms.prices) for one in found]
         print(formatting.as_json({"zones": names, "layouts": layouts, "advice": advice}, asked))

@@ -266,9 +266,9 @@ def _page(asked: argparse.Namespace, plan: MovePlan, answer: str) -> None:
 
 
 def _write(name: str, content: str) -> None:
-    from quorate.cli.planner.files import write_whole
+    from quorate.cli.planner.files import write_atomically
 
-    write_whole(name, content)
+    write_atomically(name, content)
 
 
 def _verify(asked: argparse.Namespace) -> int:

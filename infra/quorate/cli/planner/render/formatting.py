@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from quorate.cli.command import complain
 from quorate.cli.output import use_color
 from quorate.cli.planner.inputs.arguments import question
-from quorate.errors import DOES_NOT_HOLD
+from quorate.errors import EXIT_FAILURE
 from quorate.layout.bounds import text
 from quorate.layout.checks import Check
 from quorate.layout.spreads import LOSSES
@@ -28,7 +28,7 @@ def refuse(reason: str, shown: bool) -> int:
     """
     if not (shown and os.path.samestat(os.fstat(1), os.fstat(2))):
         complain("quorum-layout", reason)
-    return DOES_NOT_HOLD
+    return EXIT_FAILURE
 
 
 def paint(words: str, colour: str) -> str:

@@ -21,7 +21,7 @@ __all__ = ["EngineTunnel", "leader_engine", "require_docker"]
 PATIENCE = 30.0
 """How long to retry the managers, in seconds. An election takes 10 to 20."""
 PAUSE_SECONDS = 2.0
-WHO_LEADS = "timeout 25 docker node ls --filter role=manager --format '{{.ManagerStatus}} {{.Hostname}}'"
+LEADER_QUERY = "timeout 25 docker node ls --filter role=manager --format '{{.ManagerStatus}} {{.Hostname}}'"
 """An engine without a leader returns an error after 20 seconds, but a hung engine never responds."""
 
 
@@ -61,7 +61,7 @@ def _try_managers(table: RequestTable, stack: ExitStack) -> EngineTunnel | str:
         node = waiting.pop(0)
         with ExitStack() as attempt:
             try:
-                tunnel = attempt.enter_context(engine_tunnel(table.session, node, WHO_LEADS))
+                tunnel = attempt.enter_context(engine_tunnel(table.session, node, LEADER_QUERY))
             except Unknown as error:
                 trouble = str(error)
                 continue

@@ -74,7 +74,7 @@ def roll(table: RequestTable, request: Request, targets: Mapping[str, SlotGroup]
         say(instance, "waiting for its successor")
         _await_successor(table, old, request.seconds)
         if instance in kept_instances(current_report(table)):
-            # The new leader has a gate, and takes the operator's consent only from a request.
+            # The new leader has a termination check, and takes the operator's consent only from a request.
             run_on_nodes(table, request, REPLACE, [instance], say)
         # A leader commits a write before each report.
         say(instance, "replaced, and the swarm committed a write")

@@ -1,4 +1,4 @@
-"""The termination gate for a cluster without a leader, based on the last inventories that one stored."""
+"""The termination check for a cluster without a leader, based on the last inventories that one stored."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from quorate.operations.cluster.documents import Documents
 from quorate.operations.cluster.follow import RequestFailed
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.swarm.cloud.inventory_store import decode
-from quorate.swarm.rules.termination import CODES, Outcome, Verdict
+from quorate.swarm.rules.termination import CODES, Assessment, Outcome
 from quorate.swarm.state.inventories import NodeInventory
 
 
@@ -30,26 +30,26 @@ def require_consent(
         stored, problem = {}, f"the stored inventories cannot be read ({error})"
     plan = table.plan()
     unknown = problem if plan and plan.managers_schedulable else ""
-    verdicts = [_verdict(one, stored.get(one), unknown, delete_volumes) for one in instances]
-    if refused := [verdict for verdict in verdicts if verdict.refused]:
+    assessments = [_verdict(one, stored.get(one), unknown, delete_volumes) for one in instances]
+    if refused := [assessment for assessment in assessments if assessment.refused]:
         raise RequestFailed(
             f"{'; '.join(map(str, refused))}. Snapshot the disks that you need, then pass --delete-volumes",
             CODES[refused[0].outcome],
         )
     return tuple(
-        f"Terminating {one.name} deletes {', '.join(map(str, one.data))}" for one in verdicts if one.data
+        f"Terminating {one.name} deletes {', '.join(map(str, one.data))}" for one in assessments if one.data
     )
 
 
 def _verdict(
     instance: str, inventory: NodeInventory | None, unknown: str, delete_volumes: Collection[str] | None
-) -> Verdict:
+) -> Assessment:
     data = (*inventory.data, *inventory.replicated) if inventory else ()
     if inventory:
         unknown = "its stored inventory is incomplete" if inventory.truncated else ""
     if delete_volumes is None or delete_volumes:
         if kept := [str(mount) for mount in data if mount.name not in (delete_volumes or ())]:
-            return Verdict(instance, instance, Outcome.DATA, f"holds {', '.join(kept)}")
+            return Assessment(instance, instance, Outcome.DATA, f"holds {', '.join(kept)}")
         if unknown:
-            return Verdict(instance, instance, Outcome.UNKNOWN, f"may hold data: {unknown}")
-    return Verdict(instance, instance, data=data)
+            return Assessment(instance, instance, Outcome.UNKNOWN, f"may hold data: {unknown}")
+    return Assessment(instance, instance, data=data)

@@ -1,6 +1,6 @@
 """The calls by which an operator's command lets Auto Scaling delete a disk.
 
-Each one requires a fresh `Clearance` from the termination gate, or a named `Exemption`.
+Each one requires a fresh `Clearance` from the termination check, or a named `Exemption`.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ class Exemption(StrEnum):
 
 @dataclass(frozen=True)
 class Clearance:
-    """The instances that the gate has just allowed to be terminated."""
+    """The instances that the termination check has just allowed to be terminated."""
 
     instances: frozenset[str]
     # The wall clock, because the monotonic clock stops while a laptop sleeps.

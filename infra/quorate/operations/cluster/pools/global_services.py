@@ -13,7 +13,7 @@ from quorate.errors import Failed, Unknown
 from quorate.operations.cluster.follow import RequestFailed, Say
 from quorate.operations.cluster.pools import older_leader
 from quorate.operations.cluster.pools.group import PoolGroup
-from quorate.operations.cluster.pools.termination import RETRY_SECONDS, ask_gate
+from quorate.operations.cluster.pools.termination import RETRY_SECONDS, request_termination_check
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.waiting import polls
 from quorate.swarm.state.global_health import global_health
@@ -66,7 +66,7 @@ class GlobalServices:
 
     def _ask(self, instances: Collection[str]) -> GlobalHealth:
         # The leader, and so the agent's version, can change during a roll.
-        found = ask_gate(self.table, self.pool, self.request, instances)
+        found = request_termination_check(self.table, self.pool, self.request, instances)
         return found.global_health or self._read_from_engine(instances)
 
     def _read_from_engine(self, instances: Collection[str]) -> GlobalHealth:

@@ -1,4 +1,4 @@
-"""Emulate the termination gate while the leader runs an agent that has none.
+"""Emulate the termination check while the leader runs an agent that has none.
 
 Such a leader's forecasts omit the volumes of global and idle services, so the service specs are read from its
 engine. Anything that only a current leader can do safely is refused.
@@ -22,7 +22,7 @@ from quorate.operations.cluster.request_table import RequestTable
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.rules.refusals import service_refusals, summarize
 from quorate.swarm.rules.service_mounts import ServiceSpecs
-from quorate.swarm.rules.termination import Outcome, Verdict, gate_refusals, with_verdicts
+from quorate.swarm.rules.termination import Assessment, Outcome, termination_refusals, with_assessments
 from quorate.swarm.state.global_health import global_health
 from quorate.swarm.state.services import Leaving, Workload
 from quorate.swarm.state.snapshot import Node
@@ -65,12 +65,15 @@ def check_for_older_leader(table: RequestTable, check: Request, protected: Colle
         found = _ask(table, replace(check, nodes=tuple(candidates)))
     elif check.kind == ROLL:
         found = _forecast_roll(table, check, found, [nodes[one] for one in check.nodes if one in nodes])
-    verdicts = [by_instance[one] for one in found.chosen]
-    refusals = [*gate_refusals(verdicts, by_instance.values()), *_unsupported(check, swarm, found, verdicts)]
+    assessments = [by_instance[one] for one in found.chosen]
+    refusals = [
+        *termination_refusals(assessments, by_instance.values()),
+        *_unsupported(check, swarm, found, assessments),
+    ]
     code, refused = summarize([*refusals, *service_refusals(check, found.services)])
     services = [one for one in swarm.workload.services if not one.is_job]
     return replace(
-        with_verdicts(found, verdicts),
+        with_assessments(found, assessments),
         code=code,
         refused=refused or found.refused,
         starting=starting_services(services, swarm.workload.tasks, swarm.nodes),
@@ -87,19 +90,19 @@ def _ask(table: RequestTable, check: Request) -> DrainForecast:
 
 def _verdict(
     instance: str, swarm: SwarmState, specs: ServiceSpecs, check: Request, protected: Collection[str]
-) -> Verdict:
+) -> Assessment:
     nodes = [node for node in swarm.nodes if node.instance == instance]
     held = specs.classify(
         one for node in nodes for one in (*specs.in_use_on(node), *specs.possibly_left_on(node))
     )
     name = f"{nodes[0].hostname_or_id} ({instance})" if nodes else instance
-    verdict = Verdict(instance, name, data=held.data, replicated=held.replicated, note=FROM_SPECS)
+    assessment = Assessment(instance, name, data=held.data, replicated=held.replicated, note=FROM_SPECS)
     if instance in protected:
-        return replace(verdict, outcome=Outcome.PROTECTED, reason="is protected from scale-in")
+        return replace(assessment, outcome=Outcome.PROTECTED, reason="is protected from scale-in")
     kept = [str(mount) for mount in held.data if mount.name not in (check.delete_volumes or ())]
     if kept and check.delete_volumes != ():
-        return replace(verdict, outcome=Outcome.DATA, reason=f"holds {', '.join(kept)}")
-    return verdict
+        return replace(assessment, outcome=Outcome.DATA, reason=f"holds {', '.join(kept)}")
+    return assessment
 
 
 def _forecast_roll(
@@ -123,9 +126,11 @@ def _forecast_roll(
 
 
 def _unsupported(
-    check: Request, swarm: SwarmState, found: DrainForecast, verdicts: list[Verdict]
+    check: Request, swarm: SwarmState, found: DrainForecast, assessments: list[Assessment]
 ) -> Iterator[Refused]:
-    replicas = {mount.name for one in verdicts for mount in one.replicated} - set(check.delete_volumes or ())
+    replicas = {mount.name for one in assessments for mount in one.replicated} - set(
+        check.delete_volumes or ()
+    )
     if replicas:
         reason = f"{OLDER}, which cannot check their health"
         yield RequestRefused(

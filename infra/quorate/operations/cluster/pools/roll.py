@@ -29,7 +29,7 @@ from quorate.operations.cluster.pools.group_states import GroupState
 from quorate.operations.cluster.pools.roll_heartbeat import RollHeartbeat, RollLost
 from quorate.operations.cluster.pools.roll_record import begin_record, record_to_resume, take_over
 from quorate.operations.cluster.pools.scale import (
-    LOOK_SECONDS,
+    POLL_SECONDS,
     NotReady,
     Resized,
     Scaling,
@@ -39,11 +39,11 @@ from quorate.operations.cluster.pools.scale import (
     scale_out,
 )
 from quorate.operations.cluster.pools.termination import (
-    ask_gate,
     await_services,
     cancel_launches,
-    empty_and_end,
+    drain_and_terminate,
     reactivate,
+    request_termination_check,
 )
 from quorate.operations.cluster.pools.time_window import TimeWindow
 from quorate.operations.cluster.request_table import RequestTable
@@ -131,7 +131,9 @@ def plan_roll(table: RequestTable, pool: PoolGroup, pace: Pace, request: Request
         return DrainForecast("")
     found = pool.size()
     spare = 0 if pace.only else max(0, found.largest - (roll.count if roll else found.desired))
-    return ask_gate(table, pool, request, behind[: pace.most or None], kind=ROLL, count=spare)
+    return request_termination_check(
+        table, pool, request, behind[: pace.most or None], kind=ROLL, count=spare
+    )
 
 
 def roll_pool(table: RequestTable, pool: PoolGroup, pace: Pace, request: Request, say: Say) -> Scaling:
@@ -293,7 +295,7 @@ class _Roll:
 
     def _terminate(self, instances: list[str], *, replaced: bool = False) -> None:
         going = dict.fromkeys(instances, "")
-        empty_and_end(
+        drain_and_terminate(
             self.table,
             self.pool,
             going,
@@ -322,7 +324,7 @@ class _Roll:
             ids = [one.id for one in pool.instances()]
             ids.sort(key=lambda one: (one not in self.plan.chosen, not states.get(one)))
             spare = dict.fromkeys(ids[size:], "")
-            empty_and_end(
+            drain_and_terminate(
                 table, pool, spare, self.request, self.say, require_held=self._heartbeat.require_held
             )
         except Failed as error:
@@ -350,7 +352,7 @@ def _require_allowed(pool: PoolGroup, plan: DrainForecast) -> None:
 def _renew_warm(pool: PoolGroup, request: Request, say: Say) -> None:
     """Replace outdated warm pool instances, so that none of them becomes the canary."""
     wanted, requested = pool.next_launch(), set[str]()
-    for _ in polls(LOOK_SECONDS, request.seconds):
+    for _ in polls(POLL_SECONDS, request.seconds):
         if not (behind := [warm.id for warm in pool.warm_instances() if warm.launch != wanted]):
             return
         for instance in behind:
@@ -379,7 +381,7 @@ def _wait_for_window(pace: Pace, pool: PoolGroup, say: Say) -> None:
 
 def _require_steady(table: RequestTable, pool: PoolGroup, came: Sequence[str], seconds: float) -> None:
     """Wait for the bake time. Raises NotReady as soon as a new node becomes unschedulable."""
-    for _ in polls(LOOK_SECONDS, seconds):
+    for _ in polls(POLL_SECONDS, seconds):
         there, states = pool.size().staying, reported_nodes(table, pool)
         if lost := [one for one in came if one not in there or not states.get(one)]:
             raise NotReady(f"{', '.join(lost)} became unschedulable shortly after joining")

@@ -25,13 +25,17 @@ from quorate.operations.cluster.follow import (
 from quorate.operations.cluster.pools.clearance import Clearance, Exemption, resize, terminate
 from quorate.operations.cluster.pools.group import PoolGroup
 from quorate.operations.cluster.pools.ingress_addresses import require_addresses, without_ingress
-from quorate.operations.cluster.pools.termination import ask_gate, cancel_launches, empty_and_end
+from quorate.operations.cluster.pools.termination import (
+    cancel_launches,
+    drain_and_terminate,
+    request_termination_check,
+)
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.waiting import polls
 from quorate.swarm.state.pool_size import PoolSize
 
-LOOK_SECONDS = 1.0  # poll interval; Auto Scaling throttles more frequent calls
-MOST_FAILED = 3
+POLL_SECONDS = 1.0  # poll interval; Auto Scaling throttles more frequent calls
+MAX_FAILED = 3
 """Failed launches after which a scale-out stops. Each costs money, and the image is probably broken."""
 
 
@@ -91,7 +95,7 @@ def await_targets(
     """
     wanted = frozenset(instances)
     shown: dict[str, str] = {}
-    for _ in polls(LOOK_SECONDS, seconds):
+    for _ in polls(POLL_SECONDS, seconds):
         awaited = _recent_report(table, pool).awaited
         if not (waiting := {instance: awaited[instance] for instance in awaited if instance in wanted}):
             break
@@ -121,7 +125,7 @@ def scale_out(
     """Launch nodes and wait until all of them are schedulable.
 
     If the desired capacity was already raised, `before_asking` has the instances from before that. After
-    `request.seconds`, MOST_FAILED failed launches or a node without an ingress address, new nodes that are
+    `request.seconds`, MAX_FAILED failed launches or a node without an ingress address, new nodes that are
     not schedulable are terminated without replacement, and NotReady is raised.
     """
     if other := find_open(table):
@@ -142,7 +146,7 @@ def scale_out(
     seen: set[str] = set()
     ended: dict[str, str] = {}
     failure = ""
-    for elapsed in polls(0, request.seconds):  # `_wait_for_news` sets the pace.
+    for elapsed in polls(0, request.seconds):  # `_wait_for_change` sets the pace.
         found, states = pool.size(), reported_nodes(table, pool)
         if found.desired != size:
             raise Resized(f"another client has resized pool {pool.pool} to {found.desired} nodes")
@@ -153,7 +157,7 @@ def scale_out(
         shown |= arrived
         seen |= new
         for instance in sorted(seen - new - shown - ended.keys()):
-            ended[instance] = _reason_given(table, instance)
+            ended[instance] = _reported_failure(table, instance)
             say(instance, f"was terminated: it {ended[instance]}")
         if len(found.staying) == size and arrived == new:
             return Scaling(pool.pool, before.desired, size, came=tuple(sorted(new)))
@@ -161,17 +165,17 @@ def scale_out(
             failure = reason
             say(pool.pool, f"a launch failed: {reason}")
         stranded = _stranded(table, pool, new - arrived, states)
-        if stranded or elapsed >= request.seconds or len(ended) >= MOST_FAILED:
+        if stranded or elapsed >= request.seconds or len(ended) >= MAX_FAILED:
             break
-        _wait_for_news(table, pool, states)
+        _wait_for_change(table, pool, states)
     late = sorted(new - arrived)
-    ended |= {one: stranded.get(one) or _reason_given(table, one) for one in late}
+    ended |= {one: stranded.get(one) or _reported_failure(table, one) for one in late}
     reasons = [f"{instance} {reason}" for instance, reason in ended.items()]
     if failure:
         reasons.append(f"AWS reported: {failure}")
     # An instance that was launched just now and never joined has no data. Any other one may have some.
-    gated = {*shown, *states, *before.staying, *found.protected}
-    reasons += _undo_scale_out(table, pool, request, late, gated)
+    may_hold_data = {*shown, *states, *before.staying, *found.protected}
+    reasons += _undo_scale_out(table, pool, request, late, may_hold_data)
     left = len(pool.size().staying)
     spent = min(elapsed, request.seconds)
     raise NotReady(f"pool {pool.pool} has {left} of {size} nodes after {spent:.0f} s: {'; '.join(reasons)}")
@@ -186,14 +190,14 @@ def _stranded(
     return {instance: f"is not schedulable: {warnings[instance]}" for instance in joined & warnings.keys()}
 
 
-def _wait_for_news(table: RequestTable, pool: PoolGroup, states: Mapping[str, bool]) -> None:
-    """Wait up to LOOK_SECONDS for the leader to report a change in the pool's nodes."""
-    for _ in polls(TABLE_SECONDS, LOOK_SECONDS):
+def _wait_for_change(table: RequestTable, pool: PoolGroup, states: Mapping[str, bool]) -> None:
+    """Wait up to POLL_SECONDS for the leader to report a change in the pool's nodes."""
+    for _ in polls(TABLE_SECONDS, POLL_SECONDS):
         if reported_nodes(table, pool) != states:
             return
 
 
-def _reason_given(table: RequestTable, instance: str) -> str:
+def _reported_failure(table: RequestTable, instance: str) -> str:
     """Return the failure that an unschedulable instance reported, including any disk shortage."""
     try:
         report = table.node_report(instance)
@@ -208,17 +212,17 @@ def _reason_given(table: RequestTable, instance: str) -> str:
 
 
 def _undo_scale_out(
-    table: RequestTable, pool: PoolGroup, request: Request, late: list[str], gated: set[str]
+    table: RequestTable, pool: PoolGroup, request: Request, late: list[str], may_hold_data: set[str]
 ) -> list[str]:
-    """Terminate the late instances and cancel pending launches. Return what the gate refused.
+    """Terminate the late instances and cancel pending launches. Return what the termination check refused.
 
     Only lowering the desired capacity would let AWS terminate an old node that runs tasks.
     """
     refusals = []
     for instance in late:
-        if instance not in gated:
+        if instance not in may_hold_data:
             terminate(pool, instance, Exemption.NEVER_JOINED)
-        elif refused := ask_gate(table, pool, request, [instance]).refused:
+        elif refused := request_termination_check(table, pool, request, [instance]).refused:
             refusals.append(refused)
         else:
             terminate(pool, instance, Clearance(frozenset({instance})))
@@ -229,7 +233,7 @@ def _undo_scale_out(
     return refusals
 
 
-def foresee_scale_in(
+def forecast_scale_in(
     table: RequestTable, pool: PoolGroup, found: PoolSize, size: int, request: Request
 ) -> DrainForecast:
     """Forecast which nodes a scale-in would terminate, and the effect on their services.
@@ -244,14 +248,14 @@ def foresee_scale_in(
             "others are protected from scale-in. See `aws autoscaling set-instance-protection`",
             ReasonCode.PROTECTED,
         )
-    return foresee_end(table, pool, free, count, request)
+    return forecast_termination(table, pool, free, count, request)
 
 
-def foresee_end(
+def forecast_termination(
     table: RequestTable, pool: PoolGroup, instances: Iterable[str], count: int, request: Request
 ) -> DrainForecast:
     """Ask the steward to select `count` instances for termination and forecast the effect."""
-    return ask_gate(table, pool, request, sorted(instances), kind=SCALE_IN, count=count)
+    return request_termination_check(table, pool, request, sorted(instances), kind=SCALE_IN, count=count)
 
 
 def _plan_scale_in(table: RequestTable, pool: PoolGroup, size: int, request: Request) -> DrainForecast | None:
@@ -259,7 +263,7 @@ def _plan_scale_in(table: RequestTable, pool: PoolGroup, size: int, request: Req
     found = pool.size()
     if len(found.staying) <= size:
         return None
-    plan = foresee_scale_in(table, pool, found, size, request)
+    plan = forecast_scale_in(table, pool, found, size, request)
     chosen_nodes(pool, plan)
     return plan
 
@@ -286,7 +290,7 @@ def scale_in(
     say(pool.pool, f"scaling from {len(before.staying)} to {size} nodes")
     for note in plan.notes:
         say(pool.pool, note)
-    empty_and_end(
+    drain_and_terminate(
         table, pool, plan.chosen, request, say, plan=plan, just_checked=True, require_held=require_held
     )
     return Scaling(pool.pool, before.desired, size, went=tuple(plan.chosen))

@@ -1,4 +1,4 @@
-"""Drain and terminate instances for `scale` and `roll`, asking the termination gate before each step."""
+"""Drain and terminate instances for `scale` and `roll`, asking the termination check before each step."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from quorate.operations.waiting import polls
 RETRY_SECONDS = 2.0  # between two checks while a service is not healthy
 
 
-def ask_gate(
+def request_termination_check(
     table: RequestTable,
     pool: PoolGroup,
     request: Request,
@@ -42,12 +42,15 @@ def cancel_launches(table: RequestTable, pool: PoolGroup, request: Request, *, f
     """Lower the desired capacity to the instances that exist, but not below `floor`.
 
     If a launch succeeds at the same moment, Auto Scaling terminates an unprotected instance of its own
-    choice. Raises Failed unless the gate allows every one of them.
+    choice. Raises Failed unless the termination check allows every one of them.
     """
     found = pool.size()
     if found.desired <= max(floor, found.launched):
         return
-    if found.unprotected and (check := ask_gate(table, pool, request, sorted(found.unprotected))).refused:
+    if (
+        found.unprotected
+        and (check := request_termination_check(table, pool, request, sorted(found.unprotected))).refused
+    ):
         raise RequestFailed(
             f"the desired size of pool {pool.pool} stays at {found.desired}, because cancelling a launch can "
             "make AWS terminate any unprotected node. Protect the following nodes with `aws autoscaling "
@@ -58,7 +61,7 @@ def cancel_launches(table: RequestTable, pool: PoolGroup, request: Request, *, f
     resize(pool, found, max(floor, pool.size().launched), clearance)
 
 
-def empty_and_end(
+def drain_and_terminate(
     table: RequestTable,
     pool: PoolGroup,
     going: Mapping[str, str],
@@ -92,7 +95,7 @@ def empty_and_end(
             clearance = Clearance(frozenset(batch).difference(later))
             for instance in (one for one in batch if one not in later):
                 if clearance.expired:
-                    break  # The next round asks the gate again.
+                    break  # The next round asks the termination check again.
                 require_held()
                 terminate(pool, instance, clearance, replaced=replaced)
                 left.remove(instance)
@@ -132,7 +135,7 @@ def await_services(
     plan: DrainForecast,
 ) -> None:
     """Wait until the services that were healthy in `plan` have started on these new instances."""
-    _await_clearance(table, pool, list(instances), request, say, plan=plan, gated=False)
+    _await_clearance(table, pool, list(instances), request, say, plan=plan, terminating=False)
 
 
 def _await_clearance(
@@ -143,16 +146,16 @@ def _await_clearance(
     say: Say,
     *,
     plan: DrainForecast | None,
-    gated: bool = True,
+    terminating: bool = True,
 ) -> DrainForecast:
     """Repeat the terminate check until services are healthy; raise Failed on a refusal or a timeout."""
     shown = ""
     for _ in polls(RETRY_SECONDS, request.seconds):
-        found = ask_gate(table, pool, request, instances)
+        found = request_termination_check(table, pool, request, instances)
         waits = [task for name, task in found.starting.items() if plan and name not in plan.starting]
-        if gated and found.code == ReasonCode.REPLICAS_UNHEALTHY:
+        if terminating and found.code == ReasonCode.REPLICAS_UNHEALTHY:
             waits.append(found.refused)
-        elif gated and found.refused:
+        elif terminating and found.refused:
             raise RequestFailed(found.refused, found.code)
         if not waits:
             return found

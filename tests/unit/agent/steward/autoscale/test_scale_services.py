@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from quorate.agent.steward.autoscale import service_scaler as scale_services
-from quorate.agent.steward.autoscale.service_scaler import MOST_WRITES
+from quorate.agent.steward.autoscale.service_scaler import MAX_WRITES
 from quorate.contract.samples import TaskSample
 from quorate.swarm.rules.service_load import task_loads
 from quorate.swarm.state.services import ServiceTask, SwarmService
@@ -259,10 +259,10 @@ def test_pending_tasks_start_although_the_count_changed_while_they_waited(swarm,
 
 
 def test_updates_to_many_services_are_spread_over_several_steps(monkeypatch: pytest.MonkeyPatch) -> None:
-    others = [service(f"api{n}", min="2") for n in range(2 * MOST_WRITES)]
+    others = [service(f"api{n}", min="2") for n in range(2 * MAX_WRITES)]
     swarm = PlayedSwarm(monkeypatch, service(min="2"), *others)
     assert swarm.run(3) == 2
-    assert [at for at, _, _ in swarm.writes] == [1] * MOST_WRITES + [2] * MOST_WRITES + [3]
+    assert [at for at, _, _ in swarm.writes] == [1] * MAX_WRITES + [2] * MAX_WRITES + [3]
 
 
 def test_load_is_relative_to_limit_or_reservation_and_ignores_the_start_period() -> None:

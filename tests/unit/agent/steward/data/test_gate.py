@@ -6,7 +6,7 @@ from threading import Event
 import pytest
 
 from quorate.agent.steward.data.collector import in_thread
-from quorate.agent.steward.data.gate import Gate
+from quorate.agent.steward.data.termination_checker import TerminationChecker
 from quorate.agent.steward.requests.choose_instances import choose_instances
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.memory import Memory
@@ -36,7 +36,9 @@ def node(cluster):
 
 def one_pass(cluster, node, **options):
     snapshot, draft = cluster.collector.attach(cluster.snapshot()), Draft(cluster.now, Memory())
-    verdict = Gate(ClusterView(snapshot, snapshot.plan, snapshot.groups), draft).check(node.id, **options)
+    verdict = TerminationChecker(ClusterView(snapshot, snapshot.plan, snapshot.groups), draft).check(
+        node.id, **options
+    )
     cluster.collector.step(snapshot, draft.refresh_inventories, 1)
     return verdict
 

@@ -13,7 +13,7 @@ import pytest
 
 from quorate.agent.journal import Journal
 from quorate.agent.steward.decide import decide
-from quorate.agent.steward.registry.renew_logins import MOST_WRITES, LoginRenewal
+from quorate.agent.steward.registry.renew_logins import MAX_WRITES, LoginRenewal
 from quorate.agent.steward.state.actions import RestoreService
 from quorate.agent.steward.state.memory import Memory
 from quorate.errors import Unknown
@@ -235,8 +235,8 @@ def test_a_failed_ecr_call_writes_nothing_and_is_retried_later() -> None:
 
 
 def test_services_share_one_ecr_token_and_a_rejected_update_blocks_no_other() -> None:
-    cluster = FakeCluster([service(f"s{number}") for number in range(MOST_WRITES + 5)], refused="s0")
-    assert len(cluster.at(0)) == MOST_WRITES - 1 and cluster.calls.count("ecr") == 1
+    cluster = FakeCluster([service(f"s{number}") for number in range(MAX_WRITES + 5)], refused="s0")
+    assert len(cluster.at(0)) == MAX_WRITES - 1 and cluster.calls.count("ecr") == 1
     assert len(cluster.at(0)) == 5 and "cannot renew ECR credentials for service s0" in cluster.notes_text
 
 

@@ -31,7 +31,7 @@ def _no_data(monkeypatch):
     def allow(table, pool, request, instances, **_):
         return DrainForecast("", chosen={instance: instance for instance in instances})
 
-    monkeypatch.setattr(roll_pool, "ask_gate", allow)
+    monkeypatch.setattr(roll_pool, "request_termination_check", allow)
 
 
 class Table:
@@ -109,7 +109,7 @@ def test_a_node_missing_from_the_report_before_a_roll_is_still_replaced(
 
     monkeypatch.setattr(scale_pool, "reported_nodes", states)
     monkeypatch.setattr(roll_pool, "reported_nodes", lambda *_: dict.fromkeys(pool.there, True))
-    monkeypatch.setattr(roll_pool, "empty_and_end", drained)
+    monkeypatch.setattr(roll_pool, "drain_and_terminate", drained)
     arguments: Any = table, pool, Pace(bake_seconds=0.0), Request("r", "roll", seconds=5), lambda *_: None
 
     done = roll_pool.roll_pool(*arguments)
@@ -154,8 +154,8 @@ def balanced(monkeypatch: pytest.MonkeyPatch, reports: int) -> tuple[Any, Any]:
             ]
             group.end(instance, replaced=replaced)
 
-    monkeypatch.setattr(roll_pool, "empty_and_end", drained)
-    monkeypatch.setattr(scale_pool, "LOOK_SECONDS", 0.0)
+    monkeypatch.setattr(roll_pool, "drain_and_terminate", drained)
+    monkeypatch.setattr(scale_pool, "POLL_SECONDS", 0.0)
     return table, pool
 
 

@@ -36,7 +36,7 @@ def _cloud(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
 def test_an_outdated_warm_pool_instance_is_replaced_before_any_node(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(roll_pool, "LOOK_SECONDS", 0.02)
+    monkeypatch.setattr(roll_pool, "POLL_SECONDS", 0.02)
     dynamodb, ec2, scaling = (boto3.client(name) for name in ("dynamodb", "ec2", "autoscaling"))
     key: dict[str, Any] = {"AttributeName": "id"}
     dynamodb.create_table(

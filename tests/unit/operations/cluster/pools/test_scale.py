@@ -63,7 +63,7 @@ def test_scale_out_stops_after_three_failed_nodes_and_shows_their_reports(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(scale_pool, "reported_nodes", lambda *_: {"i-old": True})
-    monkeypatch.setattr(scale_pool, "LOOK_SECONDS", 0.0)
+    monkeypatch.setattr(scale_pool, "POLL_SECONDS", 0.0)
     REPORTS["i-4"] = REPORTS["i-5"] = None
     messages: list[str] = []
     table: Any = Table()

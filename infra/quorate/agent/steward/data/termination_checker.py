@@ -13,7 +13,7 @@ from functools import cached_property
 from quorate.agent.steward.state.decision import Draft
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.inventory import LocalMount
-from quorate.swarm.rules.termination import Outcome, Verdict
+from quorate.swarm.rules.termination import Assessment, Outcome
 from quorate.swarm.state.inventories import NodeInventory
 from quorate.swarm.state.snapshot import Node
 from quorate.swarm.state.volume_marks import matches
@@ -21,8 +21,8 @@ from quorate.swarm.state.volume_marks import matches
 PENDING_SECONDS = 0.3  # until the next pass while an inventory is being fetched
 
 
-class Gate:
-    """The termination gate for one pass."""
+class TerminationChecker:
+    """The termination check for one pass."""
 
     def __init__(self, view: ClusterView, draft: Draft) -> None:
         self._view, self._draft = view, draft
@@ -35,7 +35,7 @@ class Gate:
         delete_volumes: Collection[str] | None = None,
         leaving: Collection[str] = (),
         keep_copies: int = 1,
-    ) -> Verdict:
+    ) -> Assessment:
         """Decide whether the instance may be terminated now.
 
         Args:
@@ -44,7 +44,7 @@ class Gate:
             leaving: Other instances that the caller is draining or terminating.
             keep_copies: How many other nodes must be running a service with a replicated mount.
         """
-        verdict = self.preview(
+        assessment = self.preview(
             instance, delete_volumes=delete_volumes, leaving=leaving, keep_copies=keep_copies
         )
         one = self._view.assignment_of.get(instance)
@@ -54,13 +54,13 @@ class Gate:
         # Nothing waits for the release of a former manager, so its disk is checked even without a node.
         released = one is not None and one.slot and one.running and (one.listed.ending or one.listed.retained)
         needs_poll = (
-            verdict.pending or verdict.replicated or just_failed or released or self._responds(instance)
+            assessment.pending or assessment.replicated or just_failed or released or self._responds(instance)
         )
-        if instance in self._known.fresh or not needs_poll or verdict.outcome is Outcome.PROTECTED:
-            return verdict
+        if instance in self._known.fresh or not needs_poll or assessment.outcome is Outcome.PROTECTED:
+            return assessment
         self._draft.refresh_inventories.add(instance)
-        self._draft.look_within(PENDING_SECONDS)
-        return replace(verdict, outcome=Outcome.PENDING, reason="is being checked for volumes")
+        self._draft.poll_within(PENDING_SECONDS)
+        return replace(assessment, outcome=Outcome.PENDING, reason="is being checked for volumes")
 
     def preview(
         self,
@@ -69,32 +69,34 @@ class Gate:
         delete_volumes: Collection[str] | None = None,
         leaving: Collection[str] = (),
         keep_copies: int = 1,
-    ) -> Verdict:
+    ) -> Assessment:
         """Like `check`, but accept an inventory of any age. Use it to rank candidates, never to terminate."""
         name, one = self.name(instance), self._view.assignment_of.get(instance)
         data, replicated = self.holdings(instance)
         unknown = self._why_unknown(instance)
         note = "according to incomplete information" if unknown else self._note(instance)
-        verdict = Verdict(instance, name, data=data, replicated=replicated, note=note, complete=not unknown)
+        assessment = Assessment(
+            instance, name, data=data, replicated=replicated, note=note, complete=not unknown
+        )
         if one is not None and one.listed.protected:
             reason = "is protected from scale-in" + (f" and holds {_listed(data)}" if data else "")
-            return replace(verdict, outcome=Outcome.PROTECTED, reason=reason)
+            return replace(assessment, outcome=Outcome.PROTECTED, reason=reason)
         if (ec2 := self._view.instances.get(instance)) and ec2.ended:
-            return Verdict(instance, name)
+            return Assessment(instance, name)
         if delete_volumes is None or delete_volumes:
             if kept := [mount for mount in data if mount.name not in (delete_volumes or ())]:
-                return replace(verdict, outcome=Outcome.DATA, reason=f"holds {_listed(kept)}")
+                return replace(assessment, outcome=Outcome.DATA, reason=f"holds {_listed(kept)}")
             if unknown:
                 polled = instance in self._known.errors or instance in self._known.fresh
                 outcome = Outcome.UNKNOWN if polled else Outcome.PENDING
-                return replace(verdict, outcome=outcome, reason=f"may hold data: {unknown}", note="")
+                return replace(assessment, outcome=outcome, reason=f"may hold data: {unknown}", note="")
         # Consent to everything is meant for unmarked data. Only naming a replica waives its health check.
         for mount in (mount for mount in replicated if mount.name not in (delete_volumes or ())):
             for service in mount.services:
                 if reason := self._why_wait(instance, service, leaving, keep_copies):
                     reason = f"holds replicated {mount}, and {reason}"
-                    return replace(verdict, outcome=Outcome.WAIT, reason=reason)
-        return verdict
+                    return replace(assessment, outcome=Outcome.WAIT, reason=reason)
+        return assessment
 
     def name(self, instance: str) -> str:
         """Return the instance's name for messages."""
@@ -168,7 +170,7 @@ class Gate:
         return ""
 
     def _queued_behind(self, instance: str) -> set[str]:
-        """Departing managers wait for the gate, so they go in ID order instead of waiting for each other."""
+        """Departing managers wait for this check, so they go in ID order instead of blocking each other."""
         departing = {one.id for one in self._view.assignments if one.slot and not one.listed.stays}
         return {other for other in departing if other > instance} if instance in departing else set()
 
@@ -181,7 +183,7 @@ class Gate:
 
     @cached_property
     def _terminating(self) -> set[str]:
-        """Running instances that AWS is about to terminate. A retained one stays until the gate clears it."""
+        """Running instances that AWS is about to terminate. A retained one stays until it is cleared."""
         interrupted = self._view.snapshot.interrupted or ()
         return {
             one.id

@@ -19,7 +19,7 @@ from quorate.agent.steward.autoscale.removal import FORCE_SECONDS, Removal, may_
 from quorate.agent.steward.drain.move_tasks import Moves
 from quorate.agent.steward.state.actions import EndInstance, Label, SetDesired
 from quorate.agent.steward.state.decision import Draft
-from quorate.agent.steward.state.pool_memory import PoolMemory, Rebalancing
+from quorate.agent.steward.state.pool_memory import PoolMemory, ZoneBalancing
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.hook_times import LAUNCH_SECONDS
 from quorate.contract.labels import LABEL_UNNEEDED
@@ -33,9 +33,7 @@ RECHECK_SECONDS = 120.0  # between searches for a movable node, each of which re
 MAX_TRIALS = 5  # placement simulations per search
 
 
-def rebalance_pools(
-    view: ClusterView, moves: Moves, draft: Draft, memory: PoolMemory, halt: str
-) -> PoolMemory:
+def balance_zones(view: ClusterView, moves: Moves, draft: Draft, memory: PoolMemory, halt: str) -> PoolMemory:
     """Take the next step in each pool. Nothing is launched, drained or terminated while `halt` is set."""
     removal = Removal(view, moves, draft)
     pools = {
@@ -53,7 +51,7 @@ def rebalance_pools(
         if state.until and not state.terminated_at:
             moves.empty(removal.nodes[state.node], state.until + FORCE_SECONDS)
         if state.node or state.searching:
-            draft.look_within(1.0 if state.until else POLL_SECONDS)
+            draft.poll_within(1.0 if state.until else POLL_SECONDS)
     return memory
 
 
@@ -76,7 +74,7 @@ class _Pool:
             if one.listed.in_service and (node := view.only_ready_node(one)) and node.instance == one.id
         ]
 
-    def step(self, halt: str) -> Rebalancing:
+    def step(self, halt: str) -> ZoneBalancing:
         state = replace(self._memory.rebalancing.get(self._name) or self._recover(), searching=False)
         if state.retry.reason and (state.node or self._crowded()):
             zones = ", ".join(f"{z}: {self._counts[z]}" for z in sorted({*self._counts, *self._group.zones}))
@@ -89,19 +87,19 @@ class _Pool:
             return self._confirm(state)
         # An operator has resized or taken over the pool, so do not restore its size.
         if self._group.desired not in {state.size, state.size + 1} or self._taken_over():
-            return Rebalancing(retry=state.retry)
+            return ZoneBalancing(retry=state.retry)
         if halt or self._removal.operation_on(self._name):
             return replace(state, until=0.0)
         return self._continue(state)
 
-    def _recover(self) -> Rebalancing:
+    def _recover(self) -> ZoneBalancing:
         """Resume the move of an earlier leader, if it had already raised the desired capacity."""
         for instance in self._zone_of:
             for node in self._view.nodes_labelled.get(instance, ()):
                 label = SIZE_LABEL.fullmatch(node.labels.get(LABEL_UNNEEDED, ""))
                 if label and self._group.desired == int(label[1]) + 1:
-                    return Rebalancing(node.id, int(label[1]), since=self._draft.now)
-        return Rebalancing()
+                    return ZoneBalancing(node.id, int(label[1]), since=self._draft.now)
+        return ZoneBalancing()
 
     def _replace_stranded(self) -> None:
         """Replace the down nodes of a zone that was removed from the pool, typically during its outage."""
@@ -110,18 +108,18 @@ class _Pool:
             if zone not in self._group.zones and nodes and all(one.down and not one.member for one in nodes):
                 if any(one.availability == "drain" and LABEL_UNNEEDED not in one.labels for one in nodes):
                     message = (
-                        f"{self._removal.gate.name(instance)} was drained by an operator, so it stays in "
+                        f"{self._removal.checker.name(instance)} was drained by an operator, so it stays in "
                         f"zone {zone}. Run `quorate cluster undrain {instance}` to have it replaced"
                     )
                     self._draft.warn("zone-imbalance", instance, message)
                     continue
-                verdict = self._removal.gate.check(instance)
-                if verdict.allowed:
-                    reason = f"replacing {verdict.name}: it is down, and the pool no longer uses {zone}"
+                assessment = self._removal.checker.check(instance)
+                if assessment.allowed:
+                    reason = f"replacing {assessment.name}: it is down, and the pool no longer uses {zone}"
                     self._draft.do(EndInstance(self._name, instance, True, reason))
                     return
-                if not verdict.pending:
-                    self._draft.warn("zone-imbalance", instance, f"{verdict}, so it stays in zone {zone}")
+                if not assessment.pending:
+                    self._draft.warn("zone-imbalance", instance, f"{assessment}, so it stays in zone {zone}")
 
     def _crowded(self) -> list[Node]:
         """Return the nodes outside the pool's zones, and those in zones at least two above the emptiest."""
@@ -139,13 +137,13 @@ class _Pool:
         hold, roll = demand.holds.get(self._name), demand.roll
         return bool((hold and hold.until > self._view.snapshot.utc) or (roll and self._name in roll.nodes))
 
-    def _start(self, state: Rebalancing, halt: str) -> Rebalancing:
+    def _start(self, state: ZoneBalancing, halt: str) -> ZoneBalancing:
         now, crowded, group = self._draft.now, self._crowded(), self._group
         settled = (
             len(self._zone_of) == group.desired and self._zone_of.keys() <= self._view.nodes_labelled.keys()
         )
         if not crowded and settled:
-            return Rebalancing()
+            return ZoneBalancing()
         if (
             halt
             or not settled
@@ -156,7 +154,7 @@ class _Pool:
             or any(node.id in self._memory.unneeded_since for node in crowded)
             or any(LABEL_UNNEEDED in node.labels for node in self._ready)
         ):
-            return Rebalancing(retry=state.retry)
+            return ZoneBalancing(retry=state.retry)
         state = replace(state, since=state.since or now)
         # An imbalance may be transient, but `pulumi up` is waiting for a removed zone's subnet.
         delay = self._draft.timers.autoscale_warmup if self._counts.keys() <= set(group.zones) else 0.0
@@ -164,7 +162,7 @@ class _Pool:
             return state
         return self._launch(state, crowded)
 
-    def _launch(self, state: Rebalancing, crowded: list[Node]) -> Rebalancing:
+    def _launch(self, state: ZoneBalancing, crowded: list[Node]) -> ZoneBalancing:
         now, group = self._draft.now, self._group
         if self._view.snapshot.demand is None:
             return replace(state, searching=True)
@@ -174,7 +172,7 @@ class _Pool:
             return replace(state, retry=replace(state.retry, at=now + RECHECK_SECONDS, reason=obstacle))
         if not self._removal.check(node, self._memory).allowed:
             return replace(state, searching=True)
-        state = Rebalancing(
+        state = ZoneBalancing(
             node.id, group.desired, surge, now, self._excess, retry=replace(state.retry, reason="")
         )
         self._label(state)
@@ -185,7 +183,7 @@ class _Pool:
             self._draft.do(SetDesired(self._name, group.name, state.size + 1, reason))
         return state
 
-    def _label(self, state: Rebalancing) -> None:
+    def _label(self, state: ZoneBalancing) -> None:
         self._draft.do(Label(state.node, {LABEL_UNNEEDED: f"pool-size={state.size}"}))
 
     def _choose(self, nodes: Iterable[Node], *, must_fit: bool) -> tuple[Node | None, str]:
@@ -206,8 +204,8 @@ class _Pool:
         return None, next(filter(None, obstacles.values()), "no other node can be removed")
 
     def _obstacle(self, node: Node) -> str:
-        if not (verdict := self._removal.preview(node)).allowed:
-            return str(verdict)
+        if not (assessment := self._removal.preview(node)).allowed:
+            return str(assessment)
         if node.member or node.availability != "active":
             return f"{node.hostname_or_id} is not an active worker"
         if node.id in self._removal.updating:
@@ -222,7 +220,7 @@ class _Pool:
         names = ", ".join(sorted(now.services[key].name for key in now.without({node.id})[1]))
         return names and f"the tasks of {names} on {node.hostname_or_id} do not fit on other nodes"
 
-    def _continue(self, state: Rebalancing) -> Rebalancing:
+    def _continue(self, state: ZoneBalancing) -> ZoneBalancing:
         if self._group.desired != state.size + state.surge:
             if self._draft.now - state.since < SHOWN_SECONDS:
                 return state
@@ -239,43 +237,49 @@ class _Pool:
             return self._withdraw_launch(state, joining) if late else state
         return self._begin_drain(state, node)
 
-    def _begin_drain(self, state: Rebalancing, node: Node | None) -> Rebalancing:
+    def _begin_drain(self, state: ZoneBalancing, node: Node | None) -> ZoneBalancing:
         if node is None or state.failure:
             return self._undo(state, state.failure or "the node to be replaced is no longer ready")
-        verdict = self._removal.check(node, self._memory)
-        if verdict.pending:
+        assessment = self._removal.check(node, self._memory)
+        if assessment.pending:
             return state
-        if reason := self._shortage(node) if verdict.allowed else str(verdict):
+        if reason := self._shortage(node) if assessment.allowed else str(assessment):
             return self._undo(state, reason)
         if LABEL_UNNEEDED not in node.labels:
             self._label(state)
             return state
         return replace(state, until=self._view.snapshot.utc + self._removal.drain_seconds)
 
-    def _drain(self, state: Rebalancing, node: Node) -> Rebalancing:
-        verdict = self._removal.check(node, self._memory)
-        if reason := str(verdict) if verdict.refused else self._removal.drain_failure(node, state.until):
+    def _drain(self, state: ZoneBalancing, node: Node) -> ZoneBalancing:
+        assessment = self._removal.check(node, self._memory)
+        if (
+            reason := str(assessment)
+            if assessment.refused
+            else self._removal.drain_failure(node, state.until)
+        ):
             return self._undo(state, f"the drain of {node.hostname_or_id} was cancelled: {reason}")
-        if verdict.allowed and self._removal.is_empty(node) and self._view.snapshot.demand is not None:
-            return self._terminate(state, verdict.instance, f"terminating {verdict.name} to balance zones")
+        if assessment.allowed and self._removal.is_empty(node) and self._view.snapshot.demand is not None:
+            return self._terminate(
+                state, assessment.instance, f"terminating {assessment.name} to balance zones"
+            )
         return state
 
-    def _withdraw_launch(self, state: Rebalancing, joining: list[str]) -> Rebalancing:
-        reason, gate = f"no successor joined within {LAUNCH_SECONDS} s", self._removal.gate
+    def _withdraw_launch(self, state: ZoneBalancing, joining: list[str]) -> ZoneBalancing:
+        reason, checker = f"no successor joined within {LAUNCH_SECONDS} s", self._removal.checker
         if not state.surge:
             return self._give_up(state, reason)
         state = replace(state, retry=replace(state.retry, reason=reason))
-        if len(self._zone_of) <= state.size and may_lower_capacity(gate, self._group.size.unprotected):
+        if len(self._zone_of) <= state.size and may_lower_capacity(checker, self._group.size.unprotected):
             self._draft.do(SetDesired(self._name, self._group.name, state.size, reason))
-        elif joining and gate.check(joining[0]).allowed:
+        elif joining and checker.check(joining[0]).allowed:
             return self._terminate(state, joining[0], f"terminating {joining[0]}: {reason}")
         return state
 
-    def _terminate(self, state: Rebalancing, instance: str, reason: str) -> Rebalancing:
+    def _terminate(self, state: ZoneBalancing, instance: str, reason: str) -> ZoneBalancing:
         self._draft.do(EndInstance(self._name, instance, not state.surge, reason))
         return replace(state, terminated=instance, terminated_at=self._draft.now)
 
-    def _confirm(self, state: Rebalancing) -> Rebalancing:
+    def _confirm(self, state: ZoneBalancing) -> ZoneBalancing:
         """Wait until the group shows the termination and any successor, then judge the result."""
         elapsed = self._draft.now - state.terminated_at
         if state.terminated in self._group.size.staying:
@@ -284,7 +288,7 @@ class _Pool:
             return state
         if self._excess >= state.excess:
             return self._give_up(state, "Auto Scaling did not launch into the emptiest zone")
-        return Rebalancing(since=state.since)
+        return ZoneBalancing(since=state.since)
 
     @property
     def _excess(self) -> int:
@@ -292,7 +296,7 @@ class _Pool:
         outside = 2 * len(self._zone_of) + 1
         return sum(n * (n if zone in self._group.zones else outside) for zone, n in self._counts.items())
 
-    def _undo(self, state: Rebalancing, reason: str) -> Rebalancing:
+    def _undo(self, state: ZoneBalancing, reason: str) -> ZoneBalancing:
         """Keep the node, and restore the pool's size by removing another one, usually the successor."""
         if not state.surge:
             return self._give_up(state, reason)
@@ -303,7 +307,7 @@ class _Pool:
         others = [node for node in self._ready if node.id != state.node and not self._obstacle(node)]
         if state.undoing or not others:
             advice = f"The pool keeps an extra node: remove it with `scale {self._name}={state.size}`"
-            return Rebalancing(retry=state.retry.failed(self._draft.now, f"{reason}. {advice}"))
+            return ZoneBalancing(retry=state.retry.failed(self._draft.now, f"{reason}. {advice}"))
         node = min(others, key=lambda node: tasks[node.id])
         state = replace(
             state,
@@ -316,5 +320,5 @@ class _Pool:
         self._label(state)
         return state
 
-    def _give_up(self, state: Rebalancing, reason: str) -> Rebalancing:
-        return Rebalancing(retry=state.retry.failed(self._draft.now, state.retry.reason or reason))
+    def _give_up(self, state: ZoneBalancing, reason: str) -> ZoneBalancing:
+        return ZoneBalancing(retry=state.retry.failed(self._draft.now, state.retry.reason or reason))
