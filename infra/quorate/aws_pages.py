@@ -28,7 +28,7 @@ class _AllPages:
         pages = self._client.get_paginator(operation).paginate(**arguments)
         listings: dict[str, list[Any]] = {}
         for page in pages:
-            for key in (one.expression for one in pages.result_keys):
+            for key in (key.expression for key in pages.result_keys):
                 if isinstance(page.get(key), list):
                     listings.setdefault(key, []).extend(page[key])
         return page | listings

@@ -109,7 +109,7 @@ def find_project(start: Path | None = None) -> Project | None:
     try:
         start = (start or Path.cwd()).resolve()
         candidates = (folder / name for folder in (start, *start.parents) for name in PROJECT_FILES)
-        file = next((one for one in candidates if one.is_file()), None)
+        file = next((candidate for candidate in candidates if candidate.is_file()), None)
     except OSError:  # The working directory was deleted or is not accessible.
         return None
     return None if file is None else _read_project(file)
@@ -121,9 +121,9 @@ def _read_project(file: Path) -> Project:
     if not name or not isinstance(name, str) or not isinstance(folder, str):
         raise UsageError(f"{file}: `name` is required, and `name` and `stackConfigDir` must be strings")
     stack_files = {
-        one.stem.removeprefix("Pulumi."): one
-        for one in (file.parent / folder).glob(f"Pulumi.*{file.suffix}")
-        if not one.stem.endswith(".deploy")  # settings of Pulumi Deployments
+        file_path.stem.removeprefix("Pulumi."): file_path
+        for file_path in (file.parent / folder).glob(f"Pulumi.*{file.suffix}")
+        if not file_path.stem.endswith(".deploy")  # settings of Pulumi Deployments
     }
     defaults = {
         key: value.get("value", value.get("default")) if isinstance(value, dict) else value

@@ -27,7 +27,7 @@ def release_hook(user_data: UserData, identity: InstanceIdentity, metadata: str)
     pools = {pool.group for pool in plan.pools}
     groups = aws.groups(sorted(slots | pools))
     own = groups.get(user_data.group)
-    if own is None or identity.instance not in {one.id for one in own.instances}:
+    if own is None or identity.instance not in {instance.id for instance in own.instances}:
         # A response that omits this instance is incomplete.
         return False
     if not all(groups[name].emptying for name in slots & groups.keys()):

@@ -36,8 +36,8 @@ class Metadata:
 
     def _request(self, method: str, path: str, headers: dict[str, str]) -> bytes:
         request = urllib.request.Request(f"{self.endpoint}{path}", method=method, headers=headers)  # noqa: S310
-        with self._opener.open(request, timeout=self._timeout) as answer:
-            body: bytes = answer.read(1 << 20)
+        with self._opener.open(request, timeout=self._timeout) as response:
+            body: bytes = response.read(1 << 20)
         return body
 
     def get(self, path: str) -> bytes | None:
@@ -64,17 +64,17 @@ class Metadata:
 
         Raises Failed at the deadline.
         """
-        trouble: Unknown | None = None
+        problem: Unknown | None = None
         for _ in Backoff(first=0.2, most=2.0).rounds(deadline):
             try:
                 found = self.get(path)
             except Unknown as error:
-                trouble = error
+                problem = error
                 continue
             if found is not None:
                 return found
-            trouble = Unknown(f"metadata {path}: not found (404)")
-        raise Failed(f"{trouble}. Check that the instance's metadata service is enabled")
+            problem = Unknown(f"metadata {path}: not found (404)")
+        raise Failed(f"{problem}. Check that the instance's metadata service is enabled")
 
     def identity(self, deadline: Deadline) -> InstanceIdentity:
         """Return the instance's identity. Raises Failed at the deadline."""

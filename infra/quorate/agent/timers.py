@@ -33,7 +33,7 @@ DEFAULT_TIMERS = Timers()
 
 def parse_timers(text: str) -> Timers:
     """Parse overrides such as `unresponsive=20,handover=30`. Raises UsageError for invalid input."""
-    names = [one.name for one in fields(Timers)]
+    names = [field.name for field in fields(Timers)]
     overrides = {}
     for entry in text.replace(",", " ").split():
         name, _, value = entry.partition("=")

@@ -41,9 +41,9 @@ def run_command(program: str, run: Callable[[Sequence[str]], int], interrupted: 
         code = end.code
     except KeyboardInterrupt as interrupt:
         _ignore_interrupts()
-        words = str(interrupt) or interrupted
-        if words:
-            complain(program, f"interrupted. {words}")
+        text = str(interrupt) or interrupted
+        if text:
+            complain(program, f"interrupted. {text}")
         code = INTERRUPTED
     except QuorateError as error:
         complain(program, _describe_aws_setup(error.__cause__) or str(error))
@@ -267,9 +267,9 @@ def _describe_fault(program: str, error: Exception) -> str:
     import tempfile
     import traceback
 
-    said = " ".join(f"{type(error).__name__}: {error}".split())
+    text = " ".join(f"{type(error).__name__}: {error}".split())
     at = traceback.extract_tb(error.__traceback__)[-1]
-    found = f"stopped by an unexpected {said[:300]} ({os.path.basename(at.filename)}:{at.lineno})"  # noqa: PTH119
+    found = f"stopped by an unexpected {text[:300]} ({os.path.basename(at.filename)}:{at.lineno})"  # noqa: PTH119
     try:
         with tempfile.NamedTemporaryFile(
             "w", prefix=f"{program.replace(' ', '-')}-", suffix=".log", delete=False, errors="replace"

@@ -75,18 +75,18 @@ class Group:
         more = f"Run `{self.program} COMMAND --help` for options and more examples."
         parser = new_parser(self.program, self.description, self.examples, f"{self.notes}\n\n{more}".strip())
         children = parser.add_subparsers(title="commands", metavar="COMMAND", required=True)
-        for one in self.subcommands:
-            children.add_parser(one.name, aliases=one.aliases, help=one.summary)
+        for subcommand in self.subcommands:
+            children.add_parser(subcommand.name, aliases=subcommand.aliases, help=subcommand.summary)
             if load:
-                child = import_module(one.module).parser()
-                children.choices.update(dict.fromkeys((one.name, *one.aliases), child))
+                child = import_module(subcommand.module).parser()
+                children.choices.update(dict.fromkeys((subcommand.name, *subcommand.aliases), child))
         return parser
 
     def _find(self, name: str) -> Subcommand:
-        for one in self.subcommands:
-            if name == one.name or name in one.aliases:
-                return one
-        names = [one.name for one in self.subcommands]
+        for subcommand in self.subcommands:
+            if name == subcommand.name or name in subcommand.aliases:
+                return subcommand
+        names = [subcommand.name for subcommand in self.subcommands]
         if name.startswith("-"):
             hint = nearest(name, (*COMMON_OPTIONS, *COMMON_FLAGS, "--help", "--version"))
             raise UsageError(

@@ -25,7 +25,7 @@ def parser() -> Parser:
 
 def run(argv: Sequence[str]) -> int:
     if missing := _missing():
-        parser().parse_args([one for one in argv if one in ("-h", "--help", "--version")])
+        parser().parse_args([argument for argument in argv if argument in ("-h", "--help", "--version")])
         raise Failed(
             f"the `lab` extra is not installed ({missing} is missing). Run `{INSTALL}`, where {SOURCE}"
         )

@@ -36,7 +36,7 @@ run = COMMANDS.run
 def main() -> NoReturn:
     """Run the command line of this process and exit."""
     _, rest = split_common_options(sys.argv[1:])
-    selected = [one.name for one in COMMANDS.subcommands if [one.name] == rest[:1]]
+    selected = [subcommand.name for subcommand in COMMANDS.subcommands if [subcommand.name] == rest[:1]]
     interrupt_on_sigterm()
     # Modules and AWS's service models live until exit, so scanning them for cycles only delays a command.
     gc.set_threshold(50_000)

@@ -64,7 +64,9 @@ def _recovery(settings: Settings) -> list[str]:
 def _table(documents: Callable[[Settings], list[str]]) -> str:
     def actions(keys: dict[str, Any]) -> set[str]:
         texts = documents(Settings.model_validate(MINIMAL | keys))
-        return {action for text in texts for one in json.loads(text)["Statement"] for action in one["Action"]}
+        return {
+            action for text in texts for entry in json.loads(text)["Statement"] for action in entry["Action"]
+        }
 
     optional = {
         f"with {name}": actions(base | keys) - actions(base) for name, (base, keys) in FEATURES.items()

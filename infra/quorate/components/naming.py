@@ -50,8 +50,8 @@ class Naming(ClusterNames):
         """Return a valid load balancing name that ends in a hash of the cluster name and `key`."""
         digest = name_digest(self.cluster, key)
         # AWS reserves the prefix internal-.
-        words = re.sub("[_-]+", "-", f"{self.cluster}-{part}").lower()
-        stem = re.sub("^internal-", "internal", words)[: LONGEST_BALANCER - len(digest) - 1]
+        name_parts = re.sub("[_-]+", "-", f"{self.cluster}-{part}").lower()
+        stem = re.sub("^internal-", "internal", name_parts)[: LONGEST_BALANCER - len(digest) - 1]
         return f"{stem.rstrip('-')}-{digest}"
 
     def tags(self, name: str, **quorate: str) -> dict[str, pulumi.Input[str]]:

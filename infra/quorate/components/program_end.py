@@ -35,4 +35,4 @@ def end_when_interrupted() -> None:
 
 
 def _is_process_of_host() -> bool:
-    return any(Path(word).name == PROCESS for word in sys.orig_argv)
+    return any(Path(token).name == PROCESS for token in sys.orig_argv)

@@ -44,12 +44,12 @@ class Document:
     @classmethod
     def keys(cls) -> frozenset[str]:
         """Return the supported keys, excluding `schema` and `requires`."""
-        return frozenset(one.name for one in fields(cls)) - {"ignored_keys"}
+        return frozenset(field.name for field in fields(cls)) - {"ignored_keys"}
 
     @classmethod
     def added_keys(cls) -> frozenset[str]:
         """Return the keys that older documents lack."""
-        return frozenset(one.name for one in fields(cls) if _READER_OF_KEY in one.metadata)
+        return frozenset(field.name for field in fields(cls) if _READER_OF_KEY in field.metadata)
 
     def to_json(self) -> dict[str, Any]:
         """Serialize the document."""

@@ -94,7 +94,7 @@ class DrainForecast(Record):
 def shortened(forecast: DrainForecast) -> DrainForecast:
     """Truncate a forecast to fit in a DynamoDB item."""
     services = tuple(
-        replace(one, reason=one.reason[:MAX_CHARACTERS]) for one in forecast.services[:MAX_SERVICES]
+        replace(entry, reason=entry.reason[:MAX_CHARACTERS]) for entry in forecast.services[:MAX_SERVICES]
     )
     unplaced = {zone: names[:MAX_SERVICES] for zone, names in forecast.unplaced.items()}
     left_out = len(forecast.services) - len(services)

@@ -87,26 +87,28 @@ class Plan(Document):
 
     def volumes_of(self, pool: str | None) -> PoolVolumes:
         """Return a pool's volume patterns. They are empty unless the pool configures some."""
-        return next((one for one in self.pool_volumes if one.pool == pool), PoolVolumes(pool or ""))
+        return next((entry for entry in self.pool_volumes if entry.pool == pool), PoolVolumes(pool or ""))
 
     def listeners_of(self, group: str) -> tuple[PlannedListener, ...]:
         """Return the listeners that target the instances of an Auto Scaling group."""
-        return tuple(one for one in self.listeners if group in one.groups)
+        return tuple(listener for listener in self.listeners if group in listener.groups)
 
     def group_of(self, slot: str | None, pool: str | None) -> str:
         """Return the group name of a slot or pool, even if it is no longer in the plan."""
         names = ClusterNames(self.cluster)
         if slot:
-            return next((one.group for one in self.slots if one.name == slot), names.slot_group(slot))
-        return next((one.group for one in self.pools if one.name == pool), names.pool_group(f"{pool}"))
+            return next(
+                (planned.group for planned in self.slots if planned.name == slot), names.slot_group(slot)
+            )
+        return next((entry.group for entry in self.pools if entry.name == pool), names.pool_group(f"{pool}"))
 
     def assignment_of(self, group: str) -> tuple[str | None, str | None]:
         """Return a group's slot or pool, even if it is no longer in the plan.
 
         Neither is set for another cluster's group.
         """
-        slots = {one.group: one.name for one in self.slots}
-        pools = {one.group: one.name for one in self.pools}
+        slots = {slot.group: slot.name for slot in self.slots}
+        pools = {pool.group: pool.name for pool in self.pools}
         if group in slots or group in pools:
             return slots.get(group), pools.get(group)
         return ClusterNames(self.cluster).slot_or_pool(group)

@@ -50,8 +50,10 @@ class AutoscaledPool:
 
         It combines the lowest CPU count and the lowest memory of all the types.
         """
-        least = min(self.types, key=lambda one: (one.cpus, one.memory))
-        return NodeType(least.name, least.cpus, min(one.memory for one in self.types), least.price)
+        smallest = min(self.types, key=lambda node_type: (node_type.cpus, node_type.memory))
+        return NodeType(
+            smallest.name, smallest.cpus, min(node_type.memory for node_type in self.types), smallest.price
+        )
 
 
 @dataclass(frozen=True)

@@ -132,14 +132,20 @@ class Report(Record):
     @property
     def old_managers(self) -> tuple[str, ...]:
         """The names of the managers whose agent cannot change the engine version safely."""
-        old = {instance for one in self.versions if one.agent == "" for instance in one.instances}
-        return tuple(one.name for one in self.managers if not self.agent or one.instance in old)
+        old = {
+            instance for versions in self.versions if versions.agent == "" for instance in versions.instances
+        }
+        return tuple(manager.name for manager in self.managers if not self.agent or manager.instance in old)
 
     @property
     def manager_engines(self) -> tuple[str, ...]:
         """The managers' distinct engine versions. An older leader reports none."""
-        managers = {one.instance for one in self.managers}
-        return tuple(sorted({one.engine for one in self.versions if managers.intersection(one.instances)}))
+        managers = {manager.instance for manager in self.managers}
+        return tuple(
+            sorted(
+                {versions.engine for versions in self.versions if managers.intersection(versions.instances)}
+            )
+        )
 
     def age(self, now: float) -> float:
         """Return the report's age in seconds at the Unix time `now`."""

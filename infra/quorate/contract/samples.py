@@ -72,8 +72,11 @@ class SampleQuery:
     @property
     def path(self) -> str:
         """Path and query of the request."""
-        words = [f"{key} {one.port} {one.path} {one.name} {one.kind}" for key, one in self.metrics.items()]
-        return f"{METRICS_PATH}?{urlencode({'seconds': self.seconds, 'metric': words}, doseq=True)}"
+        parts = [
+            f"{key} {metric.port} {metric.path} {metric.name} {metric.kind}"
+            for key, metric in self.metrics.items()
+        ]
+        return f"{METRICS_PATH}?{urlencode({'seconds': self.seconds, 'metric': parts}, doseq=True)}"
 
 
 def read_sample_query(query: str) -> SampleQuery:
@@ -85,7 +88,7 @@ def read_sample_query(query: str) -> SampleQuery:
             f"invalid seconds={seconds:g}: expected a value above 0 and at most {4 * SAMPLE_SECONDS:g}"
         )
     metrics = {}
-    for words in keys.get("metric", ()):
-        service, port, path, name, kind = words.split(" ")
+    for fields in keys.get("metric", ()):
+        service, port, path, name, kind = fields.split(" ")
         metrics[service] = OwnMetric(int(port), path, name, kind)
     return SampleQuery(seconds, metrics)

@@ -120,15 +120,15 @@ def within_size(report: ScalingReport) -> ScalingReport:
     Pools, the newest decisions and the notes may each take a fifth. Services get the rest, in their order.
     """
     frame = replace(report, services=(), pools=(), decisions=(), notes=(), left_out=10**9)
-    room = MAX_BYTES - len(frame.to_json())
+    free_bytes = MAX_BYTES - len(frame.to_json())
 
-    def take(entries: Any, most: int) -> tuple[Any, ...]:
-        nonlocal room
+    def take(entries: Any, limit: int) -> tuple[Any, ...]:
+        nonlocal free_bytes
         taken = []
         for entry in entries:
             size = len(_compact(entry if isinstance(entry, str) else asdict(entry))) + 1
-            if size <= most:
-                most, room = most - size, room - size
+            if size <= limit:
+                limit, free_bytes = limit - size, free_bytes - size
                 taken.append(entry)
         return tuple(taken)
 
@@ -136,7 +136,7 @@ def within_size(report: ScalingReport) -> ScalingReport:
     pools = take(report.pools, fifth)
     decisions = take(reversed(report.decisions), fifth)[::-1]
     notes = take((note[: 2 * MAX_CHARACTERS] for note in report.notes), fifth)
-    services = take(report.services, room)
+    services = take(report.services, free_bytes)
     fitting = replace(report, services=services, pools=pools, decisions=decisions, notes=notes)
     return replace(fitting, left_out=report.left_out + _entries(report) - _entries(fitting))
 

@@ -45,7 +45,7 @@ class UsagePeriod:
         return json.dumps(given, separators=(",", ":")).encode() + b"\n"
 
 
-_NUMBERS = tuple(one.name for one in fields(UsagePeriod) if one.name != "service")
+_NUMBERS = tuple(field.name for field in fields(UsagePeriod) if field.name != "service")
 
 
 def read_period(line: bytes) -> UsagePeriod | None:

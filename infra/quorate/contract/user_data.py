@@ -204,5 +204,5 @@ def _check_sysctls(user_data: UserData) -> None:
             raise _bad("sysctls", str(error)) from error
 
 
-def _bad(found: str, bound: str) -> UsageError:
-    return UsageError(f"user-data: {found}: {bound}. {NEXT}")
+def _bad(found: str, limit: str) -> UsageError:
+    return UsageError(f"user-data: {found}: {limit}. {NEXT}")

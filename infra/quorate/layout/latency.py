@@ -39,13 +39,13 @@ def commit_latency(spread: Spread, round_trips: Matrix) -> tuple[LeaderLatency, 
     for zone, count in enumerate(checked):
         if not count:
             continue
-        whole = _latency(checked, matrix[zone], zone, None)
+        full = _latency(checked, matrix[zone], zone, None)
         without = tuple(
             None if lost == zone else _latency(checked, matrix[zone], zone, lost)
             for lost in range(len(checked))
         )
         # With all managers up, there is always a quorum.
-        found.append(LeaderLatency(zone, whole if whole is not None else 0.0, without))
+        found.append(LeaderLatency(zone, full if full is not None else 0.0, without))
     return tuple(found)
 
 

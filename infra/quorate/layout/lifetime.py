@@ -101,14 +101,14 @@ class _Chain:
         self.into: list[list[tuple[int, float]]] = []
         self.exits: list[float] = []
         for state in good:
-            there: dict[int, float] = {}
+            chances: dict[int, float] = {}
             lost = 0.0
             for rate, after in self._changes(state, groups):
                 if after in index:
-                    there[index[after]] = there.get(index[after], 0.0) + rate
+                    chances[index[after]] = chances.get(index[after], 0.0) + rate
                 else:
                     lost += rate
-            self.into.append(list(there.items()))
+            self.into.append(list(chances.items()))
             self.exits.append(lost)
 
     def _weight(self, state: State, groups: Sequence[tuple[int, int]]) -> float:
@@ -183,8 +183,8 @@ class _Chain:
         share = self._inner(vector, [1.0] * len(vector)) / flux
         return [value - share * lost for value, lost in zip(vector, self.exits, strict=True)]
 
-    def _inner(self, one: Sequence[float], other: Sequence[float]) -> float:
-        return sum(w * a * b for w, a, b in zip(self.weights, one, other, strict=True))
+    def _inner(self, values: Sequence[float], other: Sequence[float]) -> float:
+        return sum(w * a * b for w, a, b in zip(self.weights, values, other, strict=True))
 
 
 def _conditions(size: int, zones: int) -> list[tuple[Condition, ...]]:

@@ -197,7 +197,7 @@ def _check_view(members: int, reachable: int, target_reachable: bool | None, vie
             f"inconsistent with {members} members, {reachable} reachable"
         )
     up = view.reachable[view.zone]
-    there = {True: up, False: view.members[view.zone] - up, None: 1}[target_reachable]
-    if there < 1:
+    reachable_in_zone = {True: up, False: view.members[view.zone] - up, None: 1}[target_reachable]
+    if reachable_in_zone < 1:
         state = "up" if target_reachable else "down"
         raise LayoutError(f"zone {view.zone_name} of {text(view.members)} has no member that is {state}")

@@ -31,19 +31,19 @@ def _with_spare_zone(move: Move) -> str | None:
 
 
 def _with_more_managers(move: Move) -> str | None:
-    most = min(move.max_managers + SURGE, bounds.MAX_MANAGERS)
-    if most == move.max_managers:
+    limit = min(move.max_managers + SURGE, bounds.MAX_MANAGERS)
+    if limit == move.max_managers:
         return None
-    return _improved(move, False, most, f"with up to {most} managers (--max-managers {most})")
+    return _improved(move, False, limit, f"with up to {limit} managers (--max-managers {limit})")
 
 
-def _improved(move: Move, spare_zone: bool, most: int, how: str) -> str | None:
+def _improved(move: Move, spare_zone: bool, limit: int, how: str) -> str | None:
     try:
         other = plan_move(
             move.start,
             move.end,
             move.goal,
-            max_managers=most,
+            max_managers=limit,
             spare_zone=spare_zone,
             replaced=move.replaced,
             slots=move.slots,

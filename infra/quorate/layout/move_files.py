@@ -103,10 +103,10 @@ def read_move(document: object) -> MovePlan:
         raise LayoutError(
             f"the plan's steps end at {text(layout)} and not at {text(end)}: plan the move again"
         )
-    most = bounds.managers(raw.get("max_managers"))
+    limit = bounds.managers(raw.get("max_managers"))
     replaced = tuple(_index(zones, name) for name in _list(raw.get("replace"), "replace"))
     slots = tuple(as_slot(zones, name) for name in _list(raw.get("replace_slots", []), "replace_slots"))
-    move = Move(start, end, goal, most, raw.get("spare_zone") is True, replaced, tuple(steps), slots)
+    move = Move(start, end, goal, limit, raw.get("spare_zone") is True, replaced, tuple(steps), slots)
     plan = MovePlan(move, zones)
     _require_unchanged(raw, plan.to_json())
     return plan
@@ -117,9 +117,9 @@ def _require_unchanged(raw: Mapping[str, object], expected: Mapping[str, object]
     absent = LATER_FIELDS if LATER_FIELDS.isdisjoint(raw) else ()
     for key, value in expected.items():
         if key not in absent and _canonical(raw.get(key)) != _canonical(value):
-            what = "the digest" if key == "digest" else repr(key)
+            subject = "the digest" if key == "digest" else repr(key)
             raise LayoutError(
-                f"the plan was changed after it was written: {what} does not match. Plan the move again"
+                f"the plan was changed after it was written: {subject} does not match. Plan the move again"
             )
 
 
@@ -225,21 +225,27 @@ def _judge(plan: MovePlan, done: int, members: Spread, reachable: Spread) -> Ver
     return Verified(verdict.allowed, verdict.reason, done, step)
 
 
-def _mapping(value: object, what: str) -> Mapping[str, object]:
+def _mapping(value: object, subject: str) -> Mapping[str, object]:
     if not isinstance(value, Mapping):
-        raise LayoutError(f"{what} is not a JSON object: write the plan with quorum-layout move --out FILE")
+        raise LayoutError(
+            f"{subject} is not a JSON object: write the plan with quorum-layout move --out FILE"
+        )
     return value
 
 
-def _list(value: object, what: str) -> Sequence[object]:
+def _list(value: object, subject: str) -> Sequence[object]:
     if not isinstance(value, list):
-        raise LayoutError(f"{what!r} in the plan is not a list: write it with quorum-layout move --out FILE")
+        raise LayoutError(
+            f"{subject!r} in the plan is not a list: write it with quorum-layout move --out FILE"
+        )
     return value
 
 
-def _spread(value: object, what: str) -> Spread:
-    listed = _list(value, what)
-    return as_spread(bounds.whole(count, f"a number in {what!r}", 0, bounds.MAX_MANAGERS) for count in listed)
+def _spread(value: object, subject: str) -> Spread:
+    listed = _list(value, subject)
+    return as_spread(
+        bounds.whole(count, f"a number in {subject!r}", 0, bounds.MAX_MANAGERS) for count in listed
+    )
 
 
 def slot_name(zone: str, number: int) -> str:

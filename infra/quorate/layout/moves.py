@@ -127,8 +127,8 @@ def plan_move(
         bounds.whole(slot, "the slot to replace", 1, begin[zone])
     if spare_zone:
         begin, finish = as_spread((*begin, 0)), as_spread((*finish, 0))
-    most = _most(begin, finish, max_managers)
-    search = _Search(finish, wanted, most)
+    limit = _most(begin, finish, max_managers)
+    search = _Search(finish, wanted, limit)
     first = tuple(
         (held, tuple(slot for slot in range(1, held + 1) if zone in replaced or (zone, slot) in slots))
         for zone, held in enumerate(begin)
@@ -137,7 +137,7 @@ def plan_move(
         begin,
         finish,
         wanted,
-        most,
+        limit,
         spare_zone,
         tuple(sorted(set(replaced))),
         tuple(search.steps_from(first)),
@@ -145,17 +145,17 @@ def plan_move(
     )
 
 
-def _most(begin: Spread, finish: Spread, asked: int | None) -> int:
+def _most(begin: Spread, finish: Spread, wanted: int | None) -> int:
     needed = max(sum(begin), sum(finish))
-    if asked is None:
+    if wanted is None:
         return min(needed + SURGE, bounds.MAX_MANAGERS)
-    bounds.managers(asked)
-    if asked < needed:
+    bounds.managers(wanted)
+    if wanted < needed:
         raise LayoutError(
-            f"cannot move from {text(begin)} to {text(finish)} with at most {asked} managers: the "
+            f"cannot move from {text(begin)} to {text(finish)} with at most {wanted} managers: the "
             f"larger layout has {needed}. Allow {needed} or more"
         )
-    return asked
+    return wanted
 
 
 class _Change(NamedTuple):
@@ -169,8 +169,8 @@ class _Change(NamedTuple):
 class _Search:
     """An A* search for `finish`. Costs are (unsafe layouts, exposed catch-ups, steps)."""
 
-    def __init__(self, finish: Spread, goal: Goal, most: int) -> None:
-        self.finish, self.goal, self.most = finish, goal, most
+    def __init__(self, finish: Spread, goal: Goal, limit: int) -> None:
+        self.finish, self.goal, self.most = finish, goal, limit
         self.judged: dict[Spread, tuple[bool, bool]] = {}
         self.risks = self._least_risks()
 
@@ -190,7 +190,7 @@ class _Search:
         order = counter()
         key = self._alike(first)
         best: dict[Alike, Cost] = {key: (0, 0, 0)}
-        came: dict[Alike, tuple[Alike, _Change]] = {}
+        predecessors: dict[Alike, tuple[Alike, _Change]] = {}
         queue = [((0, 0, self._left(first), 0), next(order), key, first)]
         done: set[Alike] = set()
         while queue:
@@ -199,7 +199,7 @@ class _Search:
                 continue
             done.add(key)
             if all(place == (held, ()) for place, held in zip(state, self.finish, strict=True)):
-                return self._back(key, came)
+                return self._back(key, predecessors)
             if number > EFFORT:
                 raise LayoutError(
                     f"a move to {text(self.finish)} with up to {self.most} managers over {len(self.finish)} "
@@ -212,7 +212,7 @@ class _Search:
                 cost = (unsafe + more_unsafe, exposed + more_exposed, steps + more_steps)
                 if reached not in done and (reached not in best or cost < best[reached]):
                     best[reached] = cost
-                    came[reached] = (key, change)
+                    predecessors[reached] = (key, change)
                     left = self._left(after)
                     unsafe_left, exposed_left = self._risk_left(_counts(after))
                     # Break ties in favour of the state closest to the target.
@@ -225,10 +225,10 @@ class _Search:
         )
 
     @staticmethod
-    def _back(key: Alike, came: dict[Alike, tuple[Alike, _Change]]) -> list[_Change]:
+    def _back(key: Alike, predecessors: dict[Alike, tuple[Alike, _Change]]) -> list[_Change]:
         changes: list[_Change] = []
-        while key in came:
-            key, change = came[key]
+        while key in predecessors:
+            key, change = predecessors[key]
             changes.append(change)
         return changes[::-1]
 
@@ -254,23 +254,23 @@ class _Search:
         A step changes each value by at most one, so every real sequence is also a path in this relaxation.
         """
         end = (sum(self.finish), worst_loss(self.finish, self.goal))
-        queue, least = [((0, 0), end)], {end: (0, 0)}
+        queue, smallest = [((0, 0), end)], {end: (0, 0)}
         while queue:
             risk, (total, loss) = heappop(queue)
-            if risk > least[total, loss]:
+            if risk > smallest[total, loss]:
                 continue
             unsafe = risk[0] + (loss > tolerated_nodes(total))
-            before = [(unsafe, risk[1], total + 1, most) for most in (loss, loss + 1)]
+            before = [(unsafe, risk[1], total + 1, limit) for limit in (loss, loss + 1)]
             before += [
                 (unsafe, risk[1] + (fewer + 1 > total // 2), total - 1, fewer) for fewer in (loss, loss - 1)
             ]
             for more_unsafe, exposed, held, lost in before:
-                known = least.get((held, lost))
+                known = smallest.get((held, lost))
                 inside = 1 <= held <= self.most and 0 <= lost <= held + 1
                 if inside and (known is None or (more_unsafe, exposed) < known):
-                    least[held, lost] = (more_unsafe, exposed)
+                    smallest[held, lost] = (more_unsafe, exposed)
                     heappush(queue, ((more_unsafe, exposed), (held, lost)))
-        return least
+        return smallest
 
     def _changes(self, state: State) -> Iterator[tuple[State, Cost, _Change]]:
         layout = _counts(state)

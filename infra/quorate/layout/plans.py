@@ -82,13 +82,13 @@ def plan_each(
     for place, count in enumerate(wanted):
         work.sharers = len(wanted) - place
         found.append(plan(count, zones, goal, node_outage, top=1, work=work))
-        if found[-1].interrupted or sum(one.layouts[0].meets_goal for one in found) == top:
+        if found[-1].interrupted or sum(checked.layouts[0].meets_goal for checked in found) == top:
             break
-    checks = sorted((one.layouts[0] for one in found), key=_order)
-    floors = [one.floor for one in found if one.floor is not None]
+    checks = sorted((checked.layouts[0] for checked in found), key=_order)
+    floors = [checked.floor for checked in found if checked.floor is not None]
     return RankedLayouts(tuple(checks[:top]), min(floors, default=None), found[-1].interrupted)
 
 
-def _order(one: Check) -> tuple[object, ...]:
-    missed = max(0, worst_loss(one.layout, one.goal) - one.tolerates.nodes)
-    return (missed, *(() if missed else (one.managers,)), rank(one.layout, one.unavailability))
+def _order(checked: Check) -> tuple[object, ...]:
+    missed = max(0, worst_loss(checked.layout, checked.goal) - checked.tolerates.nodes)
+    return (missed, *(() if missed else (checked.managers,)), rank(checked.layout, checked.unavailability))

@@ -120,12 +120,14 @@ class QuorumSystem:
     def failing_sets(self) -> list[tuple[str, ...]]:
         """List the minimal sets of zones whose loss breaks the quorum, smallest first."""
         passed = map(sum, zip(*map(self._passes, self.votes), strict=True))
-        stands = [data and n >= self.needed for n, data in zip(passed, self._passes(self.data), strict=True)]
+        has_data_quorum = [
+            data and n >= self.needed for n, data in zip(passed, self._passes(self.data), strict=True)
+        ]
         bits = {zone: 1 << at for at, zone in enumerate(self.zones)}
         found = [
             tuple(zone for zone, bit in bits.items() if lost & bit)
-            for lost, stood in enumerate(stands)
-            if not stood and all(stands[lost ^ bit] for bit in bits.values() if lost & bit)
+            for lost, stood in enumerate(has_data_quorum)
+            if not stood and all(has_data_quorum[lost ^ bit] for bit in bits.values() if lost & bit)
         ]
         return sorted(found, key=lambda zones: (len(zones), zones))
 

@@ -138,8 +138,8 @@ class Work:
 class _Best:
     """The best spreads so far, up to `room` of them."""
 
-    def __init__(self, room: int) -> None:
-        self.room = room
+    def __init__(self, capacity: int) -> None:
+        self.room = capacity
         self.found: list[tuple[Key, Spread]] = []
         self.limit = float("inf")
         """Layouts with a higher unavailability can be pruned."""
@@ -180,13 +180,13 @@ def _least_losses(outages: Sequence[float]) -> tuple[list[float], list[float]]:
     Either a set of zones or its complement has at least half of the managers. One of these two outages
     therefore breaks the quorum, and contributes at least the smaller probability.
     """
-    states, least, whole = [1.0], [0.0], [1.0]
+    states, smallest, full = [1.0], [0.0], [1.0]
     for outage in reversed(outages):
         states = [state * (1 - outage) for state in states] + [state * outage for state in states]
         # The complementary state is at the mirrored index.
-        least.append(sum(map(min, states, reversed(states))) / 2)
-        whole.append(states[0])
-    return least[::-1], whole[::-1]
+        smallest.append(sum(map(min, states, reversed(states))) / 2)
+        full.append(states[0])
+    return smallest[::-1], full[::-1]
 
 
 class _Search:
@@ -221,15 +221,15 @@ class _Search:
         if zone == self.first_of_last:
             self._finish(placed, chances, left)
             return
-        most = min(left, placed[-1]) if placed else left
-        for count in range(-(-left // (self.zones - zone)), most + 1):
+        limit = min(left, placed[-1]) if placed else left
+        for count in range(-(-left // (self.zones - zone)), limit + 1):
             spread = (*placed, count)
             if not self._may_reach(spread, left - count):
                 continue
             self.work.spend(len(chances) * (count + 1), self.best)
             onward = with_zone(chances, count, self.terms.outages[zone], self.terms.node_outage)
-            bound = sum(map(mul, onward, self._bound(zone + 1, left - count)))
-            if bound <= self.best.limit and not self.work.exhausted(bound, self.best):
+            lower_bound = sum(map(mul, onward, self._bound(zone + 1, left - count)))
+            if lower_bound <= self.best.limit and not self.work.exhausted(lower_bound, self.best):
                 self._fill(spread, onward, left - count)
 
     def _may_reach(self, spread: Spread, left: int) -> bool:
@@ -246,9 +246,9 @@ class _Search:
         if ends is None:
             ends = self.ends[left] = [(end, self._too_few(end)) for end in self._falling(left)]
         self.work.spend(len(ends) * len(chances), self.best)
-        most = placed[-1] if placed else left
+        limit = placed[-1] if placed else left
         for end, too_few in ends:
-            if end[0] > most:
+            if end[0] > limit:
                 break
             total = sum(map(mul, chances, too_few))
             if total <= self.best.limit:
@@ -263,11 +263,11 @@ class _Search:
     def _falling(self, left: int) -> Iterator[Spread]:
         """Yield the non-increasing assignments to the last zones, most even first."""
 
-        def parts(left: int, zones: int, most: int) -> Iterator[Spread]:
+        def parts(left: int, zones: int, limit: int) -> Iterator[Spread]:
             if zones == 1:
                 yield (left,)
                 return
-            for count in range(-(-left // zones), min(left, most) + 1):
+            for count in range(-(-left // zones), min(left, limit) + 1):
                 for rest in parts(left - count, zones - 1, count):
                     yield (count, *rest)
 
@@ -282,8 +282,8 @@ class _Search:
 
     def _by_elsewhere(self, below: list[float]) -> list[float]:
         """Reindex a cumulative distribution by the number of managers that are up in other zones."""
-        most = len(below) - 1
-        return [below[min(self.quorum - up, most)] for up in range(self.quorum)]
+        limit = len(below) - 1
+        return [below[min(self.quorum - up, limit)] for up in range(self.quorum)]
 
     def _bound(self, zone: int, left: int) -> list[float]:
         """Return lower bounds on unavailability, indexed by the managers up in zones before `zone`."""

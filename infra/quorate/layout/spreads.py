@@ -60,12 +60,12 @@ def alternatives(managers: int, zones: int, goal: Goal | str) -> tuple[Spread, .
 def partitions(managers: int, zones: int) -> Iterator[Spread]:
     """Yield each spread over identical zones once, larger counts first. Zones can be empty."""
 
-    def parts(left: int, over: int, most: int) -> Iterator[Spread]:
+    def parts(left: int, over: int, limit: int) -> Iterator[Spread]:
         if over == 0:
             if left == 0:
                 yield ()
             return
-        for count in range(min(left, most), -(-left // over) - 1, -1):
+        for count in range(min(left, limit), -(-left // over) - 1, -1):
             for rest in parts(left - count, over - 1, count):
                 yield (count, *rest)
 

@@ -68,21 +68,21 @@ def failing_sets(spread: Spread) -> Iterator[tuple[int, ...]]:
     spare = tolerated_nodes(sum(checked))
     held = [zone for zone, count in enumerate(checked) if count]
     # most[i][k] is the largest manager total of any k zones in held[i:].
-    most = [
+    largest = [
         [0, *itertools.accumulate(sorted((checked[zone] for zone in held[place:]), reverse=True))]
         for place in range(len(held) + 1)
     ]
 
-    def chosen(place: int, more: int, lost: int, least: int) -> Iterator[tuple[int, ...]]:
+    def chosen(place: int, more: int, lost: int, smallest: int) -> Iterator[tuple[int, ...]]:
         if more == 0:
-            if lost > spare >= lost - least:
+            if lost > spare >= lost - smallest:
                 yield ()
             return
         for at in range(place, len(held) - more + 1):
-            if lost + most[at][more] <= spare:
+            if lost + largest[at][more] <= spare:
                 return
             count = checked[held[at]]
-            for rest in chosen(at + 1, more - 1, lost + count, min(least, count)):
+            for rest in chosen(at + 1, more - 1, lost + count, min(smallest, count)):
                 yield (held[at], *rest)
 
     for size in range(1, len(held) + 1):

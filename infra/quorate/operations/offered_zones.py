@@ -35,7 +35,7 @@ def offered_zones(region: str | None, instance_type: str) -> OfferedZones:
             LocationType="availability-zone-id",
             Filters=[{"Name": "instance-type", "Values": [instance_type]}],
         )
-        offering = {one["Location"] for page in pages for one in page["InstanceTypeOfferings"]}
+        offering = {entry["Location"] for page in pages for entry in page["InstanceTypeOfferings"]}
     return OfferedZones(
         ec2.meta.region_name, tuple(available), tuple(zone for zone in available if zone in offering)
     )

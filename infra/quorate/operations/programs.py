@@ -30,18 +30,19 @@ def output_of(argv: Sequence[str | Path], *, env: Mapping[str, str] | None = Non
 
     An interrupt terminates the program and its children.
     """
-    words = [str(word) for word in argv]
-    with _started(words, env, stderr=subprocess.PIPE) as process:
+    arguments = [str(token) for token in argv]
+    with _started(arguments, env, stderr=subprocess.PIPE) as process:
         try:
-            said, complained = process.communicate()
+            output, complained = process.communicate()
         except BaseException:
             _end_all(process)
             raise
     if process.returncode != 0:
         raise Failed(
-            f"`{' '.join(words)}` failed with exit code {process.returncode}: {_tail(complained or said)}"
+            f"`{' '.join(arguments)}` failed with exit code {process.returncode}: "
+            f"{_tail(complained or output)}"
         )
-    return said
+    return output
 
 
 def run_logged(
@@ -60,22 +61,22 @@ def run_logged(
     On an interrupt or a closed output, send SIGINT to the group and wait for it to clean up. A second
     interrupt kills it.
     """
-    words = [str(word) for word in argv]
+    arguments = [str(token) for token in argv]
     log.parent.mkdir(parents=True, exist_ok=True)
-    process = _started(words, env, stderr=subprocess.STDOUT, cwd=cwd)
+    process = _started(arguments, env, stderr=subprocess.STDOUT, cwd=cwd)
     assert process.stdout is not None
     with process.stdout, log.open("w") as book:
         try:
             for line in process.stdout:
                 book.write(line)
                 book.flush()
-                if word := progress(line.rstrip()):
-                    say(word)
+                if line_text := progress(line.rstrip()):
+                    say(line_text)
         except BaseException as error:
             with _killing_on_exit(process):
                 if isinstance(error, KeyboardInterrupt):
                     with contextlib.suppress(OSError):  # The output may be closed.
-                        say(f"interrupted: waiting until {Path(words[0]).name} has cleaned up")
+                        say(f"interrupted: waiting until {Path(arguments[0]).name} has cleaned up")
                 rest = _interrupt(process)
             with contextlib.suppress(OSError):  # the disk may be full
                 book.write(rest())
@@ -90,18 +91,18 @@ def failure_in(log: Path, program: str, code: int) -> str:
 
 
 def _started(
-    words: Sequence[str], env: Mapping[str, str] | None, stderr: int, cwd: Path | None = None
+    arguments: Sequence[str], env: Mapping[str, str] | None, stderr: int, cwd: Path | None = None
 ) -> subprocess.Popen[str]:
     """Start a program in a new session, with piped output and SIGINT enabled.
 
     A shell's background job ignores SIGINT, and its children would otherwise inherit that.
     """
-    if shutil.which(words[0], path=(os.environ if env is None else env).get("PATH")) is None:
-        raise Failed(f"`{words[0]}` is not installed or not on PATH. Install it and try again")
+    if shutil.which(arguments[0], path=(os.environ if env is None else env).get("PATH")) is None:
+        raise Failed(f"`{arguments[0]}` is not installed or not on PATH. Install it and try again")
     ignored = signal.getsignal(signal.SIGINT) is signal.SIG_IGN
     try:
         return subprocess.Popen(
-            words,
+            arguments,
             stdout=subprocess.PIPE,
             stderr=stderr,
             stdin=subprocess.DEVNULL,
@@ -113,7 +114,7 @@ def _started(
             preexec_fn=_restore_interrupts if ignored else None,  # noqa: PLW1509 - it takes no lock
         )
     except OSError as error:
-        raise Failed(f"cannot run `{words[0]}`: {error.strerror}") from error
+        raise Failed(f"cannot run `{arguments[0]}`: {error.strerror}") from error
 
 
 def _restore_interrupts() -> None:
@@ -133,11 +134,11 @@ def _interrupt(process: subprocess.Popen[str]) -> Callable[[], str]:
     reader.start()
     process.wait()
 
-    def said() -> str:
+    def output() -> str:
         reader.join()
         return "".join(rest)
 
-    return said
+    return output
 
 
 @contextlib.contextmanager

@@ -24,20 +24,28 @@ def with_services(
     choice of node. Each needs one task per eligible node, and at least one in total.
     """
     former = {service.name: service for service in now.services}
-    new = [replace(one, id=former[one.name].id) if one.name in former else one for one in arriving]
-    replaced = removed | {one.name for one in new}
-    others = [one for one in now.services if one.name not in replaced]
-    staying = {one.id for one in others}
-    tasks = [task for task in now.tasks if task.service in staying]
-    for one in new:
-        if one.name in former and _demands(one) == _demands(former[one.name]):
-            tasks += _fewest_a_node([task for task in now.tasks if task.service == one.id], one.replicas)
-    services = (*others, *new)
-    room = Room(tuple(loads_of(Occupancy(now.nodes, services, tuple(tasks)), set()).values()))
-    outcomes = [
-        _place(room, one) for one in sorted(new, key=lambda one: (one.replicas is not None, one.name))
+    new = [
+        replace(service, id=former[service.name].id) if service.name in former else service
+        for service in arriving
     ]
-    placed = (Task(service, load.node.id) for load in room.loads for service in load.of_service.elements())
+    replaced = removed | {service.name for service in new}
+    others = [service for service in now.services if service.name not in replaced]
+    staying = {service.id for service in others}
+    tasks = [task for task in now.tasks if task.service in staying]
+    for service in new:
+        if service.name in former and _demands(service) == _demands(former[service.name]):
+            tasks += _fewest_a_node(
+                [task for task in now.tasks if task.service == service.id], service.replicas
+            )
+    services = (*others, *new)
+    scheduler = Room(tuple(loads_of(Occupancy(now.nodes, services, tuple(tasks)), set()).values()))
+    outcomes = [
+        _place(scheduler, service)
+        for service in sorted(new, key=lambda service: (service.replicas is not None, service.name))
+    ]
+    placed = (
+        Task(service, load.node.id) for load in scheduler.loads for service in load.of_service.elements()
+    )
     return Occupancy(now.nodes, services, tuple(placed)), tuple(outcomes)
 
 
@@ -56,15 +64,15 @@ def _fewest_a_node(tasks: list[Task], count: int | None) -> list[Task]:
     return [task for *_, task in sorted(ranked, key=lambda rank: rank[:2])][:count]
 
 
-def _place(room: Room, service: Service) -> PlacementOutcome:
-    here = sum(load.of_service[service.id] for load in room.loads)
-    asked = room.loads
+def _place(scheduler: Room, service: Service) -> PlacementOutcome:
+    here = sum(load.of_service[service.id] for load in scheduler.loads)
+    loads = scheduler.loads
     if service.replicas is None:
-        wanted = max(1, sum(suits(load.node, service) for load in room.loads))
-        here += room.place(replace(service, max_per_node=1), max(0, wanted - here))
-        asked = tuple(load for load in room.loads if not load.of_service[service.id])
+        wanted = max(1, sum(suits(load.node, service) for load in scheduler.loads))
+        here += scheduler.place(replace(service, max_per_node=1), max(0, wanted - here))
+        loads = tuple(load for load in scheduler.loads if not load.of_service[service.id])
     else:
         wanted = service.replicas
-        here += room.place(service, wanted - here)
-    reasons = Counter(reason for load in asked if here < wanted and (reason := refusal(load, service)))
+        here += scheduler.place(service, wanted - here)
+    reasons = Counter(reason for load in loads if here < wanted and (reason := refusal(load, service)))
     return PlacementOutcome(service.name, wanted, here, tuple(sorted(reasons.items())))

@@ -117,7 +117,8 @@ def _confined_to(now: Occupancy, zone: str) -> set[str]:
     """Return the services whose constraints exclude every node outside the zone."""
     outside = [node for node in now.nodes if node.zone != zone]
     return {
-        one.name
-        for one in now.services
-        if one.constraints and not any(all(satisfies(node, c) for c in one.constraints) for node in outside)
+        service.name
+        for service in now.services
+        if service.constraints
+        and not any(all(satisfies(node, c) for c in service.constraints) for node in outside)
     }

@@ -30,8 +30,10 @@ def read_service(name: str, raw: Mapping[str, Any]) -> Service:
         replicas=replicas.get(value(deploy, "mode", "replicated"), 0),
         cpus=_nano_cpus(value(reserved, "cpus")),
         memory=int(value(reserved, "memory")),
-        constraints=tuple(str(one) for one in placement.get("constraints") or ()),
-        spread=tuple(value(one, "spread") for one in placement.get("preferences") or () if "spread" in one),
+        constraints=tuple(str(constraint) for constraint in placement.get("constraints") or ()),
+        spread=tuple(
+            value(entry, "spread") for entry in placement.get("preferences") or () if "spread" in entry
+        ),
         host_ports=frozenset(
             (value(port, "protocol", "tcp"), int(value(port, "published")))
             for port in ports

@@ -75,11 +75,15 @@ class Offer:
         services = list(services)
         empty = self.empty_nodes(services).values()
         shares = (
-            (max(one.cpus / (load.node.cpus or 1), one.memory / (load.node.memory or 1)), one.name, one)
-            for one in services
-            if one.replicas
+            (
+                max(service.cpus / (load.node.cpus or 1), service.memory / (load.node.memory or 1)),
+                service.name,
+                service,
+            )
+            for service in services
+            if service.replicas
             for load in empty
-            if takes(load, one)
+            if takes(load, service)
         )
         largest = max(shares, key=lambda share: share[:2], default=None)
         if largest is None:

@@ -142,7 +142,13 @@ class _Market:
     def curable(self, needs: Needs, offers: Sequence[Offer]) -> Needs:
         """Return the demand that these pools could meet with unlimited nodes."""
         found = {
-            lost: Counter({one: count for one, count in tasks.items() if self._able(one, lost, offers)})
+            lost: Counter(
+                {
+                    service_id: count
+                    for service_id, count in tasks.items()
+                    if self._able(service_id, lost, offers)
+                }
+            )
             for lost, tasks in needs.items()
         }
         return {lost: tasks for lost, tasks in found.items() if tasks}
@@ -150,23 +156,26 @@ class _Market:
     def able_pools(self, needs: Needs, offers: Sequence[Offer]) -> frozenset[str]:
         """Return the names of the pools that could meet some of the demand."""
         return frozenset(
-            pool for lost, tasks in needs.items() for one in tasks for pool in self._able(one, lost, offers)
+            pool
+            for lost, tasks in needs.items()
+            for service_id in tasks
+            for pool in self._able(service_id, lost, offers)
         )
 
     def _cheapest(self, needs: Needs, offers: Sequence[Offer], had: Counter[str]) -> tuple[str, int] | None:
         """Choose a pool and node count for the tasks with the fewest eligible pools."""
-        room = {offer.pool: offer.room + offer.expected - had[offer.pool] for offer in offers}
-        growing = [offer for offer in offers if room[offer.pool] > 0]
+        capacity = {offer.pool: offer.room + offer.expected - had[offer.pool] for offer in offers}
+        growing = [offer for offer in offers if capacity[offer.pool] > 0]
         by_choice: dict[tuple[str, ...], dict[str, TaskCounts]] = {}
         for lost, tasks in needs.items():
-            for one, count in tasks.items():
-                if pools := self._able(one, lost, growing):
-                    by_choice.setdefault(pools, {}).setdefault(lost, Counter())[one] = count
+            for service_id, count in tasks.items():
+                if pools := self._able(service_id, lost, growing):
+                    by_choice.setdefault(pools, {}).setdefault(lost, Counter())[service_id] = count
         for pools in sorted(by_choice, key=lambda pools: (len(pools), pools)):
             bids = []
             for position, offer in enumerate(growing):
                 if offer.pool in pools:
-                    nodes, cured = self._bid(offer, by_choice[pools], had[offer.pool], room[offer.pool])
+                    nodes, cured = self._bid(offer, by_choice[pools], had[offer.pool], capacity[offer.pool])
                     if cured:
                         bids.append((offer.avoided, nodes * offer.price / cured, position, nodes))
             if bids:
@@ -174,10 +183,10 @@ class _Market:
                 return growing[position].pool, nodes
         return None
 
-    def _bid(self, offer: Offer, needs: Needs, skipped: int, most: int) -> tuple[int, int]:
+    def _bid(self, offer: Offer, needs: Needs, skipped: int, limit: int) -> tuple[int, int]:
         """Return the smallest node count, up to `most`, that places the most tasks, and their number."""
         left, nodes, cured = self._in_order(needs), 0, 0
-        coming = islice(offer.coming(self._services.values()), skipped, skipped + most)
+        coming = islice(offer.coming(self._services.values()), skipped, skipped + limit)
         for number, load in enumerate(coming, 1):
             if taken := self._fill_one(offer.pool, load, left):
                 nodes, cured = number, cured + taken
@@ -192,23 +201,26 @@ class _Market:
             if lost == node.node.zone:
                 continue
             load = node if lost == NO_ZONE else node.copy()
-            for one in list(tasks):
-                service = self._services[one]
-                while one in tasks and load.has_room(service) and place in self._places_of(one):
+            for service_id in list(tasks):
+                service = self._services[service_id]
+                while service_id in tasks and load.has_room(service) and place in self._places_of(service_id):
                     load.take(service)
-                    taken, tasks[one] = taken + 1, tasks[one] - 1
-                    if not tasks[one]:
-                        del tasks[one]
+                    taken, tasks[service_id] = taken + 1, tasks[service_id] - 1
+                    if not tasks[service_id]:
+                        del tasks[service_id]
         return taken
 
     def _in_order(self, needs: Needs) -> dict[str, dict[str, int]]:
         """Sort the demand with the most constrained tasks first, then the largest."""
 
-        def rank(one: str) -> tuple[int, int, int, str]:
-            service = self._services[one]
-            return len(self._places_of(one)), -service.memory, -service.cpus, service.name
+        def rank(service_id: str) -> tuple[int, int, int, str]:
+            service = self._services[service_id]
+            return len(self._places_of(service_id)), -service.memory, -service.cpus, service.name
 
-        return {lost: {one: tasks[one] for one in sorted(tasks, key=rank)} for lost, tasks in needs.items()}
+        return {
+            lost: {service_id: tasks[service_id] for service_id in sorted(tasks, key=rank)}
+            for lost, tasks in needs.items()
+        }
 
     def _able(self, service: str, lost: str, offers: Sequence[Offer]) -> tuple[str, ...]:
         pools = {pool for pool, zone in self._places_of(service) if zone != lost}

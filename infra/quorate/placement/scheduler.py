@@ -61,7 +61,7 @@ def without_nodes(now: Occupancy, gone: Set[str]) -> tuple[PlacementOutcome, ...
     running: Counter[str] = Counter()
     for load in loads.values():
         running.update(load.of_service)
-    room = Room(tuple(loads.values()))
+    scheduler = Room(tuple(loads.values()))
     outcomes = []
     for service in sorted(now.services, key=lambda service: service.name):
         here = running[service.id]
@@ -69,9 +69,9 @@ def without_nodes(now: Occupancy, gone: Set[str]) -> tuple[PlacementOutcome, ...
         wanted = here if service.replicas is None else service.replicas
         reasons: Mapping[str, int] = {}
         if here < wanted:
-            here += room.place(service, wanted - here)
+            here += scheduler.place(service, wanted - here)
         if here < wanted:
-            reasons = Counter(reason for load in room.loads if (reason := refusal(load, service)))
+            reasons = Counter(reason for load in scheduler.loads if (reason := refusal(load, service)))
         outcomes.append(PlacementOutcome(service.name, wanted, here, tuple(sorted(reasons.items()))))
     return tuple(outcomes)
 
@@ -100,10 +100,10 @@ class NodeFacts:
 
     def suitable_for(self, service: Service) -> frozenset[str]:
         """Return the IDs of the nodes eligible for the service, ignoring capacity."""
-        asked = (service.constraints, service.platforms)
-        if asked not in self._suitable:
-            self._suitable[asked] = frozenset(node.id for node in self._nodes if suits(node, service))
-        return self._suitable[asked]
+        requirements = (service.constraints, service.platforms)
+        if requirements not in self._suitable:
+            self._suitable[requirements] = frozenset(node.id for node in self._nodes if suits(node, service))
+        return self._suitable[requirements]
 
     def paths_for(self, service: Service) -> dict[str, Path]:
         """Return the path of each node by its id."""

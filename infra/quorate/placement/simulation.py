@@ -33,7 +33,9 @@ class Simulation:
     @property
     def zones(self) -> list[str]:
         """The zones with a node that is active or has tasks."""
-        return sorted({one.node.zone for one in self.loads.values() if one.tasks or one.node.active} - {""})
+        return sorted(
+            {load.node.zone for load in self.loads.values() if load.tasks or load.node.active} - {""}
+        )
 
     def with_tasks(self, tasks: TaskCounts) -> tuple[Simulation, TaskCounts]:
         """Schedule additional tasks, and return the new state and the unschedulable tasks."""
@@ -49,12 +51,12 @@ class Simulation:
 
     def without(self, nodes: Set[str]) -> tuple[Simulation, TaskCounts]:
         """Remove nodes by ID, and return the new state and the unschedulable tasks."""
-        there: TaskCounts = Counter()
+        placed: TaskCounts = Counter()
         for node in nodes & self.loads.keys():
-            there.update(self.loads[node].of_service)
+            placed.update(self.loads[node].of_service)
         everywhere = self._counts()
         displaced: TaskCounts = Counter()
-        for service_id, count in there.items():
+        for service_id, count in placed.items():
             replicas = self.services[service_id].replicas
             if replicas is not None:  # global tasks are not rescheduled
                 # Skip tasks whose replacement is already running. A job has tasks but no replica count.
@@ -78,8 +80,10 @@ class Simulation:
 
     def _placing(self, tasks: TaskCounts, gone: Set[str]) -> tuple[Simulation, TaskCounts]:
         loads = {node: load.copy() for node, load in self.loads.items() if node not in gone}
-        room, left = Room(tuple(loads.values()), self._facts), Counter[str]()
+        scheduler, left = Room(tuple(loads.values()), self._facts), Counter[str]()
         # Swarm schedules services in no defined order. Use the same order as `without_nodes`.
-        for service in sorted((self.services[one] for one in tasks), key=lambda service: service.name):
-            left[service.id] = tasks[service.id] - room.place(service, tasks[service.id])
+        for service in sorted(
+            (self.services[service_id] for service_id in tasks), key=lambda service: service.name
+        ):
+            left[service.id] = tasks[service.id] - scheduler.place(service, tasks[service.id])
         return Simulation(self.services, loads, self._facts), +left

@@ -44,7 +44,7 @@ def nodes_needed(service: Service, services: Sequence[Service], node: NodeInfo) 
     return floor(closed) + 1
 
 
-def _least_sum_above(room: int, reservations: Sequence[int]) -> int:
+def _least_sum_above(capacity: int, reservations: Sequence[int]) -> int:
     """Return a lower bound for any sum of these reservations that exceeds `room`."""
     step = gcd(*reservations) or 1
-    return (room // step + 1) * step
+    return (capacity // step + 1) * step

@@ -93,7 +93,7 @@ def shortage_without(now: Simulation, offers: Sequence[Offer], gone: set[str]) -
     """Return the shortage that removing these nodes would cause, or None."""
 
     def named(tasks: TaskCounts) -> tuple[str, ...]:
-        return tuple(sorted(now.services[one].name for one in tasks))
+        return tuple(sorted(now.services[service_id].name for service_id in tasks))
 
     after, left = now.without(gone)
     if left:
@@ -114,10 +114,10 @@ class _Order:
         now: Simulation,
         offers: Sequence[Offer],
         movable: set[str],
-        most: Mapping[str, int],
+        limits: Mapping[str, int],
         former: Sequence[str],
     ) -> None:
-        self._offers, self._most = offers, most
+        self._offers, self._most = offers, limits
         self.pool_of = {node: offer.pool for offer in offers for node in offer.members}
         self.nodes = movable & self.pool_of.keys() & now.loads.keys()
         self._place = {node: (self.pool_of[node], now.loads[node].node.zone) for node in self.nodes}

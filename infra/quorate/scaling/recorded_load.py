@@ -68,13 +68,16 @@ def read_recording(lines: Iterable[str]) -> Recording:
         nodes[report.at] = report.nodes
         if report.at >= newest:
             newest, pools = report.at, report.pools
-        for one in map(_trimmed, report.services):
-            points[one.name][report.at] = LoadPoint(report.at, one.load, one.replicas)
-            if one.name not in last or report.at >= last[one.name][0]:
-                last[one.name] = report.at, RecordedService(one.name, (), one.labels, one.cpus, one.memory)
+        for service in map(_trimmed, report.services):
+            points[service.name][report.at] = LoadPoint(report.at, service.load, service.replicas)
+            if service.name not in last or report.at >= last[service.name][0]:
+                last[service.name] = (
+                    report.at,
+                    RecordedService(service.name, (), service.labels, service.cpus, service.memory),
+                )
     services = tuple(
-        RecordedService(name, _in_order(points[name]), one.labels, one.cpus, one.memory)
-        for name, (_, one) in sorted(last.items())
+        RecordedService(name, _in_order(points[name]), service.labels, service.cpus, service.memory)
+        for name, (_, service) in sorted(last.items())
     )
     return Recording(services, tuple(sorted(nodes.items())), pools, skipped)
 
@@ -100,8 +103,8 @@ def read_range_query(answer: Any, signal: str, allowance: float = 1.0) -> Record
                 if 0 <= float(value) < math.inf:
                     totals[name][float(at)] += min(float(value) / allowance, 1e30)
     except (AttributeError, LookupError, TypeError, ValueError, OverflowError) as error:
-        said = f"missing key {error}" if isinstance(error, KeyError) else error
-        raise UsageError(f"invalid Prometheus /api/v1/query_range response: {said}") from None
+        text = f"missing key {error}" if isinstance(error, KeyError) else error
+        raise UsageError(f"invalid Prometheus /api/v1/query_range response: {text}") from None
     return Recording(
         tuple(
             RecordedService(name, tuple(LoadPoint(at, {signal: load}) for at, load in sorted(loads.items())))

@@ -104,9 +104,11 @@ def replay_nodes(replays: Sequence[ServiceReplay], pool: ScaledPool) -> tuple[tu
     node = NodeInfo("any", cpus=round(pool.node_cpus * 1e9), memory=pool.node_memory)
     changes: dict[float, list[Service]] = {}
     for replay in replays:
-        one = replay.service
-        for step in (replay.steps[0], *replay.changes) if one.cpus or one.memory else ():
-            wanted = Service(one.name, one.name, step.replicas, round(one.cpus * 1e9), one.memory)
+        service = replay.service
+        for step in (replay.steps[0], *replay.changes) if service.cpus or service.memory else ():
+            wanted = Service(
+                service.name, service.name, step.replicas, round(service.cpus * 1e9), service.memory
+            )
             changes.setdefault(step.at, []).append(wanted)
     present: dict[str, Service] = {}
     found = []

@@ -89,9 +89,9 @@ def decide_replicas(
     wanted, held, again_at = recommendation.replicas, "", math.inf
     if wanted > replicas:
         at, before = min(history.raised_from, default=(now, replicas))
-        most = max(replicas, 2 * min(before, replicas))
-        if most < min(wanted, bounds.maximum):
-            wanted, held = most, f"the count can at most double every {DOUBLING_SECONDS:.0f} s"
+        limit = max(replicas, 2 * min(before, replicas))
+        if limit < min(wanted, bounds.maximum):
+            wanted, held = limit, f"the count can at most double every {DOUBLING_SECONDS:.0f} s"
             again_at = at + DOUBLING_SECONDS
     elif wanted < replicas:
         at, highest = history.recommended[0]
@@ -111,7 +111,7 @@ def recommend(rule: ScaleRule, replicas: int, tasks: Sequence[TaskLoad]) -> Reco
     A signal without samples recommends the current count, which prevents scale-down but not scale-up.
     """
     found = [_by_signal(rule, signal, replicas, tasks) for signal in rule.targets]
-    return max(found, key=lambda one: one.replicas)
+    return max(found, key=lambda recommendation: recommendation.replicas)
 
 
 def _by_signal(rule: ScaleRule, signal: str, replicas: int, tasks: Sequence[TaskLoad]) -> Recommendation:
@@ -120,8 +120,10 @@ def _by_signal(rule: ScaleRule, signal: str, replicas: int, tasks: Sequence[Task
     young = sum(task.young for task in tasks)
     samples = [task.samples[signal] for task in tasks if not task.young and signal in task.samples]
     if not samples:
-        why = "no task is running" if not tasks else "its tasks are starting" if young == len(tasks) else ""
-        return Recommendation(replicas, f"no sample of {name}{why and f' because {why}'}: no change")
+        reason = (
+            "no task is running" if not tasks else "its tasks are starting" if young == len(tasks) else ""
+        )
+        return Recommendation(replicas, f"no sample of {name}{reason and f' because {reason}'}: no change")
     missing = len(tasks) - young - len(samples)
     # Cap each sample so that the sum stays finite.
     needed = sum(min(sample / target, MAX_REPLICAS) for sample in samples)

@@ -106,7 +106,7 @@ def read_rule(labels: Mapping[str, str]) -> ScaleRule:
             raise InvalidLabel(key, labels[key], str(error)) from None
 
     for key in sorted(labels.keys() - set(KEYS)):
-        near = "".join(f" (did you mean {one}?)" for one in get_close_matches(key, KEYS, n=1))
+        near = "".join(f" (did you mean {match}?)" for match in get_close_matches(key, KEYS, n=1))
         raise InvalidLabel(key, labels[key], f"unknown label{near}; expected one of {', '.join(KEYS)}")
     if "max" not in labels:
         raise InvalidLabel("max", None, "autoscaling requires a maximum replica count")
@@ -154,16 +154,16 @@ def _read_share(text: str) -> float:
 
 def _check_bounds(rule: ScaleRule, labels: Mapping[str, str]) -> None:
     if rule.maximum < max(1, rule.minimum):
-        bound = f"at least {LABEL_SCALE}min ({rule.minimum})" if rule.minimum > 1 else "at least 1"
-        raise InvalidLabel("max", labels["max"], f"expected {bound}")
+        limit = f"at least {LABEL_SCALE}min ({rule.minimum})" if rule.minimum > 1 else "at least 1"
+        raise InvalidLabel("max", labels["max"], f"expected {limit}")
     scheduled = [rule.bounds_under(entry) for entry in rule.schedule]
     for bounds in scheduled:
         if bounds.minimum > bounds.maximum:
-            said = f"min={bounds.minimum} exceeds the max of {bounds.maximum} at that time"
-            raise InvalidLabel("schedule", bounds.entry, said)
+            text = f"min={bounds.minimum} exceeds the max of {bounds.maximum} at that time"
+            raise InvalidLabel("schedule", bounds.entry, text)
     # A service without tasks produces no samples, so only a schedule can scale it up from zero.
     ends = len(rule.schedule) <= 1 or any(entry.seconds for entry in rule.schedule)
     if not any(bounds.minimum for bounds in scheduled) and not (ends and rule.minimum):
         key = "schedule" if rule.minimum else "min"
-        said = "scaling to zero requires a schedule that raises min to 1 or more: load cannot scale up from 0"
-        raise InvalidLabel(key, labels[key], said)
+        text = "scaling to zero requires a schedule that raises min to 1 or more: load cannot scale up from 0"
+        raise InvalidLabel(key, labels[key], text)

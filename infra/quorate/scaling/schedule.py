@@ -78,7 +78,7 @@ class ScheduleEntry:
 
 def entry_in_force(entries: Sequence[ScheduleEntry], utc: float) -> ScheduleEntry | None:
     """Return the most recently started entry unless it has expired. On a tie, the last one listed wins."""
-    begun = [(at, place) for place, one in enumerate(entries) if (at := one.times.last(utc)) is not None]
+    begun = [(at, place) for place, entry in enumerate(entries) if (at := entry.times.last(utc)) is not None]
     if not begun:
         return None
     at, place = max(begun)
@@ -110,19 +110,19 @@ def read_duration(text: str, least: int, most: int) -> int:
 
 
 def _read_entry(text: str) -> ScheduleEntry:
-    words = text.split()
-    if len(words) < 7:
+    fields = text.split()
+    if len(fields) < 7:
         raise ValueError(f"expected five cron fields, a time zone and a limit, such as '{EXAMPLE}'")
-    times = _read_times(words[:5], words[5])
+    times = _read_times(fields[:5], fields[5])
     given: dict[str, int] = {}
-    for word in words[6:]:
-        key, _, value = word.partition("=")
+    for token in fields[6:]:
+        key, _, value = token.partition("=")
         if key not in {"min", "max", "for"} or key in given:
-            raise ValueError(f"invalid option {word!r:.40}: expected min=N, max=N or for=TIME, once each")
+            raise ValueError(f"invalid option {token!r:.40}: expected min=N, max=N or for=TIME, once each")
         try:
             given[key] = read_duration(value, 60, LONGEST_SECONDS) if key == "for" else read_count(value)
         except ValueError as error:
-            raise ValueError(f"invalid option {word!r:.40}: {error}") from None
+            raise ValueError(f"invalid option {token!r:.40}: {error}") from None
     if given.keys() == {"for"}:
         raise ValueError(f"an entry needs min=N or max=N, as in '{EXAMPLE}'")
     return ScheduleEntry(text, times, given.get("min"), given.get("max"), given.get("for"))

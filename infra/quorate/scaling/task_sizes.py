@@ -70,14 +70,16 @@ def advise_size(
     `most`: the capacity of the largest node.
     """
     # Ignore periods with a lower limit than the current one, because the problem may already be fixed.
-    telling = [one for one in periods if not 0 < getattr(one, f"{resource}_limit") < present.limit * 0.999]
+    telling = [
+        period for period in periods if not 0 < getattr(period, f"{resource}_limit") < present.limit * 0.999
+    ]
     at_limit, met = _throttled(telling, present) if resource == "cpu" else _killed(telling, present)
     flat = _flat_load(resource, telling, _high_load(present, target))
     if not (at_limit or flat):
         return None
-    p95s = sorted(getattr(one, f"{resource}_p95") for one in periods)
+    p95s = sorted(getattr(period, f"{resource}_p95") for period in periods)
     p95 = p95s[math.ceil(len(p95s) * 95 / 100) - 1]
-    peak = max(getattr(one, f"{resource}_max") for one in periods)
+    peak = max(getattr(period, f"{resource}_max") for period in periods)
     reservation = p95 * MARGIN
     limit = max(peak * MARGIN, met * BEYOND_LIMIT) if present.limit else 0.0
     if flat and target:
@@ -108,27 +110,32 @@ def _rounded(value: float, step: float) -> float:
 
 def _throttled(periods: Sequence[UsagePeriod], present: ResourceSize) -> tuple[str, float]:
     """Describe CPU throttling, and return the highest limit at which it occurred."""
-    found = [one for one in periods if one.throttled >= THROTTLED_SHARE]
-    if not present.limit or sum(one.throttled * one.task_seconds for one in found) < THROTTLED_SECONDS:
+    found = [period for period in periods if period.throttled >= THROTTLED_SHARE]
+    if (
+        not present.limit
+        or sum(period.throttled * period.task_seconds for period in found) < THROTTLED_SECONDS
+    ):
         return "", 0.0
-    worst = max(found, key=lambda one: one.throttled)
+    worst = max(found, key=lambda period: period.throttled)
     return (
         f"its tasks were throttled in {len(found)} five-minute period{'s' * (len(found) != 1)}, peaking at "
         f"{min(1.0, worst.throttled):.0%} of the time at {_clock_time(worst.start)}"
-    ), max(one.cpu_limit for one in found)
+    ), max(period.cpu_limit for period in found)
 
 
 def _killed(periods: Sequence[UsagePeriod], present: ResourceSize) -> tuple[str, float]:
     """Describe OOM kills, and return the highest limit at which they occurred, even if since lowered."""
-    found = [one for one in periods if one.oom_kills and bool(one.memory_limit) == bool(present.limit)]
+    found = [
+        period for period in periods if period.oom_kills and bool(period.memory_limit) == bool(present.limit)
+    ]
     if not found:
         return "", 0.0
-    kills, last = sum(one.oom_kills for one in found), max(one.start for one in found)
+    kills, last = sum(period.oom_kills for period in found), max(period.start for period in found)
     cause = "" if present.limit else " because the node ran out of memory"
     return (
         f"the kernel OOM-killed {kills:.0f} process{'es' * (kills != 1)}{cause}, most recently in the "
         f"five minutes from {_clock_time(last)}"
-    ), max(one.memory_limit for one in found)
+    ), max(period.memory_limit for period in found)
 
 
 def _high_load(present: ResourceSize, target: float | None) -> float:
@@ -143,15 +150,15 @@ def _flat_load(resource: str, periods: Sequence[UsagePeriod], high: float) -> st
 
     Constant load is not enough evidence, because working autoscaling also keeps per-task load constant.
     """
-    whole: dict[int, UsagePeriod] = {}
-    for one in periods:
-        whole[one.start] = add_periods(whole[one.start], one) if one.start in whole else one
-    load = {start: getattr(one, f"{resource}_mean") for start, one in whole.items()}
-    replicas = {start: one.task_seconds / PERIOD_SECONDS for start, one in whole.items()}
-    for after in sorted(whole, reverse=True):
+    totals: dict[int, UsagePeriod] = {}
+    for period in periods:
+        totals[period.start] = add_periods(totals[period.start], period) if period.start in totals else period
+    load = {start: getattr(period, f"{resource}_mean") for start, period in totals.items()}
+    replicas = {start: period.task_seconds / PERIOD_SECONDS for start, period in totals.items()}
+    for after in sorted(totals, reverse=True):
         # The next period confirms that the load persists, and the previous one rules out service startup.
         before, lasts = after, load.get(after + PERIOD_SECONDS, 0) > high
-        while lasts and load[before] > high and before - PERIOD_SECONDS in whole:
+        while lasts and load[before] > high and before - PERIOD_SECONDS in totals:
             grew = replicas[after] >= max(replicas[before] * MORE_REPLICAS, replicas[before] + 1 - TOLERANCE)
             if grew and min(load[after], load[after + PERIOD_SECONDS]) >= load[before] * (1 - TOLERANCE):
                 return (

@@ -156,5 +156,5 @@ def _model_at(where: Sequence[int | str]) -> type[BaseModel]:
 
 def _bound(where: Sequence[int | str]) -> tuple[str, str]:
     """Return the constraint of the innermost field in the path."""
-    bound = next(item for item in _fields_along(where)[-1].metadata if isinstance(item, Bound))
-    return bound.accepts, bound.reason
+    limit = next(item for item in _fields_along(where)[-1].metadata if isinstance(item, Bound))
+    return limit.accepts, limit.reason

@@ -75,7 +75,7 @@ def _entries(model: type[BaseModel], prefix: str = "") -> Iterator[str]:
     """Yield a table of the model's keys, followed by a section for each nested object."""
     rows = ["Key | Type, default | Description and *valid values*", "---|---|---"]
     sections = []
-    for (name, schema, bound), field in zip(_keys(model), model.model_fields.values(), strict=True):
+    for (name, schema, limit), field in zip(_keys(model), model.model_fields.values(), strict=True):
         key, inner = f"`{name}`", model_within(field.annotation)
         if inner is Pool:
             key = f"[{key}](#pool-keys)"
@@ -85,16 +85,16 @@ def _entries(model: type[BaseModel], prefix: str = "") -> Iterator[str]:
             key = f"[{key}](#{(prefix + name).replace('.', '').lower()})"
             sections += [f"### {prefix}{name}", *_entries(inner, f"{prefix}{name}.")]
         default = f"`{json.dumps(schema['default'])}`" if "default" in schema else "no default"
-        values = _escaped(_valid_values(bound))
+        values = _escaped(_valid_values(limit))
         text = _escaped(schema["description"]) + (f"<br>*{values}*" if values else "")
         rows.append(f"{key} | {schema['type']}, {default} | {text}")
     yield "\n".join(rows)
     yield from sections
 
 
-def _valid_values(bound: Bound) -> str:
+def _valid_values(limit: Bound) -> str:
     """Describe a constraint without repeating the type column or the table of a nested object."""
-    accepts = re.sub(r" \{\w+(, \w+)+\}", "", bound.accepts.removeprefix("must be "))
+    accepts = re.sub(r" \{\w+(, \w+)+\}", "", limit.accepts.removeprefix("must be "))
     accepts = re.sub(r"^an integer (from )|^a list of (?=at most|\d|unique)", r"\1", accepts)
     return "" if accepts in ("true or false", "an object", "true, false or an object") else accepts
 
@@ -121,16 +121,16 @@ def _wrapped(text: str, indent: str = "", width: int = PAGE_WIDTH) -> str:
     )
 
 
-def _declaration(name: str, schema: Mapping[str, Any], bound: Bound) -> str:
+def _declaration(name: str, schema: Mapping[str, Any], limit: Bound) -> str:
     """Return a key's declaration for Pulumi.yaml, which the CLI uses for type checks."""
-    words = f"{schema['description']} It {bound.accepts}."
+    text = f"{schema['description']} It {limit.accepts}."
     lines = [f"  {name}:"]
     if schema["type"] != SWITCH_TYPE:  # Pulumi has no union types.
         lines.append(f"    type: {schema['type']}")
     if schema["type"] == "array":
         items = schema["items"]
         lines += ["    items:", f"      type: {items.get('type', 'object')}"]
-    lines += ["    description: >-", _wrapped(words, " " * 6, PROJECT_WIDTH)]
+    lines += ["    description: >-", _wrapped(text, " " * 6, PROJECT_WIDTH)]
     if "default" in schema:
         # The CLI requires every key that has no default, and null does not count as one.
         lines.append(f"    default: {json.dumps({} if schema['default'] is None else schema['default'])}")

@@ -43,10 +43,10 @@ class Backoff:
 
     def pauses(self) -> Iterator[float]:
         """Yield delays in seconds indefinitely."""
-        bound = self.first
+        limit = self.first
         while True:
-            yield self.draw(bound / 2, bound)
-            bound = min(self.most, bound * self.factor)
+            yield self.draw(limit / 2, limit)
+            limit = min(self.most, limit * self.factor)
 
     def rounds(self, deadline: Deadline | None = None) -> Iterator[int]:
         """Yield attempt numbers from 0, sleeping between attempts, until the deadline passes."""

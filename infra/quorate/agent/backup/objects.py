@@ -61,16 +61,20 @@ def _read(kind: str, raw: Mapping[str, Any]) -> SwarmObject:
 def differences(before: Objects, copy: Objects, after: Objects) -> Iterator[str]:
     """Describe the differences that changes between the listings `before` and `after` cannot explain."""
     for kind, listed in before.items():
-        for key, one in listed.items():
+        for key, swarm_object in listed.items():
             copied, later = copy[kind].get(key), after[kind].get(key)
             if copied is None:
                 if later is not None:
-                    yield f"{kind}/{one.name or key} is missing"
-            elif copied.version < one.version:
-                yield f"{kind}/{one.name or key} is outdated"
-            elif later == one and one.digest and copied.digest not in ("", one.digest):
-                yield f"{kind}/{one.name or key} differs"
-        newest = max((one.version for one in listed.values()), default=0)
-        for key, one in copy[kind].items():
-            if key not in listed and one.version < newest:
-                yield f"{kind}/{one.name or key} had been removed"
+                    yield f"{kind}/{swarm_object.name or key} is missing"
+            elif copied.version < swarm_object.version:
+                yield f"{kind}/{swarm_object.name or key} is outdated"
+            elif (
+                later == swarm_object
+                and swarm_object.digest
+                and copied.digest not in ("", swarm_object.digest)
+            ):
+                yield f"{kind}/{swarm_object.name or key} differs"
+        newest = max((swarm_object.version for swarm_object in listed.values()), default=0)
+        for key, swarm_object in copy[kind].items():
+            if key not in listed and swarm_object.version < newest:
+                yield f"{kind}/{swarm_object.name or key} had been removed"

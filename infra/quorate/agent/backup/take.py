@@ -84,8 +84,8 @@ def _copy_and_verify(source: BackupSource, archive: Path) -> Manifest:
         instance=source.instance,
         engine_version=version,
         counts={kind: len(objects) for kind, objects in copy.items()},
-        nodes=tuple(ManifestNode(one.id, one.instance or "", one.role, one.address) for one in nodes),
-        services=tuple(sorted(one.name for one in copy["services"].values())),
+        nodes=tuple(ManifestNode(node.id, node.instance or "", node.role, node.address) for node in nodes),
+        services=tuple(sorted(service.name for service in copy["services"].values())),
         size=archive.stat().st_size,
         sha256=sha256_of(archive),
     )

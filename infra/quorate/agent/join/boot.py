@@ -105,13 +105,13 @@ class Boot:
         certificate = self.context.certificate()
         state = ""
 
-        def ask() -> bool:
+        def request_init() -> bool:
             nonlocal state
             state = self.context.engine.membership().state
             return True
 
         # A member's engine queries the leader before responding, so wait without a deadline.
-        self._retry_until(ask, "the engine did not respond", patient=certificate is not None)
+        self._retry_until(request_init, "the engine did not respond", patient=certificate is not None)
         return None if state == "inactive" else certificate
 
     def _resume_membership(self, certificate: NodeCertificate) -> bool:
@@ -161,7 +161,7 @@ class Boot:
         self._looked_up_at = self.clock()
         try:
             own = f"{self.context.identity.address}:"
-            others = [one for one in claim.addresses if not one.startswith(own)]
+            others = [address for address in claim.addresses if not address.startswith(own)]
             if self.context.has_node(others, certificate.node_id):
                 return ""
         except Unknown:
@@ -200,15 +200,15 @@ class Boot:
             return
         table = self.context.user_data.table
         known = "has no claim" if claim is None else f"names {claim.cluster_id or 'none yet'}"
-        trouble = f"this node's disk is a member of swarm {certificate.cluster_id}, and table {table} {known}"
+        problem = f"this node's disk is a member of swarm {certificate.cluster_id}, and table {table} {known}"
         if claim is None and self.hook.was_completed:
             # This instance has already been verified. The steward restores a missing claim, but starts only
             # after join exits, so waiting here on every manager would deadlock.
-            self.context.journal.warning(f"{trouble}: the leader will restore it", once="claim")
+            self.context.journal.warning(f"{problem}: the leader will restore it", once="claim")
             return
         if claim is None or self.hook.was_completed:
-            raise Unknown(f"{trouble}. Waiting for the claim to match this node's swarm")
-        raise Failed(f"{trouble}. Nothing was changed. Check whether the disk comes from another cluster")
+            raise Unknown(f"{problem}. Waiting for the claim to match this node's swarm")
+        raise Failed(f"{problem}. Nothing was changed. Check whether the disk comes from another cluster")
 
     def step(self, claim: Claim | None) -> bool:
         """Advance a new node by one step and return whether it is a member. `claim` may be stale."""
@@ -242,12 +242,12 @@ class Boot:
                 return self._create_swarm(claim)
             case ClaimAction.TAKE_OVER:
                 self._check_slot()
-                mine = new_claim(me, wall)
-                if not table.replace_claim(claim.nonce, mine):
+                own_claim = new_claim(me, wall)
+                if not table.replace_claim(claim.nonce, own_claim):
                     # Another manager took it over first, or the owner renewed it.
                     return False
                 journal.warning(f"took over the claim of {claim.owner}, which is terminated")
-                return self._create_swarm(mine)
+                return self._create_swarm(own_claim)
             case ClaimAction.WAIT | ClaimAction.ASK | ClaimAction.JOIN:
                 journal.info(f"waiting for {claim.owner} to create the swarm", once="claim")
                 return False
@@ -256,11 +256,11 @@ class Boot:
 
     def _claim_init(self) -> bool:
         """Acquire the claim and create the swarm. Return False if another manager acquired it first."""
-        mine = new_claim(self.context.identity.instance, self.context.wall())
-        if not self.context.table.create_claim(mine):
+        own_claim = new_claim(self.context.identity.instance, self.context.wall())
+        if not self.context.table.create_claim(own_claim):
             return False
-        self.context.journal.info("claimed swarm initialization", instance=mine.owner)
-        return self._create_swarm(mine)
+        self.context.journal.info("claimed swarm initialization", instance=own_claim.owner)
+        return self._create_swarm(own_claim)
 
     def _may_found(self) -> bool:
         """Return True if no swarm exists. If one exists or the check fails, keep waiting."""
@@ -298,11 +298,13 @@ class Boot:
         if plan is None:
             raise Unknown(f"table {user_data.table}: the plan is not written yet")
         slot, group = user_data.slot, user_data.group
-        if not any(one.name == slot and one.group == group for one in plan.slots):
+        if not any(planned.name == slot and planned.group == group for planned in plan.slots):
             raise Unknown(f"user data specifies slot {slot} of group {group}: the plan has no such slot")
-        groups = self.context.aws.groups([one.group for one in plan.slots])
+        groups = self.context.aws.groups([slot.group for slot in plan.slots])
         listed = groups.get(group)
-        if listed is None or self.context.identity.instance not in {one.id for one in listed.instances}:
+        if listed is None or self.context.identity.instance not in {
+            instance.id for instance in listed.instances
+        }:
             raise Unknown(f"user data specifies group {group}, which does not list this instance")
         return plan, groups
 
@@ -312,11 +314,11 @@ class Boot:
     def _owner_state(self, owner: str) -> OwnerState:
         """Look up the state of a claim's owner in EC2."""
         try:
-            answer = self.context.aws.instances(self.context.identity.instance, [owner])
+            response = self.context.aws.instances(self.context.identity.instance, [owner])
         except Unknown as error:
             self.context.journal.warning(f"cannot look up claim owner {owner}: {error}", once="owner")
             return OwnerState.UNKNOWN
-        return OwnerState.GONE if owner not in answer or answer[owner].terminated else OwnerState.PRESENT
+        return OwnerState.GONE if owner not in response or response[owner].terminated else OwnerState.PRESENT
 
     def _join(self, claim: Claim) -> bool:
         try:
@@ -327,8 +329,8 @@ class Boot:
         self.context.journal.info(f"joined swarm {claim.cluster_id} as a drained worker")
         return True
 
-    def _wait_for_leader(self, trouble: str) -> None:
-        self._wait("leader", f"waiting for a leader: {trouble}. {RECOVERY_HINT}")
+    def _wait_for_leader(self, problem: str) -> None:
+        self._wait("leader", f"waiting for a leader: {problem}. {RECOVERY_HINT}")
 
     def _wait(self, topic: str, text: str) -> None:
         """Extend the wait. A timeout or a missing leader must never result in a second swarm."""
@@ -353,7 +355,7 @@ class Boot:
                 "completed the termination hook: every slot is being deleted and there is no leader"
             )
 
-    def _retry_until(self, done: Callable[[], bool], trouble: str, *, patient: bool = False) -> None:
+    def _retry_until(self, done: Callable[[], bool], problem: str, *, patient: bool = False) -> None:
         """Retry with backoff until `done` returns True. Raises Failed at the deadline.
 
         With `patient`, every retryable error extends the deadline. Errors from AWS and the engine are logged
@@ -361,15 +363,15 @@ class Boot:
         """
         for _ in Backoff(first=0.25, most=4.0, factor=1.25).rounds():
             if self.deadline.passed:
-                raise Failed(f"timed out joining the swarm after {JOIN_SECONDS:.0f} s: {trouble}")
+                raise Failed(f"timed out joining the swarm after {JOIN_SECONDS:.0f} s: {problem}")
             if self.await_restore():
                 raise _Restored
             try:
                 if done():
                     return
             except (Unknown, EngineRefused) as error:
-                trouble = str(error)
-                self.context.journal.warning(f"{trouble}; trying again", once="trouble")
+                problem = str(error)
+                self.context.journal.warning(f"{problem}; trying again", once="trouble")
                 if patient:
                     self.hook.heartbeat()
                     self.deadline = Deadline(JOIN_SECONDS)

@@ -31,7 +31,7 @@ def evidence_of_swarm(context: JoinContext, plan: Plan, groups: Mapping[str, Gro
     # Groups are created with launch hooks, so an instance is in service only after it has joined.
     own = context.user_data.group
     managers = [groups[slot.group] for slot in plan.slots if slot.group in groups and slot.group != own]
-    serving = [one.id for group in managers for one in group.instances if one.in_service]
+    serving = [instance.id for group in managers for instance in group.instances if instance.in_service]
     if serving:
         found.append(f"managers are in service ({', '.join(serving)})")
     return " and ".join(found)

@@ -57,8 +57,8 @@ class Founding:
         engine, journal = self.context.engine, self.context.journal
         found = engine.membership()
         if found.state != "inactive":
-            said = f"{found.state} ({found.error or 'no error'})"
-            journal.warning(f"the engine is {said} after an interrupted init: leaving and reinitializing")
+            text = f"{found.state} ({found.error or 'no error'})"
+            journal.warning(f"the engine is {text} after an interrupted init: leaving and reinitializing")
             engine.leave()
         node = engine.init(self.context.identity.address, self.context.user_data.overlay_cidr)
         self._made = True

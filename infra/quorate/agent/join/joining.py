@@ -42,7 +42,9 @@ class Joining:
             # Pulumi creates the parameter with a placeholder, which the first manager replaces.
             raise Unknown(f"{context.user_data.token_parameter}: no worker token has been published yet")
         own = f"{context.identity.address}:"
-        managers = tuple(one for one in claim.addresses if not one.startswith(own)) or claim.addresses
+        managers = (
+            tuple(address for address in claim.addresses if not address.startswith(own)) or claim.addresses
+        )
         # The engine picks any address and waits 20 s if it is unreachable.
         reachable = listening(managers, LISTEN_SECONDS)
         if not reachable:
@@ -103,7 +105,7 @@ class Joining:
 
 def _classified(error: QuorateError, managers: tuple[str, ...]) -> QuorateError:
     """Classify an engine error as Unknown if it is local to this node, or else as ManagersUnreachable."""
-    said = str(error)
-    if any(mark in said.lower() for mark in LOCAL_ERRORS):
-        return Unknown(said)
-    return ManagersUnreachable(f"cannot reach a leader through {', '.join(managers)}: {said}")
+    text = str(error)
+    if any(mark in text.lower() for mark in LOCAL_ERRORS):
+        return Unknown(text)
+    return ManagersUnreachable(f"cannot reach a leader through {', '.join(managers)}: {text}")

@@ -166,13 +166,13 @@ class LaunchHook:
                 if self.aws.complete(self.name, self.group, self.instance, result):
                     return Ending.TAKEN
                 refused = refused or Deadline(OVER_SECONDS)
-                trouble = "no lifecycle action is active"
+                problem = "no lifecycle action is active"
             except Unknown as error:
-                trouble = str(error)
+                problem = str(error)
             if self._is_over() or (refused is not None and refused.passed):
                 return Ending.OVER
             if number:  # the first attempt is often rejected
-                self.journal.warning(f"launch hook: {trouble}; trying again", once="hook")
+                self.journal.warning(f"launch hook: {problem}; trying again", once="hook")
         return Ending.UNANSWERED
 
     def _is_over(self) -> bool:
@@ -183,7 +183,7 @@ class LaunchHook:
             group = self.aws.groups([self.group]).get(self.group) if self.lists_group else None
         except Unknown:
             return False
-        listed = {one.id: one.lifecycle for one in group.instances} if group else {}
+        listed = {instance.id: instance.lifecycle for instance in group.instances} if group else {}
         return self.instance in listed and listed[self.instance] not in WAITING
 
 

@@ -34,15 +34,15 @@ def pull_images(
 ) -> None:
     """Pull the images. Log and skip any that fail, because tasks pull missing images on demand."""
     for image in images:
-        trouble = ""
+        problem = ""
         for _ in Backoff(first=1.0, most=10.0).rounds(Deadline(PULL_SECONDS)):
             try:
                 engine.pull(image, meanwhile)
             except QuorateError as error:
-                trouble = str(error)
+                problem = str(error)
                 meanwhile()
             else:
                 journal.info(f"pulled {image}")
                 break
         else:
-            journal.warning(f"skipping image: {trouble}", image=image)
+            journal.warning(f"skipping image: {problem}", image=image)

@@ -162,18 +162,22 @@ class Attempt:
         context, me = self.context, self.context.identity.instance
         self._groups = context.aws.groups_tagged(context.user_data.cluster)
         known = known_roles(self._manifest, self.previous)
-        listed = [one.id for group in self._groups.values() for one in group.instances]
+        listed = [instance.id for group in self._groups.values() for instance in group.instances]
         self._instances, self._listed_at = self._look_up(listed, known), time.monotonic()
         survivors = find_survivors(context.user_data.cluster, self._groups.values(), self._instances, known)
         survivors.require_no_managers()
         if me not in survivors.waiting:
             raise Unknown("no manager group lists this instance as waiting")
-        ports = {f"{one.address}:{MANAGER_PORT}": one.id for one in self._instances.values() if one.address}
+        ports = {
+            f"{instance.address}:{MANAGER_PORT}": instance.id
+            for instance in self._instances.values()
+            if instance.address
+        }
         active = {ports[address]: "running" for address in listening(list(ports), PROBE_SECONDS)}
         replace(survivors, managers=active).require_no_managers()
         # Another stack's workers read another table. The command has checked that they are stopped.
         own = self._manifest.cluster == context.user_data.cluster
-        workers = tuple(one for one in survivors.workers if own or one in listed)
+        workers = tuple(instance for instance in survivors.workers if own or instance in listed)
         self._report(workers=workers, cluster_id=self._manifest.cluster_id, address=self._address)
 
     def _look_up(self, listed: Sequence[str], known: Mapping[str, str]) -> dict[str, Instance]:
@@ -187,7 +191,7 @@ class Attempt:
                 raise
         source = {node.instance for node in self._manifest.nodes}
         found = aws.instances(me, [*listed, *known.keys() - source])
-        for instance in sorted(one for one in source if known.get(one) == "manager"):
+        for instance in sorted(instance for instance in source if known.get(instance) == "manager"):
             try:
                 found |= aws.instances(me, [instance])
             except Unknown as error:
@@ -223,14 +227,16 @@ class Attempt:
                 for instance, report in self._reports.items()
                 if instance in self._instances and (report.node, self._instances[instance].address) in ready
             }
-        missing = [one for one in workers if one not in self._reports]
+        missing = [instance for instance in workers if instance not in self._reports]
         if missing and time.monotonic() - self._listed_at >= EC2_SECONDS:
             self._instances = context.aws.instances(context.identity.instance, workers)
             if (request := context.items.request()) and request.id == self.request.id:
                 self.request = request
             self._listed_at = time.monotonic()
-        running = {one.id for one in self._instances.values() if one.state not in OFF}
-        waiting = [one for one in missing if one in running and one not in self.request.given_up]
+        running = {instance.id for instance in self._instances.values() if instance.state not in OFF}
+        waiting = [
+            instance for instance in missing if instance in running and instance not in self.request.given_up
+        ]
         self._report(waiting_for=shortened_texts(waiting))
         return not waiting
 
@@ -238,10 +244,10 @@ class Attempt:
         """Label the workers now, because tasks are scheduled before the steward starts."""
         zones = self.context.aws.zone_ids() if self._reports else {}
         pools = {
-            one.id: {**pool.labels, LABEL_ROLE: "worker", LABEL_POOL: pool.name}
+            instance.id: {**pool.labels, LABEL_ROLE: "worker", LABEL_POOL: pool.name}
             for pool in self._plan.pools
             if pool.group in self._groups
-            for one in self._groups[pool.group].instances
+            for instance in self._groups[pool.group].instances
         }
         for instance in self._reports.keys() & self._instances.keys():
             zone, report = zones.get(self._instances[instance].zone_name, ""), self._reports[instance]

@@ -71,10 +71,12 @@ class ManagerRestore:
             return False
         if context.metadata.must_terminate():
             return False
-        mine = RestoreProgress(request.id, secrets.token_hex(8), context.identity.instance)
-        if context.items.write_progress(mine, last):
-            context.journal.info(f"restoring backup {request.backup}", by=request.by, attempt=mine.attempt)
-            self._run(Attempt(context, request, mine, self.heartbeat, last))
+        own_progress = RestoreProgress(request.id, secrets.token_hex(8), context.identity.instance)
+        if context.items.write_progress(own_progress, last):
+            context.journal.info(
+                f"restoring backup {request.backup}", by=request.by, attempt=own_progress.attempt
+            )
+            self._run(Attempt(context, request, own_progress, self.heartbeat, last))
         return True
 
     def _is_abandoned(self, progress: RestoreProgress) -> bool:

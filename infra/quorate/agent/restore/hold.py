@@ -141,23 +141,29 @@ class SchedulingHold:
         """Poll the held tasks once. Return whether all have run steadily, or the wait has timed out."""
         self._steadiness = self._steadiness or Steadiness(self._swarm.clock())
         watched = [
-            one
-            for one in self._placers.values()
-            if (one.homes or not one.finished) and needs_its_node(one.service) and not is_pinned(one.service)
+            placer
+            for placer in self._placers.values()
+            if (placer.homes or not placer.finished)
+            and needs_its_node(placer.service)
+            and not is_pinned(placer.service)
         ]
         if not watched:
             return True
         tasks, now = self._engine.tasks(wanted="running ready"), self._swarm.clock()
         unsteady, overdue = self._steadiness.unsteady(tasks, now), self._steadiness.is_overdue(now)
-        for one in watched:
-            own = [task for task in tasks if task.service == one.service.id]
+        for placer in watched:
+            own = [task for task in tasks if task.service == placer.service.id]
             # Replicas that fail together can swap nodes. Starting over would repeat any completed task.
-            if not overdue and len(own) == len(one.homes) and not are_home(one.service, one.homes, own):
-                one.start_over()
-            if not one.finished:
-                self._place(one)
-                unsteady.add(one.service.id)
-        self.unsteady = sorted(one.service.name for one in watched if one.service.id in unsteady)
+            if (
+                not overdue
+                and len(own) == len(placer.homes)
+                and not are_home(placer.service, placer.homes, own)
+            ):
+                placer.start_over()
+            if not placer.finished:
+                self._place(placer)
+                unsteady.add(placer.service.id)
+        self.unsteady = sorted(placer.service.name for placer in watched if placer.service.id in unsteady)
         if self.unsteady and not overdue:
             self._swarm.sleep(WATCH_SECONDS)
             return False
@@ -165,25 +171,25 @@ class SchedulingHold:
 
     def release_stateful_tasks(self) -> None:
         """Remove the constraints of the services that ran steadily. The others would lose their data."""
-        self._restore_specs([one.service for one in self._placers.values()])
-        for one in self._placers.values():
-            if one.service.name in self.unsteady:
+        self._restore_specs([placer.service for placer in self._placers.values()])
+        for placer in self._placers.values():
+            if placer.service.name in self.unsteady:
                 undo = "deploy it again"
-                if len(set(one.homes)) == 1:
-                    option = f"--constraint-rm node.id=={one.homes[0]}"
-                    undo = f"run `docker service update {option} {one.service.name}`"
+                if len(set(placer.homes)) == 1:
+                    option = f"--constraint-rm node.id=={placer.homes[0]}"
+                    undo = f"run `docker service update {option} {placer.service.name}`"
                 self.warnings.add(
-                    f"{one.service.name} has not run steadily, so it stays constrained to the nodes that "
+                    f"{placer.service.name} has not run steadily, so it stays constrained to the nodes that "
                     f"have its data. Once it is healthy, {undo}"
                 )
 
     def check_placement(self) -> None:
         """Warn about every service that has ended up away from its data."""
-        for one in self._placers.values():
-            if needs_its_node(one.service) and not are_home(
-                one.service, one.homes, self._swarm.wanted(one.service)
+        for placer in self._placers.values():
+            if needs_its_node(placer.service) and not are_home(
+                placer.service, placer.homes, self._swarm.wanted(placer.service)
             ):
-                self._warn_about_data(one.service)
+                self._warn_about_data(placer.service)
 
     def _last_nodes(self, service: SwarmService) -> list[str | None]:
         """Return an entry for every slot, or none if the service has no home left."""
@@ -234,13 +240,13 @@ class SchedulingHold:
 
     def _is_final(self, service: SwarmService) -> bool:
         """Return whether a service already has its replica count, and keeps its current constraints."""
-        one = self._placers.get(service.id)
+        placer = self._placers.get(service.id)
         keeps = service.name in self.unsteady or is_pinned(service)
-        return one is not None and one.placed_all and keeps
+        return placer is not None and placer.placed_all and keeps
 
     def _has_no_pending_task(self, service: SwarmService, deadline: Deadline) -> bool:
-        one = self._placers.get(service.id)
-        if one and one.placed_all:
+        placer = self._placers.get(service.id)
+        if placer and placer.placed_all:
             # All of its tasks were created, and some may have completed since.
             return all(task.node for task in self._swarm.wanted(service))
         return bool(self._swarm.await_assigned(service, service.replicas or 0, deadline))

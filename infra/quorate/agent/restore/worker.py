@@ -123,15 +123,17 @@ class WorkerRejoin:
         if any((swarm / "raft").glob("wal-v3-encrypted/*.wal")):
             raise Unknown("this worker was promoted and has Raft state, which leaving would delete")
         containers = [
-            one for one in engine.task_containers() if one["State"] == "running" and one.get("Mounts")
+            container
+            for container in engine.task_containers()
+            if container["State"] == "running" and container.get("Mounts")
         ]
         return self._save(
             RejoinRecord(
                 node=engine.membership().node_id,
                 certificates={
-                    one: (swarm / one).read_text() for one in CERTIFICATES if (swarm / one).exists()
+                    name: (swarm / name).read_text() for name in CERTIFICATES if (swarm / name).exists()
                 },
-                tasks=[one["Labels"][LABEL_TASK_NAME].rpartition(".")[0] for one in containers],
+                tasks=[container["Labels"][LABEL_TASK_NAME].rpartition(".")[0] for container in containers],
             )
         )
 
@@ -143,7 +145,11 @@ class WorkerRejoin:
         containers = engine.task_containers()
         self._record_anonymous_volumes(containers)
         with ThreadPoolExecutor(CONCURRENT_STOPS) as pool:
-            list(pool.map(lambda one: engine.remove_container(one["Id"], _grace(one)), containers))
+            list(
+                pool.map(
+                    lambda container: engine.remove_container(container["Id"], _grace(container)), containers
+                )
+            )
         discard_state(engine, self._context.swarm)
         return record
 

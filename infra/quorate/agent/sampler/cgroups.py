@@ -97,5 +97,5 @@ def _mounts(mountinfo: str) -> dict[str, list[tuple[str, str]]]:
 
 def _table(file: Path) -> dict[bytes, bytes]:
     """Read a file with a key and a number in each line."""
-    words = file.read_bytes().split()
-    return dict(zip(words[::2], words[1::2], strict=True))
+    fields = file.read_bytes().split()
+    return dict(zip(fields[::2], fields[1::2], strict=True))

@@ -84,7 +84,9 @@ class HistoryFile:
         with self._lock:
             over = [key for key in self._open if everything or key[0] != _start(now)]
             lines = [_period(key, self._open.pop(key)).to_line() for key in over]
-            self._kills = {key: one for key, one in self._kills.items() if now - one[1] < PERIOD_SECONDS}
+            self._kills = {
+                key: count for key, count in self._kills.items() if now - count[1] < PERIOD_SECONDS
+            }
             try:
                 self._write(now, lines)
             except OSError as error:
@@ -97,9 +99,9 @@ class HistoryFile:
         with self._lock:
             present = [_period(key, samples) for key, samples in self._open.items()]
             return [
-                one.to_line() if line is None else line
-                for one, line in (*self._stored(), *((one, None) for one in present))
-                if one.start + PERIOD_SECONDS > since and (not services or one.service in services)
+                period.to_line() if line is None else line
+                for period, line in (*self._stored(), *((period, None) for period in present))
+                if period.start + PERIOD_SECONDS > since and (not services or period.service in services)
             ]
 
     def _write(self, now: float, lines: Sequence[bytes]) -> None:
@@ -114,7 +116,7 @@ class HistoryFile:
 
     def _prune(self, now: float, new: Sequence[bytes]) -> None:
         since = now - HISTORY_SECONDS - PERIOD_SECONDS
-        lines = [*(line for one, line in self._stored() if one.start > since), *new]
+        lines = [*(line for period, line in self._stored() if period.start > since), *new]
         excess, first = sum(map(len, lines)) - PRUNED_SHARE * self._most_bytes, 0
         while excess > 0:
             excess, first = excess - len(lines[first]), first + 1

@@ -58,13 +58,17 @@ class InventoryReader:
             found = [mount for container in containers for mount in _mounts_of(container, volumes)]
         except (LookupError, TypeError, AttributeError) as error:
             raise Unknown(f"unexpected response from the engine ({type(error).__name__})") from error
-        found += [LocalMount(MountKind.VOLUME, one) for one in volumes if not ANONYMOUS_NAME.fullmatch(one)]
+        found += [
+            LocalMount(MountKind.VOLUME, volume) for volume in volumes if not ANONYMOUS_NAME.fullmatch(volume)
+        ]
         if self._kept:
             # No service writes to a detached volume, so no service's label can mark it as disposable.
             detached = read_kept_volumes(self._kept, filter(ANONYMOUS_NAME.fullmatch, volumes))
             found += [LocalMount(MountKind.ANONYMOUS, name, ("",)) for name in detached]
         with self._lock:
-            earlier = (one for one in self._known if one.kind is MountKind.BIND or one.name in volumes)
+            earlier = (
+                mount for mount in self._known if mount.kind is MountKind.BIND or mount.name in volumes
+            )
             mounts = tuple(
                 mount
                 for mount in merge_mounts([*found, *earlier])
@@ -78,7 +82,7 @@ class InventoryReader:
         try:
             mode = host_path.stat().st_mode
         except FileNotFoundError:
-            return any(host_path.resolve().is_relative_to(f"{self._root / one[1:]}") for one in SANDBOXED)
+            return any(host_path.resolve().is_relative_to(f"{self._root / name[1:]}") for name in SANDBOXED)
         except (OSError, ValueError):
             # The sampler has no capabilities, so it cannot look into another user's private directory.
             return True

@@ -64,7 +64,7 @@ class ManagerAddresses:
             status = HTTPStatus.SERVICE_UNAVAILABLE  # keep the previous list
         if status == HTTPStatus.OK:
             managers = info.get("Swarm", {}).get("RemoteManagers") or ()
-            self._addresses = {one["Addr"].rpartition(":")[0] for one in managers}
+            self._addresses = {node["Addr"].rpartition(":")[0] for node in managers}
         self._asked_at = time.monotonic()
 
 

@@ -116,8 +116,8 @@ class Sampler:
             return max(0.0, self._seconds_left())
 
     def _seconds_left(self) -> float:
-        asked = self._read_at - self._asked_at < SAMPLE_SECONDS
-        return self._read_at + SAMPLE_SECONDS + LATE_SECONDS * asked - self._clock()
+        was_requested = self._read_at - self._asked_at < SAMPLE_SECONDS
+        return self._read_at + SAMPLE_SECONDS + LATE_SECONDS * was_requested - self._clock()
 
     def _take(self) -> None:
         self._look.run(POLL_SECONDS)
@@ -126,8 +126,8 @@ class Sampler:
         containers = self._containers.known
         readings = {
             key: TaskReading(now, counters)
-            for key, one in containers.items()
-            if one.cgroup and (counters := one.cgroup.read())
+            for key, container in containers.items()
+            if container.cgroup and (counters := container.cgroup.read())
         }
         readings |= self._with_metrics(containers, readings)
         sampled, remembered = [], {}
@@ -136,7 +136,10 @@ class Sampler:
             sample = sample_between(earlier, reading, self._question.seconds / 2)
             sample = replace(sample, age=max(0.0, utc - container.started))
             sampled.append(SampledTask(container, reading, sample))
-            remembered[key] = [*(one for one in earlier if now - one.at < READINGS_SECONDS), reading]
+            remembered[key] = [
+                *(reading for reading in earlier if now - reading.at < READINGS_SECONDS),
+                reading,
+            ]
             if earlier:
                 self._history.add(utc, container, sample, now - earlier[-1].at)
             self._history.count_kills(utc, container, reading.counters.oom_kills)
@@ -157,18 +160,18 @@ class Sampler:
         self, containers: Mapping[str, TaskContainer], readings: Mapping[str, TaskReading]
     ) -> dict[str, TaskReading]:
         """Return the readings of tasks with a custom metric, adding its value or the scrape error."""
-        found, asked, pages = {}, {}, []
+        found, wanted, pages = {}, {}, []
         for key, reading in readings.items():
             container = containers[key]
             if (metric := self._question.metrics.get(container.service)) is None:
                 continue
             if container.address:
-                asked[key] = metric
+                wanted[key] = metric
                 pages.append(PageAddress(container.address, metric.port, metric.path))
             else:
                 found[key] = replace(reading, trouble="the task has no address on docker_gwbridge")
         fetched = fetch_pages(pages, METRIC_SECONDS, MAX_METRIC_BYTES)
-        for (key, metric), page in zip(asked.items(), fetched, strict=True):
+        for (key, metric), page in zip(wanted.items(), fetched, strict=True):
             found[key] = _with_metric(readings[key], metric, page)
         return found
 
@@ -202,7 +205,9 @@ def sample_between(earlier: Sequence[TaskReading], reading: TaskReading, seconds
     if metric is None or metric.asked.kind == "value":
         return replace(sample, metric=metric.value if metric else None)
     base = _base(
-        [one for one in earlier if one.metric and one.metric.asked == metric.asked], reading.at, seconds
+        [reading for reading in earlier if reading.metric and reading.metric.asked == metric.asked],
+        reading.at,
+        seconds,
     )
     if base is None or base.metric is None:
         return sample
@@ -210,5 +215,8 @@ def sample_between(earlier: Sequence[TaskReading], reading: TaskReading, seconds
 
 
 def _base(earlier: Sequence[TaskReading], now: float, seconds: float) -> TaskReading | None:
-    usable = [one for one in earlier if now - one.at >= SHORTEST_SECONDS]
-    return next((one for one in reversed(usable) if now - one.at >= seconds), usable[0] if usable else None)
+    usable = [reading for reading in earlier if now - reading.at >= SHORTEST_SECONDS]
+    return next(
+        (reading for reading in reversed(usable) if now - reading.at >= seconds),
+        usable[0] if usable else None,
+    )

@@ -52,13 +52,13 @@ class TaskContainers:
     def refresh(self) -> None:
         """Bring `known` up to date."""
         running = self._list({})
-        self.known = {key: one for key, one in self.known.items() if key in running}
+        self.known = {key: container for key, container in self.known.items() if key in running}
         new = {}
         for key in running - self.known.keys():
             raw = self._ask(f"/containers/{key}/json")
             if raw and (cgroup := find_cgroup(raw["State"]["Pid"], key, self._root)):
                 new[key] = _read(raw, cgroup)
-        if not all(one.address for one in new.values()):
+        if not all(container.address for container in new.values()):
             # Inspecting a container does not show this network.
             attached = (self._ask("/networks/docker_gwbridge") or {}).get("Containers") or {}
             for key in new.keys() & attached.keys():
@@ -83,10 +83,10 @@ class TaskContainers:
 
     def _ask(self, path: str) -> Any:
         """Return the engine's response, or None if the object no longer exists."""
-        status, answer = ask(self._docker_host, path, ENGINE_SECONDS)
+        status, response = ask(self._docker_host, path, ENGINE_SECONDS)
         if status not in {HTTPStatus.OK, HTTPStatus.NOT_FOUND}:
-            raise Unknown(f"the engine returned {status} for {path.partition('?')[0]}: {answer!s:.200}")
-        return answer if status == HTTPStatus.OK else None
+            raise Unknown(f"the engine returned {status} for {path.partition('?')[0]}: {response!s:.200}")
+        return response if status == HTTPStatus.OK else None
 
 
 def _read(raw: Mapping[str, Any], cgroup: Cgroup | None) -> TaskContainer:

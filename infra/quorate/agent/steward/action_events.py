@@ -90,15 +90,15 @@ class ActionEvents:
             message = (f"{name}: " if name else "") + EXPLANATIONS.get(code, code.replace("-", " "))
             self.journal.event(*RECORDED[type(action)], node.instance or subject, code, message)
 
-    def _record_request(self, requests: Requests, answer: StewardAnswer) -> None:
+    def _record_request(self, requests: Requests, response: StewardAnswer) -> None:
         request = requests.request
-        if request is None or request.id != answer.request or (requests.progress and not answer.finished):
+        if request is None or request.id != response.request or (requests.progress and not response.finished):
             return
         kind = EventKind.REPLACEMENT if request.kind in {REPLACE, ROLL_MANAGERS} else EventKind.DRAIN
-        outcome = f": {answer.reason}" if answer.reason else ""
+        outcome = f": {response.reason}" if response.reason else ""
         message = f"{request.subject}, requested by {request.by or 'an operator'}{outcome}"
         self.journal.event(
-            kind, f"request-{answer.state}", request.id, answer.code or Code.REQUESTED, message
+            kind, f"request-{response.state}", request.id, response.code or Code.REQUESTED, message
         )
 
 

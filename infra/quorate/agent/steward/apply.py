@@ -228,11 +228,13 @@ class Applier:
                 self.aws.end_instance(instance, replaced=replaced)
             case ReplaceManager(instance):
                 self.aws.end_instance(instance, replaced=True)
-            case RequestBackup(answer):
-                BackupRequests(self.aws, self.user_data.table).request(answer.request)
-                self._call_aws(WriteAnswer(answer), snapshot)
-            case WriteAnswer(answer):
-                if not self.leadership.table.write_answer(replace(answer, epoch=self.leadership.epoch or 0)):
+            case RequestBackup(response):
+                BackupRequests(self.aws, self.user_data.table).request(response.request)
+                self._call_aws(WriteAnswer(response), snapshot)
+            case WriteAnswer(response):
+                if not self.leadership.table.write_answer(
+                    replace(response, epoch=self.leadership.epoch or 0)
+                ):
                     raise Failed(
                         "a newer leader has written a response; retrying. If this persists, the epoch item "
                         "was deleted from the table: delete the item answer#change too"

@@ -63,4 +63,6 @@ class Isolation:
 
     def _expire(self) -> None:
         oldest = self.clock() - FORGET_SECONDS
-        self._failures = {key: one for key, one in self._failures.items() if one.retry_at > oldest}
+        self._failures = {
+            key: failure for key, failure in self._failures.items() if failure.retry_at > oldest
+        }

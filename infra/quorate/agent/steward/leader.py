@@ -263,8 +263,8 @@ class Leader:
 
         Return the number of seconds until the next report is due.
         """
-        for trouble in self._observer.troubles:
-            self._journal.warning(trouble, once=trouble.split(":", 1)[0])
+        for problem in self._observer.troubles:
+            self._journal.warning(problem, once=problem.split(":", 1)[0])
         for note in decision.notes:
             log = self._journal.info if note.tone is Tone.WAITS else self._journal.warning
             log(note.text, once=f"note {note.about}", code=note.code or None)
@@ -310,12 +310,12 @@ class Leader:
     def _asked(self) -> bool:
         """Return whether an operator has submitted a request since the last poll."""
         try:
-            asked = self._observer.asked()
+            wanted = self._observer.asked()
         except Exception:  # noqa: BLE001 - the next poll reads the same items and reports the error
             return False
-        if asked:
+        if wanted:
             self._asked_at = time.monotonic()
-        return asked
+        return wanted
 
     def _watch_change(self, events: NodeEvents) -> None:
         end = time.monotonic() + CHANGE_SECONDS

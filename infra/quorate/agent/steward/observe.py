@@ -159,7 +159,9 @@ class Observer:
         groups = self._read_groups(plan, nodes) if plan else None
         if plan is None or groups is None:
             return bare
-        serving = {one.id for group in groups.values() for one in group.instances if one.in_service}
+        serving = {
+            instance.id for group in groups.values() for instance in group.instances if instance.in_service
+        }
         if not serving <= {node.instance for node in nodes}:
             # An in-service instance has already joined, possibly after the node list was read.
             checked = self.voters.check(self.engine.nodes(), node_id)
@@ -186,8 +188,8 @@ class Observer:
         """Return whether a request has arrived since the last poll. Raises Unknown if the read fails."""
         if self._requests is None:
             return False
-        asked = self._table.read_asked()
-        return (asked.request, asked.last_check) != (self._requests.request, self._requests.last_check)
+        wanted = self._table.read_asked()
+        return (wanted.request, wanted.last_check) != (self._requests.request, self._requests.last_check)
 
     def _reuse_during_move(self, nodes: tuple[Node, ...], requests: Requests | None) -> None:
         """Reuse AWS responses if only tasks are changing. Membership changes and checks need fresh ones."""
@@ -197,11 +199,11 @@ class Observer:
         self.aws.reuse_seconds = REUSE_SECONDS if steady and not (requests and requests.check) else 0.0
         self._nodes_during_move = None
 
-    def _or_none(self, what: str, ask: Callable[[], T]) -> T | None:
+    def _or_none(self, action: str, call: Callable[[], T]) -> T | None:
         try:
-            return ask()
+            return call()
         except Exception as error:  # noqa: BLE001 - an unreadable response is an unknown one
-            self.troubles.append(f"{what}: {describe_error(error)}")
+            self.troubles.append(f"{action}: {describe_error(error)}")
             return None
 
     def _without_expired_check(self, requests: Requests | None) -> Requests | None:
@@ -262,18 +264,20 @@ class Observer:
         found = self._or_none("groups", lambda: self.aws.groups(sorted(names)))
         if found is None:
             return None
-        listed = {one.id for group in found.values() for one in group.instances}
+        listed = {instance.id for group in found.values() for instance in group.instances}
         detached = bool(listed) and all(slot.group in found for slot in plan.slots)
         if self.identity.instance not in listed and not detached:
             self.unlisted = bool(listed)
             self.troubles.append(f"groups: incomplete response: no group lists {self.identity.instance}")
             return None
-        self._read_zone_ids({one.zone_name for group in found.values() for one in group.instances})
+        self._read_zone_ids({instance.zone_name for group in found.values() for instance in group.instances})
         return {
             name: replace(
                 group,
                 zones=tuple(map(self._zone_id, group.zone_names)),
-                instances=tuple(replace(one, zone=self._zone_id(one.zone_name)) for one in group.instances),
+                instances=tuple(
+                    replace(instance, zone=self._zone_id(instance.zone_name)) for instance in group.instances
+                ),
             )
             for name, group in found.items()
         }
@@ -301,30 +305,30 @@ class Observer:
         """Return the instances of each zone for which EC2 returned a complete response."""
         wanted: dict[ZoneId, set[str]] = defaultdict(set)
         for group in groups.values():
-            for one in group.instances:
-                wanted[one.zone].add(one.id)
-        listed = {one.id for group in groups.values() for one in group.instances}
+            for instance in group.instances:
+                wanted[instance.zone].add(instance.id)
+        listed = {instance.id for group in groups.values() for instance in group.instances}
         for node in nodes:
             zone = node.labels.get(LABEL_ZONE)
             if node.instance and (zone or node.instance not in listed):
                 # An instance with no zone label and no group is queried separately.
                 wanted[ZoneId(zone) if zone else NO_ZONE_ID].add(node.instance)
-        answers: dict[ZoneId, dict[str, Instance]] = {zone: {} for zone in plan.zones if zone not in wanted}
+        responses: dict[ZoneId, dict[str, Instance]] = {zone: {} for zone in plan.zones if zone not in wanted}
         together = self._ask_once(wanted, groups, nodes)
         for zone, ids in sorted(wanted.items()):
-            answer = together
-            if answer is None:
+            response = together
+            if response is None:
                 # Query per zone, so that one failing zone does not affect the others.
-                ask = partial(self.aws.instances, self.identity.instance, ids)
-                answer = self._or_none(f"zone {zone or 'unknown'}", ask)
-            if answer is not None:
-                answers[zone] = {
-                    one.id: replace(one, zone=self._zone_id(one.zone_name))
-                    for one in answer.values()
-                    if one.id in ids
+                call = partial(self.aws.instances, self.identity.instance, ids)
+                response = self._or_none(f"zone {zone or 'unknown'}", call)
+            if response is not None:
+                responses[zone] = {
+                    instance.id: replace(instance, zone=self._zone_id(instance.zone_name))
+                    for instance in response.values()
+                    if instance.id in ids
                 }
-        self._zones_answered = wanted.keys() <= answers.keys()
-        return answers
+        self._zones_answered = wanted.keys() <= responses.keys()
+        return responses
 
     def _ask_once(
         self, wanted: Mapping[ZoneId, set[str]], groups: Mapping[str, Group], nodes: tuple[Node, ...]
@@ -334,21 +338,27 @@ class Observer:
         One call is enough if every group instance is in service, running and has a Ready node, and no node is
         down. Only then does no decision depend on per-zone results.
         """
-        listed = [one for group in groups.values() for one in group.instances]
+        listed = [instance for group in groups.values() for instance in group.instances]
         at_work = {node.instance for node in nodes if node.ready}
         if (
             not self._zones_answered
             or not all(node.ready for node in nodes)
-            or not all(one.healthy and one.in_service and one.id in at_work for one in listed)
+            or not all(
+                instance.healthy and instance.in_service and instance.id in at_work for instance in listed
+            )
         ):
             return None
-        ids = {one for there in wanted.values() for one in there}
+        ids = {instance for ids_at in wanted.values() for instance in ids_at}
         try:
             found = self.aws.instances(self.identity.instance, ids)
         except Unknown:
             # A single zone may be the cause. The per-zone queries identify and report it.
             return None
-        return found if all(one in found and found[one].state == "running" for one in ids) else None
+        return (
+            found
+            if all(instance in found and found[instance].state == "running" for instance in ids)
+            else None
+        )
 
     def _read_interrupted(
         self, plan: Plan, groups: Mapping[str, Group], zones: Mapping[ZoneId, Mapping[str, Instance]]
@@ -358,12 +368,19 @@ class Observer:
         No call is made without a Spot pool. Unresponsive zones are excluded so that the query succeeds for
         the others.
         """
-        running = {one.id for zone in zones.values() for one in zone.values() if one.state == "running"}
+        running = {
+            instance.id
+            for zone in zones.values()
+            for instance in zone.values()
+            if instance.state == "running"
+        }
         spot = [
             groups[pool.group] for pool in plan.pools if pool.name in plan.spot_pools and pool.group in groups
         ]
-        asked = {one.id for group in spot for one in group.instances} & running
-        found = self._or_none("spot requests", partial(self.aws.interrupted, asked)) if asked else frozenset()
+        wanted = {instance.id for group in spot for instance in group.instances} & running
+        found = (
+            self._or_none("spot requests", partial(self.aws.interrupted, wanted)) if wanted else frozenset()
+        )
         if found is None:
             return None
         # Accumulate the results: an interruption is final, and a later response may be missing.
@@ -372,21 +389,21 @@ class Observer:
 
     def _read_addresses(self, nodes: tuple[Node, ...]) -> dict[str, frozenset[str]] | None:
         """Return the instance IDs at the addresses of Down nodes that were never labelled."""
-        asked = {n.address for n in nodes if n.down and not n.member and n.instance is None and n.address}
-        if not asked:
+        wanted = {n.address for n in nodes if n.down and not n.member and n.instance is None and n.address}
+        if not wanted:
             return {}
         own = self.identity.address
         found = self._or_none(
             "addresses",
-            lambda: self.aws.instances_at(self.identity.instance, own, self._read_vpc(), asked - {own}),
+            lambda: self.aws.instances_at(self.identity.instance, own, self._read_vpc(), wanted - {own}),
         )
         if found is None:
             return None
-        there: dict[str, set[str]] = {address: set() for address in asked}
-        for one in found.values():
-            if one.address in there:
-                there[one.address].add(one.id)
-        return {address: frozenset(ids) for address, ids in there.items()}
+        ids_at: dict[str, set[str]] = {address: set() for address in wanted}
+        for instance in found.values():
+            if instance.address in ids_at:
+                ids_at[instance.address].add(instance.id)
+        return {address: frozenset(ids) for address, ids in ids_at.items()}
 
     def _read_vpc(self) -> str:
         self._vpc = self._vpc or self.metadata.vpc()
@@ -401,14 +418,18 @@ def _powered_in_silent_zones(
     In a zone with one instance, an engine that hangs or leaves the swarm resembles a zone outage. Its host,
     however, still accepts or refuses connections on a port that is open between all nodes.
     """
-    serving = {one.id for group in groups.values() for one in group.instances if one.in_service}
+    serving = {
+        instance.id for group in groups.values() for instance in group.instances if instance.in_service
+    }
     answering = {node.address for node in nodes if node.ready or node.reachable}
-    asked: list[str] = []
+    wanted: list[str] = []
     for instances in zones.values():
-        there = [one.address for one in instances.values() if one.id in serving and one.address]
-        if not answering & set(there):
-            asked += [f"{address}:{GOSSIP_PORT}" for address in there]
-    return frozenset(address.rpartition(":")[0] for address in powered(asked, CONNECT_SECONDS))
+        addresses = [
+            instance.address for instance in instances.values() if instance.id in serving and instance.address
+        ]
+        if not answering & set(addresses):
+            wanted += [f"{address}:{GOSSIP_PORT}" for address in addresses]
+    return frozenset(address.rpartition(":")[0] for address in powered(wanted, CONNECT_SECONDS))
 
 
 def _digest(token: str) -> str:

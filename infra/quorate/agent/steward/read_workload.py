@@ -62,18 +62,20 @@ class WorkloadReader:
             return now
         # Deleting a service's data releases its pin, so its task needs capacity on another node.
         released = {
-            one.id: read_service({"ID": one.id, "Spec": with_pin(one.spec, None)})
-            for one in workload.services
-            if (pin := pin_of(one.spec)) and pin.value in check.nodes
+            service.id: read_service({"ID": service.id, "Spec": with_pin(service.spec, None)})
+            for service in workload.services
+            if (pin := pin_of(service.spec)) and pin.value in check.nodes
         }
-        return replace(now, services=tuple(released.get(one.id, one) for one in now.services))
+        return replace(now, services=tuple(released.get(service.id, service) for service in now.services))
 
     def _read_workload(self, snapshot: Snapshot) -> Workload:
         """Return the services that are moving or run on a node to be drained, with all their tasks."""
         requests = snapshot.requests
-        open_requests = [one for one in (requests.open, requests.check) if one] if requests else []
+        open_requests = (
+            [request for request in (requests.open, requests.check) if request] if requests else []
+        )
         named = {name for request in open_requests for name in request.nodes}
-        ending = {one.id for one in _instances(snapshot) if one.ending or one.retained}
+        ending = {instance.id for instance in _instances(snapshot) if instance.ending or instance.retained}
         self._interrupted |= snapshot.interrupted or frozenset()
         ending |= self._interrupted
         draining = [
@@ -85,8 +87,8 @@ class WorkloadReader:
             or (named and node.names & named)
         ]
         moving = {service.id for service in self.engine.services(label=LABEL_MOVING)}
-        there = self.engine.tasks(nodes=draining) if draining else []
-        concerned = moving | {task.service for task in there if task.alive and task.service}
+        tasks_there = self.engine.tasks(nodes=draining) if draining else []
+        concerned = moving | {task.service for task in tasks_there if task.alive and task.service}
         if requests and requests.progress:
             # A drain waits for these services to recover after they have left the node.
             concerned |= set(requests.progress.counts)
@@ -107,12 +109,12 @@ class WorkloadReader:
             or read_all
             or (read_globals and service.is_global and not service.is_job)
         )
-        tasks = self.engine.tasks(services=[one.id for one in services]) if services else []
+        tasks = self.engine.tasks(services=[service.id for service in services]) if services else []
         return with_finished_work(Workload(services, tuple(tasks)))
 
     def _count_tasks(self, snapshot: Snapshot) -> dict[str, int]:
         """Count live tasks on drained nodes whose instance is in Terminating:Wait."""
-        terminating = {one.id for one in _instances(snapshot) if one.terminating_wait}
+        terminating = {instance.id for instance in _instances(snapshot) if instance.terminating_wait}
         return {
             node.id: self.engine.tasks_alive(node.id)
             for node in snapshot.nodes
@@ -123,4 +125,4 @@ class WorkloadReader:
 
 
 def _instances(snapshot: Snapshot) -> list[GroupInstance]:
-    return [one for group in (snapshot.groups or {}).values() for one in group.instances]
+    return [instance for group in (snapshot.groups or {}).values() for instance in group.instances]

@@ -32,7 +32,7 @@ class RestartHistory:
 
     def _recent(self, now: float) -> list[float]:
         try:
-            times = [float(word) for word in self.file.read_text().split()]
+            times = [float(token) for token in self.file.read_text().split()]
         except (FileNotFoundError, ValueError):
             return []
         return [at for at in times if 0 <= now - at < FORGET_SECONDS]

@@ -81,7 +81,7 @@ def advise(
     except KeyboardInterrupt:
         raise KeyboardInterrupt("No service was changed" if arguments.check else UPDATE_CONTINUES) from None
     if arguments.json:
-        services = [_document(one, outcomes.get(one.service.name), arguments) for one in found]
+        services = [_document(advice, outcomes.get(advice.service.name), arguments) for advice in found]
         print(
             json.dumps({"schema": 1, "error": error and str(error), "services": services, "missing": missing})
         )
@@ -109,7 +109,9 @@ def _ask_for_advice(
             histories = read_histories(tunnel.run, engine.nodes(), hours, arguments.services)
     except KeyboardInterrupt:
         raise KeyboardInterrupt("No service was changed") from None
-    found = [advise_service(one, histories.periods.get(one.name, ()), nodes, now) for one in services]
+    found = [
+        advise_service(service, histories.periods.get(service.name, ()), nodes, now) for service in services
+    ]
     return found, histories.missing
 
 
@@ -132,7 +134,7 @@ def _apply(
 
 
 def _named(services: Sequence[SwarmService], names: Sequence[str]) -> list[SwarmService]:
-    known = {one.name: one for one in services}
+    known = {service.name: service for service in services}
     for name in names:
         if name not in known:
             raise UsageError(
@@ -147,7 +149,7 @@ def shown(found: Sequence[ServiceAdvice], arguments: argparse.Namespace) -> list
     from quorate.scaling.task_sizes import amount
 
     lines = []
-    for advice in (one for one in found if one.sizes):
+    for advice in (advice for advice in found if advice.sizes):
         lines.append(f"{advice.service.name}, based on {_span(advice.since, advice.until)}:")
         for size in advice.sizes:
             p95, peak = amount(size.resource, size.p95), amount(size.resource, size.peak)
@@ -159,18 +161,20 @@ def shown(found: Sequence[ServiceAdvice], arguments: argparse.Namespace) -> list
                     change = f"{amount(resource, before) if before else 'none'} -> {amount(resource, value)}"
                     lines.append(f"  {resource} {kind}: {change}")
         lines += [f"  {_update_command(advice, arguments) or 'No increase is recommended'}", ""]
-    if well := [one for one in found if one.since and not one.sizes]:
-        span = _span(min(one.since for one in well), max(one.until for one in well))
-        lines.append(f"No change needed, based on {span}: {', '.join(one.service.name for one in well)}")
-    if unknown := [one.service.name for one in found if not one.since]:
+    if well := [advice for advice in found if advice.since and not advice.sizes]:
+        span = _span(min(period.since for period in well), max(period.until for period in well))
+        lines.append(
+            f"No change needed, based on {span}: {', '.join(period.service.name for period in well)}"
+        )
+    if unknown := [advice.service.name for advice in found if not advice.since]:
         lines.append(f"Not measured in the last {arguments.hours:g} h: {', '.join(unknown)}")
-    if any(one.changes for one in found) and not (arguments.apply or arguments.check):
+    if any(advice.changes for advice in found) and not (arguments.apply or arguments.check):
         lines.append("An update replaces every task. With --apply, new tasks start before old ones stop")
     return lines or ["The swarm has no services"]
 
 
 def _span(since: float, until: float) -> str:
-    first, last = (time.strftime("%Y-%m-%d %H:%M", time.gmtime(one)) for one in (since, until))
+    first, last = (time.strftime("%Y-%m-%d %H:%M", time.gmtime(moment)) for moment in (since, until))
     return f"the {max(0.1, (until - since) / 3600):.1f} h from {first} to {last.removeprefix(first[:11])} UTC"
 
 
@@ -190,11 +194,11 @@ def _document(advice: ServiceAdvice, outcome: str | None, arguments: argparse.Na
     }
 
 
-def _hours(word: str) -> float:
+def _hours(token: str) -> float:
     try:
-        hours = float(word)
+        hours = float(token)
     except ValueError:
         hours = 0.0
     if not 0.1 <= hours <= 24:
-        raise invalid_value(word, "expected a number from 0.1 to 24, because nodes keep one day of history")
+        raise invalid_value(token, "expected a number from 0.1 to 24, because nodes keep one day of history")
     return hours

@@ -52,9 +52,11 @@ def backup(arguments: argparse.Namespace) -> int:
     document: dict[str, object] = {"schema": 1, "cluster": table.cluster, "bucket": bucket}
     if arguments.list:
         found = backups.read_manifests(store, sorted(store.ids()))
-        document["backups"] = [asdict(one) for one in found.values() if not isinstance(one, Exception)]
+        document["backups"] = [
+            asdict(manifest) for manifest in found.values() if not isinstance(manifest, Exception)
+        ]
         document["unreadable"] = {
-            name: one.reason for name, one in found.items() if isinstance(one, Exception)
+            name: manifest.reason for name, manifest in found.items() if isinstance(manifest, Exception)
         }
         text = _listing(found) if found else f"no backups in s3://{bucket}"
     elif arguments.check:
@@ -71,11 +73,11 @@ def backup(arguments: argparse.Namespace) -> int:
 
 def _listing(found: Mapping[str, Manifest | BackupError]) -> str:
     rows = [["ID", "TAKEN", "ENGINE", "SIZE", *map(str.upper, COUNTED)]]
-    for name, one in found.items():
-        if isinstance(one, Exception):
-            rows.append([name, f"unreadable: {one.reason}", *[""] * (len(rows[0]) - 2)])
+    for name, manifest in found.items():
+        if isinstance(manifest, Exception):
+            rows.append([name, f"unreadable: {manifest.reason}", *[""] * (len(rows[0]) - 2)])
         else:
-            counts = (str(one.counts.get(kind, 0)) for kind in COUNTED)
-            size = f"{(one.size + 1023) // 1024:,} KiB"
-            rows.append([name, format_timestamp(one.at), one.engine_version, size, *counts])
+            counts = (str(manifest.counts.get(kind, 0)) for kind in COUNTED)
+            size = f"{(manifest.size + 1023) // 1024:,} KiB"
+            rows.append([name, format_timestamp(manifest.at), manifest.engine_version, size, *counts])
     return "\n".join(output.table(rows, right=range(3, len(rows[0]))))

@@ -71,7 +71,7 @@ def open_table(arguments: argparse.Namespace) -> RequestTable:
 
 def suggest(arguments: argparse.Namespace, *argv: str, passed_on: Sequence[str] = ()) -> str:
     """Return a command for the user to copy. It is quoted for a shell and selects the same cluster."""
-    options = [word for option, value in _selection(arguments).items() if value for word in (option, value)]
+    options = [token for option, value in _selection(arguments).items() if value for token in (option, value)]
     return f"{PROGRAM} {shlex.join([*argv, *options, *(['--', *passed_on] if passed_on else [])])}"
 
 

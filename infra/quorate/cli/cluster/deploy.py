@@ -201,22 +201,23 @@ def _approve(preview: DeployPreview, arguments: argparse.Namespace) -> None:
     from quorate.operations.deploy.capacity import describe
 
     lines = [
-        f"{one.service} {ACTIONS[one.action]}" + (f": {'; '.join(one.details)}" if one.details else "")
-        for one in preview.changes
+        f"{change.service} {ACTIONS[change.action]}"
+        + (f": {'; '.join(change.details)}" if change.details else "")
+        for change in preview.changes
     ]
     lines += [
         f"{name} is pinned to its data on {instance}" for name, instance in sorted(preview.pins.items())
     ]
     lines += [f"Pool {pool} will grow by {n} node{'s' * (n != 1)}" for pool, n in preview.growth.items()]
     lines += [
-        f"An outage of {zone} would stop {describe(one)}"
+        f"An outage of {zone} would stop {describe(progress)}"
         for zone, short in preview.zone_loss.items()
-        for one in short
+        for progress in short
     ]
     lines += [f"warning: {warning}" for warning in preview.warnings]
-    lines += [f"warning: {one.message}" for one in preview.placement_problems if arguments.force]
+    lines += [f"warning: {problem.message}" for problem in preview.placement_problems if arguments.force]
     errors = [*preview.problems, *(() if arguments.force else preview.placement_problems)]
-    lines += [f"error: {one.message}" for one in errors if len(errors) > 1]
+    lines += [f"error: {problem.message}" for problem in errors if len(errors) > 1]
     print(*map(printable, lines), sep="\n", file=sys.stderr if arguments.json else sys.stdout, flush=True)
     if errors:
         count = f" ({len(errors)} errors)" if len(errors) > 1 else ""
@@ -229,12 +230,12 @@ def _approve(preview: DeployPreview, arguments: argparse.Namespace) -> None:
 def _require_converged(outcome: DeployOutcome, arguments: argparse.Namespace) -> None:
     from quorate.operations.deploy.deploy_stack import progress_text
 
-    short = [one for one in outcome.services if one.state != "converged"]
+    short = [progress for progress in outcome.services if progress.state != "converged"]
     if not short:
         return
-    first = min(short, key=lambda one: one.state != "failed")
+    first = min(short, key=lambda progress: progress.state != "failed")
     result = "has failed" if first.state == "failed" else f"did not converge in {arguments.timeout:g} s"
-    others = ", ".join(one.service for one in short if one is not first)
+    others = ", ".join(progress.service for progress in short if progress is not first)
     tasks = common.suggest(arguments, "docker", passed_on=["service", "ps", "--no-trunc", first.service])
     raise Failed(
         f"{first.service} {result}: {progress_text(first)}. {others and f'Also not converged: {others}. '}"
@@ -265,14 +266,15 @@ def _document(
         "written": outcome.written,
         "revision": outcome.revision,
         "changes": preview and [asdict(change) for change in preview.changes],
-        "unplaced": preview and [one.to_json() for one in preview.unplaced],
+        "unplaced": preview and [outcome.to_json() for outcome in preview.unplaced],
         "zone_loss": preview
-        and {zone: [one.to_json() for one in short] for zone, short in preview.zone_loss.items()},
+        and {zone: [progress.to_json() for progress in short] for zone, short in preview.zone_loss.items()},
         "services": [asdict(progress) for progress in outcome.services],
         "former_revision": outcome.former and outcome.former.number,
         "way_back": back,
         "warnings": preview and list(preview.warnings),
-        "problems": preview and [asdict(one) for one in (*preview.problems, *preview.placement_problems)],
+        "problems": preview
+        and [asdict(problem) for problem in (*preview.problems, *preview.placement_problems)],
         "growth": preview and dict(preview.growth),
         "pins": preview and dict(preview.pins),
     }
@@ -283,13 +285,21 @@ def _show_revisions(revisions: list[Revision], arguments: argparse.Namespace) ->
     from quorate.swarm.state.stacks import by_path
 
     listed = []
-    for one in revisions:
-        images = {name: by_path(spec).get(IMAGE, "") for name, spec in sorted(one.specs.items())}
+    for revision in revisions:
+        images = {name: by_path(spec).get(IMAGE, "") for name, spec in sorted(revision.specs.items())}
         listed.append(
-            {"revision": one.number, "created": one.created, "converged": one.converged, "images": images}
+            {
+                "revision": revision.number,
+                "created": revision.created,
+                "converged": revision.converged,
+                "images": images,
+            }
         )
         if not arguments.json:
-            print(f"{one.number}  {one.created}  {'converged' if one.converged else 'not seen to converge'}")
+            print(
+                f"{revision.number}  {revision.created}  "
+                f"{'converged' if revision.converged else 'not seen to converge'}"
+            )
             print("".join(f"    {name}  {image}\n" for name, image in images.items()), end="")
     if arguments.json:
         print(json.dumps(listed))

@@ -78,5 +78,5 @@ def _fields(event: Event) -> dict[str, object]:
 
 
 def _line(event: Event) -> str:
-    what = f"{event.kind:<11}  {event.action:<12}  {event.subject}"
-    return f"{format_timestamp(event.at)}  {what}  [{event.reason}] {event.message}"
+    subject = f"{event.kind:<11}  {event.action:<12}  {event.subject}"
+    return f"{format_timestamp(event.at)}  {subject}  [{event.reason}] {event.message}"

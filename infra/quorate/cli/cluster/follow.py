@@ -45,12 +45,14 @@ def watch_request(table: RequestTable, request: Request, *, as_json: bool) -> in
     from quorate.operations.cluster import follow as requests
 
     with on_interrupt(common.REQUEST_CONTINUES):
-        answer = requests.follow(table, request, lambda one: output.print_event(one.about, one.text, one.at))
+        response = requests.follow(
+            table, request, lambda event: output.print_event(event.about, event.text, event.at)
+        )
     if as_json:
-        document = json.loads(answer.to_json())
+        document = json.loads(response.to_json())
         print(json.dumps({**document, "kind": request.kind, "named": request.nodes or request.services}))
-    if not requests.succeeded(answer):
-        complain(common.PROGRAM, f"{request.subject}: {answer.state}: {answer.reason}")
+    if not requests.succeeded(response):
+        complain(common.PROGRAM, f"{request.subject}: {response.state}: {response.reason}")
         return EXIT_FAILURE
     if not as_json:
         print(printable(f"{request.subject}: done"))

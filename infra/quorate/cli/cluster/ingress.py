@@ -65,10 +65,10 @@ def ingress(
     from quorate.operations.cluster.ingress.load_balancers import read_balancers
 
     table = find_table(arguments)
-    answer = forecast(table, Request(secrets.token_hex(8), PORTS, at=now()))
-    if answer.ingress is None:
-        raise Unknown(f"the steward did not report the published ports: {answer.refused}")
-    swarm, aws = answer.ingress, read_balancers(table.session, answer.ingress.listeners)
+    response = forecast(table, Request(secrets.token_hex(8), PORTS, at=now()))
+    if response.ingress is None:
+        raise Unknown(f"the steward did not report the published ports: {response.refused}")
+    swarm, aws = response.ingress, read_balancers(table.session, response.ingress.listeners)
     gaps = find_gaps(swarm, aws, arguments.ignore)
     if arguments.json:
         print(json.dumps(_document(table.cluster, swarm, aws, gaps)))
@@ -85,12 +85,14 @@ def _document(
 ) -> dict[str, Any]:
     listeners = [
         {
-            **asdict(one),
-            "dns_name": aws.balancers[one.balancer].dns_name if one.balancer in aws.balancers else None,
-            "services": [port.service for port in swarm.published if port.serves(one)],
-            "targets": [asdict(target) for target in aws.targets.get(one.target_group, ())],
+            **asdict(listener),
+            "dns_name": aws.balancers[listener.balancer].dns_name
+            if listener.balancer in aws.balancers
+            else None,
+            "services": [port.service for port in swarm.published if port.serves(listener)],
+            "targets": [asdict(target) for target in aws.targets.get(listener.target_group, ())],
         }
-        for one in swarm.listeners
+        for listener in swarm.listeners
     ]
     return {
         "schema": 1,
@@ -105,26 +107,26 @@ def _document(
 def _lines(swarm: SwarmIngress, aws: AwsIngress, gaps: Sequence[IngressGap]) -> Iterator[str]:
     if not swarm.listeners:
         yield "The stack's configuration has no `ingress`: there is no load balancer."
-    for one in swarm.listeners:
-        yield from _listener(one, swarm, aws)
+    for listener in swarm.listeners:
+        yield from _listener(listener, swarm, aws)
     yield ""
     yield from (f"{gap.about}: {gap.text}" for gap in gaps)
     if not gaps:
         yield "No problems found."
 
 
-def _listener(one: PlannedListener, swarm: SwarmIngress, aws: AwsIngress) -> Iterator[str]:
-    balancer, targets = aws.balancers.get(one.balancer), aws.targets.get(one.target_group, ())
-    where = f"{balancer.dns_name if balancer else one.balancer}:{one.port}/{one.protocol}"
-    yield f"{one.name}: {where} from {', '.join(one.sources)}"
+def _listener(listener: PlannedListener, swarm: SwarmIngress, aws: AwsIngress) -> Iterator[str]:
+    balancer, targets = aws.balancers.get(listener.balancer), aws.targets.get(listener.target_group, ())
+    where = f"{balancer.dns_name if balancer else listener.balancer}:{listener.port}/{listener.protocol}"
+    yield f"{listener.name}: {where} from {', '.join(listener.sources)}"
     serving = [
         f"{port.service} ({'routing mesh' if port.mesh else 'host mode'})"
         for port in swarm.published
-        if port.serves(one)
+        if port.serves(listener)
     ]
-    yield f"  node port {one.target}: {', '.join(serving) or 'no service'}"
-    own = "custom, so a drain only deregisters the target" if one.own_health else "the health service"
-    yield f"  health check on port {one.health_port}{f' {one.health_path}'.rstrip()}: {own}"
+    yield f"  node port {listener.target}: {', '.join(serving) or 'no service'}"
+    own = "custom, so a drain only deregisters the target" if listener.own_health else "the health service"
+    yield f"  health check on port {listener.health_port}{f' {listener.health_path}'.rstrip()}: {own}"
     for zone in sorted({target.zone for target in targets}):
         states = Counter(target.state for target in targets if target.zone == zone)
         counts = ", ".join(f"{count} {state}" for state, count in sorted(states.items()))

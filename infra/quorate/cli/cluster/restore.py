@@ -138,7 +138,10 @@ def _preview_lines(preview: RestorePreview, given_up: Sequence[str]) -> list[str
     from quorate.swarm.state.fencing import describe_states
 
     manifest, survivors = preview.manifest, preview.survivors
-    workers = {one: "given up" if one in given_up else state for one, state in survivors.workers.items()}
+    workers = {
+        instance: "given up" if instance in given_up else state
+        for instance, state in survivors.workers.items()
+    }
     rows = [
         ("Backup", f"{manifest.id} of {manifest.cluster}, checksum verified"),
         ("Taken", f"{clock_time(manifest.at)}, {format_duration(_age_seconds(preview))} ago"),

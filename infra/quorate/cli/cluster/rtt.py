@@ -53,7 +53,9 @@ def report_latencies(table: RequestTable, out: str | None, *, as_json: bool) -> 
     groups = group_states(table.cluster, table.session)
     slots = {table.names.slot_group(manager.slot) for manager in report.managers}
     instances = [instance for group in groups if group.name in slots for instance in group.ids]
-    found = zone_latencies((one.zone for one in report.managers if one.zone), table.round_trips(instances))
+    found = zone_latencies(
+        (manager.zone for manager in report.managers if manager.zone), table.round_trips(instances)
+    )
     document = json.dumps(found.to_json())
     if out is not None:
         write_atomically(out, f"{document}\n")
@@ -63,7 +65,7 @@ def report_latencies(table: RequestTable, out: str | None, *, as_json: bool) -> 
 
 def _shown(found: ZoneLatencies, out: str | None) -> str:
     rows = [
-        [zone, *(f"{one:.3f}" for one in times)]
+        [zone, *(f"{timing:.3f}" for timing in times)]
         for zone, times in zip(found.zones, found.milliseconds, strict=True)
     ]
     minutes = max(0.0, time.time() - found.at) / 60

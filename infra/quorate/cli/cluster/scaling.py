@@ -83,14 +83,14 @@ def scaling(
 def _record(table: RequestTable, arguments: argparse.Namespace) -> int:
     from quorate.operations.cluster.record_scaling import ScalingRecorder
 
-    def say(line: str) -> None:
+    def report(line: str) -> None:
         print(f"{clock_time(time.time())}  {line}", file=sys.stderr, flush=True)
 
     def outcome() -> str:
         added = f"{recorder.count} report{'s' * (recorder.count != 1)} added to {arguments.record}"
         return f"{added}; next: quorate cluster scaling --replay {shlex.quote(arguments.record)}"
 
-    recorder = ScalingRecorder(table.scaling_report, Path(arguments.record), say)
+    recorder = ScalingRecorder(table.scaling_report, Path(arguments.record), report)
     try:
         recorder.record(arguments.timeout or math.inf)
     except KeyboardInterrupt:
@@ -100,11 +100,11 @@ def _record(table: RequestTable, arguments: argparse.Namespace) -> int:
     return EXIT_SUCCESS
 
 
-def _amount(word: str) -> float:
+def _amount(token: str) -> float:
     try:
-        amount = float(word)
+        amount = float(token)
     except ValueError:
         amount = 0.0
     if not 1e-9 <= amount <= 1e18:
-        raise invalid_value(word, "expected a number from 1e-9 to 1e18")
+        raise invalid_value(token, "expected a number from 1e-9 to 1e18")
     return amount

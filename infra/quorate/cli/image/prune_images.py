@@ -46,11 +46,14 @@ def prune(arguments: argparse.Namespace) -> int:
     delete = arguments.yes and not getattr(arguments, "check", False)
     decisions = publish.prune(region, options.ROLES, rule, prefix=arguments.prefix, really=delete)
     if arguments.json:
-        images = [{"image": one.image.id, "name": one.image.name, "stays": one.stays} for one in decisions]
+        images = [
+            {"image": decision.image.id, "name": decision.image.name, "stays": decision.stays}
+            for decision in decisions
+        ]
         print(json.dumps({"schema": 1, "removed": delete, "images": images}))
         return 0
     action = "deleted" if delete else "would be deleted by --yes"
     for decision in decisions:
         print(f"{decision.image.id}  {decision.image.name}  {decision.stays or action}")
-    print(f"{sum(one.stays is None for one in decisions)} of {len(decisions)} images {action}")
+    print(f"{sum(decision.stays is None for decision in decisions)} of {len(decisions)} images {action}")
     return 0

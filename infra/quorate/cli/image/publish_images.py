@@ -82,12 +82,13 @@ def print_outcomes(outcomes: list[dict[str, Any]], *, as_json: bool, check: bool
     if as_json:
         print(json.dumps({"schema": 1, "parameters": outcomes, "check": check}))
         return
-    for one in outcomes:
-        change = f"previously {one['previous'] or 'unset'}" if one["changed"] else "unchanged"
-        print(f"{one['region']} {one['parameter']}: {one['image']} ({change})")
-        for cluster in one["stacks"]:
+    for outcome in outcomes:
+        change = f"previously {outcome['previous'] or 'unset'}" if outcome["changed"] else "unchanged"
+        print(f"{outcome['region']} {outcome['parameter']}: {outcome['image']} ({change})")
+        for cluster in outcome["stacks"]:
             print(
-                f"{one['region']} {cluster}: new instances {'would' if check else 'will'} boot {one['image']}"
+                f"{outcome['region']} {cluster}: new instances {'would' if check else 'will'} boot "
+                f"{outcome['image']}"
             )
     if check:
         print("Nothing was changed (--check).")

@@ -44,8 +44,10 @@ def run(argv: Sequence[str]) -> int:
         document = {"cluster": cluster, "region": region.name, "labels": labels, "check": check}
         print(json.dumps({"schema": 1, **document}))
         return 0
-    for one in labels:
-        print(f"{'would remove' if check else 'removed'} {one['parameter']}:{one['label']} ({one['image']})")
+    for name in labels:
+        print(
+            f"{'would remove' if check else 'removed'} {name['parameter']}:{name['label']} ({name['image']})"
+        )
     if not labels:
         print(f"no images are published for cluster {cluster} in {region.name}")
     return 0

@@ -131,12 +131,12 @@ def add_options(parser: Parser) -> None:
         )
     for rate in RATES:
         which, _, kind = rate.partition("_")
-        what = "between failures" if kind == "mtbf" else "to recovery"
+        subject = "between failures" if kind == "mtbf" else "to recovery"
         parser.add_argument(
             f"--{which}-{kind}",
             type=arguments.hours,
             metavar="H",
-            help=f"Mean hours {what} of one {which}; all four add the mean time to quorum loss",
+            help=f"Mean hours {subject} of one {which}; all four add the mean time to quorum loss",
         )
 
 

@@ -66,8 +66,8 @@ def refuse_clashes(written: Mapping[str, str | None], read: Mapping[str, str | N
 
 def _is_output(name: str) -> bool:
     """Return whether standard output is redirected to this file, so that the writes would collide."""
-    there = _status(name)
-    return there is not None and stat.S_ISREG(there.st_mode) and os.path.samestat(there, os.fstat(1))
+    existing = _status(name)
+    return existing is not None and stat.S_ISREG(existing.st_mode) and os.path.samestat(existing, os.fstat(1))
 
 
 def write_atomically(name: str, content: str) -> None:
@@ -79,8 +79,8 @@ def write_atomically(name: str, content: str) -> None:
     try:
         _write(name, content.encode())
     except OSError as error:
-        said = f"{name[:80]!r} cannot be written: {error.strerror}"
-        raise (UsageError if error.errno in MISNAMED else Unknown)(said) from None
+        text = f"{name[:80]!r} cannot be written: {error.strerror}"
+        raise (UsageError if error.errno in MISNAMED else Unknown)(text) from None
 
 
 def _write(name: str, content: bytes) -> None:
@@ -88,8 +88,8 @@ def _write(name: str, content: bytes) -> None:
     if before is None or stat.S_ISREG(before.st_mode):
         _replace(os.path.realpath(name), content, before)
         return
-    with open(name, "wb") as there:  # noqa: PTH123  paths such as /dev/fd/5 must not be resolved
-        there.write(content)
+    with open(name, "wb") as existing:  # noqa: PTH123  paths such as /dev/fd/5 must not be resolved
+        existing.write(content)
 
 
 def _status(name: str) -> os.stat_result | None:

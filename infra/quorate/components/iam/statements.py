@@ -33,13 +33,13 @@ def allow_items(sid: str, actions: Sequence[str], table: str, keys: Sequence[str
 def merge_items(statements: Sequence[PolicyStatement], table: str) -> list[PolicyStatement]:
     """Merge the `allow_items` statements into one per action, which saves space in a role's policies."""
     keys: dict[str, set[str]] = {}
-    for one in statements:
-        for action in one["Action"] if one["Resource"] == table else ():
-            allowed = one["Condition"]["ForAllValues:StringLike"]["dynamodb:LeadingKeys"]
+    for statement in statements:
+        for action in statement["Action"] if statement["Resource"] == table else ():
+            allowed = statement["Condition"]["ForAllValues:StringLike"]["dynamodb:LeadingKeys"]
             keys.setdefault(action, set()).update(allowed)
     return [
         *(allow_items(action.partition(":")[2], [action], table, sorted(keys[action])) for action in keys),
-        *(one for one in statements if one["Resource"] != table),
+        *(statement for statement in statements if statement["Resource"] != table),
     ]
 
 

@@ -53,11 +53,15 @@ class IngressBalancers(pulumi.ComponentResource):
             opts=child(self),
         )
         balancers = {scheme: self._balancer(scheme) for scheme in schemes(settings)}
-        requested = {one.domain: one for one in settings.ingress if one.requests_certificate}
-        self._certificates = {
-            domain: declare_certificate(self, one, naming) for domain, one in requested.items()
+        requested = {
+            listener.domain: listener for listener in settings.ingress if listener.requests_certificate
         }
-        for listener in {one.domain: one for one in settings.ingress if one.domain}.values():
+        self._certificates = {
+            domain: declare_certificate(self, listener, naming) for domain, listener in requested.items()
+        }
+        for listener in {
+            listener.domain: listener for listener in settings.ingress if listener.domain
+        }.values():
             declare_alias(self, listener, balancers[scheme_of(listener)], naming)
         for listener in settings.ingress:
             attached = {group: groups[group] for group in attached_groups(naming, settings, listener)}

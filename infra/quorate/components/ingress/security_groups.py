@@ -45,8 +45,8 @@ class IngressFirewall(pulumi.ComponentResource):
         for listener in settings.ingress:
             for source in source_networks(listener, network.blocks):
                 self._from_clients(listener.transport, listener.port, str(source))
-        targets = {(one.transport, one.target_port) for one in settings.ingress}
-        checks = {("tcp", health_probe(one).port) for one in settings.ingress}
+        targets = {(listener.transport, listener.target_port) for listener in settings.ingress}
+        checks = {("tcp", health_probe(listener).port) for listener in settings.ingress}
         for protocol, port in sorted(targets | checks):
             self._to_nodes(protocol, port, nodes)
         self.register_outputs({})

@@ -26,7 +26,10 @@ def declare_target_groups(
     parent: pulumi.Resource, settings: Settings, network: NetworkIds, naming: Naming
 ) -> dict[str, lb.TargetGroup]:
     """Declare the target groups and return them by listener name."""
-    return {one.name: _target_group(parent, one, settings, network, naming) for one in settings.ingress}
+    return {
+        listener.name: _target_group(parent, listener, settings, network, naming)
+        for listener in settings.ingress
+    }
 
 
 def attached_groups(naming: Naming, settings: Settings, listener: ListenerKeys) -> tuple[str, ...]:

@@ -40,7 +40,7 @@ async def _manager_memory(settings: Settings, questions: Questions) -> dict[str,
     found = await asyncio.gather(
         *(questions.ask("instance types", GET_TYPE, instanceType=name) for name in types)
     )
-    return {name: int(one["memorySize"]) for name, one in zip(types, found, strict=True) if one}
+    return {name: int(entry["memorySize"]) for name, entry in zip(types, found, strict=True) if entry}
 
 
 async def _constrained_zones(settings: Settings, questions: Questions) -> frozenset[ZoneId]:

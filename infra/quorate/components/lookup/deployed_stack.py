@@ -51,8 +51,14 @@ def read_deployed_stack(cluster: str) -> DeployedStack:
     if plan is None:
         return known
     report, planned = _read_report(cluster), {slot.name: slot.zone for slot in plan.slots}
-    members = {one.slot: ZoneId(one.zone) for one in report.managers if one.slot} if report else planned
-    silent = frozenset(one.slot for one in report.managers if not one.reachable) if report else None
+    members = (
+        {manager.slot: ZoneId(manager.zone) for manager in report.managers if manager.slot}
+        if report
+        else planned
+    )
+    silent = (
+        frozenset(manager.slot for manager in report.managers if not manager.reachable) if report else None
+    )
     return DeployedStack(
         cluster=cluster,
         region=plan.region or known.region,
@@ -82,8 +88,8 @@ def _slots_in(outputs: Mapping[str, Any]) -> Mapping[str, ZoneId]:
 
 def _balancers_in(outputs: Mapping[str, Any]) -> Mapping[Scheme, DeployedBalancer]:
     return {
-        Scheme(scheme): DeployedBalancer(one["dnsName"], one["subnets"], one["protected"])
-        for scheme, one in (outputs.get("ingress") or {}).get("loadBalancers", {}).items()
+        Scheme(scheme): DeployedBalancer(entry["dnsName"], entry["subnets"], entry["protected"])
+        for scheme, entry in (outputs.get("ingress") or {}).get("loadBalancers", {}).items()
     }
 
 
@@ -111,7 +117,7 @@ def _read_document(cluster: str, item: str) -> str | None:
     """Return an item's document, or None if the table or the item does not exist."""
     table, key = ClusterNames(cluster).table, json.dumps({ITEM_KEY: {"S": item}})
 
-    def ask() -> str | None:
+    def read() -> str | None:
         try:
             found = aws.dynamodb.get_table_item(table_name=table, key=key, opts=invoke_options()).item
         except Exception as error:  # as in invoke_aws
@@ -120,4 +126,4 @@ def _read_document(cluster: str, item: str) -> str | None:
             return None
         return str(json.loads(found or "{}").get(DOCUMENT, {}).get("S", "")) or None
 
-    return invoke_aws(f"the {item} in the table {table}", ask)
+    return invoke_aws(f"the {item} in the table {table}", read)

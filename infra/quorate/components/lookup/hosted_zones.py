@@ -67,10 +67,10 @@ def _read_records(zone: HostedZone, questions: Questions) -> list[DnsRecord]:
     )
     return [
         DnsRecord(
-            canonical_name(one["name"]),
-            one["type"],
-            tuple(value["value"] for value in one.get("resourceRecords") or ()),
-            (one.get("aliasTarget") or {}).get("dnsName") or "",
+            canonical_name(record["name"]),
+            record["type"],
+            tuple(value["value"] for value in record.get("resourceRecords") or ()),
+            (record.get("aliasTarget") or {}).get("dnsName") or "",
         )
-        for one in (found or {}).get("resourceRecordSets") or ()
+        for record in (found or {}).get("resourceRecordSets") or ()
     ]

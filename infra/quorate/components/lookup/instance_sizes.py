@@ -35,7 +35,7 @@ async def _read(names: list[str]) -> dict[str, tuple[int, int]]:
         *(require_answer(f"the instance type {name}", GET_TYPE, instanceType=name) for name in names)
     )
     return {
-        name: (int(one["defaultVcpus"]), int(one["memorySize"]) * 2**20)
-        for name, one in zip(names, found, strict=True)
-        if one
+        name: (int(entry["defaultVcpus"]), int(entry["memorySize"]) * 2**20)
+        for name, entry in zip(names, found, strict=True)
+        if entry
     }

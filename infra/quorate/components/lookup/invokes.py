@@ -30,7 +30,10 @@ def aws_provider(opts: pulumi.ResourceOptions | None) -> pulumi.ProviderResource
         return None
     listed = opts.providers.values() if isinstance(opts.providers, Mapping) else opts.providers or ()
     inherited = opts.parent.get_provider("aws:ec2/vpc:Vpc") if opts.parent else None
-    return next((one for one in (*listed, opts.provider) if one and one.package == "aws"), inherited)
+    return next(
+        (provider for provider in (*listed, opts.provider) if provider and provider.package == "aws"),
+        inherited,
+    )
 
 
 @contextmanager
@@ -115,9 +118,9 @@ async def _invoke(function: str, arguments: Mapping[str, Any]) -> Mapping[str, A
         return {}
 
 
-def _unavailable(what: str, error: Exception) -> Unknown:
+def _unavailable(subject: str, error: Exception) -> Unknown:
     return Unknown(
-        f"could not read {what}: {_one_line(error)}; nothing was changed. "
+        f"could not read {subject}: {_one_line(error)}; nothing was changed. "
         "Check credentials, aws:region and the network, then retry"
     )
 

@@ -23,7 +23,9 @@ async def read_manager_engines(cluster: str, questions: Questions) -> tuple[str,
         ],
         instanceStateNames=STATES,
     )
-    return tuple(await asyncio.gather(*(_engine(one, questions) for one in (found or {}).get("ids") or ())))
+    return tuple(
+        await asyncio.gather(*(_engine(instance, questions) for instance in (found or {}).get("ids") or ()))
+    )
 
 
 async def _engine(instance: str, questions: Questions) -> str:

@@ -21,15 +21,15 @@ def read_pools(settings: Settings, living: DeployedStack, region: Region) -> lis
 
 
 async def _read_pool(
-    name: str, settings: Settings, living: DeployedStack, region: Region
+    name: str, settings: Settings, deployed: DeployedStack, region: Region
 ) -> DeployedPool | None:
-    group = ClusterNames(living.cluster).pool_group(name)
+    group = ClusterNames(deployed.cluster).pool_group(name)
     found = await require_answer(f"the group {group}", "aws:autoscaling/getGroup:getGroup", name=group)
     if not found:
         return None
     rebalances = "AZRebalance" not in (found.get("suspendedProcesses") or ())
     zones = {
-        *living.zones,
+        *deployed.zones,
         *(zone for zone in region.zones if region.zones[zone] in found["availabilityZones"]),
     }
     if pool := next((pool for pool in settings.workers if pool.name == name), None):

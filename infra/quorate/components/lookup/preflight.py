@@ -30,7 +30,9 @@ def run_preflight(
     account, vpc = wait_for_responses(_read(settings, region, questions, namespace))
     if questions.unanswered:
         pulumi.log.warn(questions.warning())
-    findings = [one for one in account_findings(settings, region, account) if one.value not in unchecked]
+    findings = [
+        finding for finding in account_findings(settings, region, account) if finding.value not in unchecked
+    ]
     if settings.network is not None and vpc is not None:
         findings += vpc_findings(settings, settings.network, vpc, first_up=first_up)
     for line in conclude(findings, settings.preflight, namespace):

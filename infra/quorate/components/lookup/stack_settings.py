@@ -130,15 +130,20 @@ def check_arguments(
         # A `Settings` object is validated again: neither its constructor nor `model_copy` applies the rules.
         given = settings.model_dump(warnings=False) if settings else {}
         settings = parse_arguments(inputs.resolve({**given, **arguments, "cluster": name}), name)
-        living = _guard(settings, actual, namespace)
+        deployed = _guard(settings, actual, namespace)
         if region is None or (settings.network is not None and vpc is None):
-            checked = _look_up(settings, actual, namespace, living, inputs.placeholders)
+            checked = _look_up(settings, actual, namespace, deployed, inputs.placeholders)
             return replace(checked, outputs=inputs.outputs)
-        types = {one for pool in settings.workers if pool.autoscale for one in pool.instance_types}
+        types = {
+            instance_type
+            for pool in settings.workers
+            if pool.autoscale
+            for instance_type in pool.instance_types
+        }
         if types - region.instance_sizes.keys():
             region = replace(region, instance_sizes=read_instance_sizes(settings, namespace))
         settings = resolve_hosted_zones(settings, namespace)
-        return CheckedSettings(settings, region, vpc, namespace, inputs.outputs, deployed=living)
+        return CheckedSettings(settings, region, vpc, namespace, inputs.outputs, deployed=deployed)
 
 
 def _guard(settings: Settings, region: Region, namespace: str) -> DeployedStack:
@@ -147,22 +152,22 @@ def _guard(settings: Settings, region: Region, namespace: str) -> DeployedStack:
     check_policies(settings, region, namespace)
     check_image_keys(settings, region, namespace)
     check_alarm_topic(settings, region, namespace)
-    living = read_deployed_stack(settings.cluster)
-    check_names(living, settings.cluster, region.name, namespace)
-    for line in check_changes(settings, living, namespace):
+    deployed = read_deployed_stack(settings.cluster)
+    check_names(deployed, settings.cluster, region.name, namespace)
+    for line in check_changes(settings, deployed, namespace):
         pulumi.log.info(line)
     for line in (
-        *check_ingress_changes(settings, living.ingress, namespace),
-        *check_pool_changes(settings, read_pools(settings, living, region), namespace),
-        *slot_removal_warnings(settings, living),
-        *ingress_network_warnings(settings, living.ingress_network, namespace),
+        *check_ingress_changes(settings, deployed.ingress, namespace),
+        *check_pool_changes(settings, read_pools(settings, deployed, region), namespace),
+        *slot_removal_warnings(settings, deployed),
+        *ingress_network_warnings(settings, deployed.ingress_network, namespace),
     ):
         pulumi.log.warn(line)
-    return replace(living, disks=read_disks(living))
+    return replace(deployed, disks=read_disks(deployed))
 
 
 def _look_up(
-    settings: Settings, region: Region, namespace: str, living: DeployedStack, unchecked: Sequence[str] = ()
+    settings: Settings, region: Region, namespace: str, deployed: DeployedStack, unchecked: Sequence[str] = ()
 ) -> CheckedSettings:
     """Pin the images, run preflight, and read the instance sizes and hosted zones."""
     images = {
@@ -170,10 +175,12 @@ def _look_up(
     }
     settings = settings.model_copy(update=images)
     vpc = run_preflight(
-        settings, region, first_up=not living.cluster, namespace=namespace, unchecked=unchecked
+        settings, region, first_up=not deployed.cluster, namespace=namespace, unchecked=unchecked
     )
     region = replace(region, instance_sizes=read_instance_sizes(settings, namespace))
-    return CheckedSettings(resolve_hosted_zones(settings, namespace), region, vpc, namespace, deployed=living)
+    return CheckedSettings(
+        resolve_hosted_zones(settings, namespace), region, vpc, namespace, deployed=deployed
+    )
 
 
 def _published_for(cluster: str, image: str) -> str:
@@ -200,7 +207,7 @@ def _published_for(cluster: str, image: str) -> str:
 
 
 def _read_parameter(name: str) -> aws.ssm.GetParameterResult | None:
-    def ask() -> aws.ssm.GetParameterResult | None:
+    def read() -> aws.ssm.GetParameterResult | None:
         try:
             return aws.ssm.get_parameter(name=name, opts=invoke_options())
         except Exception as error:  # as in invoke_aws
@@ -208,7 +215,7 @@ def _read_parameter(name: str) -> aws.ssm.GetParameterResult | None:
                 raise
             return None
 
-    return invoke_aws(f"the parameter {name}", ask)
+    return invoke_aws(f"the parameter {name}", read)
 
 
 def _read_region() -> Region:

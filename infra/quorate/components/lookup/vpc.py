@@ -39,18 +39,18 @@ async def read_vpc(
         problem = Problem("network.vpcId", network.vpc_id, f"must be a VPC in {region}", reason)
         raise SettingsRefused(namespace or pulumi.get_project(), [problem])
     reader = _VpcReader(network, region, vpc["mainRouteTableId"], questions)
-    asked = [reader.zone(zone, settings.egress) for zone in settings.zones]
+    wanted = [reader.zone(zone, settings.egress) for zone in settings.zones]
     if Scheme.INTERNET_FACING in schemes(settings):
-        asked += [reader.public_side(zone) for zone in settings.zones]
+        wanted += [reader.public_side(zone) for zone in settings.zones]
     if settings.egress is Egress.ENDPOINTS:
-        asked += [reader.endpoint(service, "Interface") for service in interface_services(settings)]
-        asked += [reader.endpoint(service, "Gateway") for service in GATEWAY_SERVICES]
-        asked += [reader.prefix_list(service) for service in GATEWAY_SERVICES]
-    await asyncio.gather(*asked)
+        wanted += [reader.endpoint(service, "Interface") for service in interface_services(settings)]
+        wanted += [reader.endpoint(service, "Gateway") for service in GATEWAY_SERVICES]
+        wanted += [reader.prefix_list(service) for service in GATEWAY_SERVICES]
+    await asyncio.gather(*wanted)
     further = (
-        one["cidrBlock"]
-        for one in vpc["cidrBlockAssociations"]
-        if one["state"] in {"associating", "associated"}
+        entry["cidrBlock"]
+        for entry in vpc["cidrBlockAssociations"]
+        if entry["state"] in {"associating", "associated"}
     )
     return VpcFacts(
         blocks=tuple(map(IPv4Network, dict.fromkeys([vpc["cidrBlock"], *sorted(further)]))),

@@ -60,15 +60,15 @@ def read_histories(
     added: dict[tuple[str, int, float, float], UsagePeriod] = {}
     pool = ThreadPoolExecutor(AT_ONCE)
     try:
-        for node, answer in zip(nodes, pool.map(fetch, nodes), strict=True):
-            if isinstance(answer, str):
-                found.missing[node.hostname_or_id] = answer
+        for node, response in zip(nodes, pool.map(fetch, nodes), strict=True):
+            if isinstance(response, str):
+                found.missing[node.hostname_or_id] = response
                 continue
-            for one in filter(None, map(read_period, answer.splitlines())):
+            for period in filter(None, map(read_period, response.splitlines())):
                 # A node's clock may be a little ahead.
-                if since - PERIOD_SECONDS < one.start <= until + PERIOD_SECONDS:
-                    key = one.service, one.start, one.cpu_limit, one.memory_limit
-                    added[key] = add_periods(added[key], one) if key in added else one
+                if since - PERIOD_SECONDS < period.start <= until + PERIOD_SECONDS:
+                    key = period.service, period.start, period.cpu_limit, period.memory_limit
+                    added[key] = add_periods(added[key], period) if key in added else period
     finally:
         pool.shutdown(wait=False, cancel_futures=True)
     if nodes and len(found.missing) == len(nodes):
@@ -77,8 +77,8 @@ def read_histories(
             f"no node returned its history on port {port} ({name}: {reason}). Check that the node image "
             "includes quorate-sampler, and run `pulumi up` to open the port"
         )
-    for (service, *_), one in sorted(added.items()):
-        found.periods.setdefault(service, []).append(one)
+    for (service, *_), period in sorted(added.items()):
+        found.periods.setdefault(service, []).append(period)
     return found
 
 

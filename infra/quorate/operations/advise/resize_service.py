@@ -59,13 +59,13 @@ def _lack_of_room(advice: ServiceAdvice, occupancy: Occupancy) -> str | None:
     reserved = advice.resources.get("Reservations") or {}
     wanted = [
         replace(
-            one,
-            replicas=one.replicas + 1,
+            service,
+            replicas=service.replicas + 1,
             cpus=reserved.get("NanoCPUs", 0),
             memory=reserved.get("MemoryBytes", 0),
         )
-        for one in occupancy.services
-        if one.id == advice.service.id and one.replicas
+        for service in occupancy.services
+        if service.id == advice.service.id and service.replicas
     ]
     for outcome in with_services(occupancy, wanted)[1]:
         if not outcome.fits:
@@ -99,13 +99,15 @@ class ServiceResize:
         Raises Failed on the first failure, or at the end if any service was skipped.
         """
         # Finish interrupted resizes first, so that only one runs at a time.
-        for service in (one.service for one in found):
+        for service in (outcome.service for outcome in found):
             if (former := service.former_resources) is not None:
                 self._finish(service, service.resources)
                 if same_resources(former, service.resources):
                     del self.outcomes[service.name]  # It was being rolled back.
         refused = []
-        for advice in (one for one in found if one.changes and one.service.name not in self.outcomes):
+        for advice in (
+            outcome for outcome in found if outcome.changes and outcome.service.name not in self.outcomes
+        ):
             name = advice.service.name
             if reason := self._begin(advice):
                 self.outcomes[name] = "refused"
@@ -178,7 +180,7 @@ class ServiceResize:
                 engine.update_service(service, restored_spec(service))
             return service, tasks, over or service.former_resources is None
 
-        said = ""
+        text = ""
         for _ in polls(POLL_SECONDS, deadline.left):
             service, tasks, over = self.leader.ask(step)
             if not same_resources(service.resources, resources) or service.update.startswith("rollback"):
@@ -186,13 +188,13 @@ class ServiceResize:
                     f"{named.name} was deployed or rolled back during the resize. Run "
                     "`quorate cluster advise` again"
                 )
-            new = [one for one in tasks if same_resources(one.template.get("Resources") or {}, resources)]
-            running = sum(one.stays and one.state == "running" for one in new)
-            if (progress := f"{running} of {service.replicas} tasks are running at that size") != said:
-                self.say(named.name, said := progress)
+            new = [task for task in tasks if same_resources(task.template.get("Resources") or {}, resources)]
+            running = sum(task.stays and task.state == "running" for task in new)
+            if (progress := f"{running} of {service.replicas} tasks are running at that size") != text:
+                self.say(named.name, text := progress)
             if over:
                 return None
-            errors = "".join(f" ({error:.200})" for error in sorted({one.error for one in new} - {""})[:1])
+            errors = "".join(f" ({error:.200})" for error in sorted({task.error for task in new} - {""})[:1])
             if service.update in HALTED:
                 return f"a new task failed{errors}"
         return f"{progress} after {self.seconds:g} s{errors}"

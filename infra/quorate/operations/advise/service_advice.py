@@ -32,22 +32,22 @@ class ServiceAdvice:
     def changes(self) -> list[tuple[str, str, float]]:
         """The changes, as tuples of resource, `reservation` or `limit`, and new value."""
         return [
-            (one.resource, kind, getattr(one.suggested, kind))
-            for one in self.sizes
+            (size.resource, kind, getattr(size.suggested, kind))
+            for size in self.sizes
             for kind in KINDS
-            if getattr(one.suggested, kind) != getattr(one.present, kind)
+            if getattr(size.suggested, kind) != getattr(size.present, kind)
         ]
 
     @property
     def options(self) -> list[str]:
         """The `docker service update` options that apply the recommendation."""
-        words = []
+        parts = []
         for resource, kind, value in self.changes:
-            words += [
+            parts += [
                 f"{KINDS[kind][1]}-{resource}",
                 f"{value:g}" if resource == "cpu" else f"{value // MIB:.0f}M",
             ]
-        return words
+        return parts
 
     @property
     def resources(self) -> dict[str, Any]:
@@ -70,12 +70,15 @@ def advise_service(
     except InvalidLabel:
         targets = {}  # The service is not autoscaled.
     takers = [node for node in nodes if node.ready and node.active] or nodes
-    most = {
+    largest = {
         "cpu": max(node.cpus for node in takers) / 1e9,
         "memory": max(node.memory for node in takers) // MIB * MIB,
     }
-    sizes = [advise_size(one, periods, _size(service, one), targets.get(one), most[one]) for one in UNITS]
-    starts = [one.start for one in periods]
+    sizes = [
+        advise_size(resource, periods, _size(service, resource), targets.get(resource), largest[resource])
+        for resource in UNITS
+    ]
+    starts = [period.start for period in periods]
     return ServiceAdvice(
         service, min(starts), min(now, max(starts) + PERIOD_SECONDS), tuple(filter(None, sizes))
     )

@@ -47,11 +47,11 @@ class Documents:
 
     def _call(self, operation: str, **arguments: Any) -> Any:
         """Return the response, or None if the condition failed."""
-        what = f"dynamodb {operation} in {self._table}"
-        with asking(what, self._not_found):
+        action = f"dynamodb {operation} in {self._table}"
+        with asking(action, self._not_found):
             try:
                 response = getattr(self._dynamodb, operation)(TableName=self._table, **arguments, **ACCOUNTED)
             except self._dynamodb.exceptions.ConditionalCheckFailedException:
                 return None
-        require_field(response, "ConsumedCapacity", what)
+        require_field(response, "ConsumedCapacity", action)
         return response

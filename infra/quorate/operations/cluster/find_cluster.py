@@ -108,7 +108,7 @@ def _use_lab(cluster: str, not_running: str) -> str:
     )
     if lab.returncode != 0:
         raise UsageError(not_running)
-    variables = dict(word.split("=", 1) for word in shlex.split(lab.stdout) if "=" in word)
+    variables = dict(token.split("=", 1) for token in shlex.split(lab.stdout) if "=" in token)
     for name in ("AWS_PROFILE", "AWS_SESSION_TOKEN"):
         os.environ.pop(name, None)
     # The lab's PATH has its own session-manager-plugin.

@@ -38,8 +38,8 @@ def submit(table: RequestTable, request: Request) -> tuple[Request, bool]:
 
     An active request with the same goal is reused. Raises Failed if a different one is active.
     """
-    last, answer = table.request(), table.answer()
-    if last is not None and not _is_finished(last, answer):
+    last, response = table.request(), table.answer()
+    if last is not None and not _is_finished(last, response):
         if _goal(last) == _goal(request) and not last.cancel:
             return last, True
         raise Failed(
@@ -75,8 +75,8 @@ def follow(table: RequestTable, request: Request, show: Callable[[ProgressEvent]
     """
     shown: list[ProgressEvent] = []
     for elapsed in polls(TABLE_SECONDS):
-        answer = table.answer()
-        if answer is None or answer.request != request.id:
+        response = table.answer()
+        if response is None or response.request != request.id:
             if elapsed >= ACCEPT_SECONDS:
                 table.withdraw(request)
                 raise Unknown(
@@ -84,13 +84,13 @@ def follow(table: RequestTable, request: Request, show: Callable[[ProgressEvent]
                     f"{NO_STEWARD}"
                 )
             continue
-        for event in answer.events:
+        for event in response.events:
             if event not in shown:
                 shown.append(event)
                 show(event)
-        if answer.finished:
-            return answer
-        if answer.until and time.time() > answer.until + OVERDUE_SECONDS and elapsed > ACCEPT_SECONDS:
+        if response.finished:
+            return response
+        if response.until and time.time() > response.until + OVERDUE_SECONDS and elapsed > ACCEPT_SECONDS:
             break
     raise Unknown(
         f"{request.subject} has timed out, but the leader has not closed it. It remains active "
@@ -135,5 +135,5 @@ def _goal(request: Request) -> tuple[str, frozenset[str], frozenset[str]]:
     return request.kind, frozenset(request.nodes), frozenset(request.services)
 
 
-def _is_finished(request: Request, answer: StewardAnswer | None) -> bool:
-    return answer is not None and answer.request == request.id and answer.finished
+def _is_finished(request: Request, response: StewardAnswer | None) -> bool:
+    return response is not None and response.request == request.id and response.finished

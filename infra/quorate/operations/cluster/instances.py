@@ -15,6 +15,8 @@ def describe_instances(ec2: Any, ids: Iterable[str]) -> list[Any]:
     def describe(known: list[str]) -> list[Any]:
         with asking("ec2 DescribeInstances"):
             pages = ec2.get_paginator("describe_instances").paginate(InstanceIds=known)
-            return [one for page in pages for each in page["Reservations"] for one in each["Instances"]]
+            return [
+                instance for page in pages for each in page["Reservations"] for instance in each["Instances"]
+            ]
 
     return describe_existing(describe, ids)

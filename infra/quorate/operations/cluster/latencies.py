@@ -37,15 +37,15 @@ def zone_latencies(zones: Iterable[str], measured: Iterable[RoundTrips]) -> Zone
     time, which is a conservative estimate.
     """
     names = tuple(sorted(set(zones)))
-    reports = [one for one in measured if one.zone in names]
+    reports = [times for times in measured if times.zone in names]
     samples: dict[frozenset[str], list[float]] = {}
     for report in reports:
         for zone in report.milliseconds.keys() & set(names):
             samples.setdefault(frozenset((report.zone, zone)), []).append(report.milliseconds[zone])
     later = "Managers with a current image start measuring two minutes after boot. Try again later"
-    for one, other in combinations(names, 2):
-        if frozenset((one, other)) not in samples:
-            raise Unknown(f"no manager has measured the round-trip time between {one} and {other}. {later}")
+    for first, other in combinations(names, 2):
+        if frozenset((first, other)) not in samples:
+            raise Unknown(f"no manager has measured the round-trip time between {first} and {other}. {later}")
     if not samples:
         raise Unknown(f"no round-trip times have been measured; at least two managers are required. {later}")
     medians = {pair: statistics.median(times) for pair, times in samples.items()}

@@ -119,13 +119,13 @@ def run_operation(table: RequestTable, operation: Operation, say: Callable[[str]
     return _forecast(table, request) if operation.check else _execute(table, request, say)
 
 
-def _upgrade(table: RequestTable, operation: Operation, say: Callable[[str], None]) -> dict[str, Any]:
+def _upgrade(table: RequestTable, operation: Operation, report: Callable[[str], None]) -> dict[str, Any]:
     """Check every roll, and then roll the managers and each pool. An interrupted pool goes first."""
     request, record = operation.request, table.roll()
     pools = [
         pool
-        for one in group_states(table.cluster, table.session)
-        if (pool := table.names.slot_or_pool(one.name)[1])
+        for group in group_states(table.cluster, table.session)
+        if (pool := table.names.slot_or_pool(group.name)[1])
     ]
     pools.sort(key=lambda pool: record is None or pool not in record.nodes)
     steps = [replace(operation, request=replace(request, kind=ROLL_MANAGERS))]
@@ -133,61 +133,63 @@ def _upgrade(table: RequestTable, operation: Operation, say: Callable[[str], Non
     # Pools cannot be forecast during another operation, nor fully by an older leader.
     partial = record or find_open(table) or not current_report(table).agent
     checks = [
-        run_operation(table, replace(step, check=True), say) for step in steps[: 1 if partial else None]
+        run_operation(table, replace(step, check=True), report) for step in steps[: 1 if partial else None]
     ]
-    if operation.check or any(one["failed"] for one in checks):
+    if operation.check or any(result["failed"] for result in checks):
         return _merge_checks(checks, ["Each pool will be checked before its roll"] if partial else [])
     results = []
     for step in steps:
-        results.append(run_operation(table, step, say))
+        results.append(run_operation(table, step, report))
         if results[-1]["failed"]:
             break
-    answers = [one["answer"] for one in results]
+    responses = [result["answer"] for result in results]
     return results[-1] | {
-        "changed": any(one["changed"] for one in results),
-        "msg": "\n".join(one["msg"] for one in results),
-        "answer": {"code": results[-1]["code"], "managers": answers[0], "pools": answers[1:]},
+        "changed": any(result["changed"] for result in results),
+        "msg": "\n".join(result["msg"] for result in results),
+        "answer": {"code": results[-1]["code"], "managers": responses[0], "pools": responses[1:]},
     }
 
 
 def _merge_checks(checks: Sequence[dict[str, Any]], notes: list[str]) -> dict[str, Any]:
     """Combine the results of checks into one, which is refused if any of them is."""
-    refused = [one for one in checks if one["failed"]]
-    first, forecasts = (refused or checks)[0], [one["forecast"] for one in checks]
+    refused = [result for result in checks if result["failed"]]
+    first, forecasts = (refused or checks)[0], [result["forecast"] for result in checks]
     merged = dict(first["forecast"])
     for key in ("services", "changes", "notes", "replicated", "active"):
-        merged[key] = [item for one in forecasts for item in one[key]]
+        merged[key] = [item for forecast in forecasts for item in forecast[key]]
     for key in ("chosen", "volumes"):
-        merged[key] = dict(item for one in forecasts for item in one[key].items())
+        merged[key] = dict(item for forecast in forecasts for item in forecast[key].items())
     merged["notes"] += notes
-    changed = not refused and any(one["changed"] for one in checks)
+    changed = not refused and any(result["changed"] for result in checks)
     return first | {
         "changed": changed,
-        "msg": "\n".join(one["msg"] for one in refused or checks),
+        "msg": "\n".join(result["msg"] for result in refused or checks),
         "forecast": merged,
     }
 
 
-def _replace_node(table: RequestTable, operation: Operation, say: Callable[[str], None]) -> dict[str, Any]:
+def _replace_node(table: RequestTable, operation: Operation, report: Callable[[str], None]) -> dict[str, Any]:
     request = operation.request
     if len(request.nodes) != 1:
         raise UsageError(f"invalid nodes {list(request.nodes)!r:.80}: `replace` takes exactly one node")
     if in_progress(table, request):
-        return _replace_managers(table, operation, {}, say)
+        return _replace_managers(table, operation, {}, report)
     instance, group = find_node(table, request)
     if isinstance(group, SlotGroup):
-        return _replace_managers(table, operation, {instance: group}, say)
+        return _replace_managers(table, operation, {instance: group}, report)
     roll, pace = replace(request, kind=ROLL, nodes=()), replace(operation.pace, instances=(instance,))
-    return _change_pool(table, replace(operation, request=roll, pool=group.pool, pace=pace), say)
+    return _change_pool(table, replace(operation, request=roll, pool=group.pool, pace=pace), report)
 
 
-def _roll_managers(table: RequestTable, operation: Operation, say: Callable[[str], None]) -> dict[str, Any]:
+def _roll_managers(
+    table: RequestTable, operation: Operation, report: Callable[[str], None]
+) -> dict[str, Any]:
     targets = outdated_managers(table, group_states(table.cluster, table.session))
-    return _replace_managers(table, operation, targets, say)
+    return _replace_managers(table, operation, targets, report)
 
 
 def _replace_managers(
-    table: RequestTable, operation: Operation, targets: Mapping[str, SlotGroup], say: Callable[[str], None]
+    table: RequestTable, operation: Operation, targets: Mapping[str, SlotGroup], report: Callable[[str], None]
 ) -> dict[str, Any]:
     active = in_progress(table, operation.request)
     request = active or prepare(table, operation.request, targets)
@@ -201,14 +203,16 @@ def _replace_managers(
             "msg": "every manager is up to date"
         }
     if active or current_report(table).agent:
-        return _forecast(table, request) if operation.check else _execute(table, request, say)
+        return _forecast(table, request) if operation.check else _execute(table, request, report)
     if operation.check:
         return _forecast_result(request, older_leader.check_roll(table, request, targets))
-    answer = older_leader.roll(table, request, targets, lambda about, text: say(f"{now()}  {about}  {text}"))
-    return _answer_result(request, answer)
+    response = older_leader.roll(
+        table, request, targets, lambda about, text: report(f"{now()}  {about}  {text}")
+    )
+    return _answer_result(request, response)
 
 
-def _change_pool(table: RequestTable, operation: Operation, say: Callable[[str], None]) -> dict[str, Any]:
+def _change_pool(table: RequestTable, operation: Operation, report: Callable[[str], None]) -> dict[str, Any]:
     request = operation.request
     pool, pace = PoolGroup(table.cluster, table.session, operation.pool), operation.pace
     if not pace.resume:  # A resumed roll has already replaced some of the named nodes.
@@ -221,7 +225,7 @@ def _change_pool(table: RequestTable, operation: Operation, say: Callable[[str],
         return _forecast_roll(table, request, pool, pace)
 
     def show(about: str, text: str) -> None:
-        say(f"{now()}  {about}  {text}")
+        report(f"{now()}  {about}  {text}")
 
     with holding(table, pool, request, operation.hold_seconds, show) as progress:
         if request.kind == "scale":
@@ -243,31 +247,31 @@ def _forecast_result(request: Request, found: DrainForecast) -> dict[str, Any]:
     if found.refused:
         refusal = f"the {request.command} would be refused: {found.refused}"
         return _result(EXIT_FAILURE, refusal, code=found.code, forecast=document)
-    words = f"{request.command} would change {', '.join(found.changes) or 'nothing'}"
+    text = f"{request.command} would change {', '.join(found.changes) or 'nothing'}"
     if request.kind in {REPLACE, ROLL_MANAGERS}:
-        words = f"managers would be replaced in this order: {', '.join(found.changes)}"
-    return _result(EXIT_SUCCESS, words, changed=bool(found.changes), forecast=document)
+        text = f"managers would be replaced in this order: {', '.join(found.changes)}"
+    return _result(EXIT_SUCCESS, text, changed=bool(found.changes), forecast=document)
 
 
-def _execute(table: RequestTable, request: Request, say: Callable[[str], None]) -> dict[str, Any]:
+def _execute(table: RequestTable, request: Request, report: Callable[[str], None]) -> dict[str, Any]:
     request, before = submit(table, request)
     if before:
         by = f"already requested by {request.by} at {request.at}"
-        say(f"{now()}  {request.command}  {by}: following that request")
-    answer = follow(table, request, lambda event: say(f"{event.at}  {event.about}  {event.text}"))
+        report(f"{now()}  {request.command}  {by}: following that request")
+    response = follow(table, request, lambda event: report(f"{event.at}  {event.about}  {event.text}"))
     return _answer_result(
-        request, explained(table, answer) if request.kind in {REPLACE, ROLL_MANAGERS} else answer
+        request, explained(table, response) if request.kind in {REPLACE, ROLL_MANAGERS} else response
     )
 
 
-def _answer_result(request: Request, answer: StewardAnswer) -> dict[str, Any]:
+def _answer_result(request: Request, response: StewardAnswer) -> dict[str, Any]:
     named = request.nodes or request.services
-    document = {**json.loads(answer.to_json()), "kind": request.kind, "named": named}
-    code, outcome = EXIT_SUCCESS, answer.state
-    if not succeeded(answer):
-        code, outcome = EXIT_FAILURE, f"{answer.state}: {answer.reason}"
+    document = {**json.loads(response.to_json()), "kind": request.kind, "named": named}
+    code, outcome = EXIT_SUCCESS, response.state
+    if not succeeded(response):
+        code, outcome = EXIT_FAILURE, f"{response.state}: {response.reason}"
     return _result(
-        code, f"{request.subject}: {outcome}", changed=answer.changed, code=answer.code, answer=document
+        code, f"{request.subject}: {outcome}", changed=response.changed, code=response.code, answer=document
     )
 
 
@@ -278,10 +282,8 @@ def _forecast_scaling(table: RequestTable, request: Request, pool: PoolGroup, si
         require_addresses(table.report(), pool.pool, size - len(found.staying))
     if size >= len(found.staying):
         same = found.desired == size == len(found.staying)
-        words = f"pool {pool.pool} has {size} nodes: nothing would change" if same else change
-        return _result(
-            EXIT_SUCCESS, words, changed=not same, forecast=json.loads(DrainForecast("").to_json())
-        )
+        text = f"pool {pool.pool} has {size} nodes: nothing would change" if same else change
+        return _result(EXIT_SUCCESS, text, changed=not same, forecast=json.loads(DrainForecast("").to_json()))
     would = forecast_scale_in(table, pool, found, size, request)
     document = json.loads(would.to_json())
     if would.refused:
@@ -291,8 +293,8 @@ def _forecast_scaling(table: RequestTable, request: Request, pool: PoolGroup, si
             code=would.code,
             forecast=document,
         )
-    words = f"{change}: {', '.join(would.chosen)} would be terminated"
-    return _result(EXIT_SUCCESS, words, changed=True, forecast=document)
+    text = f"{change}: {', '.join(would.chosen)} would be terminated"
+    return _result(EXIT_SUCCESS, text, changed=True, forecast=document)
 
 
 def _forecast_roll(table: RequestTable, request: Request, pool: PoolGroup, pace: Pace) -> dict[str, Any]:
@@ -303,18 +305,21 @@ def _forecast_roll(table: RequestTable, request: Request, pool: PoolGroup, pace:
             EXIT_FAILURE, f"the roll would be refused: {plan.refused}", code=plan.code, forecast=document
         )
     candidates = pool.instances() if pace.instances else outdated(pool, pace.only)
-    behind = [one for one in candidates if one.id in plan.chosen]
+    behind = [instance for instance in candidates if instance.id in plan.chosen]
     if not behind:
         which = "every selected node" if pace.only else "every node"
-        words = f"{which} of pool {pool.pool} is up to date: nothing would change"
+        text = f"{which} of pool {pool.pool} is up to date: nothing would change"
     else:
         wanted = pool.next_launch()
-        now_as = [f"{one.id} ({one.launch.image}, template {one.launch.template})" for one in behind]
-        words = (
+        now_as = [
+            f"{instance.id} ({instance.launch.image}, template {instance.launch.template})"
+            for instance in behind
+        ]
+        text = (
             f"{len(behind)} nodes of pool {pool.pool} would be replaced: {', '.join(now_as)}. New nodes use "
             f"{wanted.image} and template {wanted.template}"
         )
-    return _result(EXIT_SUCCESS, words, changed=bool(behind), forecast=document)
+    return _result(EXIT_SUCCESS, text, changed=bool(behind), forecast=document)
 
 
 def _result(exit_code: int, message: str, **more: Any) -> dict[str, Any]:

@@ -28,7 +28,7 @@ class ScalingRecorder:
 
     def record(self, seconds: float) -> None:
         """Record reports. Raises Unknown if the first poll fails; later failures leave a gap."""
-        deadline, trouble = Deadline(seconds, self.clock), ""
+        deadline, problem = Deadline(seconds, self.clock), ""
         last = self.read()
         self._begin()
         # The existing report may be stale.
@@ -39,11 +39,11 @@ class ScalingRecorder:
         rounds = Backoff(POLL_SECONDS, POLL_SECONDS, sleep=self.sleep, draw=max).rounds(deadline)
         for _ in filter(None, rounds):  # Round 0 was the read above.
             try:
-                report, trouble = self.read(), ""
+                report, problem = self.read(), ""
             except Unknown as error:
-                if trouble != str(error):
+                if problem != str(error):
                     self.say(f"the recording will have a gap until this error is resolved: {error}")
-                trouble = str(error)
+                problem = str(error)
                 continue
             if report is not None and report != last:
                 self._add(report, since=last)
@@ -74,6 +74,6 @@ class ScalingRecorder:
         except OSError as error:
             raise Unknown(f"{str(self.path)!r:.80} cannot be written: {error.strerror}") from None
         self.count += 1
-        for one in report.decisions if since else ():
-            if since and one not in since.decisions:
-                self.say(f"{one.about}: {one.text}")
+        for decision in report.decisions if since else ():
+            if since and decision not in since.decisions:
+                self.say(f"{decision.about}: {decision.text}")

@@ -127,22 +127,22 @@ class RequestTable:
         """Parse an attribute of each instance's report with `read`, skipping malformed values."""
         _, partition, _, _, account, *_ = self.caller().split(":")
         region = str(self.session.region_name)
-        items = {node_report_item(partition, region, account, one): one for one in instances}
+        items = {node_report_item(partition, region, account, instance): instance for instance in instances}
         found: dict[str, T] = {}
         names = list(items)
         while names:
-            asked, names = names[:MAX_ITEMS], names[MAX_ITEMS:]
-            keys = [{ITEM_KEY: {"S": name}} for name in asked]
+            batch, names = names[:MAX_ITEMS], names[MAX_ITEMS:]
+            keys = [{ITEM_KEY: {"S": name}} for name in batch]
             with asking(f"dynamodb BatchGetItem in {self._table}", self._not_found):
-                answer = self._dynamodb.batch_get_item(RequestItems={self._table: {"Keys": keys}})
-            for item in answer["Responses"].get(self._table, []):
+                response = self._dynamodb.batch_get_item(RequestItems={self._table: {"Keys": keys}})
+            for item in response["Responses"].get(self._table, []):
                 # A compromised node can write arbitrary content to its report.
                 with suppress(Unknown, KeyError):
                     found[items[item[ITEM_KEY]["S"]]] = read(item[attribute]["S"])
-            unread = answer.get("UnprocessedKeys", {}).get(self._table, {}).get("Keys", [])
-            if len(unread) == len(asked):
+            unread = response.get("UnprocessedKeys", {}).get(self._table, {}).get("Keys", [])
+            if len(unread) == len(batch):
                 raise Unknown(
-                    f"dynamodb BatchGetItem in {self._table}: AWS processed none of {len(asked)} items"
+                    f"dynamodb BatchGetItem in {self._table}: AWS processed none of {len(batch)} items"
                 )
             names += [key[ITEM_KEY]["S"] for key in unread]
         return found
@@ -214,10 +214,10 @@ class RequestTable:
     def _read(self, name: str, read: Callable[[str], T]) -> T | None:
         """Parse an item's document with `read`. Return None if the item does not exist."""
         with asking(f"dynamodb GetItem in {self._table}", self._not_found):
-            answer = self._dynamodb.get_item(
+            response = self._dynamodb.get_item(
                 TableName=self._table, Key={ITEM_KEY: {"S": name}}, ConsistentRead=True
             )
-        item = answer.get("Item")
+        item = response.get("Item")
         if item is None:
             return None
         document = item.get(DOCUMENT, {}).get("S")
@@ -258,10 +258,10 @@ def asking(what: str, not_found: Callable[[], str] | None = None) -> Iterator[No
     try:
         yield
     except ClientError as error:
-        said = error.response.get("Error", {})
-        if not_found and said.get("Code") == "ResourceNotFoundException":
+        text = error.response.get("Error", {})
+        if not_found and text.get("Code") == "ResourceNotFoundException":
             raise Unknown(not_found()) from error
-        message = f"{what}: AWS returned {said.get('Code')}: {said.get('Message')}"
+        message = f"{what}: AWS returned {text.get('Code')}: {text.get('Message')}"
         raise Unknown(describe_setup_error(error) or message) from error
     except BotoCoreError as error:
         raise Unknown(describe_setup_error(error) or f"{what}: no response from AWS ({error})") from error

@@ -96,8 +96,8 @@ class PlaybookRun:
 
 def _reason(result: Mapping[str, Any]) -> str:
     """Return a failed task's message and standard error as one line."""
-    words = [str(result[key]) for key in ("msg", "stderr") if result.get(key)]
-    return " ".join(": ".join(words).removeprefix("Task failed: ").split()) or "no error message"
+    parts = [str(result[key]) for key in ("msg", "stderr") if result.get(key)]
+    return " ".join(": ".join(parts).removeprefix("Task failed: ").split()) or "no error message"
 
 
 def run_playbook(

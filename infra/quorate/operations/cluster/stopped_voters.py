@@ -47,7 +47,7 @@ class VoterStates:
 
     @property
     def contradict_report(self) -> bool:
-        return any(one.reachable for one in self.stopped)
+        return any(voter.reachable for voter in self.stopped)
 
 
 def voter_states(cluster: str, session: Session, report: Report) -> VoterStates:
@@ -69,12 +69,16 @@ def compare(report: Report, instances: Mapping[str, Mapping[str, Any]]) -> Voter
     """Classify the voters. `instances` has EC2's description of each, by the voter's name."""
     states = {name: str(raw["State"]["Name"]) for name, raw in instances.items()}
     stopped = tuple(
-        StoppedVoter(one.name, instances[one.name]["InstanceId"], states[one.name], one.reachable)
-        for one in report.managers
-        if states.get(one.name) in NOT_RUNNING
+        StoppedVoter(
+            manager.name, instances[manager.name]["InstanceId"], states[manager.name], manager.reachable
+        )
+        for manager in report.managers
+        if states.get(manager.name) in NOT_RUNNING
     )
     running = Counter(
-        one.zone for one in report.managers if one.reachable and states.get(one.name) == "running"
+        manager.zone
+        for manager in report.managers
+        if manager.reachable and states.get(manager.name) == "running"
     )
     # A roll terminates one extra voter at a time, after its successor has joined. The others keep the quorum.
     # A leader steps down first, so its successor has reported by then.
@@ -90,10 +94,14 @@ def compare(report: Report, instances: Mapping[str, Mapping[str, Any]]) -> Voter
 
 
 def _describe(ec2: Any, cluster: str, at: float, voters: Sequence[ReportedManager]) -> dict[str, Any]:
-    by_id = {raw["InstanceId"]: raw for raw in describe_instances(ec2, [one.instance for one in voters])}
+    by_id = {
+        raw["InstanceId"]: raw for raw in describe_instances(ec2, [manager.instance for manager in voters])
+    }
     found = {
-        one.name: by_id.get(one.instance) if one.instance else _in_slot(ec2, cluster, one.slot, at)
-        for one in voters
+        manager.name: by_id.get(manager.instance)
+        if manager.instance
+        else _in_slot(ec2, cluster, manager.slot, at)
+        for manager in voters
     }
     return {name: raw for name, raw in found.items() if raw}
 

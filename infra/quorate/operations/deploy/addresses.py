@@ -59,23 +59,23 @@ def check_addresses(
         lasting = [name for name, spec in users.items() if not _may_exit(spec)]
         certain = [task for name in lasting for task in tasks[name]]
         brief = [task for name in users if name not in lasting for task in tasks[name]]
-        least = replace(others, tasks=(*others.tasks, *(certain or brief[:1])))
-        most = replace(others, tasks=(*others.tasks, *certain, *brief))
+        best_case = replace(others, tasks=(*others.tasks, *(certain or brief[:1])))
+        worst_case = replace(others, tasks=(*others.tasks, *certain, *brief))
         overlapping = [
             name for name in lasting if name in replaced and tasks[name] and _overlaps(users[name])
         ]
-        if least.free < 0 and least.needed > network.needed:
-            message = f"{least.title} is too small: {least.summary}. {least.remedy}"
+        if best_case.free < 0 and best_case.needed > network.needed:
+            message = f"{best_case.title} is too small: {best_case.summary}. {best_case.remedy}"
             problems.append(Problem("network-full", network.name, message))
-        elif overlapping and max(least.free, network.free) <= 0:
+        elif overlapping and max(best_case.free, network.free) <= 0:
             message = (
-                f"{least.title} has no address for the extra task of the start-first update of "
-                f"{overlapping[0]}: {least.summary}. Use the order stop-first. {least.remedy}"
+                f"{best_case.title} has no address for the extra task of the start-first update of "
+                f"{overlapping[0]}: {best_case.summary}. Use the order stop-first. {best_case.remedy}"
             )
             problems.append(Problem("network-full", network.name, message))
-        elif most.nearly_full:
-            state = "nearly full" if most.free > 0 else "full"
-            warnings.append(f"{most.title} will be {state}: {most.summary}. {most.remedy}")
+        elif worst_case.nearly_full:
+            state = "nearly full" if worst_case.free > 0 else "full"
+            warnings.append(f"{worst_case.title} will be {state}: {worst_case.summary}. {worst_case.remedy}")
     return AddressCheck(tuple(problems), tuple(warnings))
 
 

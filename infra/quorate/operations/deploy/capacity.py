@@ -36,8 +36,8 @@ def check_capacity(
     """Simulate deploying `specs`. `replaced` names the existing services whose tasks will be replaced."""
     arriving = [read_service({"ID": name, "Spec": spec}) for name, spec in specs.items()]
     after, outcomes = with_services(now, arriving, removed)
-    services = {one.name: one for one in after.services}
-    short = {one.service: one for one in (*outcomes, *_jobs(after, specs)) if not one.fits}
+    services = {service.name: service for service in after.services}
+    short = {outcome.service: outcome for outcome in (*outcomes, *_jobs(after, specs)) if not outcome.fits}
     overlapping = {
         name: outcome
         for name in sorted(replaced - short.keys())
@@ -49,11 +49,17 @@ def check_capacity(
         return Capacity((), (), {})
     offers = pools(now)
     # Pools grow only for replicated services.
-    pending = {services[n].id: one.wanted - one.placed for n, one in short.items() if services[n].replicas}
+    pending = {
+        services[n].id: outcome.wanted - outcome.placed
+        for n, outcome in short.items()
+        if services[n].replicas
+    }
     full = replace(after, nodes=tuple(replace(node, active=False) for node in after.nodes))
     purchase = plan_purchase(Simulation.of(full), Counter(pending), offers, cover_zones=False)
     new = [
-        load for one in offers for load in islice(one.coming(after.services), purchase.for_pending[one.pool])
+        load
+        for offer in offers
+        for load in islice(offer.coming(after.services), purchase.for_pending[offer.pool])
     ]
     unplaced, problems = [], []
     for name, outcome in sorted(short.items()):
@@ -74,8 +80,8 @@ def check_capacity(
 
 def describe(outcome: PlacementOutcome) -> str:
     """Describe a service's unschedulable tasks, with the most common reason first."""
-    most = sorted(outcome.reasons, key=lambda reason: -reason[1])
-    reasons = ", ".join(f"{reason} on {nodes} node{'s' * (nodes != 1)}" for reason, nodes in most)
+    commonest = sorted(outcome.reasons, key=lambda reason: -reason[1])
+    reasons = ", ".join(f"{reason} on {nodes} node{'s' * (nodes != 1)}" for reason, nodes in commonest)
     count = f"{outcome.wanted - outcome.placed} of {outcome.wanted} tasks of {outcome.service}"
     return f"{count} ({reasons or 'no nodes available'})"
 
@@ -95,10 +101,12 @@ def _overlap(
     now: Occupancy, arriving: Sequence[Service], removed: Set[str], new: Service
 ) -> PlacementOutcome:
     """Place the first task of a start-first update next to the old tasks, which then make way in turn."""
-    old = [replace(one, replicas=new.replicas) for one in now.services if one.name == new.name]
+    old = [replace(service, replicas=new.replicas) for service in now.services if service.name == new.name]
     if new.replicas == 0 or not any(task.service == new.id for task in now.tasks):
         return PlacementOutcome(new.name, 0, 0)
-    during, _ = with_services(now, [*old, *(one for one in arriving if one.name != new.name)], removed)
+    during, _ = with_services(
+        now, [*old, *(service for service in arriving if service.name != new.name)], removed
+    )
     loads = list(loads_of(during, set()).values())
     if new.replicas is None:
         loads = [load for load in loads if load.of_service[new.id] and suits(load.node, new)]
@@ -120,7 +128,7 @@ _START_FIRST = (
 def _advice(service: Service, nodes: Sequence[NodeInfo], offers: Sequence[Offer]) -> tuple[str, str]:
     """Return the reason code and the fix for a service that cannot be scheduled."""
     future = [node for offer in offers for node in offer.templates.values()]
-    matching = [one for one in (*nodes, *future) if all(satisfies(one, c) for c in service.constraints)]
+    matching = [node for node in (*nodes, *future) if all(satisfies(node, c) for c in service.constraints)]
     if not matching:
         return _constraint_advice(service, [*nodes, *future])
     eligible = [node for node in matching if suits(node, service)]
@@ -131,7 +139,9 @@ def _advice(service: Service, nodes: Sequence[NodeInfo], offers: Sequence[Offer]
     pinned = service.replicas is None and any(node in nodes for node in eligible)
     if pinned or all(node.role == "manager" for node in eligible):
         return "capacity", "Reduce its requirements, or those of other services on its nodes"
-    if pools := ", ".join(one.pool for one in offers if any(n in eligible for n in one.templates.values())):
+    if pools := ", ".join(
+        offer.pool for offer in offers if any(n in eligible for n in offer.templates.values())
+    ):
         return "pool-limit", (
             f"Reduce its requirements, or raise the `{'max' if service.replicas else 'min'}` of autoscaled "
             f"pool {pools} and run `pulumi up`. A pool does not grow during `scale --hold`"

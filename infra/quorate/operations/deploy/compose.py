@@ -89,7 +89,7 @@ def _file_options(files: Sequence[str]) -> list[str]:
 
 def _run(
     docker_host: str,
-    words: Sequence[str],
+    arguments: Sequence[str],
     meanwhile: Callable[[], None],
     variables: Mapping[str, str] | None = None,
 ) -> tuple[int, str, str]:
@@ -97,7 +97,7 @@ def _run(
     merged = {**(variables or {}), **os.environ}
     environment = {key: value for key, value in merged.items() if key not in ENGINE_VARIABLES}
     with subprocess.Popen(
-        ["docker", "--host", docker_host, "stack", *words],
+        ["docker", "--host", docker_host, "stack", *arguments],
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         stderr=subprocess.PIPE,

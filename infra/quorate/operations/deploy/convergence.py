@@ -139,8 +139,8 @@ class Convergence:
         self._started = now if self._started is None else self._started
         waiting = (task for task in stack.tasks if task.state == "pending" and task.wanted != "shutdown")
         self._pending = {task.id: self._pending.get(task.id, now) for task in waiting if task.error}
-        living = {service.name: service for service in stack.services}
-        services = [living[name] for name in self._names if name in living]
+        live = {service.name: service for service in stack.services}
+        services = [live[name] for name in self._names if name in live]
         for service in services:
             new = [task for task in stack.tasks_of(service) if task.id not in self._earlier]
             if service.restart_condition == "none" and now - self._started >= STABLE_SECONDS:
@@ -158,8 +158,8 @@ class Convergence:
             self._excused = set(self._failed)
             self._converged |= converged
         return [
-            self._progress(stack, living[name], name in converged, now)
-            if name in living
+            self._progress(stack, live[name], name in converged, now)
+            if name in live
             else ServiceProgress(name, "failed", 0, 0, reason="another client removed the service")
             for name in self._names
         ]

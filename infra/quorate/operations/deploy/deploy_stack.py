@@ -115,15 +115,17 @@ class StackDeploy:
             self._write(prepared)
             written = self._look()
             # A spec that Swarm has already rolled back does not match the file.
-            taken_back = {one.name for one in written.services if one.update.startswith("rollback")}
+            taken_back = {
+                service.name for service in written.services if service.update.startswith("rollback")
+            }
             fingerprints = {
                 name: known for name, known in _fingerprints(source).items() if name not in taken_back
             }
             self._record_after(written, fingerprints, converged=False)
             # Swarm schedules in any order, so any service that fits may be the one that needs a new node.
-            fitting = set(prepared.order) - {one.service for one in found.unplaced}
+            fitting = set(prepared.order) - {outcome.service for outcome in found.unplaced}
             self._follow(Convergence(prepared.order, before, written, fitting if found.growth else ()))
-            if all(one.state == "converged" for one in self.outcome.services):
+            if all(progress.state == "converged" for progress in self.outcome.services):
                 self._record_after(written, fingerprints, converged=True)
                 if self.prune and isinstance(source, ComposeFiles) and source.content_names:
                     self._ask(partial(self._prune_versions, specs=prepared.specs))
@@ -163,16 +165,20 @@ class StackDeploy:
 
     def _wait_for_moves(self) -> StackState:
         """Wait for drains: updating a moving service would stop old tasks before the new ones run."""
-        looks: list[StackState] = []
+        snapshots: list[StackState] = []
 
         def moving() -> str | None:
-            looks[:] = [self._look()]
+            snapshots[:] = [self._look()]
             # A paused move never finishes on its own, and the new spec may fix it.
-            names = [one.name for one in looks[0].services if one.touched and one.update not in HALTED]
+            names = [
+                service.name
+                for service in snapshots[0].services
+                if service.touched and service.update not in HALTED
+            ]
             return f"the steward to finish moving tasks of {', '.join(names)}" if names else None
 
         self._wait(moving)
-        return looks[0]
+        return snapshots[0]
 
     def _read_source(self) -> ComposeFiles | Revision:
         if isinstance(self.source, ComposeFiles):
@@ -191,7 +197,7 @@ class StackDeploy:
         current = before.specs
         specs = StackSpecs(source.specs) if isinstance(source, Revision) else self._convert(source)
         # An older client stores pins in its revisions.
-        specs = replace(specs, services={name: with_pin(one, None) for name, one in specs.services.items()})
+        specs = replace(specs, services={name: with_pin(spec, None) for name, spec in specs.services.items()})
         existing: Objects = {
             kind: self._ask(partial(StackEngine.objects, kind=kind)) if specs.uses(kind) else {}
             for kind in specs.objects
@@ -208,7 +214,9 @@ class StackDeploy:
         )
         specs = jobs.specs
         if isinstance(source, Revision):
-            changes = [change_by_spec(one, current.get(name)) for name, one in sorted(specs.services.items())]
+            changes = [
+                change_by_spec(spec, current.get(name)) for name, spec in sorted(specs.services.items())
+            ]
         else:
             last = next(reversed(self._ask(partial(read_revisions, stack=self.stack))), None)
             changes = file_changes(specs.services, _fingerprints(source), current, last)
@@ -274,7 +282,7 @@ class StackDeploy:
     def _prune_versions(self, engine: StackEngine, specs: StackSpecs) -> None:
         """Remove the config and secret versions that no service or stored revision needs."""
         existing = {kind: engine.objects(kind) for kind in FILE_KINDS}
-        users = [spec for one in read_revisions(engine, self.stack) for spec in one.specs.values()]
+        users = [spec for revision in read_revisions(engine, self.stack) for spec in revision.specs.values()]
         users += [raw["Spec"] for raw in engine.objects("service").values()]
         for kind, name in unused_versions(self.stack, existing, users):
             if name not in specs.objects[kind]:
@@ -303,14 +311,14 @@ class StackDeploy:
         self.outcome.added = former is not None and bool(set(specs) - set(former.specs))
 
     def _follow(self, convergence: Convergence) -> None:
-        said: dict[str, str] = {}
+        shown: dict[str, str] = {}
         for _ in POLLS.rounds(self.deadline):
             self.outcome.services = convergence.look(self._look(), time.monotonic())
-            for one in self.outcome.services:
-                if said.get(one.service) != (text := progress_text(one)):
-                    said[one.service] = text
-                    self.say(one.service, text)
-            if all(one.state != "converging" for one in self.outcome.services):
+            for progress in self.outcome.services:
+                if shown.get(progress.service) != (text := progress_text(progress)):
+                    shown[progress.service] = text
+                    self.say(progress.service, text)
+            if all(progress.state != "converging" for progress in self.outcome.services):
                 return
 
 
@@ -327,4 +335,4 @@ def progress_text(progress: ServiceProgress) -> str:
 def _fingerprints(source: ComposeFiles | Revision) -> Mapping[str, Fingerprints]:
     if isinstance(source, Revision):
         return source.fingerprints
-    return {name: one.fingerprints for name, one in (source.services or {}).items()}
+    return {name: file_service.fingerprints for name, file_service in (source.services or {}).items()}

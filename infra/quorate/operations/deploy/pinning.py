@@ -76,7 +76,7 @@ def read_pinning(table: RequestTable) -> Pinning | None:
     with suppress(Unknown, ValueError):  # An older copy of the operator's policy does not allow this read.
         inventories = table.read_item(INVENTORY_ITEM, decode) or {}
     # An agent reports the keys of the plan that it does not know.
-    ignored = report is not None and any("'pin_volumes'" in trouble for trouble in report.troubles)
+    ignored = report is not None and any("'pin_volumes'" in problem for problem in report.troubles)
     return Pinning(plan, inventories, supported=not ignored)
 
 
@@ -91,7 +91,7 @@ def plan_pins(
     """Return the pins for the unpinned `specs`. `before` is the stack's current state."""
     nodes = engine.nodes()
     arriving = (SwarmService(name, 0, spec) for name, spec in sorted(specs.items()))
-    services = [one for one in unpinned(arriving, pinning.plan, nodes) if data_mounts(one)]
+    services = [service for service in unpinned(arriving, pinning.plan, nodes) if data_mounts(service)]
     if not services:
         return StackPins()
     planner = _Planner(pinning, HomeStore(engine, LABEL_INSTANCE).load(), nodes, before, networks)
@@ -113,7 +113,7 @@ class _Planner:
     def pin_to_existing_data(self, service: SwarmService) -> bool:
         """Pin the service or say why not. Return whether it has no data yet and needs a node."""
         name, result, home = service.name, self.result, self.homes.get(service.name)
-        live = next((one for one in self.before.services if one.name == name), None)
+        live = next((service for service in self.before.services if service.name == name), None)
         tasks, pin = (self.before.tasks_of(live), pin_of(live.spec)) if live else ([], None)
         reason = why_not_pinnable(service) or ("" if self.pinning.supported or home or pin else OLD_LEADER)
         if reason:
@@ -159,14 +159,18 @@ class _Planner:
         def place(now: Occupancy, service: SwarmService, pin: Pin | None) -> tuple[Occupancy, str | None]:
             arriving = read_service({"ID": service.name, "Spec": with_pin(service.spec, pin)})
             after, _ = with_services(now, [arriving])
-            key = next(one.id for one in after.services if one.name == service.name)
-            return after, next((instances.get(one.node) for one in after.tasks if one.service == key), None)
+            key = next(other.id for other in after.services if other.name == service.name)
+            return after, next(
+                (instances.get(task.node) for task in after.tasks if task.service == key), None
+            )
 
-        for service in (one for one in services if one.name in pins):
+        for service in (service for service in services if service.name in pins):
             now, _ = place(now, service, pins[service.name])
         for service in homeless:
             shared = [
-                pins[one.name] for one in services if one.name in pins and _share_a_volume(one, service)
+                pins[other.name]
+                for other in services
+                if other.name in pins and _share_a_volume(other, service)
             ]
             for pin in (*shared, None):
                 after, instance = place(now, service, pin)
@@ -205,6 +209,6 @@ class _Planner:
             result.problems.append(Problem(code, name, message))
 
 
-def _share_a_volume(one: SwarmService, other: SwarmService) -> bool:
-    first, second = ({m.name for m in data_mounts(s) if m.kind is MountKind.VOLUME} for s in (one, other))
+def _share_a_volume(service: SwarmService, other: SwarmService) -> bool:
+    first, second = ({m.name for m in data_mounts(s) if m.kind is MountKind.VOLUME} for s in (service, other))
     return bool(first & second)

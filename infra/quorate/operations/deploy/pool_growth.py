@@ -18,7 +18,7 @@ def read_offers(table: RequestTable, now: Occupancy) -> list[Offer]:
     if plan is None:
         return []
     pools, offers = {pool.name: pool for pool in plan.pools}, []
-    for pool in (one for one in plan.autoscaled if one.name in pools):
+    for pool in (pool for pool in plan.autoscaled if pool.name in pools):
         members = [node for node in now.nodes if node.labels.get(LABEL_POOL) == pool.name and node.ready]
         hold = table.hold(pool.name)
         offers.append(

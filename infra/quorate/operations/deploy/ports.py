@@ -34,7 +34,7 @@ def port_problems(wanted: Mapping[str, Raw], live: Mapping[str, Raw]) -> Iterato
                 "Publish another port"
             )
             yield Problem("reserved-port", name, message)
-        for other in sorted(one for one in final if one not in wanted or one < name):
+        for other in sorted(ports for ports in final if ports not in wanted or ports < name):
             if ports := _conflicts(final[name], final[other]):
                 message = f"{name} publishes port {ports}, which service {other} uses. Publish another port"
                 yield Problem("port-in-use", name, message)
@@ -76,7 +76,7 @@ def _held(raw: Raw) -> Ports:
     return {**published(raw.get("Endpoint")), **published(raw["Spec"].get("EndpointSpec"))}
 
 
-def _conflicts(one: Ports, other: Ports) -> str:
+def _conflicts(ports: Ports, other: Ports) -> str:
     """List the conflicting ports. Services can share a host port, because they can run on different nodes."""
-    shared = sorted(one.keys() & other.keys())
-    return ", ".join(port for port in shared if {one[port], other[port]} != {"host"})
+    shared = sorted(ports.keys() & other.keys())
+    return ", ".join(port for port in shared if {ports[port], other[port]} != {"host"})

@@ -66,10 +66,10 @@ def prepare(
     problems = find_problems(engine, stack, specs, existing, live)
     now = engine.occupancy()
     replaced = {
-        one.service
-        for one in changes
-        if one.action == "update"
-        and replaces_tasks(wanted[one.service], current[one.service], existing["network"])
+        change.service
+        for change in changes
+        if change.action == "update"
+        and replaces_tasks(wanted[change.service], current[change.service], existing["network"])
     }
     capacity = check_capacity(now, wanted, removed.keys(), replaced, pools)
     addresses = check_addresses(
@@ -81,7 +81,7 @@ def prepare(
         new_nodes=sum(capacity.growth.values()),
     )
     arriving = [read_service({"ID": name, "Spec": spec}) for name, spec in sorted(wanted.items())]
-    explained = {one.subject for one in pins.problems}
+    explained = {problem.subject for problem in pins.problems}
     found = replace(
         preview(now, arriving, changes, prune=prune, stack=list(current)),
         unplaced=capacity.unplaced,
@@ -89,7 +89,7 @@ def prepare(
         problems=tuple(problems),
         placement_problems=(
             *pins.problems,
-            *(one for one in capacity.problems if one.subject not in explained),
+            *(problem for problem in capacity.problems if problem.subject not in explained),
             *resource_problems(wanted, now.nodes),
             *addresses.problems,
         ),

@@ -77,10 +77,12 @@ def preview(
     unplaced = tuple(outcome for outcome in outcomes if not outcome.fits)
     zone_loss = {}
     for zone in sorted({node.zone for node in now.nodes if node.zone}):
-        known = {one.service for one in without_zone(now, zone) if not one.fits} - names
-        known |= {one.service for one in unplaced}
+        known = {outcome.service for outcome in without_zone(now, zone) if not outcome.fits} - names
+        known |= {outcome.service for outcome in unplaced}
         if short := tuple(
-            one for one in without_zone(after, zone) if not one.fits and one.service not in known
+            outcome
+            for outcome in without_zone(after, zone)
+            if not outcome.fits and outcome.service not in known
         ):
             zone_loss[zone] = short
     rest = (ServiceChange(name, "remove" if prune else "leave") for name in others)
@@ -98,15 +100,15 @@ def change_by_file(
     name, replicas = service.demands.name, service.demands.replicas
     if spec is None:
         return ServiceChange(name, "create", (f"image {service.image}",))
-    living = by_path(spec)
+    live = by_path(spec)
     details = []
-    pinned = living.get(IMAGE, "").partition("@")[2]
-    if living.get(NAMED_IMAGE) != service.image:
-        details.append(f"image {living.get(NAMED_IMAGE)} -> {service.image}")
+    pinned = live.get(IMAGE, "").partition("@")[2]
+    if live.get(NAMED_IMAGE) != service.image:
+        details.append(f"image {live.get(NAMED_IMAGE)} -> {service.image}")
     elif digest and digest != pinned:
         details.append(f"image {service.image} is now {digest:.19}")
-    if REPLICAS in living and living[REPLICAS] != replicas:
-        details.append(f"replicas {living[REPLICAS]} -> {replicas}")
+    if REPLICAS in live and live[REPLICAS] != replicas:
+        details.append(f"replicas {live[REPLICAS]} -> {replicas}")
     if not service.fingerprints:
         details.append("comparing other settings requires Docker CLI 23 or later")
     elif last is None or name not in last.fingerprints:
@@ -115,7 +117,7 @@ def change_by_file(
         )
     else:
         details += _differing(last.fingerprints[name], service.fingerprints, but=("image", "deploy.replicas"))
-        drift = _differing(by_path(last.specs[name]), living, but=(REPLICAS,))
+        drift = _differing(by_path(last.specs[name]), live, but=(REPLICAS,))
         details += [f"{path}, which was changed after revision {last.number}" for path in drift]
     return ServiceChange(name, "update" if details else "unchanged", tuple(details))
 
@@ -125,14 +127,14 @@ def change_by_spec(wanted: Raw, spec: Raw | None) -> ServiceChange:
     name, new = wanted["Name"], by_path(wanted)
     if spec is None:
         return ServiceChange(name, "create", (f"image {new.get(IMAGE)}",))
-    living = by_path(spec)
+    live = by_path(spec)
     details = [
-        f"{word} {living.get(path)} -> {new.get(path)}"
-        for word, path in (("image", IMAGE), ("replicas", REPLICAS))
-        if living.get(path) != new.get(path)
+        f"{name} {live.get(path)} -> {new.get(path)}"
+        for name, path in (("image", IMAGE), ("replicas", REPLICAS))
+        if live.get(path) != new.get(path)
     ]
-    details += _differing(living, new, but=(IMAGE, REPLICAS, NAMED_IMAGE))
-    return ServiceChange(name, "update" if living != new else "unchanged", tuple(details))
+    details += _differing(live, new, but=(IMAGE, REPLICAS, NAMED_IMAGE))
+    return ServiceChange(name, "update" if live != new else "unchanged", tuple(details))
 
 
 def file_changes(
@@ -170,8 +172,11 @@ def replaces_tasks(wanted: Raw, live: Raw, networks: Mapping[str, Raw]) -> bool:
     def settings(spec: Raw) -> object:
         template = with_references(spec, "ID", lambda *_: "")["TaskTemplate"]
         attached = [
-            {**one, "Target": None if one["Target"] in PREDEFINED_NETWORKS else names.get(one["Target"])}
-            for one in template.get("Networks") or ()
+            {
+                **network,
+                "Target": None if network["Target"] in PREDEFINED_NETWORKS else names.get(network["Target"]),
+            }
+            for network in template.get("Networks") or ()
         ]
         found = ENGINE_DEFAULTS | _without_empty(container_settings({**template, "Networks": attached}))
         return found, published(spec.get("EndpointSpec"))
@@ -182,7 +187,7 @@ def replaces_tasks(wanted: Raw, live: Raw, networks: Mapping[str, Raw]) -> bool:
 def _without_empty(document: Raw) -> dict[str, Any]:
     """Drop empty values, and make lists of objects comparable regardless of their order."""
     return {
-        path: sorted(json.dumps(_without_empty(one), sort_keys=True) for one in value)
+        path: sorted(json.dumps(_without_empty(value), sort_keys=True) for value in value)
         if isinstance(value, list) and isinstance(value[0], dict)
         else value
         for path, value in by_path(document).items()
@@ -190,5 +195,7 @@ def _without_empty(document: Raw) -> dict[str, Any]:
     }
 
 
-def _differing(one: Mapping[str, Any], other: Mapping[str, Any], but: Sequence[str]) -> list[str]:
-    return sorted(path for path in {*one, *other} if path not in but and one.get(path) != other.get(path))
+def _differing(reference: Mapping[str, Any], other: Mapping[str, Any], but: Sequence[str]) -> list[str]:
+    return sorted(
+        path for path in {*reference, *other} if path not in but and reference.get(path) != other.get(path)
+    )

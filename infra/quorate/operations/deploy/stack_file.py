@@ -66,10 +66,10 @@ def _fingerprints(raw: Raw, document: Raw) -> dict[str, str]:
     """
     settings = {key: value for key, value in raw.items() if key != "env_file"}
     for kind in ("configs", "secrets", "volumes", "networks"):
-        used = [one if isinstance(one, str) else one.get("source") for one in raw.get(kind) or ()]
+        used = [entry if isinstance(entry, str) else entry.get("source") for entry in raw.get(kind) or ()]
         defined = [(document.get(kind) or {}).get(name) or {} for name in used]
         if used:
-            settings[kind] = [raw[kind], [{**one, "file": None} for one in defined]]
+            settings[kind] = [raw[kind], [{**name, "file": None} for name in defined]]
     return {
         path: hashlib.sha256(json.dumps(value, sort_keys=True).encode()).hexdigest()[:16]
         for path, value in by_path(settings).items()

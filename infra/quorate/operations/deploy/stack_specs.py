@@ -60,8 +60,10 @@ def with_container(spec: Raw, settings: Raw) -> Raw:
 def referenced(spec: Raw, kind: str) -> list[str]:
     """Return the names of a service's networks, configs or secrets. A stored spec has network IDs."""
     if kind == "network":
-        return [one["Target"] for one in spec["TaskTemplate"].get("Networks") or spec.get("Networks") or ()]
-    return [one[f"{kind.title()}Name"] for one in container_of(spec).get(f"{kind.title()}s") or ()]
+        return [
+            entry["Target"] for entry in spec["TaskTemplate"].get("Networks") or spec.get("Networks") or ()
+        ]
+    return [entry[f"{kind.title()}Name"] for entry in container_of(spec).get(f"{kind.title()}s") or ()]
 
 
 def with_references(spec: Raw, attribute: str, value: Callable[[str, str], str]) -> Raw:
@@ -69,7 +71,7 @@ def with_references(spec: Raw, attribute: str, value: Callable[[str, str], str])
     for kind in FILE_KINDS:
         key = kind.title()
         if references := container_of(spec).get(f"{key}s"):
-            changed = [{**one, key + attribute: value(kind, one[f"{key}Name"])} for one in references]
+            changed = [{**entry, key + attribute: value(kind, entry[f"{key}Name"])} for entry in references]
             spec = with_container(spec, {f"{key}s": changed})
     # A credential spec repeats the ID of the config that has a runtime target.
     for config in container_of(spec).get("Configs") or ():

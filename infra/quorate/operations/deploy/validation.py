@@ -111,8 +111,8 @@ def _references(engine: StackEngine, specs: StackSpecs, existing: Objects) -> It
                 )
                 yield Problem(f"missing-{kind}", name, message)
             elif raw.get("Ingress") or raw.get("Scope") == "local":
-                what = "reserved for the routing mesh" if raw.get("Ingress") else "local to one node"
-                yield Problem("invalid-network", name, f"network {name} is {what}. Use an overlay network")
+                subject = "reserved for the routing mesh" if raw.get("Ingress") else "local to one node"
+                yield Problem("invalid-network", name, f"network {name} is {subject}. Use an overlay network")
 
 
 def _network(engine: StackEngine, stack: str, spec: Raw, raw: Raw | None) -> Iterator[Problem]:
@@ -122,7 +122,9 @@ def _network(engine: StackEngine, stack: str, spec: Raw, raw: Raw | None) -> Ite
         yield Problem("name-in-use", name, message)
     if raw is not None and raw["Scope"] == "swarm":
         return
-    errors = [f"subnet {one!r:.60}: expected CIDR notation" for one in _subnets(spec) if not _is_cidr(one)]
+    errors = [
+        f"subnet {subnet!r:.60}: expected CIDR notation" for subnet in _subnets(spec) if not _is_cidr(subnet)
+    ]
     if len(name) > 63 or not STACK_NAME.fullmatch(name) or name in {*PREDEFINED_NETWORKS, "default"}:
         errors.append("name: expected at most 63 letters, digits, - and _, and not a predefined name")
     if driver in LOCAL_DRIVERS or (driver != "overlay" and not engine.has_plugin(driver)):
@@ -132,11 +134,13 @@ def _network(engine: StackEngine, stack: str, spec: Raw, raw: Raw | None) -> Ite
         errors.append(f"IPAM driver {ipam!r:.60}: expected default or an installed plugin")
     if raw is not None and not errors:
         errors.append("scope: it exists on the leader only. Remove or rename it")
-    yield from (Problem("invalid-network", name, f"network {name} has an invalid {one}") for one in errors)
+    yield from (
+        Problem("invalid-network", name, f"network {name} has an invalid {error}") for error in errors
+    )
 
 
 def _subnets(network: Raw) -> set[str]:
-    return {one.get("Subnet") or "" for one in (network.get("IPAM") or {}).get("Config") or ()}
+    return {entry.get("Subnet") or "" for entry in (network.get("IPAM") or {}).get("Config") or ()}
 
 
 def _is_cidr(subnet: str) -> bool:

@@ -48,7 +48,9 @@ def write_service(
         if skip_unchanged and not stopped and by_path(service.spec) == by_path(spec):
             return []
         # Swarm itself replaces pending tasks if their placement changes.
-        old, new = (by_path(one["TaskTemplate"].get("Placement") or {}) for one in (service.spec, spec))
+        old, new = (
+            by_path(version["TaskTemplate"].get("Placement") or {}) for version in (service.spec, spec)
+        )
         if keeps_tasks and old == new:
             with restoring_count(engine, service):
                 return _write(engine, remove_pending_tasks(engine, service), spec, login)
@@ -72,7 +74,7 @@ def in_live_order(spec: Raw, live: Raw) -> Raw:
     The CLI lists the targets of a config or secret in random order if it is mounted more than once.
     """
     for key in ("Configs", "Secrets"):
-        new, old = (container_of(one).get(key) or [] for one in (spec, live))
+        new, old = (container_of(version).get(key) or [] for version in (spec, live))
         if new and len(new) == len(old) and all(reference in old for reference in new):
             spec = with_container(spec, {key: old})
     return spec

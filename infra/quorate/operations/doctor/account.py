@@ -86,7 +86,7 @@ def check_build_network(aws: AwsReader, variables: Mapping[str, str]) -> Iterato
     is_private = variables.get("ssh_interface", "").startswith("private")
     if not found:
         yield Check("build network", Status.FAILED, f"{aws.region} has no {name}", fix)
-    elif not is_private and not any(one["MapPublicIpOnLaunch"] for one in found):
+    elif not is_private and not any(entry["MapPublicIpOnLaunch"] for entry in found):
         yield Check("build network", Status.FAILED, f"{name} does not assign public addresses", fix)
     else:
         yield Check("build network", Status.OK, name)

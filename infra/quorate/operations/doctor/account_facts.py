@@ -61,7 +61,7 @@ def read_account(aws: AwsReader, settings: Settings, zones: list[Item]) -> Accou
     found = aws.describe(
         "instance_type_offerings", {"instance-type": types}, LocationType="availability-zone-id"
     )
-    offerings = frozenset((one["Location"], one["InstanceType"]) for one in found or ())
+    offerings = frozenset((entry["Location"], entry["InstanceType"]) for entry in found or ())
     role = aws.call("iam", "get_role", RoleName=SCALING_ROLE)
     sizes = aws.describe("instance_types", {"instance-type": list(settings.manager_types)}) or []
     return AccountFacts(
@@ -70,7 +70,7 @@ def read_account(aws: AwsReader, settings: Settings, zones: list[Item]) -> Accou
         has_scaling_role=None if role is None else bool(role),
         quotas=_quotas(aws, settings),
         constrained=frozenset(zone["ZoneId"] for zone in zones if zone["State"] == "constrained"),
-        memory_mib={one["InstanceType"]: one["MemoryInfo"]["SizeInMiB"] for one in sizes},
+        memory_mib={entry["InstanceType"]: entry["MemoryInfo"]["SizeInMiB"] for entry in sizes},
     )
 
 

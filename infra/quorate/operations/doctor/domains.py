@@ -14,13 +14,19 @@ from quorate.settings.schema.ingress import ListenerKeys
 
 def domain_findings(aws: AwsReader, settings: Settings) -> Iterator[Finding]:
     """Yield the problems with each listener's hosted zone and its records."""
-    listeners = {f"ingress[{position}]": one for position, one in enumerate(settings.ingress) if one.domain}
+    listeners = {
+        f"ingress[{position}]": listener
+        for position, listener in enumerate(settings.ingress)
+        if listener.domain
+    }
     response = aws.call("route53", "list_hosted_zones") if listeners else None
     if response is None:
         return
     zones = [
-        HostedZone(one["Id"].rpartition("/")[2], canonical_name(one["Name"]), one["Config"]["PrivateZone"])
-        for one in response.get("HostedZones", ())
+        HostedZone(
+            entry["Id"].rpartition("/")[2], canonical_name(entry["Name"]), entry["Config"]["PrivateZone"]
+        )
+        for entry in response.get("HostedZones", ())
     ]
     for key, listener in listeners.items():
         found = _matching_zones(listener, zones)
@@ -34,7 +40,9 @@ def domain_findings(aws: AwsReader, settings: Settings) -> Iterator[Finding]:
 
 def _matching_zones(listener: ListenerKeys, zones: list[HostedZone]) -> list[HostedZone]:
     for wanted in [listener.hosted_zone] if listener.hosted_zone else enclosing_names(listener.domain):
-        if found := [one for one in zones if one.id == wanted or (one.name == wanted and not one.private)]:
+        if found := [
+            zone for zone in zones if zone.id == wanted or (zone.name == wanted and not zone.private)
+        ]:
             return found
     return []
 
@@ -43,10 +51,10 @@ def _records(aws: AwsReader, zone: HostedZone) -> list[DnsRecord]:
     response = aws.call("route53", "list_resource_record_sets", HostedZoneId=zone.id) or {}
     return [
         DnsRecord(
-            canonical_name(one["Name"]),
-            one["Type"],
-            tuple(value["Value"] for value in one.get("ResourceRecords", ())),
-            one.get("AliasTarget", {}).get("DNSName", ""),
+            canonical_name(entry["Name"]),
+            entry["Type"],
+            tuple(value["Value"] for value in entry.get("ResourceRecords", ())),
+            entry.get("AliasTarget", {}).get("DNSName", ""),
         )
-        for one in response.get("ResourceRecordSets", ())
+        for entry in response.get("ResourceRecordSets", ())
     ]

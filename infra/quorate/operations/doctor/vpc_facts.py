@@ -25,9 +25,9 @@ def read_vpc(aws: AwsReader, settings: Settings, network: ExistingNetwork, vpc: 
     routes = {zone: found for zone, pair in named.items() if (found := _routes(tables, pair.private))}
     public = {zone: found for zone, pair in named.items() if (found := _routes(tables, pair.public))}
     associated = [
-        one["CidrBlock"]
-        for one in vpc["CidrBlockAssociationSet"]
-        if one["CidrBlockState"]["State"] in ("associating", "associated")
+        entry["CidrBlock"]
+        for entry in vpc["CidrBlockAssociationSet"]
+        if entry["CidrBlockState"]["State"] in ("associating", "associated")
     ]
     by_endpoints = settings.egress is Egress.ENDPOINTS
     gateways = sorted({route.target for route in routes.values() if route.target.startswith("nat-")})
@@ -36,7 +36,9 @@ def read_vpc(aws: AwsReader, settings: Settings, network: ExistingNetwork, vpc: 
         resolves_names=_is_enabled(aws, network.vpc_id, "DnsSupport"),
         has_host_names=_is_enabled(aws, network.vpc_id, "DnsHostnames"),
         prefix_lists=_prefix_lists(aws) if by_endpoints else {},
-        subnets=_subnets(aws, [one for pair in named.values() for one in (pair.private, pair.public) if one]),
+        subnets=_subnets(
+            aws, [subnet for pair in named.values() for subnet in (pair.private, pair.public) if subnet]
+        ),
         routes=routes,
         public_routes=public if Scheme.INTERNET_FACING in schemes(settings) else {},
         nat_gateways={} if by_endpoints else _nat_gateways(aws, gateways),
@@ -53,7 +55,7 @@ def _is_enabled(aws: AwsReader, vpc_id: str, name: str) -> bool:
 def _prefix_lists(aws: AwsReader) -> dict[str, str]:
     names = [f"com.amazonaws.{aws.region}.{service}" for service in GATEWAY_SERVICES]
     found = aws.describe("prefix_lists", {"prefix-list-name": names}) or []
-    return {one["PrefixListName"].rpartition(".")[2]: one["PrefixListId"] for one in found}
+    return {entry["PrefixListName"].rpartition(".")[2]: entry["PrefixListId"] for entry in found}
 
 
 def _routes(tables: list[Item], subnet_id: str) -> RouteFacts | None:
@@ -61,7 +63,9 @@ def _routes(tables: list[Item], subnet_id: str) -> RouteFacts | None:
     for key, value in (("SubnetId", subnet_id), ("Main", True)):
         for table in tables:
             if any(association.get(key) == value for association in table["Associations"]):
-                default = [one for one in table["Routes"] if one.get("DestinationCidrBlock") == "0.0.0.0/0"]
+                default = [
+                    route for route in table["Routes"] if route.get("DestinationCidrBlock") == "0.0.0.0/0"
+                ]
                 targets = (route[kind] for route in default for kind in ROUTE_TARGETS if route.get(kind))
                 return RouteFacts(table["RouteTableId"], next(targets, ""))
     return None
@@ -71,23 +75,24 @@ def _subnets(aws: AwsReader, ids: list[str]) -> dict[str, SubnetFacts | None]:
     if not ids or (found := aws.describe("subnets", {"subnet-id": ids})) is None:
         return {}
     return dict.fromkeys(ids) | {
-        one["SubnetId"]: SubnetFacts(
-            one["VpcId"],
-            one["AvailabilityZoneId"],
-            IPv4Network(one.get("CidrBlock") or "0.0.0.0/32"),  # An IPv6-only subnet has no block.
-            one["AvailableIpAddressCount"],
+        entry["SubnetId"]: SubnetFacts(
+            entry["VpcId"],
+            entry["AvailabilityZoneId"],
+            IPv4Network(entry.get("CidrBlock") or "0.0.0.0/32"),  # An IPv6-only subnet has no block.
+            entry["AvailableIpAddressCount"],
         )
-        for one in found
+        for entry in found
     }
 
 
 def _nat_gateways(aws: AwsReader, ids: list[str]) -> dict[str, NatFacts | None]:
     if not ids or (found := aws.describe("nat_gateways", {"nat-gateway-id": ids})) is None:
         return {}
-    subnets = _subnets(aws, [one["SubnetId"] for one in found if one.get("SubnetId")])
+    subnets = _subnets(aws, [entry["SubnetId"] for entry in found if entry.get("SubnetId")])
     zones = {subnet_id: subnet.zone for subnet_id, subnet in subnets.items() if subnet}
     return dict.fromkeys(ids) | {
-        one["NatGatewayId"]: NatFacts(one["State"], zones.get(one.get("SubnetId", ""))) for one in found
+        entry["NatGatewayId"]: NatFacts(entry["State"], zones.get(entry.get("SubnetId", "")))
+        for entry in found
     }
 
 
@@ -97,11 +102,11 @@ def _endpoints(
     if (found := aws.describe("vpc_endpoints", in_vpc)) is None:
         return {}
     available = {
-        (one["ServiceName"], one["VpcEndpointType"]): EndpointFacts(
-            frozenset(one.get("RouteTableIds", ())), bool(one.get("PrivateDnsEnabled"))
+        (entry["ServiceName"], entry["VpcEndpointType"]): EndpointFacts(
+            frozenset(entry.get("RouteTableIds", ())), bool(entry.get("PrivateDnsEnabled"))
         )
-        for one in found
-        if one["State"].lower() == "available"
+        for entry in found
+        if entry["State"].lower() == "available"
     }
     return {
         service: available.get((f"com.amazonaws.{aws.region}.{service}", kind))

@@ -83,11 +83,15 @@ class ImageRegion:
                 Owners=["self"], Filters=[{"Name": "tag-key", "Values": [TAG_ROLE]}]
             )
             found = [_image(raw) for page in pages for raw in page["Images"]]
-            return tuple(sorted((self._with_shares(image) for image in found), key=lambda one: one.created))
+            return tuple(
+                sorted((self._with_shares(image) for image in found), key=lambda image: image.created)
+            )
 
     def _with_shares(self, image: Image) -> Image:
-        answer = self._ec2.describe_image_attribute(ImageId=image.id, Attribute="launchPermission")
-        accounts = (one.get("UserId") or one.get("Group", "") for one in answer.get("LaunchPermissions", []))
+        response = self._ec2.describe_image_attribute(ImageId=image.id, Attribute="launchPermission")
+        accounts = (
+            entry.get("UserId") or entry.get("Group", "") for entry in response.get("LaunchPermissions", [])
+        )
         return replace(image, shared_with=tuple(accounts))
 
     def images_in_use(self) -> dict[str, str]:
@@ -105,11 +109,11 @@ class ImageRegion:
             return used
 
     def _images_of(self, template_id: str, name: str) -> dict[str, str]:
-        answer = self._ec2.describe_launch_template_versions(
+        response = self._ec2.describe_launch_template_versions(
             LaunchTemplateId=template_id, Versions=CURRENT_VERSIONS
         )
         images = (
-            version["LaunchTemplateData"].get("ImageId", "") for version in answer["LaunchTemplateVersions"]
+            version["LaunchTemplateData"].get("ImageId", "") for version in response["LaunchTemplateVersions"]
         )
         return {image: f"launch template {name}" for image in images if image.startswith("ami-")}
 
@@ -127,10 +131,10 @@ class ImageRegion:
     def has_launch_templates(self, cluster: str) -> bool:
         """Return whether the cluster could launch an instance, even if it has none now."""
         with asking(f"launch templates of cluster {cluster} in {self.name}"):
-            answer = self._ec2.describe_launch_templates(
+            response = self._ec2.describe_launch_templates(
                 Filters=[{"Name": f"tag:{TAG_CLUSTER}", "Values": [cluster]}]
             )
-        return bool(answer["LaunchTemplates"])
+        return bool(response["LaunchTemplates"])
 
     def require_imds_v2(self, image: str) -> None:
         """Require IMDSv2 on instances launched from this AMI."""
@@ -147,13 +151,13 @@ class ImageRegion:
     def remove_named(self, names: Sequence[str]) -> tuple[Image, ...]:
         """Remove this account's AMIs of these exact names, finished or not, with all of their snapshots."""
         with asking(f"the AMIs named {', '.join(names)} in {self.name}"):
-            answer = self._ec2.describe_images(
+            response = self._ec2.describe_images(
                 Owners=["self"], Filters=[{"Name": "name", "Values": list(names)}]
             )
             # A pending AMI does not list its snapshots, but their descriptions contain its ID.
             found = tuple(
                 replace(image, snapshots=tuple({*image.snapshots, *self._snapshots_for(image.id)}))
-                for image in map(_image, answer["Images"])
+                for image in map(_image, response["Images"])
             )
         for image in found:
             self.remove(image)
@@ -188,7 +192,7 @@ class ImageRegion:
     def token_requirements(self, build: str) -> dict[str, bool]:
         """Return whether each of the build's running instances requires IMDSv2."""
         with asking(f"instances of build {build} in {self.name}"):
-            answer = self._ec2.describe_instances(
+            response = self._ec2.describe_instances(
                 Filters=[
                     {"Name": f"tag:{TAG_BUILD}", "Values": [build]},
                     {"Name": "instance-state-name", "Values": ["running"]},
@@ -196,12 +200,12 @@ class ImageRegion:
             )
         options = {
             instance["InstanceId"]: instance.get("MetadataOptions", {})
-            for reservation in answer["Reservations"]
+            for reservation in response["Reservations"]
             for instance in reservation["Instances"]
         }
         return {
-            instance: (one.get("HttpTokens"), one.get("State")) == ("required", "applied")
-            for instance, one in options.items()
+            instance: (options_of.get("HttpTokens"), options_of.get("State")) == ("required", "applied")
+            for instance, options_of in options.items()
         }
 
     def require_tokens_of(self, instance: str) -> None:
@@ -216,10 +220,10 @@ class ImageRegion:
         removed = []
         with asking(f"temporary security groups and key pairs in {self.name}"):
             if groups:
-                answer = self._ec2.describe_security_groups(
+                response = self._ec2.describe_security_groups(
                     Filters=[{"Name": "group-name", "Values": list(groups)}]
                 )
-                for group in answer["SecurityGroups"]:
+                for group in response["SecurityGroups"]:
                     self._ec2.delete_security_group(GroupId=group["GroupId"])
                     removed.append(f"security group {group['GroupName']}")
             if keys:
@@ -233,8 +237,8 @@ class ImageRegion:
         """Return the name of an owner's newest available AMI whose name matches; None when there is none."""
         with asking(f"looking up AMIs named {pattern} (owner {owner}) in {self.name}"):
             filters = [{"Name": "name", "Values": [pattern]}, {"Name": "state", "Values": ["available"]}]
-            answer = self._ec2.describe_images(Owners=[owner], Filters=filters)  # type: ignore[arg-type]
-            names = sorted((image["CreationDate"], image["Name"]) for image in answer["Images"])
+            response = self._ec2.describe_images(Owners=[owner], Filters=filters)  # type: ignore[arg-type]
+            names = sorted((image["CreationDate"], image["Name"]) for image in response["Images"])
             return names[-1][1] if names else None
 
     def published(self, parameter: str, stack: str = "") -> Published:
@@ -253,10 +257,10 @@ class ImageRegion:
         with asking(f"the versions of {parameter} in {self.name}"):
             pages = self._ssm.get_paginator("get_parameter_history").paginate(Name=parameter)
             try:
-                versions = [one for page in pages for one in page["Parameters"]]
+                versions = [entry for page in pages for entry in page["Parameters"]]
             except self._ssm.exceptions.ParameterNotFound:
                 return frozenset()
-        return frozenset(one["Value"] for one in versions if one.get("Labels"))
+        return frozenset(version["Value"] for version in versions if version.get("Labels"))
 
     def remove_labels(self, parameter: str, stack: str, *, check: bool = False) -> dict[str, str]:
         """Remove a stack's labels unless `check` is set, and return their images by label."""

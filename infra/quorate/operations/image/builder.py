@@ -41,12 +41,12 @@ def caller_network(given: str, ssh_interface: str, check_ip: str = CHECK_IP) -> 
             "the builder sees this machine's private address, which cannot be detected automatically",
             SET_NETWORK_HINT,
         )
-    answer = download(check_ip, SET_NETWORK_HINT).decode(errors="replace").strip()
+    text = download(check_ip, SET_NETWORK_HINT).decode(errors="replace").strip()
     try:
-        return IPv4Network(IPv4Address(answer))
+        return IPv4Network(IPv4Address(text))
     except ValueError:
         raise Failed(
-            f"{check_ip} returned {answer!r:.60}, which is not an IPv4 address. {SET_NETWORK_HINT}"
+            f"{check_ip} returned {text!r:.60}, which is not an IPv4 address. {SET_NETWORK_HINT}"
         ) from None
 
 

@@ -61,7 +61,7 @@ def require_compatible(region: str, cluster: str, image: ImageTraits) -> None:
             "the cluster's instance types could not boot it",
             f'Set architecture = "{architecture}" in the image variables, and run `quorate image build`',
         )
-    engines = (one.engine or OLD_AGENT_ENGINE for one in read_traits(region, running).values())
+    engines = (image.engine or OLD_AGENT_ENGINE for image in read_traits(region, running).values())
     if not any(is_older(engine, image.engine, major=True) for engine in engines):
         return
     report = RequestTable(cluster, region).report()
@@ -81,7 +81,7 @@ def require_compatible(region: str, cluster: str, image: ImageTraits) -> None:
 
 def require_no_downgrade(region: str, cluster: str, image: ImageTraits) -> None:
     """Refuse a manager image whose major engine is older than that of every manager."""
-    engines = [one.engine for one in read_traits(region, _manager_images(region, cluster)).values()]
+    engines = [image.engine for image in read_traits(region, _manager_images(region, cluster)).values()]
     if is_downgrade(image.engine, engines):
         raise Refused(
             f"Docker Engine {image.engine} for the managers of cluster {cluster}",

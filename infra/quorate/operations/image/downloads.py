@@ -16,8 +16,8 @@ def download(url: str, next_step: str) -> bytes:
     if not url.startswith(("https://", "http://127.0.0.1:")):
         raise Failed(f"{url}: only https URLs are supported")
     try:
-        with urllib.request.urlopen(url, timeout=SECONDS) as answer:  # noqa: S310 - the scheme is checked above
-            body: bytes = answer.read(LARGEST)
+        with urllib.request.urlopen(url, timeout=SECONDS) as response:  # noqa: S310 - the scheme is checked above
+            body: bytes = response.read(LARGEST)
     except (urllib.error.URLError, OSError) as error:
         raise Failed(f"{url} cannot be downloaded: {error}. {next_step}") from error
     return body

@@ -45,33 +45,33 @@ def remove_leftovers(regions: Iterable[str], name: str, build: str, log: Path, s
         say,
     )
     if groups or keys:
-        what = f"{' and '.join(groups + keys)} in {build_region.name}"
-        clear &= _removed(what, partial(build_region.remove_helpers, groups, keys), say)
+        subject = f"{' and '.join(groups + keys)} in {build_region.name}"
+        clear &= _removed(subject, partial(build_region.remove_helpers, groups, keys), say)
     for region in found:
-        what = f"AMIs named {' or '.join(names)} in {region.name}"
-        clear &= _removed(what, partial(_remove_images, region, names), say)
+        subject = f"AMIs named {' or '.join(names)} in {region.name}"
+        clear &= _removed(subject, partial(_remove_images, region, names), say)
     return clear
 
 
-def _removed(what: str, remove: Callable[[], Iterable[str]], say: Say) -> bool:
+def _removed(subject: str, remove: Callable[[], Iterable[str]], report: Say) -> bool:
     try:
-        lines, clear = [f"{one} was removed" for one in remove()], True
+        lines, clear = [f"{entry} was removed" for entry in remove()], True
     except Unknown as error:
-        lines, clear = [f"{what} may still exist and must be removed manually. {error}"], False
+        lines, clear = [f"{subject} may still exist and must be removed manually. {error}"], False
     except KeyboardInterrupt:
         lines, clear = (
-            [f"{what} may still exist and must be removed manually. The cleanup was interrupted"],
+            [f"{subject} may still exist and must be removed manually. The cleanup was interrupted"],
             False,
         )
-    _report(say, lines)
+    _report(report, lines)
     return clear
 
 
-def _end_instances(build_region: ImageRegion, build: str, text: str, say: Say) -> list[str]:
+def _end_instances(build_region: ImageRegion, build: str, text: str, report: Say) -> list[str]:
     never_learnt = LAUNCH in text and LAUNCHED not in text
     if never_learnt:
         _report(
-            say,
+            report,
             [
                 (
                     "Packer requested an instance but did not receive its ID: searching for up to "
@@ -89,7 +89,7 @@ def _remove_images(region: ImageRegion, names: list[str]) -> list[str]:
     return [f"{image.id} ({image.name})" for image in region.remove_named(names)]
 
 
-def _report(say: Say, lines: Iterable[str]) -> None:
+def _report(report: Say, lines: Iterable[str]) -> None:
     with contextlib.suppress(OSError):  # The output may be closed.
         for line in lines:
-            say(line)
+            report(line)

@@ -49,11 +49,11 @@ class Packer:
         """Return Packer's version. Raises Failed when it is missing or too old for the template."""
         if shutil.which(self.program) is None:
             raise Failed(f"`{self.program}` was not found. {INSTALL}")
-        words = output_of([self.program, "version"], env={**os.environ, "CHECKPOINT_DISABLE": "1"})
-        found = re.search(r"v(\d+)\.(\d+)\.(\d+)", words)
+        output = output_of([self.program, "version"], env={**os.environ, "CHECKPOINT_DISABLE": "1"})
+        found = re.search(r"v(\d+)\.(\d+)\.(\d+)", output)
         version = tuple(int(part) for part in found.groups()) if found else ()
         if version < OLDEST:
-            raise Failed(f"Packer {words.strip()!r:.60} is too old. {INSTALL}")
+            raise Failed(f"Packer {output.strip()!r:.60} is too old. {INSTALL}")
         return version
 
     def build(
@@ -63,11 +63,11 @@ class Packer:
         with self._environment(work) as environment:
             if target == "amazon-ebs":
                 environment.update(delegate_credentials(self.environment, Path(environment["TMPDIR"])))
-            words: list[str | Path] = [self.program, "build", "-color=false", f"-only={target}.node"]
-            words += self._variables(variables)
+            arguments: list[str | Path] = [self.program, "build", "-color=false", f"-only={target}.node"]
+            arguments += self._variables(variables)
             log = self.log_in(work)
             code = run_logged(
-                [*words, self._template(work, environment)],
+                [*arguments, self._template(work, environment)],
                 log,
                 cwd=Path(environment["TMPDIR"]),  # A plugin that panics writes crash.log here.
                 env=environment,
@@ -127,9 +127,9 @@ class Packer:
             }
 
     def _variables(self, variables: Mapping[str, str]) -> list[str | Path]:
-        words: list[str | Path] = [f"-var-file={path}" for path in variable_files(self.vars_folder)]
+        arguments: list[str | Path] = [f"-var-file={path}" for path in variable_files(self.vars_folder)]
         given = {"ansible_playbook": str(self.ansible_playbook), **variables}
-        return words + [word for name, value in given.items() for word in ("-var", f"{name}={value}")]
+        return arguments + [token for name, value in given.items() for token in ("-var", f"{name}={value}")]
 
 
 def _progress(line: str) -> str | None:
@@ -140,7 +140,7 @@ def _progress(line: str) -> str | None:
     return found[1] if found else None
 
 
-def _plain_text(words: str) -> str:
-    if "waiting for SSH" in words:
-        return f"the machine started, but SSH did not become available: {words}"
-    return words
+def _plain_text(text: str) -> str:
+    if "waiting for SSH" in text:
+        return f"the machine started, but SSH did not become available: {text}"
+    return text

@@ -112,7 +112,7 @@ def pin_engine(
     source, package, before = pinned["engine_source"], pinned["engine_package"], pinned["engine_version"]
     lists = (indexes or package_indexes(read_platform(vars_folder))).get(source, ())
     offered = offered_versions(package, lists)
-    tested = [one for one in offered if is_tested(one, pinned["allow_untested_engine"])]
+    tested = [version for version in offered if is_tested(version, pinned["allow_untested_engine"])]
     if not tested:
         raise Failed(
             f"{source} offers {package} in {', '.join(offered[-3:]) or 'no version'}, but drains are tested "

@@ -125,8 +125,8 @@ def prune(
     All queries complete before the first deletion.
     """
     parameters = [parameter_of(prefix, role) for role in roles]
-    named = {image for one in parameters if (image := region.published(one).current)}
-    named |= {image for one in parameters for image in region.labelled_images(one)}
+    named = {image for name in parameters if (image := region.published(name).current)}
+    named |= {image for name in parameters for image in region.labelled_images(name)}
     decisions = judge(
         region.images(), rule, in_use=region.images_in_use(), published=named, now=datetime.now(UTC)
     )
@@ -138,7 +138,7 @@ def prune(
 
 
 def _require_ready(region: ImageRegion, image: str, role: str) -> None:
-    found = next((one for one in region.images() if one.id == image), None)
+    found = next((entry for entry in region.images() if entry.id == image), None)
     if found is None or found.state != "available" or found.role != role:
         state = "missing" if found is None else f"{found.state}, with role {found.role or 'unset'}"
         raise Refused(
@@ -152,7 +152,9 @@ def _require_ready(region: ImageRegion, image: str, role: str) -> None:
 def _preview_one(region: ImageRegion, parameter: str, image: str, stacks: Sequence[str]) -> dict[str, Any]:
     was = region.published(parameter)
     changed = was.current != image
-    moved = [one for one in stacks if changed or region.published(parameter, one).version != was.version]
+    moved = [
+        stack for stack in stacks if changed or region.published(parameter, stack).version != was.version
+    ]
     previous = was.current if changed else was.previous
     return _outcome(region, parameter, image, previous, changed=changed, stacks=moved)
 

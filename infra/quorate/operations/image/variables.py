@@ -112,10 +112,10 @@ def _parse(text: str, path: Path) -> dict[str, Tokens]:
             statements[-1].append(token)
     values: dict[str, Tokens] = {}
     for statement in filter(None, statements):
-        words = [token[0] for token in statement]
-        unclosed = '"' in words or (depth != 0 and statement is statements[-1])
-        if unclosed or words[0] in values or not ASSIGNMENT.fullmatch(" ".join(words)):
+        fields = [token[0] for token in statement]
+        unclosed = '"' in fields or (depth != 0 and statement is statements[-1])
+        if unclosed or fields[0] in values or not ASSIGNMENT.fullmatch(" ".join(fields)):
             line = text.count("\n", 0, statement[0].start()) + 1
             raise UsageError(f'{path}, line {line}: expected name = "value", once for each variable')
-        values[words[0]] = statement[2:]
+        values[fields[0]] = statement[2:]
     return values

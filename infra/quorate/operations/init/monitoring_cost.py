@@ -20,6 +20,6 @@ def monitoring_cost(settings: Settings) -> float:
     """Return the cost of the metrics, their publication, the alarms and the dashboard."""
     metrics = len(Metric) - (0 if settings.backup else len(BACKUP_METRICS)) - (0 if settings.workers else 1)
     alarms = sum(
-        HIGH_RESOLUTION_ALARM_USD if one.period_seconds % 60 else ALARM_USD for one in alarms_of(settings)
+        HIGH_RESOLUTION_ALARM_USD if alarm.period_seconds % 60 else ALARM_USD for alarm in alarms_of(settings)
     )
     return metrics * METRIC_USD + REQUESTS_PER_HOUR * LIST_PRICES.hours * REQUEST_USD + alarms + DASHBOARD_USD

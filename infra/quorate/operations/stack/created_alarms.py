@@ -13,18 +13,18 @@ def alarm_finders(client: Callable[[str], Any]) -> dict[str, Callable[[Inputs], 
 
     def alarm(inputs: Inputs) -> list[str]:
         found = client("cloudwatch").describe_alarms(AlarmNames=[inputs["name"]])
-        return [one["AlarmName"] for one in found["MetricAlarms"]]
+        return [alarm["AlarmName"] for alarm in found["MetricAlarms"]]
 
     def dashboard(inputs: Inputs) -> list[str]:
         return [client("cloudwatch").get_dashboard(DashboardName=inputs["dashboardName"])["DashboardName"]]
 
     def topic(inputs: Inputs) -> list[str]:
-        arns = [one["TopicArn"] for one in client("sns").list_topics()["Topics"]]
+        arns = [topic["TopicArn"] for topic in client("sns").list_topics()["Topics"]]
         return [arn for arn in arns if arn.endswith(f":{inputs['name']}")]
 
     def subscription(inputs: Inputs) -> list[str]:
         found = client("sns").list_subscriptions_by_topic(TopicArn=inputs["topic"])["Subscriptions"]
-        arns = [one["SubscriptionArn"] for one in found if one["Endpoint"] == inputs["endpoint"]]
+        arns = [topic["SubscriptionArn"] for topic in found if topic["Endpoint"] == inputs["endpoint"]]
         # An unconfirmed subscription is listed without its ARN. Subscribing again is harmless.
         return [arn for arn in arns if arn.startswith("arn:")]
 

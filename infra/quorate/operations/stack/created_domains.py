@@ -16,9 +16,9 @@ def find_certificates(acm: Any, inputs: Mapping[str, Any]) -> list[str]:
         return dict(inputs["tags"]).items() <= {tag["Key"]: tag.get("Value", "") for tag in tags}.items()
 
     return [
-        one["CertificateArn"]
-        for one in acm.get_paginator("list_certificates").paginate().search("CertificateSummaryList")
-        if one["DomainName"] == inputs["domainName"] and has_tags(one["CertificateArn"])
+        certificate["CertificateArn"]
+        for certificate in acm.get_paginator("list_certificates").paginate().search("CertificateSummaryList")
+        if certificate["DomainName"] == inputs["domainName"] and has_tags(certificate["CertificateArn"])
     ]
 
 
@@ -33,10 +33,10 @@ def find_record(route53: Any, inputs: Mapping[str, Any]) -> list[str]:
     zone, name, type_ = inputs["zoneId"], canonical_name(inputs["name"]), inputs["type"]
     targets = inputs.get("records") or [alias["name"] for alias in inputs["aliases"]]
     pages = route53.get_paginator("list_resource_record_sets").paginate(HostedZoneId=zone)
-    for one in pages.search("ResourceRecordSets"):
-        if (canonical_name(one["Name"]), one["Type"]) == (name, type_):
-            found = [each["Value"] for each in one.get("ResourceRecords", ())] or [
-                one["AliasTarget"]["DNSName"]
+    for entry in pages.search("ResourceRecordSets"):
+        if (canonical_name(entry["Name"]), entry["Type"]) == (name, type_):
+            found = [each["Value"] for each in entry.get("ResourceRecords", ())] or [
+                entry["AliasTarget"]["DNSName"]
             ]
             if set(map(canonical_name, found)) == set(map(canonical_name, targets)):
                 return [f"{zone}_{name}_{type_}"]

@@ -136,85 +136,91 @@ class CreatedResources:
         if listed == "SecurityGroupRules":
             arguments["Filters"] = [{"Name": "group-id", "Values": [inputs["securityGroupId"]]}]
         return [
-            one[id_]
-            for one in getattr(client, call)(**arguments)[listed]
-            if wanted.items() <= {tag["Key"]: tag["Value"] for tag in one.get("Tags", ())}.items()
-            and str(one.get("State", "")).lower() not in GONE
+            entry[id_]
+            for entry in getattr(client, call)(**arguments)[listed]
+            if wanted.items() <= {tag["Key"]: tag["Value"] for tag in entry.get("Tags", ())}.items()
+            and str(entry.get("State", "")).lower() not in GONE
         ]
 
     def _route(self, inputs: Mapping[str, Any]) -> list[str]:
         table, target = inputs["routeTableId"], inputs["destinationCidrBlock"]
         (found,) = self._client("ec2").describe_route_tables(RouteTableIds=[table])["RouteTables"]
-        there = any(route.get("DestinationCidrBlock") == target for route in found["Routes"])
-        return [f"r-{table}{zlib.crc32(target.encode())}"] if there else []
+        exists = any(route.get("DestinationCidrBlock") == target for route in found["Routes"])
+        return [f"r-{table}{zlib.crc32(target.encode())}"] if exists else []
 
     def _association(self, inputs: Mapping[str, Any]) -> list[str]:
         where = [{"Name": "association.subnet-id", "Values": [inputs["subnetId"]]}]
         tables = self._client("ec2").describe_route_tables(Filters=where)["RouteTables"]
         return [
-            one["RouteTableAssociationId"]
+            association["RouteTableAssociationId"]
             for table in tables
-            for one in table["Associations"]
-            if one.get("SubnetId") == inputs["subnetId"]
+            for association in table["Associations"]
+            if association.get("SubnetId") == inputs["subnetId"]
         ]
 
     def _gateway_route(self, inputs: Mapping[str, Any]) -> list[str]:
         endpoint, table = inputs["vpcEndpointId"], inputs["routeTableId"]
         (found,) = self._client("ec2").describe_vpc_endpoints(VpcEndpointIds=[endpoint])["VpcEndpoints"]
-        there = found["State"].lower() not in GONE and table in found.get("RouteTableIds", ())
-        return [f"a-{endpoint}{zlib.crc32(table.encode())}"] if there else []
+        exists = found["State"].lower() not in GONE and table in found.get("RouteTableIds", ())
+        return [f"a-{endpoint}{zlib.crc32(table.encode())}"] if exists else []
 
     def _log_group(self, inputs: Mapping[str, Any]) -> list[str]:
         # Groups are listed in the order of their names, so the prefix itself comes first.
         found = self._client("logs").describe_log_groups(logGroupNamePrefix=inputs["name"])["logGroups"]
-        return [one["logGroupName"] for one in found if one["logGroupName"] == inputs["name"]]
+        return [entry["logGroupName"] for entry in found if entry["logGroupName"] == inputs["name"]]
 
     def _file_system(self, inputs: Mapping[str, Any]) -> list[str]:
         found = self._client("efs").describe_file_systems(CreationToken=inputs["creationToken"])
-        return [one["FileSystemId"] for one in found["FileSystems"] if one["LifeCycleState"] not in GONE]
+        return [
+            file_system["FileSystemId"]
+            for file_system in found["FileSystems"]
+            if file_system["LifeCycleState"] not in GONE
+        ]
 
     def _mount_target(self, inputs: Mapping[str, Any]) -> list[str]:
         found = self._client("efs").describe_mount_targets(FileSystemId=inputs["fileSystemId"])
         return [
-            one["MountTargetId"]
-            for one in found["MountTargets"]
-            if one["SubnetId"] == inputs["subnetId"] and one["LifeCycleState"] not in GONE
+            target["MountTargetId"]
+            for target in found["MountTargets"]
+            if target["SubnetId"] == inputs["subnetId"] and target["LifeCycleState"] not in GONE
         ]
 
     def _placement_group(self, inputs: Mapping[str, Any]) -> list[str]:
         where = [{"Name": "group-name", "Values": [inputs["name"]]}]
         found = self._client("ec2").describe_placement_groups(Filters=where)["PlacementGroups"]
-        return [one["GroupName"] for one in found if one["State"] not in GONE]
+        return [entry["GroupName"] for entry in found if entry["State"] not in GONE]
 
     def _group(self, inputs: Mapping[str, Any]) -> list[str]:
         name = inputs["name"]
         found = self._client("autoscaling").describe_auto_scaling_groups(AutoScalingGroupNames=[name])
-        return [one["AutoScalingGroupName"] for one in found["AutoScalingGroups"]]
+        return [group["AutoScalingGroupName"] for group in found["AutoScalingGroups"]]
 
     def _hook(self, inputs: Mapping[str, Any]) -> list[str]:
         found = self._client("autoscaling").describe_lifecycle_hooks(
             AutoScalingGroupName=inputs["autoscalingGroupName"], LifecycleHookNames=[inputs["name"]]
         )
-        return [one["LifecycleHookName"] for one in found["LifecycleHooks"]]
+        return [hook["LifecycleHookName"] for hook in found["LifecycleHooks"]]
 
     def _attached_target_group(self, inputs: Mapping[str, Any]) -> list[str]:
         name, arn = inputs["autoscalingGroupName"], inputs["lbTargetGroupArn"]
         found = self._client("autoscaling").describe_auto_scaling_groups(AutoScalingGroupNames=[name])
-        there = any(arn in group.get("TargetGroupARNs", ()) for group in found["AutoScalingGroups"])
+        exists = any(arn in group.get("TargetGroupARNs", ()) for group in found["AutoScalingGroups"])
         # The provider invents this id, and finds the attachment by its inputs.
-        return [f"{name}-{arn.rpartition('/')[2]}"] if there else []
+        return [f"{name}-{arn.rpartition('/')[2]}"] if exists else []
 
     def _balancer(self, inputs: Mapping[str, Any]) -> list[str]:
         found = self._client("elbv2").describe_load_balancers(Names=[inputs["name"]])
-        return [one["LoadBalancerArn"] for one in found["LoadBalancers"]]
+        return [balancer["LoadBalancerArn"] for balancer in found["LoadBalancers"]]
 
     def _target_group(self, inputs: Mapping[str, Any]) -> list[str]:
         found = self._client("elbv2").describe_target_groups(Names=[inputs["name"]])
-        return [one["TargetGroupArn"] for one in found["TargetGroups"]]
+        return [target_group["TargetGroupArn"] for target_group in found["TargetGroups"]]
 
     def _listener(self, inputs: Mapping[str, Any]) -> list[str]:
         found = self._client("elbv2").describe_listeners(LoadBalancerArn=inputs["loadBalancerArn"])
-        return [one["ListenerArn"] for one in found["Listeners"] if one["Port"] == inputs["port"]]
+        return [
+            listener["ListenerArn"] for listener in found["Listeners"] if listener["Port"] == inputs["port"]
+        ]
 
     def _role(self, inputs: Mapping[str, Any]) -> list[str]:
         return [self._client("iam").get_role(RoleName=inputs["name"])["Role"]["RoleName"]]
@@ -227,7 +233,7 @@ class CreatedResources:
     def _attachment(self, inputs: Mapping[str, Any]) -> list[str]:
         role, arn = inputs["role"], inputs["policyArn"]
         found = self._client("iam").list_attached_role_policies(RoleName=role)["AttachedPolicies"]
-        return [f"{role}/{arn}" for one in found if one["PolicyArn"] == arn]
+        return [f"{role}/{arn}" for entry in found if entry["PolicyArn"] == arn]
 
     def _profile(self, inputs: Mapping[str, Any]) -> list[str]:
         found = self._client("iam").get_instance_profile(InstanceProfileName=inputs["name"])
@@ -243,10 +249,10 @@ class CreatedResources:
     def _keys(self) -> Iterator[str]:
         kms = self._client("kms")
         for page in kms.get_paginator("list_keys").paginate():
-            for one in page["Keys"]:
-                found = kms.describe_key(KeyId=one["KeyId"])["KeyMetadata"]
+            for key in page["Keys"]:
+                found = kms.describe_key(KeyId=key["KeyId"])["KeyMetadata"]
                 if found["KeyManager"] == "CUSTOMER" and found["KeyState"] != "PendingDeletion":
-                    yield one["KeyId"]
+                    yield key["KeyId"]
 
     def _tags_of_key(self, key: str) -> dict[str, str]:
         pages = self._client("kms").get_paginator("list_resource_tags").paginate(KeyId=key)
@@ -254,14 +260,14 @@ class CreatedResources:
 
     def _alias(self, inputs: Mapping[str, Any]) -> list[str]:
         pages = self._client("kms").get_paginator("list_aliases").paginate()
-        names = [one["AliasName"] for page in pages for one in page["Aliases"]]
+        names = [alias["AliasName"] for page in pages for alias in page["Aliases"]]
         return [name for name in names if name == inputs["name"]]
 
     def _grant(self, inputs: Mapping[str, Any]) -> list[str]:
         key = inputs["keyId"]
         pages = self._client("kms").get_paginator("list_grants").paginate(KeyId=key)
-        grants = [one for page in pages for one in page["Grants"] if one.get("Name") == inputs["name"]]
-        return [f"{key}:{one['GrantId']}" for one in grants]
+        grants = [entry for page in pages for entry in page["Grants"] if entry.get("Name") == inputs["name"]]
+        return [f"{key}:{grant['GrantId']}" for grant in grants]
 
     def _table(self, inputs: Mapping[str, Any]) -> list[str]:
         return [self._client("dynamodb").describe_table(TableName=inputs["name"])["Table"]["TableName"]]

@@ -45,30 +45,30 @@ def repair(state: State, find: FindCreated) -> RepairedState:
     found, absent = dict[str, str](), list[str]()
     creates = [operation["resource"] for operation in pending if operation["type"] == CREATING]
     # Resources such as providers exist only in the state, and the next `up` recreates them.
-    for one in (create for create in creates if not create["type"].startswith("pulumi:")):
-        known = {other.get("id") for other in resources if other["type"] == one["type"]}
-        ids = [id_ for id_ in find(one["type"], one.get("inputs", {})) if id_ not in known]
+    for entry in (create for create in creates if not create["type"].startswith("pulumi:")):
+        known = {other.get("id") for other in resources if other["type"] == entry["type"]}
+        ids = [id_ for id_ in find(entry["type"], entry.get("inputs", {})) if id_ not in known]
         if len(ids) > 1:
             raise Failed(
-                f"{name_of(one['urn'])}: found several matches in AWS ({', '.join(ids)}). Delete those that "
-                "do not belong to the stack, and run the command again"
+                f"{name_of(entry['urn'])}: found several matches in AWS ({', '.join(ids)}). Delete those "
+                "that do not belong to the stack, and run the command again"
             )
         if not ids:
-            absent.append(one["urn"])
+            absent.append(entry["urn"])
             continue
         for former in resources:
-            if former["urn"] == one["urn"]:
+            if former["urn"] == entry["urn"]:
                 # This was a replacement: Pulumi deletes the old resource once the new one exists.
                 former["delete"] = True
-        inputs = one.get("inputs", {})
+        inputs = entry.get("inputs", {})
         outputs = {**inputs, "id": ids[0]}
         if "valueWoVersion" in inputs:
             # Without this flag, the provider's refresh copies the worker token into the state.
             outputs["hasValueWo"] = True
-        resources.append({**one, "id": ids[0], "outputs": outputs})
-        found[one["urn"]] = ids[0]
+        resources.append({**entry, "id": ids[0], "outputs": outputs})
+        found[entry["urn"]] = ids[0]
     deployment["resources"] = resources
-    deployment["pending_operations"] = [one for one in pending if one["type"] != CREATING]
+    deployment["pending_operations"] = [entry for entry in pending if entry["type"] != CREATING]
     return RepairedState(repaired, found, tuple(absent))
 
 

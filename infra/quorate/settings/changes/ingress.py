@@ -60,8 +60,8 @@ def check_ingress_changes(settings: Settings, living: DeployedIngress, namespace
             continue
         if balancer.protected:
             step = "to proceed, first set protect to false in a separate `pulumi up`"
-            bound = "must not delete a protected load balancer"
-            raise SettingsRefused(namespace, [Problem(key, value, bound, f"{cause}, so {effect}; {step}")])
+            limit = "must not delete a protected load balancer"
+            raise SettingsRefused(namespace, [Problem(key, value, limit, f"{cause}, so {effect}; {step}")])
         lines.append(f"{cause}: {effect}")
     return (*lines, *_changed_listeners(settings, living))
 
@@ -81,8 +81,8 @@ def _leaving_subnets(settings: Settings, scheme: Scheme, balancer: DeployedBalan
     ]
 
 
-def _changed_listeners(settings: Settings, living: DeployedIngress) -> Iterator[str]:
-    before = {listener.port: listener for listener in living.listeners}
+def _changed_listeners(settings: Settings, deployed: DeployedIngress) -> Iterator[str]:
+    before = {listener.port: listener for listener in deployed.listeners}
     for listener in settings.ingress:
         former = before.get(listener.port)
         if former is None:

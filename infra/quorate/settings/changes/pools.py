@@ -29,8 +29,13 @@ def check_pool_changes(settings: Settings, pools: Iterable[DeployedPool], namesp
     changes = [change for pool in pools for change in _terminations(settings, pool)]
     if changes and settings.protect:
         problems = [
-            Problem(one.key, one.value, f"{one.limit} while protect is true", f"{one.effect}. {one.steps}")
-            for one in changes
+            Problem(
+                change.key,
+                change.value,
+                f"{change.limit} while protect is true",
+                f"{change.effect}. {change.steps}",
+            )
+            for change in changes
         ]
         raise SettingsRefused(namespace, problems)
     return [change.effect for change in changes]

@@ -139,25 +139,25 @@ def _removed_schedulable_slots(settings: Settings, living: DeployedStack) -> lis
     return sorted(living.slots.keys() - {slot.name for slot in slots(settings.zones, settings.spread)})
 
 
-def _changed_vpc(settings: Settings, living: DeployedStack) -> Iterator[Problem]:
+def _changed_vpc(settings: Settings, deployed: DeployedStack) -> Iterator[Problem]:
     """Yield a problem if nodes would have to move to another VPC or subnet."""
     network, step = settings.network, "revert the change or create a new stack"
     if network is None:
-        if living.existing_subnets:
+        if deployed.existing_subnets:
             reason = f"nodes cannot move to a new VPC; {step}"
-            yield Problem("network", "(not set)", f"must keep vpcId {living.vpc}", reason)
-    elif living.vpc and not living.existing_subnets:
-        reason = f"the cluster runs in the stack's own VPC {living.vpc}, which would be deleted; {step}"
+            yield Problem("network", "(not set)", f"must keep vpcId {deployed.vpc}", reason)
+    elif deployed.vpc and not deployed.existing_subnets:
+        reason = f"the cluster runs in the stack's own VPC {deployed.vpc}, which would be deleted; {step}"
         yield Problem(
             "network.vpcId", network.vpc_id, "must be omitted, along with the rest of network", reason
         )
-    elif living.vpc and living.vpc != network.vpc_id:
+    elif deployed.vpc and deployed.vpc != network.vpc_id:
         reason = f"nodes cannot move to another VPC; {step}"
-        yield Problem("network.vpcId", network.vpc_id, f"must stay {living.vpc}", reason)
+        yield Problem("network.vpcId", network.vpc_id, f"must stay {deployed.vpc}", reason)
     else:
         for zone in settings.zones:
             given = network.subnets[zone].private
-            if (present := living.existing_subnets.get(zone, given)) != given:
+            if (present := deployed.existing_subnets.get(zone, given)) != given:
                 reason = (
                     "every node in the zone would have to be replaced; revert the change or move to "
                     "another zone"
@@ -165,44 +165,44 @@ def _changed_vpc(settings: Settings, living: DeployedStack) -> Iterator[Problem]
                 yield Problem(f"network.subnets.{zone}.private", given, f"must stay {present}", reason)
 
 
-def _changed_networks(settings: Settings, living: DeployedStack) -> Iterator[Problem]:
-    own_cidr = living.vpc_cidr if settings.network is None else ""
-    for key, given, present, what in (
+def _changed_networks(settings: Settings, deployed: DeployedStack) -> Iterator[Problem]:
+    own_cidr = deployed.vpc_cidr if settings.network is None else ""
+    for key, given, present, subject in (
         ("vpcCidr", settings.vpc_cidr, own_cidr, "a VPC's primary CIDR block cannot be changed"),
         (
             "overlayCidr",
             settings.overlay_cidr,
-            living.overlay_cidr,
+            deployed.overlay_cidr,
             "the address pool is fixed when the swarm is initialized",
         ),
     ):
         if present and str(given) != present:
-            reason = f"{what}; revert the change or create a new stack"
+            reason = f"{subject}; revert the change or create a new stack"
             yield Problem(key, str(given), f"must stay {present}", reason)
 
 
-def _silent_managers(living: DeployedStack, leaving: Mapping[str, ZoneId]) -> Iterator[Problem]:
+def _silent_managers(deployed: DeployedStack, leaving: Mapping[str, ZoneId]) -> Iterator[Problem]:
     """Yield a problem if removing managers would leave too few reachable ones for a quorum."""
-    staying = living.slots.keys() - leaving.keys() - (living.silent or frozenset())
-    needed = quorum(len(living.slots)) if living.slots else 0
-    if living.silent and leaving and len(staying) < needed:
+    staying = deployed.slots.keys() - leaving.keys() - (deployed.silent or frozenset())
+    needed = quorum(len(deployed.slots)) if deployed.slots else 0
+    if deployed.silent and leaving and len(staying) < needed:
         yield Problem(
             "managers",
-            f"{len(living.slots)} now",
+            f"{len(deployed.slots)} now",
             "must all be reachable before any is removed",
-            f"with {', '.join(sorted(living.silent))} unreachable, {len(staying)} would remain and the "
+            f"with {', '.join(sorted(deployed.silent))} unreachable, {len(staying)} would remain and the "
             f"quorum is {needed}; wait until `quorate cluster status` shows all managers as reachable",
         )
 
 
 def _exposure(
-    settings: Settings, living: DeployedStack, planned: Mapping[str, ZoneId], leaving: Mapping[str, ZoneId]
+    settings: Settings, deployed: DeployedStack, planned: Mapping[str, ZoneId], leaving: Mapping[str, ZoneId]
 ) -> str:
     """Describe the risk of the change, or return an empty string if it is safe."""
-    if not living.slots or living.slots.keys() == planned.keys():
+    if not deployed.slots or deployed.slots.keys() == planned.keys():
         return ""
-    zones = sorted({*living.slots.values(), *planned.values()})
-    before, after = _spread(living.slots, zones), _spread(planned, zones)
+    zones = sorted({*deployed.slots.values(), *planned.values()})
+    before, after = _spread(deployed.slots, zones), _spread(planned, zones)
     goal, change = settings.survive, f"{_text(before)} becomes {_text(after)} over {', '.join(zones)}"
     if layout := exposed_layout(before, after, goal):
         return (
@@ -214,27 +214,27 @@ def _exposure(
             f"{change}, and the remaining managers are not a quorum: if the new ones do not join within two "
             "days, AWS terminates the old ones anyway"
         )
-    if leaving and living.silent is None:
+    if leaving and deployed.silent is None:
         return f"{change}, and there is no recent report on manager health"
     return ""
 
 
 def _steps(
-    settings: Settings, living: DeployedStack, planned: Mapping[str, ZoneId], namespace: str
+    settings: Settings, deployed: DeployedStack, planned: Mapping[str, ZoneId], namespace: str
 ) -> Iterator[str]:
     """Yield instructions for making the change safely, one manager at a time."""
-    zones = [*settings.zones, *sorted(set(living.slots.values()) - set(settings.zones))]
-    before, after = _spread(living.slots, zones), _spread(planned, zones)
-    most = min(max(sum(before), sum(after)) + 1, MAX_MANAGERS)
+    zones = [*settings.zones, *sorted(set(deployed.slots.values()) - set(settings.zones))]
+    before, after = _spread(deployed.slots, zones), _spread(planned, zones)
+    limit = min(max(sum(before), sum(after)) + 1, MAX_MANAGERS)
     try:
-        move = plan_move(before, after, settings.survive, max_managers=most)
+        move = plan_move(before, after, settings.survive, max_managers=limit)
     except LayoutError:
         move = None
     if move is None or move.unsafe_steps or len(zones) > MAX_ZONES:
-        words = f"{_listed(before)} {_listed(after)} --survive {settings.survive} --spare-zone"
+        parts = f"{_listed(before)} {_listed(after)} --survive {settings.survive} --spare-zone"
         yield (
             "No safe sequence exists in these zones. To plan one with an extra zone: quorate layout move "
-            f"{words}"
+            f"{parts}"
         )
         return
     yield "To avoid the risk, run `pulumi up` with each layout in turn, waiting for all managers to join:"
@@ -245,7 +245,7 @@ def _steps(
 
 
 def _spread(places: Mapping[str, ZoneId], zones: Sequence[str]) -> Spread:
-    return tuple(sum(zone == one for one in places.values()) for zone in zones)
+    return tuple(sum(zone == place for place in places.values()) for zone in zones)
 
 
 def _text(spread: Spread) -> str:

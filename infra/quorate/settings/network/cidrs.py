@@ -113,13 +113,13 @@ def _taken_addresses(key: str, network: IPv4Network) -> Iterator[Problem]:
 def _capacity(settings: Settings) -> Iterator[Problem]:
     nodes = maximum_nodes(settings)
     endpoints = len(interface_services(settings))
-    room = private_subnet(settings.vpc_cidr, settings.zones[0]).num_addresses - RESERVED_BY_AWS
-    if nodes + endpoints > room:
+    capacity = private_subnet(settings.vpc_cidr, settings.zones[0]).num_addresses - RESERVED_BY_AWS
+    if nodes + endpoints > capacity:
         and_endpoints = f" and {endpoints} endpoints" if endpoints else ""
         yield Problem(
             "vpcCidr",
             str(settings.vpc_cidr),
-            f"must provide {nodes + endpoints} addresses per zone, but provides {room}",
+            f"must provide {nodes + endpoints} addresses per zone, but provides {capacity}",
             f"during an outage, one zone may hold all {nodes} nodes{and_endpoints}; use a larger network or "
             "lower the pools' max",
         )

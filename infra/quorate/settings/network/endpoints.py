@@ -69,7 +69,7 @@ def endpoint_problems(settings: Settings) -> Iterator[Problem]:
 
 def outbound_problems(settings: Settings) -> Iterator[Problem]:
     """egressRules must be unique, and lastPort cannot be lower than port."""
-    there = {} if settings.egress is Egress.ENDPOINTS else {HTTPS_TO_ANYWHERE: "the default HTTPS rule"}
+    existing = {} if settings.egress is Egress.ENDPOINTS else {HTTPS_TO_ANYWHERE: "the default HTTPS rule"}
     for position, rule in enumerate(settings.egress_rules):
         key, (first, last) = f"egressRules[{position}]", rule.ports
         if last < first:
@@ -79,7 +79,7 @@ def outbound_problems(settings: Settings) -> Iterator[Problem]:
                 f"must be at least port, which is {first}",
                 "the range would be empty",
             )
-        owner = there.setdefault((rule.protocol, rule.ports, rule.to), key)
+        owner = existing.setdefault((rule.protocol, rule.ports, rule.to), key)
         if owner != key:
             yield Problem(
                 key,

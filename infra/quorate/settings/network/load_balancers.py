@@ -43,7 +43,9 @@ def scheme_of(listener: ListenerKeys) -> Scheme:
 
 def scheme_for(sources: Iterable[IPv4Network]) -> Scheme:
     """Return the scheme for these client networks. The VPC's own networks are always private."""
-    private = all(any(network.subnet_of(one) for one in PRIVATE_RANGES) for network in sources)
+    private = all(
+        any(network.subnet_of(private_range) for private_range in PRIVATE_RANGES) for network in sources
+    )
     return Scheme.INTERNAL if private else Scheme.INTERNET_FACING
 
 

@@ -24,7 +24,7 @@ def node_demands(settings: Settings) -> list[NodeDemand]:
     """Return the managers' demand, followed by each pool's."""
     count = sum(settings.spread)
     key = "managerInstanceTypes" if settings.manager_instance_types else "managerInstanceType"
-    zones = tuple(zone for zone, there in zip(settings.zones, settings.spread, strict=True) if there)
+    zones = tuple(zone for zone, count in zip(settings.zones, settings.spread, strict=True) if count)
     return [
         # A replacement manager starts before the old one terminates.
         NodeDemand(key, settings.manager_types, zones, count, count + 1),

@@ -60,10 +60,10 @@ def balancer_subnet_findings(
             subnet_id = network.subnets[zone].public if public else network.subnets[zone].private
             if subnet := facts.subnets.get(subnet_id):
                 # After the first update, the load balancer may already hold its addresses.
-                room = subnet.free if first_up else subnet.block.num_addresses - RESERVED_BY_AWS
-                if room < FREE_ADDRESSES:
-                    bound = f"must have {FREE_ADDRESSES} addresses for a load balancer, but has {room}"
-                    yield Finding(key, subnet_id, bound, "AWS requires this minimum; use a larger subnet")
+                capacity = subnet.free if first_up else subnet.block.num_addresses - RESERVED_BY_AWS
+                if capacity < FREE_ADDRESSES:
+                    limit = f"must have {FREE_ADDRESSES} addresses for a load balancer, but has {capacity}"
+                    yield Finding(key, subnet_id, limit, "AWS requires this minimum; use a larger subnet")
             routes = facts.public_routes.get(zone)
             if public and subnet and routes and not routes.target.startswith("igw-"):
                 # Other targets only cause a warning, because the route may pass through a firewall.

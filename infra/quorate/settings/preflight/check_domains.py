@@ -40,17 +40,17 @@ def zone_finding(key: str, listener: ListenerKeys, zone: HostedZone | None) -> F
             "domain to it, or remove domain and manage DNS and the certificate yourself",
         )
     if zone is None:
-        bound = "must be a hosted zone's ID or a public hosted zone's name"
+        limit = "must be a hosted zone's ID or a public hosted zone's name"
         reason = "it was not found in this account; run `aws route53 list-hosted-zones`"
     elif zone.name not in enclosing_names(listener.domain):
-        bound = f"must contain {listener.domain}"
+        limit = f"must contain {listener.domain}"
         reason = f"it is the zone of {zone.name}; omit hostedZone to look the zone up"
     elif zone.private and listener.requests_certificate:
-        bound = "must be a public hosted zone"
+        limit = "must be a public hosted zone"
         reason = "ACM validates domains through public DNS; use a public zone, or set certificate"
     else:
         return None
-    return Finding(f"{key}.hostedZone", listener.hosted_zone, bound, reason)
+    return Finding(f"{key}.hostedZone", listener.hosted_zone, limit, reason)
 
 
 def record_findings(

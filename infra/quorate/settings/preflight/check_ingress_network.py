@@ -25,15 +25,15 @@ def ingress_network_warnings(
     # Warm instances join only when they enter service.
     nodes = (sum(settings.layout) or settings.managers) + sum(pool.max for pool in settings.workers)
     ingress = deployed or ReportedIngress(usable_addresses(ingress_subnet(settings.overlay_cidr).prefixlen))
-    room = ingress.size - ingress.services
-    if ingress.size and nodes > room:
+    capacity = ingress.size - ingress.services
+    if ingress.size and nodes > capacity:
         remedy = "use a larger overlayCidr"
         if deployed:
             remedy = "see docs/operations/networks.md#enlarge-the-ingress-network"
         yield Finding(
             "",
             f"{namespace}:workers",
-            f"the pools' max allows {nodes} nodes, but the ingress network has addresses for {room}",
+            f"the pools' max allows {nodes} nodes, but the ingress network has addresses for {capacity}",
             f"further nodes could not serve published ports; lower max, or {remedy}",
             blocking=False,
         ).line(namespace)

@@ -71,15 +71,15 @@ def quota_demands(settings: Settings) -> list[QuotaDemand]:
     A group is counted with its smallest type, and skipped if its types fall under different quotas.
     """
     first: Counter[Quota] = Counter({ELASTIC_IPS: len(nat_zones(settings))})
-    most = first.copy()
+    limits = first.copy()
     for demand in node_demands(settings):
         quotas, *others = {VCPU_QUOTAS.get(re.split(r"[^a-z]", name)[0]) for name in demand.types}
         if quotas is None or others:
             continue
         vcpus = min(map(minimum_vcpus, demand.types))
         first[quotas[demand.spot]] += demand.first * vcpus
-        most[quotas[demand.spot]] += demand.most * vcpus
-    return [QuotaDemand(quota, first[quota], count) for quota, count in most.items() if count]
+        limits[quotas[demand.spot]] += demand.most * vcpus
+    return [QuotaDemand(quota, first[quota], count) for quota, count in limits.items() if count]
 
 
 def quota_findings(settings: Settings, region: str, values: Mapping[str, int | None]) -> Iterator[Finding]:

@@ -23,8 +23,8 @@ def vpc_findings(
     for block in facts.blocks:
         for problem in block_problems(VPC_KEY, block, settings.overlay_cidr):
             if problem.key == VPC_KEY:
-                bound = f"its block {block} {problem.bound}"
-                yield Finding(VPC_KEY, network.vpc_id, bound, f"{problem.reason}; use a different VPC")
+                limit = f"its block {block} {problem.bound}"
+                yield Finding(VPC_KEY, network.vpc_id, limit, f"{problem.reason}; use a different VPC")
             else:
                 yield Finding(problem.key, problem.value, problem.bound, problem.reason)
     if not facts.resolves_names:
@@ -71,10 +71,10 @@ def _room(
     subnet, nodes = facts.subnets.get(subnet_id), maximum_nodes(settings)
     if subnet is None:
         return
-    room = subnet.free if first_up else subnet.block.num_addresses - RESERVED_BY_AWS
-    if room < nodes:
+    capacity = subnet.free if first_up else subnet.block.num_addresses - RESERVED_BY_AWS
+    if capacity < nodes:
         yield (
-            f"must have {nodes} addresses for nodes, but has {room}",
+            f"must have {nodes} addresses for nodes, but has {capacity}",
             "during an outage, one zone may hold all nodes; use a larger subnet or lower the pools' max",
         )
 
@@ -100,17 +100,17 @@ def _default_route(
 ) -> Iterator[tuple[str, str]]:
     """Check the route to a NAT gateway. Transit gateways and appliances cannot be inspected."""
     table, target = routes.table_id, routes.target
-    bound = f"must have an outbound route with egress: {egress}"
+    limit = f"must have an outbound route with egress: {egress}"
     step = "route 0.0.0.0/0 to a NAT gateway, or use egress: endpoints"
     if not target:
-        yield bound, f"{table} has no default route, and Quorate does not modify an existing VPC; {step}"
+        yield limit, f"{table} has no default route, and Quorate does not modify an existing VPC; {step}"
     elif target.startswith("igw-"):
-        yield bound, f"{table} routes to {target}, but nodes have no public address; {step}"
+        yield limit, f"{table} routes to {target}, but nodes have no public address; {step}"
     elif target in facts.nat_gateways:
         gateway = facts.nat_gateways[target]
         if gateway is None or gateway.state != "available":
             yield (
-                bound,
+                limit,
                 f"{table} routes to {target}, which is {gateway.state if gateway else 'missing'}; {step}",
             )
         elif egress is Egress.PER_ZONE and gateway.zone not in {None, zone}:

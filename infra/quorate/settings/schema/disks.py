@@ -64,7 +64,7 @@ class Disk(BaseModel):
         ),
         Bound(
             "must be an integer: "
-            + ", ".join(f"{one.least} to {one.most} for {name}" for name, one in IOPS.items()),
+            + ", ".join(f"{bounds.least} to {bounds.most} for {name}" for name, bounds in IOPS.items()),
             "these are EBS limits",
         ),
     ] = None
@@ -88,12 +88,12 @@ def disk_problems(key: str, disk: Disk) -> Iterator[Problem]:
     if disk.throughput is None:
         return
     if disk.type != "gp3":
-        bound = f"must be omitted with type {disk.type}"
-        yield Problem(f"{key}.throughput", disk.throughput, bound, "only gp3 supports provisioned throughput")
-    elif disk.throughput > (most := max(disk.iops or 0, IOPS["gp3"].least) // IOPS_PER_THROUGHPUT):
+        limit = f"must be omitted with type {disk.type}"
+        yield Problem(f"{key}.throughput", disk.throughput, limit, "only gp3 supports provisioned throughput")
+    elif disk.throughput > (maximum := max(disk.iops or 0, IOPS["gp3"].least) // IOPS_PER_THROUGHPUT):
         needed = disk.throughput * IOPS_PER_THROUGHPUT
         reason = f"each MiB/s requires {IOPS_PER_THROUGHPUT} IOPS; set iops to {needed}"
-        yield Problem(f"{key}.throughput", disk.throughput, f"must be at most {most}", reason)
+        yield Problem(f"{key}.throughput", disk.throughput, f"must be at most {maximum}", reason)
 
 
 def _iops(key: str, disk: Disk) -> Iterator[Problem]:
@@ -109,11 +109,11 @@ def _iops(key: str, disk: Disk) -> Iterator[Problem]:
         return
     if disk.iops is None and disk.type == "gp3":
         return
-    most = min(bounds.most, bounds.per_gib * disk.gib)
-    if disk.iops is None or not bounds.least <= disk.iops <= most:
+    limit = min(bounds.most, bounds.per_gib * disk.gib)
+    if disk.iops is None or not bounds.least <= disk.iops <= limit:
         yield Problem(
             key,
             disk.iops,
-            f"must be {bounds.least} to {most} for {disk.gib} GiB of {disk.type}",
+            f"must be {bounds.least} to {limit} for {disk.gib} GiB of {disk.type}",
             f"EBS allows at most {bounds.per_gib} per GiB and {bounds.most} in total",
         )

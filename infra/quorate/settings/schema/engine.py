@@ -157,19 +157,19 @@ def engine_problems(engine: EngineKeys) -> Iterator[Problem]:
     driver, known = engine.log_driver, LOG_OPTIONS[engine.log_driver]
     for option in sorted(engine.log_options.keys() - set(known)):
         nearest = difflib.get_close_matches(option, known, n=1, cutoff=0.0)[0]
-        bound = f"must be an option of {driver} (did you mean {nearest}?)"
+        limit = f"must be an option of {driver} (did you mean {nearest}?)"
         yield Problem(
-            f"engine.logOptions.{option}", HIDDEN, bound, "Docker does not start with an unknown option"
+            f"engine.logOptions.{option}", HIDDEN, limit, "Docker does not start with an unknown option"
         )
     needed = NEEDED_OPTION.get(driver)
     if needed and not engine.log_options.get(needed):
-        bound = f"must have {needed} with logDriver: {driver}"
+        limit = f"must have {needed} with logDriver: {driver}"
         yield Problem(
-            "engine.logOptions", sorted(engine.log_options), bound, "Docker does not start without it"
+            "engine.logOptions", sorted(engine.log_options), limit, "Docker does not start without it"
         )
     elif len(json.dumps(engine.log_options)) > LONGEST_TEXT:
-        bound = f"must be at most {LONGEST_TEXT} characters as JSON"
-        yield Problem("engine.logOptions", sorted(engine.log_options), bound, "user data is limited in size")
+        limit = f"must be at most {LONGEST_TEXT} characters as JSON"
+        yield Problem("engine.logOptions", sorted(engine.log_options), limit, "user data is limited in size")
 
 
 def _server_problems(key: str, url: str) -> Iterator[Problem]:

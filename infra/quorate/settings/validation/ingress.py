@@ -99,9 +99,9 @@ def listener_protocol_problems(settings: Settings) -> Iterator[Problem]:
             reason = "set domain to request one from ACM, or use tcp to terminate TLS in the service"
             yield Problem(f"{key}.certificate", "(not set)", "must be set with protocol: tls", reason)
         if listener.certificate and listener.protocol != "tls":
-            bound = f"must be omitted with protocol: {listener.protocol}"
+            limit = f"must be omitted with protocol: {listener.protocol}"
             reason = "traffic would not be encrypted; remove it or set protocol: tls"
-            yield Problem(f"{key}.certificate", listener.certificate, bound, reason)
+            yield Problem(f"{key}.certificate", listener.certificate, limit, reason)
         if listener.protocol == "udp" and listener.client_address is not ClientAddress.PRESERVE:
             yield Problem(
                 f"{key}.clientAddress",
@@ -123,8 +123,8 @@ def listener_target_problems(settings: Settings) -> Iterator[Problem]:
     for key, listener in _listeners(settings):
         for nth, pool in enumerate(listener.pools):
             if pool not in names:
-                bound = f"must be a pool in workers ({', '.join(names) or 'none'})"
-                yield Problem(f"{key}.pools[{nth}]", pool, bound, "only this cluster's pools can be targets")
+                limit = f"must be a pool in workers ({', '.join(names) or 'none'})"
+                yield Problem(f"{key}.pools[{nth}]", pool, limit, "only this cluster's pools can be targets")
         if not names and not settings.managers_schedulable:
             reason = "no node runs tasks; add a pool to workers, or set managersSchedulable: true"
             yield Problem(key, listener.name, "must have target nodes", reason)
@@ -140,7 +140,9 @@ def listener_source_problems(settings: Settings) -> Iterator[Problem]:
             f"must have at most {MAX_SOURCES} entries in from across all listeners",
             "each is an inbound rule in the same security group; merge adjacent networks",
         )
-    outside = [one.name for one in settings.ingress if scheme_of(one) is Scheme.INTERNET_FACING]
+    outside = [
+        listener.name for listener in settings.ingress if scheme_of(listener) is Scheme.INTERNET_FACING
+    ]
     if settings.network is None or not outside:
         return
     for zone, subnets in settings.network.subnets.items():
@@ -163,9 +165,9 @@ def listener_domain_problems(settings: Settings) -> Iterator[Problem]:
                 yield Problem(f"{key}.domain", "(not set)", "must be set with hostedZone", reason)
             continue
         if listener.requests_certificate and len(listener.domain) > MAX_CERTIFICATE_DOMAIN:
-            bound = f"must have at most {MAX_CERTIFICATE_DOMAIN} characters"
+            limit = f"must have at most {MAX_CERTIFICATE_DOMAIN} characters"
             reason = "ACM limits a certificate's name; use a shorter name or a wildcard, or set certificate"
-            yield Problem(f"{key}.domain", listener.domain, bound, reason)
+            yield Problem(f"{key}.domain", listener.domain, limit, reason)
         owner, other = first.setdefault(listener.domain, (key, listener))
         if scheme_of(other) is not scheme_of(listener):
             reason = f"{owner} points it to the {scheme_of(other)} load balancer; choose another domain"

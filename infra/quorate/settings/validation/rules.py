@@ -54,8 +54,8 @@ def _survival(settings: Settings) -> Iterator[Problem]:
     if settings.layout:
         yield Problem("layout", list(spread), f"must meet survive: {goal}", reason)
     else:
-        bound = f"cannot be met by {_counted(settings.managers, 'manager')} over {_counted(zones, 'zone')}"
-        yield Problem("survive", goal.value, bound, reason)
+        limit = f"cannot be met by {_counted(settings.managers, 'manager')} over {_counted(zones, 'zone')}"
+        yield Problem("survive", goal.value, limit, reason)
 
 
 def _suitable_spreads(managers: int, zones: int, goal: Goal) -> str:

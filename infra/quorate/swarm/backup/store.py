@@ -100,7 +100,10 @@ class BackupStore:
         }
         kept = _complete(objects)[:ALWAYS_KEPT]
         older = [
-            key for one in sorted(objects, reverse=True) if kept and one < kept[-1] for key in objects[one]
+            key
+            for entry in sorted(objects, reverse=True)
+            if kept and entry < kept[-1]
+            for key in objects[entry]
         ]
         # Tag the oldest first, so that an interruption leaves no untagged object behind a tagged one.
         with self._calling("object tagging"):
@@ -159,13 +162,13 @@ class BackupStore:
 
     @contextmanager
     def _calling(self, operation: str) -> Iterator[None]:
-        what = f"s3 {operation} in {self.bucket}"
+        action = f"s3 {operation} in {self.bucket}"
         try:
             yield
         except (ClientError, BotoCoreError) as error:
             if isinstance(error, ClientError) and _code(error) in MISSING:
-                raise BackupError(BackupReason.NOT_FOUND, f"{what}: {MISSING[_code(error)]}") from error
-            raise failure_of(what, error) from error
+                raise BackupError(BackupReason.NOT_FOUND, f"{action}: {MISSING[_code(error)]}") from error
+            raise failure_of(action, error) from error
 
 
 MISSING = {

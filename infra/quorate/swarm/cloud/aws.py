@@ -88,7 +88,7 @@ class Aws:
                 self._open_session().create_client(service, region_name=self._region, config=config)
 
     def _call(self, service: str, operation: str, **arguments: Any) -> Any:
-        what = f"{service} {operation}"
+        action = f"{service} {operation}"
         try:
             send = getattr(self._client(service), operation)
             if self.resend_polls and operation in POLLS:
@@ -100,16 +100,16 @@ class Aws:
             self._session, self._clients = None, {}  # a client never retries the credential lookup
             self._polls = {}
             raise Denied(
-                f"{what}: the metadata service returned no credentials for the instance role"
+                f"{action}: the metadata service returned no credentials for the instance role"
             ) from error
         except (ClientError, BotoCoreError) as error:
-            raise failure_of(what, error) from error
+            raise failure_of(action, error) from error
 
     # DynamoDB
 
     def get_item(self, table: str, key: str) -> dict[str, Any] | None:
         """Return an item using a consistent read, or None if it does not exist."""
-        answer = self._call(
+        response = self._call(
             "dynamodb",
             "get_item",
             TableName=table,
@@ -117,20 +117,20 @@ class Aws:
             ConsistentRead=True,
             **ACCOUNTED,
         )
-        require_field(answer, "ConsumedCapacity", "dynamodb get_item")
-        item: dict[str, Any] | None = answer.get("Item")
+        require_field(response, "ConsumedCapacity", "dynamodb get_item")
+        item: dict[str, Any] | None = response.get("Item")
         return item
 
     def get_items(self, table: str, keys: Sequence[str]) -> dict[str, dict[str, Any]]:
         """Return the existing items among `keys` by ID, using one consistent batch read."""
-        what = "dynamodb batch_get_item"
-        asked = {"Keys": [{ITEM_KEY: {"S": key}} for key in keys], "ConsistentRead": True}
-        answer = self._call("dynamodb", "batch_get_item", RequestItems={table: asked}, **ACCOUNTED)
-        require_field(answer, "ConsumedCapacity", what)
-        found = require_field(answer, "Responses", what).get(table, [])
-        if answer.get("UnprocessedKeys"):
+        action = "dynamodb batch_get_item"
+        wanted = {"Keys": [{ITEM_KEY: {"S": key}} for key in keys], "ConsistentRead": True}
+        response = self._call("dynamodb", "batch_get_item", RequestItems={table: wanted}, **ACCOUNTED)
+        require_field(response, "ConsumedCapacity", action)
+        found = require_field(response, "Responses", action).get(table, [])
+        if response.get("UnprocessedKeys"):
             # DynamoDB throttled the read. Unprocessed items must not be mistaken for absent ones.
-            raise Unknown(f"{what}: incomplete response: unprocessed keys remain after {len(found)} items")
+            raise Unknown(f"{action}: incomplete response: unprocessed keys remain after {len(found)} items")
         return {item[ITEM_KEY]["S"]: item for item in found}
 
     def put_item(
@@ -147,7 +147,7 @@ class Aws:
             more["ExpressionAttributeNames"] = dict(names)
         if values:
             more["ExpressionAttributeValues"] = dict(values)
-        answer = self._call(
+        response = self._call(
             "dynamodb",
             "put_item",
             TableName=table,
@@ -155,11 +155,11 @@ class Aws:
             **more,
             **ACCOUNTED,
         )
-        require_field(answer, "ConsumedCapacity", "dynamodb put_item")
+        require_field(response, "ConsumedCapacity", "dynamodb put_item")
 
     def set_attributes(self, table: str, key: str, attributes: Mapping[str, Any]) -> None:
         """Set the given attributes and preserve all others, creating the item if necessary."""
-        answer = self._call(
+        response = self._call(
             "dynamodb",
             "update_item",
             TableName=table,
@@ -169,21 +169,21 @@ class Aws:
             ExpressionAttributeValues={f":{name}": value for name, value in attributes.items()},
             **ACCOUNTED,
         )
-        require_field(answer, "ConsumedCapacity", "dynamodb update_item")
+        require_field(response, "ConsumedCapacity", "dynamodb update_item")
 
     # SSM Parameter Store
 
     def get_parameter(self, name: str) -> str:
         """Return the decrypted value. Raises Absent if the parameter does not exist."""
-        answer = self._call("ssm", "get_parameter", Name=name, WithDecryption=True)
-        return str(require_field(answer, "Parameter", "ssm get_parameter")["Value"])
+        response = self._call("ssm", "get_parameter", Name=name, WithDecryption=True)
+        return str(require_field(response, "Parameter", "ssm get_parameter")["Value"])
 
     def put_parameter(self, name: str, value: str, key: str) -> None:
         """Write a SecureString. `key` is required because SSM would fall back to the default KMS key."""
-        answer = self._call(
+        response = self._call(
             "ssm", "put_parameter", Name=name, Value=value, Type="SecureString", KeyId=key, Overwrite=True
         )
-        require_field(answer, "Version", "ssm put_parameter")
+        require_field(response, "Version", "ssm put_parameter")
 
     # CloudWatch
 
@@ -217,8 +217,8 @@ class Aws:
         arguments = {**which, "MaxRecords": GROUPS_A_CALL}
         return {
             raw["AutoScalingGroupName"]: read_group(raw)
-            for answer in self._pages("autoscaling", "describe_auto_scaling_groups", arguments)
-            for raw in require_field(answer, "AutoScalingGroups", "autoscaling describe_auto_scaling_groups")
+            for page in self._pages("autoscaling", "describe_auto_scaling_groups", arguments)
+            for raw in require_field(page, "AutoScalingGroups", "autoscaling describe_auto_scaling_groups")
         }
 
     def complete(self, hook: str, group: str, instance: str, result: str) -> bool:
@@ -264,13 +264,13 @@ class Aws:
 
     def end_instance(self, instance: str, *, replaced: bool) -> None:
         """Terminate an instance through its hook, decrementing the desired capacity unless `replaced`."""
-        answer = self._call(
+        response = self._call(
             "autoscaling",
             "terminate_instance_in_auto_scaling_group",
             InstanceId=instance,
             ShouldDecrementDesiredCapacity=not replaced,
         )
-        require_field(answer, "Activity", "autoscaling terminate_instance_in_auto_scaling_group")
+        require_field(response, "Activity", "autoscaling terminate_instance_in_auto_scaling_group")
 
     def set_desired(self, group: str, count: int) -> None:
         """Set the desired capacity. AWS rejects values outside the group's minimum and maximum size."""
@@ -284,19 +284,19 @@ class Aws:
 
     def launch_failure(self, group: str, since: float) -> str:
         """Return the error of a failed launch that started after `since` (Unix time), or an empty string."""
-        what = "autoscaling describe_scaling_activities"
+        action = "autoscaling describe_scaling_activities"
         pages = self._pages("autoscaling", "describe_scaling_activities", {"AutoScalingGroupName": group})
         return failed_launch(
-            (one for page in pages for one in require_field(page, "Activities", what)), since
+            (entry for page in pages for entry in require_field(page, "Activities", action)), since
         )
 
     # Load balancers
 
     def target_states(self, target_group: str) -> dict[str, str]:
         """Return target states by instance ID. Raises Absent if the target group does not exist."""
-        answer = self._call("elbv2", "describe_target_health", TargetGroupArn=target_group)
-        found = require_field(answer, "TargetHealthDescriptions", "elbv2 describe_target_health")
-        return {one["Target"]["Id"]: one["TargetHealth"]["State"] for one in found}
+        response = self._call("elbv2", "describe_target_health", TargetGroupArn=target_group)
+        found = require_field(response, "TargetHealthDescriptions", "elbv2 describe_target_health")
+        return {entry["Target"]["Id"]: entry["TargetHealth"]["State"] for entry in found}
 
     def register_target(self, target_group: str, instance: str) -> None:
         """Register a running instance on the target group's port, even if it is still deregistering."""
@@ -335,7 +335,7 @@ class Aws:
             else:
                 filters = [{"Name": name, "Values": [own, *batch]}, {"Name": "vpc-id", "Values": [vpc]}]
                 listed = self._describe(Filters=filters, MaxResults=1000)
-            part = {one.id: one for one in listed}
+            part = {listed_instance.id: listed_instance for listed_instance in listed}
             if asker not in part:
                 raise Unknown(f"ec2 describe_instances: incomplete response: missing this instance ({asker})")
             found |= part
@@ -344,8 +344,8 @@ class Aws:
     def _describe(self, **arguments: Any) -> list[Instance]:
         return [
             read_instance(raw)
-            for answer in self._pages("ec2", "describe_instances", arguments)
-            for reservation in require_field(answer, "Reservations", "ec2 describe_instances")
+            for page in self._pages("ec2", "describe_instances", arguments)
+            for reservation in require_field(page, "Reservations", "ec2 describe_instances")
             for raw in reservation["Instances"]
         ]
 
@@ -354,29 +354,29 @@ class Aws:
 
         Only the Spot request shows an interruption. The instance state remains running for two more minutes.
         """
-        what, found = "ec2 describe_spot_instance_requests", set()
+        action, found = "ec2 describe_spot_instance_requests", set()
         for batch in _batches(sorted(set(ids)), FILTER_VALUES):
             arguments = {"Filters": [{"Name": "instance-id", "Values": list(batch)}], "MaxResults": 1000}
-            for answer in self._pages("ec2", "describe_spot_instance_requests", arguments):
-                for request in require_field(answer, "SpotInstanceRequests", what):
+            for page in self._pages("ec2", "describe_spot_instance_requests", arguments):
+                for request in require_field(page, "SpotInstanceRequests", action):
                     if request["Status"]["Code"].startswith(ENDING_REQUESTS):
                         found.add(request["InstanceId"])
         return frozenset(found)
 
     def zone_ids(self) -> dict[ZoneName, ZoneId]:
         """Return zone IDs by name. Names are specific to an account; IDs are the same in all accounts."""
-        answer = self._call("ec2", "describe_availability_zones")
-        zones = require_field(answer, "AvailabilityZones", "ec2 describe_availability_zones")
+        response = self._call("ec2", "describe_availability_zones")
+        zones = require_field(response, "AvailabilityZones", "ec2 describe_availability_zones")
         return {ZoneName(zone["ZoneName"]): ZoneId(zone["ZoneId"]) for zone in zones}
 
     def _pages(self, service: str, operation: str, arguments: Mapping[str, Any]) -> Iterable[Any]:
         more: dict[str, str] = {}
         while True:
-            answer = self._call(service, operation, **arguments, **more)
-            yield answer
-            if not answer.get("NextToken"):
+            response = self._call(service, operation, **arguments, **more)
+            yield response
+            if not response.get("NextToken"):
                 return
-            more = {"NextToken": answer["NextToken"]}
+            more = {"NextToken": response["NextToken"]}
 
 
 def _batches(values: Sequence[str], size: int) -> list[Sequence[str]]:
@@ -387,8 +387,8 @@ def read_group(raw: Mapping[str, Any]) -> Group:
     """Parse one DescribeAutoScalingGroups entry. It contains zone names but no zone IDs."""
     policy = raw.get("InstanceLifecyclePolicy") or {}
     suspended = {
-        one["ProcessName"]: one.get("SuspensionReason") or "no reason given"
-        for one in raw.get("SuspendedProcesses", [])
+        entry["ProcessName"]: entry.get("SuspensionReason") or "no reason given"
+        for entry in raw.get("SuspendedProcesses", [])
     }
     return Group(
         name=raw["AutoScalingGroupName"],
@@ -402,13 +402,13 @@ def read_group(raw: Mapping[str, Any]) -> Group:
         zone_names=tuple(map(ZoneName, raw.get("AvailabilityZones", ()))),
         instances=tuple(
             GroupInstance(
-                id=one["InstanceId"],
-                lifecycle=one["LifecycleState"],
-                healthy=one["HealthStatus"].lower() == "healthy",
-                zone_name=ZoneName(one["AvailabilityZone"]),
-                protected=bool(one.get("ProtectedFromScaleIn")),
+                id=instance["InstanceId"],
+                lifecycle=instance["LifecycleState"],
+                healthy=instance["HealthStatus"].lower() == "healthy",
+                zone_name=ZoneName(instance["AvailabilityZone"]),
+                protected=bool(instance.get("ProtectedFromScaleIn")),
             )
-            for one in raw.get("Instances", [])
+            for instance in raw.get("Instances", [])
         ),
     )
 

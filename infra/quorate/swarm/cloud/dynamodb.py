@@ -85,10 +85,10 @@ class TableItems:
             self._read(REQUEST_ITEM, Request.from_json),
             self._read(CHECK_ITEM, Request.from_json),
         )
-        answer = self._read(ANSWER_ITEM, StewardAnswer.from_json)
+        response = self._read(ANSWER_ITEM, StewardAnswer.from_json)
         forecast = self._read(FORECAST_ITEM, DrainForecast.from_json)
-        answered = check is not None and forecast is not None and forecast.request == check.id
-        return Requests(request, answer, None if answered else check, check.id if check else "")
+        has_response = check is not None and forecast is not None and forecast.request == check.id
+        return Requests(request, response, None if has_response else check, check.id if check else "")
 
     def holds(self, pools: Sequence[str]) -> dict[str, PoolHold]:
         """Return the autoscaling holds on these pools, by pool name."""
@@ -285,7 +285,7 @@ def _claim_in(item: Item | None) -> Claim | None:
         state = _value(item, "state", "S")
         if state == "READY":
             listed = _value(item, "addresses", "L")
-            addresses = tuple(str(_value({"addresses": one}, "addresses", "S")) for one in listed)
+            addresses = tuple(str(_value({"addresses": entry}, "addresses", "S")) for entry in listed)
             return Claim(state, cluster_id=str(_value(item, "cluster_id", "S")), addresses=addresses)
         if state == "CREATING":
             owner, nonce = str(_value(item, "owner", "S")), str(_value(item, "nonce", "S"))

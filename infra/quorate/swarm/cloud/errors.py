@@ -47,14 +47,14 @@ def failure_of(what: str, error: ClientError | BotoCoreError) -> Failed | Unknow
     if not isinstance(error, ClientError):
         return Unknown(f"{what}: AWS did not respond ({error})")
     code = error.response.get("Error", {}).get("Code", "")
-    said = f"{what}: AWS returned {code}: {error.response.get('Error', {}).get('Message', '')}".strip()
+    text = f"{what}: AWS returned {code}: {error.response.get('Error', {}).get('Message', '')}".strip()
     if code == "ConditionalCheckFailedException":
         return ConditionFailed(f"{what}: conditional write failed: another writer changed the item")
     if code in DENIALS:
-        return Denied(said)
+        return Denied(text)
     if code in ABSENCES:
-        return Absent(said)
-    return Unknown(said)
+        return Absent(text)
+    return Unknown(text)
 
 
 def require_field(answer: Any, field: str, what: str) -> Any:

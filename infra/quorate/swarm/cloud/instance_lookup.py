@@ -18,7 +18,7 @@ def describe_existing(describe: Callable[[list[str]], list[T]], ids: Iterable[st
 
     One unknown ID fails the whole call, so the call is repeated without the IDs that the error names.
     """
-    remaining = [one for one in ids if _INSTANCE_ID.fullmatch(one)]
+    remaining = [instance for instance in ids if _INSTANCE_ID.fullmatch(instance)]
     while remaining:
         try:
             return describe(remaining)
@@ -26,5 +26,5 @@ def describe_existing(describe: Callable[[list[str]], list[T]], ids: Iterable[st
             unknown = set(_INSTANCE_ID.findall(str(error).partition("InvalidInstanceID.")[2]))
             if unknown.isdisjoint(remaining):
                 raise
-            remaining = [one for one in remaining if one not in unknown]
+            remaining = [instance for instance in remaining if instance not in unknown]
     return []

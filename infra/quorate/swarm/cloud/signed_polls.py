@@ -62,7 +62,7 @@ class SignedPolls:
         if poll and now < poll.expires and self._resend(operation, poll):
             self._polls[key] = poll
             return poll.parsed
-        self._polls = {name: one for name, one in self._polls.items() if now < one.expires}
+        self._polls = {name: poll for name, poll in self._polls.items() if now < poll.expires}
         self._sent = None
         response = getattr(self._client, operation)(**arguments)
         if self._sent is not None:

@@ -85,18 +85,18 @@ class Engine:
             self._api.trust_env = not self._docker_host.startswith("unix://")
         return self._api
 
-    def _ask(self, what: str, call: Callable[[_Client], T]) -> T:
+    def _ask(self, action: str, call: Callable[[_Client], T]) -> T:
         try:
             return call(self._client())
         except APIError as error:
             status = error.response.status_code if error.response is not None else 0
-            raise EngineRefused(what, status, str(error.explanation or error).strip()) from error
+            raise EngineRefused(action, status, str(error.explanation or error).strip()) from error
         except (DockerException, requests.RequestException, OSError) as error:
-            raise Unknown(f"{what}: the engine did not respond ({type(error).__name__})") from error
+            raise Unknown(f"{action}: the engine did not respond ({type(error).__name__})") from error
 
     def _post(
         self,
-        what: str,
+        action: str,
         path: str,
         body: Mapping[str, Any] | None,
         timeout: float,
@@ -104,12 +104,12 @@ class Engine:
     ) -> Any:
         def call(api: APIClient) -> Any:
             url = f"{api.base_url}/v{api.api_version}{path}"
-            answer = api.post(url, json=body, headers=headers, timeout=timeout)
-            if answer.status_code >= requests.codes.bad_request:
-                create_api_error_from_http_exception(requests.HTTPError(response=answer))
-            return answer.json() if answer.content else None
+            response = api.post(url, json=body, headers=headers, timeout=timeout)
+            if response.status_code >= requests.codes.bad_request:
+                create_api_error_from_http_exception(requests.HTTPError(response=response))
+            return response.json() if response.content else None
 
-        return self._ask(what, call)
+        return self._ask(action, call)
 
     def membership(self) -> Membership:
         """Return this engine's swarm membership."""
@@ -154,7 +154,7 @@ class Engine:
 
     def pull(self, image: str, meanwhile: Callable[[], None]) -> None:
         """Pull an image anonymously, calling `meanwhile` on each progress event."""
-        what = f"pull of {image}"
+        action = f"pull of {image}"
 
         def call(api: APIClient) -> str:
             for progress in api.pull(image, stream=True, decode=True):
@@ -163,8 +163,8 @@ class Engine:
                 meanwhile()
             return ""
 
-        if trouble := self._ask(what, call):
-            raise EngineRefused(what, requests.codes.ok, trouble)
+        if problem := self._ask(action, call):
+            raise EngineRefused(action, requests.codes.ok, problem)
 
     def swarm(self) -> tuple[str, str]:
         """Return the cluster ID and the worker token. Requires a manager."""
@@ -253,7 +253,9 @@ class Engine:
                 raise
             existing = {node.id for node in self.nodes()} | {service.id for service in self.services()}
             remaining = {
-                key: [one for one in values if one in existing] if key in {"node", "service"} else values
+                key: [value for value in values if value in existing]
+                if key in {"node", "service"}
+                else values
                 for key, values in filters.items()
             }
             if remaining == filters:
@@ -342,10 +344,10 @@ def read_nodes(raws: Sequence[Mapping[str, Any]]) -> tuple[Node, ...]:
     newest: dict[str, str] = {}
     for raw in sorted(raws, key=lambda raw: str(raw.get("CreatedAt", ""))):
         newest[(raw.get("ManagerStatus") or {}).get("Addr") or raw["ID"]] = raw["ID"]
-    living = set(newest.values())
+    live = set(newest.values())
     nodes = (read_node(raw) for raw in raws)
     return tuple(
-        replace(node, reachability="unreachable") if node.reachable and node.id not in living else node
+        replace(node, reachability="unreachable") if node.reachable and node.id not in live else node
         for node in nodes
     )
 

@@ -47,9 +47,9 @@ def ask(docker_host: str, path: str, timeout: float = 5.0) -> tuple[int, Any]:
     connection = UnixHTTPConnection(socket_path(docker_host), timeout)
     try:
         connection.request("GET", path)
-        answer = connection.getresponse()
-        body = answer.read()
-        return answer.status, json.loads(body) if body[:1] in b"{[" and body else body.decode(
+        response = connection.getresponse()
+        body = response.read()
+        return response.status, json.loads(body) if body[:1] in b"{[" and body else body.decode(
             errors="replace"
         )
     except (OSError, http.client.HTTPException, ValueError) as error:

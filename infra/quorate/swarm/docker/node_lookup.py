@@ -21,14 +21,14 @@ def has_node(managers: Sequence[str], root: Path, node_id: str) -> bool:
 
     `root` is the path of the swarm's CA certificate.
     """
-    trouble = "no manager is known"
+    problem = "no manager is known"
     for manager in managers:
         try:
             status, _ = call(manager, root, "NodeCA/NodeCertificateStatus", bytes_field(1, node_id.encode()))
         except Unknown as error:
-            trouble = str(error)
+            problem = str(error)
             continue
         if status in {OK, NOT_FOUND}:
             return status == OK
-        trouble = f"{manager} has no leader (gRPC status {status})"
-    raise Unknown(f"cannot determine whether node {node_id} is a member: {trouble}")
+        problem = f"{manager} has no leader (gRPC status {status})"
+    raise Unknown(f"cannot determine whether node {node_id} is a member: {problem}")

@@ -36,7 +36,9 @@ def remove_pending_tasks(engine: Engine, service: SwarmService) -> SwarmService:
     spec = reduced_spec(service, service.replicas - pending)
     engine.update_service(service, spec)
     # After another client's update, the outdated version makes the caller's update fail.
-    return next((one for one in engine.services() if one.id == service.id and one.spec == spec), service)
+    return next(
+        (other for other in engine.services() if other.id == service.id and other.spec == spec), service
+    )
 
 
 @contextmanager

@@ -115,8 +115,8 @@ class StackEngine(Engine):
     def write_service(self, service: SwarmService | None, spec: Raw, login: str) -> list[str]:
         """Update `service`, or create one if it is None. Return the engine's warnings."""
         path = f"/services/{service.id}/update?version={service.version}" if service else "/services/create"
-        what = f"service {'update' if service else 'create'} {spec['Name']}"
-        result = self._post(what, path, spec, self._timeout, {"X-Registry-Auth": login} if login else None)
+        action = f"service {'update' if service else 'create'} {spec['Name']}"
+        result = self._post(action, path, spec, self._timeout, {"X-Registry-Auth": login} if login else None)
         return list((result or {}).get("Warnings") or ())
 
     def swarm_network(self, name: str) -> Raw | None:
@@ -133,7 +133,7 @@ class StackEngine(Engine):
 
     def has_plugin(self, name: str) -> bool:
         plugins = self._call("plugin list", lambda api: api.plugins()) or ()
-        return any(one["Enabled"] and one["Name"] in {name, f"{name}:latest"} for one in plugins)
+        return any(plugin["Enabled"] and plugin["Name"] in {name, f"{name}:latest"} for plugin in plugins)
 
     def stack(self, name: str) -> StackState:
         """Return a stack's services and all their tasks. The result is empty for an unknown stack."""
@@ -194,13 +194,13 @@ class StackEngine(Engine):
             adapter.get_connection = lambda *_: pool
         return super()._client()
 
-    def _call(self, what: str, call: Callable[[Any], Any]) -> Any:
+    def _call(self, action: str, call: Callable[[Any], Any]) -> Any:
         """Call an SDK method that has no type annotations."""
-        return self._ask(what, call)
+        return self._ask(action, call)
 
-    def _remove(self, what: str, call: Callable[[Any], Any]) -> None:
+    def _remove(self, action: str, call: Callable[[Any], Any]) -> None:
         try:
-            self._ask(what, call)
+            self._ask(action, call)
         except EngineRefused as refusal:
             if refusal.status != HTTPStatus.NOT_FOUND:
                 raise

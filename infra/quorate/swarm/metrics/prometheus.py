@@ -36,11 +36,11 @@ def read_series(text: str, names: Collection[str]) -> Iterator[tuple[str, dict[s
             rest = line[position:].lstrip()
             if not rest.startswith("}"):
                 continue
-            words = rest[1:].split()
+            fields = rest[1:].split()
         else:
-            words = line[position:].split()
+            fields = line[position:].split()
         try:
-            value = float(words[0])
+            value = float(fields[0])
         except (IndexError, ValueError):
             continue
         yield named[1], labels, value

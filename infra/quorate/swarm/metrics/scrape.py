@@ -59,8 +59,8 @@ def fetch_pages(addresses: Sequence[PageAddress], seconds: float, most_bytes: in
             except TimeoutError:
                 return FetchedPage(trouble=f"timed out after {seconds:g} s")
             except OSError as error:
-                trouble = os.strerror(error.errno).lower() if error.errno else str(error)
-                return FetchedPage(trouble=trouble, refused=isinstance(error, ConnectionRefusedError))
+                problem = os.strerror(error.errno).lower() if error.errno else str(error)
+                return FetchedPage(trouble=problem, refused=isinstance(error, ConnectionRefusedError))
 
         return await asyncio.gather(*map(fetch, addresses))
 

@@ -24,7 +24,9 @@ def unpinned(
     services: Iterable[SwarmService], plan: Plan | None, nodes: Sequence[Node]
 ) -> list[SwarmService]:
     """Return the services as their users wrote them, with the pools' disposable patterns applied."""
-    workload = Workload(tuple(replace(one, spec=with_pin(unreduced_spec(one), None)) for one in services))
+    workload = Workload(
+        tuple(replace(service, spec=with_pin(unreduced_spec(service), None)) for service in services)
+    )
     snapshot = Snapshot(0.0, "", "", "", tuple(nodes), plan=plan, workload=workload)
     return list(with_pool_marks(snapshot).workload.services)
 
@@ -38,7 +40,9 @@ def data_mounts(service: SwarmService) -> list[LocalMount]:
 
 def named_mounts(service: SwarmService) -> tuple[str, ...]:
     """Return the names of the data mounts that the service's next task on the same node would reuse."""
-    return tuple(sorted({one.name for one in data_mounts(service) if one.kind is not MountKind.ANONYMOUS}))
+    return tuple(
+        sorted({mount.name for mount in data_mounts(service) if mount.kind is not MountKind.ANONYMOUS})
+    )
 
 
 def why_not_pinnable(service: SwarmService) -> str:

@@ -13,8 +13,8 @@ from quorate.swarm.state.services import Leaving
 
 def named(forecasts: Iterable[ServiceForecast], fate: Leaving) -> str:
     """List the services with the given outcome and their reasons, or return an empty string."""
-    say = partial("{0.service}, because {0.reason}".format)
-    return "; ".join(say(one) for one in forecasts if one.fate == fate)
+    describe = partial("{0.service}, because {0.reason}".format)
+    return "; ".join(describe(entry) for entry in forecasts if entry.fate == fate)
 
 
 def service_refusals(request: Request, services: Sequence[ServiceForecast]) -> Iterator[Refused]:

@@ -31,8 +31,8 @@ def rule_of(service: SwarmService) -> ScaleRule | None:
     rule = read_rule(labels)
     for signal in RESOURCES:
         if signal in rule.targets and not _allowance(service.template, signal):
-            bound = f"a percentage requires a {signal} limit or reservation, and the service has neither"
-            raise InvalidLabel(signal, labels[signal], bound)
+            limit = f"a percentage requires a {signal} limit or reservation, and the service has neither"
+            raise InvalidLabel(signal, labels[signal], limit)
     return rule
 
 

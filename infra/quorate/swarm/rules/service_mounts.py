@@ -31,8 +31,11 @@ def may_run_on(service: SwarmService, node: Node) -> bool:
     if node.availability == "drain" and (node.member or node.labels.get(LABEL_SCHEDULABLE) == "false"):
         return False
     info = NodeInfo(node.id, node.hostname, node.address, node.role, labels=node.labels)
-    constraints = (one.strip() for one in constraints_of(service.spec))
-    return all(one.lower().startswith(UNKNOWN_ATTRIBUTES) or satisfies(info, one) for one in constraints)
+    constraints = (constraint.strip() for constraint in constraints_of(service.spec))
+    return all(
+        constraint.lower().startswith(UNKNOWN_ATTRIBUTES) or satisfies(info, constraint)
+        for constraint in constraints
+    )
 
 
 def _resolves_to(service: SwarmService, source: LocalMount, mount: LocalMount) -> bool:
@@ -84,7 +87,9 @@ class ServiceSpecs:
                 self._class_of(mount, service) if service else MountClass.DATA
                 for service in map(self._by_name.get, names)
             }
-            safest = next((one for one in MountClass if one in classes), MountClass.DATA)
+            safest = next(
+                (mount_class for mount_class in MountClass if mount_class in classes), MountClass.DATA
+            )
             found[safest].append(replace(mount, services=names))
         return NodeInventory(
             data=tuple(found[MountClass.DATA]),
@@ -115,7 +120,7 @@ class ServiceSpecs:
         # Scaling to 0 deletes a service's task history, so only its constraints limit where it has run.
         services |= {service.id for service in self._idle if may_run_on(service, node)}
         for key in services:
-            yield from (one for one in self._mounts.get(key, ()) if one.kind is not MountKind.ANONYMOUS)
+            yield from (mount for mount in self._mounts.get(key, ()) if mount.kind is not MountKind.ANONYMOUS)
 
     def replicas(self) -> dict[str, Replicas]:
         """Return the task counts of the services whose tasks were listed, by name."""

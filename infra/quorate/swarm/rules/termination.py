@@ -100,7 +100,9 @@ def termination_refusals(
     If one of `verdicts` is refused, so are the refused `candidates`: the operator may prefer one of those.
     """
     if any(assessment.refused for assessment in verdicts):
-        verdicts = list(dict.fromkeys([*verdicts, *(one for one in candidates if one.refused)]))
+        verdicts = list(
+            dict.fromkeys([*verdicts, *(assessment for assessment in candidates if assessment.refused)])
+        )
     for outcome, code in CODES.items():
         if found := [assessment for assessment in verdicts if assessment.outcome is outcome]:
             listed = "; ".join(map(str, found))
@@ -110,19 +112,24 @@ def termination_refusals(
 def with_assessments(forecast: DrainForecast, verdicts: Sequence[Assessment]) -> DrainForecast:
     """Add what the instances hold to a forecast, as fields and as lines for the operator."""
     notes = []
-    for one in verdicts:
-        if one.data:
-            notes.append(f"Terminating {one.name} deletes {', '.join(map(str, one.data))}")
-        if one.replicated:
-            mounts = ", ".join(map(str, one.replicated))
-            notes.append(f"{one.name} holds replicated {mounts}: such nodes are terminated one at a time")
-    for note in sorted({one.note for one in verdicts} - {""}):
-        notes.append(
-            f"{', '.join(one.name for one in verdicts if one.note == note)}: volumes are listed {note}"
-        )
+    for assessment in verdicts:
+        if assessment.data:
+            notes.append(f"Terminating {assessment.name} deletes {', '.join(map(str, assessment.data))}")
+        if assessment.replicated:
+            mounts = ", ".join(map(str, assessment.replicated))
+            notes.append(
+                f"{assessment.name} holds replicated {mounts}: such nodes are terminated one at a time"
+            )
+    for note in sorted({assessment.note for assessment in verdicts} - {""}):
+        names = ", ".join(assessment.name for assessment in verdicts if assessment.note == note)
+        notes.append(f"{names}: volumes are listed {note}")
     return replace(
         forecast,
         notes=(*notes, *forecast.notes),
-        volumes={one.instance: tuple(mount.name for mount in one.data) for one in verdicts if one.data},
-        replicated=tuple(one.instance for one in verdicts if one.replicated),
+        volumes={
+            assessment.instance: tuple(mount.name for mount in assessment.data)
+            for assessment in verdicts
+            if assessment.data
+        },
+        replicated=tuple(assessment.instance for assessment in verdicts if assessment.replicated),
     )

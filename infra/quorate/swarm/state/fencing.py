@@ -79,17 +79,17 @@ def find_survivors(
     roles, retained, waiting = dict(known), set(), []
     for group in groups:
         slot, _ = ClusterNames(cluster).slot_or_pool(group.name)
-        for one in group.instances:
-            if one.id in known or not one.lifecycle.startswith(NOT_JOINED):
-                roles[one.id] = "manager" if slot else known.get(one.id, "worker")
-            elif slot and one.id in instances and instances[one.id].state == "running":
-                waiting.append(one.id)
-            if one.retained:
-                retained.add(one.id)
+        for instance in group.instances:
+            if instance.id in known or not instance.lifecycle.startswith(NOT_JOINED):
+                roles[instance.id] = "manager" if slot else known.get(instance.id, "worker")
+            elif slot and instance.id in instances and instances[instance.id].state == "running":
+                waiting.append(instance.id)
+            if instance.retained:
+                retained.add(instance.id)
     states = {
-        name: "retained" if name in retained and not one.ended else one.state
-        for name, one in sorted(instances.items())
-        if name in roles and not one.terminated
+        name: "retained" if name in retained and not instance.ended else instance.state
+        for name, instance in sorted(instances.items())
+        if name in roles and not instance.terminated
     }
     return Survivors(
         managers={name: state for name, state in states.items() if roles[name] == "manager"},

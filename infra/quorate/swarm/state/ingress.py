@@ -34,18 +34,18 @@ class IngressState:
 
 def published_ports(service: SwarmService) -> tuple[PublishedPort, ...]:
     """Return the explicitly published ports. A port that Swarm assigns cannot be a listener target."""
-    bound = f"node.labels.{LABEL_INGRESS}=={INGRESS_IN}"
+    constraint = f"node.labels.{LABEL_INGRESS}=={INGRESS_IN}"
     return tuple(
         PublishedPort(
             service.name,
-            one.get("Protocol") or "tcp",
-            int(one["PublishedPort"]),
-            mesh=one.get("PublishMode") != "host",
+            entry.get("Protocol") or "tcp",
+            int(entry["PublishedPort"]),
+            mesh=entry.get("PublishMode") != "host",
             is_global="Global" in (service.spec.get("Mode") or {}),
-            needs_label=any(rule.replace(" ", "") == bound for rule in constraints_of(service.spec)),
+            needs_label=any(rule.replace(" ", "") == constraint for rule in constraints_of(service.spec)),
         )
-        for one in (service.spec.get("EndpointSpec") or {}).get("Ports") or ()
-        if one.get("PublishedPort")
+        for entry in (service.spec.get("EndpointSpec") or {}).get("Ports") or ()
+        if entry.get("PublishedPort")
     )
 
 

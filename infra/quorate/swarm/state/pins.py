@@ -50,7 +50,9 @@ def with_pin(spec: Raw, pin: Pin | None) -> Raw:
     template = spec.get("TaskTemplate") or {}
     placement: dict[str, Any] = dict(template.get("Placement") or {})
     constraints = list(placement.pop("Constraints", None) or ())
-    if ours := [index for index, one in enumerate(constraints) if former and former.matches(one)]:
+    if ours := [
+        index for index, constraint in enumerate(constraints) if former and former.matches(constraint)
+    ]:
         del constraints[ours[-1]]  # The user may have the same constraint.
     if limited and placement.get("MaxReplicas") == 1:
         del placement["MaxReplicas"]
@@ -68,7 +70,8 @@ def with_respelled_pin(spec: Raw, pin: Pin) -> Raw:
     """Return a pinned spec whose constraints differ only in spaces, so that Swarm replaces a pending task."""
     other = {pin.constraint: pin.constraint.replace("==", " == ")}
     constraints = [
-        other.get(one, pin.constraint) if pin.matches(one) else one for one in constraints_of(spec)
+        other.get(constraint, pin.constraint) if pin.matches(constraint) else constraint
+        for constraint in constraints_of(spec)
     ]
     template = spec["TaskTemplate"]
     placement = {**template["Placement"], "Constraints": constraints}
@@ -86,10 +89,10 @@ def with_pin_as_in(spec: Raw, pin: Pin | None, live: Raw) -> Raw:
 def has_pin(spec: Raw, pin: Pin | None) -> bool:
     """Return whether `with_pin` would change nothing but the order and spelling of the constraints."""
 
-    def essence(one: Raw) -> object:
-        placement = (one.get("TaskTemplate") or {}).get("Placement") or {}
-        constraints = sorted(constraint.replace(" ", "") for constraint in constraints_of(one))
-        return one.get("Labels"), constraints, placement.get("MaxReplicas")
+    def essence(reference: Raw) -> object:
+        placement = (reference.get("TaskTemplate") or {}).get("Placement") or {}
+        constraints = sorted(constraint.replace(" ", "") for constraint in constraints_of(reference))
+        return reference.get("Labels"), constraints, placement.get("MaxReplicas")
 
     return essence(spec) == essence(with_pin(spec, pin))
 

@@ -34,7 +34,9 @@ class PoolSize:
     @property
     def staying(self) -> frozenset[str]:
         """The instances that are not terminating."""
-        return frozenset(one for one, state in self.instances.items() if not state.startswith("Terminat"))
+        return frozenset(
+            instance for instance, state in self.instances.items() if not state.startswith("Terminat")
+        )
 
     @property
     def unprotected(self) -> frozenset[str]:
@@ -66,7 +68,7 @@ def failed_launch(activities: Iterable[Mapping[str, Any]], since: float) -> str:
     DescribeScalingActivities lists activities in progress first, then ended ones, newest first. `activities`
     must have that order, and is read only as far as necessary.
     """
-    for activity in (one for one in activities if one["StatusCode"] in ENDED):
+    for activity in (activity for activity in activities if activity["StatusCode"] in ENDED):
         if activity["StartTime"].timestamp() < since:
             break
         if activity["StatusCode"] != "Successful":

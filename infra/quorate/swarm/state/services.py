@@ -220,7 +220,7 @@ class Workload:
     tasks: tuple[ServiceTask, ...] = ()
 
     def service(self, service: str) -> SwarmService:
-        return next(one for one in self.services if one.id == service)
+        return next(other for other in self.services if other.id == service)
 
 
 def read_service(raw: Raw) -> SwarmService:
@@ -312,10 +312,10 @@ def replacement_order(service: SwarmService) -> str:
     Swarm defaults to stop-first, and the spec does not show whether a user chose it. Multiple replicas
     already run concurrently, but a single replica may depend on being the only one.
     """
-    asked = service.labels.get(LABEL_DRAIN_ORDER)
-    if asked is not None:
+    wanted = service.labels.get(LABEL_DRAIN_ORDER)
+    if wanted is not None:
         # An invalid value must not cause two copies of a singleton task to run.
-        return START_FIRST if asked == START_FIRST else STOP_FIRST
+        return START_FIRST if wanted == START_FIRST else STOP_FIRST
     own = (service.spec.get("UpdateConfig") or {}).get("Order", "")
     return str(own) if service.replicas == 1 else START_FIRST
 
@@ -332,7 +332,7 @@ def _bound_to_place(service: SwarmService) -> str | None:
     named = [container.get("Hostname", ""), *(container.get("Env") or ())]
     named += [mount.get("Source") or "" for mount in container.get("Mounts") or ()]
     # Task IDs are unique, so a replacement never reuses a name derived from one.
-    if any(".Task." in one.replace(".Task.ID", "") for one in named):
+    if any(".Task." in constraint.replace(".Task.ID", "") for constraint in named):
         return "each of its tasks has its own identity"
     return None
 

@@ -176,8 +176,8 @@ class Group:
     @cached_property
     def size(self) -> PoolSize:
         """The group's capacity and instance states, for pool scaling."""
-        states = {one.id: one.lifecycle for one in self.instances}
-        protected = frozenset(one.id for one in self.instances if one.protected)
+        states = {instance.id: instance.lifecycle for instance in self.instances}
+        protected = frozenset(instance.id for instance in self.instances if instance.protected)
         return PoolSize(self.desired, self.smallest, self.largest, states, protected, self.suspended)
 
     @property
@@ -225,22 +225,22 @@ class Requests:
     @property
     def open(self) -> Request | None:
         """The request, unless it has a final response."""
-        answered = (
+        has_response = (
             self.answer is not None and self.request is not None and self.answer.request == self.request.id
         )
-        finished = answered and self.answer is not None and self.answer.finished
+        finished = has_response and self.answer is not None and self.answer.finished
         return None if finished else self.request
 
     @property
     def progress(self) -> StewardAnswer | None:
         """The latest response to the open request."""
-        asked = self.open
-        return self.answer if asked and self.answer and self.answer.request == asked.id else None
+        wanted = self.open
+        return self.answer if wanted and self.answer and self.answer.request == wanted.id else None
 
     @property
     def new(self) -> tuple[Request, ...]:
         """The requests with no response yet. Starting one requires reading every service."""
-        return tuple(one for one in (None if self.progress else self.open, self.check) if one)
+        return tuple(request for request in (None if self.progress else self.open, self.check) if request)
 
     @property
     def awaits_backup(self) -> bool:

@@ -33,8 +33,11 @@ class StackState:
     @property
     def specs(self) -> dict[str, Raw]:
         """Service specs by name, without pins and Quorate's temporary changes."""
-        services = (replace(one, spec=unreduced_spec(one)) for one in self.services)
-        return {one.name: with_pin(restored_spec(one) if one.touched else one.spec, None) for one in services}
+        services = (replace(service, spec=unreduced_spec(service)) for service in self.services)
+        return {
+            service.name: with_pin(restored_spec(service) if service.touched else service.spec, None)
+            for service in services
+        }
 
     def tasks_of(self, service: SwarmService) -> list[ServiceTask]:
         return [task for task in self.tasks if task.service == service.id]

@@ -79,7 +79,7 @@ def moved_spec(
     new["FailureAction"], new["MaxFailureRatio"] = "pause", 0
     new["Monitor"] = max(new.get("Monitor", 0), MONITOR_NANOSECONDS)
     spec["UpdateConfig"] = new
-    everywhere = [one for one in constraints_of(spec) if one not in _ours(service)]
+    everywhere = [constraint for constraint in constraints_of(spec) if constraint not in _ours(service)]
     _set_constraints(spec, [*everywhere, *map(constraint_against, nodes)])
     record = _record(sorted(nodes), own, new, service.own_count)
     _restore_platforms(spec, service)
@@ -134,7 +134,9 @@ def restored_spec(service: SwarmService) -> dict[str, Any]:
         spec.pop("UpdateConfig", None)
     else:
         spec["UpdateConfig"] = own
-    _set_constraints(spec, [one for one in constraints_of(spec) if one not in _ours(service)])
+    _set_constraints(
+        spec, [constraint for constraint in constraints_of(spec) if constraint not in _ours(service)]
+    )
     _restore_platforms(spec, service)
     if service.own_count is not None and service.replicas == service.own_count + 1:
         spec["Mode"] = {"Replicated": {"Replicas": service.own_count}}

@@ -33,6 +33,8 @@ def reason_to_leave(service: SwarmService, tasks: Sequence[ServiceTask]) -> str:
         return "a task is being replaced"
     present = container_settings(service.template)
     # Swarm sets the update status shortly after the spec changes.
-    if not service.update and any(container_settings(one.template) != present for one in tasks if one.stays):
+    if not service.update and any(
+        container_settings(task.template) != present for task in tasks if task.stays
+    ):
         return UPDATE_STATES["updating"]
     return ""

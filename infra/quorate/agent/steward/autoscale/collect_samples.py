@@ -114,24 +114,26 @@ def collect_round(
     for task in tasks:
         if task.state == "running" and task.service in names:
             running[task.node][task.id] = task
-    asked = [node for node in nodes if node.id in running and not node.down]
+    wanted = [node for node in nodes if node.id in running and not node.down]
     addresses = []
-    for node in asked:
+    for node in wanted:
         own = {
-            one.service: metrics[one.service] for one in running[node.id].values() if one.service in metrics
+            task.service: metrics[task.service]
+            for task in running[node.id].values()
+            if task.service in metrics
         }
         addresses.append(PageAddress(node.address, port, SampleQuery(interval, own).path))
     samples: dict[str, TaskSample] = {}
-    troubles: list[str] = []
-    for node, page in zip(asked, fetch_pages(addresses, RESPONSE_SECONDS, MAX_BYTES), strict=True):
+    problems: list[str] = []
+    for node, page in zip(wanted, fetch_pages(addresses, RESPONSE_SECONDS, MAX_BYTES), strict=True):
         if page.trouble:
-            troubles.append(f"cannot read samples from {node.hostname_or_id} on port {port}: {page.trouble}")
+            problems.append(f"cannot read samples from {node.hostname_or_id} on port {port}: {page.trouble}")
             continue
         found, faults = read_samples(page.body.decode(errors="replace"), running[node.id])
         samples |= found
-        troubles += [f"service {names[key]} on {node.hostname_or_id}: {text}" for key, text in faults.items()]
-    more = [f"and {len(troubles) - MAX_PROBLEMS} more sampling errors"] * (len(troubles) > MAX_PROBLEMS)
-    return SampleRound(samples, (*troubles[:MAX_PROBLEMS], *more))
+        problems += [f"service {names[key]} on {node.hostname_or_id}: {text}" for key, text in faults.items()]
+    more = [f"and {len(problems) - MAX_PROBLEMS} more sampling errors"] * (len(problems) > MAX_PROBLEMS)
+    return SampleRound(samples, (*problems[:MAX_PROBLEMS], *more))
 
 
 def read_samples(text: str, tasks: Mapping[str, ServiceTask]) -> tuple[dict[str, TaskSample], dict[str, str]]:

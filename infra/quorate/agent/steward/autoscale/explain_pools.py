@@ -76,19 +76,21 @@ def explain_lacks(
     """Yield a message for each service that stays pending and each unmet headroom requirement."""
     services = purchase.present.services
     empty = [(pool, load) for pool in pools for load in pool.offer.empty_nodes(services.values()).values()]
-    said = {task.service: task.error for task in demand.pending if task.error and task.service in services}
-    for one, count in purchase.uncured.items():
-        cause = _cause(services[one], empty)
-        yield f"service {services[one].name}: {counted(count, 'task')} pending: {cause}"
+    text = {task.service: task.error for task in demand.pending if task.error and task.service in services}
+    for service_id, count in purchase.uncured.items():
+        cause = _cause(services[service_id], empty)
+        yield f"service {services[service_id].name}: {counted(count, 'task')} pending: {cause}"
     # A task with no error has not been evaluated by Swarm yet, because its node has just joined.
-    for one, count in (pending - purchase.waiting).items():
-        if one in said and one not in purchase.waiting:
-            room = f"not scaling out because existing nodes have capacity; Swarm reports: {said[one]}"
-            yield f"service {services[one].name}: {counted(count, 'task')} pending: {room}"
-    bound = Counter(task.service for task in demand.pending if task.bound and task.service in said)
-    for one, count in bound.items():
-        own = f"adding nodes does not help a global service; Swarm reports: {said[one]}"
-        yield f"service {services[one].name}: {counted(count, 'task')} pending: {own}"
+    for service_id, count in (pending - purchase.waiting).items():
+        if service_id in text and service_id not in purchase.waiting:
+            room_message = (
+                f"not scaling out because existing nodes have capacity; Swarm reports: {text[service_id]}"
+            )
+            yield f"service {services[service_id].name}: {counted(count, 'task')} pending: {room_message}"
+    bound_tasks = Counter(task.service for task in demand.pending if task.bound and task.service in text)
+    for service_id, count in bound_tasks.items():
+        own = f"adding nodes does not help a global service; Swarm reports: {text[service_id]}"
+        yield f"service {services[service_id].name}: {counted(count, 'task')} pending: {own}"
     for zone, tasks in purchase.still_exposed.items():
         yield f"losing {zone} would leave {_tasks(tasks, services)} unschedulable: no pool can grow"
     for pool in pools:
@@ -117,9 +119,8 @@ def _cause(service: Service, empty: Sequence[tuple[PoolView, NodeLoad]]) -> str:
 
 
 def _tasks(tasks: Counter[str], services: Mapping[str, Service]) -> str:
-    return (
-        f"{counted(tasks.total(), 'task')} of {_some([services[one].name for one, _ in tasks.most_common()])}"
-    )
+    names = [services[service_id].name for service_id, _ in tasks.most_common()]
+    return f"{counted(tasks.total(), 'task')} of {_some(names)}"
 
 
 def _some(names: Sequence[str]) -> str:

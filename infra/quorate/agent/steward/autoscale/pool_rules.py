@@ -51,9 +51,9 @@ def scale_pools(view: ClusterView, moves: Moves, draft: Draft) -> None:
     pools, memory = view_pools(view, demand, before, zones_out)
     if demand.leading_seconds < warmup:
         draft.poll_within(warmup - demand.leading_seconds)
-        words = f"pool autoscaling is paused: the leader was elected less than {warmup:.0f} s ago"
-        reported = tuple(explain_pool(view, pool, memory, words) for pool in pools)
-        draft.remember_pools(continue_drains(replace(memory, reported=reported, notes=(words,))))
+        text = f"pool autoscaling is paused: the leader was elected less than {warmup:.0f} s ago"
+        reported = tuple(explain_pool(view, pool, memory, text) for pool in pools)
+        draft.remember_pools(continue_drains(replace(memory, reported=reported, notes=(text,))))
         return
 
     pending, young = _pending(view, demand, draft)
@@ -82,14 +82,14 @@ def scale_pools(view: ClusterView, moves: Moves, draft: Draft) -> None:
 def note_unresponsive_workers(draft: Draft) -> None:
     """Preserve pool state while AWS is unreachable, and report that autoscaling is paused."""
     before = draft.before.pools
-    words = "pool autoscaling is paused: AWS is not responding"
-    draft.remember_pools(replace(before, notes=(words,)) if before.reported else before)
+    text = "pool autoscaling is paused: AWS is not responding"
+    draft.remember_pools(replace(before, notes=(text,)) if before.reported else before)
 
 
 def _zones_out(view: ClusterView) -> frozenset[str]:
     """Return the zones whose nodes are all unresponsive or whose EC2 state is unknown."""
     used = {slot.zone for slot in view.plan.slots} | {
-        one.listed.zone for one in view.assignments if one.listed.in_service
+        host.listed.zone for host in view.assignments if host.listed.in_service
     }
     return frozenset(
         zone
@@ -106,8 +106,8 @@ def _reason_not_to_scale_in(view: ClusterView, zones_out: frozenset[str], warmup
         return f"the leader was elected less than {warmup:.0f} s ago"
     if requests is None:
         return "cannot read operator requests from the coordination table"
-    workers = [one for one in view.assignments if one.pool and one.listed.in_service]
-    silent = sum(not any(node.ready for node in view.nodes_of(one)) for one in workers)
+    workers = [host for host in view.assignments if host.pool and host.listed.in_service]
+    silent = sum(not any(node.ready for node in view.nodes_of(host)) for host in workers)
     return f"{silent} of {len(workers)} workers are not ready" if 3 * silent > len(workers) else ""
 
 
@@ -128,7 +128,7 @@ def _as_capacity(view: ClusterView, now: Occupancy, memory: PoolMemory) -> Occup
     A node being scaled in is usable, because it is reactivated before any launch. A terminating node is not.
     """
     ending = {
-        node.id for one in view.assignments if is_ending(view, one, memory) for node in view.nodes_of(one)
+        node.id for host in view.assignments if is_ending(view, host, memory) for node in view.nodes_of(host)
     }
     returning = {node.id for node in now.nodes if LABEL_UNNEEDED in node.labels} - ending
     lifted = set(map(constraint_against, returning))
@@ -139,7 +139,12 @@ def _as_capacity(view: ClusterView, now: Occupancy, memory: PoolMemory) -> Occup
             for node in now.nodes
         ),
         services=tuple(
-            replace(service, constraints=tuple(one for one in service.constraints if one not in lifted))
+            replace(
+                service,
+                constraints=tuple(
+                    constraint for constraint in service.constraints if constraint not in lifted
+                ),
+            )
             for service in now.services
         ),
     )

@@ -75,18 +75,19 @@ class PoolScaler:
     def record(self, decision: Decision, done: Collection[Action | str]) -> None:
         """Record a pass for the report. `done` has the actions that succeeded."""
         # Callers written for earlier releases pass descriptions.
-        described = {one for one in done if isinstance(one, str)}
+        described = {action for action in done if isinstance(action, str)}
         self._rebalancing = any(
-            one.node or one.searching for one in decision.memory.pools.rebalancing.values()
+            rebalancing.node or rebalancing.searching
+            for rebalancing in decision.memory.pools.rebalancing.values()
         )
         for action in decision.actions:
             if isinstance(action, PoolAction) and (action in done or describe(action) in described):
                 self.log.decided(f"pool {action.pool}", action.reason)
                 self._not_done.pop(action.pool, None)
             elif isinstance(action, PoolAction):
-                words = f"pool {action.pool}: the leader failed to {describe(action)}; see its journal"
-                self._not_done[action.pool] = words, self.clock()
-        failed = [words for words, at in self._not_done.values() if self.clock() - at < FORMER_SECONDS]
+                text = f"pool {action.pool}: the leader failed to {describe(action)}; see its journal"
+                self._not_done[action.pool] = text, self.clock()
+        failed = [text for text, at in self._not_done.values() if self.clock() - at < FORMER_SECONDS]
         memory, former = decision.memory.pools, self.notes
         self.reported, self.notes = memory.reported, (*filter(None, [self._trouble]), *failed, *memory.notes)
         for note in self.notes:

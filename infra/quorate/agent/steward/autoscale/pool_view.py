@@ -107,10 +107,14 @@ def _remember(
             if pool in groups and groups[pool].desired < desired and now - at < SHOWN_SECONDS
         },
         ended_at={
-            one: at for one, at in before.ended_at.items() if one in listed and now - at < SHOWN_SECONDS
+            instance: at
+            for instance, at in before.ended_at.items()
+            if instance in listed and now - at < SHOWN_SECONDS
         },
         expected_since={
-            one: before.expected_since.get(one, now) for one in sorted(listed) if one not in joined
+            instance: before.expected_since.get(instance, now)
+            for instance in sorted(listed)
+            if instance not in joined
         },
         waiting_since=waiting,
         refused_since={pool: before.refused_since.get(pool, now) for pool in demand.launch_failures},
@@ -135,15 +139,17 @@ def _view_pool(
         largest=min(group.largest, planned.maximum),
         # Standby and detaching instances do not count toward the desired capacity.
         instances={
-            one: state
-            for one, state in group.size.instances.items()
-            if one not in ended and state.startswith(("Pending", "InService"))
+            instance: state
+            for instance, state in group.size.instances.items()
+            if instance not in ended and state.startswith(("Pending", "InService"))
         },
     )
     staying = size.staying
-    zone_of = {one.id: one.zone for one in group.instances if one.id in staying}
+    zone_of = {instance.id: instance.zone for instance in group.instances if instance.id in staying}
     newcomers = staying & memory.expected_since.keys()
-    overdue = frozenset(one for one in newcomers if now - memory.expected_since[one] >= LAUNCH_SECONDS)
+    overdue = frozenset(
+        instance for instance in newcomers if now - memory.expected_since[instance] >= LAUNCH_SECONDS
+    )
     stalled = now - memory.waiting_since.get(name, now) >= LAUNCH_SECONDS
     failure = _failure(group, demand, name, now - memory.refused_since.get(name, now), stalled=stalled)
     hold = demand.holds.get(name)
@@ -157,7 +163,11 @@ def _view_pool(
         room=0 if hold or failure else max(0, size.largest - size.desired),
         sizes=Counter(zone_of.values()),
         members=frozenset(node.id for node in members),
-        launched=tuple(zone_of[one] for one in newcomers - overdue if zone_of[one] in zones and not stalled),
+        launched=tuple(
+            zone_of[instance]
+            for instance in newcomers - overdue
+            if zone_of[instance] in zones and not stalled
+        ),
         unlaunched=0 if failure else max(0, size.desired - len(staying)),
         headroom=planned.headroom,
         zone_headroom=planned.zone_headroom,

@@ -37,9 +37,12 @@ class Removal:
         ids = {
             *memory.leaving,
             *also_leaving,
-            *(one.node for one in memory.rebalancing.values() if one.until),
+            *(rebalancing.node for rebalancing in memory.rebalancing.values() if rebalancing.until),
         }
-        leaving = {*memory.ended_at, *(f"{self.nodes[one].instance}" for one in ids & self.nodes.keys())}
+        leaving = {
+            *memory.ended_at,
+            *(f"{self.nodes[node_id].instance}" for node_id in ids & self.nodes.keys()),
+        }
         return self.checker.check(f"{node.instance}", leaving=leaving, keep_copies=KEEP_COPIES)
 
     def preview(self, node: Node) -> Assessment:
@@ -54,7 +57,9 @@ class Removal:
                 pinned |= dict.fromkeys(nodes, reason)
         targets = TargetsView(self._view)
         for listener in targets.listeners:
-            healthy = [one for one, state in (targets.states(listener) or {}).items() if state == HEALTHY]
+            healthy = [
+                instance for instance, state in (targets.states(listener) or {}).items() if state == HEALTHY
+            ]
             for node in self._view.nodes_labelled.get(healthy[0], ()) if len(healthy) == 1 else ():
                 pinned[node.id] = f"listener {listener.name}, because it has no other healthy target"
         return pinned
@@ -62,7 +67,11 @@ class Removal:
     @cached_property
     def updating(self) -> set[str]:
         """The nodes that run a service which a user is updating."""
-        found = (nodes for one, nodes in self._placements if one.update in UPDATING and not one.touched)
+        found = (
+            nodes
+            for placement, nodes in self._placements
+            if placement.update in UPDATING and not placement.touched
+        )
         return set[str]().union(*found)
 
     @cached_property
@@ -93,9 +102,9 @@ class Removal:
     def drain_failure(self, node: Node, until: float) -> str:
         """Return why the node's drain has failed; empty if it can continue."""
         workload = self._view.snapshot.workload
-        there = {task.service for task in workload.tasks if task.alive and task.node == node.id}
+        service_ids = {task.service for task in workload.tasks if task.alive and task.node == node.id}
         # Use this pass's services: one may have arrived on the node since all tasks were last read.
-        services = [service for service in workload.services if service.id in there]
+        services = [service for service in workload.services if service.id in service_ids]
         pinned = next(filter(None, map(_reason_not_to_move, services)), "")
         if reason := self._moves.failure([node.id]) or pinned:
             return reason

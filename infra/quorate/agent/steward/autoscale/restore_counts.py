@@ -31,7 +31,9 @@ class CountRestorer:
 
     def step(self, services: Iterable[SwarmService], now: float) -> float:
         """Restore the services that are overdue, and return the time of the next attempt."""
-        reduced = {(one.id, one.version): one for one in services if LABEL_REDUCED in one.labels}
+        reduced = {
+            (service.id, service.version): service for service in services if LABEL_REDUCED in service.labels
+        }
         self._due = {key: self._due.get(key, now + GRACE_SECONDS) for key in reduced}
         for key, service in reduced.items():
             if now >= self._due[key]:

@@ -47,12 +47,12 @@ class ScaleIn:
         for pool in pools:
             if reason := self.busy(pool.name, memory) or _reason_to_stay(pool, purchase):
                 self._barred[pool.name] = reason
-        most = {pool.name: pool.size.above_minimum for pool in pools if pool.name not in self._barred}
-        movable = [node for pool in pools if pool.name in most for node in self._movable(pool, memory)]
+        limits = {pool.name: pool.size.above_minimum for pool in pools if pool.name not in self._barred}
+        movable = [node for pool in pools if pool.name in limits for node in self._movable(pool, memory)]
         search = UnneededNodes(verified=True)
         if movable:
             now = self._simulation(purchase, memory)
-            search = find_unneeded(now, [pool.offer for pool in pools], movable, most, memory.search)
+            search = find_unneeded(now, [pool.offer for pool in pools], movable, limits, memory.search)
         since = {node: memory.unneeded_since.get(node, self._draft.now) for node in search.nodes}
         return replace(memory, search=search, unneeded_since=since)
 
@@ -60,9 +60,9 @@ class ScaleIn:
         """Start removing nodes that have been unneeded for long enough, a few at a time."""
         by_name, leaving = {pool.name: pool for pool in pools}, dict(memory.leaving)
         workers = sum(not node.member for node in self._nodes.values())
-        most = max(1, min(MAX_AT_ONCE, workers // SHARE_AT_ONCE))
+        limit = max(1, min(MAX_AT_ONCE, workers // SHARE_AT_ONCE))
         waiting = {pool for pool, retry in memory.scale_in_retry.items() if retry.at > self._draft.now}
-        for node in (self._nodes[one] for one in memory.search.nodes if one not in leaving):
+        for node in (self._nodes[instance] for instance in memory.search.nodes if instance not in leaving):
             pool = by_name[node.labels[LABEL_POOL]]
             left = memory.unneeded_since[node.id] + pool.planned.unneeded_seconds - self._draft.now
             if left > 0 or not memory.search.verified:
@@ -70,7 +70,7 @@ class ScaleIn:
             if left > 0 or node.id in self._removal.updating:
                 # Later nodes wait too, because only this order keeps the zones balanced.
                 waiting.add(pool.name)
-            if memory.search.verified and pool.name not in waiting and len(leaving) < most:
+            if memory.search.verified and pool.name not in waiting and len(leaving) < limit:
                 if self._removal.check(node, memory, leaving).allowed:
                     leaving[node.id] = self._view.snapshot.utc + self._removal.drain_seconds
                 else:
@@ -103,7 +103,7 @@ class ScaleIn:
             self._draft.do(EndInstance(pool, instance, False, reason))
             desired[pool], ended_at[instance] = desired[pool] - 1, self._draft.now
         leaving = {node: until for node, until in memory.leaving.items() if node not in ids}
-        retry = {pool: one for pool, one in memory.scale_in_retry.items() if pool not in dict(drained)}
+        retry = {pool: retry for pool, retry in memory.scale_in_retry.items() if pool not in dict(drained)}
         return replace(memory, leaving=leaving, ended_at=ended_at, scale_in_retry=retry)
 
     end_drained = terminate_drained  # the released name
@@ -131,7 +131,7 @@ class ScaleIn:
                 seconds = self._draft.now - memory.unneeded_since[node_id]
                 reason = f"{node.hostname_or_id} has been unneeded for {seconds:.0f} s: draining it"
                 self._draft.do(MarkUnneeded(pool, node_id, True, reason))
-        in_progress = {*leaving, *(one.node for one in memory.rebalancing.values())}
+        in_progress = {*leaving, *(rebalancing.node for rebalancing in memory.rebalancing.values())}
         called_off = {
             node.id: called_off.get(node.id) or memory.called_off.get(node.id) or "its drain was not finished"
             for node in self._nodes.values()
@@ -140,8 +140,10 @@ class ScaleIn:
         for node_id, reason in called_off.items():
             self._reinstate(self._nodes[node_id], reason)
         # Restart the unneeded timer of these nodes.
-        since = {one: at for one, at in memory.unneeded_since.items() if one not in called_off}
-        search = replace(memory.search, nodes=tuple(one for one in memory.search.nodes if one in since))
+        since = {instance: at for instance, at in memory.unneeded_since.items() if instance not in called_off}
+        search = replace(
+            memory.search, nodes=tuple(instance for instance in memory.search.nodes if instance in since)
+        )
         return replace(
             memory,
             leaving=leaving,
@@ -156,7 +158,9 @@ class ScaleIn:
     def explain(self, pool: PoolView, memory: PoolMemory) -> str:
         """Describe the progress of scale-in, or why the pool is not scaling in."""
         members = pool.offer.members
-        if leaving := [self._nodes[one].hostname_or_id for one in memory.leaving if one in members]:
+        if leaving := [
+            self._nodes[instance].hostname_or_id for instance in memory.leaving if instance in members
+        ]:
             return f"scaling in: draining {', '.join(leaving)}"
         if (retry := memory.scale_in_retry.get(pool.name)) and retry.at > self._draft.now:
             return f"retrying in {retry.at - self._draft.now:.0f} s after a failed drain: {retry.reason}"
@@ -171,7 +175,7 @@ class ScaleIn:
             return f"{counted(len(refused), 'node')} cannot be terminated: {refused[0]}"
         if shortage := memory.search.shortages.get(pool.name):
             return f"with one node fewer, {explain_shortage(shortage)}"
-        if pinned := sorted(words for node, words in self._removal.pinned.items() if node in members):
+        if pinned := sorted(text for node, text in self._removal.pinned.items() if node in members):
             return f"{counted(len(pinned), 'node')} cannot be drained without downtime: {pinned[0]}"
         return "no node in its largest zone can be removed"
 
@@ -184,17 +188,17 @@ class ScaleIn:
     def _movable(self, pool: PoolView, memory: PoolMemory) -> Iterable[str]:
         """Yield the pool's scale-in candidates, excluding manually drained nodes."""
         free = pool.size.unprotected
-        for node in (self._nodes[one] for one in pool.offer.members & self._nodes.keys()):
-            one = self._view.assignment_of.get(node.instance or "")
+        for node in (self._nodes[instance] for instance in pool.offer.members & self._nodes.keys()):
+            host = self._view.assignment_of.get(node.instance or "")
             at_work = node.availability == "active" and LABEL_UNNEEDED not in node.labels
             if (
                 (at_work or node.id in memory.leaving)
                 and node.ready
                 and not node.member
                 and node.labels.get(LABEL_POOL) == pool.name
-                and one is not None
-                and one.id in free
-                and one.listed.in_service
+                and host is not None
+                and host.id in free
+                and host.listed.in_service
                 and self._stays(node, memory)
             ):
                 assessment = self._removal.preview(node)
@@ -208,7 +212,9 @@ class ScaleIn:
         """Yield the pool name and node for each empty node that is next to be terminated."""
         for pool in pools:
             sizes = Counter(pool.offer.sizes)
-            for node in (self._nodes[one] for one in memory.search.nodes if one in pool.offer.members):
+            for node in (
+                self._nodes[instance] for instance in memory.search.nodes if instance in pool.offer.members
+            ):
                 zone = f"{self._view.zone_of(node)}"
                 if (
                     node.id in memory.leaving
@@ -221,8 +227,8 @@ class ScaleIn:
 
     def _simulation(self, purchase: NodePurchase, memory: PoolMemory) -> Simulation:
         """Simulate the swarm after all other drains in progress have finished."""
-        going = self._emptied_by_others(purchase, memory)
-        return purchase.present.without(going)[0] if going else purchase.present
+        leaving = self._emptied_by_others(purchase, memory)
+        return purchase.present.without(leaving)[0] if leaving else purchase.present
 
     def _emptied_by_others(self, purchase: NodePurchase, memory: PoolMemory) -> set[str]:
         """Return non-empty nodes that are being drained for AWS or an operator."""
@@ -241,8 +247,8 @@ class ScaleIn:
         return self._removal.operation_on(pool)
 
     def _stays(self, node: Node, memory: PoolMemory) -> bool:
-        one = self._view.assignment_of.get(node.instance or "")
-        return one is not None and not is_ending(self._view, one, memory)
+        host = self._view.assignment_of.get(node.instance or "")
+        return host is not None and not is_ending(self._view, host, memory)
 
     def _reinstate(self, node: Node, reason: str) -> None:
         """Reactivate a node, and then remove its scale-in label."""
@@ -256,8 +262,8 @@ class ScaleIn:
             self._moves.reactivate(node)
         # Updating an active node would stop any tasks on it that violate a remaining drain constraint.
         elif operators or not any(node.id in service.moving_from for service in snapshot.workload.services):
-            words = f"cancelled the removal of {node.hostname_or_id}: {reason}"
-            self._draft.do(MarkUnneeded(node.labels.get(LABEL_POOL, ""), node.id, False, words))
+            text = f"cancelled the removal of {node.hostname_or_id}: {reason}"
+            self._draft.do(MarkUnneeded(node.labels.get(LABEL_POOL, ""), node.id, False, text))
 
 
 def _reason_to_stay(pool: PoolView, purchase: NodePurchase) -> str:

@@ -23,7 +23,7 @@ def launch_nodes(
 
     Capacities are absolute values, so repeating a call launches no extra instances.
     """
-    asked, reasons = dict(memory.asked), {}
+    requested, reasons = dict(memory.asked), {}
     for pool in pools:
         more = purchase.nodes[pool.name]
         if more and pool.in_doubt:
@@ -32,8 +32,8 @@ def launch_nodes(
             wanted = pool.size.desired + more
             reasons[pool.name] = explain_purchase(pool, pools, purchase)
             draft.do(SetDesired(pool.name, pool.group.name, wanted, reasons[pool.name]))
-            asked[pool.name] = wanted, draft.now
-    return replace(memory, asked=asked), reasons
+            requested[pool.name] = wanted, draft.now
+    return replace(memory, asked=requested), reasons
 
 
 def cancel_unneeded_launches(
@@ -58,8 +58,8 @@ def cancel_unneeded_launches(
                 draft.do(SetDesired(pool.name, pool.group.name, size.launched, reason))
             continue
         late = sorted(pool.newcomers if pool.stalled and not needed else pool.overdue)
-        late = [one for one in late if gate is None or gate.check(one).allowed]
-        for number, instance in enumerate(one for one in late if one in size.unprotected):
+        late = [instance for instance in late if gate is None or gate.check(instance).allowed]
+        for number, instance in enumerate(instance for instance in late if instance in size.unprotected):
             # Replace the instance if it is still needed or the group's minimum size requires it.
             replaced = needed or number >= size.above_minimum
             if "Terminate" not in size.suspended and (instance in pool.overdue or not replaced):

@@ -106,8 +106,8 @@ class ServiceScaler:
         changed = self.clock() >= self._look_at
         if changed or (self._followed and self.collector.due):
             self._look()
-        services = [one.service for one in self._followed.values()]
-        tasks = [task for one in self._followed.values() for task in one.tasks]
+        services = [followed.service for followed in self._followed.values()]
+        tasks = [task for followed in self._followed.values() for task in followed.tasks]
         sampled = bool(services) and self.collector.step(nodes, services, tasks)
         self._has_samples = bool(services) and (self._has_samples or sampled)
         # Decide only on a change or on new samples. The poll before a round just refreshes the tasks.
@@ -118,14 +118,14 @@ class ServiceScaler:
             self.reported = tuple(self._scale_each(samples))
 
     def _scale_each(self, samples: dict[str, TaskSample]) -> Iterator[ScaledService]:
-        for key, one in self._followed.items():
+        for key, followed in self._followed.items():
             try:
-                yield self._scale(one, samples)
+                yield self._scale(followed, samples)
             except Unknown:
                 # The engine is not responding, so every further write would wait for its timeout.
                 raise
             except Exception as error:  # noqa: BLE001 - one service must not stop the others
-                self._note(key, f"service {one.service.name} is not scaled: {describe_error(error)}")
+                self._note(key, f"service {followed.service.name} is not scaled: {describe_error(error)}")
 
     def _poll_soon(self) -> None:
         self._look_at = min(self._look_at, self._looked_at + CHANGE_SECONDS)
@@ -155,7 +155,7 @@ class ServiceScaler:
         tasks = defaultdict(list)
         for task in self.engine.tasks(services=found, wanted="running") if found else ():
             tasks[task.service].append(task)
-        self._followed = {key: replace(one, tasks=tasks[key]) for key, one in found.items()}
+        self._followed = {key: replace(followed, tasks=tasks[key]) for key, followed in found.items()}
         for about in self._notes.keys() - found.keys() - wrong.keys():
             self._note(about, "")
         for about, text in wrong.items():
@@ -164,57 +164,59 @@ class ServiceScaler:
             self._look_at = self.clock() + QUIET_SECONDS
         self._look_at, self._looked_at = min(self._look_at, restore_at), self.clock()
 
-    def _scale(self, one: FollowedService, samples: dict[str, TaskSample]) -> ScaledService:
+    def _scale(self, followed: FollowedService, samples: dict[str, TaskSample]) -> ScaledService:
         """Choose the service's replica count, and apply it unless the update is blocked."""
-        service, loads = one.service, task_loads(one.tasks, samples)
+        service, loads = followed.service, task_loads(followed.tasks, samples)
         found = service.replicas or 0
         own = (intended_count(service) or 0) if service.own_count is None else service.own_count
         now, utc = self.clock(), self.log.wall_clock()
-        if one.count is not None and own > one.count and now - one.since < ADOPT_SECONDS:
+        if followed.count is not None and own > followed.count and now - followed.since < ADOPT_SECONDS:
             # An older `deploy` reduces a service without a label, so the first count may have been temporary.
-            one.count, one.history = None, replace(one.history, recommended=())
+            followed.count, followed.history = None, replace(followed.history, recommended=())
         # A deploy resets the count to the value in its file, so continue from the last decision. Without a
         # load target, users choose the count within the limits.
-        one.count = last = one.count if one.count is not None and one.rule.targets else own
-        decision = decide_replicas(one.rule, last, loads, one.history, now=now, utc=utc)
+        followed.count = last = (
+            followed.count if followed.count is not None and followed.rule.targets else own
+        )
+        decision = decide_replicas(followed.rule, last, loads, followed.history, now=now, utc=utc)
         # The window advances while scaling is paused, but only an applied update counts as a scale-up.
-        one.history = replace(one.history, recommended=decision.history.recommended)
+        followed.history = replace(followed.history, recommended=decision.history.recommended)
         reason, note = decision.reason, ""
-        if self._has_samples and (missing := unsampled_signals(one.rule, loads)):
+        if self._has_samples and (missing := unsampled_signals(followed.rule, loads)):
             note = f"service {service.name}: cannot scale on {missing} because no task has a sample"
-        if alone := reason_to_leave(service, one.tasks):
+        if alone := reason_to_leave(service, followed.tasks):
             reason = f"autoscaling is paused because {alone}; {reason}"
         elif decision.replicas == found:
-            one.count = found
-        elif refusal := self._write(one, decision.replicas):
+            followed.count = found
+        elif refusal := self._write(followed, decision.replicas):
             note = f"service {service.name} is not yet scaled to {decision.replicas} replicas: {refusal}"
         else:
             if found != last:
                 reason = f"another client changed the count from {last} to {found}; {reason}"
             self.log.decided(f"service {service.name}", f"{found} -> {decision.replicas} replicas: {reason}")
-            one.count = found = decision.replicas
-            one.history, one.since = decision.history, -math.inf
+            followed.count = found = decision.replicas
+            followed.history, followed.since = decision.history, -math.inf
         if not alone:
             self._look_at = min(self._look_at, decision.again_at)
         self._note(service.id, note)
         return for_report(service, found, loads, reason)
 
-    def _write(self, one: FollowedService, replicas: int) -> str:
+    def _write(self, followed: FollowedService, replicas: int) -> str:
         """Set the replica count and return any error message. Raise Unknown if the outcome is unknown."""
         self._writes += 1
         if self._writes > MAX_WRITES:
             self._poll_soon()
             return f"queued behind {MAX_WRITES} other services"
-        spec = {**one.service.spec, "Mode": {"Replicated": {"Replicas": replicas}}}
-        pending = count_unschedulable(one.tasks)
-        needs_pending = pending > 0 and replicas > len(one.tasks) - pending
+        spec = {**followed.service.spec, "Mode": {"Replicated": {"Replicas": replicas}}}
+        pending = count_unschedulable(followed.tasks)
+        needs_pending = pending > 0 and replicas > len(followed.tasks) - pending
         try:
-            apply.update_service(self.engine, one.service, spec, recreate_pending=needs_pending)
+            apply.update_service(self.engine, followed.service, spec, recreate_pending=needs_pending)
         except Failed as refusal:
             # Usually a version conflict. One service must not block the others.
             return str(refusal)
         except Unknown:
-            one.count = None
+            followed.count = None
             raise
         self._poll_soon()
         return ""

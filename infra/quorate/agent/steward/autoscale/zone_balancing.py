@@ -44,7 +44,9 @@ def balance_zones(view: ClusterView, moves: Moves, draft: Draft, memory: PoolMem
         and group.zones
         and not group.emptying
     }
-    memory = replace(memory, rebalancing={k: one for k, one in memory.rebalancing.items() if k in pools})
+    memory = replace(
+        memory, rebalancing={k: rebalancing for k, rebalancing in memory.rebalancing.items() if k in pools}
+    )
     for name, pool in pools.items():
         state = _Pool(view, draft, removal, memory, pool).step(halt)
         memory = replace(memory, rebalancing={**memory.rebalancing, name: state})
@@ -63,15 +65,15 @@ class _Pool:
     ) -> None:
         self._view, self._draft, self._removal, self._memory = view, draft, removal, memory
         self._name, self._group = pool.name, view.groups[pool.group]
-        listed = (view.assignment_of[one.id] for one in self._group.instances if one.stays)
-        staying = [one for one in listed if not is_ending(view, one, memory)]
-        self._zone_of = {one.id: one.listed.zone for one in staying}
+        listed = (view.assignment_of[instance.id] for instance in self._group.instances if instance.stays)
+        staying = [instance for instance in listed if not is_ending(view, instance, memory)]
+        self._zone_of = {host.id: host.listed.zone for host in staying}
         self._counts = Counter(self._zone_of.values())
         self._fewest = min(self._counts[zone] for zone in self._group.zones)
         self._ready = [
             node
-            for one in staying
-            if one.listed.in_service and (node := view.only_ready_node(one)) and node.instance == one.id
+            for host in staying
+            if host.listed.in_service and (node := view.only_ready_node(host)) and node.instance == host.id
         ]
 
     def step(self, halt: str) -> ZoneBalancing:
@@ -105,8 +107,12 @@ class _Pool:
         """Replace the down nodes of a zone that was removed from the pool, typically during its outage."""
         for instance, zone in self._zone_of.items():
             nodes = self._view.nodes_labelled.get(instance, ())
-            if zone not in self._group.zones and nodes and all(one.down and not one.member for one in nodes):
-                if any(one.availability == "drain" and LABEL_UNNEEDED not in one.labels for one in nodes):
+            if (
+                zone not in self._group.zones
+                and nodes
+                and all(node.down and not node.member for node in nodes)
+            ):
+                if any(node.availability == "drain" and LABEL_UNNEEDED not in node.labels for node in nodes):
                     message = (
                         f"{self._removal.checker.name(instance)} was drained by an operator, so it stays in "
                         f"zone {zone}. Run `quorate cluster undrain {instance}` to have it replaced"

@@ -69,22 +69,22 @@ def exemption(view: ClusterView, action: Termination) -> Exemption | None:
     """Return why the action needs no clearance, or None if it does."""
     if being_deleted(view):
         return Exemption.TEARDOWN
-    one = view.assignment_of.get(action.instance)
-    return None if one is None else _exemption_of(view, one, action)
+    host = view.assignment_of.get(action.instance)
+    return None if host is None else _exemption_of(view, host, action)
 
 
-def _exemption_of(view: ClusterView, one: Assignment, action: Termination) -> Exemption | None:
+def _exemption_of(view: ClusterView, host: Assignment, action: Termination) -> Exemption | None:
     # EC2 eventually stops listing a terminated instance, which its group may still retain.
-    forgotten = one.listed.zone in view.snapshot.zones and (one.listed.terminating or one.listed.retained)
-    forgotten = forgotten and not any(map(responds, view.nodes_of(one)))
-    if one.ec2.ended if one.ec2 else forgotten:
+    forgotten = host.listed.zone in view.snapshot.zones and (host.listed.terminating or host.listed.retained)
+    forgotten = forgotten and not any(map(responds, view.nodes_of(host)))
+    if host.ec2.ended if host.ec2 else forgotten:
         return Exemption.TERMINATED
     match action:
-        case CompleteHook() if one.slot is None and one.listed.terminating and not one.group.retains:
+        case CompleteHook() if host.slot is None and host.listed.terminating and not host.group.retains:
             return Exemption.WORKER_TERMINATING
-        case AbandonLaunch() if one.listed.lifecycle == "Pending:Wait":
+        case AbandonLaunch() if host.listed.lifecycle == "Pending:Wait":
             return Exemption.FAILED_LAUNCH
-        case MarkUnhealthy() if one.slot and one.group.retains and not one.listed.protected:
+        case MarkUnhealthy() if host.slot and host.group.retains and not host.listed.protected:
             # This only makes the group launch a successor, which quorum repair needs.
             return Exemption.RETAINED
     return None
@@ -96,11 +96,11 @@ def consent_for(view: ClusterView, instance: str) -> tuple[str, ...] | None:
     The consent ends with the request, unless the instance has left the swarm and can get no new data.
     """
     requests = view.snapshot.requests
-    request, answer = (requests.request, requests.answer) if requests else (None, None)
-    if request is None or answer is None or answer.request != request.id:
+    request, response = (requests.request, requests.answer) if requests else (None, None)
+    if request is None or response is None or response.request != request.id:
         return None
-    in_progress = instance == answer.roll.current and not answer.finished and not request.cancel
-    return request.delete_volumes if in_progress or instance in answer.roll.replaced else None
+    in_progress = instance == response.roll.current and not response.finished and not request.cancel
+    return request.delete_volumes if in_progress or instance in response.roll.replaced else None
 
 
 def _verdicts(view: ClusterView, action: Termination | SetDesired, draft: Draft) -> Iterator[Assessment]:

@@ -62,9 +62,10 @@ class InventoryCollector:
         oldest = (self.clock() if self._waiting_since is None else self._waiting_since) - FRESH_SECONDS
         fresh = frozenset(
             instance
-            for instance, one in polled.items()
-            if one.at >= oldest
-            and (one.state, one.requests) == (targets.get(instance, NO_TARGET).state, requests)
+            for instance, poll_result in polled.items()
+            if poll_result.at >= oldest
+            and (poll_result.state, poll_result.requests)
+            == (targets.get(instance, NO_TARGET).state, requests)
         )
         problems = {**known.problems, **({"table": self._store_problem} if self._store_problem else {})}
         return replace(snapshot, inventories=replace(known, fresh=fresh, problems=problems))
@@ -105,11 +106,11 @@ class InventoryCollector:
             gone = _gone(snapshot, {*known.nodes, *polled} - due.keys())
             known = replace(
                 known,
-                nodes={key: one for key, one in known.nodes.items() if key not in gone},
-                errors={key: one for key, one in known.errors.items() if key not in gone},
-                agents={key: one for key, one in known.agents.items() if key not in gone},
+                nodes={key: inventory for key, inventory in known.nodes.items() if key not in gone},
+                errors={key: error for key, error in known.errors.items() if key not in gone},
+                agents={key: agent for key, agent in known.agents.items() if key not in gone},
             )
-            self._result = known, {key: one for key, one in polled.items() if key not in gone}
+            self._result = known, {key: poll_result for key, poll_result in polled.items() if key not in gone}
             self._save(known, epoch)
         finally:
             self._busy = False
@@ -122,7 +123,9 @@ class InventoryCollector:
         except (Unknown, Failed) as error:
             self._store_failed("read", error)
             return known
-        reported = {instance: one for instance, one in known.nodes.items() if not one.from_specs}
+        reported = {
+            instance: inventory for instance, inventory in known.nodes.items() if not inventory.from_specs
+        }
         return replace(known, nodes={**known.nodes, **self._saved, **reported}, restored=True)
 
     def _save(self, known: Inventories, epoch: int | None) -> None:
@@ -137,22 +140,24 @@ class InventoryCollector:
             self._saved = None
             self._store_failed("write", error)
 
-    def _store_failed(self, verb: str, error: Exception) -> None:
+    def _store_failed(self, action: str, error: Exception) -> None:
         self._store_retry = self.clock() + POLL_SECONDS
         self._store_problem = (
-            f"cannot {verb} the stored volume inventories: {error}. If access is denied, run `pulumi up`"
+            f"cannot {action} the stored volume inventories: {error}. If access is denied, run `pulumi up`"
         )
         self.journal.warning(self._store_problem, once="inventory")
 
 
 def _targets(snapshot: Snapshot) -> dict[str, Target]:
     """Return the instances that are in service, wait to be released, or have a labelled node."""
-    addresses = {one.id: one.address or "" for zone in snapshot.zones.values() for one in zone.values()}
-    listed = (one for group in (snapshot.groups or {}).values() for one in group.instances)
+    addresses = {
+        instance.id: instance.address or "" for zone in snapshot.zones.values() for instance in zone.values()
+    }
+    listed = (instance for group in (snapshot.groups or {}).values() for instance in group.instances)
     targets = {
-        one.id: Target(addresses.get(one.id, ""))
-        for one in listed
-        if one.in_service or ((one.ending or one.retained) and addresses.get(one.id))
+        instance.id: Target(addresses.get(instance.id, ""))
+        for instance in listed
+        if instance.in_service or ((instance.ending or instance.retained) and addresses.get(instance.id))
     }
     for node in snapshot.nodes:
         if instance := node.instance:
@@ -165,7 +170,7 @@ def _gone(snapshot: Snapshot, instances: set[str]) -> set[str]:
     """Return the given instances that are no longer listed by any group or by the swarm."""
     if snapshot.groups is None:
         return set()
-    listed = {one.id for group in snapshot.groups.values() for one in group.instances}
+    listed = {instance.id for group in snapshot.groups.values() for instance in group.instances}
     return instances - listed - {node.instance for node in snapshot.nodes}
 
 

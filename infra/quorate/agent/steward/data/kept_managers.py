@@ -33,12 +33,12 @@ def reason_to_keep(view: ClusterView, one: Assignment, draft: Draft) -> Assessme
 def held_managers(view: ClusterView, draft: Draft) -> dict[str, Assessment]:
     """Return the former managers whose termination the termination check holds back, by instance ID."""
     return {
-        one.id: assessment
-        for one in view.assignments
-        if one.slot
-        and (one.listed.ending or one.listed.retained)
-        and not any(node.member for node in view.nodes_of(one))
-        and (assessment := reason_to_keep(view, one, draft))
+        host.id: assessment
+        for host in view.assignments
+        if host.slot
+        and (host.listed.ending or host.listed.retained)
+        and not any(node.member for node in view.nodes_of(host))
+        and (assessment := reason_to_keep(view, host, draft))
     }
 
 

@@ -47,15 +47,17 @@ def _places(view: ClusterView) -> dict[str, set[str]]:
     """Return, by service name, the instance of its pin or else the instances of its tasks."""
     snapshot = view.snapshot
     replicas = snapshot.inventories.replicas
-    nodes = {name: set(one.running_on) for name, one in replicas.items() if not one.is_global}
+    nodes = {name: set(replicas.running_on) for name, replicas in replicas.items() if not replicas.is_global}
     if (now := snapshot.occupancy) is not None:
         # This is newer than the inventories, which may predate the last drain.
-        names = {one.id: one.name for one in now.services if one.replicas}
+        names = {service.id: service.name for service in now.services if service.replicas}
         nodes = {name: set() for name in names.values()}
-        for task in (one for one in now.tasks if one.service in names):
+        for task in (task for task in now.tasks if task.service in names):
             nodes[names[task.service]].add(task.node)
     instances = {node.id: node.instance or node.id for node in snapshot.nodes}
-    places = {name: {instances.get(one, one) for one in ids} for name, ids in nodes.items()}
+    places = {
+        name: {instances.get(service_id, service_id) for service_id in ids} for name, ids in nodes.items()
+    }
     for name, service in snapshot.pins.services.items() if snapshot.pins else ():
         if pin := pin_of(service.spec):
             places[name] = {pin.value}

@@ -54,8 +54,14 @@ def poll(known: Inventories, targets: Mapping[str, Target], engine: Engine, fetc
     specs, problem, invalid = None, "", {}
     try:
         services = engine.services()
-        invalid = {one.name: "; ".join(found) for one in services if (found := invalid_marks(one.labels))}
-        stateful = [one.id for one in services if local_mounts(one.spec) or LABEL_REPLICATED in one.labels]
+        invalid = {
+            service.name: "; ".join(found) for service in services if (found := invalid_marks(service.labels))
+        }
+        stateful = [
+            service.id
+            for service in services
+            if local_mounts(service.spec) or LABEL_REPLICATED in service.labels
+        ]
         specs = ServiceSpecs(services, engine.tasks(services=stateful) if stateful else ())
     except Exception as error:  # noqa: BLE001 - the nodes' own inventories are useful without the specs
         problem = f"cannot read the services' mounts: {describe_error(error)}"
@@ -64,15 +70,15 @@ def poll(known: Inventories, targets: Mapping[str, Target], engine: Engine, fetc
     nodes, errors, agents = dict(known.nodes), dict(known.errors), dict(known.agents)
     for instance, target in targets.items():
         page, last = pages.get(instance, FetchedPage(trouble="no address")), nodes.get(instance)
-        mounts, trouble = _parse(page)
-        if not trouble:
+        mounts, reason = _parse(page)
+        if not reason:
             nodes[instance] = specs.classify(mounts) if specs else _classify_as_before(mounts, last)
             errors[instance] = problem if mounts else ""
             agents[instance] = read_agent_version(page.body)
             continue
         if page.error_status == HTTPStatus.NOT_FOUND:
             agents[instance] = ""
-        errors[instance] = f"the inventory request to port {SAMPLES_PORT} failed: {trouble}"
+        errors[instance] = f"the inventory request to port {SAMPLES_PORT} failed: {reason}"
         # Agents without inventories return 404, and the oldest do not listen. A node that has ever reported
         # an inventory is not one of those: its sampler has failed.
         never_reported = last.from_specs if last else known.restored
@@ -100,7 +106,9 @@ def _parse(page: FetchedPage) -> tuple[tuple[LocalMount, ...], str]:
 
 def _classify_as_before(mounts: Sequence[LocalMount], last: NodeInventory | None) -> NodeInventory:
     disposable = set(last.disposable if last else ()).intersection(mounts)
-    return NodeInventory(tuple(one for one in mounts if one not in disposable), (), tuple(sorted(disposable)))
+    return NodeInventory(
+        tuple(mount for mount in mounts if mount not in disposable), (), tuple(sorted(disposable))
+    )
 
 
 def _infer(specs: ServiceSpecs, target: Target, last: NodeInventory | None) -> NodeInventory:

@@ -47,12 +47,14 @@ class TerminationChecker:
         assessment = self.preview(
             instance, delete_volumes=delete_volumes, leaving=leaving, keep_copies=keep_copies
         )
-        one = self._view.assignment_of.get(instance)
+        host = self._view.assignment_of.get(instance)
         # A worker that has just failed may have started a task since its last inventory. A manager is
         # replaced minutes after it fails, and quorum repair never waits for a poll.
-        just_failed = one is not None and one.pool and instance not in self._known.errors
+        just_failed = host is not None and host.pool and instance not in self._known.errors
         # Nothing waits for the release of a former manager, so its disk is checked even without a node.
-        released = one is not None and one.slot and one.running and (one.listed.ending or one.listed.retained)
+        released = (
+            host is not None and host.slot and host.running and (host.listed.ending or host.listed.retained)
+        )
         needs_poll = (
             assessment.pending or assessment.replicated or just_failed or released or self._responds(instance)
         )
@@ -71,14 +73,14 @@ class TerminationChecker:
         keep_copies: int = 1,
     ) -> Assessment:
         """Like `check`, but accept an inventory of any age. Use it to rank candidates, never to terminate."""
-        name, one = self.name(instance), self._view.assignment_of.get(instance)
+        name, host = self.name(instance), self._view.assignment_of.get(instance)
         data, replicated = self.holdings(instance)
         unknown = self._why_unknown(instance)
         note = "according to incomplete information" if unknown else self._note(instance)
         assessment = Assessment(
             instance, name, data=data, replicated=replicated, note=note, complete=not unknown
         )
-        if one is not None and one.listed.protected:
+        if host is not None and host.listed.protected:
             reason = "is protected from scale-in" + (f" and holds {_listed(data)}" if data else "")
             return replace(assessment, outcome=Outcome.PROTECTED, reason=reason)
         if (ec2 := self._view.instances.get(instance)) and ec2.ended:
@@ -104,8 +106,8 @@ class TerminationChecker:
         return instance if hostname in {"", instance} else f"{hostname} ({instance})"
 
     def _nodes(self, instance: str) -> list[Node]:
-        one = self._view.assignment_of.get(instance)
-        return self._view.nodes_of(one) if one else self._view.nodes_labelled.get(instance, [])
+        host = self._view.assignment_of.get(instance)
+        return self._view.nodes_of(host) if host else self._view.nodes_labelled.get(instance, [])
 
     def _responds(self, instance: str) -> bool:
         return any(map(responds, self._nodes(instance)))
@@ -114,9 +116,9 @@ class TerminationChecker:
         """Return the instance's data and its replicas, after applying its pool's patterns."""
         inventory = self._known.nodes.get(instance) or NodeInventory()
         data, replicated = list(inventory.data), list(inventory.replicated)
-        one = self._view.assignment_of.get(instance)
-        if data and one is not None:
-            pool = self._view.plan.volumes_of(one.pool)
+        host = self._view.assignment_of.get(instance)
+        if data and host is not None:
+            pool = self._view.plan.volumes_of(host.pool)
             replicated += [mount for mount in data if matches(mount.name, pool.replicated)]
             marked = (*pool.replicated, *pool.disposable)
             data = [mount for mount in data if not matches(mount.name, marked)]
@@ -134,17 +136,17 @@ class TerminationChecker:
 
     def _why_unknown(self, instance: str) -> str:
         inventory, error = self._known.nodes.get(instance), self._known.errors.get(instance, "")
-        one = self._view.assignment_of.get(instance)
+        host = self._view.assignment_of.get(instance)
         # Neither quorum repair nor a replacement under way waits for a manager that runs no tasks.
-        idle = one is not None and one.slot and not self._view.plan.managers_schedulable
+        idle = host is not None and host.slot and not self._view.plan.managers_schedulable
         if inventory is not None:
             if inventory.truncated:
                 return "its last inventory was too long to store in full"
-            return error if self._responds(instance) and not (idle and one and not one.stays) else ""
+            return error if self._responds(instance) and not (idle and host and not host.stays) else ""
         if idle:
             return ""
         # Nodes join drained, and take tasks only after the steward has labelled them.
-        launching = one is not None and one.listed.lifecycle.startswith("Pending")
+        launching = host is not None and host.listed.lifecycle.startswith("Pending")
         if instance not in self._view.nodes_labelled and (launching or self._known.restored):
             return ""
         return error or "it has not reported an inventory"
@@ -171,7 +173,7 @@ class TerminationChecker:
 
     def _queued_behind(self, instance: str) -> set[str]:
         """Departing managers wait for this check, so they go in ID order instead of blocking each other."""
-        departing = {one.id for one in self._view.assignments if one.slot and not one.listed.stays}
+        departing = {host.id for host in self._view.assignments if host.slot and not host.listed.stays}
         return {other for other in departing if other > instance} if instance in departing else set()
 
     def _has_replica(self, instance: str, service: str) -> bool:
@@ -179,17 +181,17 @@ class TerminationChecker:
 
     @cached_property
     def _unresponsive(self) -> list[str]:
-        return [one.id for one in self._view.assignments if not self._responds(one.id)]
+        return [host.id for host in self._view.assignments if not self._responds(host.id)]
 
     @cached_property
     def _terminating(self) -> set[str]:
         """Running instances that AWS is about to terminate. A retained one stays until it is cleared."""
         interrupted = self._view.snapshot.interrupted or ()
         return {
-            one.id
-            for one in self._view.assignments
-            if one.running and not one.listed.retained
-            if one.listed.terminating or not one.listed.healthy or one.id in interrupted
+            host.id
+            for host in self._view.assignments
+            if host.running and not host.listed.retained
+            if host.listed.terminating or not host.listed.healthy or host.id in interrupted
         }
 
     @cached_property

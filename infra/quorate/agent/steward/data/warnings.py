@@ -27,19 +27,21 @@ def warn_about_data(view: ClusterView, draft: Draft) -> None:
     holders: dict[str, list[str]] = defaultdict(list)
     failing: dict[str, list[str]] = defaultdict(list)
     exposed, pinnable = set(), set()
-    single = {name for name, one in known.replicas.items() if one.desired == 1 and not one.is_global}
-    for one in view.assignments:
-        inventory = known.nodes.get(one.id)
-        if one.id in known.errors and one.stays and (node := view.only_ready_node(one)):
-            failing[known.errors[one.id]].append(node.hostname_or_id)
+    single = {
+        name for name, replicas in known.replicas.items() if replicas.desired == 1 and not replicas.is_global
+    }
+    for host in view.assignments:
+        inventory = known.nodes.get(host.id)
+        if host.id in known.errors and host.stays and (node := view.only_ready_node(host)):
+            failing[known.errors[host.id]].append(node.hostname_or_id)
         if inventory and (inventory.data or inventory.replicated):
             source = " according to service specs" if inventory.from_specs else ""
-            for mount in checker.holdings(one.id)[0]:
-                holders[str(mount)].append(checker.name(one.id) + source)
+            for mount in checker.holdings(host.id)[0]:
+                holders[str(mount)].append(checker.name(host.id) + source)
                 if mount.kind is not MountKind.ANONYMOUS and single.intersection(mount.services):
                     pinnable.add(str(mount))
-                if one.pool and "AZRebalance" not in one.group.suspended:
-                    exposed.add(one.pool)
+                if host.pool and "AZRebalance" not in host.group.suspended:
+                    exposed.add(host.pool)
     for error, names in failing.items():
         draft.warn("inventory-unknown", names[0], f"the volumes on {_some(names)} are unknown: {error}")
     for pool in sorted(exposed):
@@ -54,8 +56,8 @@ def warn_about_data(view: ClusterView, draft: Draft) -> None:
     if (more := len(holders) - MAX_MOUNTS) > 0:
         draft.warn("local-data", "other mounts", f"further mounts that exist on one disk only: {more}")
     draft.warnings += (
-        ReportedWarning("data-left-behind", one.service, one.message)
-        for one in left_behind(view)[:MAX_MOUNTS]
+        ReportedWarning("data-left-behind", leftover.service, leftover.message)
+        for leftover in left_behind(view)[:MAX_MOUNTS]
     )
 
 

@@ -28,7 +28,7 @@ def forecast_nodes(view: ClusterView, request: str, nodes: Sequence[Node], draft
     """Forecast a drain of the nodes, without deciding whether it is allowed."""
     workload, now, ids = view.snapshot.workload, view.snapshot.occupancy, frozenset(node.id for node in nodes)
     assert now is not None
-    pinned = {one.name for one in workload.services if pin_of(one.spec)}
+    pinned = {service.name for service in workload.services if pin_of(service.spec)}
     return DrainForecast(
         request,
         services=forecast_services(workload, now, ids, draft),
@@ -45,29 +45,32 @@ def forecast_services(
 
     With a `draft`, an exception for one service is reported there and blocks only that service.
     """
-    there: dict[str, list[str]] = defaultdict(list)
+    tasks_by_service: dict[str, list[str]] = defaultdict(list)
     for task in workload.tasks:
         if task.occupies and task.node in nodes:
-            there[task.service].append(task.node)
-    outcomes = {one.service: one for one in without_nodes(now, nodes)} if there else {}
+            tasks_by_service[task.service].append(task.node)
+    outcomes = {outcome.service: outcome for outcome in without_nodes(now, nodes)} if tasks_by_service else {}
     zone_of = {node.id: node.zone for node in now.nodes if node.zone}
     forecasts = []
-    for one in sorted((one for one in workload.services if one.id in there), key=lambda one: one.name):
+    for service in sorted(
+        (service for service in workload.services if service.id in tasks_by_service),
+        key=lambda service: service.name,
+    ):
         fate, reason = Leaving.BLOCKED, "it is skipped after an error: see `status`"
-        with draft.isolated(f"service {one.name}") if draft else nullcontext():
-            zones = sorted({zone_of[node] for node in there[one.id] if node in zone_of})
-            fate, reason = _fate(one, outcomes.get(one.name), zones)
-            if fate is Leaving.MOVES and (shortage := _address_shortage(now, one.id, nodes)):
+        with draft.isolated(f"service {service.name}") if draft else nullcontext():
+            zones = sorted({zone_of[node] for node in tasks_by_service[service.id] if node in zone_of})
+            fate, reason = _fate(service, outcomes.get(service.name), zones)
+            if fate is Leaving.MOVES and (shortage := _address_shortage(now, service.id, nodes)):
                 fate, reason = Leaving.NOWHERE, shortage
-        forecasts.append(ServiceForecast(one.name, len(there[one.id]), fate, reason))
+        forecasts.append(ServiceForecast(service.name, len(tasks_by_service[service.id]), fate, reason))
     return tuple(forecasts)
 
 
 def service_notes(workload: Workload, nodes: frozenset[str], draft: Draft) -> dict[str, str]:
     """Return, by name, a warning for each service on the nodes that leaves data or has invalid labels."""
-    there = {task.service for task in workload.tasks if task.alive and task.node in nodes}
+    service_ids = {task.service for task in workload.tasks if task.alive and task.node in nodes}
     notes = {}
-    for service in (one for one in workload.services if one.id in there):
+    for service in (service for service in workload.services if service.id in service_ids):
         with draft.isolated(f"service {service.name}"):
             texts = [f"{service.name} has an {error}" for error in invalid_labels(service.labels)]
             mounts = [
@@ -98,7 +101,9 @@ def unplaced_services(
     for zone in zones:
         lost = nodes | {node.id for node in now.nodes if node.zone == zone}
         names = tuple(
-            one.service for one in without_nodes(now, lost) if not (one.fits or one.service in ignored)
+            outcome.service
+            for outcome in without_nodes(now, lost)
+            if not (outcome.fits or outcome.service in ignored)
         )
         if names:
             found[zone] = names
@@ -148,6 +153,6 @@ def _whereabouts(volumes: list[str], zones: list[str]) -> str:
 
 def _refusals(outcome: PlacementOutcome) -> str:
     """Describe how many tasks cannot be scheduled, and why."""
-    most = sorted(outcome.reasons, key=lambda refusal: -refusal[1])[:MAX_NODES]
-    reasons = ", ".join(f"{reason} ({nodes} nodes)" for reason, nodes in most) or "no node is left"
+    commonest = sorted(outcome.reasons, key=lambda refusal: -refusal[1])[:MAX_NODES]
+    reasons = ", ".join(f"{reason} ({nodes} nodes)" for reason, nodes in commonest) or "no node is left"
     return f"{outcome.wanted - outcome.placed} of its {outcome.wanted} tasks cannot be rescheduled: {reasons}"

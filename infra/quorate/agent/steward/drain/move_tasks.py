@@ -168,7 +168,9 @@ class Moves:
 
         Until then, any update to the active node would stop tasks that violate the constraint.
         """
-        if self._workload_known and not any(node.id in one.moving_from for one in self._workload.services):
+        if self._workload_known and not any(
+            node.id in service.moving_from for service in self._workload.services
+        ):
             self._draft.do(Activate(node.id))
 
     give_back = reactivate  # the released name
@@ -264,7 +266,7 @@ class Moves:
         if not timed:
             return []
         self._draft.poll_within(MOVE_POLL_SECONDS)
-        if all(now - self._draft.before.replacing_since.get(one, now) >= STUCK_SECONDS for one in timed):
+        if all(now - self._draft.before.replacing_since.get(move, now) >= STUCK_SECONDS for move in timed):
             if is_aborted(service):
                 # The abort had no effect, and no task of the service can start until this is written.
                 self._draft.do(RestoreService(service.id))

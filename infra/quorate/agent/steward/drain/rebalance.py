@@ -56,7 +56,9 @@ def services_to_rebalance(workload: Workload, names: Iterable[str]) -> list[Swar
                 f"its tasks cannot be moved without interruption: {reason}",
                 "Omit this service",
             )
-    wanted = set(names) or {name for name, one in by_name.items() if fate_on_drain(one)[0] is Leaving.MOVES}
+    wanted = set(names) or {
+        name for name, service in by_name.items() if fate_on_drain(service)[0] is Leaving.MOVES
+    }
     return [by_name[name] for name in sorted(wanted)]
 
 
@@ -65,7 +67,9 @@ def forecast_rebalance(
 ) -> tuple[ServiceForecast, ...]:
     """Return how many tasks a rebalance would move for each unbalanced service."""
     leveller = Rebalancer(now)
-    services = (one for one in services_to_rebalance(workload, names) if not one.has_finished_work)
+    services = (
+        service for service in services_to_rebalance(workload, names) if not service.has_finished_work
+    )
     found = [(service.name, leveller.moves(service.id)) for service in services]
     return tuple(ServiceForecast(name, moves, Leaving.MOVES) for name, moves in found if moves)
 
@@ -75,9 +79,11 @@ def next_step(snapshot: Snapshot, moved: Mapping[str, int], moves: Moves, draft:
     step = RebalanceStep(dict(moved))
     if snapshot.occupancy is None or not snapshot.workload_known:
         return replace(step, done=False)
-    services = [one for one in snapshot.workload.services if one.id in moved]
-    since = draft.remember("widened_since", (one.id for one in services if one.own_count is not None))
-    room = MAX_AT_ONCE - len(since)
+    services = [service for service in snapshot.workload.services if service.id in moved]
+    since = draft.remember(
+        "widened_since", (service.id for service in services if service.own_count is not None)
+    )
+    free_slots = MAX_AT_ONCE - len(since)
     leveller = Rebalancer(snapshot.occupancy)
     for service in services:
         if moved[service.id] == LEFT_ALONE:
@@ -102,8 +108,8 @@ def next_step(snapshot: Snapshot, moved: Mapping[str, int], moves: Moves, draft:
                 )
                 continue
             step.done = False
-            if room > 0:
-                room -= 1
+            if free_slots > 0:
+                free_slots -= 1
                 step.moved[service.id] += 1
                 step.texts[service.name] = f"{left} of its tasks left to move"
                 draft.do(WidenService(service.id))
@@ -126,9 +132,9 @@ def _end_round(
         step.done = False
     elif waited > STEP_SECONDS:
         errors = sorted({task.error for task in tasks if task.error})
-        said = f": {errors[0]}" if errors else ""
+        text = f": {errors[0]}" if errors else ""
         step.moved[service.id] = LEFT_ALONE
-        step.texts[service.name] = f"skipped: a new task did not start within {STEP_SECONDS:.0f} s{said}"
+        step.texts[service.name] = f"skipped: a new task did not start within {STEP_SECONDS:.0f} s{text}"
     else:
         moves.keep_widened(service)
         step.done = False

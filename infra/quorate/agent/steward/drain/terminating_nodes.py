@@ -37,42 +37,42 @@ SPOT_POLL_SECONDS = 5.0  # Spot interruption poll interval, as the EC2 User Guid
 
 def record_leaving(view: ClusterView, draft: Draft) -> None:
     """Record when each instance began terminating, and its last hook heartbeat."""
-    ending = [one.id for one in view.assignments if one.listed.ending and (one.slot or one.pool)]
+    ending = [host.id for host in view.assignments if host.listed.ending and (host.slot or host.pool)]
     since = draft.remember("terminating_since", ending)
     draft.record("heartbeat_at", {i: at for i, at in draft.before.heartbeat_at.items() if i in since})
     # EC2 never withdraws an interruption, so remember it even if a later response omits it.
     interrupted = {*(view.snapshot.interrupted or ()), *draft.before.interrupted_since}
-    draft.remember("interrupted_since", (one.id for one in view.assignments if one.id in interrupted))
+    draft.remember("interrupted_since", (host.id for host in view.assignments if host.id in interrupted))
 
 
 def release_leaving(view: ClusterView, draft: Draft) -> None:
     """Extend or complete termination hooks, and remove nodes that are down. Needs no workload."""
-    for one in _leaving(view, draft):
-        if not one.listed.terminating_wait:
+    for host in _leaving(view, draft):
+        if not host.listed.terminating_wait:
             continue
-        nodes = view.nodes_of(one)
-        waited = draft.now - draft.after.terminating_since[one.id]
+        nodes = view.nodes_of(host)
+        waited = draft.now - draft.after.terminating_since[host.id]
         # A replacement can take hours if AWS has insufficient capacity.
         draft.poll_within(1.0 if waited < SLOW_SECONDS else 10.0)
         if any(node.member for node in nodes):
             # Extend the hook until the manager is demoted (see demote_departing_member).
-            _send_heartbeat(one, draft)
-        elif not (assessment := assess_release(view, one, draft)).allowed:
-            _hold(one, assessment, draft)
+            _send_heartbeat(host, draft)
+        elif not (assessment := assess_release(view, host, draft)).allowed:
+            _hold(host, assessment, draft)
         elif nodes:
             # Swarm has already rescheduled the tasks of a node that is down. drain_leaving has the others.
             draft.do(*(Remove(node.id, code=Code.TERMINATING) for node in nodes if node.down))
-        elif one.ec2 is not None or one.listed.zone in view.snapshot.zones:
+        elif host.ec2 is not None or host.listed.zone in view.snapshot.zones:
             # The instance has left the swarm, never joined, or is no longer listed by EC2.
-            draft.do(CompleteHook(one.group.name, one.id, code=Code.TERMINATING))
+            draft.do(CompleteHook(host.group.name, host.id, code=Code.TERMINATING))
         else:
             # Its address is not known, so one of the nodes without a label may be this instance.
-            _wait(one, f"{one.id} is waiting to terminate, but its EC2 state is unknown", draft, 0.0)
+            _wait(host, f"{host.id} is waiting to terminate, but its EC2 state is unknown", draft, 0.0)
 
 
 def drain_leaving(view: ClusterView, moves: Moves, draft: Draft) -> None:
     """Drain the nodes of each instance that AWS is terminating, and remove them once they are empty."""
-    if any(_is_spot(view, one) for one in view.assignments):
+    if any(_is_spot(view, host) for host in view.assignments):
         draft.poll_within(SPOT_POLL_SECONDS)
     leaving = _leaving(view, draft)
     kept = {one.id for one in leaving if one.slot and _keep_for_services(view, one, moves, draft)}
@@ -94,48 +94,48 @@ def end_retained(view: ClusterView, draft: Draft) -> None:
 
     A retained member waits for its replacement, like any other departing manager.
     """
-    for one in view.assignments:
-        left_raft = one.listed.retained and not any(node.member for node in view.nodes_of(one))
-        if left_raft and assess_release(view, one, draft).allowed:
-            draft.do(EndRetained(one.id, code=Code.RETAINED))
+    for host in view.assignments:
+        left_raft = host.listed.retained and not any(node.member for node in view.nodes_of(host))
+        if left_raft and assess_release(view, host, draft).allowed:
+            draft.do(EndRetained(host.id, code=Code.RETAINED))
 
 
-def _hold(one: Assignment, assessment: Assessment, draft: Draft) -> None:
+def _hold(host: Assignment, assessment: Assessment, draft: Draft) -> None:
     """Explain why a manager is not terminated, and extend its hook unless its group retains it anyway."""
     if assessment.pending:
         return
-    draft.waits(one.id, f"the termination is on hold: {assessment}", Code.TERMINATION_BLOCKED)
-    if not one.group.retains:
-        _send_heartbeat(one, draft)
+    draft.waits(host.id, f"the termination is on hold: {assessment}", Code.TERMINATION_BLOCKED)
+    if not host.group.retains:
+        _send_heartbeat(host, draft)
 
 
-def _keep_for_services(view: ClusterView, one: Assignment, moves: Moves, draft: Draft) -> bool:
+def _keep_for_services(view: ClusterView, host: Assignment, moves: Moves, draft: Draft) -> bool:
     """Keep a demoted manager while its services do not run elsewhere, and return whether it is kept.
 
     `requests/hand_over_services.py` decides this during a replacement, and leaves a label if that fails.
     """
-    node = next((node for node in view.nodes_of(one) if not (node.member or node.down)), None)
+    node = next((node for node in view.nodes_of(host) if not (node.member or node.down)), None)
     if node is None:
         return False
     requests = view.snapshot.requests
     progress = requests.progress if requests else None
-    labelled = LABEL_KEPT in node.labels and not (progress and progress.roll.current == one.id)
+    labelled = LABEL_KEPT in node.labels and not (progress and progress.roll.current == host.id)
     unknown = requests is None and view.plan.managers_schedulable
     if not (labelled or unknown or node.id in moves.postponed):
         return False
     if labelled:
         draft.warn(
             MANAGER_KEPT,
-            one.id,
-            f"former manager {one.id} is kept, because a service did not start on another node. Fix the "
-            f"service, then run `quorate cluster replace {one.id}`",
+            host.id,
+            f"former manager {host.id} is kept, because a service did not start on another node. Fix the "
+            f"service, then run `quorate cluster replace {host.id}`",
         )
         # A later request may be the operator's own drain of this node.
         last = requests.request if requests else None
         if node.availability == "drain" and last and last.id == node.labels[LABEL_KEPT]:
             moves.reactivate(node)
-    if one.listed.terminating_wait:
-        _send_heartbeat(one, draft)
+    if host.listed.terminating_wait:
+        _send_heartbeat(host, draft)
     return True
 
 
@@ -144,15 +144,15 @@ def _began(assignment: Assignment, draft: Draft) -> float:
     return draft.after.kept_at.get(assignment.id, draft.after.terminating_since[assignment.id])
 
 
-def _may_drain_manager(view: ClusterView, one: Assignment, draft: Draft) -> bool:
+def _may_drain_manager(view: ClusterView, host: Assignment, draft: Draft) -> bool:
     """Return whether the manager is demoted and will be terminated, so that its tasks have to move."""
-    nodes = view.nodes_of(one)
+    nodes = view.nodes_of(host)
     if any(node.member for node in nodes):
         return False
     if any(drain_until(node) is not None for node in nodes):
         # The drain itself outdates the inventory and degrades replicated services. Only a refusal cancels it.
-        return not ((kept := reason_to_keep(view, one, draft)) and kept.refused)
-    return assess_release(view, one, draft).allowed
+        return not ((kept := reason_to_keep(view, host, draft)) and kept.refused)
+    return assess_release(view, host, draft).allowed
 
 
 def _empty_early(
@@ -228,8 +228,8 @@ def _is_spot(view: ClusterView, assignment: Assignment) -> bool:
 def _leaving(view: ClusterView, draft: Draft) -> list[Assignment]:
     """Return the cluster's terminating instances, managers first."""
     known = draft.after.terminating_since.keys() | draft.after.interrupted_since.keys()
-    leaving = [one for one in view.assignments if one.id in known]
-    return sorted(leaving, key=lambda one: (one.slot is None, one.slot or one.pool or "", one.id))
+    leaving = [host for host in view.assignments if host.id in known]
+    return sorted(leaving, key=lambda host: (host.slot is None, host.slot or host.pool or "", host.id))
 
 
 def _wait(assignment: Assignment, text: str, draft: Draft, seconds: float) -> None:

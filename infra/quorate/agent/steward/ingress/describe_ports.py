@@ -20,11 +20,17 @@ def describe_ports(targets: TargetsView, now: Occupancy) -> SwarmIngress:
         listeners=targets.view.plan.listeners,
         published=snapshot.ingress.published,
         without_tasks=tuple(
-            sorted(one.name for one in now.services if one.name in publishing and one.id not in alive)
+            sorted(
+                service.name
+                for service in now.services
+                if service.name in publishing and service.id not in alive
+            )
         ),
         labelled={
-            one.name: tuple(sorted(f"{node.instance}" for node in labelled if one in targets.planned(node)))
-            for one in targets.listeners
+            listener.name: tuple(
+                sorted(f"{node.instance}" for node in labelled if listener in targets.planned(node))
+            )
+            for listener in targets.listeners
         },
     )
 
@@ -34,7 +40,7 @@ def forecast_leaving(targets: TargetsView, nodes: Sequence[Node]) -> tuple[str, 
     inside = [node for node in nodes if targets.is_in(node)]
     if not inside:
         return ()
-    listeners = list(dict.fromkeys(one for node in inside for one in targets.concerned(node)))
+    listeners = list(dict.fromkeys(listener for node in inside for listener in targets.concerned(node)))
     names, delay = ", ".join(node.hostname_or_id for node in inside), targets.view.plan.deregistration_seconds
     return (
         (

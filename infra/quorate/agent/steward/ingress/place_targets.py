@@ -41,20 +41,20 @@ def place_targets(targets: TargetsView, may_be_left: Callable[[Node], bool], dra
     # A second update to a node in the same pass would fail with a version conflict.
     written = {action.node for action in draft.actions if isinstance(action, NodeAction)}
     unchanged = []
-    for one in targets.view.assignments:
-        nodes = targets.view.nodes_labelled.get(one.id, [])
+    for host in targets.view.assignments:
+        nodes = targets.view.nodes_labelled.get(host.id, [])
         node = max(nodes, key=lambda node: node.ready, default=None)
         if node is None or node.id in written:
             continue
-        if change := _change_of_label(targets, one, node, may_be_left, draft):
+        if change := _change_of_label(targets, host, node, may_be_left, draft):
             draft.do(change)
         else:
-            unchanged.append((one, node))
+            unchanged.append((host, node))
     # AWS calls come last: their leadership check updates the leader's node, which may be a target.
     missing = {
         f"{action.target_group}/{action.instance}": action
-        for one, node in unchanged
-        for action in _follow_label(targets, one, node, draft)
+        for host, node in unchanged
+        for action in _follow_label(targets, host, node, draft)
     }
     # Targets are read after the groups. If Auto Scaling deregistered one in between, only the next poll shows
     # that its instance is terminating.
@@ -67,12 +67,12 @@ def place_targets(targets: TargetsView, may_be_left: Callable[[Node], bool], dra
 
 
 def _change_of_label(
-    targets: TargetsView, one: Assignment, node: Node, may_be_left: Callable[[Node], bool], draft: Draft
+    targets: TargetsView, host: Assignment, node: Node, may_be_left: Callable[[Node], bool], draft: Draft
 ) -> EnterIngress | LeaveIngress | None:
     snapshot = targets.view.snapshot
     # These cases bypass the steward's drain: a manual drain, a manual promotion, and a terminating manager
     # that is still a Raft member.
-    unfit = node.availability == "drain" or not should_serve(one) or (node.member and one.pool is not None)
+    unfit = node.availability == "drain" or not should_serve(host) or (node.member and host.pool is not None)
     if unfit or not targets.planned(node):
         return LeaveIngress(node.id, snapshot.utc) if targets.is_in(node) else None
     if has_label(node) or not node.ready or node.availability != "active" or may_be_left(node):
@@ -80,12 +80,12 @@ def _change_of_label(
     if node.id in snapshot.ingress.starting:
         # The health service starts quickly, and would pass its check before the application is ready.
         draft.poll_within(1.0)
-        draft.waits(one.id, f"{one.id} becomes a target once the tasks for its listeners are running")
+        draft.waits(host.id, f"{host.id} becomes a target once the tasks for its listeners are running")
         return None
     return EnterIngress(node.id)
 
 
-def _follow_label(targets: TargetsView, one: Assignment, node: Node, draft: Draft) -> list[RegisterTarget]:
+def _follow_label(targets: TargetsView, host: Assignment, node: Node, draft: Draft) -> list[RegisterTarget]:
     """Deregister the node where it must not be a target, and return the registrations that it lacks."""
     planned, missing = targets.planned(node), []
     for listener in targets.listeners:
@@ -97,10 +97,10 @@ def _follow_label(targets: TargetsView, one: Assignment, node: Node, draft: Draf
             draft.poll_within(TARGET_POLL_SECONDS)
         elif listener not in planned or left_at(node) is not None:
             if registered:
-                draft.do(DeregisterTarget(listener.target_group, one.id))
+                draft.do(DeregisterTarget(listener.target_group, host.id))
         elif has_label(node) and node.ready and state in ARRIVING:
             draft.poll_within(TARGET_POLL_SECONDS)
             # Auto Scaling registers an instance once, at the end of its launch.
-            if not registered and one.listed.in_service:
-                missing.append(RegisterTarget(listener.target_group, one.id))
+            if not registered and host.listed.in_service:
+                missing.append(RegisterTarget(listener.target_group, host.id))
     return missing

@@ -28,8 +28,8 @@ def read_ingress(
 
     Raises Unknown if the engine does not respond.
     """
-    asked = requests is not None and requests.check is not None and requests.check.kind == PORTS
-    if plan is None or not (plan.listeners or asked):
+    wanted = requests is not None and requests.check is not None and requests.check.kind == PORTS
+    if plan is None or not (plan.listeners or wanted):
         return IngressState()
     targets, deleted = {}, set()
     for listener in plan.listeners:
@@ -41,7 +41,7 @@ def read_ingress(
         except Unknown as error:
             complain(f"targets of {listener.name}: {error}")
     services = engine.services()
-    serving = [one.id for one in services if serves_on_its_node(one, plan.listeners)]
+    serving = [service.id for service in services if serves_on_its_node(service, plan.listeners)]
     outside = {
         node.id for node in nodes if node.availability == "active" and LABEL_INGRESS not in node.labels
     }

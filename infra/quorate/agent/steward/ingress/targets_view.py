@@ -60,7 +60,9 @@ class TargetsView:
     def listeners(self) -> tuple[PlannedListener, ...]:
         """The plan's listeners whose target group may exist."""
         deleted = self.view.snapshot.ingress.deleted
-        return tuple(one for one in self.view.plan.listeners if one.target_group not in deleted)
+        return tuple(
+            listener for listener in self.view.plan.listeners if listener.target_group not in deleted
+        )
 
     def states(self, listener: PlannedListener) -> Mapping[str, str] | None:
         """Return the listener's target states by instance ID, or None if AWS did not respond."""
@@ -72,13 +74,17 @@ class TargetsView:
 
     def planned(self, node: Node) -> list[PlannedListener]:
         """Return the listeners that the plan routes to the node's slot or pool."""
-        one = self.view.assignment_of.get(node.instance or "")
-        return [listener for listener in self.listeners if one and one.group.name in listener.groups]
+        host = self.view.assignment_of.get(node.instance or "")
+        return [listener for listener in self.listeners if host and host.group.name in listener.groups]
 
     def concerned(self, node: Node) -> list[PlannedListener]:
         """Return the listeners that may route to the node, even if the plan no longer includes it."""
         planned = self.planned(node)
-        return [one for one in self.listeners if one in planned or self.state(one, node) is not None]
+        return [
+            listener
+            for listener in self.listeners
+            if listener in planned or self.state(listener, node) is not None
+        ]
 
     def is_in(self, node: Node) -> bool:
         """Return whether the node may receive traffic and its removal has not started.
@@ -110,12 +116,15 @@ class TargetsView:
         concerned = self.concerned(node)
         if since is None or not concerned:
             return None
-        if unknown := [one for one in concerned if self.states(one) is None]:
+        if unknown := [listener for listener in concerned if self.states(listener) is None]:
             return f"cannot determine whether {_named(unknown)} still routes to it"
-        if checking := [one for one in concerned if self.awaits_failed_check(one, node)]:
+        if checking := [listener for listener in concerned if self.awaits_failed_check(listener, node)]:
             return f"its health service has stopped: waiting for {_named(checking)} to mark it unhealthy"
         # Check the elapsed time too, because AWS may briefly omit a newly registered target.
-        if any(self.state(one, node) for one in concerned) or self.view.snapshot.utc < since + delay:
+        if (
+            any(self.state(listener, node) for listener in concerned)
+            or self.view.snapshot.utc < since + delay
+        ):
             return f"deregistered, still serving for the {delay} s delay{own_health_note(concerned)}"
         return None
 
@@ -130,7 +139,7 @@ class TargetsView:
             if self.state(listener, node) != HEALTHY:
                 continue
             others = self._staying_targets(listener, leaving)
-            if new := sorted(one for one, state in others.items() if state in ARRIVING):
+            if new := sorted(instance for instance, state in others.items() if state in ARRIVING):
                 return f"waiting for {_named([listener])} to check new targets: {', '.join(new)}"
             if HEALTHY not in others.values() and not interrupt:
                 return f"it stays registered because {_named([listener])} has no other healthy target"
@@ -140,10 +149,10 @@ class TargetsView:
         """Return the listeners that have no healthy or registering target other than these nodes."""
         ids = {node.id for node in nodes}
         return [
-            one.name
-            for one in self.listeners
-            if any(self.state(one, node) == HEALTHY for node in nodes)
-            and not {HEALTHY, *ARRIVING} & set(self._staying_targets(one, ids).values())
+            listener.name
+            for listener in self.listeners
+            if any(self.state(listener, node) == HEALTHY for node in nodes)
+            and not {HEALTHY, *ARRIVING} & set(self._staying_targets(listener, ids).values())
         ]
 
     @cached_property
@@ -157,8 +166,12 @@ class TargetsView:
         for listener in self.listeners:
             states, named = self.states(listener), _named([listener])
             assigned = self.view.assignment_of
-            healthy = {one for one, state in (states or {}).items() if state == HEALTHY and one in assigned}
-            serving_groups = {assigned[one].group.name for one in healthy}
+            healthy = {
+                instance
+                for instance, state in (states or {}).items()
+                if state == HEALTHY and instance in assigned
+            }
+            serving_groups = {assigned[instance].group.name for instance in healthy}
             everywhere = any(
                 port.answers_checks(listener) and (port.mesh or port.is_global)
                 for port in self.view.snapshot.ingress.published
@@ -178,10 +191,10 @@ class TargetsView:
     def _active_nodes(self, listener: PlannedListener) -> dict[str, Node]:
         """Return the active, non-terminating nodes in the listener's groups, by instance ID."""
         return {
-            one.id: node
-            for one in self.view.assignments
-            if should_serve(one) and one.group.name in listener.groups
-            for node in self.view.nodes_labelled.get(one.id, ())
+            host.id: node
+            for host in self.view.assignments
+            if should_serve(host) and host.group.name in listener.groups
+            for node in self.view.nodes_labelled.get(host.id, ())
             if node.ready and node.availability == "active"
         }
 
@@ -196,9 +209,9 @@ class TargetsView:
 
 def own_health_note(listeners: Iterable[PlannedListener]) -> str:
     """Return a message suffix about listeners with custom health checks, or an empty string."""
-    own = [one for one in listeners if one.own_health]
+    own = [listener for listener in listeners if listener.own_health]
     return f"; {_named(own)} has a custom health check, so only deregistration stops traffic" if own else ""
 
 
 def _named(listeners: Iterable[PlannedListener]) -> str:
-    return f"listener {', '.join(one.name for one in listeners)}"
+    return f"listener {', '.join(listener.name for listener in listeners)}"

@@ -88,27 +88,28 @@ class VoterCheck:
         leader = next((node for node in nodes if node.id == leader_id), Node(leader_id, ""))
         for question in [self._ask(node, leader) for node in others if self._is_due(node)]:
             question.join(WAIT_SECONDS)
-        failed = {name: why for name, voter in self._voters.items() if (why := voter.long_failure())}
+        failed = {name: reason for name, voter in self._voters.items() if (reason := voter.long_failure())}
         unconfirmed = {name for name, voter in self._voters.items() if not voter.confirmed} - failed.keys()
         silent = [node for node in others if node.id in failed and not self._voters[node.id].missing]
         members = [node for node in nodes if node.reachability is not None]
-        troubles = []
+        problems = []
         if silent and sum(node.reachable for node in members) - len(silent) < quorum(len(members)):
             # A Raft leader steps down without a majority. This node is still the leader, so the probes must
             # be at fault. Heartbeats need no log, so that is no evidence for a voter with another engine.
-            troubles.append(f"voters: probes failed, using Swarm's reachability: {failed[silent[0].id]}")
+            problems.append(f"voters: probes failed, using Swarm's reachability: {failed[silent[0].id]}")
             for node in silent:
                 del failed[node.id]
                 if engine_release(node.engine)[:1] != engine_release(leader.engine)[:1]:
                     unconfirmed.add(node.id)
-        troubles += [
-            f"voter {name}: Swarm lists it as reachable, but it cannot vote and counts as unreachable: {why}"
-            for name, why in failed.items()
+        problems += [
+            f"voter {name}: Swarm lists it as reachable, but it cannot vote and counts as unreachable: "
+            f"{reason}"
+            for name, reason in failed.items()
         ]
         return CheckedNodes(
             tuple(replace(node, reachability="unreachable") if node.id in failed else node for node in nodes),
             frozenset(unconfirmed),
-            tuple(troubles),
+            tuple(problems),
         )
 
     def _is_due(self, node: Node) -> bool:
@@ -119,12 +120,12 @@ class VoterCheck:
         voter, now, address = self._voters[node.id], self.clock(), f"{node.address}:{MANAGER_PORT}"
         # The voter's version covers its promotion, and the leader's is renewed with every report. A voter
         # that is behind keeps its target, so that it can catch up under continuous writes.
-        target = voter.missing or max(node, leader, key=lambda one: one.version)
+        target = voter.missing or max(node, leader, key=lambda candidate: candidate.version)
 
         def fail(reason: str) -> None:
             voter.failures = (voter.failures[0] if voter.failures else now, now, reason)
 
-        def ask() -> None:
+        def probe() -> None:
             try:
                 # The store comes first, because a leader that cannot commit may not serve the second query.
                 version = stored_version(address, self.root, target.id)
@@ -139,6 +140,6 @@ class VoterCheck:
             else:
                 voter.confirmed, voter.failures = True, None
 
-        voter.asked_at, voter.question = now, Thread(target=ask, daemon=True)
+        voter.asked_at, voter.question = now, Thread(target=probe, daemon=True)
         voter.question.start()
         return voter.question

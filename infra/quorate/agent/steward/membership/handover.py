@@ -72,14 +72,14 @@ def consider_handover(
     silence = before or Silence(look.now)
     if look.now - silence.since < silence_seconds:
         return decision, silence
-    trouble = (
+    problem = (
         f"leader {look.instance_id} is not in any planned group: attach it or terminate it"
         if unlisted
         else f"leader {look.instance_id} has had no usable response from AWS for {silence_seconds:.0f} s"
     )
 
     def noted(tone: Tone, text: str) -> Decision:
-        note = Note("lead", tone, f"{trouble}. {text}", Code.AWS_UNREACHABLE)
+        note = Note("lead", tone, f"{problem}. {text}", Code.AWS_UNREACHABLE)
         return replace(decision, notes=(*decision.notes, note))
 
     obstacle = _obstacle(look, decision, now)
@@ -87,37 +87,37 @@ def consider_handover(
         # Do not request probes yet: their results would be stale by the time a handover is possible.
         return noted(Tone.REFUSES, f"It remains the leader: {obstacle}"), Silence(silence.since)
     others = [node for node in look.nodes if node.reachable and node.id != look.node_id]
-    asked = silence.nonce or _open_question(others) or nonce
-    answering = _answering(others, asked)
+    wanted = silence.nonce or _open_question(others) or nonce
+    answering = _answering(others, wanted)
     if answering and silence.answered:
         step = HandOver(look.node_id, timestamps.format_timestamp(now), code=Code.AWS_UNREACHABLE)
         # Drop the other actions, which need a leader that can prove its leadership to AWS.
         handing = noted(Tone.WAITS, f"It is stepping down because node {answering[0].id} can reach AWS")
         return replace(handing, actions=(step,)), silence
     # An outage usually clears for all managers together, so poll once more after the first response.
-    silence = Silence(silence.since, asked, answered=bool(answering))
+    silence = Silence(silence.since, wanted, answered=bool(answering))
     waiting = noted(Tone.UNKNOWN, "It remains the leader until another manager can reach AWS")
     questions = [
-        Label(node.id, {LABEL_AWS_QUESTION: asked})
+        Label(node.id, {LABEL_AWS_QUESTION: wanted})
         for node in others
-        if node.labels.get(LABEL_AWS_QUESTION) != asked
+        if node.labels.get(LABEL_AWS_QUESTION) != wanted
     ]
     return replace(waiting, actions=(*questions, *decision.actions)), silence
 
 
-def _obstacle(look: Snapshot, decision: Decision, now: datetime) -> str | None:
+def _obstacle(snapshot: Snapshot, decision: Decision, now: datetime) -> str | None:
     """Return the reason that prevents the leader from stepping down now, or None."""
-    if any(node.role_changing for node in look.nodes) or any(
+    if any(node.role_changing for node in snapshot.nodes) or any(
         isinstance(action, Promote | Demote) for action in decision.actions
     ):
         return "another membership change is in progress"
-    members = [node for node in look.nodes if node.reachability is not None]
+    members = [node for node in snapshot.nodes if node.reachability is not None]
     if len(members) < MIN_MEMBERS:
         return f"a handover requires {MIN_MEMBERS} managers, but the cluster has {len(members)}"
     # Ignore the survival goal: missing it for a few seconds is better than having no working steward.
-    leads = any(node.reachable and node.id == look.node_id for node in members)
+    leads = any(node.reachable and node.id == snapshot.node_id for node in members)
     verdict = may_remove(len(members), sum(node.reachable for node in members), leads)
-    return _recent_handover(look.nodes, now) if verdict.allowed else verdict.reason
+    return _recent_handover(snapshot.nodes, now) if verdict.allowed else verdict.reason
 
 
 def _recent_handover(nodes: Iterable[Node], now: datetime) -> str | None:
@@ -142,6 +142,6 @@ def _answering(others: Iterable[Node], nonce: str) -> list[Node]:
 
 def _open_question(others: Iterable[Node]) -> str | None:
     """Return an unanswered nonce, so that a restarted steward reuses its earlier request."""
-    asked = {node.labels.get(LABEL_AWS_QUESTION) for node in others}
-    answered = {node.labels.get(LABEL_AWS_ANSWER) for node in others}
-    return next((nonce for nonce in sorted(asked - answered - {None}, key=str)), None)
+    wanted = {node.labels.get(LABEL_AWS_QUESTION) for node in others}
+    responses = {node.labels.get(LABEL_AWS_ANSWER) for node in others}
+    return next((nonce for nonce in sorted(wanted - responses - {None}, key=str)), None)

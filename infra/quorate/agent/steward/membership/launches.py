@@ -27,13 +27,13 @@ def note_suspended_launches(view: ClusterView, draft: Draft) -> None:
 def complete_launches(view: ClusterView, draft: Draft) -> None:
     """Complete the launch hooks that labelled nodes have left pending for LAUNCH_SECONDS."""
     waiting = {
-        one.id: one
-        for one in view.assignments
-        if one.listed.lifecycle == "Pending:Wait"
-        and (node := view.only_ready_node(one)) is not None
-        and node.instance == one.id
+        host.id: host
+        for host in view.assignments
+        if host.listed.lifecycle == "Pending:Wait"
+        and (node := view.only_ready_node(host)) is not None
+        and node.instance == host.id
     }
     since = draft.remember("launching_since", waiting)
-    for one in waiting.values():
-        if draft.now - since[one.id] >= LAUNCH_SECONDS:
-            draft.do(CompleteLaunch(one.group.name, one.id, code=Code.LAUNCH_HOOK_PENDING))
+    for host in waiting.values():
+        if draft.now - since[host.id] >= LAUNCH_SECONDS:
+            draft.do(CompleteLaunch(host.group.name, host.id, code=Code.LAUNCH_HOOK_PENDING))

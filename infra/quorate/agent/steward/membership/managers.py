@@ -111,36 +111,36 @@ def demote_departing_member(view: ClusterView, draft: Draft) -> None:
 
 
 def _why_departing(view: ClusterView, node: Node) -> str:
-    one = view.assignment_of.get(node.instance or "")
-    if one is None:
+    host = view.assignment_of.get(node.instance or "")
+    if host is None:
         return f"{node.instance} is not in any planned group"
-    if one.listed.retained:
-        return f"{one.id} was retained by its group"
-    if one.pool is not None:
-        return f"{one.id} is a manually promoted worker"
-    return f"{one.id} is pending termination" if one.planned else f"{one.id} has no slot in the plan"
+    if host.listed.retained:
+        return f"{host.id} was retained by its group"
+    if host.pool is not None:
+        return f"{host.id} is a manually promoted worker"
+    return f"{host.id} is pending termination" if host.planned else f"{host.id} has no slot in the plan"
 
 
 def _reason_to_stay(view: ClusterView, node: Node, draft: Draft) -> str | None:
     """Return why a departing member is still needed, or None if it can be demoted."""
-    one = view.assignment_of.get(node.instance or "")
-    if one is not None and one.listed.terminating_wait and not node.reachable:
+    host = view.assignment_of.get(node.instance or "")
+    if host is not None and host.listed.terminating_wait and not node.reachable:
         # It is terminating and unreachable, so keeping it only makes quorum harder to reach.
         return None
     waited = draft.now - draft.after.terminating_since.get(f"{node.instance}", draft.now)
-    retained = one is not None and one.group.retains
+    retained = host is not None and host.group.retains
     if waited >= HOLD_SECONDS and not retained:
         # The hook is about to expire. Demote the member before AWS terminates it.
         return None
     advice = _advice(waited, retained=retained)
-    slot = next((one for one in view.plan.slots if one.name == view.slot_of(node)), None)
+    slot = next((slot for slot in view.plan.slots if slot.name == view.slot_of(node)), None)
     empty = ", ".join(other.name for other in view.empty_slots if other != slot)
     if slot is None:
         # It has no direct successor. It is redundant once all planned slots are filled, or if there are more
         # members than planned and the survival goal holds without it.
         enough = len(view.members) > len(view.plan.slots) and _keeps_goal(view, node)
         return f"until a manager joins in {empty}{advice}" if empty and not enough else None
-    if one is not None and one.group.closing:
+    if host is not None and host.group.closing:
         # A closing group cannot get a successor until this member has left. Proceed one slot at a time.
         missing = [other.name for other in view.plan.slots if not view.held(other)]
         return f"until a manager joins in {', '.join(missing)} (its group is closing)" if missing else None
@@ -149,8 +149,8 @@ def _reason_to_stay(view: ClusterView, node: Node, draft: Draft) -> str | None:
         return None
     # A group that was only scaled to 0 launches a successor as soon as its capacity is restored.
     return (
-        f"until it has a successor: set the desired capacity of {one.group.name} to 1 again{advice}"
-        if one is not None and one.group.emptying
+        f"until it has a successor: set the desired capacity of {host.group.name} to 1 again{advice}"
+        if host is not None and host.group.emptying
         else f"until its successor in {slot.name} is promoted{advice}"
     )
 
@@ -187,7 +187,7 @@ def _newest_settles(draft: Draft) -> bool:
 def promote_steady_node(view: ClusterView, draft: Draft) -> None:
     """Track eligible nodes, and promote one that was eligible for an empty slot in two polls."""
     fit = _fit_nodes(view, draft)
-    since = draft.remember("fit_since", (_fit_key(one, node) for one, node in fit))
+    since = draft.remember("fit_since", (_fit_key(host, node) for host, node in fit))
     if fit:
         draft.poll_within(0.3)
     if not draft.may_change_membership or gone_members(view) or draft.one_too_many:
@@ -202,10 +202,10 @@ def promote_steady_node(view: ClusterView, draft: Draft) -> None:
         draft.poll_within(1.0)
         return
     steady = [
-        (one, node)
-        for one, node in fit
-        if draft.now - since[_fit_key(one, node)] >= STEADY_SECONDS
-        and has_labels(node, expected_labels(view, one))
+        (host, node)
+        for host, node in fit
+        if draft.now - since[_fit_key(host, node)] >= STEADY_SECONDS
+        and has_labels(node, expected_labels(view, host))
     ]
     if not steady:
         return
@@ -215,7 +215,7 @@ def promote_steady_node(view: ClusterView, draft: Draft) -> None:
     last_slot = view.slot_of(last) if last is not None else None
     members = Counter(view.zone_of(node) for node in view.members)
     order = {slot.name: number for number, slot in enumerate(view.plan.slots)}
-    one, node = min(
+    host, node = min(
         steady,
         key=lambda pair: (
             pair[0].slot == last_slot,
@@ -223,18 +223,22 @@ def promote_steady_node(view: ClusterView, draft: Draft) -> None:
             order[pair[0].slot or ""],
         ),
     )
-    may_yield = one.slot == last_slot and draft.now - since[_fit_key(one, node)] < YIELD_SECONDS
+    may_yield = host.slot == last_slot and draft.now - since[_fit_key(host, node)] < YIELD_SECONDS
     if last is not None and may_yield and (len(fit) > 1 or _others_will_join_at(view, last)):
         # Its predecessor would be demoted next, forcing the replacement of all nodes that joined through it.
         draft.waits(
-            one.id, f"{one.id} is waiting for other new managers to join through {last.instance}", Code.QUEUED
+            host.id,
+            f"{host.id} is waiting for other new managers to join through {last.instance}",
+            Code.QUEUED,
         )
         return
     verdict = verdict_on_promotion(view, node)
     if not verdict.allowed:
         # Quorum would be lost if the new member failed immediately. Wait for a member to recover.
         draft.poll_within(2.0)
-        draft.refuses(one.id, f"{one.slot} ({one.id}) is not promoted: {verdict.reason}", Code.QUORUM_AT_RISK)
+        draft.refuses(
+            host.id, f"{host.slot} ({host.id}) is not promoted: {verdict.reason}", Code.QUORUM_AT_RISK
+        )
     elif prepare_promotion(view, node, draft):
         draft.do(Promote(node.id, code=Code.SLOT_VACANT))
 
@@ -245,7 +249,7 @@ def _others_will_join_at(view: ClusterView, member: Node) -> bool:
     if claim is not None and f"{member.address}:{MANAGER_PORT}" not in claim.addresses:
         return False
     others = {slot.name for slot in view.empty_slots} - {view.slot_of(member)}
-    return any(one.stays and one.running and one.slot in others for one in view.assignments)
+    return any(host.stays and host.running and host.slot in others for host in view.assignments)
 
 
 def _fit_key(assignment: Assignment, node: Node) -> str:
@@ -264,7 +268,7 @@ def _fit_nodes(view: ClusterView, draft: Draft) -> list[tuple[Assignment, Node]]
         staying = by_group[slot.group]
         if len(staying) > 1:
             # A slot holds one manager. Auto Scaling or an operator must decide which instance to keep.
-            named = " and ".join(one.id for one in staying)
+            named = " and ".join(host.id for host in staying)
             draft.refuses(
                 slot.name,
                 f"{slot.name} has {named}, expected one instance: none is promoted",

@@ -21,19 +21,19 @@ def pause_departing_managers(view: ClusterView, moves: Moves, draft: Draft) -> N
         return
     # A second update to a node in the same pass would fail with a version conflict.
     written = {action.node for action in draft.actions if isinstance(action, NodeAction)}
-    for one in view.assignments:
-        node = view.only_ready_node(one) if one.slot else None
-        if node is None or node.instance != one.id or node.id in written or drain_until(node) is not None:
+    for host in view.assignments:
+        node = view.only_ready_node(host) if host.slot else None
+        if node is None or node.instance != host.id or node.id in written or drain_until(node) is not None:
             continue
         paused = node.availability == "pause" and LABEL_DEPARTING in node.labels
         if not paused and not (node.availability == "active" and node.member):
             continue
-        replaceable = (one.listed.ending or one.listed.retained) and _others_can_take_over(view, node)
-        if not replaceable or ((kept := reason_to_keep(view, one, draft)) and kept.refused):
+        replaceable = (host.listed.ending or host.listed.retained) and _others_can_take_over(view, node)
+        if not replaceable or ((kept := reason_to_keep(view, host, draft)) and kept.refused):
             if paused:
                 moves.reactivate(node)
         # Swarm stops the load balancer's health service only on an active node.
-        elif not paused and not TargetsView(view).is_in(node) and assess_release(view, one, draft).allowed:
+        elif not paused and not TargetsView(view).is_in(node) and assess_release(view, host, draft).allowed:
             draft.do(Label(node.id, {LABEL_DEPARTING: "true"}, "pause"))
 
 
@@ -41,14 +41,14 @@ def _others_can_take_over(view: ClusterView, node: Node) -> bool:
     """Return whether a node that stays meets the constraints of each service that may run on this one."""
     others = [
         other
-        for one in view.assignments
-        if one.stays and one.planned and (other := view.only_ready_node(one)) and other is not node
+        for host in view.assignments
+        if host.stays and host.planned and (other := view.only_ready_node(host)) and other is not node
         if other.availability == "active"
     ]
     workload = view.snapshot.workload
-    there = {task.service for task in workload.tasks if task.alive and task.node == node.id}
+    service_ids = {task.service for task in workload.tasks if task.alive and task.node == node.id}
     return bool(others) and all(
         any(may_run_on(service, other) for other in others)
         for service in workload.services
-        if service.id in there or may_run_on(service, node)
+        if service.id in service_ids or may_run_on(service, node)
     )

@@ -59,7 +59,7 @@ def may_count_dead(view: ClusterView, draft: Draft) -> bool:
     after MISSED_SECONDS, EC2 and Swarm disagree, and the steward stops waiting.
     """
     begun = [draft.after.leading_since[view.snapshot.node_id]]
-    begun += [draft.after.gone_since[one.id] for one in view.members if one.reachable and view.ended(one)]
+    begun += [draft.after.gone_since[node.id] for node in view.members if node.reachable and view.ended(node)]
     return draft.now - max(begun) < MISSED_SECONDS
 
 

@@ -34,9 +34,9 @@ class _Replacement:
     def __init__(self, view: ClusterView, draft: Draft) -> None:
         self._view, self._draft = view, draft
         self._silent = {
-            host.id: (host, trouble)
+            host.id: (host, problem)
             for host in view.assignments
-            if _should_respond(host) and (trouble := _silence(view, host)) is not None
+            if _should_respond(host) and (problem := _silence(view, host)) is not None
         }
         keys = (_silence_key(view, host) for host, _ in self._silent.values())
         self._since = draft.remember("silent_since", keys)
@@ -53,14 +53,14 @@ class _Replacement:
 
     def decide(self) -> None:
         draft = self._draft
-        for host, trouble in self._silent.values():
+        for host, problem in self._silent.values():
             if host.id not in self._marked or draft.now - self._marked[host.id] >= RETRY_SECONDS:
-                self._consider(host, trouble)
+                self._consider(host, problem)
         for reason in sorted(self._pauses):
             draft.warn("replacement-paused", "workers", f"{reason}. {BRAKE_REMEDY}")
         draft.record("marked_at", self._marked)
 
-    def _consider(self, host: Assignment, trouble: str) -> None:
+    def _consider(self, host: Assignment, problem: str) -> None:
         """Leave the instance alone until its timeout, during a zone outage, and if it needs an operator."""
         view, draft, checker = self._view, self._draft, self._checker
         mark, timeout = MarkUnhealthy(host.id, code=Code.UNRESPONSIVE), draft.timers.unresponsive
@@ -68,11 +68,11 @@ class _Replacement:
         spared = (
             _termination_refusal(checker, host, self._marked) if needs_check else None
         ) or _operator_drain(view, checker, host)
-        text = f"{host.id} is running, but {trouble} after {timeout:.0f} s"
+        text = f"{host.id} is running, but {problem} after {timeout:.0f} s"
         zone = host.ec2.zone if host.ec2 else "unknown"
         if draft.now - self._since[_silence_key(view, host)] < timeout:
             outlook = f"not replaced: {spared}" if spared else f"it will be replaced after {timeout:.0f} s"
-            draft.waits(host.id, f"{host.id} is running, but {trouble}: {outlook}", Code.UNRESPONSIVE)
+            draft.waits(host.id, f"{host.id} is running, but {problem}: {outlook}", Code.UNRESPONSIVE)
         elif zone not in view.answering_zones and view.nodes_of(host):
             # The node may return with its zone. An instance without a node is useless either way.
             draft.waits(
@@ -136,18 +136,20 @@ def _roles_being_replaced(view: ClusterView, draft: Draft, marked: Collection[st
     }
 
 
-def _role(one: Assignment) -> str:
-    return "worker" if one.slot is None else "manager"
+def _role(host: Assignment) -> str:
+    return "worker" if host.slot is None else "manager"
 
 
-def _is_worker(view: ClusterView, one: Assignment) -> bool:
+def _is_worker(view: ClusterView, host: Assignment) -> bool:
     """Return whether the brake applies. It never delays the removal of a voter, even one from a pool."""
-    return one.pool is not None and not any(node.member for node in view.nodes_of(one))
+    return host.pool is not None and not any(node.member for node in view.nodes_of(host))
 
 
-def _termination_refusal(checker: TerminationChecker, one: Assignment, marked: Collection[str]) -> str | None:
+def _termination_refusal(
+    checker: TerminationChecker, host: Assignment, marked: Collection[str]
+) -> str | None:
     """Return why only an operator may terminate this instance, with the remedy, or None."""
-    assessment = checker.preview(one.id, leaving=marked)
+    assessment = checker.preview(host.id, leaving=marked)
     if assessment.outcome is Outcome.PROTECTED:
         return f"{assessment}. {assessment.remedy}"
     if assessment.refused:
@@ -155,32 +157,32 @@ def _termination_refusal(checker: TerminationChecker, one: Assignment, marked: C
     return None
 
 
-def _operator_drain(view: ClusterView, checker: TerminationChecker, one: Assignment) -> str | None:
+def _operator_drain(view: ClusterView, checker: TerminationChecker, host: Assignment) -> str | None:
     """Return why the instance is spared for an operator's maintenance, with the remedy, or None."""
-    for node in view.nodes_of(one):
+    for node in view.nodes_of(host):
         # Quorate itself drains new nodes, unschedulable managers and nodes that it scales in.
-        takes_tasks = one.slot is None or node.labels.get(LABEL_SCHEDULABLE) == "true"
+        takes_tasks = host.slot is None or node.labels.get(LABEL_SCHEDULABLE) == "true"
         by_operator = node.instance is not None and takes_tasks and LABEL_UNNEEDED not in node.labels
         if node.availability == "drain" and by_operator and not view.superseded(node):
-            remedy = f"Restart its engine, or run `quorate cluster undrain {one.id}` to have it replaced"
-            return f"{checker.name(one.id)} was drained by an operator. {remedy}"
+            remedy = f"Restart its engine, or run `quorate cluster undrain {host.id}` to have it replaced"
+            return f"{checker.name(host.id)} was drained by an operator. {remedy}"
     return None
 
 
-def _silence_key(view: ClusterView, one: Assignment) -> str:
+def _silence_key(view: ClusterView, host: Assignment) -> str:
     """Return the key of an instance's unresponsiveness timer, which differs during a zone outage.
 
     The timer therefore restarts when the zone recovers, giving slower engines time to start.
     """
-    return one.id if one.ec2 and one.ec2.zone in view.answering_zones else f"{one.id} with its zone"
+    return host.id if host.ec2 and host.ec2.zone in view.answering_zones else f"{host.id} with its zone"
 
 
-def _silence(view: ClusterView, one: Assignment) -> str | None:
+def _silence(view: ClusterView, host: Assignment) -> str | None:
     """Describe why an in-service instance is unresponsive, or return None if its node responds.
 
     Starting from the instance also detects nodes that were removed manually.
     """
-    nodes = [node for node in view.nodes_of(one) if not view.superseded(node)]
+    nodes = [node for node in view.nodes_of(host) if not view.superseded(node)]
     if any(node.role_changing for node in nodes):
         # finish_last_change handles stuck promotions.
         return None
@@ -195,7 +197,7 @@ def _silence(view: ClusterView, one: Assignment) -> str | None:
     return None
 
 
-def _reason_against_replacing(view: ClusterView, one: Assignment) -> str | None:
-    members = [node for node in view.nodes_of(one) if node.reachability is not None]
+def _reason_against_replacing(view: ClusterView, host: Assignment) -> str | None:
+    members = [node for node in view.nodes_of(host) if node.reachability is not None]
     verdicts = [verdict_on_demotion(view, node, zone_rule=True) for node in members]
     return next((verdict.reason for verdict in verdicts if not verdict.allowed), None)

@@ -29,19 +29,19 @@ class ReplacementBrake:
         self, view: ClusterView, draft: Draft, unresponsive: Collection[str], marked: Collection[str]
     ) -> None:
         self._view, self._draft, self._marked = view, draft, marked
-        workers = [one for one in view.assignments if isinstance(one.planned, PlannedPool)]
+        workers = [host for host in view.assignments if isinstance(host.planned, PlannedPool)]
         self._pools: dict[str | None, list[Assignment]] = defaultdict(list)
-        for one in workers:
-            self._pools[one.pool].append(one)
-        staying = [one for one in workers if one.stays]
-        self._ready = {one.id for one in staying if any(node.ready for node in view.nodes_of(one))}
-        self._joined = self._ready | {one.id for one in staying if one.listed.in_service}
+        for host in workers:
+            self._pools[host.pool].append(host)
+        staying = [host for host in workers if host.stays]
+        self._ready = {host.id for host in staying if any(node.ready for node in view.nodes_of(host))}
+        self._joined = self._ready | {host.id for host in staying if host.listed.in_service}
         self._awaited = {pool.name: found for pool in view.plan.pools if (found := self._follow(pool))}
         self._remember()
 
-        counted = {one.id for one in staying if one.listed.zone in view.answering_zones} & self._joined
+        counted = {host.id for host in staying if host.listed.zone in view.answering_zones} & self._joined
         # A worker counts until it has a successor, so that replacing it does not release the brake.
-        replaced = {one.replaced or pool for pool, one in self._awaited.items() if one.confirmed}
+        replaced = {awaited.replaced or pool for pool, awaited in self._awaited.items() if awaited.confirmed}
         self._affected = len(counted.intersection(unresponsive) | replaced)
         self._total = len(counted | replaced)
 
@@ -73,7 +73,7 @@ class ReplacementBrake:
         self._draft.after = replace(self._draft.after, awaited_successors=dict(self._awaited))
 
     def _joined_in(self, pool: str) -> frozenset[str]:
-        return frozenset(one.id for one in self._pools[pool] if one.id in self._joined)
+        return frozenset(host.id for host in self._pools[pool] if host.id in self._joined)
 
     def _follow(self, pool: PlannedPool) -> AwaitedSuccessor | None:
         """Return the successor that this pool is still waiting for."""
@@ -86,7 +86,7 @@ class ReplacementBrake:
             # The group listing is stale, or the call failed and will be repeated.
             return replace(awaited, joined=joined) if awaited.replaced in self._marked else None
         if awaited is None and len(joined) < group.desired:
-            condemned = next((one.id for one in self._pools[pool.name] if self._condemned(one)), None)
+            condemned = next((host.id for host in self._pools[pool.name] if self._condemned(host)), None)
             if condemned or before is None:
                 awaited = AwaitedSuccessor(joined, condemned, confirmed=condemned is not None)
         ready = joined & self._ready
@@ -95,12 +95,14 @@ class ReplacementBrake:
         if awaited.replaced is None and self._joined == self._ready:
             # Every worker responds, so the shortage that this leader inherited has another cause.
             return None
-        launching = any(one.stays and one.id not in joined for one in self._pools[pool.name])
+        launching = any(host.stays and host.id not in joined for host in self._pools[pool.name])
         return replace(awaited, confirmed=awaited.confirmed or launching)
 
-    def _condemned(self, one: Assignment) -> bool:
+    def _condemned(self, host: Assignment) -> bool:
         """Return whether a running worker was marked unhealthy, for example by the previous leader."""
-        if one.listed.zone not in self._view.answering_zones:
+        if host.listed.zone not in self._view.answering_zones:
             # Auto Scaling marks the instances of a failed zone itself, and may be unable to terminate them.
             return False
-        return one.running and not one.listed.healthy and any(node.down for node in self._view.nodes_of(one))
+        return (
+            host.running and not host.listed.healthy and any(node.down for node in self._view.nodes_of(host))
+        )

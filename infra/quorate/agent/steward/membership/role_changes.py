@@ -77,24 +77,24 @@ def _note_promoted_worker(node: Node, waited: float, draft: Draft) -> None:
 
 def _give_up_promotion(view: ClusterView, node: Node, draft: Draft) -> None:
     instances = [
-        one
-        for one in view.assignments
-        if node in view.nodes_of(one) and (one.listed.in_service or one.listed.lifecycle == "Pending:Wait")
+        host
+        for host in view.assignments
+        if node in view.nodes_of(host) and (host.listed.in_service or host.listed.lifecycle == "Pending:Wait")
     ]
     text = f"node {node.id} was promoted but did not join Raft: removing the node"
-    if any(one.ec2 is None or one.ec2.zone not in view.answering_zones for one in instances):
+    if any(host.ec2 is None or host.ec2.zone not in view.answering_zones for host in instances):
         # The whole zone is unresponsive or unknown, and must not block changes in other zones. After the
         # outage, the instance either rejoins or is replaced for having no node.
         draft.do(Remove(node.id, code=Code.PROMOTION_FAILED))
         draft.waits(node.id, f"{text} because its whole zone is unresponsive", Code.ZONE_OUTAGE)
         return
     outcome = "Its instance will be replaced"
-    for one in instances:
-        if not one.listed.in_service:
+    for host in instances:
+        if not host.listed.in_service:
             # Auto Scaling ignores instance health until the launch completes, which can take minutes.
-            draft.do(AbandonLaunch(one.group.name, one.id, code=Code.PROMOTION_FAILED))
-        elif one.listed.healthy:
-            mark = MarkUnhealthy(one.id, code=Code.PROMOTION_FAILED)
+            draft.do(AbandonLaunch(host.group.name, host.id, code=Code.PROMOTION_FAILED))
+        elif host.listed.healthy:
+            mark = MarkUnhealthy(host.id, code=Code.PROMOTION_FAILED)
             if (assessment := clearance(view, mark, draft)).allowed:
                 draft.do(mark)
             else:

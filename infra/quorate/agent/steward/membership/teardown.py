@@ -33,22 +33,22 @@ def dissolve(view: ClusterView, draft: Draft) -> None:
     """
     own = view.assignment_of.get(view.snapshot.instance_id)
     draft.poll_within(1.0)
-    ours = [one for one in view.assignments if one.slot or one.pool]
-    others = [one for one in ours if one is not own and not _has_ended(one)]
-    workers = [one for one in others if one.pool]
+    ours = [host for host in view.assignments if host.slot or host.pool]
+    others = [host for host in ours if host is not own and not _has_ended(host)]
+    workers = [host for host in others if host.pool]
     in_turn = workers or others
     last = [] if workers or own is None else [own]
-    retained = [one for one in (*in_turn, *last) if one.listed.retained]
-    draft.do(*(EndRetained(one.id, code=Code.TEARDOWN) for one in retained))
+    retained = [host for host in (*in_turn, *last) if host.listed.retained]
+    draft.do(*(EndRetained(host.id, code=Code.TEARDOWN) for host in retained))
     if workers or not retained:
         draft.do(
             *(
-                CompleteHook(one.group.name, one.id, code=Code.TEARDOWN)
-                for one in in_turn
-                if one.listed.terminating_wait
+                CompleteHook(host.group.name, host.id, code=Code.TEARDOWN)
+                for host in in_turn
+                if host.listed.terminating_wait
             )
         )
-    to_come = sorted({one.id for one in (*in_turn, *retained) if not one.listed.terminating_wait})
+    to_come = sorted({host.id for host in (*in_turn, *retained) if not host.listed.terminating_wait})
     if to_come:
         draft.waits(
             "dissolve",
@@ -70,5 +70,5 @@ def dissolve(view: ClusterView, draft: Draft) -> None:
         draft.waits("dissolve", "destroying the cluster: terminating the last manager", Code.TEARDOWN)
 
 
-def _has_ended(one: Assignment) -> bool:
-    return one.listed.lifecycle in {"Terminating:Proceed", "Terminated"}
+def _has_ended(host: Assignment) -> bool:
+    return host.listed.lifecycle in {"Terminating:Proceed", "Terminated"}

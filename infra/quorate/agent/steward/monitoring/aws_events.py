@@ -47,7 +47,9 @@ class AwsEvents:
             return
         since = max(self._seen_at, snapshot.utc - LAUNCH_HISTORY_SECONDS)
         self._seen_at = snapshot.utc
-        self._shortages = {name: one for name, one in self._shortages.items() if name in snapshot.groups}
+        self._shortages = {
+            name: shortage for name, shortage in self._shortages.items() if name in snapshot.groups
+        }
         for group in snapshot.groups.values():
             try:
                 self._observe_group(group, since, snapshot.utc)
@@ -62,7 +64,7 @@ class AwsEvents:
 
     def _observe_group(self, group: Group, since: float, utc: float) -> None:
         """Record each distinct launch error. Auto Scaling's retries with the same error add no event."""
-        if not group.emptying and sum(one.in_service for one in group.instances) < group.desired:
+        if not group.emptying and sum(instance.in_service for instance in group.instances) < group.desired:
             shortage = self._shortages.setdefault(group.name, _Shortage(since))
             if utc - shortage.read_at >= LAUNCH_SECONDS:
                 self._record_failure(group, shortage, utc)

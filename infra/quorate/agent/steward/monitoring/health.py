@@ -45,7 +45,7 @@ def health_metrics(latest: LeaderPass) -> dict[Metric, float]:
     }
     if (groups := latest.snapshot.groups) is not None:
         pools = [groups[pool.group] for pool in latest.plan.pools if pool.group in groups]
-        serving = {one.id for group in pools for one in group.instances if one.in_service}
+        serving = {instance.id for group in pools for instance in group.instances if instance.in_service}
         ready = {node.instance for node in latest.snapshot.nodes if node.ready}
         values[Metric.UNRESPONSIVE_WORKERS] = len(serving - ready)
     if latest.services_below_count is not None:

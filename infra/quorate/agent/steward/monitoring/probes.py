@@ -47,7 +47,7 @@ class Probes:
     def _failed_launches(self, snapshot: Snapshot) -> int:
         failing = 0
         for name, group in (snapshot.groups or {}).items():
-            if group.emptying or sum(one.in_service for one in group.instances) >= group.desired:
+            if group.emptying or sum(instance.in_service for instance in group.instances) >= group.desired:
                 self._full_at[name] = snapshot.utc
             else:
                 since = self._full_at.get(name, snapshot.utc - LAUNCH_HISTORY_SECONDS)

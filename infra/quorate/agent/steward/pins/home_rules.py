@@ -66,8 +66,8 @@ def is_usable(view: ClusterView, instance: str) -> bool:
 
 
 def _is_leaving(view: ClusterView, instance: str) -> bool:
-    one = view.assignment_of.get(instance)
-    return is_gone(view, instance) or (one is not None and (one.listed.terminating or one.listed.retained))
+    host = view.assignment_of.get(instance)
+    return is_gone(view, instance) or (host is not None and (host.listed.terminating or host.listed.retained))
 
 
 def _first_place(
@@ -78,7 +78,9 @@ def _first_place(
     nodes, known = view.snapshot.nodes, view.snapshot.inventories
     if service.replicas != 1 or not (known.restored or known.nodes):
         return None
-    copies = [one for one in find_copies(service, nodes, known.nodes) if not is_gone(view, one)]
+    copies = [
+        instance for instance in find_copies(service, nodes, known.nodes) if not is_gone(view, instance)
+    ]
     return first_home(task_instance(tasks, nodes), copies, known.nodes)
 
 
@@ -93,10 +95,10 @@ def _place_after_release(view: ClusterView, home: Home, tasks: Sequence[ServiceT
 def _accepted(view: ClusterView, kind: str, service: str) -> str | None:
     """Return the instance that an accepted, open request of this kind names for the service."""
     requests = view.snapshot.requests
-    request, answer = (requests.open, requests.progress) if requests else (None, None)
-    if request is None or answer is None or request.cancel:
+    request, response = (requests.open, requests.progress) if requests else (None, None)
+    if request is None or response is None or request.cancel:
         return None
-    return answer.nodes[0] if (request.kind, request.services) == (kind, (service,)) else None
+    return response.nodes[0] if (request.kind, request.services) == (kind, (service,)) else None
 
 
 def _requested_place(view: ClusterView, service: str) -> str | None:
@@ -135,11 +137,16 @@ def _has_consent(view: ClusterView, home: Home) -> bool:
     requests, consent = view.snapshot.requests, None
     if requests is None:
         return False
-    check, request, answer = requests.check, requests.open, requests.progress
+    check, request, response = requests.check, requests.open, requests.progress
     # Unlike the other checks, this one is never a dry run.
     if check is not None and check.kind == TERMINATE and home.place in check.nodes:
         consent = check.delete_volumes
-    if request and answer and request.kind in {REPLACE, ROLL_MANAGERS} and answer.roll.current == home.place:
+    if (
+        request
+        and response
+        and request.kind in {REPLACE, ROLL_MANAGERS}
+        and response.roll.current == home.place
+    ):
         consent = request.delete_volumes
     return consent is not None and (not consent or any(map(home.has_mount, consent)))
 
@@ -158,4 +165,6 @@ def _is_obsolete(view: ClusterView, home: Home, service: SwarmService | None) ->
     inventory = known.nodes.get(home.place)
     if inventory is None or inventory.from_specs or inventory.truncated:
         return False
-    return home.place not in known.errors and not any(home.has_mount(one.name) for one in inventory.mounts)
+    return home.place not in known.errors and not any(
+        home.has_mount(mount.name) for mount in inventory.mounts
+    )

@@ -106,16 +106,20 @@ class PinKeeper:
     def _reconcile(self, view: ClusterView) -> None:
         homes = self._store.load()
         services = {
-            one.name: one
-            for one in self.engine.services()
-            if one.name in homes or LABEL_PIN in one.labels or local_mounts(one.spec)
+            service.name: service
+            for service in self.engine.services()
+            if service.name in homes or LABEL_PIN in service.labels or local_mounts(service.spec)
         }
         # Only a service with at most one replica is ever pinned, but one that was scaled out loses its pin.
-        ids = [one.id for one in services.values() if one.replicas in {0, 1} or LABEL_PIN in one.labels]
+        ids = [
+            service.id
+            for service in services.values()
+            if service.replicas in {0, 1} or LABEL_PIN in service.labels
+        ]
         listed: dict[str, list[ServiceTask]] = defaultdict(list)
         for task in self.engine.tasks(services=ids) if ids else ():
             listed[task.service].append(task)
-        tasks = {name: tuple(listed[one.id]) for name, one in services.items()}
+        tasks = {name: tuple(listed[service.id]) for name, service in services.items()}
         pending = {task.id for own in tasks.values() for task in own if task.stays and not task.node}
         self._waiting = {task: at for task, at in self._waiting.items() if task in pending}
         self._state = PinState(homes, services, tasks)
@@ -126,7 +130,7 @@ class PinKeeper:
         self.warnings += stopped_services(view, self._state)
         # Tasks stop and start without an event, and the warnings depend on them.
         self._unsettled = any(
-            not is_available(view, one.place) for one in homes.values() if one.service in services
+            not is_available(view, home.place) for home in homes.values() if home.service in services
         )
         for name in sorted({*homes, *services}):
             try:
@@ -192,7 +196,7 @@ class PinKeeper:
         Swarm stops retrying a pending task after any update of its service (see `pending_tasks.py`), but
         replaces it when its constraints change, even if only in spelling.
         """
-        for task in (one for one in tasks if one.stays and not one.node):
+        for task in (task for task in tasks if task.stays and not task.node):
             if not is_available(view, pin.value):
                 self._waiting[task.id] = math.inf
             elif task.id in self._waiting:
@@ -213,8 +217,14 @@ def _triggers(snapshot: Snapshot) -> object:
     """Return the parts of a snapshot whose change needs a new poll."""
     nodes = {(node.id, node.instance, node.state, node.availability) for node in snapshot.nodes}
     listed = {
-        (one.id, one.lifecycle) for group in (snapshot.groups or {}).values() for one in group.instances
+        (instance.id, instance.lifecycle)
+        for group in (snapshot.groups or {}).values()
+        for instance in group.instances
     }
     known, requests = snapshot.inventories, snapshot.requests
-    asked = requests and (requests.check, requests.open, requests.progress and requests.progress.roll.current)
-    return nodes, listed, asked, known.restored, known.nodes
+    wanted = requests and (
+        requests.check,
+        requests.open,
+        requests.progress and requests.progress.roll.current,
+    )
+    return nodes, listed, wanted, known.restored, known.nodes

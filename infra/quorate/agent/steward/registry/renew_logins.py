@@ -81,16 +81,22 @@ class LoginRenewal:
 
     def _look(self) -> None:
         now = self.clock()
-        services = [one for one in self.engine.services() if is_in_registry(one.image, self.registry)]
-        self._given = {one.id: self._after_rollback(one, now) for one in services if one.id in self._given}
-        due = [one for one in services if is_due(one, self._given.get(one.id), now)]
+        services = [
+            service for service in self.engine.services() if is_in_registry(service.image, self.registry)
+        ]
+        self._given = {
+            service.id: self._after_rollback(service, now)
+            for service in services
+            if service.id in self._given
+        }
+        due = [service for service in services if is_due(service, self._given.get(service.id), now)]
         self._on_demand &= {service.id for service in due}
         steps, notes = self._decide(due, now)
         notes += self._execute(steps[:MAX_WRITES])
         self.notes = tuple(notes)
         pause = 0.0 if len(steps) > MAX_WRITES else WAIT_SECONDS if due else QUIET_SECONDS
         self._look_at = min(
-            [now + pause, *(one.renew_at for one in self._given.values() if one.renew_at > now)]
+            [now + pause, *(login.renew_at for login in self._given.values() if login.renew_at > now)]
         )
 
     def _after_rollback(self, service: SwarmService, now: float) -> AppliedLogin:

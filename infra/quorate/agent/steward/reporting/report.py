@@ -87,8 +87,8 @@ class Reporter:
             self.journal.warning(warning.message, once="report")
         return REPORT_SECONDS if due is None else due
 
-    def _write(self, snapshot: Snapshot, decision: Decision, troubles: Sequence[str]) -> float:
-        new = compose(snapshot, decision, troubles, self._fragile)
+    def _write(self, snapshot: Snapshot, decision: Decision, problems: Sequence[str]) -> float:
+        new = compose(snapshot, decision, problems, self._fragile)
         content = replace(new, at=0.0, fragile=replace(new.fragile, at=0.0))
         interval = REPORT_SECONDS if content == self._last else CHANGE_SECONDS
         left = interval - (self.clock() - self._written_at)
@@ -132,7 +132,7 @@ class Reporter:
         self._fragile = find_fragile(demand.occupancy, snapshot.utc)
         states = self._watch.states(self.leadership.engine, demand, snapshot.utc)
         self._service_warnings = service_warnings(demand, states)
-        self.services_below_count = sum(one.code == BELOW_COUNT for one in self._service_warnings)
+        self.services_below_count = sum(warning.code == BELOW_COUNT for warning in self._service_warnings)
         self.crash_looping_services = sum(warning.code == CRASH_LOOP for warning in self._service_warnings)
         self._services_due = began + max(SERVICES_SECONDS, (self.clock() - began) / SHARE_OF_TIME)
 
@@ -149,8 +149,8 @@ def compose(
             workers[node.labels.get(LABEL_POOL, "")].append(node)
     resting = [
         (node.hostname_or_id, reason)
-        for there in workers.values()
-        for node in there
+        for nodes in workers.values()
+        for node in nodes
         if (reason := _unschedulable_reason(snapshot, node))
     ]
     return Report(
@@ -174,9 +174,9 @@ def compose(
         ),
         pools=tuple(
             ReportedPool(
-                pool, {node.instance or node.id: not _unschedulable_reason(snapshot, node) for node in there}
+                pool, {node.instance or node.id: not _unschedulable_reason(snapshot, node) for node in nodes}
             )
-            for pool, there in sorted(workers.items())
+            for pool, nodes in sorted(workers.items())
         ),
         resting=dict(sorted(resting)[:MAX_NAMES]),
         notes=shortened_texts(note.text for note in decision.notes),

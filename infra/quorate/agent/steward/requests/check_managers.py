@@ -24,14 +24,14 @@ from quorate.swarm.state.snapshot import Node
 def check_managers(view: ClusterView, request: Request, draft: Draft) -> DrainForecast | None:
     """Forecast the request. Return None while inventories are being fetched."""
     targets = in_order(view, [_resolve(view, request, name) for name in request.nodes])
-    chosen = {one.id: next((node.id for node in view.nodes_of(one)), "") for one in targets}
-    if workers := ", ".join(one.id for one in targets if one.slot is None):
+    chosen = {host.id: next((node.id for node in view.nodes_of(host)), "") for host in targets}
+    if workers := ", ".join(host.id for host in targets if host.slot is None):
         return DrainForecast(request.id, f"not a manager: {workers}", chosen=chosen, code=ReasonCode.INVALID)
     checker = TerminationChecker(view, draft)
-    assessments = [checker.check(one.id, delete_volumes=request.delete_volumes) for one in targets]
+    assessments = [checker.check(host.id, delete_volumes=request.delete_volumes) for host in targets]
     if any(assessment.pending for assessment in assessments):
         return None
-    nodes = [node for one in targets for node in view.nodes_of(one) if not node.down]
+    nodes = [node for host in targets for node in view.nodes_of(host) if not node.down]
     # The successor is schedulable before its predecessor is drained, so there is always a spare node.
     forecast, service_refusals = forecast_roll(view, replace(request, count=1), nodes, draft)
     refusals = [*_engine_refusals(view, request), *termination_refusals(assessments), *service_refusals]
@@ -50,7 +50,7 @@ def check_managers(view: ClusterView, request: Request, draft: Draft) -> DrainFo
 
 def in_order(view: ClusterView, targets: Sequence[Assignment]) -> list[Assignment]:
     """Put the leader last, so that a roll causes only one election."""
-    return sorted(targets, key=lambda one: (one.id == view.snapshot.instance_id, one.slot or ""))
+    return sorted(targets, key=lambda host: (host.id == view.snapshot.instance_id, host.slot or ""))
 
 
 def why_degraded(view: ClusterView, request: Request, target: Assignment) -> str:
@@ -78,7 +78,7 @@ def describe_tolerance(view: ClusterView) -> str:
     found = _tolerance(view, view.members)
     if found.tolerates is None or not found.tolerates.nodes:
         return "no manager may fail"
-    fatal = ", ".join(one.name for one in found.fatal if one.kind == "zone")
+    fatal = ", ".join(failure.name for failure in found.fatal if failure.kind == "zone")
     zones = f"but not zone {fatal}" if fatal else "or any one zone"
     return f"{found.tolerates.nodes} of {len(view.members)} managers may fail, {zones}"
 
@@ -88,9 +88,14 @@ def _tolerance(view: ClusterView, nodes: Sequence[Node]) -> LiveTolerance:
 
 
 def _exposure(view: ClusterView, nodes: Sequence[Node]) -> Iterator[str]:
-    before = {one.name for one in _tolerance(view, view.members).fatal}
-    fatal = (one for node in nodes if node.reachable for one in _tolerance(view, [*view.members, node]).fatal)
-    if zones := sorted({one.name for one in fatal if one.kind == "zone"} - before):
+    before = {failure.name for failure in _tolerance(view, view.members).fatal}
+    fatal = (
+        failure
+        for node in nodes
+        if node.reachable
+        for failure in _tolerance(view, [*view.members, node]).fatal
+    )
+    if zones := sorted({failure.name for failure in fatal if failure.kind == "zone"} - before):
         yield (
             "For the few seconds in which a manager and its successor both vote, the quorum depends on their "
             f"zone ({', '.join(zones)})"

@@ -26,7 +26,9 @@ from quorate.swarm.state.task_progress import starting_services
 def check_termination(view: ClusterView, check: Request, draft: Draft) -> DrainForecast | None:
     """Answer a scale-in, roll or terminate check; return None while inventories are being fetched."""
     checker, snapshot = TerminationChecker(view, draft), view.snapshot
-    by_instance = {one: checker.check(one, delete_volumes=check.delete_volumes) for one in check.nodes}
+    by_instance = {
+        instance: checker.check(instance, delete_volumes=check.delete_volumes) for instance in check.nodes
+    }
     if any(assessment.pending for assessment in by_instance.values()):
         return None
     try:
@@ -36,7 +38,10 @@ def check_termination(view: ClusterView, check: Request, draft: Draft) -> DrainF
         unavoidable = blocked if len(by_instance) - len(blocked) < check.count else []
         code, refused = summarize([*termination_refusals(unavoidable), shortage])
         return DrainForecast(check.id, refused, code=code if unavoidable else ReasonCode.NO_CAPACITY)
-    assessments, nodes = [by_instance[one] for one in chosen], [node for node in chosen.values() if node]
+    assessments, nodes = (
+        [by_instance[instance] for instance in chosen],
+        [node for node in chosen.values() if node],
+    )
     forecast, refusals = DrainForecast(check.id), list[Refused]()
     if check.kind == ROLL:
         forecast, refusals = forecast_roll(view, check, nodes, draft)
@@ -46,18 +51,21 @@ def check_termination(view: ClusterView, check: Request, draft: Draft) -> DrainF
         refusals = [*node_refusals(view, check, nodes), *service_refusals(check, forecast.services)]
     if check.protocol < PROTOCOL:
         refusals += _old_client_refusals(
-            [one for one in assessments if one.replicated or one.data], "Upgrade it"
+            [assessment for assessment in assessments if assessment.replicated or assessment.data],
+            "Upgrade it",
         )
     refusals += _replica_refusals(view, check, forecast, assessments, nodes)
     code, refused = summarize([*termination_refusals(assessments, by_instance.values()), *refusals])
     # Each drain waits for its own replicated services, but not for the global ones on a new node.
-    global_services = [one for one in snapshot.workload.services if one.replicas is None and not one.is_job]
+    global_services = [
+        service for service in snapshot.workload.services if service.replicas is None and not service.is_job
+    ]
     return replace(
         with_assessments(forecast, assessments),
         code=code,
         refused=refused,
         chosen={instance: node.id if node else "" for instance, node in chosen.items()},
-        active=tuple(one for one, node in chosen.items() if node and node.availability == "active"),
+        active=tuple(instance for instance, node in chosen.items() if node and node.availability == "active"),
         starting=starting_services(global_services, snapshot.workload.tasks, snapshot.nodes),
         global_health=None
         if check.kind == SCALE_IN
@@ -71,7 +79,7 @@ def check_old_roll(view: ClusterView, request: Request, draft: Draft) -> list[Re
     Such a client names the nodes by instance ID, and terminates them after the drain without asking.
     """
     instances = [view.assignment_of.get(name) for name in request.nodes]
-    if request.protocol >= PROTOCOL or not all(one and one.pool for one in instances):
+    if request.protocol >= PROTOCOL or not all(host and host.pool for host in instances):
         return []
     checker = TerminationChecker(view, draft)
     assessments = [checker.check(instance) for instance in request.nodes]
@@ -85,7 +93,8 @@ def _old_client_refusals(assessments: Sequence[Assessment], next_step: str) -> l
     if not assessments:
         return []
     listed = "; ".join(
-        f"{one.name} holds replicated data" if one.allowed else str(one) for one in assessments
+        f"{assessment.name} holds replicated data" if assessment.allowed else str(assessment)
+        for assessment in assessments
     )
     reason = "this version of the quorate command cannot terminate such nodes safely"
     return [RequestRefused(ReasonCode.OLD_CLIENT, "nodes", listed, reason, next_step)]
@@ -104,7 +113,7 @@ def _choose(
 def _zone_balancing_refusals(view: ClusterView, check: Request, draft: Draft) -> Iterator[Refused]:
     """Refuse a roll that would keep a zone move's extra node. An autoscaled pool removes that node itself."""
     autoscaled = {pool.name for pool in view.plan.autoscaled}
-    sizes = {one.pool: one.group.desired for one in map(view.assignment_of.get, check.nodes) if one}
+    sizes = {host.pool: host.group.desired for host in map(view.assignment_of.get, check.nodes) if host}
     for pool, move in draft.before.pools.rebalancing.items():
         if move.node and pool not in autoscaled and sizes.get(pool) == move.size + 1:
             yield RequestRefused(
@@ -124,12 +133,14 @@ def _replica_refusals(
     nodes: Sequence[Node],
 ) -> Iterator[Refused]:
     """Refuse now what would be refused halfway: a replica with nowhere to go, or the last copy."""
-    homeless = {one.service for one in forecast.services if one.fate == Leaving.NOWHERE}
+    homeless = {entry.service for entry in forecast.services if entry.fate == Leaving.NOWHERE}
     if check.kind == SCALE_IN:
         leaving = {node.id for node in nodes}
         replicas = view.snapshot.inventories.replicas
         homeless |= {
-            name for name, one in replicas.items() if one.is_global and set(one.running_on) <= leaving
+            name
+            for name, replicas in replicas.items()
+            if replicas.is_global and set(replicas.running_on) <= leaving
         }
     for mount in sorted({mount for assessment in assessments for mount in assessment.replicated}):
         if homeless & set(mount.services) and mount.name not in (check.delete_volumes or ()):

@@ -25,12 +25,14 @@ def choose_instances(
     check's `verdicts`; the caller must still reject a chosen instance that is not allowed. Ties favor
     instances without a responsive node, which map to None.
     """
-    ranks = dict.fromkeys(request.nodes, 0) | {key: _rank(one) for key, one in (verdicts or {}).items()}
+    ranks = dict.fromkeys(request.nodes, 0) | {
+        key: _rank(verdict) for key, verdict in (verdicts or {}).items()
+    }
     nodes = {
         node.instance: node for node in snapshot.nodes if node.instance in request.nodes and not node.down
     }
-    first = sorted(request.nodes, key=lambda one: (ranks[one], one in nodes))[: request.count]
-    chosen: dict[str, Node | None] = {one: None for one in first if one not in nodes}
+    first = sorted(request.nodes, key=lambda instance: (ranks[instance], instance in nodes))[: request.count]
+    chosen: dict[str, Node | None] = {instance: None for instance in first if instance not in nodes}
     count = request.count - len(chosen)
     if not count:
         return chosen
@@ -58,14 +60,14 @@ def choose_instances(
     choice = choose_nodes(now, ids, costs, count, keep_zones=not request.accept_exposure, ranks=by_node)
     if choice.shortage is not None:
         services, zone = ", ".join(choice.shortage.services), choice.shortage.zone
-        bound = (
+        limit = (
             f"only {len(chosen) + len(choice.nodes)} of the requested {request.count} nodes can be removed"
         )
         if zone:
             reason = f"with one more removed, losing {zone} would leave tasks of {services} unschedulable"
-            raise Refused(f"pool {pool}", bound, reason, "Keep more nodes, or use --accept-exposure")
+            raise Refused(f"pool {pool}", limit, reason, "Keep more nodes, or use --accept-exposure")
         reason = f"with one more removed, tasks of {services} would be unschedulable"
-        raise Refused(f"pool {pool}", bound, reason, "Keep more nodes, or lower these services' reservations")
+        raise Refused(f"pool {pool}", limit, reason, "Keep more nodes, or lower these services' reservations")
     return chosen | {f"{node.instance}": node for node in nodes.values() if node.id in choice.nodes}
 
 

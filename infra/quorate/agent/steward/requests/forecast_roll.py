@@ -25,7 +25,8 @@ def forecast_roll(
     """Forecast the replacement of the nodes in this order, and return every reason to refuse it."""
     workload, ids = view.snapshot.workload, frozenset(node.id for node in nodes)
     services = {
-        one.service: one for one in forecast_services(workload, _with_successors(view, nodes), ids, draft)
+        entry.service: entry
+        for entry in forecast_services(workload, _with_successors(view, nodes), ids, draft)
     }
     refusals: list[Refused] = []
     if not check.count:
@@ -34,25 +35,27 @@ def forecast_roll(
         for index in sorted({view.zone_of(n): i for i, n in reversed(list(enumerate(nodes)))}.values()):
             gone = frozenset(node.id for node in nodes[: index + 1])
             step = forecast_services(workload, _with_successors(view, nodes[:index]), gone, draft)
-            services |= {one.service: one for one in step if one.fate == Leaving.NOWHERE}
+            services |= {entry.service: entry for entry in step if entry.fate == Leaving.NOWHERE}
             refusals += node_refusals(view, check, [nodes[index]])
     forecasts = tuple(services.values())
     refusals += service_refusals(check, forecasts)
     # A service that ends up unschedulable may first be interrupted by a move to another old node.
     nowhere = (
-        one
-        for one in workload.services
-        if one.name in services and services[one.name].fate == Leaving.NOWHERE
+        service
+        for service in workload.services
+        if service.name in services and services[service.name].fate == Leaving.NOWHERE
     )
     refusals += service_refusals(
-        check, [ServiceForecast(one.name, 0, *fate_on_drain(one)) for one in nowhere]
+        check, [ServiceForecast(service.name, 0, *fate_on_drain(service)) for service in nowhere]
     )
-    blocked = {one.service for one in forecasts if one.fate == Leaving.BLOCKED}
+    blocked = {entry.service for entry in forecasts if entry.fate == Leaving.BLOCKED}
     # Services with restart limits are stopped by an update, so a paused update blocks them too.
-    stopped = (one for one in workload.services if one.limits_restarts and not one.has_finished_work)
+    stopped = (
+        service for service in workload.services if service.limits_restarts and not service.has_finished_work
+    )
     blocked |= {service.name for service in stopped if service.name in services}
     if paused := ", ".join(
-        one.name for one in workload.services if one.name in blocked and one.update in HALTED
+        service.name for service in workload.services if service.name in blocked and service.update in HALTED
     ):
         reason, next_step = "a failed update is paused, so their tasks cannot move", "Fix it or roll it back"
         refusals.append(RequestRefused(ReasonCode.UPDATE_PAUSED, "services", paused, reason, next_step))
@@ -70,7 +73,7 @@ def forecast_roll(
 def _with_successors(view: ClusterView, nodes: Sequence[Node]) -> Occupancy:
     now, ids = view.snapshot.occupancy, {node.id for node in nodes}
     assert now is not None
-    return replace(now, nodes=(*now.nodes, *(_successor(view, one) for one in now.nodes if one.id in ids)))
+    return replace(now, nodes=(*now.nodes, *(_successor(view, node) for node in now.nodes if node.id in ids)))
 
 
 def _successor(view: ClusterView, node: NodeInfo) -> NodeInfo:

@@ -81,8 +81,12 @@ def _check_pin(
     wanted = Home(name, instance, named_mounts(service)) if service else home
     assert wanted is not None
     inventory = known.nodes.get(instance)
-    there = [one.name for one in inventory.mounts] if inventory else []
-    missing = ", ".join(one for one in wanted.mounts if not any(is_mount(found, one) for found in there))
+    mount_names = [mount.name for mount in inventory.mounts] if inventory else []
+    missing = ", ".join(
+        mount_name
+        for mount_name in wanted.mounts
+        if not any(is_mount(found, mount_name) for found in mount_names)
+    )
     if missing and not request.force:
         reason, next_step = f"it has no copy of {missing}", "Copy the data there first, or pass --force"
         raise RequestRefused(ReasonCode.HOLDS_DATA, "node", host, reason, next_step)
@@ -106,7 +110,7 @@ def _check_unpin(view: ClusterView, name: str, home: Home | None, service: Swarm
         f"{name} gives up its data on {home.place}, starts with empty volumes, and is pinned to its new node"
     )
     copies = find_copies(service, view.snapshot.nodes, view.snapshot.inventories.nodes) if service else []
-    if stray := ", ".join(one for one in copies if one != home.place):
+    if stray := ", ".join(instance for instance in copies if instance != home.place):
         text += f". On {stray}, it would find a stray copy instead"
     return HomeChange(home.place, True, text)
 

@@ -54,12 +54,12 @@ def begin_roll(view: ClusterView, request: Request, draft: Draft) -> StewardAnsw
         return StewardAnswer(request.id, REFUSED, reason=forecast.refused, code=forecast.code)
     backup = request.kind == ROLL_MANAGERS and view.plan.backup is not None
     roll = RollProgress(queued=tuple(forecast.chosen), awaits_backup=backup)
-    answer = StewardAnswer(request.id, until=view.snapshot.utc + request.seconds, roll=roll)
+    response = StewardAnswer(request.id, until=view.snapshot.utc + request.seconds, roll=roll)
     for note in (*forecast.notes, f"{len(roll.queued)} to replace; {describe_tolerance(view)}"):
-        answer = _noted(view, answer, "managers", note)
+        response = _noted(view, response, "managers", note)
     if not backup:
-        return answer
-    draft.do(RequestBackup(_noted(view, answer, "backup", "requested")))
+        return response
+    draft.do(RequestBackup(_noted(view, response, "backup", "requested")))
     return None
 
 
@@ -81,131 +81,139 @@ class ManagerRoll:
                 return self._keep(answer, demoted, handover.obstacle, failed=handover.failed)
         return self._advance(answer)
 
-    def _demoted_node(self, answer: StewardAnswer) -> Node | None:
+    def _demoted_node(self, response: StewardAnswer) -> Node | None:
         """Return the node that is being replaced, once it has left Raft, if it may run tasks."""
-        old = self.view.assignment_of.get(answer.roll.current)
+        old = self.view.assignment_of.get(response.roll.current)
         if old is None or old.stays or not self.view.plan.managers_schedulable:
             return None
         return next((node for node in self.view.nodes_of(old) if not (node.member or node.down)), None)
 
-    def _keep(self, answer: StewardAnswer, old: Node, obstacle: str, *, failed: bool) -> StewardAnswer:
+    def _keep(self, response: StewardAnswer, old: Node, obstacle: str, *, failed: bool) -> StewardAnswer:
         """Wait for the old node's services. Label the node before the request ends, so that it stays."""
-        instance = answer.roll.current
-        if not (failed or self.request.cancel or self.view.snapshot.utc >= answer.until):
-            return _noted(self.view, answer, instance, f"waiting: {obstacle}")
+        instance = response.roll.current
+        if not (failed or self.request.cancel or self.view.snapshot.utc >= response.until):
+            return _noted(self.view, response, instance, f"waiting: {obstacle}")
         if old.labels.get(LABEL_KEPT) != self.request.id:
             self.draft.do(Label(old.id, {LABEL_KEPT: self.request.id}))
             self.draft.poll_within(0.0)
-            return answer
+            return response
         reason = (
             f"{obstacle}. {instance} is no longer a manager, but is kept with its tasks. Fix the service, "
             f"then run `quorate cluster replace {instance}`"
         )
         if failed:
-            return self._stop(answer, ReasonCode.TASK_FAILED, reason)
+            return self._stop(response, ReasonCode.TASK_FAILED, reason)
         if self.request.cancel:
-            return self._stop(answer, ReasonCode.CANCELLED, f"cancelled: {reason}")
+            return self._stop(response, ReasonCode.CANCELLED, f"cancelled: {reason}")
         return self._stop(
-            answer, ReasonCode.TIMED_OUT, f"timed out after {self.request.seconds:.0f} s: {reason}"
+            response, ReasonCode.TIMED_OUT, f"timed out after {self.request.seconds:.0f} s: {reason}"
         )
 
-    def _advance(self, answer: StewardAnswer) -> StewardAnswer:
+    def _advance(self, response: StewardAnswer) -> StewardAnswer:
         if self.request.cancel:
-            return self._stop(answer, ReasonCode.CANCELLED, "cancelled")
-        if answer.roll.awaits_backup:
-            return self._await_backup(answer)
-        if not answer.roll.current:
-            return self._choose_next(answer)
-        old = self.view.assignment_of.get(answer.roll.current)
+            return self._stop(response, ReasonCode.CANCELLED, "cancelled")
+        if response.roll.awaits_backup:
+            return self._await_backup(response)
+        if not response.roll.current:
+            return self._choose_next(response)
+        old = self.view.assignment_of.get(response.roll.current)
         if old is not None and old.stays:
-            if waiting := self._check(answer, old):
+            if waiting := self._check(response, old):
                 return waiting
             self.draft.do(ReplaceManager(old.id, code=MembershipCode.REQUESTED))
-            return self._wait(answer, old.id, "requesting a successor")
-        return self._await_successor(replace(answer, changed=True))
+            return self._wait(response, old.id, "requesting a successor")
+        return self._await_successor(replace(response, changed=True))
 
-    def _await_backup(self, answer: StewardAnswer) -> StewardAnswer:
+    def _await_backup(self, response: StewardAnswer) -> StewardAnswer:
         backup = self.view.snapshot.backup
         if backup is None:
-            return self._wait(answer, "backup", "requested", ReasonCode.BACKUP_FAILED)
+            return self._wait(response, "backup", "requested", ReasonCode.BACKUP_FAILED)
         if backup.failure:
             reason = (
                 f"the backup failed: {backup.failure}. To continue without one, for example to add disk or "
                 "memory, run `quorate cluster replace NODE` for each manager"
             )
-            return self._stop(answer, ReasonCode.BACKUP_FAILED, reason)
-        answer = _noted(self.view, answer, "backup", f"stored {backup.last_id}")
-        return self._next_step(answer, replace(answer.roll, awaits_backup=False))
+            return self._stop(response, ReasonCode.BACKUP_FAILED, reason)
+        response = _noted(self.view, response, "backup", f"stored {backup.last_id}")
+        return self._next_step(response, replace(response.roll, awaits_backup=False))
 
-    def _choose_next(self, answer: StewardAnswer) -> StewardAnswer:
+    def _choose_next(self, response: StewardAnswer) -> StewardAnswer:
         view = self.view
         left = in_order(
-            view, [view.assignment_of[one] for one in answer.roll.queued if one in view.assignment_of]
+            view,
+            [
+                view.assignment_of[instance]
+                for instance in response.roll.queued
+                if instance in view.assignment_of
+            ],
         )
         if not left:
             if view.empty_slots and self.request.kind == ROLL_MANAGERS:
                 text = f"{view.empty_slots[0].name} has no healthy manager"
-                return self._wait(answer, "managers", text, ReasonCode.DEGRADED)
-            return replace(answer, state=DONE)
-        queued = tuple(one for one in answer.roll.queued if one != left[0].id)
-        roll = replace(answer.roll, queued=queued, current=left[0].id, slot=left[0].slot or "")
-        return self._check(answer, left[0]) or self._next_step(answer, roll)
+                return self._wait(response, "managers", text, ReasonCode.DEGRADED)
+            return replace(response, state=DONE)
+        queued = tuple(instance for instance in response.roll.queued if instance != left[0].id)
+        roll = replace(response.roll, queued=queued, current=left[0].id, slot=left[0].slot or "")
+        return self._check(response, left[0]) or self._next_step(response, roll)
 
-    def _check(self, answer: StewardAnswer, old: Assignment) -> StewardAnswer | None:
+    def _check(self, response: StewardAnswer, old: Assignment) -> StewardAnswer | None:
         """Apply the quorum and data gates. Return None if the instance may be terminated now."""
         view = self.view
         if problem := why_degraded(view, self.request, old):
-            return self._wait(answer, "managers", f"paused: {problem}", ReasonCode.DEGRADED)
+            return self._wait(response, "managers", f"paused: {problem}", ReasonCode.DEGRADED)
         if view.snapshot.unconfirmed - {node.id for node in view.nodes_of(old)} or may_count_dead(
             view, self.draft
         ):
-            return self._wait(answer, "managers", "verifying the voters", ReasonCode.DEGRADED)
+            return self._wait(response, "managers", "verifying the voters", ReasonCode.DEGRADED)
         assessment = TerminationChecker(view, self.draft).check(
             old.id, delete_volumes=self.request.delete_volumes
         )
         if assessment.refused:
-            return self._stop(answer, *summarize(termination_refusals([assessment])))
-        return None if assessment.allowed else self._wait(answer, old.id, assessment.reason)
+            return self._stop(response, *summarize(termination_refusals([assessment])))
+        return None if assessment.allowed else self._wait(response, old.id, assessment.reason)
 
-    def _await_successor(self, answer: StewardAnswer) -> StewardAnswer:
-        view, roll = self.view, answer.roll
-        staying = [one.id for one in view.assignments if one.slot == roll.slot and one.stays]
+    def _await_successor(self, response: StewardAnswer) -> StewardAnswer:
+        view, roll = self.view, response.roll
+        staying = [host.id for host in view.assignments if host.slot == roll.slot and host.stays]
         roll = replace(roll, launched=tuple(dict.fromkeys((*roll.launched, *staying))))
-        answer = replace(answer, roll=roll)
+        response = replace(response, roll=roll)
         successor = next(
             (node for node in view.members if node.instance in staying and view.proven(node)), None
         )
         if successor is None and any(slot.name == roll.slot for slot in view.plan.slots):
-            return self._await_promotion(answer, staying)
+            return self._await_promotion(response, staying)
         if kept := kept_managers(view, self.draft).get(roll.current):
             if kept.outcome in {Outcome.DATA, Outcome.PROTECTED}:
-                return self._stop(answer, *summarize(termination_refusals([kept])))
-            return self._wait(answer, roll.current, kept.reason, CODES[kept.outcome])
+                return self._stop(response, *summarize(termination_refusals([kept])))
+            return self._wait(response, roll.current, kept.reason, CODES[kept.outcome])
         if text := self._unfinished(roll, successor.instance if successor else None):
-            return self._wait(answer, roll.current, text)
+            return self._wait(response, roll.current, text)
         # A response is written only after a Raft write in the same pass (see apply.py), so this is proven.
         text = f"replaced by {successor.instance} (engine {successor.engine})" if successor else "removed"
         text += ", and the swarm committed a write"
-        answer = _noted(view, answer, roll.current, f"{text}; {describe_tolerance(view)}")
+        response = _noted(view, response, roll.current, f"{text}; {describe_tolerance(view)}")
         roll = RollProgress(roll.queued, replaced=(*roll.replaced, roll.current))
-        return self._choose_next(self._next_step(answer, roll))
+        return self._choose_next(self._next_step(response, roll))
 
-    def _await_promotion(self, answer: StewardAnswer, staying: list[str]) -> StewardAnswer:
-        roll = answer.roll
+    def _await_promotion(self, response: StewardAnswer, staying: list[str]) -> StewardAnswer:
+        roll = response.roll
         for note in self.draft.notes:
             if (note.about, note.code) == (roll.slot, MembershipCode.ENGINE_DOWNGRADE):
-                return self._stop(answer, ReasonCode.ENGINE_DOWNGRADE, note.text)
-        if len(failed := [one for one in roll.launched if one not in staying]) >= MAX_FAILED_LAUNCHES:
-            return self._stop(answer, ReasonCode.LAUNCH_FAILED, f"{', '.join(failed)} failed to join")
+                return self._stop(response, ReasonCode.ENGINE_DOWNGRADE, note.text)
+        if (
+            len(failed := [instance for instance in roll.launched if instance not in staying])
+            >= MAX_FAILED_LAUNCHES
+        ):
+            return self._stop(response, ReasonCode.LAUNCH_FAILED, f"{', '.join(failed)} failed to join")
         if not staying:
             text = f"waiting for {roll.slot} to launch a successor"
         elif staying[0] in self.view.nodes_labelled:
             return self._wait(
-                answer, roll.current, f"waiting for {staying[0]} to be promoted and hold the log"
+                response, roll.current, f"waiting for {staying[0]} to be promoted and hold the log"
             )
         else:
             text = f"waiting for {staying[0]} to join"
-        return self._wait(answer, roll.current, text, ReasonCode.LAUNCH_FAILED)
+        return self._wait(response, roll.current, text, ReasonCode.LAUNCH_FAILED)
 
     def _unfinished(self, roll: RollProgress, new: str | None) -> str:
         view = self.view
@@ -220,20 +228,20 @@ class ManagerRoll:
             return "waiting for the nodes to reconnect to the new leader"
         return ""
 
-    def _next_step(self, answer: StewardAnswer, roll: RollProgress) -> StewardAnswer:
+    def _next_step(self, response: StewardAnswer, roll: RollProgress) -> StewardAnswer:
         """Restart the timeout, which applies to each step."""
         seconds = self.request.seconds + leaving_seconds(self.view.plan)
-        return replace(answer, roll=roll, counts={}, until=self.view.snapshot.utc + seconds)
+        return replace(response, roll=roll, counts={}, until=self.view.snapshot.utc + seconds)
 
     def _wait(
-        self, answer: StewardAnswer, about: str, text: str, code: str = ReasonCode.TIMED_OUT
+        self, response: StewardAnswer, about: str, text: str, code: str = ReasonCode.TIMED_OUT
     ) -> StewardAnswer:
-        if self.view.snapshot.utc < answer.until:
-            return _noted(self.view, answer, about, text)
-        return self._stop(answer, code, f"timed out after {self.request.seconds:.0f} s ({about}: {text})")
+        if self.view.snapshot.utc < response.until:
+            return _noted(self.view, response, about, text)
+        return self._stop(response, code, f"timed out after {self.request.seconds:.0f} s ({about}: {text})")
 
-    def _stop(self, answer: StewardAnswer, code: str, reason: str) -> StewardAnswer:
-        roll = answer.roll
+    def _stop(self, response: StewardAnswer, code: str, reason: str) -> StewardAnswer:
+        roll = response.roll
         reason += f". Replaced: {', '.join(roll.replaced) or 'none'}"
         if any(n.member and self.view.departing(n) for n in self.view.nodes_labelled.get(roll.current, [])):
             reason += (
@@ -241,9 +249,9 @@ class ManagerRoll:
                 "successor holds the Raft log"
             )
         return replace(
-            answer, state=CANCELLED if code == ReasonCode.CANCELLED else FAILED, code=code, reason=reason
+            response, state=CANCELLED if code == ReasonCode.CANCELLED else FAILED, code=code, reason=reason
         )
 
 
-def _noted(view: ClusterView, answer: StewardAnswer, about: str, text: str) -> StewardAnswer:
-    return replace(answer, events=answer.with_events(format_timestamp(view.snapshot.utc), {about: text}))
+def _noted(view: ClusterView, response: StewardAnswer, about: str, text: str) -> StewardAnswer:
+    return replace(response, events=response.with_events(format_timestamp(view.snapshot.utc), {about: text}))

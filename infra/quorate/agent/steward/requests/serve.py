@@ -127,7 +127,7 @@ def _forecast(view: ClusterView, check: Request, draft: Draft) -> DrainForecast 
 def _forecast_moves(view: ClusterView, check: Request, now: Occupancy, draft: Draft) -> DrainForecast:
     if check.kind == "level":
         services = forecast_rebalance(view.snapshot.workload, now, check.services)
-        changes = tuple(one.service for one in services)
+        changes = tuple(entry.service for entry in services)
         return DrainForecast(
             check.id, services=services, changes=changes, notes=(*_data_notes(view).values(),)
         )
@@ -146,42 +146,44 @@ def _forecast_moves(view: ClusterView, check: Request, now: Occupancy, draft: Dr
 
 def _begin(view: ClusterView, request: Request, moves: Moves, draft: Draft) -> StewardAnswer | None:
     """Return the initial response, or None until enough state is known to accept or reject the request."""
-    answer = StewardAnswer(request.id, until=view.snapshot.utc + request.seconds)
+    response = StewardAnswer(request.id, until=view.snapshot.utc + request.seconds)
     try:
         require_known(request)
         if view.snapshot.occupancy is None or not view.snapshot.workload_known:
             reason = "timed out before it began: the steward cannot read services and tasks. See `status`"
-            failed = replace(answer, state=FAILED, code=ReasonCode.TIMED_OUT, reason=reason)
+            failed = replace(response, state=FAILED, code=ReasonCode.TIMED_OUT, reason=reason)
             return failed if _has_expired(request, view.snapshot.utc) else None
-        return _accept(view, request, answer, moves, draft)
+        return _accept(view, request, response, moves, draft)
     except Refused as refusal:
         code, reason = summarize([refusal])
-        return replace(answer, state=REFUSED, code=code, reason=reason)
+        return replace(response, state=REFUSED, code=code, reason=reason)
 
 
 def _accept(
-    view: ClusterView, request: Request, answer: StewardAnswer, moves: Moves, draft: Draft
+    view: ClusterView, request: Request, response: StewardAnswer, moves: Moves, draft: Draft
 ) -> StewardAnswer | None:
     if request.kind in {REPLACE, ROLL_MANAGERS}:
         return begin_roll(view, request, draft)
     if request.kind == "level":
         meant = services_to_rebalance(view.snapshot.workload, request.services)
-        return _with(view, replace(answer, levelled={one.id: 0 for one in meant}), _data_notes(view))
+        return _with(view, replace(response, levelled={host.id: 0 for host in meant}), _data_notes(view))
     if request.kind in {PIN, UNPIN}:
-        return _accept_home_change(view, request, answer, draft)
+        return _accept_home_change(view, request, response, draft)
     nodes = resolve_nodes(view, request)
     if request.kind == "drain":
         return _begin_drain(view, request, nodes, moves, draft)
     require_schedulable(view, nodes)
-    answer = replace(answer, nodes=tuple(dict.fromkeys(node.id for node in nodes)))
-    return _with(view, answer, _data_notes(view, nodes))
+    response = replace(response, nodes=tuple(dict.fromkeys(node.id for node in nodes)))
+    return _with(view, response, _data_notes(view, nodes))
 
 
 def _data_notes(view: ClusterView, nodes: Sequence[Node] | None = None) -> dict[str, str]:
     """Describe, by subject, the data that services have left on these nodes, or on any node."""
     instances = None if nodes is None else {node.instance for node in nodes}
-    found = [one for one in left_behind(view) if instances is None or one.instance in instances]
-    return {f"{one.service} on {one.instance}": one.message for one in found}
+    found = [
+        leftover for leftover in left_behind(view) if instances is None or leftover.instance in instances
+    ]
+    return {f"{leftover.service} on {leftover.instance}": leftover.message for leftover in found}
 
 
 def _has_expired(request: Request, utc: float) -> bool:
@@ -200,15 +202,17 @@ def _begin_drain(
     ids = tuple(dict.fromkeys(node.id for node in nodes))
     services = forecast_services(workload, now, frozenset(ids), draft)
     # The operator's timeout covers moving tasks. The load balancer delay is extra, and may be longer.
-    answer = StewardAnswer(request.id, until=view.snapshot.utc + request.seconds + leaving_seconds(view.plan))
-    answer = _with(view, answer, service_notes(workload, frozenset(ids), draft))
+    response = StewardAnswer(
+        request.id, until=view.snapshot.utc + request.seconds + leaving_seconds(view.plan)
+    )
+    response = _with(view, response, service_notes(workload, frozenset(ids), draft))
     code, reason = summarize(
         [*refusals, *node_refusals(view, request, nodes), *service_refusals(request, services)]
     )
     if code:
-        return replace(answer, state=REFUSED, code=code, reason=reason)
-    fates, stops, counts = {one.service: one.fate for one in services}, [], {}
-    for service in (one for one in workload.services if one.name in fates):
+        return replace(response, state=REFUSED, code=code, reason=reason)
+    fates, stops, counts = {entry.service: entry.fate for entry in services}, [], {}
+    for service in (service for service in workload.services if service.name in fates):
         with draft.isolated(f"service {service.name}"):
             if fates[service.name] == Leaving.NOWHERE:
                 stops.append(service.id)
@@ -218,7 +222,7 @@ def _begin_drain(
             if service.replicas and not pin_of(service.spec):
                 # A service that is already below its count must not make every drain fail.
                 counts[service.id] = served_slots(service, moves.tasks_of(service))
-    return replace(answer, nodes=ids, stops=tuple(stops), counts=counts)
+    return replace(response, nodes=ids, stops=tuple(stops), counts=counts)
 
 
 def _may_stop_unfinished_tasks(service: SwarmService) -> bool:
@@ -228,22 +232,22 @@ def _may_stop_unfinished_tasks(service: SwarmService) -> bool:
 
 
 def _drain(
-    view: ClusterView, request: Request, answer: StewardAnswer, moves: Moves, draft: Draft
+    view: ClusterView, request: Request, response: StewardAnswer, moves: Moves, draft: Draft
 ) -> StewardAnswer:
     """Drain the nodes, and then wait for their services to converge."""
-    nodes = [node for node in view.snapshot.nodes if node.id in answer.nodes]
-    short = _below_count(view, answer, moves, draft)
-    if not answer.code:
+    nodes = [node for node in view.snapshot.nodes if node.id in response.nodes]
+    short = _below_count(view, response, moves, draft)
+    if not response.code:
         # Record the cause now, because Swarm clears it when the service's settings are restored.
-        failure = answer.reason or moves.failure(answer.nodes) or _refusal(view, answer, moves, draft)
-        answer = _note_end(view, request, answer, failure)
-        if answer.code and (stuck := _describe_stuck(view, answer, moves, short)):
-            answer = replace(answer, stuck=stuck)
-    if answer.code:
-        return _roll_back_drain(view, answer, nodes)
+        failure = response.reason or moves.failure(response.nodes) or _refusal(view, response, moves, draft)
+        response = _note_end(view, request, response, failure)
+        if response.code and (stuck := _describe_stuck(view, response, moves, short)):
+            response = replace(response, stuck=stuck)
+    if response.code:
+        return _roll_back_drain(view, response, nodes)
     waits = []
     for node in nodes:
-        reason = moves.empty(node, answer.until, interrupt=request.interrupt)
+        reason = moves.empty(node, response.until, interrupt=request.interrupt)
         if not view.snapshot.workload_known:
             reason = "its tasks are unknown"
         elif reason is None and node.availability != "drain":
@@ -251,21 +255,21 @@ def _drain(
         elif reason is None and (stopping := moves.tasks_on(node)):
             reason = f"it is drained, waiting for {stopping} of its tasks to stop"
         waits.append((node, reason))
-    answer = _with(view, answer, {node.hostname_or_id: reason or EMPTY for node, reason in waits})
+    response = _with(view, response, {node.hostname_or_id: reason or EMPTY for node, reason in waits})
     if any(reason for _, reason in waits) or not view.snapshot.workload_known:
-        return answer
-    mentioned = {event.about for event in answer.events}
-    counted = (one.name for one in view.snapshot.workload.services if one.id in answer.counts)
-    answer = _with(view, answer, {name: "has converged" for name in counted if name in mentioned} | short)
-    return answer if short else replace(answer, state=DONE)
+        return response
+    mentioned = {event.about for event in response.events}
+    counted = (service.name for service in view.snapshot.workload.services if service.id in response.counts)
+    response = _with(view, response, {name: "has converged" for name in counted if name in mentioned} | short)
+    return response if short else replace(response, state=DONE)
 
 
-def _below_count(view: ClusterView, answer: StewardAnswer, moves: Moves, draft: Draft) -> dict[str, str]:
+def _below_count(view: ClusterView, response: StewardAnswer, moves: Moves, draft: Draft) -> dict[str, str]:
     """Describe, by name, the drained services that run fewer tasks than before."""
     short = {}
-    for service in (one for one in view.snapshot.workload.services if one.id in answer.counts):
+    for service in (service for service in view.snapshot.workload.services if service.id in response.counts):
         with draft.isolated(f"service {service.name}") as attempt:
-            wanted = min(answer.counts[service.id], service.replicas or 0)
+            wanted = min(response.counts[service.id], service.replicas or 0)
             if (running := served_slots(service, moves.tasks_of(service))) < wanted:
                 short[service.name] = f"{running} of {wanted} tasks are running"
         if attempt.failed:
@@ -273,127 +277,127 @@ def _below_count(view: ClusterView, answer: StewardAnswer, moves: Moves, draft: 
     return short
 
 
-def _refusal(view: ClusterView, answer: StewardAnswer, moves: Moves, draft: Draft) -> str:
+def _refusal(view: ClusterView, response: StewardAnswer, moves: Moves, draft: Draft) -> str:
     """Describe a drained service that cannot start on another node, or return an empty string."""
     hostnames = {node.id: node.hostname_or_id for node in view.snapshot.nodes}
-    for service in (one for one in view.snapshot.workload.services if one.id in answer.counts):
+    for service in (service for service in view.snapshot.workload.services if service.id in response.counts):
         with draft.isolated(f"service {service.name}"):
-            tasks, wanted = moves.tasks_of(service), min(answer.counts[service.id], service.replicas or 0)
+            tasks, wanted = moves.tasks_of(service), min(response.counts[service.id], service.replicas or 0)
             if refusal := describe_refusal(service, tasks, wanted, hostnames, view.snapshot.utc):
                 return refusal
     return ""
 
 
 def _describe_stuck(
-    view: ClusterView, answer: StewardAnswer, moves: Moves, short: dict[str, str]
+    view: ClusterView, response: StewardAnswer, moves: Moves, short: dict[str, str]
 ) -> tuple[str, ...]:
     """Name the services and tasks that a drain is waiting for, with those that do not start first."""
     if not view.snapshot.workload_known:
         return ("the steward cannot read services and tasks",)
     hostnames = {node.id: node.hostname_or_id for node in view.snapshot.nodes}
     there = {
-        task.service for task in view.snapshot.workload.tasks if task.occupies and task.node in answer.nodes
+        task.service for task in view.snapshot.workload.tasks if task.occupies and task.node in response.nodes
     }
     tasks = sorted(
-        (task.state == "running", service.id not in answer.counts, describe_task(service, task, hostnames))
+        (task.state == "running", service.id not in response.counts, describe_task(service, task, hostnames))
         for service in view.snapshot.workload.services
         if service.id in there or service.name in short
-        for task in stuck_tasks(moves.tasks_of(service), answer.nodes)
+        for task in stuck_tasks(moves.tasks_of(service), response.nodes)
     )
     counts = [f"{name}: {text}" for name, text in short.items()]
     return (*counts[:MAX_TASKS], *(text for *_, text in tasks[:MAX_TASKS]))
 
 
 def _note_end(
-    view: ClusterView, request: Request, answer: StewardAnswer, failure: str | None = None
+    view: ClusterView, request: Request, response: StewardAnswer, failure: str | None = None
 ) -> StewardAnswer:
     """Record the reason if the request was cancelled, failed or timed out."""
     if request.cancel:
         code, reason = ReasonCode.CANCELLED, "cancelled"
     elif failure:
         code, reason = ReasonCode.TASK_FAILED, failure
-    elif view.snapshot.utc >= answer.until:
+    elif view.snapshot.utc >= response.until:
         code, reason = ReasonCode.TIMED_OUT, f"timed out after {request.seconds:.0f} s"
     else:
-        return answer
-    return replace(answer, code=code, reason=reason, rollback_until=view.snapshot.utc + ROLLBACK_SECONDS)
+        return response
+    return replace(response, code=code, reason=reason, rollback_until=view.snapshot.utc + ROLLBACK_SECONDS)
 
 
-def _ended(answer: StewardAnswer, outcome: str) -> StewardAnswer:
-    state = CANCELLED if answer.code == ReasonCode.CANCELLED else FAILED
-    return replace(answer, state=state, reason=f"{answer.reason}: {outcome}")
+def _ended(response: StewardAnswer, outcome: str) -> StewardAnswer:
+    state = CANCELLED if response.code == ReasonCode.CANCELLED else FAILED
+    return replace(response, state=state, reason=f"{response.reason}: {outcome}")
 
 
-def _roll_back_drain(view: ClusterView, answer: StewardAnswer, nodes: Sequence[Node]) -> StewardAnswer:
+def _roll_back_drain(view: ClusterView, response: StewardAnswer, nodes: Sequence[Node]) -> StewardAnswer:
     """Wait a limited time for `Moves.advance` to reactivate the paused nodes, and end the request."""
     paused = [node.hostname_or_id for node in nodes if node.availability == "pause"]
-    if paused and view.snapshot.utc < answer.rollback_until:
-        return _with(view, answer, dict.fromkeys(paused, "its drain is being rolled back"))
+    if paused and view.snapshot.utc < response.rollback_until:
+        return _with(view, response, dict.fromkeys(paused, "its drain is being rolled back"))
     drained = ", ".join(node.hostname_or_id for node in nodes if node.availability == "drain")
     outcome = f"drained {drained}" if drained else "nothing is drained"
-    if drained and answer.code == ReasonCode.TASK_FAILED:
+    if drained and response.code == ReasonCode.TASK_FAILED:
         outcome += ", which `undrain` reverses"
     if paused:
         outcome += f". The steward reactivates {', '.join(paused)} once no task is being replaced"
-    if answer.stuck:
-        outcome += f". Unfinished: {'; '.join(answer.stuck)}"
-    return _ended(answer, outcome)
+    if response.stuck:
+        outcome += f". Unfinished: {'; '.join(response.stuck)}"
+    return _ended(response, outcome)
 
 
-def _undrain(view: ClusterView, request: Request, answer: StewardAnswer, moves: Moves) -> StewardAnswer:
+def _undrain(view: ClusterView, request: Request, response: StewardAnswer, moves: Moves) -> StewardAnswer:
     """Reactivate the nodes, and wait until load balancers report them healthy."""
-    drained = [n for n in view.snapshot.nodes if n.id in answer.nodes and n.availability != "active"]
+    drained = [n for n in view.snapshot.nodes if n.id in response.nodes and n.availability != "active"]
     for node in drained:
         moves.reactivate(node)
     awaited = TargetsView(view).awaited
     texts = {node.hostname_or_id: "it is being activated" for node in drained} or {
         node.hostname_or_id: f"it is active; {awaited[node.instance]}"
         for node in view.snapshot.nodes
-        if node.id in answer.nodes and node.instance in awaited
+        if node.id in response.nodes and node.instance in awaited
     }
     if not texts:
-        return replace(answer, state=DONE)
-    answer = _note_end(view, request, answer)
-    if answer.code:
+        return replace(response, state=DONE)
+    response = _note_end(view, request, response)
+    if response.code:
         waits = "; ".join(f"{name}: {text}" for name, text in texts.items())
-        return _ended(answer, f"{waits}. See `{'status' if drained else 'ingress'}`")
-    return _with(view, answer, texts)
+        return _ended(response, f"{waits}. See `{'status' if drained else 'ingress'}`")
+    return _with(view, response, texts)
 
 
 def _accept_home_change(
-    view: ClusterView, request: Request, answer: StewardAnswer, draft: Draft
+    view: ClusterView, request: Request, response: StewardAnswer, draft: Draft
 ) -> StewardAnswer | None:
     if (change := check_home_change(view, request, draft)) is None:
         return None
-    answer = replace(answer, nodes=(change.instance,), changed=change.changes)
-    return _with(view, answer, {request.services[0]: change.text})
+    response = replace(response, nodes=(change.instance,), changed=change.changes)
+    return _with(view, response, {request.services[0]: change.text})
 
 
-def _change_home(view: ClusterView, request: Request, answer: StewardAnswer) -> StewardAnswer:
+def _change_home(view: ClusterView, request: Request, response: StewardAnswer) -> StewardAnswer:
     """Wait while `pins/keeper.py` moves or releases the home, and until the task runs in its new place."""
-    done, text = awaited_step(view, request, answer.nodes[0])
-    answer = _with(view, answer, {f"{request.services[0]} task": text})
+    done, text = awaited_step(view, request, response.nodes[0])
+    response = _with(view, response, {f"{request.services[0]} task": text})
     if done:
-        return replace(answer, state=DONE)
-    answer = _note_end(view, request, answer)
-    return _ended(answer, f"{text}. See `status`") if answer.code else answer
+        return replace(response, state=DONE)
+    response = _note_end(view, request, response)
+    return _ended(response, f"{text}. See `status`") if response.code else response
 
 
 def _level(
-    view: ClusterView, request: Request, answer: StewardAnswer, moves: Moves, draft: Draft
+    view: ClusterView, request: Request, response: StewardAnswer, moves: Moves, draft: Draft
 ) -> StewardAnswer:
     """Rebalance the services. On cancellation or timeout, restore their replica counts first."""
-    answer = answer if answer.code else _note_end(view, request, answer)
-    if answer.code:
-        widened = [one for one in view.snapshot.workload.services if one.own_count is not None]
-        if widened and view.snapshot.utc < answer.rollback_until:
-            return _with(view, answer, {one.name: "restoring its replica count" for one in widened})
-        return _ended(answer, "tasks that have already moved stay on their new nodes")
-    step = next_step(view.snapshot, answer.levelled, moves, draft)
-    answer = replace(_with(view, answer, step.texts), levelled=step.moved)
-    return replace(answer, state=DONE) if step.done else answer
+    response = response if response.code else _note_end(view, request, response)
+    if response.code:
+        widened = [service for service in view.snapshot.workload.services if service.own_count is not None]
+        if widened and view.snapshot.utc < response.rollback_until:
+            return _with(view, response, {service.name: "restoring its replica count" for service in widened})
+        return _ended(response, "tasks that have already moved stay on their new nodes")
+    step = next_step(view.snapshot, response.levelled, moves, draft)
+    response = replace(_with(view, response, step.texts), levelled=step.moved)
+    return replace(response, state=DONE) if step.done else response
 
 
-def _with(view: ClusterView, answer: StewardAnswer, texts: dict[str, str]) -> StewardAnswer:
+def _with(view: ClusterView, response: StewardAnswer, texts: dict[str, str]) -> StewardAnswer:
     at = format_timestamp(view.snapshot.utc)
-    return replace(answer, state=OPEN, events=answer.with_events(at, texts))
+    return replace(response, state=OPEN, events=response.with_events(at, texts))

@@ -19,8 +19,8 @@ def require_known(request: Request, kinds: Sequence[str] = KINDS) -> None:
     if request.kind not in kinds:
         raise Refused("kind", f"{request.kind!r:.40}", f"this steward supports {', '.join(kinds)}", update)
     if request.cancel or not (request.nodes or request.kind in {"level", PORTS, UNPIN}):
-        what = "it was cancelled before it began" if request.cancel else "no node was specified"
-        raise Refused("request", request.id, what, "Nothing was changed")
+        subject = "it was cancelled before it began" if request.cancel else "no node was specified"
+        raise Refused("request", request.id, subject, "Nothing was changed")
 
 
 def resolve_nodes(view: ClusterView, request: Request) -> list[Node]:

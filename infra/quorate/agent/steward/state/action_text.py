@@ -35,8 +35,8 @@ def describe(action: actions.Action) -> str:  # noqa: PLR0911, PLR0912 - one bra
             return f"add a temporary replica to rebalance service {service}"
         case actions.RestoreService(service):
             return f"restore the settings of service {service}"
-        case actions.WriteAnswer(answer):
-            return f"respond to request {answer.request}: {answer.state}"
+        case actions.WriteAnswer(response):
+            return f"respond to request {response.request}: {response.state}"
         case actions.WriteForecast(forecast):
             return f"respond to check {forecast.request}"
         case actions.HandOver(node, _):

@@ -85,16 +85,18 @@ class Draft:
     @property
     def may_change_membership(self) -> bool:
         """Whether a Promote or Demote may be added. Only one change is in progress at a time."""
-        return self.membership_stable and not any(isinstance(one, Promote | Demote) for one in self.actions)
+        return self.membership_stable and not any(
+            isinstance(action, Promote | Demote) for action in self.actions
+        )
 
     @property
     def promoting(self) -> bool:
         """Whether this pass promotes a node or prepares its promotion."""
-        return any(isinstance(one, Promote | ForceSnapshots) for one in self.actions)
+        return any(isinstance(action, Promote | ForceSnapshots) for action in self.actions)
 
     def do(self, *actions: Action) -> None:
         """Add actions, skipping duplicates, and schedule an early poll to observe their effect."""
-        self.actions.extend(one for one in actions if one not in self.actions)
+        self.actions.extend(action for action in actions if action not in self.actions)
         if actions:
             self.poll_within(0.3)
 
@@ -141,8 +143,8 @@ class Draft:
         """Replace the timestamps stored in a memory field."""
         self._remember(what, dict(moments))
 
-    def _remember(self, what: str, value: Mapping[str, float]) -> None:
-        changed: dict[str, Any] = {what: value}
+    def _remember(self, subject: str, value: Mapping[str, float]) -> None:
+        changed: dict[str, Any] = {subject: value}
         self.after = replace(self.after, **changed)
 
     def keep_unwritten_memory(self) -> None:

@@ -50,13 +50,13 @@ def _by_zone(view: ClusterView, zone: ZoneId | None) -> ZoneView | None:
     raft = _raft(view)
     zones = list(view.plan.zones)
     held = [view.zone_of(node) for node in raft]
-    zones += sorted({one for one in held if one is not None and one not in zones})
+    zones += sorted({member for member in held if member is not None and member not in zones})
     if zone is None or zone not in zones or None in held:
         return None
     members, reachable = Counter(held), Counter(view.zone_of(node) for node in raft if node.reachable)
     return ZoneView(
-        members=tuple(members[one] for one in zones),
-        reachable=tuple(reachable[one] for one in zones),
+        members=tuple(members[member] for member in zones),
+        reachable=tuple(reachable[member] for member in zones),
         zone=zones.index(zone),
         goal=Goal(view.plan.survive),
     )

@@ -57,7 +57,7 @@ class ClusterView:
     @cached_property
     def instances(self) -> dict[str, Instance]:
         """Instances by ID, from every zone for which EC2 returned a complete response."""
-        return {one.id: one for zone in self.snapshot.zones.values() for one in zone.values()}
+        return {instance.id: instance for zone in self.snapshot.zones.values() for instance in zone.values()}
 
     @cached_property
     def assignments(self) -> tuple[Assignment, ...]:
@@ -67,8 +67,10 @@ class ClusterView:
         for group in self.groups.values():
             slot, pool = self.plan.assignment_of(group.name)
             found += [
-                Assignment(group, one, self.instances.get(one.id), slot, pool, planned.get(group.name))
-                for one in group.instances
+                Assignment(
+                    group, instance, self.instances.get(instance.id), slot, pool, planned.get(group.name)
+                )
+                for instance in group.instances
             ]
         return tuple(found)
 
@@ -99,8 +101,8 @@ class ClusterView:
     def nodes_of(self, assignment: Assignment) -> list[Node]:
         """Return the instance's nodes, matched by label or, if unlabelled, by address."""
         labelled = self.nodes_labelled.get(assignment.id, [])
-        there = self.nodes_at.get(assignment.address or "", [])
-        return [*labelled, *(node for node in there if node.instance is None)]
+        nodes = self.nodes_at.get(assignment.address or "", [])
+        return [*labelled, *(node for node in nodes if node.instance is None)]
 
     def only_ready_node(self, assignment: Assignment) -> Node | None:
         """Return the Ready node at the instance's address, if there is exactly one."""
@@ -118,13 +120,13 @@ class ClusterView:
         `markNodeNotReady` has removed it).
         """
         return frozenset(
-            one.ec2.zone
-            for one in self.assignments
-            if one.ec2
+            host.ec2.zone
+            for host in self.assignments
+            if host.ec2
             and (
-                one.address in self.snapshot.powered
-                or self.only_ready_node(one)
-                or any(node.reachable for node in self.nodes_of(one))
+                host.address in self.snapshot.powered
+                or self.only_ready_node(host)
+                or any(node.reachable for node in self.nodes_of(host))
             )
         )
 
@@ -152,10 +154,10 @@ class ClusterView:
         if node.instance is None:
             # The node is not labelled yet, so its instance is unknown.
             return False
-        one = self.assignment_of.get(node.instance)
-        if one is None or not isinstance(one.planned, PlannedSlot) or one.group.emptying:
+        host = self.assignment_of.get(node.instance)
+        if host is None or not isinstance(host.planned, PlannedSlot) or host.group.emptying:
             return True
-        return one.listed.terminating or one.listed.retained or not one.listed.healthy
+        return host.listed.terminating or host.listed.retained or not host.listed.healthy
 
     def proven(self, node: Node) -> bool:
         """Return whether a member is reachable and has proved to this leader that it holds the Raft log."""
@@ -177,8 +179,8 @@ class ClusterView:
 
     def slot_of(self, node: Node) -> str | None:
         """Return the slot whose group lists the node's instance, falling back to the node's label."""
-        one = self.assignment_of.get(node.instance or "")
-        return one.slot if one is not None else node.labels.get(LABEL_SLOT)
+        host = self.assignment_of.get(node.instance or "")
+        return host.slot if host is not None else node.labels.get(LABEL_SLOT)
 
     def zone_of(self, node: Node) -> ZoneId | None:
         """Return the zone in the node's label, falling back to the zone of its instance."""
@@ -198,7 +200,10 @@ class ClusterView:
             # An unlabelled node can be matched only by address, which is too weak to justify a demotion. A
             # non-member is gone if no instance has its address.
             return not node.member and self._nothing_at_address(node)
-        if any(one.reachable and one.address == node.address for one in self.nodes_labelled[node.instance]):
+        if any(
+            member.reachable and member.address == node.address
+            for member in self.nodes_labelled[node.instance]
+        ):
             # The engine force-left the swarm and rejoined under a new node ID.
             return True
         instance = self.instances.get(node.instance)
@@ -228,10 +233,10 @@ class ClusterView:
         if group is None:
             # A group is deleted after its last instance terminates. Trust this only for groups removed from
             # the plan: if a planned group is missing, the response is faulty.
-            return all(one.name != slot for one in self.plan.slots) and all(
+            return all(planned.name != slot for planned in self.plan.slots) and all(
                 one.name != pool for one in self.plan.pools
             )
-        if any(one.id == node.instance for one in group.instances):
+        if any(instance.id == node.instance for instance in group.instances):
             # Auto Scaling still lists the instance, which contradicts EC2.
             return False
         if group.emptying or slot is None:
@@ -240,7 +245,7 @@ class ClusterView:
             return True
         # A slot's group launches a successor once it detects the termination. Until a successor is listed,
         # the instance's absence may be transient.
-        return any(one.stays for one in group.instances)
+        return any(instance.stays for instance in group.instances)
 
     def _nothing_at_address(self, node: Node) -> bool:
         """Return whether EC2 confirms that no instance has the address of an unlabelled node."""

@@ -59,8 +59,8 @@ def draw_replay(
     form = "%m-%d %H:%M" if end - begin > 6 * 3600 else "%H:%M:%S"
     for tick in range(6):
         at = begin + (end - begin) * tick / 5
-        words = time.strftime(form, time.gmtime(at)) + " UTC" * (tick == 5)
-        parts.append(_text(_across(at, begin, end), height - AXIS + 20, words, "middle"))
+        label = time.strftime(form, time.gmtime(at)) + " UTC" * (tick == 5)
+        parts.append(_text(_across(at, begin, end), height - AXIS + 20, label, "middle"))
     return "\n".join([*parts, "</svg>\n"])
 
 
@@ -115,20 +115,22 @@ def _path(points: Points, bottom: int, top: float, begin: float, end: float) -> 
     columns: dict[int, float | None] = {}
     for at, value in points:
         across = round(_across(min(max(at, begin), end), begin, end))
-        columns[across] = max((one for one in (value, columns.get(across)) if one is not None), default=None)
-    words, before = [], None
+        columns[across] = max(
+            (value for value in (value, columns.get(across)) if value is not None), default=None
+        )
+    labels, before = [], None
     for across, value in columns.items():
         down = None if value is None else round(bottom - PANEL * value / top, 1)
         if down != before:
-            words.append(f"M{across} {down:g}" if before is None else f"H{across}")
-            words.append(f"V{down:g}" if None not in (before, down) else "")
+            labels.append(f"M{across} {down:g}" if before is None else f"H{across}")
+            labels.append(f"V{down:g}" if None not in (before, down) else "")
         before = down
-    return "".join(words) + ("" if before is None else f"H{WIDTH - RIGHT}")
+    return "".join(labels) + ("" if before is None else f"H{WIDTH - RIGHT}")
 
 
 def _across(at: float, begin: float, end: float) -> float:
     return LEFT + (WIDTH - LEFT - RIGHT) * (at - begin) / (end - begin)
 
 
-def _text(across: float, down: float, words: str, anchor: str = "start") -> str:
-    return f'<text x="{across:g}" y="{down:g}" text-anchor="{anchor}">{escape(words)}</text>'
+def _text(across: float, down: float, text: str, anchor: str = "start") -> str:
+    return f'<text x="{across:g}" y="{down:g}" text-anchor="{anchor}">{escape(text)}</text>'

@@ -21,9 +21,9 @@ FATES = {
 def shown(forecast: DrainForecast) -> list[str]:
     """Return one line per service, followed by the notes and the effects of a zone outage."""
     lines = [
-        f"{one.service}: {one.tasks} task{'s' * (one.tasks != 1)} {FATES.get(one.fate, one.fate)}"
-        + (f": {one.reason}" if one.reason else "")
-        for one in forecast.services
+        f"{entry.service}: {entry.tasks} task{'s' * (entry.tasks != 1)} {FATES.get(entry.fate, entry.fate)}"
+        + (f": {entry.reason}" if entry.reason else "")
+        for entry in forecast.services
     ]
     if forecast.left_out:
         lines.append(f"and {forecast.left_out} more services")
@@ -32,7 +32,7 @@ def shown(forecast: DrainForecast) -> list[str]:
         f"After the drain, an outage of {zone} would leave tasks of {', '.join(names)} unschedulable"
         for zone, names in forecast.unplaced.items()
     ]
-    if any(one.fate == "moves" for one in forecast.services):
+    if any(entry.fate == "moves" for entry in forecast.services):
         lines.append(
             "A move updates the service, so `docker service rollback` will no longer undo your last update"
         )

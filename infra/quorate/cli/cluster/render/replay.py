@@ -34,7 +34,7 @@ def replay_file(arguments: argparse.Namespace) -> int:
     services = _chosen(recording, arguments.service or ())
     for service in services:  # Check every service before the first slow replay.
         check_span(service)
-    replays = [_replay(one, labels) for one in services]
+    replays = [_replay(service, labels) for service in services]
     # With several pools the recording does not show which pool would run a task.
     nodes = replay_nodes(replays, recording.pools[0]) if len(recording.pools) == 1 else ()
     if arguments.svg:
@@ -42,21 +42,21 @@ def replay_file(arguments: argparse.Namespace) -> int:
     if recording.skipped:
         complain(PROGRAM, f"invalid lines skipped in {arguments.replay}: {recording.skipped}")
     if arguments.json:
-        document = {"schema": 1, "services": [_document(one, labels) for one in replays]}
+        document = {"schema": 1, "services": [_document(replay, labels) for replay in replays]}
         print(json.dumps({**document, "nodes": nodes, "recorded_nodes": _changes(recording.nodes)}))
         return EXIT_SUCCESS
-    for one in replays:
-        print(*map(printable, _lines(one, labels)), "", sep="\n")
+    for replay in replays:
+        print(*map(printable, _lines(replay, labels)), "", sep="\n")
     for title, counts in (("nodes, as recorded", recording.nodes), ("nodes for these reservations", nodes)):
         if counts:
             print(f"{title}: {min(count for _, count in counts)} to {max(count for _, count in counts)}")
     return EXIT_SUCCESS
 
 
-def _label(word: str) -> tuple[str, str]:
-    key, equals, value = word.partition("=")
+def _label(token: str) -> tuple[str, str]:
+    key, equals, value = token.partition("=")
     if not equals:
-        raise UsageError(f"invalid --label {word!r:.80}: expected KEY=VALUE, such as cpu=50%")
+        raise UsageError(f"invalid --label {token!r:.80}: expected KEY=VALUE, such as cpu=50%")
     return key.removeprefix(LABEL_SCALE), value
 
 
@@ -71,29 +71,29 @@ def _read(name: str, labels: Mapping[str, str], per_task: float | None) -> Recor
                 if per_task is not None:
                     raise UsageError("a recording is already relative to the task size. Omit --per-task")
                 return read_recording(chain([first], file))
-            answer = json.loads(first + file.read(MAX_CHARACTERS))
+            document = json.loads(first + file.read(MAX_CHARACTERS))
         signals = [signal for signal in SIGNALS if labels.get(signal)]
-        if len(signals) != 1 and isinstance(answer, dict) and "data" in answer:
+        if len(signals) != 1 and isinstance(document, dict) and "data" in document:
             raise UsageError("a range query has one signal. Name it with --label cpu=, memory= or metric=")
-        return read_range_query(answer, (signals or SIGNALS)[0], per_task or 1.0)
+        return read_range_query(document, (signals or SIGNALS)[0], per_task or 1.0)
     except OSError as error:
-        said = f"cannot read the file: {error.strerror}"
+        text = f"cannot read the file: {error.strerror}"
     except (ValueError, RecursionError):
-        said = "expected a file from --record or the JSON result of a Prometheus range query"
+        text = "expected a file from --record or the JSON result of a Prometheus range query"
     except UsageError as error:
-        said = str(error)
-    raise UsageError(f"--replay {name!r:.80}: {said}")
+        text = str(error)
+    raise UsageError(f"--replay {name!r:.80}: {text}")
 
 
 def _chosen(recording: Recording, names: Sequence[str]) -> list[RecordedService]:
-    known = [one.name for one in recording.services]
+    known = [service.name for service in recording.services]
     if not known:
         raise UsageError("the file contains no service load. Record while a service has scaling labels")
     for name in names:
         if name not in known:
-            there = f"it has {', '.join(known):.200}"
-            raise UsageError(f"--service {name!r:.80}{nearest(name, known)} is not in the file: {there}")
-    return [one for one in recording.services if one.name in names or not names]
+            available = f"it has {', '.join(known):.200}"
+            raise UsageError(f"--service {name!r:.80}{nearest(name, known)} is not in the file: {available}")
+    return [service for service in recording.services if service.name in names or not names]
 
 
 def _labels(service: RecordedService, given: Mapping[str, str]) -> dict[str, str]:
@@ -146,4 +146,4 @@ def _document(replay: ServiceReplay, given: Mapping[str, str]) -> dict[str, Any]
 
 
 def _changes(counts: Sequence[tuple[float, int]]) -> list[tuple[float, int]]:
-    return [one for place, one in enumerate(counts) if place == 0 or one[1] != counts[place - 1][1]]
+    return [count for place, count in enumerate(counts) if place == 0 or count[1] != counts[place - 1][1]]

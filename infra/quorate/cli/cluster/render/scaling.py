@@ -25,7 +25,10 @@ def is_present(report: ScalingReport, now: float) -> bool:
 def explanations(report: ScalingReport, decisions: int) -> Iterator[str]:
     """Yield the report's notes and its most recent decisions, one per line."""
     yield from (f"scaling: {note}" for note in report.notes)
-    yield from (f"{clock_time(one.at)}  {one.about}: {one.text}" for one in report.decisions[-decisions:])
+    yield from (
+        f"{clock_time(decision.at)}  {decision.about}: {decision.text}"
+        for decision in report.decisions[-decisions:]
+    )
 
 
 def scaling_lines(cluster: str, report: ScalingReport | None, now: float, unknown: str) -> Iterator[str]:

@@ -69,9 +69,15 @@ class ClusterState:
         if self.report is None or not self.report.managers or self.voters.contradict_report:
             return None
         members = [
-            Member(one.name, one.zone, one.reachable, one.name == self.report.leader, slot=one.slot)
-            for one in self.report.managers
-            if one.name not in self.voters.replaced
+            Member(
+                manager.name,
+                manager.zone,
+                manager.reachable,
+                manager.name == self.report.leader,
+                slot=manager.slot,
+            )
+            for manager in self.report.managers
+            if manager.name not in self.voters.replaced
         ]
         return live_tolerance(members, self.report.survive, self.report.planned)
 
@@ -89,7 +95,9 @@ class ClusterState:
         """The reported voters that EC2 shows as stopped or terminated, or an empty string."""
         if self.report is None or not self.voters.stopped:
             return ""
-        named = ", ".join(f"{one.name} ({one.instance}) is {one.state}" for one in self.voters.stopped)
+        named = ", ".join(
+            f"{voter.name} ({voter.instance}) is {voter.state}" for voter in self.voters.stopped
+        )
         share = f"{len(self.voters.stopped)} of {len(self.report.managers)}"
         return f"EC2 shows {share} managers as not running: {named}"
 
@@ -111,14 +119,19 @@ class ClusterState:
         found = self.tolerance
         if found is None or (found.meets_goal and not found.unreachable and not found.differences):
             return ""
-        missing = [f"{one.zone} has {one.found} of {one.planned} managers" for one in found.differences]
+        missing = [
+            f"{difference.zone} has {difference.found} of {difference.planned} managers"
+            for difference in found.differences
+        ]
         missing += [f"{name} is unreachable" for name in found.unreachable]
         return "; ".join(missing) or live.answer(found)
 
     @property
     def recent_complaints(self) -> dict[str, NodeReport]:
         """The node reports that are still current. A node repeats its report at least hourly."""
-        return {one: it for one, it in self.complaints.items() if self.now - it.at < COMPLAINT_SECONDS}
+        return {
+            instance: it for instance, it in self.complaints.items() if self.now - it.at < COMPLAINT_SECONDS
+        }
 
     @property
     def present_scaling(self) -> ScalingReport | None:
@@ -142,15 +155,15 @@ class ClusterState:
             "report_age_seconds": round(self.age, 1) if self.report else None,
             "report": asdict(self.report) if self.report else None,
             "tolerance": tolerance.to_json() if tolerance else None,
-            "warnings": [asdict(one) for one in self.warnings],
-            "stopped_managers": [asdict(one) for one in self.voters.stopped],
+            "warnings": [asdict(warning) for warning in self.warnings],
+            "stopped_managers": [asdict(voter) for voter in self.voters.stopped],
             "unverified_managers": dict(self.voters.unknown),
             "request": asdict(self.request) if self.request else None,
-            "groups": [{**asdict(one), "full": one.full} for one in self.groups],
+            "groups": [{**asdict(group), "full": group.full} for group in self.groups],
             "complaints": {instance: asdict(report) for instance, report in self.recent_complaints.items()},
             "backup": self.backup.to_json(self.now) if self.backup else None,
             "writable": self.report.writable if self.report and current else None,
-            "nodes": [asdict(one) for one in self.nodes],
+            "nodes": [asdict(node_versions) for node_versions in self.nodes],
             "images": None if self.images_unknown else [asdict(image) for image in self.images],
             "outdated_managers": self.outdated_managers,
             "outdated": None if self.outdated_unknown else dict(self.outdated),
@@ -199,7 +212,7 @@ def _details(state: ClusterState) -> Iterator[str]:
     if (report := state.report) is not None:
         yield from _workers(report)
         yield from (f"steward: {note}" for note in report.notes)
-        yield from (f"error on the leader: {trouble}" for trouble in report.troubles)
+        yield from (f"error on the leader: {problem}" for problem in report.troubles)
         fragile = report.fragile
         if fragile.one_replica:
             yield f"a node failure would stop (one replica): {', '.join(fragile.one_replica)}"
@@ -245,19 +258,19 @@ def _workers(report: Report) -> Iterator[str]:
 
 
 def _groups(groups: Sequence[GroupState]) -> Iterator[str]:
-    lacking = [one for one in groups if not one.full]
+    lacking = [group for group in groups if not group.full]
     if not groups:
         yield "AWS: no Auto Scaling groups found for this cluster"
     elif not lacking:
-        total = formatting.count(sum(one.desired for one in groups), "instance")
+        total = formatting.count(sum(group.desired for group in groups), "instance")
         yield f"AWS: {formatting.count(len(groups), 'group')} with {total}, all in service"
-    for one in groups:
-        if one.warm:
-            yield f"AWS: {formatting.count(one.warm, 'instance')} of {one.name} in its warm pool"
-    for one in lacking:
-        there = ", ".join(f"{count} {state}" for state, count in one.instances.items()) or "no instances"
-        why = f"; its last activity failed: {one.failure}" if one.failure else ""
-        yield f"AWS: {one.name} should have {one.desired} in service: {there}{why}"
+    for group in groups:
+        if group.warm:
+            yield f"AWS: {formatting.count(group.warm, 'instance')} of {group.name} in its warm pool"
+    for group in lacking:
+        states = ", ".join(f"{count} {state}" for state, count in group.instances.items()) or "no instances"
+        reason = f"; its last activity failed: {group.failure}" if group.failure else ""
+        yield f"AWS: {group.name} should have {group.desired} in service: {states}{reason}"
 
 
 def _duration(seconds: float) -> str:

@@ -34,21 +34,21 @@ def node_versions(
     """Return the reported nodes, managers first."""
     if report is None:
         return []
-    places = {one: ("worker", pool.name) for pool in report.pools for one in pool.nodes}
-    places |= {one.instance: ("manager", one.slot) for one in report.managers}
+    places = {instance: ("worker", pool.name) for pool in report.pools for instance in pool.nodes}
+    places |= {manager.instance: ("manager", manager.slot) for manager in report.managers}
     outdated = {
         *(outdated_managers or ()),
-        *(one for ids in (outdated_workers or {}).values() for one in ids),
+        *(instance for ids in (outdated_workers or {}).values() for instance in ids),
     }
     checked = {"manager": outdated_managers is not None, "worker": outdated_workers is not None}
     # The images of terminating instances are not compared.
-    unsettled = {one for group in groups if not group.full for one in group.ids}
+    unsettled = {instance for group in groups if not group.full for instance in group.ids}
     nodes = []
     for versions in report.versions:
-        for one in places.keys() & versions.instances:
-            role, group = places[one]
-            image = one in outdated or (False if checked[role] and one not in unsettled else None)
-            nodes.append(NodeVersions(one, role, group, versions.engine, versions.agent, image))
+        for instance in places.keys() & versions.instances:
+            role, group = places[instance]
+            image = instance in outdated or (False if checked[role] and instance not in unsettled else None)
+            nodes.append(NodeVersions(instance, role, group, versions.engine, versions.agent, image))
     return sorted(nodes, key=lambda node: (node.role, node.group, node.instance))
 
 

@@ -44,11 +44,11 @@ def check(asked: argparse.Namespace) -> int:
         system = system_of(asked.layout, model.names, asked.arbiter or ())
     try:
         chance = model.unavailability(system)
-        said = f"{chance:.3g} of the time ({formatting.a_year(chance)})"
+        text = f"{chance:.3g} of the time ({formatting.a_year(chance)})"
     except TooManyStates:
-        chance, said = None, "not computed: too many different weights, groups or common causes"
+        chance, text = None, "not computed: too many different weights, groups or common causes"
     return _answer(
-        asked, system, asked.survive, {"unavailability": chance}, [formatting.entry("no quorum", said)]
+        asked, system, asked.survive, {"unavailability": chance}, [formatting.entry("no quorum", text)]
     )
 
 
@@ -85,7 +85,7 @@ def voters_by_zone(asked: argparse.Namespace, zones: Sequence[str]) -> tuple[dic
     zones = zones or system.zones
     _require_zones([peer.zone for peer in voters], zones)
     held = {zone: [bool(peer.reachable) for peer in voters if peer.zone == zone] for zone in zones}
-    return {zone: len(there) for zone, there in held.items()}, tuple(map(sum, held.values()))
+    return {zone: len(zone_peers) for zone, zone_peers in held.items()}, tuple(map(sum, held.values()))
 
 
 def search(asked: argparse.Namespace, counts: Sequence[int], watch: Watch) -> int:
@@ -96,19 +96,19 @@ def search(asked: argparse.Namespace, counts: Sequence[int], watch: Watch) -> in
     floor, interrupted = 0.0, False
     try:
         for count in sorted(counts):
-            if sum(not min(one.found.values()).missed for one in searches) < asked.top:
+            if sum(not min(search.found.values()).missed for search in searches) < asked.top:
                 searches.append(CommonCauseSearch(count, model, asked.survive))
                 searches[-1].run(len(counts) - len(searches) + 1, watch)
-        if stopped := [one.managers for one in searches if not one.complete]:
+        if stopped := [search.managers for search in searches if not search.complete]:
             # Common causes only add outages, so the best layout without them is a lower bound.
             alone = plan(stopped, model.zones, Goal.NONE, model.node_outage, top=1, work=Work())
             floor = min(alone.layouts[0].unavailability, 1.0 if alone.floor is None else alone.floor)
             interrupted = alone.interrupted
     except KeyboardInterrupt:
-        if not any(one.found for one in searches):
+        if not any(search.found for search in searches):
             raise
         interrupted = True
-    complete = not interrupted and all(one.complete for one in searches)
+    complete = not interrupted and all(search.complete for search in searches)
     code = _print_layouts(asked, searches, None if complete else floor)
     if interrupted:
         raise KeyboardInterrupt("This is the best so far")
@@ -116,28 +116,28 @@ def search(asked: argparse.Namespace, counts: Sequence[int], watch: Watch) -> in
 
 
 def _print_layouts(
-    asked: argparse.Namespace, searches: Sequence[CommonCauseSearch], floor: float | None
+    options: argparse.Namespace, searches: Sequence[CommonCauseSearch], floor: float | None
 ) -> int:
-    each = asked.top if len(searches) == 1 else 1
-    rated = [one for search in searches for one in sorted(search.found.values())[:each]]
-    rated = sorted(rated, key=lambda one: one.missed)[: asked.top]
-    names, loss = searches[0].model.names, LOSSES[asked.survive]
+    each = options.top if len(searches) == 1 else 1
+    rated = [rated_layout for search in searches for rated_layout in sorted(search.found.values())[:each]]
+    rated = sorted(rated, key=lambda rated_layout: rated_layout.missed)[: options.top]
+    names, loss = searches[0].model.names, LOSSES[options.survive]
     refusal = f"no such layout survives the loss of {loss}"
-    if asked.json:
+    if options.json:
         layouts = [
             {
-                "layout": one.layout,
+                "layout": rated_layout.layout,
                 "zones": names,
-                "managers": sum(one.layout),
-                "tolerates": tolerance(one.layout).to_json(),
-                "unavailability": one.unavailability,
-                "goal": asked.survive,
-                "meets_goal": not one.missed,
+                "managers": sum(rated_layout.layout),
+                "tolerates": tolerance(rated_layout.layout).to_json(),
+                "unavailability": rated_layout.unavailability,
+                "goal": options.survive,
+                "meets_goal": not rated_layout.missed,
             }
-            for one in rated
+            for rated_layout in rated
         ]
         ended = {"complete": floor is None, "least_possible_unavailability": floor}
-        print(formatting.as_json({"layouts": layouts, "search": ended}, asked))
+        print(formatting.as_json({"layouts": layouts, "search": ended}, options))
     else:
         best = f"Best: {text(rated[0].layout)} keeps its quorum through the loss of {loss}."
         rows = [["layout", "goal", "tolerates", "no quorum"]]
@@ -154,7 +154,7 @@ def _print_layouts(
                 [*lines, *(formatting.wrapped(f"advice: {line}") for line in formatting.left_out(floor))]
             )
         )
-    return formatting.refuse(refusal, not asked.json) if rated[0].missed else 0
+    return formatting.refuse(refusal, not options.json) if rated[0].missed else 0
 
 
 def read_system(asked: argparse.Namespace) -> QuorumSystem:
@@ -165,14 +165,14 @@ def read_system(asked: argparse.Namespace) -> QuorumSystem:
     return QuorumSystem(peers, QuorumRule(asked.rule) if asked.rule else implied_rule(peers))
 
 
-def _with_health(asked: argparse.Namespace) -> QuorumSystem:
+def _with_health(options: argparse.Namespace) -> QuorumSystem:
     """Load the members, requiring each one's reachability from the file or the options."""
-    system = read_system(asked)
-    down = {_peer(system, name) for name in asked.down or ()}
+    system = read_system(options)
+    down = {_peer(system, name) for name in options.down or ()}
     for peer in system.peers:
-        if asked.all_up and (peer in down or peer.reachable is False):
+        if options.all_up and (peer in down or peer.reachable is False):
             raise UsageError(f"--all-up conflicts with {peer.name!r} being listed as down: omit --all-up")
-        if peer.reachable is None and not (down or asked.all_up):
+        if peer.reachable is None and not (down or options.all_up):
             raise UsageError(
                 f"the file does not say whether {peer.name!r} is reachable: pass --down NAME for each "
                 "unreachable member, or --all-up"
@@ -188,9 +188,9 @@ def _peer(system: QuorumSystem, name: str) -> Peer:
     return known[name]
 
 
-def _refuse_others(asked: argparse.Namespace, allowed: Sequence[str]) -> None:
-    for option in sorted(asked.given - {"--json", *allowed}):
-        raise UsageError(f"{option} cannot be combined with {arguments.beyond_layouts(asked)}: omit it")
+def _refuse_others(options: argparse.Namespace, allowed: Sequence[str]) -> None:
+    for option in sorted(options.given - {"--json", *allowed}):
+        raise UsageError(f"{option} cannot be combined with {arguments.beyond_layouts(options)}: omit it")
 
 
 def _require_zones(names: Sequence[str], zones: Sequence[str]) -> None:
@@ -199,11 +199,11 @@ def _require_zones(names: Sequence[str], zones: Sequence[str]) -> None:
             raise UsageError(f"unknown zone {arguments.shortened(name)}: expected one of {', '.join(zones)}")
 
 
-def _model(asked: argparse.Namespace, zones: Sequence[Zone]) -> FailureModel:
+def _model(options: argparse.Namespace, zones: Sequence[Zone]) -> FailureModel:
     names, causes = [zone.name for zone in zones], []
-    if asked.region_outage is not None:
-        causes += [CommonCause(inside, asked.region_outage) for inside in regions(names).values()]
-    for given in asked.together or ():
+    if options.region_outage is not None:
+        causes += [CommonCause(inside, options.region_outage) for inside in regions(names).values()]
+    for given in options.together or ():
         joined, _, outage = given.strip().partition("=")
         shared = tuple(dict.fromkeys(joined.split("+")))
         if len(shared) < 2 or not outage:
@@ -213,16 +213,20 @@ def _model(asked: argparse.Namespace, zones: Sequence[Zone]) -> FailureModel:
             )
         _require_zones(shared, names)
         causes.append(CommonCause(shared, arguments.probability(outage)))
-    asked.node_outage = NODE_OUTAGE if asked.node_outage is None else asked.node_outage
-    return FailureModel(zones, asked.node_outage, causes)
+    options.node_outage = NODE_OUTAGE if options.node_outage is None else options.node_outage
+    return FailureModel(zones, options.node_outage, causes)
 
 
 def _answer(
-    asked: argparse.Namespace, system: QuorumSystem, goal: str, more: dict[str, object], lines: Sequence[str]
+    options: argparse.Namespace,
+    system: QuorumSystem,
+    goal: str,
+    more: dict[str, object],
+    lines: Sequence[str],
 ) -> int:
     fatal, held = system.counterexample(goal), system.tolerance()
     failing = system.failing_sets() if held else []
-    if asked.json:
+    if options.json:
         document = {
             "rule": system.rule,
             "members": [peer._asdict() for peer in system.peers],
@@ -235,14 +239,14 @@ def _answer(
             "goal": goal,
             "meets_goal": fatal is None,
         }
-        print(formatting.as_json(document | more, asked))
+        print(formatting.as_json(document | more, options))
     else:
         good = (
             "The cluster has a quorum."
             if goal == Goal.NONE
             else f"The quorum survives the loss of {LOSSES[goal]}."
         )
-        answer = f"The goal is not met: {fatal}." if fatal else good
+        summary = f"The goal is not met: {fatal}." if fatal else good
         voters = ", ".join(f"{n} in {zone}" for n, zone in zip(system.layout, system.zones, strict=True))
         sets = ["+".join(zones) for zones in failing[:SETS_SHOWN]] + ["…"] * (len(failing) > SETS_SHOWN)
         entries = {
@@ -253,10 +257,10 @@ def _answer(
             "fails with": ", ".join([*sets, *(f"member {name}" for name in system.fatal_peers())]),
         }
         print(
-            formatting.paint(formatting.wrapped(answer), formatting.BAD if fatal else formatting.GOOD),
+            formatting.paint(formatting.wrapped(summary), formatting.BAD if fatal else formatting.GOOD),
             end="\n\n",
         )
         print(
-            "\n".join([*(formatting.entry(title, said) for title, said in entries.items() if said), *lines])
+            "\n".join([*(formatting.entry(title, text) for title, text in entries.items() if text), *lines])
         )
-    return formatting.refuse(fatal, not asked.json) if fatal else 0
+    return formatting.refuse(fatal, not options.json) if fatal else 0

@@ -76,30 +76,30 @@ def parser() -> Parser:
 
 
 def run(given: Sequence[str]) -> int:
-    asked = arguments.read(parser(), given)
-    if bool(asked.layout) == bool(asked.members):
+    options = arguments.read(parser(), given)
+    if bool(options.layout) == bool(options.members):
         raise UsageError("pass either a layout, such as 2,2,1, or --members FILE")
-    if asked.layout:
-        arguments.refuse_even(sum(asked.layout), asked.strict)
-    if arguments.beyond_layouts(asked):
+    if options.layout:
+        arguments.refuse_even(sum(options.layout), options.strict)
+    if arguments.beyond_layouts(options):
         from quorate.cli.planner.commands import any_quorum
 
-        return any_quorum.check(asked)
-    rates = figures.set_outages(asked)
-    over = arguments.zones(asked, len(asked.layout))
-    terms = figures.terms(asked, tuple(zone.name for zone in over), rates)
-    found = check(asked.layout, over, asked.survive, asked.node_outage)
+        return any_quorum.check(options)
+    rates = figures.set_outages(options)
+    over = arguments.zones(options, len(options.layout))
+    terms = figures.terms(options, tuple(zone.name for zone in over), rates)
+    found = check(options.layout, over, options.survive, options.node_outage)
     computed = figures.compute(found, terms)
-    if asked.svg or asked.html:
+    if options.svg or options.html:
         from quorate.cli.planner.render import export
 
-        export.write(asked, [(found, computed)], shown(found, computed))
-    if asked.json:
+        export.write(options, [(found, computed)], shown(found, computed))
+    if options.json:
         names = tuple(zone.name for zone in over)
-        print(formatting.as_json({**found.to_json(), **computed.to_json(found.layout, names)}, asked))
+        print(formatting.as_json({**found.to_json(), **computed.to_json(found.layout, names)}, options))
     else:
         print(shown(found, computed))
-    return 0 if found.meets_goal else formatting.refuse(reason(found), not asked.json)
+    return 0 if found.meets_goal else formatting.refuse(reason(found), not options.json)
 
 
 def shown(found: Check, computed: Figures) -> str:

@@ -66,62 +66,68 @@ def parser() -> Parser:
 
 
 def run(given: Sequence[str]) -> int:
-    asked = arguments.read(parser(), given)
-    zones = _zones(asked)
+    options = arguments.read(parser(), given)
+    zones = _zones(options)
     names = tuple(zone.name for zone in zones)
-    terms = figures.terms(asked, names, None)
+    terms = figures.terms(options, names, None)
     found = frontier(
-        arguments.manager_counts(asked),
-        asked.zones or range(1, len(zones) + 1),
+        arguments.manager_counts(options),
+        options.zones or range(1, len(zones) + 1),
         zones,
-        node_outage=asked.node_outage,
+        node_outage=options.node_outage,
         bill=terms.bill,
         prices=terms.prices,
         round_trips=terms.round_trips,
     )
-    best = next((one for one in found if meets(one.layout, asked.survive)), None)
-    loss = LOSSES[asked.survive]
-    answer = f"{text(best.layout)} is the cheapest that" if best else "None of these layouts"
-    answer += f" survives the loss of {loss}."
+    best = next((tradeoff for tradeoff in found if meets(tradeoff.layout, options.survive)), None)
+    loss = LOSSES[options.survive]
+    summary = f"{text(best.layout)} is the cheapest that" if best else "None of these layouts"
+    summary += f" survives the loss of {loss}."
     advice = [
-        f"{text(one.layout)} misses the goal, but has higher availability than {text(best.layout)}"
-        for one in sorted(found, key=lambda one: one.unavailability)
-        if best and one.unavailability < best.unavailability and not meets(one.layout, asked.survive)
+        f"{text(tradeoff.layout)} misses the goal, but has higher availability than {text(best.layout)}"
+        for tradeoff in sorted(found, key=lambda tradeoff: tradeoff.unavailability)
+        if best
+        and tradeoff.unavailability < best.unavailability
+        and not meets(tradeoff.layout, options.survive)
     ][:1]
-    if asked.svg:
+    if options.svg:
         files.write_atomically(
-            asked.svg, svg.draw_frontier(found, asked.survive, terms.prices.currency, answer)
+            options.svg, svg.draw_frontier(found, options.survive, terms.prices.currency, summary)
         )
-    if asked.json:
-        layouts = [_document(one, asked.survive, terms.prices) for one in found]
-        print(formatting.as_json({"zones": names, "layouts": layouts, "advice": advice}, asked))
+    if options.json:
+        layouts = [_document(tradeoff, options.survive, terms.prices) for tradeoff in found]
+        print(formatting.as_json({"zones": names, "layouts": layouts, "advice": advice}, options))
     else:
         print(
-            formatting.paint(formatting.wrapped(answer), formatting.GOOD if best else formatting.BAD),
+            formatting.paint(formatting.wrapped(summary), formatting.GOOD if best else formatting.BAD),
             end="\n\n",
         )
-        lines = _table(found, asked.survive, terms.prices)
+        lines = _table(found, options.survive, terms.prices)
         print("\n".join([*lines, *(formatting.wrapped(f"advice: {line}") for line in advice)]))
-    return 0 if best else formatting.refuse(f"no such layout survives the loss of {loss}", not asked.json)
+    return 0 if best else formatting.refuse(f"no such layout survives the loss of {loss}", not options.json)
 
 
-def _zones(asked: argparse.Namespace) -> tuple[Zone, ...]:
-    most = max(asked.zones) if asked.zones else None
-    if asked.zone and most and most > len(asked.zone):
+def _zones(options: argparse.Namespace) -> tuple[Zone, ...]:
+    limit = max(options.zones) if options.zones else None
+    if options.zone and limit and limit > len(options.zone):
         raise UsageError(
-            f"--zones {most} exceeds the {len(asked.zone)} named zones: name more, or lower --zones"
+            f"--zones {limit} exceeds the {len(options.zone)} named zones: name more, or lower --zones"
         )
-    return arguments.zones(argparse.Namespace(**vars(asked) | {"zones": None if asked.zone else most}))
+    return arguments.zones(argparse.Namespace(**vars(options) | {"zones": None if options.zone else limit}))
 
 
-def _document(one: Tradeoff, goal: Goal, prices: Prices) -> dict[str, object]:
+def _document(tradeoff: Tradeoff, goal: Goal, prices: Prices) -> dict[str, object]:
     return {
-        "layout": one.layout,
-        "tolerates": one.tolerates.to_json(),
-        "monthly_cost": {"amount": round(one.cost, 2), "currency": prices.currency, "prices_of": prices.date},
-        "slowest_commit_ms": one.latency,
-        "unavailability": one.unavailability,
-        "meets_goal": meets(one.layout, goal),
+        "layout": tradeoff.layout,
+        "tolerates": tradeoff.tolerates.to_json(),
+        "monthly_cost": {
+            "amount": round(tradeoff.cost, 2),
+            "currency": prices.currency,
+            "prices_of": prices.date,
+        },
+        "slowest_commit_ms": tradeoff.latency,
+        "unavailability": tradeoff.unavailability,
+        "meets_goal": meets(tradeoff.layout, goal),
     }
 
 
@@ -130,14 +136,14 @@ def _table(found: Sequence[Tradeoff], goal: Goal, prices: Prices) -> list[str]:
     rows = [["layout", "goal", "tolerates", "no quorum", f"{prices.currency}/month", "commit ms" * timed]]
     rows += [
         [
-            text(one.layout),
-            "holds" if meets(one.layout, goal) else "fails",
-            formatting.tolerated(one.tolerates),
-            f"{one.unavailability:.3g}",
-            f"{one.cost:,.2f}",
-            f"{one.latency:g}" if timed else "",
+            text(tradeoff.layout),
+            "holds" if meets(tradeoff.layout, goal) else "fails",
+            formatting.tolerated(tradeoff.tolerates),
+            f"{tradeoff.unavailability:.3g}",
+            f"{tradeoff.cost:,.2f}",
+            f"{tradeoff.latency:g}" if timed else "",
         ]
-        for one in found
+        for tradeoff in found
     ]
     return [
         *output.table(rows, right=(4, 5)),

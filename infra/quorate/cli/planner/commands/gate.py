@@ -77,70 +77,70 @@ def parser() -> Parser:
 
 
 def run(given: Sequence[str]) -> int:
-    asked = arguments.read(parser(), given)
-    verdict = _judge(asked)
-    if asked.json:
-        print(formatting.as_json(verdict.to_json(), asked))
+    options = arguments.read(parser(), given)
+    verdict = _judge(options)
+    if options.json:
+        print(formatting.as_json(verdict.to_json(), options))
     else:
-        answer = formatting.paint(
+        summary = formatting.paint(
             "yes" if verdict.allowed else "no", formatting.GOOD if verdict.allowed else formatting.BAD
         )
-        print(formatting.wrapped(f"{answer}: {verdict.reason} (slack {verdict.slack})"))
-    return 0 if verdict.allowed else formatting.refuse(verdict.reason, not asked.json)
+        print(formatting.wrapped(f"{summary}: {verdict.reason} (slack {verdict.slack})"))
+    return 0 if verdict.allowed else formatting.refuse(verdict.reason, not options.json)
 
 
-def _judge(asked: argparse.Namespace) -> Verdict:
-    if isinstance(asked.members, str):
+def _judge(options: argparse.Namespace) -> Verdict:
+    if isinstance(options.members, str):
         from quorate.cli.planner.commands import any_quorum
 
-        return any_quorum.gate(asked)
-    asked.survive = arguments.goal(asked.survive)
-    if asked.node:
-        arguments.refuse_beside(asked, "--node", ("--docker-host", "--survive"))
-        return _of_node(asked)
-    arguments.refuse_without(asked, "--node", ("--docker-host",))
-    arguments.refuse_without(asked, "--layout", ("--survive", "--reachable-layout", "--leaves", "--zone"))
-    if asked.target is None:
+        return any_quorum.gate(options)
+    options.survive = arguments.goal(options.survive)
+    if options.node:
+        arguments.refuse_beside(options, "--node", ("--docker-host", "--survive"))
+        return _of_node(options)
+    arguments.refuse_without(options, "--node", ("--docker-host",))
+    arguments.refuse_without(options, "--layout", ("--survive", "--reachable-layout", "--leaves", "--zone"))
+    if options.target is None:
         raise UsageError(
             f"--target {UP} or {DOWN} is missing: state whether the member to remove is reachable"
         )
-    if asked.layout:
-        return _by_zone(asked)
-    if asked.members is None or asked.reachable is None:
+    if options.layout:
+        return _by_zone(options)
+    if options.members is None or options.reachable is None:
         raise UsageError("members are required: pass --members and --reachable, or --layout, or --node")
-    return may_remove(asked.members, asked.reachable, asked.target == UP)
+    return may_remove(options.members, options.reachable, options.target == UP)
 
 
-def _by_zone(asked: argparse.Namespace) -> Verdict:
-    members: Spread = asked.layout
-    reachable: Spread = members if asked.reachable_layout is None else asked.reachable_layout
+def _by_zone(options: argparse.Namespace) -> Verdict:
+    members: Spread = options.layout
+    reachable: Spread = members if options.reachable_layout is None else options.reachable_layout
     if len(reachable) != len(members):
         raise UsageError(
             f"--reachable-layout {text(reachable)} and --layout {text(members)} differ in their zones"
         )
-    for given, found, what in (
-        (asked.members, sum(members), "--members"),
-        (asked.reachable, sum(reachable), "--reachable"),
+    for given, found, subject in (
+        (options.members, sum(members), "--members"),
+        (options.reachable, sum(reachable), "--reachable"),
     ):
         if given not in (None, found):
-            raise UsageError(f"{what} {given} conflicts with layouts that add up to {found}: omit it")
-    zones = bounds.names(asked.zone or bounds.letters(len(members)), len(members))
-    if asked.leaves not in zones:
+            raise UsageError(f"{subject} {given} conflicts with layouts that add up to {found}: omit it")
+    zones = bounds.names(options.zone or bounds.letters(len(members)), len(members))
+    if options.leaves not in zones:
         raise UsageError(
-            f"--leaves {asked.leaves}: name the zone of the member to remove, one of {', '.join(zones)}"
+            f"--leaves {options.leaves}: name the zone of the member to remove, one of {', '.join(zones)}"
         )
-    view = ZoneView(members, reachable, zones.index(asked.leaves), asked.survive, zones)
-    return may_remove(sum(members), sum(reachable), asked.target == UP, view)
+    view = ZoneView(members, reachable, zones.index(options.leaves), options.survive, zones)
+    return may_remove(sum(members), sum(reachable), options.target == UP, view)
 
 
-def _of_node(asked: argparse.Namespace) -> Verdict:
+def _of_node(options: argparse.Namespace) -> Verdict:
     from quorate.cli.planner.inputs import engines
 
-    found = engines.steady_members(engines.engine(asked.docker_host))
-    chosen = chosen_member(found, asked.node)
+    found = engines.steady_members(engines.engine(options.docker_host))
+    chosen = chosen_member(found, options.node)
     zones = tuple(sorted({member.zone for member in found}))
     members, reachable = engines.by_zone(zones, found)
-    view = ZoneView(members, reachable, zones.index(chosen.zone), asked.survive, zones)
+    view = ZoneView(members, reachable, zones.index(chosen.zone), options.survive, zones)
     return may_remove(sum(members), sum(reachable), chosen.reachable, view)
 
 

@@ -62,42 +62,42 @@ def parser() -> Parser:
 
 
 def run(given: Sequence[str]) -> int:
-    asked = arguments.read(parser(), given)
-    if asked.members:
+    options = arguments.read(parser(), given)
+    if options.members:
         from quorate.cli.planner.commands import any_quorum
 
-        return any_quorum.live(asked)
-    asked.survive = asked.survive and arguments.goal(asked.survive)
-    planned, goal = _planned(asked)
-    engine = engines.engine(asked.docker_host)
-    lost = [asked.zone_lost] if asked.zone_lost else []
-    live = live_tolerance(engines.members(engine), asked.survive or goal, planned, lost)
-    fates = engines.fates(engine, asked.zone_lost) if asked.zone_lost else ()
-    if asked.json:
+        return any_quorum.live(options)
+    options.survive = options.survive and arguments.goal(options.survive)
+    planned, goal = _planned(options)
+    engine = engines.engine(options.docker_host)
+    lost = [options.zone_lost] if options.zone_lost else []
+    live = live_tolerance(engines.members(engine), options.survive or goal, planned, lost)
+    fates = engines.fates(engine, options.zone_lost) if options.zone_lost else ()
+    if options.json:
         document = live.to_json()
-        if asked.zone_lost:
+        if options.zone_lost:
             document["services"] = [fate.to_json() for fate in fates]
-        print(formatting.as_json(document, asked))
+        print(formatting.as_json(document, options))
     else:
         print(shown(live, fates))
     reason = _reason(live, fates)
-    return formatting.refuse(reason, not asked.json) if reason else 0
+    return formatting.refuse(reason, not options.json) if reason else 0
 
 
-def _planned(asked: argparse.Namespace) -> tuple[Mapping[str, int] | None, str]:
-    if asked.stack and asked.layout:
+def _planned(options: argparse.Namespace) -> tuple[Mapping[str, int] | None, str]:
+    if options.stack and options.layout:
         raise UsageError("--stack and --layout both set the planned layout: pass only one of them")
-    if asked.layout:
-        if len(asked.zone or ()) != len(asked.layout):
+    if options.layout:
+        if len(options.zone or ()) != len(options.layout):
             raise UsageError(
-                f"--layout with {len(asked.layout)} numbers needs as many --zone NAME options, in order"
+                f"--layout with {len(options.layout)} numbers needs as many --zone NAME options, in order"
             )
-        zones = bounds.names(asked.zone, len(asked.layout))
-        return dict(zip(zones, asked.layout, strict=True)), "zone"
-    if asked.zone:
+        zones = bounds.names(options.zone, len(options.layout))
+        return dict(zip(zones, options.layout, strict=True)), "zone"
+    if options.zone:
         raise UsageError("--zone names the zones of --layout, which is missing")
     # The local lab is provisioned from its own stack.
-    stack = asked.stack or (engines.LAB_STACK if engines.is_lab(asked.docker_host) else None)
+    stack = options.stack or (engines.LAB_STACK if engines.is_lab(options.docker_host) else None)
     if stack:
         plan = engines.planned(stack)
         return plan.spread, plan.goal
@@ -117,7 +117,7 @@ def shown(live: LiveTolerance, fates: Sequence[PlacementOutcome] = ()) -> str:
         "",
     ]
     lines += output.table(rows, right=(1, 2))
-    lines += [formatting.wrapped(f"risk: {_failure(one)}") for one in live.failures[:FAILURES_SHOWN]]
+    lines += [formatting.wrapped(f"risk: {_failure(failure)}") for failure in live.failures[:FAILURES_SHOWN]]
     lines += [
         formatting.wrapped(f"differs from the plan: zone {d.zone} has {d.found}, planned {d.planned}")
         for d in live.differences
@@ -140,25 +140,27 @@ def answer(live: LiveTolerance) -> str:
         return f"The swarm has a quorum{when}, and tolerates {formatting.tolerated(live.tolerates)} more."
     if str(live.goal) == "none":
         return "The swarm has a quorum. No fault tolerance is required (survive: none)."
-    verb = "survives" if live.meets_goal else "does not survive"
+    relation = "survives" if live.meets_goal else "does not survive"
     return (
-        f"The swarm {verb} the loss of {LOSSES[as_goal(live.goal)]}; it tolerates "
+        f"The swarm {relation} the loss of {LOSSES[as_goal(live.goal)]}; it tolerates "
         f"{formatting.tolerated(live.tolerates)}."
     )
 
 
 def _failure(failure: SingleFailure) -> str:
-    what = f"the loss of {failure.kind} {failure.name}"
-    return f"{what} breaks the quorum" if failure.slack < 0 else f"{what} leaves {failure.slack} to spare"
+    subject = f"the loss of {failure.kind} {failure.name}"
+    return (
+        f"{subject} breaks the quorum" if failure.slack < 0 else f"{subject} leaves {failure.slack} to spare"
+    )
 
 
 def _fate(fate: PlacementOutcome) -> str:
     if fate.fits:
         return f"service {fate.service}: all {fate.wanted} fit"
-    why = "; ".join(f"{reason} ({count(nodes, 'node')})" for reason, nodes in fate.reasons)
+    reason = "; ".join(f"{reason} ({count(nodes, 'node')})" for reason, nodes in fate.reasons)
     return (
         f"service {fate.service}: {fate.wanted - fate.placed} of {fate.wanted} would be pending: "
-        f"{why or 'no node'}"
+        f"{reason or 'no node'}"
     )
 
 
@@ -170,6 +172,6 @@ def _reason(live: LiveTolerance, fates: Sequence[PlacementOutcome]) -> str | Non
         return f"services that would not fit: {', '.join(waiting)}" if waiting else None
     if live.meets_goal:
         return None
-    fatal = ", ".join(f"{one.kind} {one.name}" for one in live.fatal)
+    fatal = ", ".join(f"{failure.kind} {failure.name}" for failure in live.fatal)
     because = f"losing {fatal} breaks the quorum" if fatal else "too few members are reachable"
     return f"the swarm does not survive the loss of {LOSSES[as_goal(live.goal)]}: {because}"

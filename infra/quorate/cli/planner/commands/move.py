@@ -69,8 +69,8 @@ advice: neither a spare zone nor more temporary managers would make it safer
 
 
 def run(given: Sequence[str]) -> int:
-    asked = arguments.read(parser(), given)
-    return _verify(asked) if asked.verify else _plan(asked)
+    options = arguments.read(parser(), given)
+    return _verify(options) if options.verify else _plan(options)
 
 
 def parser() -> Parser:
@@ -130,63 +130,67 @@ def parser() -> Parser:
     return parser
 
 
-def _plan(asked: argparse.Namespace) -> int:
-    arguments.refuse_without(asked, "--verify", ("--step", "--docker-host", *arguments.HEALTH))
-    if asked.members:
-        _start_from_members(asked)
-    if asked.replace_all and asked.replace:
+def _plan(options: argparse.Namespace) -> int:
+    arguments.refuse_without(options, "--verify", ("--step", "--docker-host", *arguments.HEALTH))
+    if options.members:
+        _start_from_members(options)
+    if options.replace_all and options.replace:
         raise UsageError("--replace has no effect with --replace-all: omit one of them")
-    if asked.start is None or asked.end is None:
+    if options.start is None or options.end is None:
         raise UsageError("FROM and TO are required, for example: quorum-layout move 1,1,1 2,2,1")
-    zones = _zones(asked)
+    zones = _zones(options)
     replaced = (
-        range(len(asked.start))
-        if asked.replace_all
-        else [zones.index(name) for name in asked.replace if name in zones]
+        range(len(options.start))
+        if options.replace_all
+        else [zones.index(name) for name in options.replace if name in zones]
     )
-    slots = [_slot(zones, name) for name in asked.replace if name not in zones]
+    slots = [_slot(zones, name) for name in options.replace if name not in zones]
     move = plan_move(
-        asked.start,
-        asked.end,
-        asked.survive,
-        max_managers=asked.max_managers,
-        spare_zone=asked.spare_zone,
+        options.start,
+        options.end,
+        options.survive,
+        max_managers=options.max_managers,
+        spare_zone=options.spare_zone,
         replaced=tuple(replaced),
         slots=slots,
     )
     plan = MovePlan(move, zones)
     advice = advise_move(move)
     document = {**plan.to_json(), "advice": list(advice)}
-    if asked.out:
-        _write(asked.out, json.dumps(document, indent=2) + "\n")
-    if asked.html:
-        _page(asked, plan, shown(plan, advice))
-    print(formatting.as_json(document, asked) if asked.json else shown(plan, advice))
-    if asked.out and not asked.json:
-        print(f"\nwritten to {asked.out}; before each step: quorum-layout move --verify {asked.out}")
+    if options.out:
+        _write(options.out, json.dumps(document, indent=2) + "\n")
+    if options.html:
+        _page(options, plan, shown(plan, advice))
+    print(formatting.as_json(document, options) if options.json else shown(plan, advice))
+    if options.out and not options.json:
+        print(f"\nwritten to {options.out}; before each step: quorum-layout move --verify {options.out}")
     if move.unsafe_steps == 0:
         return 0
     return formatting.refuse(
         f"the move includes {_layouts(move.unsafe_steps)} that cannot survive the loss of "
         f"{LOSSES[move.goal]}",
-        not asked.json,
+        not options.json,
     )
 
 
-def _start_from_members(asked: argparse.Namespace) -> None:
+def _start_from_members(options: argparse.Namespace) -> None:
     """Take FROM and the zones from the member list, and treat the positional layout as TO."""
     from quorate.cli.planner.commands import any_quorum
 
-    if asked.start is None or asked.end is not None:
+    if options.start is None or options.end is not None:
         raise UsageError("--members FILE sets the current layout: pass only the target layout")
-    named = _zones(asked)[: len(asked.start)] if asked.zone else ()
-    voters, _ = any_quorum.voters_by_zone(asked, named)
-    if len(voters) != len(asked.start):
+    named = _zones(options)[: len(options.start)] if options.zone else ()
+    voters, _ = any_quorum.voters_by_zone(options, named)
+    if len(voters) != len(options.start):
         raise UsageError(
-            f"{text(asked.start)} for members in {', '.join(voters)}: give a number for each, or name all "
+            f"{text(options.start)} for members in {', '.join(voters)}: give a number for each, or name all "
             f"zones with --zone"
         )
-    asked.start, asked.end, asked.zone = tuple(voters.values()), asked.start, asked.zone or list(voters)
+    options.start, options.end, options.zone = (
+        tuple(voters.values()),
+        options.start,
+        options.zone or list(voters),
+    )
 
 
 def shown(plan: MovePlan, advice: Sequence[str]) -> str:
@@ -232,13 +236,13 @@ def _layouts(number: int) -> str:
     return formatting.count(number, "layout")
 
 
-def _zones(asked: argparse.Namespace) -> tuple[str, ...]:
-    count = len(asked.start) + asked.spare_zone
-    given = tuple(name.strip() for name in asked.zone or ())
+def _zones(options: argparse.Namespace) -> tuple[str, ...]:
+    count = len(options.start) + options.spare_zone
+    given = tuple(name.strip() for name in options.zone or ())
     if not given:
-        letters = bounds.letters(len(asked.start))
-        return (*letters, "spare") if asked.spare_zone else letters
-    if asked.spare_zone and len(given) == len(asked.start):
+        zone_letters = bounds.letters(len(options.start))
+        return (*zone_letters, "spare") if options.spare_zone else zone_letters
+    if options.spare_zone and len(given) == len(options.start):
         given = (*given, "spare")
     if len(given) != count:
         raise UsageError(f"{len(given)} zone names for {count} zones: name each zone once with --zone")
@@ -255,14 +259,14 @@ def _slot(zones: Sequence[str], name: str) -> SlotNumber:
         ) from None
 
 
-def _page(asked: argparse.Namespace, plan: MovePlan, answer: str) -> None:
+def _page(options: argparse.Namespace, plan: MovePlan, summary: str) -> None:
     from quorate.cli.planner.render.page import Page, render
     from quorate.layout.cost import LIST_PRICES, USUAL
     from quorate.layout.probability import NODE_OUTAGE
     from quorate.layout.zones import as_zones
 
     page = Page(as_zones(plan.zones), plan.move.goal, NODE_OUTAGE, USUAL, LIST_PRICES)
-    _write(asked.html, render(page, [plan.move.start, plan.move.end], answer, plan))
+    _write(options.html, render(page, [plan.move.start, plan.move.end], summary, plan))
 
 
 def _write(name: str, content: str) -> None:
@@ -271,24 +275,24 @@ def _write(name: str, content: str) -> None:
     write_atomically(name, content)
 
 
-def _verify(asked: argparse.Namespace) -> int:
+def _verify(options: argparse.Namespace) -> int:
     from quorate.cli.planner.commands import any_quorum
     from quorate.cli.planner.inputs import engines
 
-    if asked.start is not None:
+    if options.start is not None:
         raise UsageError("--verify FILE takes the layouts from the file: omit FROM and TO")
-    source = ("--members", *arguments.LISTED, *arguments.HEALTH) if asked.members else ("--docker-host",)
-    arguments.refuse_beside(asked, "--verify", ("--step", *source))
-    plan = _read(asked.verify)
-    if asked.members:
-        voters, reachable = any_quorum.voters_by_zone(asked, plan.zones)
+    source = ("--members", *arguments.LISTED, *arguments.HEALTH) if options.members else ("--docker-host",)
+    arguments.refuse_beside(options, "--verify", ("--step", *source))
+    plan = _read(options.verify)
+    if options.members:
+        voters, reachable = any_quorum.voters_by_zone(options, plan.zones)
         members = tuple(voters.values())
     else:
-        found = engines.steady_members(engines.engine(asked.docker_host))
+        found = engines.steady_members(engines.engine(options.docker_host))
         members, reachable = engines.by_zone(plan.zones, found)
-    verified = verify(plan, members, reachable, asked.step)
+    verified = verify(plan, members, reachable, options.step)
     step = verified.step
-    if asked.json:
+    if options.json:
         document = {
             "allowed": verified.allowed,
             "reason": verified.reason,
@@ -297,20 +301,20 @@ def _verify(asked: argparse.Namespace) -> int:
             "layout": list(members),
             "next": None if step is None or verified.done is None else plan.to_json()["steps"][verified.done],  # type: ignore[index]
         }
-        print(formatting.as_json(document, asked))
+        print(formatting.as_json(document, options))
     else:
         print(_said(plan, verified))
-    return 0 if verified.allowed else formatting.refuse(verified.reason, not asked.json)
+    return 0 if verified.allowed else formatting.refuse(verified.reason, not options.json)
 
 
 def _said(plan: MovePlan, verified: Verified) -> str:
     step = verified.step
     if step is None or verified.done is None:
         return formatting.wrapped(f"{'yes' if verified.allowed else 'no'}: {verified.reason}")
-    what = f"{step.action} {plan.slot(step)}, resulting in {text(step.layout)}"
-    answer = "is allowed" if verified.allowed else "is blocked"
+    subject = f"{step.action} {plan.slot(step)}, resulting in {text(step.layout)}"
+    summary = "is allowed" if verified.allowed else "is blocked"
     return formatting.wrapped(
-        f"step {verified.done + 1} of {len(plan.move.steps)} {answer}: {what}. {verified.reason}"
+        f"step {verified.done + 1} of {len(plan.move.steps)} {summary}: {subject}. {verified.reason}"
     )
 
 

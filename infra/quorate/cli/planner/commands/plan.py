@@ -115,49 +115,55 @@ def parser() -> Parser:
 
 
 def run(given: Sequence[str]) -> int:
-    asked = arguments.read(parser(), given)
-    counts = arguments.manager_counts(asked)
-    arguments.refuse_without(asked, "--from-aws", ("--region",))
-    if arguments.beyond_layouts(asked):
+    options = arguments.read(parser(), given)
+    counts = arguments.manager_counts(options)
+    arguments.refuse_without(options, "--from-aws", ("--region",))
+    if arguments.beyond_layouts(options):
         from quorate.cli.planner.commands import any_quorum
 
-        return any_quorum.search(asked, counts, _Progress().tell)
-    rates = figures.set_outages(asked)
+        return any_quorum.search(options, counts, _Progress().tell)
+    rates = figures.set_outages(options)
     of_account: list[str] = []
-    if asked.from_aws:
+    if options.from_aws:
         from quorate.cli.planner.inputs.aws_zones import name_zones
 
-        of_account = name_zones(asked, max(counts))
-    over = arguments.zones(asked)
+        of_account = name_zones(options, max(counts))
+    over = arguments.zones(options)
     names = tuple(zone.name for zone in over)
-    terms = figures.terms(asked, names, rates)
+    terms = figures.terms(options, names, rates)
     work = Work(_Progress().tell)
-    made = _search(asked, counts, over, work)
-    computed = [(one, figures.compute(one, terms)) for one in made.layouts]
+    made = _search(options, counts, over, work)
+    computed = [(checked, figures.compute(checked, terms)) for checked in made.layouts]
     best = made.layouts[0]
     advice = [
         *best.advice,
-        *_available(made, over, asked.node_outage, work),
+        *_available(made, over, options.node_outage, work),
         *formatting.left_out(made.floor),
     ]
     if not best.meets_goal:
         advice.append(_cheapest(best, terms))
     advice += of_account
-    if asked.svg or asked.html:
+    if options.svg or options.html:
         from quorate.cli.planner.render import export
 
-        export.write(asked, computed, shown(computed, advice, each=asked.by is None))
-    if asked.json:
+        export.write(options, computed, shown(computed, advice, each=options.by is None))
+    if options.json:
         layouts = [
-            {**one.to_json(), **found.to_json(one.layout, names), "adds": added(computed[0], (one, found))}
-            for one, found in computed
+            {
+                **checked.to_json(),
+                **found.to_json(checked.layout, names),
+                "adds": added(computed[0], (checked, found)),
+            }
+            for checked, found in computed
         ]
         search = {"complete": made.floor is None, "least_possible_unavailability": made.floor}
         print(
-            formatting.as_json({"layouts": layouts, "advice": advice, "ties": TIES, "search": search}, asked)
+            formatting.as_json(
+                {"layouts": layouts, "advice": advice, "ties": TIES, "search": search}, options
+            )
         )
     else:
-        print(shown(computed, advice, each=asked.by is None))
+        print(shown(computed, advice, each=options.by is None))
     if made.interrupted:
         raise KeyboardInterrupt("This is the best so far")
     if best.meets_goal:
@@ -165,22 +171,22 @@ def run(given: Sequence[str]) -> int:
     return formatting.refuse(
         f"no spread of {_range(counts)} managers over {formatting.count(len(over), 'zone')} survives the "
         f"loss of {LOSSES[best.goal]}",
-        not asked.json,
+        not options.json,
     )
 
 
 def _search(
-    asked: argparse.Namespace, counts: Sequence[int], over: Sequence[Zone], work: Work
+    options: argparse.Namespace, counts: Sequence[int], over: Sequence[Zone], work: Work
 ) -> RankedLayouts:
-    if len(counts) > 1 and asked.by is None:
-        return plan_each(counts, over, asked.survive, asked.node_outage, top=asked.top, work=work)
+    if len(counts) > 1 and options.by is None:
+        return plan_each(counts, over, options.survive, options.node_outage, top=options.top, work=work)
     return plan(
         counts,
         over,
-        asked.survive,
-        asked.node_outage,
-        top=asked.top,
-        fewest_first=asked.by == "cost",
+        options.survive,
+        options.node_outage,
+        top=options.top,
+        fewest_first=options.by == "cost",
         work=work,
     )
 
@@ -214,13 +220,13 @@ def _available(made: RankedLayouts, over: Sequence[Zone], node_outage: float, wo
 
 def added(base: tuple[Check, Figures], other: tuple[Check, Figures]) -> dict[str, object]:
     """Return the difference in each metric, as `other` minus `base`."""
-    (one, figured), (more, compared) = base, other
+    (checked, figured), (more, compared) = base, other
     found: dict[str, object] = {
-        "managers": more.managers - one.managers,
-        "nodes": more.tolerates.nodes - one.tolerates.nodes,
-        "zones": more.tolerates.zones - one.tolerates.zones,
-        "goals": [str(goal) for goal in _more_goals(one, more)],
-        "unavailability": more.unavailability - one.unavailability,
+        "managers": more.managers - checked.managers,
+        "nodes": more.tolerates.nodes - checked.tolerates.nodes,
+        "zones": more.tolerates.zones - checked.tolerates.zones,
+        "goals": [str(goal) for goal in _more_goals(checked, more)],
+        "unavailability": more.unavailability - checked.unavailability,
         "monthly_cost": round(compared.cost - figured.cost, 2),
     }
     if figured.lifetime is not None and compared.lifetime is not None:
@@ -239,8 +245,8 @@ def shown(computed: Sequence[tuple[Check, Figures]], advice: Sequence[str], each
         head.append("until loss")
     if figured.latencies is not None:
         head.append("commit ms")
-    rows = [head, *(_row(one, found) for one, found in computed)]
-    answer = (
+    rows = [head, *(_row(checked, found) for checked, found in computed)]
+    summary = (
         f"Best: {formatting.verdict(best)}"
         if best.meets_goal
         else f"Goal not met. Nearest: {formatting.verdict(best)}"
@@ -248,7 +254,7 @@ def shown(computed: Sequence[tuple[Check, Figures]], advice: Sequence[str], each
     return "\n".join(
         [
             formatting.paint(
-                formatting.wrapped(answer), formatting.GOOD if best.meets_goal else formatting.BAD
+                formatting.wrapped(summary), formatting.GOOD if best.meets_goal else formatting.BAD
             ),
             "",
             *output.table(rows),
@@ -260,20 +266,20 @@ def shown(computed: Sequence[tuple[Check, Figures]], advice: Sequence[str], each
     )
 
 
-def _more_goals(one: Check, more: Check) -> list[Goal]:
-    return [goal for goal in Goal if meets(more.layout, goal) and not meets(one.layout, goal)]
+def _more_goals(checked: Check, more: Check) -> list[Goal]:
+    return [goal for goal in Goal if meets(more.layout, goal) and not meets(checked.layout, goal)]
 
 
 def _additions(computed: Sequence[tuple[Check, Figures]]) -> list[str]:
     """Compare each larger layout that meets the goal with the first layout."""
     (first, figured), *others = computed
     lines = []
-    for one, found in others:
-        if first.meets_goal and one.meets_goal and one.managers > first.managers:
-            parts = [f"survives {LOSSES[goal]}" for goal in _more_goals(first, one)]
-            nodes = one.tolerates.nodes - first.tolerates.nodes
+    for checked, found in others:
+        if first.meets_goal and checked.meets_goal and checked.managers > first.managers:
+            parts = [f"survives {LOSSES[goal]}" for goal in _more_goals(first, checked)]
+            nodes = checked.tolerates.nodes - first.tolerates.nodes
             parts.append(f"tolerates {formatting.count(nodes, 'node')} more")
-            saved = first.unavailability - one.unavailability
+            saved = first.unavailability - checked.unavailability
             parts.append(
                 f"{formatting.a_year(abs(saved))} {'less' if saved > 0 else 'more'} without a quorum"
             )
@@ -283,17 +289,17 @@ def _additions(computed: Sequence[tuple[Check, Figures]]) -> list[str]:
                 parts.append(f"{worst(found.latencies) - worst(figured.latencies):+g} ms per write")
             parts.append(f"{found.cost - figured.cost:+,.2f} {figured.terms.prices.currency} a month")
             lines.append(
-                formatting.wrapped(f"{text(one.layout)} vs.{text(first.layout)}: {', '.join(parts)}")
+                formatting.wrapped(f"{text(checked.layout)} vs.{text(first.layout)}: {', '.join(parts)}")
             )
     return lines
 
 
-def _row(one: Check, found: Figures) -> list[str]:
+def _row(checked: Check, found: Figures) -> list[str]:
     row = [
-        text(one.layout),
-        "holds" if one.meets_goal else "fails",
-        formatting.tolerated(one.tolerates),
-        f"{one.unavailability:.3g}",
+        text(checked.layout),
+        "holds" if checked.meets_goal else "fails",
+        formatting.tolerated(checked.tolerates),
+        f"{checked.unavailability:.3g}",
         f"{found.cost:,.2f}",
     ]
     if found.terms.rates is not None:

@@ -92,12 +92,14 @@ def parser() -> Parser:
 
 
 def run(given: Sequence[str]) -> int:
-    asked = arguments.read(parser(), given)
-    types = [word.partition("=")[0] for word in asked.instance_type or ()]
-    prices = tables.read_prices(asked.prices, types, ["disk_gib"]) if asked.prices else LIST_PRICES
-    sizes, nodes = _sizes(asked.instance_type, prices), _nodes(asked)
-    every = [service for service in _services(asked) if service.replicas != 0]
-    managed = [s.name for s in every if any(re.fullmatch(ON_MANAGERS, one) for one in s.constraints)]
+    options = arguments.read(parser(), given)
+    types = [token.partition("=")[0] for token in options.instance_type or ()]
+    prices = tables.read_prices(options.prices, types, ["disk_gib"]) if options.prices else LIST_PRICES
+    sizes, nodes = _sizes(options.instance_type, prices), _nodes(options)
+    every = [service for service in _services(options) if service.replicas != 0]
+    managed = [
+        s.name for s in every if any(re.fullmatch(ON_MANAGERS, constraint) for constraint in s.constraints)
+    ]
     services = [service for service in every if service.name not in managed]
     if not every:
         raise UsageError("there is no service with tasks for workers, so there is no pool to size")
@@ -119,8 +121,8 @@ def run(given: Sequence[str]) -> int:
             )
             continue
         candidates = {kind: size for kind, size in sizes.items() if machine_of(kind) == arch}
-        fitting, unfit = _offers(zones, candidates, prices, len(nodes), asked.overhead)
-        offers = sorted(offers + fitting)[: asked.top]
+        fitting, unfit = _offers(zones, candidates, prices, len(nodes), options.overhead)
+        offers = sorted(offers + fitting)[: options.top]
         reasons.insert(
             0,
             f"no instance type fits one task of {unfit} alongside the global services: use a larger "
@@ -128,14 +130,14 @@ def run(given: Sequence[str]) -> int:
         )
         if not types:
             break
-    advice = _advice(services, eligible, managed, asked.label or ())
+    advice = _advice(services, eligible, managed, options.label or ())
     if offers:
-        advice += _limit_advice([s for s in services if s in eligible], offers[0], asked.overhead)
-    if asked.json:
-        if asked.compose and len(asked.compose) == 1:
-            asked.compose = asked.compose[0]  # Schema 1 reports a single file as a string.
+        advice += _limit_advice([s for s in services if s in eligible], offers[0], options.overhead)
+    if options.json:
+        if options.compose and len(options.compose) == 1:
+            options.compose = options.compose[0]  # Schema 1 reports a single file as a string.
         found = [offer._asdict() for offer in offers]
-        print(formatting.as_json({"workers": found, "currency": prices.currency, "advice": advice}, asked))
+        print(formatting.as_json({"workers": found, "currency": prices.currency, "advice": advice}, options))
     elif offers:
         print(_shown(offers, len(nodes), prices, advice))
     elif not services:
@@ -149,7 +151,12 @@ def _advice(
     services: Sequence[Service], eligible: set[Service], managed: Sequence[str], labels: Sequence[str]
 ) -> list[str]:
     """List the services and labels that did not affect the result."""
-    keys = {m["key"].lower() for s in services for one in s.constraints if (m := CONSTRAINT.fullmatch(one))}
+    keys = {
+        m["key"].lower()
+        for s in services
+        for constraint in s.constraints
+        if (m := CONSTRAINT.fullmatch(constraint))
+    }
     notes = {
         "on managers, and not counted": managed,
         "matching no worker, and not counted (see --label)": [s.name for s in services if s not in eligible],
@@ -157,12 +164,12 @@ def _advice(
             s.name for s in services if s in eligible and not (s.cpus or s.memory)
         ],
         "--label matches no constraint": [
-            arguments.shortened(one)
-            for one in labels
-            if f"node.labels.{one.partition('=')[0].lower()}" not in keys
+            arguments.shortened(label)
+            for label in labels
+            if f"node.labels.{label.partition('=')[0].lower()}" not in keys
         ],
     }
-    return [f"{what}: {', '.join(names)}" for what, names in notes.items() if names]
+    return [f"{subject}: {', '.join(names)}" for subject, names in notes.items() if names]
 
 
 def _limit_advice(services: Sequence[Service], offer: PoolOffer, overhead: int) -> list[str]:
@@ -213,24 +220,24 @@ def _offers(
     return sorted(offers), unfit
 
 
-def _services(asked: argparse.Namespace) -> Sequence[Service]:
-    if asked.compose and asked.docker_host:
+def _services(options: argparse.Namespace) -> Sequence[Service]:
+    if options.compose and options.docker_host:
         raise UsageError("--compose and --docker-host both select the services: pass only one of them")
-    if asked.compose:
-        return compose_files.read_services(*asked.compose)
-    return engines.engine(asked.docker_host).occupancy().services
+    if options.compose:
+        return compose_files.read_services(*options.compose)
+    return engines.engine(options.docker_host).occupancy().services
 
 
-def _nodes(asked: argparse.Namespace) -> list[NodeInfo]:
+def _nodes(options: argparse.Namespace) -> list[NodeInfo]:
     """Return one worker per zone, with the labels that constraints can match."""
     labels = {LABEL_ROLE: "worker"}
-    for label in asked.label or ():
+    for label in options.label or ():
         key, sign, value = label.partition("=")
         if not key or not sign:
             raise UsageError(f"invalid --label {arguments.shortened(label)}: expected KEY=VALUE")
         labels[key] = value
-    zones = arguments.zones(asked)
-    if len(zones) < 2 or any("=" in zone for zone in asked.zone or ()):
+    zones = arguments.zones(options)
+    if len(zones) < 2 or any("=" in zone for zone in options.zone or ()):
         raise UsageError(
             "name two zones or more, without probabilities: the pool is sized for an outage of any one"
         )
@@ -239,15 +246,15 @@ def _nodes(asked: argparse.Namespace) -> list[NodeInfo]:
 
 def _sizes(given: Sequence[str] | None, prices: Prices) -> dict[str, tuple[int, int]]:
     sizes = {}
-    for word in given or [kind for kind in SIZES if kind in prices.instances]:
-        if match := re.fullmatch(r"([\w.-]{1,40})=([1-9]\d{0,4}),([1-9]\d{0,4})", word):
+    for token in given or [kind for kind in SIZES if kind in prices.instances]:
+        if match := re.fullmatch(r"([\w.-]{1,40})=([1-9]\d{0,4}),([1-9]\d{0,4})", token):
             sizes[match[1]] = (int(match[2]), int(match[3]))
-        elif word in SIZES:
-            sizes[word] = SIZES[word]
+        elif token in SIZES:
+            sizes[token] = SIZES[token]
         else:
             raise UsageError(
-                f"the size of {arguments.shortened(word)} is unknown{nearest(word, SIZES)}: add its CPUs and "
-                f"GiB, such as m6i.8xlarge=32,128"
+                f"the size of {arguments.shortened(token)} is unknown{nearest(token, SIZES)}: add its CPUs "
+                f"and GiB, such as m6i.8xlarge=32,128"
             )
     for kind in sorted(sizes.keys() - prices.instances.keys()):
         raise UsageError(f"instance type {kind!r} has no price: give --prices FILE with one")
@@ -258,7 +265,7 @@ def _sizes(given: Sequence[str] | None, prices: Prices) -> dict[str, tuple[int, 
 
 def _shown(offers: Sequence[PoolOffer], zones: int, prices: Prices, advice: Sequence[str]) -> str:
     best = offers[0]
-    answer = (
+    summary = (
         f"{best.per_zone} x {best.instance_type} in each of {zones} zones fit all tasks after one zone fails."
     )
     rows = [["type", "CPUs", "GiB", "per zone", f"{prices.currency}/month", "decided by"]]
@@ -267,7 +274,7 @@ def _shown(offers: Sequence[PoolOffer], zones: int, prices: Prices, advice: Sequ
     ]
     return "\n".join(
         [
-            formatting.paint(formatting.wrapped(answer), formatting.GOOD),
+            formatting.paint(formatting.wrapped(summary), formatting.GOOD),
             "",
             *output.table(rows, right=(1, 2, 3, 4)),
             f"prices of {prices.date}, {prices.region}",

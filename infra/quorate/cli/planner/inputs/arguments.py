@@ -39,19 +39,19 @@ def read(parser: Parser, words: Sequence[str]) -> argparse.Namespace:
     The result's `given` attribute is the set of options passed explicitly. Raise UsageError for an empty
     value, or if two options name the same file.
     """
-    asked = parser.parse_args([f" {word}" if re.match(r"-\d", word) else word for word in words])
-    asked.given = frozenset(word.partition("=")[0] for word in words if word.startswith("--"))
-    for name, value in vars(asked).items():
-        if any(one == "" for one in (value if isinstance(value, list) else [value])):
+    options = parser.parse_args([f" {token}" if re.match(r"-\d", token) else token for token in words])
+    options.given = frozenset(token.partition("=")[0] for token in words if token.startswith("--"))
+    for name, value in vars(options).items():
+        if any(value == "" for value in (value if isinstance(value, list) else [value])):
             raise UsageError(f"--{name.replace('_', '-')} is empty: give it a value, or omit it")
-    if not isinstance(getattr(asked, "members", None), str):
-        refuse_without(asked, "--members FILE", (*LISTED, *HEALTH))
-    if asked.given & set(WRITTEN):
+    if not isinstance(getattr(options, "members", None), str):
+        refuse_without(options, "--members FILE", (*LISTED, *HEALTH))
+    if options.given & set(WRITTEN):
         from quorate.cli.planner.files import refuse_clashes
 
-        files = {option: getattr(asked, option[2:].replace("-", "_"), None) for option in (*WRITTEN, *READ)}
+        files = {option: getattr(options, option[2:].replace("-", "_"), None) for option in (*WRITTEN, *READ)}
         refuse_clashes({option: files[option] for option in WRITTEN}, {o: files[o] for o in READ})
-    return asked
+    return options
 
 
 def question(asked: argparse.Namespace) -> dict[str, object]:
@@ -178,18 +178,18 @@ def add_json(parser: Parser) -> None:
 
 def layout(text: str) -> Spread:
     """Parse a layout in managers per zone, such as 2,2,1, 2-2-1 or [2,2,1]."""
-    words = _layout_words(text)
-    if not all(re.fullmatch(r"[+-]?\d{1,30}", word.strip()) for word in words):
+    fields = _layout_words(text)
+    if not all(re.fullmatch(r"[+-]?\d{1,30}", token.strip()) for token in fields):
         raise UsageError(
             f"invalid layout {shortened(text)}: expected the number of managers per zone, such as 2,2,1"
         )
-    return as_spread(int(word) for word in words)
+    return as_spread(int(token) for token in fields)
 
 
 def answering(text: str) -> Spread:
     """Parse the reachable managers per zone. Unlike in a layout, all counts can be zero."""
-    words = _layout_words(text)
-    return (0,) * len(words) if all(set(word.strip()) == {"0"} for word in words) else layout(text)
+    fields = _layout_words(text)
+    return (0,) * len(fields) if all(set(token.strip()) == {"0"} for token in fields) else layout(text)
 
 
 def _layout_words(text: str) -> list[str]:

@@ -87,23 +87,25 @@ def merge_services(files: Iterable[Node | None]) -> dict[str, dict[str, Any]]:
     }
 
 
-def _section(node: Node | None, what: str) -> dict[str, Node]:
-    found = mapping(node, what, KEYS[what].split())
-    for key in UNSUPPORTED.get(what, ()):
+def _section(node: Node | None, subject: str) -> dict[str, Node]:
+    found = mapping(node, subject, KEYS[subject].split())
+    for key in UNSUPPORTED.get(subject, ()):
         if key in found:
             raise error_at(found[key], f"`{key}` cannot be counted: size a copy of the file without it")
     return found
 
 
-def _merge_section(merged: dict[str, Any], node: Node | None, what: str) -> dict[str, Any]:
+def _merge_section(merged: dict[str, Any], node: Node | None, subject: str) -> dict[str, Any]:
     """Update and return `merged`: maps are merged, lists are appended and values are replaced."""
-    for key, child in _section(node, what).items():
+    for key, child in _section(node, subject).items():
         if key in ("resources", "reservations", "placement"):
             _merge_section(merged.setdefault(key, {}), child, key)
         elif key == "constraints":
-            merged.setdefault(key, []).extend(_value(one, key) for one in sequence(child, key))
+            merged.setdefault(key, []).extend(_value(value, key) for value in sequence(child, key))
         elif key == "preferences":
-            merged.setdefault(key, []).extend(_merge_section({}, one, key) for one in sequence(child, key))
+            merged.setdefault(key, []).extend(
+                _merge_section({}, value, key) for value in sequence(child, key)
+            )
         elif key == "limits":
             memory = _section(child, key).get("memory")
             # A limit only adds advice, so one with an unset variable must not stop the sizing.

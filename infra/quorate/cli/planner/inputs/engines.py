@@ -109,13 +109,13 @@ def planned(stack: str) -> Planned:
     return Planned(dict(zip(settings.zones, settings.spread, strict=True)), str(settings.survive))
 
 
-def _managers(asked: Engine) -> list[Node]:
-    membership = asked.membership()
+def _managers(engine: Engine) -> list[Node]:
+    membership = engine.membership()
     if not membership.active:
         raise Unknown("the engine is not part of a swarm. Point DOCKER_HOST at a manager")
     if not membership.manages:
         raise Unknown("the engine is a worker and cannot list nodes. Point DOCKER_HOST at a manager")
-    found = [node for node in asked.nodes() if node.member]
+    found = [node for node in engine.nodes() if node.member]
     if not found:
         raise Unknown("the engine lists no managers. Try another manager")
     return found

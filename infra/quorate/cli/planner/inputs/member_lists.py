@@ -79,10 +79,10 @@ def _check_names(peer: Peer, earlier: Sequence[Peer], *, zones: bool) -> None:
         if not text.isprintable():
             raise UsageError(f"{text[:40]!r} has control characters: use only printable characters")
     peers = [*earlier, peer]
-    bounds.check_spelling((one.name for one in peers), "members")
-    bounds.check_spelling((group for one in peers for group in one.groups), "groups")
+    bounds.check_spelling((peer.name for peer in peers), "members")
+    bounds.check_spelling((group for peer in peers for group in peer.groups), "groups")
     if zones:
-        bounds.check_spelling((one.zone for one in peers), "zones")
+        bounds.check_spelling((peer.zone for peer in peers), "zones")
 
 
 def _parse(content: str) -> Iterator[tuple[int | None, Peer]]:
@@ -142,7 +142,7 @@ def _own(entry: Mapping[str, Any]) -> Peer:
 def _etcd(entries: Sequence[Any]) -> Iterator[Peer]:
     lists = [entry for entry in entries if "members" in entry]
     statuses = [entry["Status"] for entry in entries if "members" not in entry]
-    if len(lists) != 1 or len({one["header"]["cluster_id"] for one in (*lists, *statuses)}) != 1:
+    if len(lists) != 1 or len({entry["header"]["cluster_id"] for entry in (*lists, *statuses)}) != 1:
         raise UsageError("it needs one `member list`, and at most the `endpoint status` of the same cluster")
     # A partitioned member still responds to clients, but reports no leader.
     answering = {status["header"]["member_id"] for status in statuses if status.get("leader")}

@@ -102,8 +102,8 @@ def _round_trip_table(name: str) -> tuple[list[str], Matrix]:
     return zones, rows
 
 
-def _read(name: str, what: str) -> tuple[JsonFile, Mapping[str, object]]:
-    file = JsonFile(read_text(name, what), f"{what} {name!r}")
+def _read(name: str, subject: str) -> tuple[JsonFile, Mapping[str, object]]:
+    file = JsonFile(read_text(name, subject), f"{subject} {name!r}")
     if not isinstance(file.value, dict):
         raise UsageError(f"{file.title} is not a JSON object")
     return file, file.value
@@ -113,17 +113,17 @@ def _warn(name: str, message: str) -> None:
     complain("warning", f"price table {name!r}: {message}")
 
 
-def _check_name(file: JsonFile, what: str, name: str, spellings: dict[str, str], *path: str | int) -> None:
+def _check_name(file: JsonFile, subject: str, name: str, spellings: dict[str, str], *path: str | int) -> None:
     """Add `name` to `spellings`. Raise UsageError if it is invalid or was spelled differently before."""
-    other = spellings.setdefault(_text(file, what, name, *path).strip().casefold(), name)
+    other = spellings.setdefault(_text(file, subject, name, *path).strip().casefold(), name)
     if other != name:
-        both = f"{what}s {shortened(other)} and {shortened(name)}"
+        both = f"{subject}s {shortened(other)} and {shortened(name)}"
         raise file.error(f"{both} differ only in case or spacing: use one spelling", *path)
 
 
-def _text(file: JsonFile, what: str, value: object, *path: str | int) -> str:
+def _text(file: JsonFile, subject: str, value: object, *path: str | int) -> str:
     if not isinstance(value, str) or not value.isprintable():
-        raise file.error(f"{what} is {value!r:.60}, expected a string without control characters", *path)
+        raise file.error(f"{subject} is {value!r:.60}, expected a string without control characters", *path)
     return value
 
 

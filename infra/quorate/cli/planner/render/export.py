@@ -23,4 +23,4 @@ def write(asked: argparse.Namespace, computed: Sequence[tuple[Check, Figures]], 
 
         found, figured = computed[0]
         page = Page(found.zones, found.goal, asked.node_outage, figured.terms.bill, figured.terms.prices)
-        write_atomically(asked.html, render(page, [one.layout for one, _ in computed], answer))
+        write_atomically(asked.html, render(page, [checked.layout for checked, _ in computed], answer))

@@ -68,9 +68,9 @@ def a_year(probability: float) -> str:
         return "less than a second a year"
     parts = []
     for unit, size in (("d", 86400), ("h", 3600), ("min", 60), ("s", 1)):
-        whole, seconds = divmod(seconds, size)
-        if whole:
-            parts.append(f"{int(whole)} {unit}")
+        units, seconds = divmod(seconds, size)
+        if units:
+            parts.append(f"{int(units)} {unit}")
     return f"{' '.join(parts[:2])} a year"
 
 
@@ -78,12 +78,12 @@ def wrapped(line: str, indent: str = "  ", width: int = 80) -> str:
     """Wrap `line` at `width` columns, indenting continuation lines."""
     first, *others = line.split()
     lines, current = [], line[: len(line) - len(line.lstrip())] + first
-    for word in others:
-        if len(current) + 1 + len(word) > width:
+    for token in others:
+        if len(current) + 1 + len(token) > width:
             lines.append(current)
-            current = f"{indent}{word}"
+            current = f"{indent}{token}"
         else:
-            current = f"{current} {word}"
+            current = f"{current} {token}"
     return "\n".join([*lines, current])
 
 

@@ -41,7 +41,7 @@ def render(page: Page, layouts: Sequence[Spread], answer: str, plan: MovePlan | 
     `answer` is shown if JavaScript is disabled.
     """
     zones = len(page.zones)
-    one, two = (monthly((count, *[0] * (zones - 1)), page.bill, page.prices) for count in (1, 2))
+    cost_of_one, two = (monthly((count, *[0] * (zones - 1)), page.bill, page.prices) for count in (1, 2))
     data = {
         "zones": [zone.name for zone in page.zones],
         "outages": [zone.outage for zone in page.zones],
@@ -49,8 +49,8 @@ def render(page: Page, layouts: Sequence[Spread], answer: str, plan: MovePlan | 
         "goal": str(page.goal),
         "losses": {str(goal): LOSSES[goal] for goal in Goal},
         "currency": page.prices.currency,
-        "costEach": two - one,
-        "costFixed": 2 * one - two,
+        "costEach": two - cost_of_one,
+        "costFixed": 2 * cost_of_one - two,
         "priced": f"managers and disks of type {page.bill.instance_type}, {page.bill.ways}, list "
         f"prices of {page.prices.date} in {page.prices.region}; {EXCLUDED}",
         "mostManagers": MAX_MANAGERS,

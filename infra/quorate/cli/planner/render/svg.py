@@ -65,9 +65,9 @@ def _zone(name: str, count: int, left: int, height: int, weak: bool) -> str:
         down = GAP + 44 + DISC + row * (2 * DISC + GAP)
         discs.append(f'<circle class="manager" cx="{across:g}" cy="{down}" r="{DISC}"/>')
     shown = name if len(name) <= SHOWN else f"{name[: SHOWN - 1]}…"
-    kind, said = ("zone weak", ": its loss breaks the quorum") if weak else ("zone", "")
+    kind, text = ("zone weak", ": its loss breaks the quorum") if weak else ("zone", "")
     return (
-        f"<g><title>{escape(name + said)}</title>"
+        f"<g><title>{escape(name + text)}</title>"
         f'<rect class="{kind}" x="{left}" y="{GAP}" width="{WIDTH}" height="{height}" rx="8"/>'
         f'<text class="word" x="{middle:g}" y="{GAP + 26}" text-anchor="middle">{escape(shown)}</text>'
         f"{''.join(discs)}</g>"
@@ -77,14 +77,14 @@ def _zone(name: str, count: int, left: int, height: int, weak: bool) -> str:
 def draw_frontier(found: Sequence[Tradeoff], goal: Goal, currency: str, answer: str) -> str:
     """Return an SVG with one row per layout and one bar per metric."""
     columns: dict[str, list[float]] = {
-        f"{currency} a month": [round(one.cost, 2) for one in found],
-        "nodes tolerated": [one.tolerates.nodes for one in found],
-        "zones tolerated": [one.tolerates.zones for one in found],
-        "nodes after zone loss": [one.tolerates.zone_plus_nodes for one in found],
+        f"{currency} a month": [round(tradeoff.cost, 2) for tradeoff in found],
+        "nodes tolerated": [tradeoff.tolerates.nodes for tradeoff in found],
+        "zones tolerated": [tradeoff.tolerates.zones for tradeoff in found],
+        "nodes after zone loss": [tradeoff.tolerates.zone_plus_nodes for tradeoff in found],
     }
     if found[0].latency is not None:
-        columns["commit ms"] = [one.latency or 0 for one in found]
-    left = 80 + 8 * max(len(text(one.layout)) for one in found)
+        columns["commit ms"] = [tradeoff.latency or 0 for tradeoff in found]
+    left = 80 + 8 * max(len(text(tradeoff.layout)) for tradeoff in found)
     step, row_height, top = WIDTH + 40, 24, 60
     width, height = left + step * len(columns), top + row_height * len(found) + GAP
     parts = [
@@ -94,9 +94,9 @@ def draw_frontier(found: Sequence[Tradeoff], goal: Goal, currency: str, answer: 
         _label(GAP, 24, answer),
         *(_label(left + step * at, top, title) for at, title in enumerate(columns)),
     ]
-    for row, one in enumerate(found):
-        down, holds = top + row_height * (row + 1), meets(one.layout, goal)
-        parts.append(_label(GAP, down, f"{text(one.layout)} {'holds' if holds else 'fails'}"))
+    for row, tradeoff in enumerate(found):
+        down, holds = top + row_height * (row + 1), meets(tradeoff.layout, goal)
+        parts.append(_label(GAP, down, f"{text(tradeoff.layout)} {'holds' if holds else 'fails'}"))
         for at, values in enumerate(columns.values()):
             across, length = left + step * at, round(100 * values[row] / (max(values) or 1))
             kind = "manager" if holds else "weak"
@@ -105,5 +105,5 @@ def draw_frontier(found: Sequence[Tradeoff], goal: Goal, currency: str, answer: 
     return "\n".join([*parts, "</svg>\n"])
 
 
-def _label(across: int, down: int, said: str) -> str:
-    return f'<text class="word" x="{across}" y="{down}">{escape(said)}</text>'
+def _label(across: int, down: int, text: str) -> str:
+    return f'<text class="word" x="{across}" y="{down}">{escape(text)}</text>'

@@ -61,8 +61,8 @@ class EngineTunnel:
         """Run a shell command on the node and return its output. Raises Unknown on failure."""
         done = subprocess.run([*self._shared, command], input=given, capture_output=True, check=False)
         if done.returncode:
-            said = done.stderr.decode(errors="replace").strip().rpartition("\n")[2][:200]
-            raise Unknown(f"a command on {self.node} failed: {said or f'exit code {done.returncode}'}")
+            text = done.stderr.decode(errors="replace").strip().rpartition("\n")[2][:200]
+            raise Unknown(f"a command on {self.node} failed: {text or f'exit code {done.returncode}'}")
         return done.stdout
 
     def ends_soon(self) -> bool:
@@ -84,8 +84,8 @@ def engine_tunnel(session: Session, node: RunningNode, first_command: str = "tru
                 f"{call.folder.parent}: the path is too long for a socket. Set TMPDIR to a shorter path"
             )
         path = call.folder / "docker.sock"
-        with _connection(call, first_command) as (ssh, said), _listening(path, call):
-            yield EngineTunnel(node, f"unix://{path}", said, ssh, _shared_ssh(call))
+        with _connection(call, first_command) as (ssh, output), _listening(path, call):
+            yield EngineTunnel(node, f"unix://{path}", output, ssh, _shared_ssh(call))
 
 
 @contextmanager
@@ -108,13 +108,13 @@ def _connection(call: SshCall, first_command: str) -> Iterator[tuple[subprocess.
     assert ssh.stdin is not None and ssh.stdout is not None
     with ssh:
         try:
-            said = []
+            output = []
             while (line := ssh.stdout.readline()) and line.strip() != READY:
-                said.append(line.strip())
+                output.append(line.strip())
             if not line:
-                why = " ".join(complaints.read_text(errors="replace").split())[-300:] or "no error message"
-                raise Unknown(f"ssh to {call.node.name} failed: {why}")
-            yield ssh, tuple(said)
+                reason = " ".join(complaints.read_text(errors="replace").split())[-300:] or "no error message"
+                raise Unknown(f"ssh to {call.node.name} failed: {reason}")
+            yield ssh, tuple(output)
         finally:
             # Let ssh disconnect cleanly, so that the SSM agent terminates the session.
             ssh.terminate()
@@ -144,7 +144,7 @@ def _listening(path: Path, call: SshCall) -> Iterator[None]:
             with client, suppress(OSError):  # If the process cannot start, disconnect the client.
                 if ending.is_set():
                     return
-                dials[:] = [one for one in dials if one.poll() is None]
+                dials[:] = [dial for dial in dials if dial.poll() is None]
                 stream = client.fileno()
                 dial = subprocess.Popen(
                     argv, stdin=stream, stdout=stream, stderr=subprocess.DEVNULL, start_new_session=True

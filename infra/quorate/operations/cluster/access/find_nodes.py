@@ -41,7 +41,12 @@ def running_nodes(table: RequestTable) -> list[RunningNode]:
     try:
         with asking("ec2 DescribeInstances"):
             pages = ec2.get_paginator("describe_instances").paginate(Filters=filters)
-            found = [_read(raw) for page in pages for one in page["Reservations"] for raw in one["Instances"]]
+            found = [
+                _read(raw)
+                for page in pages
+                for instance in page["Reservations"]
+                for raw in instance["Instances"]
+            ]
     except Unknown as error:
         if describe_setup_error(error.__cause__ or error) or not (found := _by_zone(table, ec2, tagged)):
             raise
@@ -60,9 +65,9 @@ def _by_zone(table: RequestTable, ec2: Any, tagged: Any) -> list[RunningNode]:
         groups = table.session.client("autoscaling", config=CALLS).get_paginator(
             "describe_auto_scaling_groups"
         )
-        for one in groups.paginate(Filters=[tagged]).search("AutoScalingGroups[].Instances[]"):
-            if one:
-                zones[one["AvailabilityZone"]].append(one["InstanceId"])
+        for instance in groups.paginate(Filters=[tagged]).search("AutoScalingGroups[].Instances[]"):
+            if instance:
+                zones[instance["AvailabilityZone"]].append(instance["InstanceId"])
     found = []
     for ids in zones.values():
         with suppress(Unknown):
@@ -83,7 +88,7 @@ def managers_leader_first(table: RequestTable) -> list[RunningNode]:
     with suppress(Unknown):
         report = table.report()
     leader = report.leader if report else ""
-    reachable = {one.name for one in report.managers if one.reachable} if report else set()
+    reachable = {node.name for node in report.managers if node.reachable} if report else set()
     return sorted(managers, key=lambda node: (node.name != leader, node.name not in reachable))
 
 

@@ -56,20 +56,20 @@ def leader_engine(table: RequestTable, patience: float = PATIENCE) -> Iterator[E
 def _try_managers(table: RequestTable, stack: ExitStack) -> EngineTunnel | str:
     """Return a tunnel to the leader that closes with `stack`, or the error from the last manager."""
     waiting = managers_leader_first(table)
-    trouble = ""
+    problem = ""
     while waiting:
         node = waiting.pop(0)
         with ExitStack() as attempt:
             try:
                 tunnel = attempt.enter_context(engine_tunnel(table.session, node, LEADER_QUERY))
             except Unknown as error:
-                trouble = str(error)
+                problem = str(error)
                 continue
             leaders = [line.split()[-1] for line in tunnel.first_output if line.startswith("Leader ")]
             if leaders == [node.name]:
                 stack.push(attempt.pop_all())
                 return tunnel
-        said = " ".join(tunnel.first_output)[:300] or "nothing"
-        trouble = f"{node.name} follows {leaders[0]}" if leaders else f"{node.name} reports: {said}"
+        text = " ".join(tunnel.first_output)[:300] or "nothing"
+        problem = f"{node.name} follows {leaders[0]}" if leaders else f"{node.name} reports: {text}"
         waiting.sort(key=lambda other: other.name not in leaders)
-    return trouble
+    return problem

@@ -49,16 +49,19 @@ def require_plugin() -> None:
             f"{PLUGIN} is not on PATH, and is required to connect to nodes. Install it: {INSTALL_PLUGIN}"
         )
     try:
-        said = subprocess.run(
+        output = subprocess.run(
             [PLUGIN, "--version"], stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
         ).stdout.strip()
     except OSError as error:
         raise Failed(f"{PLUGIN} cannot be run: {error.strerror}. Reinstall it: {INSTALL_PLUGIN}") from None
-    if not re.fullmatch(r"\d+(\.\d+)+", said) or tuple(map(int, said.split("."))) <= LAST_WITHOUT_VARIABLE:
-        bound = ".".join(map(str, LAST_WITHOUT_VARIABLE))
+    if (
+        not re.fullmatch(r"\d+(\.\d+)+", output)
+        or tuple(map(int, output.split("."))) <= LAST_WITHOUT_VARIABLE
+    ):
+        version = ".".join(map(str, LAST_WITHOUT_VARIABLE))
         raise Failed(
-            f"{PLUGIN} has version {said!r:.40}, but must be newer than {bound}: older versions expose the "
-            f"session token in the process list. Upgrade it: {INSTALL_PLUGIN}"
+            f"{PLUGIN} has version {output!r:.40}, but must be newer than {version}: older versions expose "
+            f"the session token in the process list. Upgrade it: {INSTALL_PLUGIN}"
         )
 
 
@@ -79,13 +82,13 @@ def start_session(session: Session, node: RunningNode, public_key: str) -> Plugi
     }
     with _opening("ssm StartSession", node):
         ssm: Any = session.client("ssm", config=CALLS)
-        answer = ssm.start_session(**request)
-        if not all(answer.get(name) for name in ("SessionId", "TokenValue", "StreamUrl")):
+        result = ssm.start_session(**request)
+        if not all(result.get(name) for name in ("SessionId", "TokenValue", "StreamUrl")):
             raise Unknown(f"ssm StartSession for {node.name}: the response contains no session. Try again")
-    response = json.dumps({name: answer[name] for name in ("SessionId", "TokenValue", "StreamUrl")})
+    response = json.dumps({name: result[name] for name in ("SessionId", "TokenValue", "StreamUrl")})
     profile = os.environ.get("AWS_PROFILE", "")
-    words = (ssm.meta.region_name, "StartSession", profile, json.dumps(request), ssm.meta.endpoint_url)
-    return PluginCall((PLUGIN, RESPONSE_VARIABLE, *words), {**os.environ, RESPONSE_VARIABLE: response})
+    arguments = (ssm.meta.region_name, "StartSession", profile, json.dumps(request), ssm.meta.endpoint_url)
+    return PluginCall((PLUGIN, RESPONSE_VARIABLE, *arguments), {**os.environ, RESPONSE_VARIABLE: response})
 
 
 @contextmanager
@@ -95,13 +98,13 @@ def _opening(call: str, node: RunningNode) -> Iterator[None]:
         try:
             yield
         except ClientError as error:
-            said = error.response.get("Error", {})
-            if said.get("Code") == "AccessDeniedException":
+            detail = error.response.get("Error", {})
+            if detail.get("Code") == "AccessDeniedException":
                 raise Failed(
-                    f"{call} for {node.name} was denied: {said.get('Message')}. The stack output "
+                    f"{call} for {node.name} was denied: {detail.get('Message')}. The stack output "
                     "`operatorPolicy` grants this permission, unless the stack sets `access: none`"
                 ) from error
-            if said.get("Code") == "TargetNotConnected":
+            if detail.get("Code") == "TargetNotConnected":
                 raise Unknown(
                     f"{node.name} is not connected to Session Manager: it is starting or unreachable, its "
                     "image has no SSM agent, or the stack sets `access: none`. Check "

@@ -39,15 +39,17 @@ class IngressGap:
 def find_gaps(swarm: SwarmIngress, aws: AwsIngress, ignored: Collection[int] = ()) -> list[IngressGap]:
     """Return the problems of each listener. Ports in `ignored` intentionally have no listener."""
     gaps: list[IngressGap] = []
-    for one in swarm.listeners:
-        balancer, targets = aws.balancers.get(one.balancer), aws.targets.get(one.target_group)
+    for listener in swarm.listeners:
+        balancer, targets = aws.balancers.get(listener.balancer), aws.targets.get(listener.target_group)
         parts = {
-            "listener": _at_balancer(one, balancer),
-            "rule": _in_rules(one, balancer, targets or (), aws.rules) if balancer else (),
-            "service": (*_in_services(one, swarm), *_in_health_service(one, swarm)),
-            "target": _in_targets(one, targets, swarm),
+            "listener": _at_balancer(listener, balancer),
+            "rule": _in_rules(listener, balancer, targets or (), aws.rules) if balancer else (),
+            "service": (*_in_services(listener, swarm), *_in_health_service(listener, swarm)),
+            "target": _in_targets(listener, targets, swarm),
         }
-        gaps += [IngressGap(f"listener {one.name}", part, text) for part in parts for text in parts[part]]
+        gaps += [
+            IngressGap(f"listener {listener.name}", part, text) for part in parts for text in parts[part]
+        ]
     for balancer in aws.balancers.values():
         gaps += _unplanned(balancer, swarm, aws.rules)
     for port in swarm.published:
@@ -64,53 +66,58 @@ def _is_reached(port: PublishedPort, swarm: SwarmIngress) -> bool:
     if swarm.listeners and port.protocol == "tcp" and port.port in {HEALTH_PORT, PROXY_HEALTH_PORT}:
         # The health service publishes both ports, whichever one the listeners check.
         return True
-    return any(port.serves(one) or port.answers_checks(one) for one in swarm.listeners)
+    return any(port.serves(listener) or port.answers_checks(listener) for listener in swarm.listeners)
 
 
-def _at_balancer(one: PlannedListener, balancer: FoundBalancer | None) -> Iterator[str]:
+def _at_balancer(listener: PlannedListener, balancer: FoundBalancer | None) -> Iterator[str]:
     if balancer is None:
-        yield f"the load balancer {one.balancer} does not exist. {REPAIR}"
+        yield f"the load balancer {listener.balancer} does not exist. {REPAIR}"
         return
     if balancer.state != "active":
-        yield f"the load balancer {one.balancer} is {balancer.state}, not active. Try again in a few minutes"
-    found = balancer.forwards.get((one.protocol, one.port))
+        state = f"{balancer.state}, not active"
+        yield f"the load balancer {listener.balancer} is {state}. Try again in a few minutes"
+    found = balancer.forwards.get((listener.protocol, listener.port))
     if found is None:
-        yield f"the load balancer does not listen on {one.port}/{one.protocol}. {REPAIR}"
-    elif found != one.target_group:
-        yield f"the load balancer sends {one.port}/{one.protocol} to another target group. {REPAIR}"
+        yield f"the load balancer does not listen on {listener.port}/{listener.protocol}. {REPAIR}"
+    elif found != listener.target_group:
+        yield f"the load balancer sends {listener.port}/{listener.protocol} to another target group. {REPAIR}"
 
 
 def _in_rules(
-    one: PlannedListener,
+    listener: PlannedListener,
     balancer: FoundBalancer,
     targets: Collection[FoundTarget],
     rules: Collection[FoundRule],
 ) -> Iterator[str]:
-    protocol = node_protocol(one)
+    protocol = node_protocol(listener)
     own = [rule for rule in rules if rule.group in balancer.groups]
-    for source in one.sources:
-        if not any(not r.outbound and r.opens(protocol, one.port) and r.covers(source) for r in own):
-            yield f"no rule lets {source} reach {one.port}/{protocol} of the load balancer. {REPAIR}"
+    for source in listener.sources:
+        if not any(not r.outbound and r.opens(protocol, listener.port) and r.covers(source) for r in own):
+            yield f"no rule lets {source} reach {listener.port}/{protocol} of the load balancer. {REPAIR}"
     # Instances in a group share their security groups. A terminated instance has none.
     kinds = sorted({target.groups for target in targets if target.groups})
-    for kind, port in dict.fromkeys([(protocol, one.target), ("tcp", one.health_port)]):
+    for kind, port in dict.fromkeys([(protocol, listener.target), ("tcp", listener.health_port)]):
         leaving = [rule for rule in own if rule.outbound and rule.opens(kind, port)]
         arriving = [rule for rule in rules if not rule.outbound and rule.opens(kind, port)]
         at_nodes = [[rule for rule in arriving if rule.group in groups] for groups in kinds]
         if not all(any(rule.names_addresses or rule.peer in groups for rule in leaving) for groups in kinds):
             yield f"no rule lets the load balancer send to {port}/{kind} of the nodes. {REPAIR}"
-        if not all(any(rule.peer in balancer.groups for rule in there) for there in at_nodes):
+        if not all(any(rule.peer in balancer.groups for rule in node_rules) for node_rules in at_nodes):
             yield f"no rule lets the nodes accept {port}/{kind} from the load balancer. {REPAIR}"
-        direct = {(rule.group, rule.peer) for there in at_nodes for rule in there if rule.names_addresses}
+        direct = {
+            (rule.group, rule.peer) for node_rules in at_nodes for rule in node_rules if rule.names_addresses
+        }
         for group, peer in sorted(direct):
             yield f"{group} lets {peer} reach {port}/{kind} of the nodes directly. Revoke that rule"
 
 
-def _in_services(one: PlannedListener, swarm: SwarmIngress) -> Iterator[str]:
-    serving = [port for port in swarm.published if port.serves(one)]
-    wanted = f"{one.target}/{node_protocol(one)}"
+def _in_services(listener: PlannedListener, swarm: SwarmIngress) -> Iterator[str]:
+    serving = [port for port in swarm.published if port.serves(listener)]
+    wanted = f"{listener.target}/{node_protocol(listener)}"
     if not serving:
-        near = [f"{p.service} has {p.port}/{p.protocol}" for p in swarm.published if p.port == one.target]
+        near = [
+            f"{p.service} has {p.port}/{p.protocol}" for p in swarm.published if p.port == listener.target
+        ]
         yield f"no service publishes {'; '.join([wanted, *near])}. Deploy one that does"
     for port in serving:
         if port.service in swarm.without_tasks:
@@ -125,12 +132,12 @@ def _in_services(one: PlannedListener, swarm: SwarmIngress) -> Iterator[str]:
             )
 
 
-def _in_health_service(one: PlannedListener, swarm: SwarmIngress) -> Iterator[str]:
-    answering = [port for port in swarm.published if port.answers_checks(one)]
-    if not answering and (node_protocol(one), one.target) != ("tcp", one.health_port):
-        next_step = "Publish it" if one.own_health else "Deploy the health service of examples/ingress"
-        yield f"no service publishes the health port {one.health_port}/tcp. {next_step}"
-    if one.own_health:
+def _in_health_service(listener: PlannedListener, swarm: SwarmIngress) -> Iterator[str]:
+    answering = [port for port in swarm.published if port.answers_checks(listener)]
+    if not answering and (node_protocol(listener), listener.target) != ("tcp", listener.health_port):
+        next_step = "Publish it" if listener.own_health else "Deploy the health service of examples/ingress"
+        yield f"no service publishes the health port {listener.health_port}/tcp. {next_step}"
+    if listener.own_health:
         return
     for port in answering:
         if port.mesh or not port.needs_label:
@@ -141,20 +148,20 @@ def _in_health_service(one: PlannedListener, swarm: SwarmIngress) -> Iterator[st
 
 
 def _in_targets(
-    one: PlannedListener, targets: Collection[FoundTarget] | None, swarm: SwarmIngress
+    listener: PlannedListener, targets: Collection[FoundTarget] | None, swarm: SwarmIngress
 ) -> Iterator[str]:
     if targets is None:
         yield f"its target group does not exist. {REPAIR}"
         return
     registered = {target.instance: target for target in targets if target.state != DEREGISTERED}
-    expected = swarm.labelled.get(one.name, ())
+    expected = swarm.labelled.get(listener.name, ())
     if missing := [instance for instance in expected if instance not in registered]:
         yield f"not registered, though labelled {LABEL_INGRESS}: {', '.join(missing)}. {STEWARD}"
     states = {target.state for target in targets}
     if HEALTHY not in states:
         new = " (a new target takes about three minutes)" if INITIAL in states else ""
         yield f"no target is healthy{new}. See `docker service ls`"
-    elif any(port.answers_checks(one) and (port.mesh or port.is_global) for port in swarm.published):
+    elif any(port.answers_checks(listener) and (port.mesh or port.is_global) for port in swarm.published):
         # Where only some nodes run a task, the others are meant to fail the check.
         for target in (registered[instance] for instance in expected if instance in registered):
             if target.state not in {HEALTHY, INITIAL}:
@@ -165,7 +172,11 @@ def _unplanned(
     balancer: FoundBalancer, swarm: SwarmIngress, rules: Collection[FoundRule]
 ) -> Iterator[IngressGap]:
     about = f"load balancer {balancer.name}"
-    planned = {(one.protocol, one.port) for one in swarm.listeners if one.balancer == balancer.name}
+    planned = {
+        (listener.protocol, listener.port)
+        for listener in swarm.listeners
+        if listener.balancer == balancer.name
+    }
     for protocol, port in sorted(balancer.forwards.keys() - planned):
         text = f"it listens on {port}/{protocol}, which the stack does not define. Delete that listener"
         yield IngressGap(about, "listener", text)
@@ -173,9 +184,9 @@ def _unplanned(
         if rule.outbound or rule.group not in balancer.groups:
             continue
         meant = any(
-            (rule.protocol, list(rule.ports[:2])) == (node_protocol(one), [one.port])
-            and rule.peer in one.sources
-            for one in swarm.listeners
+            (rule.protocol, list(rule.ports[:2])) == (node_protocol(listener), [listener.port])
+            and rule.peer in listener.sources
+            for listener in swarm.listeners
         )
         if not meant:
             text = (

@@ -42,8 +42,8 @@ class FoundRule:
         """Return whether the peer is a network that contains the given one."""
         if "/" not in self.peer:
             return False
-        own, asked = ip_network(self.peer, strict=False), ip_network(network, strict=False)
-        return asked.network_address in own and asked.broadcast_address in own
+        own, wanted = ip_network(self.peer, strict=False), ip_network(network, strict=False)
+        return wanted.network_address in own and wanted.broadcast_address in own
 
 
 @dataclass(frozen=True)
@@ -83,21 +83,21 @@ def read_balancers(session: Session, listeners: Sequence[PlannedListener]) -> Aw
         return AwsIngress()
     with asking("elbv2 DescribeLoadBalancers and DescribeListeners"):
         client = session.client("elbv2", config=CALLS)
-        found = (_balancer(client, name) for name in sorted({one.balancer for one in listeners}))
-        balancers = {one.name: one for one in found if one is not None}
+        found = (_balancer(client, name) for name in sorted({listener.balancer for listener in listeners}))
+        balancers = {balancer.name: balancer for balancer in found if balancer is not None}
     with asking("elbv2 DescribeTargetHealth"):
-        answers = {one.target_group: _health(client, one.target_group) for one in listeners}
-        health = {arn: listed for arn, listed in answers.items() if listed is not None}
+        responses = {listener.target_group: _health(client, listener.target_group) for listener in listeners}
+        health = {arn: listed for arn, listed in responses.items() if listed is not None}
     with asking("ec2 DescribeInstances"):
         ec2 = session.client("ec2", config=CALLS)
-        ids = {one["Target"]["Id"] for listed in health.values() for one in listed}
-        instances = {one["InstanceId"]: one for one in describe_instances(ec2, sorted(ids))}
+        ids = {entry["Target"]["Id"] for listed in health.values() for entry in listed}
+        instances = {instance["InstanceId"]: instance for instance in describe_instances(ec2, sorted(ids))}
     targets = {
-        arn: tuple(_target(one, instances.get(one["Target"]["Id"], {})) for one in listed)
+        arn: tuple(_target(entry, instances.get(entry["Target"]["Id"], {})) for entry in listed)
         for arn, listed in health.items()
     }
-    groups = {group for one in balancers.values() for group in one.groups}
-    groups |= {group for listed in targets.values() for one in listed for group in one.groups}
+    groups = {group for balancer in balancers.values() for group in balancer.groups}
+    groups |= {group for listed in targets.values() for entry in listed for group in entry.groups}
     with asking("ec2 DescribeSecurityGroupRules"):
         rules = _filtered(ec2, "describe_security_group_rules", "group-id", groups, "SecurityGroupRules")
     return AwsIngress(balancers, targets, tuple(map(_rule, rules)))
@@ -112,11 +112,12 @@ def _balancer(client: Any, name: str) -> FoundBalancer | None:
         raise
     pages = client.get_paginator("describe_listeners").paginate(LoadBalancerArn=raw["LoadBalancerArn"])
     forwards = {
-        (one["Protocol"].lower(), one["Port"]): next(
-            (action["TargetGroupArn"] for action in one["DefaultActions"] if "TargetGroupArn" in action), ""
+        (listener["Protocol"].lower(), listener["Port"]): next(
+            (action["TargetGroupArn"] for action in listener["DefaultActions"] if "TargetGroupArn" in action),
+            "",
         )
         for page in pages
-        for one in page["Listeners"]
+        for listener in page["Listeners"]
     }
     groups = tuple(raw.get("SecurityGroups", ()))
     return FoundBalancer(name, raw["DNSName"], raw["State"]["Code"], groups, forwards)
@@ -133,12 +134,12 @@ def _health(client: Any, target_group: str) -> list[Any] | None:
 
 def _filtered(ec2: Any, operation: str, name: str, values: Iterable[str], key: str) -> list[Any]:
     """Return the entries under `key` of a filtered query, which tolerates deleted resources."""
-    asked = sorted(values)
+    wanted = sorted(values)
     return [
         entry
-        for start in range(0, len(asked), FILTER_VALUES)
+        for start in range(0, len(wanted), FILTER_VALUES)
         for page in ec2.get_paginator(operation).paginate(
-            Filters=[{"Name": name, "Values": asked[start : start + FILTER_VALUES]}]
+            Filters=[{"Name": name, "Values": wanted[start : start + FILTER_VALUES]}]
         )
         for entry in page[key]
     ]

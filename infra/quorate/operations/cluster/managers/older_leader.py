@@ -37,8 +37,8 @@ NOTE = (
 def check_roll(table: RequestTable, request: Request, targets: Mapping[str, SlotGroup]) -> DrainForecast:
     """Forecast the replacement of `targets`, which maps instance IDs to their groups."""
     report = current_report(table)
-    leading = {one.slot for one in report.managers if one.name == report.leader}
-    order = tuple(sorted(targets, key=lambda one: targets[one].pool in leading))
+    leading = {manager.slot for manager in report.managers if manager.name == report.leader}
+    order = tuple(sorted(targets, key=lambda instance: targets[instance].pool in leading))
     result = DrainForecast(request.id, changes=order, notes=(NOTE,))
     try:
         if problems := manager_problems(table, report):
@@ -61,7 +61,7 @@ def roll(table: RequestTable, request: Request, targets: Mapping[str, SlotGroup]
     say("managers", NOTE)
     for instance in plan.changes:
         group = targets[instance]
-        old = {one.name for one in current_report(table).managers if one.slot == group.pool}
+        old = {manager.name for manager in current_report(table).managers if manager.slot == group.pool}
         _require_no_data(table, replace(request, id=secrets.token_hex(8), nodes=(instance,)))
         try:
             terminate(group, instance, Clearance(frozenset({instance})), replaced=True)
@@ -84,7 +84,7 @@ def roll(table: RequestTable, request: Request, targets: Mapping[str, SlotGroup]
 def _await_successor(table: RequestTable, old: set[str], seconds: float) -> None:
     for _ in polls(POLL_SECONDS, seconds):
         report = current_report(table)
-        staying = (f"{one.name} is still a manager" for one in report.managers if one.name in old)
+        staying = (f"{manager.name} is still a manager" for manager in report.managers if manager.name in old)
         if not (problem := next(staying, "") or manager_problems(table, report)):
             return
     raise RequestFailed(
@@ -95,10 +95,11 @@ def _await_successor(table: RequestTable, old: set[str], seconds: float) -> None
 
 
 def _require_same_engine(table: RequestTable, request: Request, group: SlotGroup) -> None:
-    for one in group.instances():
-        engine = image_engine(table.session, one.launch.image)
+    for instance in group.instances():
+        engine = image_engine(table.session, instance.launch.image)
         change = (
-            f"{one.id} has engine {engine or 'unknown'}, and the new image has {request.engine or 'unknown'}"
+            f"{instance.id} has engine {engine or 'unknown'}, and the new image has "
+            f"{request.engine or 'unknown'}"
         )
         if is_older(request.engine, engine):
             raise RequestFailed(
@@ -108,7 +109,7 @@ def _require_same_engine(table: RequestTable, request: Request, group: SlotGroup
         if is_older(engine, request.engine, major=True):
             raise RequestFailed(f"{change}. {AGENT_FIRST}", ReasonCode.OLD_AGENT)
         known = engine_release(engine) and engine_release(request.engine)
-        if not (known or request.force or one.launch.image == group.next_launch().image):
+        if not (known or request.force or instance.launch.image == group.next_launch().image):
             next_step = "If both have the same engine, run `quorate cluster roll --managers --force`"
             raise RequestFailed(f"{change}. {next_step}", ReasonCode.OLD_AGENT)
 

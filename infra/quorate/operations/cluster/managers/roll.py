@@ -44,8 +44,8 @@ def in_progress(table: RequestTable, request: Request) -> Request | None:
     active = find_open(table)
     if active is None or active.kind != request.kind or active.cancel:
         return None
-    answer = table.answer()
-    names = {*active.nodes, answer.roll.slot if answer and answer.request == active.id else ""}
+    response = table.answer()
+    names = {*active.nodes, response.roll.slot if response and response.request == active.id else ""}
     return active if active.kind == ROLL_MANAGERS or names.issuperset(request.nodes) else None
 
 
@@ -80,9 +80,13 @@ def explained(table: RequestTable, answer: StewardAnswer) -> StewardAnswer:
     causes: list[str] = []
     with suppress(Unknown):
         reports = table.node_reports(answer.roll.launched)
-        causes += [f"{instance} reported: {one.failure}" for instance, one in reports.items()][:1]
+        causes += [
+            f"{instance} reported: {node_report.failure}" for instance, node_report in reports.items()
+        ][:1]
         groups, name = group_states(table.cluster, table.session), table.names.slot_group(answer.roll.slot)
-        causes += [f"AWS reported: {one.failure}" for one in groups if one.name == name and one.failure]
+        causes += [
+            f"AWS reported: {group.failure}" for group in groups if group.name == name and group.failure
+        ]
     advice = (
         f"If the image is faulty, publish a fix or run `quorate image roll-back --cluster {table.cluster}`"
     )

@@ -31,9 +31,9 @@ class SlotGroup(PoolGroup):
 
 def outdated_managers(table: RequestTable, groups: Iterable[GroupState]) -> dict[str, SlotGroup]:
     """Return the managers with an outdated image or launch template, by instance ID."""
-    slots = (table.names.slot_or_pool(one.name)[0] for one in groups if one.ids)
+    slots = (table.names.slot_or_pool(group.name)[0] for group in groups if group.ids)
     found = (SlotGroup(table.cluster, table.session, slot) for slot in slots if slot)
-    return {one.id: group for group in found for one in outdated(group)}
+    return {instance.id: group for group in found for instance in outdated(group)}
 
 
 def image_engine(session: Session, image: str) -> str:
@@ -42,7 +42,7 @@ def image_engine(session: Session, image: str) -> str:
         ec2 = all_pages(session.client("ec2", config=CALLS))
         images = ec2.describe_images(Filters=[{"Name": "image-id", "Values": [image]}])["Images"]
     return next(
-        (tag["Value"] for one in images for tag in one.get("Tags", ()) if tag["Key"] == TAG_ENGINE), ""
+        (tag["Value"] for image in images for tag in image.get("Tags", ()) if tag["Key"] == TAG_ENGINE), ""
     )
 
 
@@ -61,7 +61,7 @@ def kept_instances(report: Report) -> set[str]:
 
 def manager_problems(table: RequestTable, report: Report) -> str:
     """Describe why the managers are not healthy and settled, or return an empty string."""
-    problems = [f"{one.name} is unreachable" for one in report.managers if not one.reachable]
+    problems = [f"{manager.name} is unreachable" for manager in report.managers if not manager.reachable]
     if len(report.managers) != (planned := sum(report.planned.values())):
         problems.append(f"the swarm has {len(report.managers)} managers instead of {planned}")
     for group in group_states(table.cluster, table.session):

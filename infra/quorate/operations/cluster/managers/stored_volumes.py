@@ -30,14 +30,18 @@ def require_consent(
         stored, problem = {}, f"the stored inventories cannot be read ({error})"
     plan = table.plan()
     unknown = problem if plan and plan.managers_schedulable else ""
-    assessments = [_verdict(one, stored.get(one), unknown, delete_volumes) for one in instances]
+    assessments = [
+        _verdict(instance, stored.get(instance), unknown, delete_volumes) for instance in instances
+    ]
     if refused := [assessment for assessment in assessments if assessment.refused]:
         raise RequestFailed(
             f"{'; '.join(map(str, refused))}. Snapshot the disks that you need, then pass --delete-volumes",
             CODES[refused[0].outcome],
         )
     return tuple(
-        f"Terminating {one.name} deletes {', '.join(map(str, one.data))}" for one in assessments if one.data
+        f"Terminating {assessment.name} deletes {', '.join(map(str, assessment.data))}"
+        for assessment in assessments
+        if assessment.data
     )
 
 

@@ -37,7 +37,9 @@ class Clearance:
 
     def require(self, instances: Iterable[str]) -> None:
         """Raise Failed unless this clearance is fresh and covers the instances."""
-        if missing := sorted(one for one in instances if self.expired or one not in self.instances):
+        if missing := sorted(
+            instance for instance in instances if self.expired or instance not in self.instances
+        ):
             raise Failed(
                 f"{', '.join(missing)} may hold data: not checked for volumes within the last "
                 f"{FRESH_SECONDS:.0f} s. Run the command again"

@@ -70,11 +70,13 @@ class PoolGroup:
             desired=raw["DesiredCapacity"],
             smallest=raw["MinSize"],
             largest=raw["MaxSize"],
-            instances={one["InstanceId"]: one["LifecycleState"] for one in raw["Instances"]},
+            instances={instance["InstanceId"]: instance["LifecycleState"] for instance in raw["Instances"]},
             protected=frozenset(
-                one["InstanceId"] for one in raw["Instances"] if one.get("ProtectedFromScaleIn")
+                instance["InstanceId"]
+                for instance in raw["Instances"]
+                if instance.get("ProtectedFromScaleIn")
             ),
-            suspended=frozenset(one["ProcessName"] for one in raw.get("SuspendedProcesses", ())),
+            suspended=frozenset(entry["ProcessName"] for entry in raw.get("SuspendedProcesses", ())),
         )
 
     def autoscaled(self) -> bool:
@@ -85,10 +87,10 @@ class PoolGroup:
         """Return the image and the template version that the group would launch now."""
         wanted = _template(self._describe())
         with asking("ec2 DescribeLaunchTemplateVersions"):
-            answer = self._ec2.describe_launch_template_versions(
+            response = self._ec2.describe_launch_template_versions(
                 LaunchTemplateId=wanted["LaunchTemplateId"], Versions=[wanted.get("Version") or "$Default"]
             )
-            (version,) = answer["LaunchTemplateVersions"]
+            (version,) = response["LaunchTemplateVersions"]
         image = version["LaunchTemplateData"]["ImageId"]
         return Launch(self._resolved(image), str(version["VersionNumber"]), wanted["LaunchTemplateId"])
 
@@ -130,14 +132,16 @@ class PoolGroup:
         """Return the instances of the group or its warm pool that are not terminating, once EC2 lists all."""
         for _ in RETRY.rounds(Deadline(LISTING_SECONDS)):
             group = describe()
-            staying = (one for one in group["Instances"] if "Terminat" not in one["LifecycleState"])
-            templates = {one["InstanceId"]: one.get("LaunchTemplate", {}) for one in staying}
+            staying = (
+                instance for instance in group["Instances"] if "Terminat" not in instance["LifecycleState"]
+            )
+            templates = {instance["InstanceId"]: instance.get("LaunchTemplate", {}) for instance in staying}
             found = [
                 _read_instance(raw, templates[raw["InstanceId"]], group.get("AvailabilityZones") or ())
                 for raw in describe_instances(self._ec2, templates)
             ]
-            if not (missing := templates.keys() - {one.id for one in found}):
-                return tuple(sorted(found, key=lambda one: (one.since, one.id)))
+            if not (missing := templates.keys() - {instance.id for instance in found}):
+                return tuple(sorted(found, key=lambda instance: (instance.since, instance.id)))
         raise Unknown(
             f"timed out after {LISTING_SECONDS:.0f} s waiting for EC2 to list {', '.join(sorted(missing))} "
             f"of pool {self.pool}. Try again"
@@ -147,7 +151,7 @@ class PoolGroup:
         """Map the account's zone names to zone IDs."""
         with asking("ec2 DescribeAvailabilityZones"):
             zones = self._ec2.describe_availability_zones()["AvailabilityZones"]
-        return {one["ZoneName"]: one["ZoneId"] for one in zones}
+        return {zone["ZoneName"]: zone["ZoneId"] for zone in zones}
 
     def _describe(self) -> Mapping[str, Any]:
         """Describe the group, repeating the call while the response is stale."""
@@ -155,12 +159,12 @@ class PoolGroup:
 
     def _describe_once(self) -> Mapping[str, Any]:
         with asking("autoscaling DescribeAutoScalingGroups"):
-            answer = self._client.describe_auto_scaling_groups(AutoScalingGroupNames=[self.name])
-        if answer["AutoScalingGroups"]:
-            raw: Mapping[str, Any] = answer["AutoScalingGroups"][0]
+            response = self._client.describe_auto_scaling_groups(AutoScalingGroupNames=[self.name])
+        if response["AutoScalingGroups"]:
+            raw: Mapping[str, Any] = response["AutoScalingGroups"][0]
             return raw
         names = ClusterNames(self.cluster)
-        groups = (names.slot_or_pool(one.name) for one in group_states(self.cluster, self._session))
+        groups = (names.slot_or_pool(group.name) for group in group_states(self.cluster, self._session))
         known = ", ".join(pool for _, pool in groups if pool) or "none"
         raise UsageError(
             f"pool {self.pool!r:.80} not found in cluster {self.cluster}. Available pools: {known}"

@@ -46,17 +46,17 @@ def group_states(cluster: str, session: Session) -> tuple[GroupState, ...]:
         )
         found = [_read(raw) for page in pages for raw in page["AutoScalingGroups"]]
     with asking("autoscaling DescribeScalingActivities"):
-        states = [one if one.full else _with_failure(client, one) for one in found]
-    return tuple(sorted(states, key=lambda one: one.name))
+        states = [group if group.full else _with_failure(client, group) for group in found]
+    return tuple(sorted(states, key=lambda group: group.name))
 
 
 def _read(raw: Mapping[str, Any]) -> GroupState:
-    instances = Counter(one["LifecycleState"] for one in raw["Instances"])
+    instances = Counter(instance["LifecycleState"] for instance in raw["Instances"])
     return GroupState(
         raw["AutoScalingGroupName"],
         raw["DesiredCapacity"],
         dict(sorted(instances.items())),
-        ids=tuple(one["InstanceId"] for one in raw["Instances"]),
+        ids=tuple(instance["InstanceId"] for instance in raw["Instances"]),
         warm=raw.get("WarmPoolSize", 0),
     )
 

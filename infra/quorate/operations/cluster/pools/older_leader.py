@@ -53,34 +53,41 @@ def check_for_older_leader(table: RequestTable, check: Request, protected: Colle
         refused = f"cannot list the volumes: {OLDER}, and its engine is unreachable ({error}). {UPGRADE}"
         return DrainForecast(check.id, refused, code=ReasonCode.DATA_UNKNOWN)
     specs = ServiceSpecs(swarm.workload.services, swarm.workload.tasks)
-    by_instance = {one: _verdict(one, swarm, specs, check, protected) for one in check.nodes}
+    by_instance = {instance: _verdict(instance, swarm, specs, check, protected) for instance in check.nodes}
     nodes = {node.instance: node for node in swarm.nodes if not node.down}
     found = DrainForecast(
-        check.id, chosen={one: nodes[one].id if one in nodes else "" for one in check.nodes}
+        check.id,
+        chosen={instance: nodes[instance].id if instance in nodes else "" for instance in check.nodes},
     )
     if check.kind == SCALE_IN:
-        without_data = [key for key, one in by_instance.items() if not one.data]
-        allowed = [key for key, one in by_instance.items() if one.allowed]
+        without_data = [key for key, verdict in by_instance.items() if not verdict.data]
+        allowed = [key for key, verdict in by_instance.items() if verdict.allowed]
         candidates = next((ids for ids in (without_data, allowed) if len(ids) >= check.count), check.nodes)
         found = _ask(table, replace(check, nodes=tuple(candidates)))
     elif check.kind == ROLL:
-        found = _forecast_roll(table, check, found, [nodes[one] for one in check.nodes if one in nodes])
-    assessments = [by_instance[one] for one in found.chosen]
+        found = _forecast_roll(
+            table, check, found, [nodes[instance] for instance in check.nodes if instance in nodes]
+        )
+    assessments = [by_instance[instance] for instance in found.chosen]
     refusals = [
         *termination_refusals(assessments, by_instance.values()),
         *_unsupported(check, swarm, found, assessments),
     ]
     code, refused = summarize([*refusals, *service_refusals(check, found.services)])
-    services = [one for one in swarm.workload.services if not one.is_job]
+    services = [service for service in swarm.workload.services if not service.is_job]
     return replace(
         with_assessments(found, assessments),
         code=code,
         refused=refused or found.refused,
         starting=starting_services(services, swarm.workload.tasks, swarm.nodes),
         global_health=global_health(
-            swarm.workload, [nodes[one] for one in found.chosen if one in nodes], time.time()
+            swarm.workload, [nodes[instance] for instance in found.chosen if instance in nodes], time.time()
         ),
-        active=tuple(one for one in found.chosen if one in nodes and nodes[one].availability == "active"),
+        active=tuple(
+            instance
+            for instance in found.chosen
+            if instance in nodes and nodes[instance].availability == "active"
+        ),
     )
 
 
@@ -93,7 +100,7 @@ def _verdict(
 ) -> Assessment:
     nodes = [node for node in swarm.nodes if node.instance == instance]
     held = specs.classify(
-        one for node in nodes for one in (*specs.in_use_on(node), *specs.possibly_left_on(node))
+        mount for node in nodes for mount in (*specs.in_use_on(node), *specs.possibly_left_on(node))
     )
     name = f"{nodes[0].hostname_or_id} ({instance})" if nodes else instance
     assessment = Assessment(instance, name, data=held.data, replicated=held.replicated, note=FROM_SPECS)
@@ -112,10 +119,10 @@ def _forecast_roll(
     services: dict[str, ServiceForecast] = {}
     notes = [f"Placement on the new nodes is not forecast, because {OLDER}"]
     for node in nodes:
-        for one in _ask(table, replace(check, kind="drain", nodes=(node.id,))).services:
-            if one.fate != Leaving.NOWHERE or not check.count:
-                before = services.get(one.service, replace(one, tasks=0))
-                services[one.service] = replace(before, tasks=before.tasks + one.tasks)
+        for entry in _ask(table, replace(check, kind="drain", nodes=(node.id,))).services:
+            if entry.fate != Leaving.NOWHERE or not check.count:
+                before = services.get(entry.service, replace(entry, tasks=0))
+                services[entry.service] = replace(before, tasks=before.tasks + entry.tasks)
         if labels := sorted(key for key in node.labels if not key.startswith(LABEL_PREFIX)):
             listed = ", ".join(map(repr, labels))
             notes.append(
@@ -128,7 +135,7 @@ def _forecast_roll(
 def _unsupported(
     check: Request, swarm: SwarmState, found: DrainForecast, assessments: list[Assessment]
 ) -> Iterator[Refused]:
-    replicas = {mount.name for one in assessments for mount in one.replicated} - set(
+    replicas = {mount.name for assessment in assessments for mount in assessment.replicated} - set(
         check.delete_volumes or ()
     )
     if replicas:
@@ -136,7 +143,11 @@ def _unsupported(
         yield RequestRefused(
             ReasonCode.OLD_LEADER, "replicated volumes", ", ".join(sorted(replicas)), reason, UPGRADE
         )
-    stopped = {one.service for one in found.services if one.fate in {Leaving.INTERRUPTED, Leaving.ENDS}}
-    if names := [one.name for one in swarm.workload.services if one.limits_restarts and one.name in stopped]:
+    stopped = {entry.service for entry in found.services if entry.fate in {Leaving.INTERRUPTED, Leaving.ENDS}}
+    if names := [
+        service.name
+        for service in swarm.workload.services
+        if service.limits_restarts and service.name in stopped
+    ]:
         reason = f"{OLDER}, and their restart policy could leave them stopped after its drain"
         yield RequestRefused(ReasonCode.OLD_LEADER, "services", ", ".join(names), reason, UPGRADE)

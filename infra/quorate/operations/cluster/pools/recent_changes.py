@@ -32,16 +32,22 @@ class RecentChanges:
     def accept(self, group: Mapping[str, Any]) -> bool:
         """Return whether a description shows all recent changes. If so, record its new instances."""
         now = time.monotonic()
-        listed = {one["InstanceId"] for one in group["Instances"]}
-        staying = {one["InstanceId"] for one in group["Instances"] if "Terminat" not in one["LifecycleState"]}
-        missed = [at for one, at in self._terminated_at.items() if one in staying]
-        missed += [at for one, at in self._launched_at.items() if one not in listed]
+        listed = {instance["InstanceId"] for instance in group["Instances"]}
+        staying = {
+            instance["InstanceId"]
+            for instance in group["Instances"]
+            if "Terminat" not in instance["LifecycleState"]
+        }
+        missed = [at for instance, at in self._terminated_at.items() if instance in staying]
+        missed += [at for instance, at in self._launched_at.items() if instance not in listed]
         if group["DesiredCapacity"] != self._desired:
             missed.append(self._resized_at)
         if any(now - at < PROPAGATION_SECONDS for at in missed):
             return False
         new = set() if self._listed is None else staying - self._listed
-        self._launched_at = {one: at for one, at in self._launched_at.items() if one in staying}
+        self._launched_at = {
+            instance: at for instance, at in self._launched_at.items() if instance in staying
+        }
         self._launched_at |= dict.fromkeys(new, now)
         self._listed = listed
         return True

@@ -75,12 +75,12 @@ def outdated(pool: PoolGroup, only: Iterable[str] = ()) -> tuple[PoolInstance, .
 
     Each step picks the oldest instance in the largest zone, which keeps the zones balanced.
     """
-    wanted, there = pool.next_launch(), _named(pool, only)
-    behind = [one for one in there if one.launch != wanted or one.zone_removed]
-    zones = Counter(one.zone for one in there)
+    wanted, instances = pool.next_launch(), _named(pool, only)
+    behind = [instance for instance in instances if instance.launch != wanted or instance.zone_removed]
+    zones = Counter(instance.zone for instance in instances)
     order = []
     while behind:
-        order.append(min(behind, key=lambda one: (-zones[one.zone], one.zone, one.since)))
+        order.append(min(behind, key=lambda instance: (-zones[instance.zone], instance.zone, instance.since)))
         behind.remove(order[-1])
         zones[order[-1].zone] -= 1
     return tuple(order)
@@ -88,22 +88,28 @@ def outdated(pool: PoolGroup, only: Iterable[str] = ()) -> tuple[PoolInstance, .
 
 def require_named(pool: PoolGroup, only: Iterable[str]) -> None:
     """Raise UsageError if a selector matches no node in the pool."""
-    for word in only:
-        if not _named(pool, [word]):
-            there = ", ".join(f"{one.id} ({one.host}, {one.zone})" for one in pool.instances())
+    for token in only:
+        if not _named(pool, [token]):
+            available = ", ".join(
+                f"{instance.id} ({instance.host}, {instance.zone})" for instance in pool.instances()
+            )
             raise UsageError(
-                f"--only {word!r:.80}: no node of pool {pool.pool} has this ID, hostname or zone. Available "
-                f"nodes: {there or 'none'}"
+                f"--only {token!r:.80}: no node of pool {pool.pool} has this ID, hostname or zone. Available "
+                f"nodes: {available or 'none'}"
             )
 
 
 def _named(pool: PoolGroup, only: Iterable[str]) -> tuple[PoolInstance, ...]:
     """Return the instances that match the selectors, or all instances if there are no selectors."""
-    there, words = pool.instances(), frozenset(only)
-    if not words:
-        return there
+    instances, selectors = pool.instances(), frozenset(only)
+    if not selectors:
+        return instances
     zone_ids = pool.zone_ids()
-    return tuple(one for one in there if words & {one.id, one.host, one.zone, zone_ids.get(one.zone)})
+    return tuple(
+        instance
+        for instance in instances
+        if selectors & {instance.id, instance.host, instance.zone, zone_ids.get(instance.zone)}
+    )
 
 
 def outdated_by_pool(
@@ -111,9 +117,9 @@ def outdated_by_pool(
 ) -> dict[str, tuple[str, ...]]:
     """Return the IDs of the outdated instances in the cluster's `groups`, by pool."""
     names = ClusterNames(cluster)
-    pools = [pool for one in groups if one.instances and (pool := names.slot_or_pool(one.name)[1])]
+    pools = [pool for group in groups if group.instances and (pool := names.slot_or_pool(group.name)[1])]
     found = {pool: outdated(PoolGroup(cluster, session, pool)) for pool in pools}
-    return {pool: tuple(one.id for one in behind) for pool, behind in found.items() if behind}
+    return {pool: tuple(instance.id for instance in behind) for pool, behind in found.items() if behind}
 
 
 def plan_roll(table: RequestTable, pool: PoolGroup, pace: Pace, request: Request) -> DrainForecast:
@@ -208,7 +214,9 @@ class _Roll:
     def _resume(self) -> None:
         last = self.table.request()
         if last and last.kind == "drain" and last.by == self.record.by and last.at >= self.record.at:
-            self.drained_earlier = [one for one, node in self.plan.chosen.items() if node in last.nodes]
+            self.drained_earlier = [
+                instance for instance, node in self.plan.chosen.items() if node in last.nodes
+            ]
         if drain := find_open(self.table):
             self.say(self.pool.pool, f"{drain.subject} is still in progress")
             follow(self.table, drain, lambda event: self.say(event.about, event.text))
@@ -232,8 +240,8 @@ class _Roll:
                     self._launch(size)  # An earlier roll may have left the pool one node short.
                 reason = "only these nodes are replaced" if self.pace.only else "the pool is at its max"
                 self.say(pool.pool, f"{reason}: each node is terminated before its replacement is launched")
-                going = left[:1]
-                self._terminate(going, replaced=True)
+                leaving = left[:1]
+                self._terminate(leaving, replaced=True)
                 if new := self._launch(size):
                     await_services(self.table, pool, new, self.request, self.say, plan=self.plan)
             else:
@@ -242,11 +250,11 @@ class _Roll:
                 step = min(surge if self.went else 1, len(left), found.largest - size)
                 self._launch(max(found.desired, size + step), before_asking)
                 # Choose only now, because the new nodes decide which zone is the fullest.
-                going = self._left()[:step]
+                leaving = self._left()[:step]
                 self._heartbeat.require_held()
                 before_asking = _start_next(pool, size + step + min(surge, len(left) - step))
-                self._terminate(going)
-            self.went += going
+                self._terminate(leaving)
+            self.went += leaving
         if not self.pace.instances and (remaining := len(outdated(pool, self.pace.only))):
             self.say(
                 pool.pool, f"{remaining} nodes are still to be replaced: run the command again to continue"
@@ -261,7 +269,7 @@ class _Roll:
     def _left(self) -> list[str]:
         """Return the instances still to replace. One that the plan did not cover waits for the next roll."""
         due = _due(self.table, self.pool, self.pace)
-        return [one for one in due if one in self.plan.chosen and one not in self.went]
+        return [instance for instance in due if instance in self.plan.chosen and instance not in self.went]
 
     def _replaced_earlier(self) -> list[str]:
         """Return the schedulable nodes that are up to date. An earlier roll may have failed on one."""
@@ -279,7 +287,7 @@ class _Roll:
         self._heartbeat.require_held()
         table, pool, seconds = self.table, self.pool, self.request.seconds
         done = scale_out(table, pool, size, self.request, self.say, before_asking=before_asking)
-        spare = [one.id for one in pool.instances()[self.record.count :]]
+        spare = [instance.id for instance in pool.instances()[self.record.count :]]
         # An outdated node that joined just before the roll must be replaced too.
         new = sorted({*done.came, *spare} - {*self.plan.chosen, *self.came})
         self.came += new
@@ -294,11 +302,11 @@ class _Roll:
         return new
 
     def _terminate(self, instances: list[str], *, replaced: bool = False) -> None:
-        going = dict.fromkeys(instances, "")
+        leaving = dict.fromkeys(instances, "")
         drain_and_terminate(
             self.table,
             self.pool,
-            going,
+            leaving,
             self.request,
             self.say,
             plan=self.plan,
@@ -310,7 +318,7 @@ class _Roll:
         """Remove spare nodes or launch missing ones, and describe the state of the pool."""
         table, pool, size = self.table, self.pool, self.record.count
         found, states = pool.size(), reported_nodes(table, pool)
-        gone = ", ".join(one for one in self.plan.chosen if one not in found.staying)
+        gone = ", ".join(instance for instance in self.plan.chosen if instance not in found.staying)
         old = f"Already terminated: {gone}" if gone else f"The old nodes of pool {pool.pool} were kept"
         if (record := table.roll()) is None or record.id != self.record.id:
             return f"{old}, and `quorate cluster scale` has since changed the pool's size"
@@ -321,8 +329,8 @@ class _Roll:
         try:
             cancel_launches(table, pool, self.request, floor=size)
             # Prefer to keep old nodes, then schedulable new nodes, oldest first.
-            ids = [one.id for one in pool.instances()]
-            ids.sort(key=lambda one: (one not in self.plan.chosen, not states.get(one)))
+            ids = [instance.id for instance in pool.instances()]
+            ids.sort(key=lambda instance: (instance not in self.plan.chosen, not states.get(instance)))
             spare = dict.fromkeys(ids[size:], "")
             drain_and_terminate(
                 table, pool, spare, self.request, self.say, require_held=self._heartbeat.require_held
@@ -339,9 +347,9 @@ def _due(table: RequestTable, pool: PoolGroup, pace: Pace) -> list[str]:
     """Return the outdated instances in order. A node that was drained before an interruption goes first."""
     if pace.instances:
         return sorted(pool.size().staying.intersection(pace.instances))
-    behind = [one.id for one in outdated(pool, pace.only)]
+    behind = [instance.id for instance in outdated(pool, pace.only)]
     active = reported_nodes(table, pool) if behind else {}
-    return sorted(behind, key=lambda one: active.get(one, True))
+    return sorted(behind, key=lambda instance: active.get(instance, True))
 
 
 def _require_allowed(pool: PoolGroup, plan: DrainForecast) -> None:
@@ -349,7 +357,7 @@ def _require_allowed(pool: PoolGroup, plan: DrainForecast) -> None:
         raise RequestFailed(f"pool {pool.pool} cannot be rolled: {plan.refused}", plan.code)
 
 
-def _renew_warm(pool: PoolGroup, request: Request, say: Say) -> None:
+def _renew_warm(pool: PoolGroup, request: Request, report: Say) -> None:
     """Replace outdated warm pool instances, so that none of them becomes the canary."""
     wanted, requested = pool.next_launch(), set[str]()
     for _ in polls(POLL_SECONDS, request.seconds):
@@ -358,7 +366,7 @@ def _renew_warm(pool: PoolGroup, request: Request, say: Say) -> None:
         for instance in behind:
             if instance not in requested:
                 pool.replace_warm(instance)
-                say(instance, "replacing this warm pool instance, which has an outdated image or template")
+                report(instance, "replacing this warm pool instance, which has an outdated image or template")
         requested |= set(behind)
     raise Failed(f"AWS has not replaced the outdated warm pool instances {', '.join(behind)}")
 
@@ -372,16 +380,16 @@ def _start_next(pool: PoolGroup, size: int) -> frozenset[str]:
     return found.staying
 
 
-def _wait_for_window(pace: Pace, pool: PoolGroup, say: Say) -> None:
+def _wait_for_window(pace: Pace, pool: PoolGroup, report: Say) -> None:
     """Wait until the maintenance window is open. The wait can be interrupted."""
     while pace.window and (opening := pace.window.next_opening(now := datetime.now(UTC))) > now:
-        say(pool.pool, f"waiting for the maintenance window at {opening:%a %Y-%m-%d %H:%M} UTC")
+        report(pool.pool, f"waiting for the maintenance window at {opening:%a %Y-%m-%d %H:%M} UTC")
         time.sleep((opening - now).total_seconds())
 
 
-def _require_steady(table: RequestTable, pool: PoolGroup, came: Sequence[str], seconds: float) -> None:
+def _require_steady(table: RequestTable, pool: PoolGroup, launched: Sequence[str], seconds: float) -> None:
     """Wait for the bake time. Raises NotReady as soon as a new node becomes unschedulable."""
     for _ in polls(POLL_SECONDS, seconds):
-        there, states = pool.size().staying, reported_nodes(table, pool)
-        if lost := [one for one in came if one not in there or not states.get(one)]:
+        staying, states = pool.size().staying, reported_nodes(table, pool)
+        if lost := [instance for instance in launched if instance not in staying or not states.get(instance)]:
             raise NotReady(f"{', '.join(lost)} became unschedulable shortly after joining")

@@ -62,9 +62,9 @@ def require_size(pool: PoolGroup, size: int) -> PoolSize:
     """Return the current size. Raises Failed if the new size is outside the group's limits."""
     found = pool.size()
     if not found.smallest <= size <= found.largest:
-        key, bound = ("max", found.largest) if size > found.largest else ("min", found.smallest)
+        key, limit = ("max", found.largest) if size > found.largest else ("min", found.smallest)
         raise Failed(
-            f"pool {pool.pool} cannot have {size} nodes: its {key} is {bound}. Change the pool's `{key}` in "
+            f"pool {pool.pool} cannot have {size} nodes: its {key} is {limit}. Change the pool's `{key}` in "
             "the stack's configuration, run `pulumi up`, and try again"
         )
     return found
@@ -151,7 +151,7 @@ def scale_out(
         if found.desired != size:
             raise Resized(f"another client has resized pool {pool.pool} to {found.desired} nodes")
         new = found.staying - old
-        arrived = {one for one in new if states.get(one)}
+        arrived = {instance for instance in new if states.get(instance)}
         for instance in sorted(arrived - shown):
             say(instance, "is schedulable")
         shown |= arrived
@@ -169,7 +169,7 @@ def scale_out(
             break
         _wait_for_change(table, pool, states)
     late = sorted(new - arrived)
-    ended |= {one: stranded.get(one) or _reported_failure(table, one) for one in late}
+    ended |= {instance: stranded.get(instance) or _reported_failure(table, instance) for instance in late}
     reasons = [f"{instance} {reason}" for instance, reason in ended.items()]
     if failure:
         reasons.append(f"AWS reported: {failure}")
@@ -207,7 +207,7 @@ def _reported_failure(table: RequestTable, instance: str) -> str:
     if report is None:
         return "did not become schedulable and reported no reason: check its console output"
     free = {"disk": report.free_disk, "inodes": report.free_inodes}
-    short = [f"free {what}: {left}%" for what, left in free.items() if left < 10]
+    short = [f"free {subject}: {left}%" for subject, left in free.items() if left < 10]
     return f"did not become schedulable and reported: {'; '.join([report.failure, *short])}"
 
 
@@ -308,7 +308,7 @@ def chosen_nodes(pool: PoolGroup, foreseen: DrainForecast) -> Mapping[str, str]:
 
 def reported_nodes(table: RequestTable, pool: PoolGroup) -> Mapping[str, bool]:
     """Return whether each instance is schedulable. Raises Unknown without a recent report."""
-    return next((one.nodes for one in _recent_report(table, pool).pools if one.name == pool.pool), {})
+    return next((entry.nodes for entry in _recent_report(table, pool).pools if entry.name == pool.pool), {})
 
 
 def _recent_report(table: RequestTable, pool: PoolGroup) -> Report:

@@ -86,14 +86,14 @@ def drain_and_terminate(
     left, cleared = list(going), plan if just_checked else None
     while left:
         cleared = cleared or _await_clearance(table, pool, left, request, say, plan=plan)
-        batch = [one for one in left if one not in cleared.replicated[1:]]
+        batch = [instance for instance in left if instance not in cleared.replicated[1:]]
         require_held()
         try:
-            run_on_nodes(table, request, "drain", (cleared.chosen[one] for one in batch), say)
+            run_on_nodes(table, request, "drain", (cleared.chosen[instance] for instance in batch), say)
             # A task or a user may have created a volume, or protected an instance, during the drain.
             later = _await_clearance(table, pool, batch, request, say, plan=plan).replicated[1:]
             clearance = Clearance(frozenset(batch).difference(later))
-            for instance in (one for one in batch if one not in later):
+            for instance in (instance for instance in batch if instance not in later):
                 if clearance.expired:
                     break  # The next round asks the termination check again.
                 require_held()
@@ -102,7 +102,12 @@ def drain_and_terminate(
                 say(instance, "is being terminated")
         except Failed:
             require_held()
-            reactivate(table, request, [one for one in batch if one in left and one in cleared.active], say)
+            reactivate(
+                table,
+                request,
+                [instance for instance in batch if instance in left and instance in cleared.active],
+                say,
+            )
             raise
         cleared = None
 
@@ -120,9 +125,9 @@ def run_on_nodes(table: RequestTable, request: Request, kind: str, nodes: Iterab
     """Run a drain or an undrain to its end, and raise Failed unless it succeeds. Empty names are skipped."""
     if names := tuple(filter(None, nodes)):
         step = replace(request, id=secrets.token_hex(8), kind=kind, nodes=names, at=now())
-        answer = follow(table, submit(table, step)[0], lambda event: say(event.about, event.text))
-        if not succeeded(answer):
-            raise RequestFailed(f"{kind} {answer.state}: {answer.reason}", answer.code)
+        response = follow(table, submit(table, step)[0], lambda event: say(event.about, event.text))
+        if not succeeded(response):
+            raise RequestFailed(f"{kind} {response.state}: {response.reason}", response.code)
 
 
 def await_services(
@@ -143,7 +148,7 @@ def _await_clearance(
     pool: PoolGroup,
     instances: list[str],
     request: Request,
-    say: Say,
+    report: Say,
     *,
     plan: DrainForecast | None,
     terminating: bool = True,
@@ -160,6 +165,6 @@ def _await_clearance(
         if not waits:
             return found
         if (reason := "; ".join(waits)) != shown:
-            say(pool.pool, f"waiting: {reason}")
+            report(pool.pool, f"waiting: {reason}")
         shown = reason
     raise RequestFailed(f"timed out after {request.seconds:.0f} s: {shown}", ReasonCode.TIMED_OUT)

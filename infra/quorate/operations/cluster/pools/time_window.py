@@ -46,10 +46,10 @@ def read_time_window(words: str) -> TimeWindow:
     return TimeWindow(days, opens, length)
 
 
-def _days(words: str) -> frozenset[int] | None:
+def _days(text: str) -> frozenset[int] | None:
     """Parse a list of days such as `Mon,Wed-Fri`. Return None if it is invalid."""
     found: set[int] = set()
-    for part in words.lower().split(","):
+    for part in text.lower().split(","):
         first, _, last = part.partition("-")
         if first not in DAYS or (last or first) not in DAYS:
             return None

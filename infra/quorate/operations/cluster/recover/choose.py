@@ -64,17 +64,19 @@ class Outage:
     def logs(self) -> dict[str, tuple[int, int]]:
         """The term and index at which each manager's log ends, unless a leader may have extended it since."""
         return {
-            name: (one.term, one.index) for name, one in self.survivors.items() if one.at > self.report.at
+            name: (survivor.term, survivor.index)
+            for name, survivor in self.survivors.items()
+            if survivor.at > self.report.at
         }
 
     @property
     def leaderless(self) -> dict[str, SurvivorReport]:
         """The running managers that currently report that they have no leader."""
         return {
-            name: one
-            for name, one in self.survivors.items()
+            name: survivor
+            for name, survivor in self.survivors.items()
             if self.instances[name].state == "running"
-            and self.now - one.at <= OLD_SECONDS
+            and self.now - survivor.at <= OLD_SECONDS
             and name in self.logs
         }
 
@@ -86,9 +88,9 @@ class Outage:
         """
         listed = {key for manager in self.report.managers for key in (manager.name, manager.instance)}
         return {
-            name: one.state
-            for name, one in self.instances.items()
-            if not one.ended and (name in self.logs or name in listed or _hostname(one) in listed)
+            name: instance.state
+            for name, instance in self.instances.items()
+            if not instance.ended and (name in self.logs or name in listed or _hostname(instance) in listed)
         }
 
     @property
@@ -97,7 +99,10 @@ class Outage:
 
     @property
     def has_leader(self) -> bool:
-        leader = next((one for one in self.instances.values() if _hostname(one) == self.report.leader), None)
+        leader = next(
+            (instance for instance in self.instances.values() if _hostname(instance) == self.report.leader),
+            None,
+        )
         if leader is None or leader.state != "running" or self.report.age(self.now) > OLD_SECONDS:
             return False
         return leader.id not in self.survivors or self.survivors[leader.id].at < self.report.at
@@ -119,7 +124,7 @@ def plan_recovery(outage: Outage) -> RecoveryPlan:
     _require_lost_quorum(outage)
     survivor = _choose_survivor(outage)
     # An instance that is shutting down has no address to identify it by, but its engine may still run.
-    ending = {name for name, one in outage.instances.items() if one.ended}
+    ending = {name for name, instance in outage.instances.items() if instance.ended}
     return RecoveryPlan(survivor, tuple(sorted({*outage.members, *ending} - {survivor})))
 
 
@@ -168,7 +173,12 @@ def _require_lost_quorum(outage: Outage) -> None:
 def _frozen(outage: Outage) -> AwaitingReports:
     """Name the voters to terminate so that the leader, whose log is the newest, can be the survivor."""
     report, members = outage.report, outage.members
-    failing = {key for one in report.managers if not one.reachable for key in (one.name, one.instance)}
+    failing = {
+        key
+        for manager in report.managers
+        if not manager.reachable
+        for key in (manager.name, manager.instance)
+    }
     followers = sorted(
         (failing.isdisjoint({name, _hostname(outage.instances[name])}), name)
         for name in members

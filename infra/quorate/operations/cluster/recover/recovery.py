@@ -154,10 +154,10 @@ class Recovery:
             return False
         if report.writable is False:
             return False
-        return [one.reachable for one in report.managers] == [True] * sum(report.planned.values())
+        return [manager.reachable for manager in report.managers] == [True] * sum(report.planned.values())
 
-    def _wait(self, what: str, poll: Callable[[], T | None], deadline: Deadline) -> T:
-        self._progress(f"waiting for {what}")
+    def _wait(self, action: str, poll: Callable[[], T | None], deadline: Deadline) -> T:
+        self._progress(f"waiting for {action}")
         for _ in Backoff(most=3.0).rounds(deadline):
             try:
                 if result := poll():
@@ -165,7 +165,7 @@ class Recovery:
             except Unknown as error:
                 self._progress(f"retrying: {error}")
         raise RecoverFailed(
-            RecoverCode.TIMED_OUT, f"timed out waiting for {what}. Run the command again to continue"
+            RecoverCode.TIMED_OUT, f"timed out waiting for {action}. Run the command again to continue"
         )
 
     def _survivor(self, instance: str) -> SurvivorReport | None:
@@ -174,31 +174,36 @@ class Recovery:
 
     def _managers(self) -> dict[str, Instance]:
         """List by tag, which includes instances that were detached from their groups."""
-        what = "ec2 DescribeInstances"
+        action = "ec2 DescribeInstances"
         tags = {TAG_CLUSTER: self._table.cluster, f"{TAG_PREFIX}role": "manager"}
         filters = [{"Name": f"tag:{key}", "Values": [value]} for key, value in tags.items()]
-        with asking(what), _refusing_zone_outage():
+        with asking(action), _refusing_zone_outage():
             found = [
                 read_instance(raw)
                 for page in self._ec2.get_paginator("describe_instances").paginate(Filters=filters)
-                for reservation in require_field(page, "Reservations", what)
+                for reservation in require_field(page, "Reservations", action)
                 for raw in reservation["Instances"]
             ]
-        if missing := self._in_service() - {one.id for one in found}:
-            raise Unknown(f"{what}: incomplete response: missing {', '.join(sorted(missing))}. Try again")
-        return {one.id: one for one in found if not one.terminated}
+        if missing := self._in_service() - {instance.id for instance in found}:
+            raise Unknown(f"{action}: incomplete response: missing {', '.join(sorted(missing))}. Try again")
+        return {instance.id: instance for instance in found if not instance.terminated}
 
     def _in_service(self) -> set[str]:
         """Return the managers that EC2 must list. It may omit those in an impaired zone."""
-        what = "autoscaling DescribeAutoScalingGroups"
+        action = "autoscaling DescribeAutoScalingGroups"
         filters = [{"Name": f"tag:{TAG_CLUSTER}", "Values": [self._table.cluster]}]
-        with asking(what):
+        with asking(action):
             pages = self._autoscaling.get_paginator("describe_auto_scaling_groups").paginate(Filters=filters)
             groups = [
-                read_group(raw) for page in pages for raw in require_field(page, "AutoScalingGroups", what)
+                read_group(raw) for page in pages for raw in require_field(page, "AutoScalingGroups", action)
             ]
         slots = (group for group in groups if self._table.names.slot_or_pool(group.name)[0])
-        return {one.id for group in slots for one in group.instances if one.lifecycle == "InService"}
+        return {
+            instance.id
+            for group in slots
+            for instance in group.instances
+            if instance.lifecycle == "InService"
+        }
 
 
 @contextmanager

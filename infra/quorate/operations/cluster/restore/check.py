@@ -123,8 +123,10 @@ def _check_images(client: RestoreClient, manifest: Manifest, survivors: Survivor
     except Unknown as error:
         return (f"cannot check the instances' images: {error}",)
     needed, warnings = manifest.engine_version, []
-    old_engine = {one for one, tags in images.items() if is_older(tags.get(TAG_ENGINE, ""), needed)}
-    old_agent = {one for one, tags in images.items() if TAG_BUILT in tags and TAG_RESTORE not in tags}
+    old_engine = {image_id for image_id, tags in images.items() if is_older(tags.get(TAG_ENGINE, ""), needed)}
+    old_agent = {
+        image_id for image_id, tags in images.items() if TAG_BUILT in tags and TAG_RESTORE not in tags
+    }
     advice = "Publish a newer image, and terminate them"
     if found := sorted(old_engine.intersection(survivors.waiting)):
         message = f"waiting managers have a Docker Engine older than {needed}: {', '.join(found)}. {advice}"

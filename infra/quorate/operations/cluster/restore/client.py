@@ -92,13 +92,13 @@ class RestoreClient(RequestTable):
         return BackupStore(self.session.client("s3", config=S3_CALLS), bucket)
 
     def groups(self, cluster: str, region: str | None = None) -> list[Group]:
-        what = "autoscaling DescribeAutoScalingGroups"
-        with asking(what):
+        action = "autoscaling DescribeAutoScalingGroups"
+        with asking(action):
             client: Any = self.session.client("autoscaling", region_name=region, config=CALLS)
             filters = [{"Name": f"tag:{TAG_CLUSTER}", "Values": [cluster]}]
             pages = client.get_paginator("describe_auto_scaling_groups").paginate(Filters=filters)
             return [
-                read_group(raw) for page in pages for raw in require_field(page, "AutoScalingGroups", what)
+                read_group(raw) for page in pages for raw in require_field(page, "AutoScalingGroups", action)
             ]
 
     def survivors(self, cluster: str, region: str | None, known: Mapping[str, str]) -> Survivors:
@@ -108,14 +108,16 @@ class RestoreClient(RequestTable):
         """
         tagged = _unless_zone_outage(partial(self._tagged, region, cluster))
         found, groups = dict(tagged or {}), self.groups(cluster, region)
-        listed = {one.id: str(one.zone_name) for group in groups for one in group.instances}
+        listed = {instance.id: str(instance.zone_name) for group in groups for instance in group.instances}
         manager = {"Key": f"{TAG_PREFIX}role", "Value": "manager"}
         detached = {
             instance: "manager"
             for instance, raw in found.items()
             if instance not in listed and manager in raw.get("Tags", ())
         }
-        remaining = {one: listed.get(one, "") for one in sorted({*listed, *known}.difference(found))}
+        remaining = {
+            instance: listed.get(instance, "") for instance in sorted({*listed, *known}.difference(found))
+        }
         described, unreachable = self._by_zone(region, remaining)
         instances = {instance: read_instance(raw) for instance, raw in (found | described).items()}
         survivors = find_survivors(cluster, groups, instances, {**known, **detached})
@@ -124,7 +126,7 @@ class RestoreClient(RequestTable):
     def image_tags(self, instances: Sequence[str]) -> dict[str, dict[str, str]]:
         """Return the tags of each instance's AMI. A shared or deregistered AMI has none."""
         found = self._instances(None, instances)
-        if not (images := {one: raw["ImageId"] for one, raw in found.items() if "ImageId" in raw}):
+        if not (images := {instance: raw["ImageId"] for instance, raw in found.items() if "ImageId" in raw}):
             return {}
         with asking("ec2 DescribeImages"):
             client: Any = self.session.client("ec2", config=CALLS)
@@ -166,13 +168,13 @@ class RestoreClient(RequestTable):
         return {raw["InstanceId"]: raw for raw in self._describe(region, Filters=filters)}
 
     def _describe(self, region: str | None, **query: Any) -> list[Any]:
-        what = "ec2 DescribeInstances"
-        with asking(what):
+        action = "ec2 DescribeInstances"
+        with asking(action):
             client: Any = self.session.client("ec2", region_name=region, config=CALLS)
             return [
                 raw
                 for page in client.get_paginator("describe_instances").paginate(**query)
-                for reservation in require_field(page, "Reservations", what)
+                for reservation in require_field(page, "Reservations", action)
                 for raw in reservation["Instances"]
             ]
 

@@ -183,7 +183,10 @@ class RestoreFollower:
             if (report := self._report()) is None or not report.planned:
                 self._still_waiting("managers", "waiting for the leader's next report", CHECK_STATUS)
                 continue
-            reachable, planned = sum(one.reachable for one in report.managers), sum(report.planned.values())
+            reachable, planned = (
+                sum(manager.reachable for manager in report.managers),
+                sum(report.planned.values()),
+            )
             text = f"{reachable} of {planned} managers are reachable"
             if report.writable is False:
                 text += ", but the swarm cannot commit a write"
@@ -195,8 +198,10 @@ class RestoreFollower:
     def _await_new_workers(self, progress: RestoreProgress) -> None:
         """Give the workers that were launched during the outage time to join before the rebalance."""
         client = self.client
-        pools = [one for one in client.groups(client.cluster) if client.names.slot_or_pool(one.name)[1]]
-        new = {one.id for pool in pools for one in pool.instances if one.stays}.difference(progress.workers)
+        pools = [group for group in client.groups(client.cluster) if client.names.slot_or_pool(group.name)[1]]
+        new = {instance.id for pool in pools for instance in pool.instances if instance.stays}.difference(
+            progress.workers
+        )
         for _ in Backoff(most=1.0).rounds(Deadline(min(NEW_WORKER_SECONDS, self.deadline.left))):
             if report := self._report():
                 new -= {node for pool in report.pools for node, active in pool.nodes.items() if active}
@@ -215,10 +220,10 @@ class RestoreFollower:
             except Failed:
                 # Another operator who follows this restore may have just submitted the same request.
                 request, _ = follow.submit(self.client, wanted)
-            answer = follow.follow(self.client, request, lambda event: self.say(event.about, event.text))
+            response = follow.follow(self.client, request, lambda event: self.say(event.about, event.text))
         except QuorateError as error:
             return str(error)
-        return "" if follow.succeeded(answer) else answer.reason
+        return "" if follow.succeeded(response) else response.reason
 
     def _report(self) -> Report | None:
         """Return the leader's report, unless it is from before the restore or before this command."""
