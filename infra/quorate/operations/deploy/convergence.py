@@ -242,7 +242,12 @@ def _count(stack: StackState, service: SwarmService) -> tuple[dict[str, str], in
         if slot.task.id not in stack.outdated
         and (slot.phase is Phase.FINISHED if service.is_job else slot.phase.healthy)
     }
-    return ready, state.desired
+    # Swarm never updates an ended task on a node that a global service has left.
+    left = sum(
+        slot.ended and slot.task.wanted == "shutdown" and slot.task.id in stack.outdated
+        for slot in state.slots
+    )
+    return ready, state.desired - (left if service.is_global else 0)
 
 
 def _has_failed(stack: StackState, service: SwarmService, task: ServiceTask) -> bool:

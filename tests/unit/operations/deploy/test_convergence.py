@@ -245,3 +245,12 @@ def test_a_service_that_awaits_its_next_run_has_converged(delay, state):
     scenario = Scenario(report)
     assert [scenario.at(at, *tasks).state for at in (0, 5)] == ["converging", state]
     assert has_converged(read_stack([report], tasks, NODES)) == (state == "converged")
+
+
+@pytest.mark.parametrize("state", ["complete", "failed"])
+def test_an_earlier_run_of_a_global_service_on_a_drained_node_is_not_awaited(state):
+    old, new = (service(image=image, RestartPolicy={"Condition": "none"}) for image in ("old", "new"))
+    new["Spec"]["Mode"] = {"Global": {}}
+    tasks = task("earlier", old, state, slot=0, NodeID="drained"), task("done", new, "complete", slot=0)
+    scenario = Scenario(new)
+    assert [scenario.at(at, *tasks).state for at in (0, 5)] == ["converging", "converged"]

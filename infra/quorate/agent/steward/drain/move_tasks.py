@@ -94,6 +94,11 @@ class Moves:
         """Prevent drain rollbacks in this pass, because a rule that may need a drain has failed."""
         self._requests_known = self._reasons_known = False
 
+    @property
+    def requests_known(self) -> bool:
+        """Whether the operator's request and the workload were read, and no rule has failed."""
+        return self._requests_known
+
     def let_stop(self, services: Iterable[str]) -> None:
         """Let these services, given by ID, stop with their node instead of moving or waiting for them."""
         self._stops = frozenset(services)

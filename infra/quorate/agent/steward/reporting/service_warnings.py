@@ -54,7 +54,11 @@ def _below_count(
 ) -> Iterator[ReportedWarning]:
     ready, desired = demand.running.get(service.id, 0), desired_count(service, demand)
     if state:
-        ready, desired = state.ready, state.desired if service.is_global else desired
+        ready = state.ready
+        if service.is_global:
+            # A failed task stays listed after its node has been drained.
+            active = {node.id for node in demand.occupancy.nodes if node.ready and node.active}
+            desired = sum(slot.phase is not Phase.FAILED or slot.name in active for slot in state.slots)
         reason = task_error(state.task) if state.task and state.phase is Phase.CRASH_LOOPING else state.cause
     if ready < desired and not service.is_job:
         yield ReportedWarning(

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from quorate.agent.steward.drain.move_tasks import Moves
+from quorate.agent.steward.drain.move_tasks import Moves, drain_until
 from quorate.agent.steward.state.view import ClusterView
 from quorate.contract.requests import Request, StewardAnswer
 from quorate.swarm.state.global_health import global_health
@@ -54,7 +54,8 @@ def check_handover(
     required = global_health(workload, [old], now, successors={node.id for node in new}).required
     health = global_health(workload, new, now)
     failed = [health.failed[name] for name in required if name in health.failed]
-    waiting = [health.waiting[name] for name in required if name in health.waiting]
+    # Postponing a drain that has begun would roll it back, so only a failure does that.
+    waiting = [health.waiting[name] for name in required if name in health.waiting and not drain_until(old)]
     return Handover("; ".join(failed or waiting), bool(failed), counts)
 
 
