@@ -119,8 +119,11 @@ def _keep_for_services(view: ClusterView, host: Assignment, moves: Moves, draft:
         return False
     requests = view.snapshot.requests
     progress = requests.progress if requests else None
-    labelled = LABEL_KEPT in node.labels and not (progress and progress.roll.current == host.id)
-    unknown = requests is None and view.plan.managers_schedulable
+    replacing = progress is not None and progress.roll.current == host.id
+    labelled = LABEL_KEPT in node.labels and not replacing
+    unknown = view.plan.managers_schedulable and (
+        requests is None or (replacing and not moves.requests_known)
+    )
     if not (labelled or unknown or node.id in moves.postponed):
         return False
     if labelled:
