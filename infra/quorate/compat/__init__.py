@@ -5,7 +5,8 @@ names.py       the table of moved and deprecated names
 aliases.py     resolves an old path or name through those tables
 deprecated.py  functions that Quorate no longer uses
 constants.py   constants that Quorate no longer uses
-table.py       the earlier readers and clients of the DynamoDB table
+table.py       the earlier readers of table items
+documents.py   the operator's earlier client for single documents
 *_cli.py       the earlier ways to register subcommands
 signatures.py  lets a function accept its earlier parameters too
 

@@ -239,7 +239,11 @@ MOVED_NAMES: dict[str, dict[str, str]] = {
         "read_forecast": ":DrainForecast.from_json",
     },
     "quorate.contract.inventory": {"read_mount": "quorate.compat.table"},
-    "quorate.contract.items": {"ASKED_ITEMS": ":REQUEST_ITEMS", "LOOK_ITEMS": ":POLLED_ITEMS"},
+    "quorate.contract.items": {
+        "REQUEST_ID": "quorate.compat.table",
+        "ASKED_ITEMS": ":REQUEST_ITEMS",
+        "LOOK_ITEMS": ":POLLED_ITEMS",
+    },
     "quorate.contract.listeners": {"read_listener": "quorate.compat.table"},
     "quorate.contract.node_reports": {"read_node_report": ":NodeReport.from_json"},
     "quorate.contract.pool_scaling": {
@@ -409,7 +413,13 @@ MOVED_NAMES: dict[str, dict[str, str]] = {
         "empty_and_end": ":drain_and_terminate",
     },
     "quorate.operations.cluster.record_scaling": {"LOOK_SECONDS": ":POLL_SECONDS"},
-    "quorate.operations.cluster.request_table": {"MOST_ITEMS": ":MAX_ITEMS"},
+    "quorate.operations.cluster.request_table": {
+        "CALLS": "quorate.operations.aws_session",
+        "CONDITION_FAILED": "quorate.compat.table",
+        "MOST_ITEMS": "quorate.swarm.cloud.table:BATCH_ITEMS",
+        "T": "quorate.compat.table",
+        "asking": "quorate.operations.aws_errors:translate_aws_errors",
+    },
     "quorate.operations.cluster.run_playbook": {
         "ENVIRONMENT": "quorate.compat.constants",
         "ROOT": "quorate.compat.constants:REPOSITORY",
@@ -470,9 +480,12 @@ MOVED_NAMES: dict[str, dict[str, str]] = {
     "quorate.settings.schema.policies": {"MOST_POLICIES": ":MAX_POLICIES"},
     "quorate.settings.validation.ingress": {"MOST_SOURCES": ":MAX_SOURCES"},
     "quorate.swarm.cloud.aws": {
+        "ACCOUNTED": "quorate.swarm.cloud.table",
         "Absent": "quorate.swarm.cloud.errors",
         "ConditionFailed": "quorate.swarm.cloud.errors",
     },
+    "quorate.swarm.cloud.dynamodb": {"KINDS": "quorate.swarm.cloud.table", "T": "quorate.compat.table"},
+    "quorate.swarm.cloud.restore_table": {"BATCH_ITEMS": "quorate.swarm.cloud.table"},
     "quorate.swarm.metrics.scrape": {"MOST_CONNECTIONS": ":MAX_CONNECTIONS"},
     "quorate.swarm.node_lookup": {
         "CALL": "quorate.compat.constants",

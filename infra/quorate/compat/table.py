@@ -1,4 +1,4 @@
-"""The earlier readers and clients of the DynamoDB table. `names` serves each under its old import path."""
+"""The earlier readers and constants of the table layer. `names` serves each under its old import path."""
 
 from __future__ import annotations
 
@@ -13,6 +13,8 @@ from quorate.contract.published_ports import SwarmIngress
 from quorate.errors import Unknown
 
 T = TypeVar("T")
+REQUEST_ID = "request"
+CONDITION_FAILED = "ConditionalCheckFailedException"
 
 
 def read_document(document: str, name: str) -> dict[str, Any]:

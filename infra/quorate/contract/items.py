@@ -34,5 +34,3 @@ POLLED_ITEMS = (PLAN_ITEM, CLAIM_ITEM, DISSOLVE_ITEM, ANSWER_ITEM, FORECAST_ITEM
 
 DOCUMENT = "document"
 """The attribute that stores a plan, request or response as a JSON string."""
-REQUEST_ID = "request"
-"""The attribute used to compare and swap a request."""

@@ -1,14 +1,17 @@
-"""Explain AWS errors that the operator's own setup causes: credentials, profile, region and cluster name."""
+"""Convert AWS errors for operators, and explain those caused by credentials, region or cluster name."""
 
 from __future__ import annotations
 
 import traceback
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
 from botocore import exceptions
 from botocore.config import Config
 
 from quorate.contract.cluster_names import TAG_CLUSTER
+from quorate.errors import Unknown
 
 if TYPE_CHECKING:
     from boto3.session import Session
@@ -28,6 +31,25 @@ SETUP_ERRORS: dict[type[Exception], str] = {
     exceptions.NoRegionError: "no AWS region is set. Pass --region, or set AWS_REGION",
     exceptions.InvalidRegionError: "{error}. Use a region name such as eu-central-1",
 }
+
+
+@contextmanager
+def translate_aws_errors(what: str, not_found: Callable[[], str] | None = None) -> Iterator[None]:
+    """Convert AWS errors to Unknown. `what` names the operation; `not_found` explains a missing resource."""
+    try:
+        yield
+    except exceptions.ClientError as error:
+        details = error.response.get("Error", {})
+        if not_found and details.get("Code") == "ResourceNotFoundException":
+            raise Unknown(not_found()) from error
+        message = f"{what}: AWS returned {details.get('Code')}: {details.get('Message')}"
+        raise Unknown(describe_setup_error(error) or message) from error
+    except exceptions.BotoCoreError as error:
+        raise Unknown(describe_setup_error(error) or f"{what}: no response from AWS ({error})") from error
+    except Exception as error:
+        if described := describe_setup_error(error):
+            raise Unknown(described) from error
+        raise
 
 
 def describe_setup_error(error: BaseException) -> str | None:

@@ -8,8 +8,11 @@ from typing import Any
 
 import boto3
 import botocore.session
+from botocore.config import Config
 from botocore.utils import JSONFileCache
 
+CALLS = Config(connect_timeout=5, read_timeout=10, retries={"total_max_attempts": 3, "mode": "standard"})
+"""AWS client settings for interactive commands."""
 THROTTLED = frozenset({"RequestLimitExceeded", "Throttling", "ThrottlingException"})
 THROTTLED_ATTEMPTS = 8
 ROLE_CACHE = "~/.aws/cli/cache"

@@ -13,8 +13,6 @@ from quorate.agent.journal import Journal
 from quorate.agent.metadata import InstanceIdentity, Metadata
 from quorate.contract.backups import BackupError
 from quorate.contract.events import EventKind
-from quorate.contract.items import DOCUMENT, ITEM_KEY
-from quorate.contract.node_reports import EXPIRES, KEEP_SECONDS
 from quorate.contract.recovery import (
     RECOVER_ITEM,
     RecoverRequest,
@@ -26,6 +24,7 @@ from quorate.contract.user_data import UserData
 from quorate.swarm.backup.archive import SNAPSHOTS, WAL, require_copyable, write_archive
 from quorate.swarm.backup.wal import last_entry, last_snapshot
 from quorate.swarm.cloud.aws import Aws
+from quorate.swarm.cloud.table import Table
 from quorate.swarm.docker.client import EngineRefused
 from quorate.swarm.docker.recovery_client import RecoveryEngine
 from quorate.swarm.retry import Deadline
@@ -54,8 +53,7 @@ class Survivor:
         if self._election and not self._election.passed:
             return
         self.engine.release()  # Raises Unknown if the engine is down, and so could not be the survivor.
-        stored = self.aws.get_item(self.table, RECOVER_ITEM)
-        request = RecoverRequest.from_json(stored.get(DOCUMENT, {}).get("S", "")) if stored else None
+        request = Table(self.aws, self.table).read_item(RECOVER_ITEM, RecoverRequest.from_json)
         term, index = max(last_entry(self.swarm / WAL), last_snapshot(self.swarm / SNAPSHOTS))
         report, last = SurvivorReport(time.time(), term, index), self._last
         if request is None or request.survivor != self.identity.instance:
@@ -102,9 +100,7 @@ class Survivor:
 
     def _report(self, report: SurvivorReport) -> None:
         self._last = report = replace(report, at=time.time())
-        expires = {"N": str(int(report.at) + KEEP_SECONDS)}
-        item = {ITEM_KEY: {"S": self.item}, EXPIRES: expires, DOCUMENT: {"S": report.to_json()}}
-        self.aws.put_item(self.table, item, None)
+        Table(self.aws, self.table).write_expiring(self.item, report.to_json(), report.at)
 
 
 def survivor_on_node(

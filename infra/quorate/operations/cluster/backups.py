@@ -19,7 +19,6 @@ from quorate.contract.backups import (
 )
 from quorate.durations import format_duration
 from quorate.errors import Failed, Unknown
-from quorate.operations.cluster.documents import Documents
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.swarm.backup.store import S3_CALLS, BackupStore
 from quorate.swarm.retry import Backoff, Deadline
@@ -51,7 +50,7 @@ class BackupState:
 
 def backup_config(table: RequestTable) -> BackupConfig | None:
     """Return the cluster's backup configuration, or None if backups are off."""
-    return Documents(table).read(BACKUP_CONFIG_ITEM, BackupConfig.from_json)
+    return table.read_item(BACKUP_CONFIG_ITEM, BackupConfig.from_json)
 
 
 def require_backups(table: RequestTable) -> BackupConfig:
@@ -62,20 +61,20 @@ def require_backups(table: RequestTable) -> BackupConfig:
 
 def backup_state(table: RequestTable) -> BackupState:
     config = backup_config(table)
-    status = Documents(table).read(BACKUP_STATUS_ITEM, BackupStatus.from_json) if config else None
+    status = table.read_item(BACKUP_STATUS_ITEM, BackupStatus.from_json) if config else None
     return BackupState(config, status or BackupStatus())
 
 
 def take_backup(table: RequestTable, timeout: float) -> BackupStatus:
     """Request a backup and wait for it. Raises Failed if it fails or times out."""
-    documents, request = Documents(table), secrets.token_hex(8)
-    documents.write(BACKUP_REQUEST_ITEM, request)
+    request = secrets.token_hex(8)
+    table.write(BACKUP_REQUEST_ITEM, document=request)
     problem = NOT_RUNNING
     for _ in Backoff(most=2.0).rounds(Deadline(timeout)):
         try:
-            status = documents.read(BACKUP_STATUS_ITEM, BackupStatus.from_json)
+            status = table.read_item(BACKUP_STATUS_ITEM, BackupStatus.from_json)
             # The backup for a later request also contains everything that this one would.
-            latest = documents.read(BACKUP_REQUEST_ITEM, str)
+            latest = table.read_item(BACKUP_REQUEST_ITEM, str)
         except Unknown as error:
             problem = f"Last error: {error}"
             continue

@@ -21,7 +21,7 @@ class EventHistory(RequestTable):
         """Return the events of all kinds, oldest first."""
         found: list[Event] = []
         for kind in EventKind:
-            if document := self._read(EVENTS_PREFIX + kind, str):
+            if document := self.read_item(EVENTS_PREFIX + kind, str):
                 try:
                     found += read_history(document)
                 except Unknown as error:

@@ -6,9 +6,9 @@ import secrets
 from dataclasses import dataclass
 
 from quorate.contract.backups import BACKUP_REQUEST_ITEM, BACKUP_STATUS_ITEM, BackupStatus
-from quorate.contract.items import DOCUMENT, ITEM_KEY
+from quorate.contract.items import DOCUMENT
 from quorate.errors import Unknown
-from quorate.swarm.cloud.aws import Aws
+from quorate.swarm.cloud.table import Table
 
 
 @dataclass(frozen=True)
@@ -26,20 +26,16 @@ class BackupProgress:
         return bool(self.request) and self.request != self.status.request
 
 
-class BackupRequests:
+class BackupRequests(Table):
     """A manager's access to the backup items. The role allows it only if `Plan.backup` is set."""
-
-    def __init__(self, aws: Aws, table: str) -> None:
-        self._aws = aws
-        self._table = table
 
     def request(self, request: str = "") -> None:
         """Request a backup. Repeating the latest request ID has no effect; the default is a new ID."""
-        self._put(BACKUP_REQUEST_ITEM, request or secrets.token_hex(8))
+        self.write(BACKUP_REQUEST_ITEM, document=request or secrets.token_hex(8))
 
     def progress(self) -> BackupProgress:
         """Read both items. Raises Unknown if AWS fails."""
-        items = self._aws.get_items(self._table, [BACKUP_REQUEST_ITEM, BACKUP_STATUS_ITEM])
+        items = self.get_many([BACKUP_REQUEST_ITEM, BACKUP_STATUS_ITEM])
         documents = {name: item.get(DOCUMENT, {}).get("S", "") for name, item in items.items()}
         try:
             status = BackupStatus.from_json(documents.get(BACKUP_STATUS_ITEM, ""))
@@ -48,7 +44,4 @@ class BackupRequests:
         return BackupProgress(documents.get(BACKUP_REQUEST_ITEM, ""), status)
 
     def write_status(self, status: BackupStatus) -> None:
-        self._put(BACKUP_STATUS_ITEM, status.to_json())
-
-    def _put(self, name: str, document: str) -> None:
-        self._aws.put_item(self._table, {ITEM_KEY: {"S": name}, DOCUMENT: {"S": document}}, None)
+        self.write(BACKUP_STATUS_ITEM, document=status.to_json())

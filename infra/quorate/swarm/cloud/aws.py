@@ -16,13 +16,13 @@ from botocore.config import Config
 from botocore.exceptions import BotoCoreError, ClientError, NoCredentialsError
 
 from quorate.contract.cluster_names import TAG_CLUSTER
-from quorate.contract.items import ITEM_KEY
 from quorate.contract.zone_types import ZoneId, ZoneName
 from quorate.errors import Unknown
 from quorate.swarm.cloud.errors import Denied, failure_of, require_field
 from quorate.swarm.cloud.instance_lookup import describe_existing
 from quorate.swarm.cloud.recent_reads import RecentReads
 from quorate.swarm.cloud.signed_polls import POLLS, SignedPolls
+from quorate.swarm.cloud.table import ItemCalls
 from quorate.swarm.state.pool_size import failed_launch
 from quorate.swarm.state.registry_login import RegistryLogin, read_login
 from quorate.swarm.state.snapshot import Group, GroupInstance, Instance
@@ -36,11 +36,8 @@ https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/spot-request-status.html
 """
 NO_ACTION = "No active Lifecycle Action"  # Auto Scaling error text for a hook that is not pending
 
-ACCOUNTED = {"ReturnConsumedCapacity": "TOTAL"}
-"""Requests ConsumedCapacity, the only response field that confirms a write or the absence of an item."""
 
-
-class Aws:
+class Aws(ItemCalls):
     """AWS client for one region, using the instance role.
 
     All methods can raise Unknown, Denied, Absent or ConditionFailed.
@@ -104,72 +101,6 @@ class Aws:
             ) from error
         except (ClientError, BotoCoreError) as error:
             raise failure_of(action, error) from error
-
-    # DynamoDB
-
-    def get_item(self, table: str, key: str) -> dict[str, Any] | None:
-        """Return an item using a consistent read, or None if it does not exist."""
-        response = self._call(
-            "dynamodb",
-            "get_item",
-            TableName=table,
-            Key={ITEM_KEY: {"S": key}},
-            ConsistentRead=True,
-            **ACCOUNTED,
-        )
-        require_field(response, "ConsumedCapacity", "dynamodb get_item")
-        item: dict[str, Any] | None = response.get("Item")
-        return item
-
-    def get_items(self, table: str, keys: Sequence[str]) -> dict[str, dict[str, Any]]:
-        """Return the existing items among `keys` by ID, using one consistent batch read."""
-        action = "dynamodb batch_get_item"
-        wanted = {"Keys": [{ITEM_KEY: {"S": key}} for key in keys], "ConsistentRead": True}
-        response = self._call("dynamodb", "batch_get_item", RequestItems={table: wanted}, **ACCOUNTED)
-        require_field(response, "ConsumedCapacity", action)
-        found = require_field(response, "Responses", action).get(table, [])
-        if response.get("UnprocessedKeys"):
-            # DynamoDB throttled the read. Unprocessed items must not be mistaken for absent ones.
-            raise Unknown(f"{action}: incomplete response: unprocessed keys remain after {len(found)} items")
-        return {item[ITEM_KEY]["S"]: item for item in found}
-
-    def put_item(
-        self,
-        table: str,
-        item: Mapping[str, Any],
-        condition: str | None,
-        names: Mapping[str, str] | None = None,
-        values: Mapping[str, Any] | None = None,
-    ) -> None:
-        """Write a whole item. Raises ConditionFailed if the condition fails, or Unknown if unconfirmed."""
-        more: dict[str, Any] = {"ConditionExpression": condition} if condition else {}
-        if names:
-            more["ExpressionAttributeNames"] = dict(names)
-        if values:
-            more["ExpressionAttributeValues"] = dict(values)
-        response = self._call(
-            "dynamodb",
-            "put_item",
-            TableName=table,
-            Item=dict(item),
-            **more,
-            **ACCOUNTED,
-        )
-        require_field(response, "ConsumedCapacity", "dynamodb put_item")
-
-    def set_attributes(self, table: str, key: str, attributes: Mapping[str, Any]) -> None:
-        """Set the given attributes and preserve all others, creating the item if necessary."""
-        response = self._call(
-            "dynamodb",
-            "update_item",
-            TableName=table,
-            Key={ITEM_KEY: {"S": key}},
-            UpdateExpression="SET " + ", ".join(f"#{name} = :{name}" for name in attributes),
-            ExpressionAttributeNames={f"#{name}": name for name in attributes},
-            ExpressionAttributeValues={f":{name}": value for name, value in attributes.items()},
-            **ACCOUNTED,
-        )
-        require_field(response, "ConsumedCapacity", "dynamodb update_item")
 
     # SSM Parameter Store
 

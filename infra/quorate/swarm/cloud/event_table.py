@@ -7,16 +7,13 @@ from contextlib import suppress
 from uuid import uuid4
 
 from quorate.contract.events import EVENTS_PREFIX, Event, read_history, write_history
-from quorate.contract.items import DOCUMENT, ITEM_KEY
 from quorate.errors import Unknown
-from quorate.swarm.cloud.aws import Aws
+from quorate.swarm.cloud.errors import ConditionFailed
+from quorate.swarm.cloud.table import Table, parse_item, when
 
 
-class EventTable:
+class EventTable(Table):
     """Writes are conditional and idempotent, so several managers can append and retry."""
-
-    def __init__(self, aws: Aws, table: str) -> None:
-        self._aws, self._table = aws, table
 
     def append(self, events: Sequence[Event]) -> None:
         """Raises ConditionFailed if another manager wrote first, or Unknown."""
@@ -24,11 +21,11 @@ class EventTable:
             self._append(EVENTS_PREFIX + kind, [event for event in events if event.kind == kind])
 
     def _append(self, key: str, events: list[Event]) -> None:
-        stored = self._aws.get_item(self._table, key) or {}
-        with suppress(KeyError, Unknown):  # a missing or corrupt history starts again
-            events = read_history(stored[DOCUMENT]["S"]) + events
-        item = {ITEM_KEY: {"S": key}, "nonce": {"S": uuid4().hex}, DOCUMENT: {"S": write_history(events)}}
+        stored = self.get(key) or {}
+        with suppress(Unknown):  # a missing or corrupt history starts again
+            events = (parse_item(key, stored, read_history) or []) + events
+        condition = when("attribute_not_exists(nonce)")
         if "nonce" in stored:
-            self._aws.put_item(self._table, item, "nonce = :nonce", values={":nonce": stored["nonce"]})
-        else:
-            self._aws.put_item(self._table, item, "attribute_not_exists(nonce)")
+            condition = "nonce = :nonce", {}, {":nonce": stored["nonce"]}
+        if not self.write(key, condition, nonce=uuid4().hex, document=write_history(events)):
+            raise ConditionFailed(f"{key}: conditional write failed: another writer changed the item")

@@ -6,14 +6,14 @@ import base64
 import json
 import zlib
 from collections.abc import Mapping
-from dataclasses import asdict, dataclass, replace
+from dataclasses import asdict, replace
 
 from quorate.contract.codec import convert, parse_object
 from quorate.contract.inventory import SCHEMA
-from quorate.contract.items import DOCUMENT, INVENTORY_ITEM, ITEM_KEY
+from quorate.contract.items import INVENTORY_ITEM
 from quorate.errors import Unknown
-from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.cloud.errors import ConditionFailed
+from quorate.swarm.cloud.table import Table
 from quorate.swarm.state.inventories import NodeInventory
 
 MAX_BYTES = 300_000  # DynamoDB limits an item to 400 KB
@@ -21,32 +21,22 @@ MAX_JSON_BYTES = 20_000_000
 LISTS = ("data", "replicated", "disposable")
 
 
-@dataclass(frozen=True)
-class InventoryStore:
+class InventoryStore(Table):
     """One compressed item for all nodes. Both methods raise what `Aws` raises."""
 
-    aws: Aws
-    table: str
-
     def load(self) -> dict[str, NodeInventory]:
-        item = self.aws.get_item(self.table, INVENTORY_ITEM)
         try:
-            return {} if item is None else decode(item.get(DOCUMENT, {}).get("S", ""))
+            return self.read_item(INVENTORY_ITEM, decode) or {}
         except ValueError as error:
             raise Unknown(f"{error}. Delete the item {INVENTORY_ITEM} from table {self.table}") from error
 
     def save(self, nodes: Mapping[str, NodeInventory], epoch: int) -> None:
         """Replace the item, unless a later leader has written it."""
-        number = {"N": str(epoch)}
-        item = {ITEM_KEY: {"S": INVENTORY_ITEM}, "number": number, DOCUMENT: {"S": encode(nodes)}}
-        condition = "attribute_not_exists(id) OR #n <= :n"
-        try:
-            self.aws.put_item(self.table, item, condition, {"#n": "number"}, {":n": number})
-        except ConditionFailed as error:
+        if not self.write_fenced(INVENTORY_ITEM, encode(nodes), epoch):
             raise ConditionFailed(
                 "a newer leader has written them. If this persists, the epoch item was deleted or edited: "
                 f"delete the item {INVENTORY_ITEM} from table {self.table}"
-            ) from error
+            )
 
 
 def encode(nodes: Mapping[str, NodeInventory]) -> str:

@@ -3,12 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from contextlib import suppress
-from dataclasses import dataclass
 from time import time
 
-from quorate.contract.items import DOCUMENT, ITEM_KEY
-from quorate.contract.node_reports import EXPIRES, KEEP_SECONDS
 from quorate.contract.restore import (
     REJOIN_PREFIX,
     RESTORE_PROGRESS_ITEM,
@@ -17,65 +13,31 @@ from quorate.contract.restore import (
     RestoreRequest,
     WorkerReport,
 )
-from quorate.errors import Unknown
-from quorate.swarm.cloud.aws import Aws
-from quorate.swarm.cloud.errors import ConditionFailed
-
-BATCH_ITEMS = 100  # the BatchGetItem limit
+from quorate.swarm.cloud.table import NO_ITEM, Table, when
 
 
-@dataclass(frozen=True)
-class RestoreTable:
+class RestoreTable(Table):
     """Every method raises what `Aws` raises. `own_arn` is the ARN of the calling instance."""
 
-    aws: Aws
-    table: str
-
     def request(self) -> RestoreRequest | None:
-        document = self._document(RESTORE_REQUEST_ITEM)
-        return None if document is None else RestoreRequest.from_json(document)
+        return self.read_item(RESTORE_REQUEST_ITEM, RestoreRequest.from_json)
 
     def progress(self) -> RestoreProgress | None:
-        document = self._document(RESTORE_PROGRESS_ITEM)
-        return None if document is None else RestoreProgress.from_json(document)
+        return self.read_item(RESTORE_PROGRESS_ITEM, RestoreProgress.from_json)
 
     def write_progress(self, progress: RestoreProgress, after: RestoreProgress | None) -> bool:
         """Write the progress unless another attempt has replaced `after`. Return whether it was written."""
-        item = {
-            ITEM_KEY: {"S": RESTORE_PROGRESS_ITEM},
-            "attempt": {"S": progress.attempt},
-            DOCUMENT: {"S": progress.to_json()},
-        }
         # Accepting the new ID makes it safe to repeat a write whose response was lost.
-        condition = "attribute_not_exists(id) OR #attempt = :old OR #attempt = :new"
-        values = {":old": {"S": (after or progress).attempt}, ":new": {"S": progress.attempt}}
-        try:
-            self.aws.put_item(self.table, item, condition, {"#attempt": "attempt"}, values)
-        except ConditionFailed:
-            return False
-        return True
+        old, new = (after or progress).attempt, progress.attempt
+        condition = when(f"{NO_ITEM} OR #attempt = :old OR #attempt = :new", old=old, new=new)
+        return self.write(RESTORE_PROGRESS_ITEM, condition, attempt=new, document=progress.to_json())
 
     def write_worker_report(self, own_arn: str, report: WorkerReport) -> None:
-        item = {
-            ITEM_KEY: {"S": f"{REJOIN_PREFIX}{own_arn}"},
-            EXPIRES: {"N": str(int(time()) + KEEP_SECONDS)},
-            DOCUMENT: {"S": report.to_json()},
-        }
-        self.aws.put_item(self.table, item, None)
+        self.write_expiring(REJOIN_PREFIX + own_arn, report.to_json(), time())
 
     def worker_reports(self, own_arn: str, instances: Sequence[str]) -> dict[str, WorkerReport]:
         """Return the reports by instance ID. A malformed report counts as missing."""
         prefix = f"{REJOIN_PREFIX}{own_arn.rpartition('/')[0]}/"
-        reports = {}
-        for start in range(0, len(instances), BATCH_ITEMS):
-            keys = [prefix + instance for instance in instances[start : start + BATCH_ITEMS]]
-            for key, item in self.aws.get_items(self.table, keys).items():
-                with suppress(Unknown):
-                    reports[key.removeprefix(prefix)] = WorkerReport.from_json(
-                        item.get(DOCUMENT, {}).get("S", "")
-                    )
-        return reports
-
-    def _document(self, name: str) -> str | None:
-        item = self.aws.get_item(self.table, name)
-        return None if item is None else str(item.get(DOCUMENT, {}).get("S", ""))
+        return self.read_valid(
+            {prefix + instance: instance for instance in instances}, WorkerReport.from_json
+        )

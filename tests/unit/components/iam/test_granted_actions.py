@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import json
+import re
 from pathlib import Path
 from typing import Any
 
@@ -16,6 +17,7 @@ from quorate.operations.image.bundle import OPERATOR_ONLY
 ROOT = Path(__file__).resolve().parents[4]
 PACKAGE = ROOT / "infra/quorate"
 GATEWAY = PACKAGE / "swarm/cloud/aws.py"
+TABLE_CLIENT = PACKAGE / "swarm/cloud/table.py"
 INGRESS_CHECK = PACKAGE / "operations/cluster/ingress/load_balancers.py"
 
 # Parameter Store uses the key in the caller's name:
@@ -39,9 +41,11 @@ OF_INGRESS_CHECK = {
 
 def called(*files: Path) -> set[str]:
     """Return every action that these files call, or by default the agent's gateway."""
+    if not files:
+        return called(GATEWAY, TABLE_CLIENT) - {"dynamodb:DeleteItem"}
     texts = {
         node.attr if isinstance(node, ast.Attribute) else node.value
-        for file in files or (GATEWAY,)
+        for file in files
         for node in ast.walk(ast.parse(file.read_text()))
         if isinstance(node, ast.Attribute) or (isinstance(node, ast.Constant) and isinstance(node.value, str))
     }
@@ -82,6 +86,12 @@ def test_managers_are_granted_every_call_of_the_agent_and_no_other(deploy: Any) 
     )
 
 
+def test_node_code_deletes_no_table_item() -> None:
+    files = {*(PACKAGE / "agent").rglob("*.py"), *(PACKAGE / "swarm").rglob("*.py")} - {TABLE_CLIENT}
+    deletion = re.compile(r"\.(delete_item|swap)\(|\.delete\(.*(_ITEM|when\()")
+    assert [file for file in files if deletion.search(file.read_text())] == []
+
+
 def test_workers_are_granted_only_calls_of_the_agent(deploy: Any) -> None:
     assert granted(deploy, "worker-general") < called()
 
@@ -89,9 +99,11 @@ def test_workers_are_granted_only_calls_of_the_agent(deploy: Any) -> None:
 def test_operators_are_granted_exactly_the_calls_of_commands_and_playbooks(deploy: Any) -> None:
     files = [*(PACKAGE / "operations/cluster").rglob("*.py"), *(ROOT / "ansible").rglob("*.py")]
     files.remove(INGRESS_CHECK)
+    assert not any("set_attributes" in file.read_text() for file in files)
     assert called(INGRESS_CHECK) == OF_INGRESS_CHECK
     # The inventory plugin describes instances. GetCallerIdentity needs no permission.
     needed = (called(*files) | {"ec2:DescribeInstances"}) - {"sts:GetCallerIdentity"}
+    needed |= called(TABLE_CLIENT) - {"dynamodb:UpdateItem"}
     recovery = json.loads(deploy().outputs["recoveryPolicy"])["Statement"]
     assert any("ec2:TerminateInstances" in statement["Action"] for statement in recovery)
     needed.remove("ec2:TerminateInstances")

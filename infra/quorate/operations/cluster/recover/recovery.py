@@ -21,7 +21,6 @@ from quorate.contract.recovery import (
 )
 from quorate.contract.reports import OLD_SECONDS, Report
 from quorate.errors import Unknown
-from quorate.operations.cluster.documents import Documents
 from quorate.operations.cluster.managers.stored_volumes import require_consent
 from quorate.operations.cluster.recover.choose import (
     AwaitingReports,
@@ -53,7 +52,6 @@ class Recovery:
         delete_volumes: Collection[str] | None = None,
     ) -> None:
         self._table, self._progress, self._delete_volumes = table, progress, delete_volumes
-        self._documents = Documents(table)
         self._ec2 = table.session.client("ec2", config=CALLS)
         self._autoscaling = table.session.client("autoscaling", config=CALLS)
         _, partition, _, _, account, *_ = table.caller().split(":")
@@ -62,7 +60,7 @@ class Recovery:
 
     def observe(self) -> Outage:
         """Read the cluster's state. Raises Unknown."""
-        request = self._documents.read(RECOVER_ITEM, RecoverRequest.from_json)
+        request = self._table.read_item(RECOVER_ITEM, RecoverRequest.from_json)
         if (report := self._table.report()) is None or not report.managers:
             raise Unknown("no leader has ever reported the managers. Run `quorate cluster status`")
         self._earlier = self._earlier or report
@@ -105,7 +103,7 @@ class Recovery:
                 self._ec2.terminate_instances(InstanceIds=list(plan.terminate))
         self._wait(f"{plan.survivor} to lead", lambda: self._leads(request), deadline)
         self._wait("the steward to replace the lost managers", self._is_healthy, deadline)
-        self._documents.swap(RECOVER_ITEM, request.to_json(), None)
+        self._table.swap(RECOVER_ITEM, request.to_json(), None)
 
     def _confirm(self, plan: RecoveryPlan) -> Outage:
         """Check that the plan still applies, because the operator's confirmation may have taken a while."""
@@ -124,9 +122,7 @@ class Recovery:
             if same and set(plan.terminate) <= set(previous.others):
                 return previous
         request = RecoverRequest(secrets.token_hex(8), plan.survivor, log.term, log.index, plan.terminate)
-        if not self._documents.swap(
-            RECOVER_ITEM, previous.to_json() if previous else None, request.to_json()
-        ):
+        if not self._table.swap(RECOVER_ITEM, previous.to_json() if previous else None, request.to_json()):
             raise RecoverFailed(
                 RecoverCode.SUPERSEDED, "another recovery has just begun. Run the command again to follow it"
             )
@@ -170,7 +166,7 @@ class Recovery:
 
     def _survivor(self, instance: str) -> SurvivorReport | None:
         item = survivor_item(node_report_item(*self._location, instance))
-        return self._documents.read(item, SurvivorReport.from_json)
+        return self._table.read_item(item, SurvivorReport.from_json)
 
     def _managers(self) -> dict[str, Instance]:
         """List by tag, which includes instances that were detached from their groups."""

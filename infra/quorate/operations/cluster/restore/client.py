@@ -8,12 +8,9 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from botocore.exceptions import ClientError
-
 from quorate.contract.cluster_names import TAG_CLUSTER, TAG_PREFIX
-from quorate.contract.items import CLAIM_ITEM, DOCUMENT, ITEM_KEY, REQUEST_ID
+from quorate.contract.items import CLAIM_ITEM, ITEM_KEY
 from quorate.contract.plan import Plan
-from quorate.contract.requests import Request
 from quorate.contract.restore import (
     RESTORE_PROGRESS_ITEM,
     RESTORE_REQUEST_ITEM,
@@ -21,12 +18,13 @@ from quorate.contract.restore import (
     RestoreRequest,
 )
 from quorate.errors import Unknown
-from quorate.operations.cluster.request_table import CALLS, CONDITION_FAILED, RequestTable, asking
+from quorate.operations.cluster.request_table import CALLS, RequestTable, asking
 from quorate.swarm.backup.store import S3_CALLS, BackupStore
 from quorate.swarm.cloud.aws import FILTER_VALUES, read_group, read_instance
 from quorate.swarm.cloud.dynamodb import RECOVERY_HINT, TableItems
 from quorate.swarm.cloud.errors import require_field
 from quorate.swarm.cloud.instance_lookup import describe_existing
+from quorate.swarm.cloud.table import NO_ITEM, when
 from quorate.swarm.cloud.zone_outage import is_zone_outage
 from quorate.swarm.state.fencing import Survivors, find_survivors
 from quorate.swarm.state.snapshot import Claim, Group
@@ -41,46 +39,28 @@ class RestoreClient(RequestTable):
         return plan
 
     def claim(self) -> Claim | None:
-        with asking(f"dynamodb GetItem in {self._table}", self._not_found):
-            key = {ITEM_KEY: {"S": CLAIM_ITEM}}
-            item = self._dynamodb.get_item(TableName=self._table, Key=key, ConsistentRead=True).get("Item")
+        item = self.get(CLAIM_ITEM)
         return TableItems({CLAIM_ITEM: item} if item else {}).claim()
 
     def restore_request(self) -> RestoreRequest | None:
         try:
-            return self._read(RESTORE_REQUEST_ITEM, RestoreRequest.from_json)
+            return self.read_item(RESTORE_REQUEST_ITEM, RestoreRequest.from_json)
         except Unknown as error:
             if "AccessDenied" not in str(error):
                 raise
             raise Unknown(f"{error}. A restore requires the stack's `recoveryPolicy`") from error
 
     def progress(self) -> RestoreProgress | None:
-        return self._read(RESTORE_PROGRESS_ITEM, RestoreProgress.from_json)
+        return self.read_item(RESTORE_PROGRESS_ITEM, RestoreProgress.from_json)
 
     def post_restore(self, request: RestoreRequest, after: RestoreRequest | None) -> bool:
         """Write a request unless another one has replaced `after`. Return whether it was written."""
-        with asking(f"dynamodb PutItem in {self._table}", self._not_found):
-            try:
-                self._dynamodb.put_item(
-                    TableName=self._table,
-                    Item={
-                        ITEM_KEY: {"S": RESTORE_REQUEST_ITEM},
-                        REQUEST_ID: {"S": request.id},
-                        DOCUMENT: {"S": request.to_json()},
-                    },
-                    ConditionExpression="attribute_not_exists(id) OR #request = :last",
-                    ExpressionAttributeNames={"#request": REQUEST_ID},
-                    ExpressionAttributeValues={":last": {"S": (after or request).id}},
-                )
-            except ClientError as error:
-                if error.response["Error"]["Code"] == CONDITION_FAILED:
-                    return False
-                raise
-        return True
+        condition = when(f"{NO_ITEM} OR #request = :last", last=(after or request).id)
+        return self.write(RESTORE_REQUEST_ITEM, condition, request=request.id, document=request.to_json())
 
     def close_restore(self, request: RestoreRequest) -> None:
         """Delete a completed request. While it exists, the command resumes it."""
-        self._delete(Request(request.id, "restore"), RESTORE_REQUEST_ITEM)
+        self.delete(RESTORE_REQUEST_ITEM, when("#request = :id", id=request.id))
 
     def withdraw_command(self) -> str:
         """Return the shell command that deletes the request."""
