@@ -14,6 +14,7 @@ if TYPE_CHECKING:
     from quorate.errors import QuorateError
     from quorate.layout import Verdict, ZoneView
     from quorate.settings import Region, Settings
+    from quorate.swarm.state.services import ServiceTask, SwarmService
 
 
 def gate(members: int, reachable: int, target: str, view: ZoneView | None = None) -> Verdict:
@@ -56,3 +57,10 @@ def replacement_variables(arguments: Any) -> dict[str, Any]:
         "force": getattr(arguments, "force", False),
         **volume_consent(arguments),
     }
+
+
+def completed_slots(service: SwarmService, tasks: list[ServiceTask]) -> set[int]:
+    """Use `quorate.swarm.state.service_state.service_state`."""
+    from quorate.swarm.state.service_state import Phase, service_state
+
+    return {slot.task.slot for slot in service_state(service, tasks).slots if slot.phase is Phase.FINISHED}

@@ -513,6 +513,7 @@ MOVED_NAMES: dict[str, dict[str, str]] = {
         "PlannedSlot": "quorate.contract.plan",
         "read_plan": "quorate.contract.plan",
     },
+    "quorate.swarm.state.task_progress": {"completed_slots": "quorate.compat.deprecated"},
     "quorate_lab.balancing.balancer_service": {"LOOK_SECONDS": ":POLL_SECONDS"},
     "quorate_lab.cli.__main__": {
         "up": "quorate_lab.cli.up",

@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 
-from quorate.swarm.state.service_state import Phase, service_state, task_error
+from quorate.swarm.state.service_state import service_state, task_error
 from quorate.swarm.state.services import Leaving, ServiceTask, SwarmService, Workload, fate_on_drain
 from quorate.swarm.state.snapshot import Node
 
@@ -41,11 +41,6 @@ def served_slots(service: SwarmService, tasks: Sequence[ServiceTask]) -> int:
     ignored = fate_on_drain(service)[0] is Leaving.ENDS
     slots = service_state(service, tasks).slots
     return sum(slot.phase.healthy or (ignored and slot.task.stays) for slot in slots)
-
-
-def completed_slots(service: SwarmService, tasks: Sequence[ServiceTask]) -> set[int]:
-    """Return the slots whose task has exited with code 0 under a policy that does not restart it."""
-    return {slot.task.slot for slot in service_state(service, tasks).slots if slot.phase is Phase.FINISHED}
 
 
 def describe_refusal(
