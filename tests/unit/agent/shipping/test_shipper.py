@@ -13,7 +13,7 @@ from quorate.agent.shipping.shipper import Shipper
 from quorate.cli.cluster import events as command
 from quorate.contract.events import EVENTS_PREFIX, Event, EventKind
 from quorate.contract.user_data import UNSET
-from quorate.operations.cluster import events
+from quorate.operations import waiting
 from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.cloud.errors import ConditionFailed
 from quorate.swarm.cloud.event_table import EventTable
@@ -132,7 +132,7 @@ def test_follow_prints_each_event_once_even_if_it_is_stored_late(table, show, ca
             raise KeyboardInterrupt
         table.append(pending.pop())
 
-    monkeypatch.setattr(events, "time", SimpleNamespace(sleep=sleep))
+    monkeypatch.setattr(waiting, "time", SimpleNamespace(sleep=sleep, monotonic=time.monotonic))
     with pytest.raises(KeyboardInterrupt):
         show("--follow", "--json")
 
