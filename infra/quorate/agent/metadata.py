@@ -96,12 +96,20 @@ class Metadata:
 
     def node_report_item(self) -> str:
         """Return the ID of the table item that only this instance may write."""
+        return node_report_item(*self._arn_fields())
+
+    def instance_arn(self) -> str:
+        """Return the ARN that policies know as `ec2:SourceInstanceARN`."""
+        return "arn:{}:ec2:{}:{}:instance/{}".format(*self._arn_fields())
+
+    def _arn_fields(self) -> list[str]:
+        """Return the partition, region, account and instance ID."""
         try:
             document = json.loads(self._text("dynamic/instance-identity/document"))
             place = [str(document[key]) for key in ("region", "accountId", "instanceId")]
         except (KeyError, TypeError, ValueError) as error:
             raise Unknown(f"metadata: the identity document cannot be read ({error!r})") from error
-        return node_report_item(self._text("meta-data/services/partition"), *place)
+        return [self._text("meta-data/services/partition"), *place]
 
     def _text(self, path: str) -> str:
         found = (self.get(path) or b"").decode("ascii", "replace").strip()

@@ -9,6 +9,7 @@
     forecasts.py      results of `--check`
     reports.py        the leader's status report
     samples.py        task metrics that nodes serve to the leader
+    *volume*.py       durable volumes: the registry, driver options, grants and requests
     cluster_names.py  AWS resource names and tags
     labels.py         node and service labels
     port_numbers.py   ports used between nodes

@@ -31,6 +31,7 @@ class EventKind(StrEnum):
     SCALING = "scaling"
     BACKUP = "backup"
     SERVICE = "service"
+    VOLUME = "volume"
 
 
 @dataclass(frozen=True)

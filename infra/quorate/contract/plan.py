@@ -10,6 +10,7 @@ from quorate.contract.backups import BackupConfig
 from quorate.contract.cluster_names import ClusterNames
 from quorate.contract.codec import convert, parse_object
 from quorate.contract.compatibility import SCHEMA, Document, added_key, older_than, unknown_keys
+from quorate.contract.durable_volumes import DurableVolumesConfig
 from quorate.contract.hook_times import DRAIN_SECONDS
 from quorate.contract.items import DOCUMENT, ITEM_KEY, PLAN_ITEM
 from quorate.contract.listeners import DEREGISTRATION_SECONDS, PlannedListener
@@ -80,6 +81,7 @@ class Plan(Document):
     restore_from: str = added_key("", reader=3)
     monitoring: bool = added_key(False)
     pin_volumes: bool = added_key(False)
+    durable_volumes: DurableVolumesConfig | None = added_key(None)  # noqa: RUF009
 
     def zones_of(self, pool: str) -> tuple[ZoneId, ...]:
         """Return the zones of a pool: all of the cluster's, unless the pool lists its own."""

@@ -92,6 +92,27 @@ class ReportedIngress:
 
 
 @dataclass(frozen=True)
+class ReportedVolume:
+    """An active durable volume, or a name that a task waits for. Times are Unix times, or 0.
+
+    `waiting` explains why a task has not got it since `waiting_since`. `last_snapshot` is the start of the
+    latest completed snapshot, or None if the snapshots have not been read.
+    """
+
+    name: str
+    volume_id: str = ""
+    zone: str = ""
+    size: int = 0
+    instance: str = ""
+    services: tuple[str, ...] = ()
+    waiting: str = ""
+    waiting_since: float = 0.0
+    last_snapshot: float | None = None
+    overdue: bool = False
+    used_percent: int | None = None
+
+
+@dataclass(frozen=True)
 class Report(Record):
     """The cluster's state at the Unix time `at`, according to the leader's clock.
 
@@ -124,6 +145,7 @@ class Report(Record):
     """The reason code of each of `notes`, or an empty string."""
     ingress: ReportedIngress | None = None
     """None from an older leader."""
+    volumes: tuple[ReportedVolume, ...] = ()
 
     _name = "report"
     _remedy = "The leader replaces it within a minute"

@@ -67,10 +67,16 @@ class UserData(Document):
     agent_log_group: str = added_key(UNSET)
     container_log_group: str = added_key(UNSET)
     sysctls: str = added_key(UNSET, reader=4)
+    durable_volumes: str = added_key("no")
 
     @property
     def manages(self) -> bool:
         return self.role == "manager"
+
+    @property
+    def mounts_durable_volumes(self) -> bool:
+        """Whether the node runs the `quorate-ebs` plugin."""
+        return self.durable_volumes == "yes"
 
     @property
     def images_to_pull(self) -> tuple[str, ...]:

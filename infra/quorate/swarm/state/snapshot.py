@@ -7,9 +7,11 @@ from dataclasses import dataclass, field
 from functools import cached_property
 
 from quorate.contract.backups import BackupStatus
+from quorate.contract.durable_volumes import VolumeRegistry
 from quorate.contract.labels import LABEL_INSTANCE, LABEL_SLOT
 from quorate.contract.plan import Plan
 from quorate.contract.requests import Request, StewardAnswer
+from quorate.contract.volume_requests import VolumeRequest
 from quorate.contract.zone_types import NO_ZONE_ID, NO_ZONE_NAME, ZoneId, ZoneName
 from quorate.placement import Occupancy
 from quorate.swarm.state.demand import Demand
@@ -306,6 +308,9 @@ class Snapshot:
     """None without `pinVolumes`, and until the homes have been read."""
     addresses: AddressCount | None = None
     """The latest count, which may be from an earlier pass."""
+    volumes: VolumeRegistry | None = None
+    """None without `durableVolumes`, and while the registry is missing or unreadable."""
+    volume_request: VolumeRequest | None = None
 
     @property
     def own_node(self) -> Node | None:
