@@ -403,6 +403,7 @@ MOVED_NAMES: dict[str, dict[str, str]] = {
     "quorate.operations.cluster.find_cluster": {"LAB": "quorate.compat.constants"},
     "quorate.operations.cluster.follow": {"TAKEN_SECONDS": ":ACCEPT_SECONDS"},
     "quorate.operations.cluster.pools.scale": {
+        "empty_and_end": "quorate.operations.cluster.pools.termination:drain_and_terminate",
         "LOOK_SECONDS": ":POLL_SECONDS",
         "MOST_FAILED": ":MAX_FAILED",
         "foresee_end": ":forecast_termination",
@@ -440,7 +441,7 @@ MOVED_NAMES: dict[str, dict[str, str]] = {
     "quorate.operations.image.places": {"Places": ":BuildPaths", "Disk": ":NodeDisk"},
     "quorate.operations.image.retention": {"Rule": ":RetentionRule"},
     "quorate.operations.programs": {"HEARS_INTERRUPTS": "quorate.compat.constants"},
-    "quorate.placement": {"Node": ":NodeInfo", "Outcome": ":PlacementOutcome"},
+    "quorate.placement": {"Leveller": ":Rebalancer", "Node": ":NodeInfo", "Outcome": ":PlacementOutcome"},
     "quorate.placement.choose_nodes": {"MOST_REFUSED": ":MAX_REFUSED"},
     "quorate.placement.level": {"Leveller": ":Rebalancer"},
     "quorate.placement.model": {"Node": ":NodeInfo"},
@@ -455,6 +456,7 @@ MOVED_NAMES: dict[str, dict[str, str]] = {
         "WEEKDAYS": "quorate.compat.constants",
         "UNITS": "quorate.durations",
     },
+    "quorate.settings": {"LivingStack": ":DeployedStack"},
     "quorate.settings.changes.ingress": {
         "LivingBalancer": ":DeployedBalancer",
         "LivingIngress": ":DeployedIngress",
