@@ -1,0 +1,150 @@
+"""Records the table items of the Quorate on the import path, with its own writers and readers:
+
+    PYTHONPATH=TREE/infra python tests/compat/record_documents.py > tests/compat/documents/NAME.json
+
+Never edit a recording to make a test pass.
+"""
+
+import dataclasses
+import enum
+import json
+import sys
+import types
+import typing
+from collections.abc import Mapping
+from contextlib import suppress
+from importlib import import_module
+from itertools import count
+from pkgutil import resolve_name
+from types import SimpleNamespace
+
+# The reader of each format, and the dataclass that its writer takes.
+FORMATS = {
+    "quorate.agent.steward.data.store:decode": "quorate.swarm.state.inventories:NodeInventory",
+    "quorate.contract.backups:read_backup_config": "BackupConfig",
+    "quorate.contract.backups:read_backup_status": "BackupStatus",
+    "quorate.contract.backups:read_manifest": "Manifest",
+    "quorate.contract.events:read_history": "Event",
+    "quorate.contract.forecasts:read_forecast": "DrainForecast",
+    "quorate.contract.inventory:read_inventory": "LocalMount",
+    "quorate.contract.node_reports:read_node_report": "NodeReport",
+    "quorate.contract.plan:read_plan": "Plan",
+    "quorate.contract.pool_scaling:read_hold": "PoolHold",
+    "quorate.contract.recovery:read_recover_request": "RecoverRequest",
+    "quorate.contract.recovery:read_survivor_report": "SurvivorReport",
+    "quorate.contract.reports:read_report": "Report",
+    "quorate.contract.requests:read_answer": "StewardAnswer",
+    "quorate.contract.requests:read_request": "Request",
+    "quorate.contract.restore:read_restore_progress": "RestoreProgress",
+    "quorate.contract.restore:read_restore_request": "RestoreRequest",
+    "quorate.contract.restore:read_worker_report": "WorkerReport",
+    "quorate.contract.round_trips:read_round_trips": "RoundTrips",
+    "quorate.contract.scaling_reports:read_scaling_report": "ScalingReport",
+}
+CLIENTS = (
+    "quorate.swarm.cloud.dynamodb:CoordinationTable",
+    "quorate.swarm.coordination:CoordinationTable",
+    "quorate.swarm.rendezvous:Rendezvous",
+)
+
+
+def dataclass_of(reader):
+    name = FORMATS[reader]
+    return resolve_name(name if ":" in name else f"{reader.partition(':')[0]}:{name}")
+
+
+def example(kind, numbers, *, complete):
+    """Build a value whose strings and numbers all differ. Fields keep their defaults unless `complete`."""
+    origin, arguments = typing.get_origin(kind), typing.get_args(kind)
+    if dataclasses.is_dataclass(kind):
+        hints = typing.get_type_hints(kind)
+        names = [
+            field.name
+            for field in dataclasses.fields(kind)
+            if field.name not in {"schema", "ignored_keys"}
+            and (complete or field.default is field.default_factory is dataclasses.MISSING)
+        ]
+        return kind(**{name: example(hints[name], numbers, complete=complete) for name in names})
+    parts = [example(part, numbers, complete=complete) for part in arguments if part not in (..., type(None))]
+    if origin in (types.UnionType, typing.Union):
+        return parts[0]
+    if origin is not None:
+        return dict([parts]) if origin is Mapping else tuple(parts)
+    if isinstance(kind, enum.EnumMeta):
+        return list(kind)[-1]
+    number = next(numbers)
+    return {int: number, float: number + 0.5, bool: True}.get(kind, f"é{number}")
+
+
+def write(value):
+    """Serialize a value with the release's writer."""
+    match type(value).__name__:
+        case "Plan":
+            return json.loads(resolve_name("quorate.contract.plan:write_plan")(value))["document"]["S"]
+        case "Event":
+            return resolve_name("quorate.contract.events:write_history")([value])
+        case "LocalMount":
+            return resolve_name("quorate.contract.inventory:write_inventory")([value])
+        case "NodeInventory":
+            return resolve_name("quorate.agent.steward.data.store:encode")({"i-1": value})
+        case "RestoreProgress" | "RestoreRequest" | "WorkerReport":
+            return resolve_name("quorate.contract.restore:write_document")(value)
+    return value.to_json()
+
+
+def as_json(value):
+    return json.loads(json.dumps(value, default=dataclasses.asdict))
+
+
+def documents():
+    """Yield each format's reader, a document, and the value that the release reads from it."""
+    for reader in FORMATS:
+        with suppress(ImportError):  # The release predates the format.
+            for complete in (True, False):
+                document = write(example(dataclass_of(reader), count(1), complete=complete))
+                yield reader, document, resolve_name(reader)(document)
+    if not hasattr(import_module("quorate.components"), "load_settings"):
+        yield first_plan()
+
+
+def first_plan():
+    """The first release built its plan from the settings, and had no other document in the table."""
+    settings = resolve_name("quorate.settings:Settings").model_validate(
+        {
+            "managers": 3,
+            "survive": "zone",
+            "zones": ["use1-az1", "use1-az2", "use1-az4"],
+            "image": "ami-12345678",
+        }
+    )
+    naming = resolve_name("quorate.components.naming:Naming")("shop", "prod")
+    slots = resolve_name("quorate.layout:slots")(settings.zones, settings.spread)
+    document = json.dumps(
+        resolve_name("quorate.components.documents:plan")(naming, settings, "r", slots, "key")
+    )
+    return (
+        "quorate.contract.plan:read_plan",
+        document,
+        resolve_name("quorate.swarm.rendezvous:read_plan")(document),
+    )
+
+
+def coordination_items():
+    """Return the claims and the epoch that the release's client writes. They are not JSON documents."""
+    items = []
+    aws = SimpleNamespace(get_item=lambda *_: None, put_item=lambda _table, item, *_: items.append(item))
+    for path in CLIENTS:
+        with suppress(ImportError):
+            client = resolve_name(path)
+            break
+    table, claim = client(aws, "shop"), sys.modules[client.__module__].Claim
+    table.create_claim(claim("CREATING", owner="i-1", nonce="n", expiry=100.0))
+    table.publish_addresses(claim("READY", cluster_id="c", addresses=("10.0.0.1:2377",)))
+    table.take_epoch("node")
+    return items
+
+
+if __name__ == "__main__":
+    rows = [{"reader": row[0], "document": row[1], "value": row[2]} for row in documents()]
+    lines = ",\n".join(json.dumps(as_json(row)) for row in rows)
+    sys.stdout.write(f'{{"items": {json.dumps(coordination_items())},\n"documents": [\n{lines}\n]}}\n')
