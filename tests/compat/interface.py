@@ -130,7 +130,7 @@ def config_keys():
 
 
 def json_keys(module):
-    """Map each function that builds a JSON document to the keys that it spells out.
+    """Map each function that builds a JSON document to the keys that appear in it as literals.
 
     Most commands need a cluster to print theirs. Documents made from dataclasses are covered by signatures.
     """

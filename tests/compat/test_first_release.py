@@ -19,7 +19,7 @@ def saved(name):
 
 
 @pytest.mark.parametrize("name", sorted(file.stem for file in MOVE_FILES.iterdir()))
-def test_a_saved_move_can_be_followed_to_its_end(name):
+def test_every_step_of_a_saved_move_file_passes_verification(name):
     document = saved(name)
     plan = read_move(document)
     assert plan.to_json()["steps"] == document["steps"]
@@ -48,7 +48,7 @@ def test_zone_names_may_contain_spaces(call, capsys):
     assert '"Rack 1"' in capsys.readouterr().out
 
 
-def test_gate_takes_up_or_down():
+def test_the_deprecated_gate_function_accepts_only_up_or_down():
     assert layout.gate(3, 2, "down").allowed
     assert not layout.gate(3, 2, target="up").allowed
     with pytest.raises(layout.LayoutError, match="invalid target"):
@@ -66,7 +66,7 @@ def test_without_zone_takes_lists_or_an_occupancy():
     assert placement.without_zone(placement.Occupancy(nodes, services, tasks), zone="a") == (outcome,)
 
 
-def test_settled_returns_a_pair_and_refused_returns_the_error(monkeypatch):
+def test_deprecated_component_functions_keep_their_return_values(monkeypatch):
     import pulumi
 
     from quorate import components
@@ -77,7 +77,7 @@ def test_settled_returns_a_pair_and_refused_returns_the_error(monkeypatch):
     assert (type(error), str(error)) == (pulumi.RunError, "no zones")
 
 
-def test_a_journal_that_overrides_say_sees_every_line(capsys):
+def test_a_journal_subclass_that_overrides_say_receives_every_log_line(capsys):
     lines = []
 
     class Recorder(Journal):

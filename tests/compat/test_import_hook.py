@@ -82,7 +82,7 @@ def test_current_paths_do_not_load_the_tables(python):
     assert python("-c", code + "print([m for m in sys.modules if 'quorate.compat.' in m])") == "[]"
 
 
-def test_every_row_resolves_and_no_file_hides_one():
+def test_every_alias_resolves_and_no_module_shadows_one():
     for old in MOVED_MODULES:
         for path in (old, *successors(old)):
             assert import_module(path).__name__ == current_path(path)

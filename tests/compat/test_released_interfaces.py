@@ -83,7 +83,7 @@ def test_json_fields_of_the_planner_are_kept(release):
         assert set(fields.split()) <= interface.layout_fields(call), call
 
 
-def test_the_fields_of_each_other_document_are_still_spelled_out_in_one_module(release):
+def test_the_keys_of_each_released_json_document_still_appear_in_one_module(release):
     roots = [Path(import_module(package).__path__[0]) for package in ("quorate", "quorate_lab")]
     pattern = re.compile(r'(?<=")[\w:-]+(?=")|(?<=    )\w+(?=: )')  # a string or a dataclass field
     modules = [set(pattern.findall(file.read_text())) for root in roots for file in root.rglob("*.py")]

@@ -1,4 +1,4 @@
-"""A group's name leads back to its slot or pool, also when the plan does not name it any more."""
+"""A group's name identifies its slot or pool, even after the group is removed from the plan."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from quorate.layout import slots
 NAMES = ClusterNames("quorate-lab")
 
 
-def test_the_group_of_a_slot_or_a_pool_leads_back_to_it() -> None:
+def test_a_group_name_identifies_its_slot_or_pool() -> None:
     for slot in slots(("use1-az1", "use1-az4"), (2, 1)):
         assert NAMES.slot_or_pool(NAMES.slot_group(slot.name)) == (slot.name, None)
     for pool in ("general", "manager-like", "worker-2"):
@@ -21,11 +21,11 @@ def test_the_group_of_a_slot_or_a_pool_leads_back_to_it() -> None:
 
 
 @pytest.mark.parametrize("group", ["", "quorate-lab", "quorate-lab-", "quorate-lab-other", "web-worker-a"])
-def test_another_group_belongs_to_no_slot_and_no_pool(group: str) -> None:
+def test_an_unrelated_group_has_no_slot_or_pool(group: str) -> None:
     assert NAMES.slot_or_pool(group) == (None, None)
 
 
-def test_a_plan_names_the_groups_of_what_has_left_it() -> None:
+def test_a_plan_resolves_the_groups_of_removed_slots_and_pools() -> None:
     plan = read_plan((Path(__file__).parent / "reader_1/plan.json").read_text())
     slots = ("manager-use1-az1-1", None), ("manager-use1-az6-1", None)
     for slot, pool in (*slots, (None, "batch"), (None, "gone")):

@@ -1,4 +1,4 @@
-"""The plan carries the load balancers' listeners, and agents that know nothing of them go on reading it."""
+"""The plan includes the load balancers' listeners, and remains readable by agents that predate them."""
 
 from __future__ import annotations
 
@@ -27,19 +27,19 @@ WEB = {
 }
 
 
-def test_listeners_are_read_whole_and_keep_no_older_reader_from_acting() -> None:
+def test_listeners_round_trip_and_do_not_require_a_newer_reader() -> None:
     document = PLAN | {"listeners": [WEB], "deregistration_seconds": 5}
     written = json.loads(json.dumps(read_plan(json.dumps(document)).to_json()))
     assert written == document and "requires" not in written
 
 
-def test_a_group_has_the_listeners_that_name_it() -> None:
+def test_listeners_are_looked_up_by_auto_scaling_group() -> None:
     plan = read_plan(json.dumps(PLAN | {"listeners": [WEB]}))
     assert [one.name for one in plan.listeners_of("shop-worker-front")] == ["web"]
     assert plan.listeners_of("shop-worker-batch") == ()
 
 
-def test_a_listener_without_its_target_group_is_no_plan() -> None:
-    lacking = {key: value for key, value in WEB.items() if key != "target_group"}
+def test_a_plan_is_rejected_if_a_listener_has_no_target_group() -> None:
+    incomplete = {key: value for key, value in WEB.items() if key != "target_group"}
     with pytest.raises(Failed, match=r"cannot be read .*target_group"):
-        read_plan(json.dumps(PLAN | {"listeners": [lacking]}))
+        read_plan(json.dumps(PLAN | {"listeners": [incomplete]}))

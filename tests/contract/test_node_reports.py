@@ -1,4 +1,4 @@
-"""Reports of nodes: any node may write anything into its own, and operators read it."""
+"""Node reports are untrusted: a node can write any content to its report, which operators display."""
 
 from __future__ import annotations
 
@@ -10,12 +10,12 @@ from quorate.contract.node_reports import NodeReport, node_report_item, read_nod
 from quorate.errors import Unknown
 
 
-def test_a_report_is_read_as_it_was_written() -> None:
+def test_a_node_report_round_trips() -> None:
     report = NodeReport(1_797_900_000.5, "the engine did not answer", free_disk=3, free_inodes=81)
     assert read_node_report(report.to_json()) == report
 
 
-def test_a_report_cannot_move_the_cursor_or_fill_the_screen_of_its_reader() -> None:
+def test_a_reported_failure_is_truncated_and_loses_control_characters() -> None:
     written = {"at": 1, "failure": "\x1b[2Jall is well\r\n" + 5000 * "x", "free_disk": 50, "free_inodes": 50}
     failure = read_node_report(json.dumps(written)).failure
     assert failure.startswith(" [2Jall is well  x") and failure.isprintable()
@@ -23,12 +23,12 @@ def test_a_report_cannot_move_the_cursor_or_fill_the_screen_of_its_reader() -> N
 
 
 @pytest.mark.parametrize("written", ["[]", "no JSON", "{}", '{"at": "now", "failure": "", "free_disk": 1}'])
-def test_what_is_no_report_is_unknown(written: str) -> None:
+def test_a_malformed_report_raises_unknown(written: str) -> None:
     with pytest.raises(Unknown, match="node report"):
         read_node_report(written)
 
 
-def test_an_item_is_named_as_the_policies_name_it() -> None:
+def test_a_report_item_id_contains_the_instance_arn_that_iam_policies_match() -> None:
     """The key `ec2:SourceInstanceARN` is the instance's ARN (service authorization reference, Amazon EC2)."""
     item = node_report_item("aws-cn", "cn-north-1", "123456789012", "i-1")
     assert item == "report#arn:aws-cn:ec2:cn-north-1:123456789012:instance/i-1"

@@ -1,4 +1,4 @@
-"""A node reads its user-data: what it accepts, and what it says of a document that it refuses."""
+"""Parsing of user data: the documents that a node accepts, and its error messages for the others."""
 
 from __future__ import annotations
 
@@ -34,14 +34,14 @@ def body(document: Any) -> bytes:
     return json.dumps(document).encode()
 
 
-def test_a_manager_and_a_worker_are_understood() -> None:
+def test_manager_and_worker_user_data_is_parsed() -> None:
     assert read_user_data(body(MANAGER)).manages
     worker = read_user_data(body(WORKER))
     assert not worker.manages and worker.pool == "general" and worker.slot is None
 
 
 @pytest.mark.parametrize(
-    ("document", "words"),
+    ("document", "expected_text"),
     [
         (b"", "it is empty"),
         (b"#!/bin/sh\necho hello\n", "invalid JSON"),
@@ -76,14 +76,14 @@ def test_a_manager_and_a_worker_are_understood() -> None:
         (body(MANAGER | {"cluster": "x" * LIMIT}), f"at most {LIMIT}"),
     ],
 )
-def test_what_cannot_be_used_is_refused_in_one_line_with_reason_and_next_step(
-    document: bytes, words: str
+def test_invalid_user_data_gives_a_one_line_error_with_reason_and_next_step(
+    document: bytes, expected_text: str
 ) -> None:
     with pytest.raises(UsageError) as refusal:
         read_user_data(document)
-    said = str(refusal.value)
-    assert words in said and "\n" not in said and len(said) < 400
-    assert said.startswith("user-data: ") and "Run `pulumi up`" in said
+    message = str(refusal.value)
+    assert expected_text in message and "\n" not in message and len(message) < 400
+    assert message.startswith("user-data: ") and "Run `pulumi up`" in message
 
 
 JSON = st.recursive(
@@ -93,16 +93,16 @@ JSON = st.recursive(
 
 
 @given(st.binary(max_size=200) | JSON.map(body))
-def test_anything_else_is_refused_without_a_traceback(document: bytes) -> None:
+def test_arbitrary_input_is_rejected_with_a_one_line_usage_error(document: bytes) -> None:
     with pytest.raises(UsageError) as refusal:
         read_user_data(document)
     assert "\n" not in str(refusal.value)
 
 
-def test_a_document_of_another_schema_still_names_the_group_whose_hook_is_abandoned() -> None:
+def test_the_group_name_is_extracted_even_if_the_schema_is_unsupported() -> None:
     assert group_in(json.dumps(MANAGER | {"schema": 2, "more": []}).encode()) == MANAGER["group"]
 
 
 @pytest.mark.parametrize("body", [b"", b"\xff", b"[]", b'"group"', b"{}", b'{"group": 3}', b"[" * 100_000])
-def test_a_document_without_a_group_names_none(body: bytes) -> None:
+def test_the_group_name_is_empty_if_the_document_has_no_valid_group(body: bytes) -> None:
     assert group_in(body) == ""

@@ -13,7 +13,7 @@ from collections.abc import Mapping
 
 from hypothesis import strategies as st
 
-ODD_TEXTS = (
+MALFORMED_TEXTS = (
     *("", " ", "\n", "\0", "²", "٣", "-1", "0", "1_0", "nan", "inf", "-inf", "1e999", "9" * 30, "9" * 400),
     *(
         "9" * 5000,
@@ -32,7 +32,7 @@ ODD_TEXTS = (
         "\x1b[0m",
     ),
 )
-ODD_VALUES = (
+MALFORMED_VALUES = (
     None,
     True,
     -1,
@@ -68,7 +68,7 @@ def example_of(kind):
 
 
 def _changed(value):
-    yield from ODD_VALUES
+    yield from MALFORMED_VALUES
     if isinstance(value, dict):
         for key, inner in value.items():
             yield {other: kept for other, kept in value.items() if other != key}
@@ -78,20 +78,20 @@ def _changed(value):
 
 
 def single_faults(valid):
-    """Yield the text with each JSON value, or else each word, replaced by each odd one."""
-    yield from ODD_TEXTS
+    """Yield copies of the text in which one JSON value is malformed, or one word if it is not JSON."""
+    yield from MALFORMED_TEXTS
     if valid.startswith("{"):
         yield from map(json.dumps, _changed(json.loads(valid)))
     else:
         for word in re.finditer(r"\w+", valid):
-            yield from (valid[: word.start()] + odd + valid[word.end() :] for odd in ODD_TEXTS)
+            yield from (valid[: word.start()] + fault + valid[word.end() :] for fault in MALFORMED_TEXTS)
 
 
 @st.composite
 def random_edits(draw, text):
-    """Draw the text with a few stretches, or all of it, replaced."""
+    """Draw a copy of the text in which up to three substrings, or the entire text, are replaced."""
     for _ in range(draw(st.integers(1, 3))):
         start = draw(st.integers(0, len(text)))
         end = start + draw(st.sampled_from([0, 1, 3, len(text)]))
-        text = text[:start] + draw(st.text() | st.sampled_from(ODD_TEXTS)) + text[end:]
+        text = text[:start] + draw(st.text() | st.sampled_from(MALFORMED_TEXTS)) + text[end:]
     return text
