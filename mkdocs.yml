@@ -7,6 +7,21 @@ theme:
   name: readthedocs
   highlightjs: false  # It would be loaded from a CDN.
 extra_css: [style.css]
+plugins:
+  - search
+  - mkdocstrings:
+      handlers:
+        python:
+          paths: [infra, lab]
+          options:
+            docstring_options: {warn_missing_types: false}
+            docstring_section_style: list
+            heading_level: 3
+            members_order: source
+            merge_init_into_class: true
+            show_bases: false
+            show_root_heading: true
+            show_source: false
 markdown_extensions:
   - toc: {permalink: true}
 
@@ -49,6 +64,7 @@ nav:
       - reference/limits.md
       - reference/cli.md
       - reference/configuration.md
+      - reference/python.md
       - reference/planner.md
       - reference/other-systems.md
       - reference/iam.md

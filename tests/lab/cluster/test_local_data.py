@@ -1,4 +1,4 @@
-"""On real engines, nodes report their data, and scale-in and zone rebalancing leave it alone."""
+"""On real engines, nodes report their data, and scale-in and zone balancing leave it alone."""
 
 from collections import Counter
 

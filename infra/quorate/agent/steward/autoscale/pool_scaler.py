@@ -1,6 +1,6 @@
 """Read the inputs for `pool_rules.py`, wake the leader for pending tasks, and report the outcome.
 
-No calls are made unless a pool has `autoscale` or is being rebalanced.
+No calls are made unless a pool has `autoscale` or its zones are being balanced.
 """
 
 from __future__ import annotations

@@ -6,7 +6,8 @@ from collections.abc import Iterator, Sequence
 
 from quorate.agent.steward.ingress.targets_view import TargetsView
 from quorate.agent.steward.state.view import ClusterView
-from quorate.contract.requests import KINDS, PORTS, SCHEMA, UNPIN, ReasonCode, Request, RequestRefused
+from quorate.contract.codec import SCHEMA
+from quorate.contract.requests import KINDS, PORTS, UNPIN, ReasonCode, Request, RequestRefused
 from quorate.errors import Refused
 from quorate.swarm.state.snapshot import Node
 
