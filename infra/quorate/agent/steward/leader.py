@@ -282,7 +282,14 @@ class Leader:
             self._observer.aws.resend_polls = plan.monitoring  # offsets the CPU time of publishing
             reporter = self._reporter
             self._monitor.leads(
-                LeaderPass(snapshot, plan, reporter.services_below_count, reporter.writable, reporter.reports)
+                LeaderPass(
+                    snapshot,
+                    plan,
+                    reporter.services_below_count,
+                    reporter.writable,
+                    reporter.reports,
+                    reporter.crash_looping_services,
+                )
             )
 
     def _wait(self, seconds: float, events: NodeEvents, snapshot: Snapshot) -> None:
