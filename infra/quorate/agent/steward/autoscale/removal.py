@@ -102,7 +102,7 @@ class Removal:
     def drain_failure(self, node: Node, until: float) -> str:
         """Return why the node's drain has failed; empty if it can continue."""
         workload = self._view.snapshot.workload
-        service_ids = {task.service for task in workload.tasks if task.alive and task.node == node.id}
+        service_ids = {task.service for task in workload.tasks if task.occupies and task.node == node.id}
         # Use this pass's services: one may have arrived on the node since all tasks were last read.
         services = [service for service in workload.services if service.id in service_ids]
         pinned = next(filter(None, map(_reason_not_to_move, services)), "")
