@@ -20,6 +20,7 @@ from quorate.settings.schema.disks import disk_problems
 from quorate.settings.schema.engine import engine_problems, registry_problems
 from quorate.settings.schema.logs import log_problems
 from quorate.settings.schema.pools import Pool
+from quorate.settings.schema.sysctls import sysctl_problems
 from quorate.settings.validation.autoscale import autoscale_problems
 from quorate.settings.validation.ingress import LISTENER_RULES
 
@@ -111,6 +112,7 @@ def _pools(settings: Settings) -> Iterator[Problem]:
             )
         yield from _pool_bounds(key, pool)
         yield from _warm(key, pool)
+        yield from sysctl_problems(f"{key}.sysctls", pool.sysctls)
 
 
 def _pool_bounds(key: str, pool: Pool) -> Iterator[Problem]:

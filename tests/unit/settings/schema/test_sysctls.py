@@ -28,6 +28,10 @@ def test_only_the_pools_own_user_data_has_its_sysctls(settings):
 @pytest.mark.parametrize(
     ("sysctls", "error"),
     [
+        ({"vm.overcommit_memory": 2}, ".vm.overcommit_memory = 2: must be 0 to 1"),
+        ({"vm.max_map_count": 1000}, "must be 65530 to 2147483647"),
+        ({"vm.max_map_cont": 1}, "is not an allowed parameter (did you mean vm.max_map_count?)"),
+        ({"kernel.kptr_restrict": 0}, "is not an allowed parameter; a pool can set fs.aio-max-nr, "),
         ({"vm.swappiness": True}, ".vm.swappiness = true: must map kernel parameters to non-negative"),
         ({"vm.swappiness": "1\nkernel.panic=0"}, "must map kernel parameters"),
         (["vm.swappiness=1"], "must map kernel parameters"),
