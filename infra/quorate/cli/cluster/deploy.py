@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 import json
 import sys
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import closing
 from dataclasses import asdict, replace
 from typing import TYPE_CHECKING, Any
@@ -99,6 +99,7 @@ def deploy(arguments: argparse.Namespace) -> int:
     source = _read_files(arguments) if arguments.files else arguments.revision
 
     from quorate.operations.cluster.access.leader_engine import leader_engine
+    from quorate.operations.cluster.probe_output import ProbeOutput
     from quorate.operations.deploy.deploy_stack import StackDeploy
     from quorate.operations.deploy.leader_calls import LeaderCalls
     from quorate.operations.deploy.pinning import read_pinning
@@ -126,6 +127,7 @@ def deploy(arguments: argparse.Namespace) -> int:
                     pinning=read_pinning(table),
                 ),
                 arguments,
+                ProbeOutput(table).describe,
             )
     return EXIT_SUCCESS
 
@@ -165,8 +167,10 @@ def _read_files(arguments: argparse.Namespace) -> ComposeFiles:
     return replace(files, services=services)
 
 
-def _execute(job: StackDeploy, arguments: argparse.Namespace) -> None:
+def _execute(job: StackDeploy, arguments: argparse.Namespace, probe: Callable[[str, str], str]) -> None:
     """Check or deploy, and print the outcome and the rollback command even if the deployment fails."""
+    from quorate.operations.deploy.convergence import with_probe_output
+
     outcome, error = job.outcome, None
     try:
         if arguments.check:
@@ -175,6 +179,7 @@ def _execute(job: StackDeploy, arguments: argparse.Namespace) -> None:
             _approve(outcome.preview, arguments)
         else:
             job.run(lambda preview: _approve(preview, arguments))
+            outcome.services = with_probe_output(outcome.services, probe)
             _require_converged(outcome, arguments)
     except QuorateError as raised:
         error = raised
