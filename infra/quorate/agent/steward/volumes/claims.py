@@ -1,0 +1,44 @@
+"""Derives from Swarm's tasks which instance needs which volume."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+
+from quorate.contract.labels import LABEL_ZONE
+from quorate.swarm.state.durable_mounts import durable_mounts
+from quorate.swarm.state.services import ServiceTask, SwarmService
+from quorate.swarm.state.snapshot import Node
+
+
+@dataclass(frozen=True)
+class Claim:
+    """A task's need for a volume. `options` are not validated, and `zone` is the zone of its node."""
+
+    name: str
+    service: str
+    instance: str
+    zone: str
+    options: Mapping[str, str]
+
+
+def find_claims(
+    services: Iterable[SwarmService], tasks: Iterable[ServiceTask], nodes: Iterable[Node]
+) -> dict[str, list[Claim]]:
+    """Return the claims by volume name, oldest first.
+
+    A task claims its volumes while it waits to start, because the engine mounts them when it creates the
+    container. It stops claiming them when Swarm tells it to stop: the release then waits for its container.
+    """
+    names = {service.id: service.name for service in services}
+    hosts = {node.id: node for node in nodes if not node.down}
+    claims: dict[str, list[Claim]] = {}
+    for task in sorted(tasks, key=lambda task: (task.created, task.id)):
+        node, service = hosts.get(task.node), names.get(task.service)
+        if not (node and service and task.alive and task.wanted in {"ready", "running"}):
+            continue
+        if node.instance and (zone := node.labels.get(LABEL_ZONE)):
+            for mount in durable_mounts(task.template):
+                name = mount.volume_name(service, task.slot)
+                claims.setdefault(name, []).append(Claim(name, service, node.instance, zone, mount.options))
+    return claims

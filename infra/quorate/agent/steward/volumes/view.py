@@ -1,0 +1,90 @@
+"""What one step of the volume rules knows. This module performs no I/O."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from functools import cached_property
+
+from quorate.agent.steward.volumes.actions import Outcome, VolumeAction
+from quorate.agent.steward.volumes.claims import Claim, find_claims
+from quorate.contract.durable_volumes import DurableVolume, VolumeRegistry
+from quorate.contract.volume_grants import Mounts, MountStatus
+from quorate.contract.volume_requests import VolumeRequest
+from quorate.swarm.state.ebs import EbsSnapshot, EbsVolume
+from quorate.swarm.state.inventories import Inventories
+from quorate.swarm.state.services import ServiceTask, SwarmService
+from quorate.swarm.state.snapshot import Node
+
+
+@dataclass(frozen=True)
+class VolumeView:
+    """The inputs of one step. `now` is monotonic time, and `utc` is Unix time."""
+
+    now: float
+    utc: float
+    cluster: str
+    registry: VolumeRegistry
+    request: VolumeRequest | None = None
+    nodes: tuple[Node, ...] = ()
+    services: tuple[SwarmService, ...] = ()
+    """All services."""
+    tasks: tuple[ServiceTask, ...] = ()
+    """The tasks of the services with durable volumes, and of those that mount the name in an open request."""
+    ebs: Mapping[str, EbsVolume | None] = field(default_factory=dict)
+    """The registered volumes by ID: None if EC2 does not list one, and no entry if EC2 did not respond."""
+    tagged: tuple[EbsVolume, ...] | None = None
+    """All volumes with the cluster's tag. Read only for an unregistered name or an open request."""
+    snapshots: tuple[EbsSnapshot, ...] | None = None
+    """None if the last read failed. They can be minutes old unless `tagged` is set."""
+    mounts: Mapping[str, Mounts] = field(default_factory=dict)
+    """The nodes' responses, by instance ID."""
+    instances: frozenset[str] = frozenset()
+    """The instances of the cluster's groups."""
+    leaving: frozenset[str] = frozenset()
+    """The instances that are terminating or have a Spot interruption notice."""
+    stopped: frozenset[str] = frozenset()
+    """The unresponsive holders that EC2 has just reported as stopped or terminated."""
+    inventories: Inventories = field(default_factory=Inventories)
+    outcomes: Mapping[VolumeAction, Outcome] = field(default_factory=dict)
+    zones: tuple[str, ...] = ()
+    """The cluster's zone IDs."""
+
+    @cached_property
+    def claims(self) -> Mapping[str, list[Claim]]:
+        """The tasks that need each volume name, oldest first."""
+        return find_claims(self.services, self.tasks, self.nodes)
+
+    @property
+    def operating(self) -> bool:
+        """Whether a request is new or an operation is unfinished."""
+        return is_operating(self.registry, self.request)
+
+    def node_of(self, instance: str) -> Node | None:
+        """Return the instance's node, unless Swarm lists none or reports it as down."""
+        return next((node for node in self.nodes if node.instance == instance and not node.down), None)
+
+    def in_cluster(self, instance: str) -> bool:
+        return instance in self.instances or any(node.instance == instance for node in self.nodes)
+
+    def response(self, volume: DurableVolume) -> MountStatus | None:
+        """Return the holder's response to its current grant."""
+        current = (volume.volume_id, volume.generation)
+        responses = self.mounts.get(volume.holder, Mounts()).volumes
+        return next(
+            (status for status in responses if (status.volume_id, status.generation) == current), None
+        )
+
+    def succeeded(self, action: VolumeAction) -> bool:
+        return action in self.outcomes and not self.outcomes[action].error
+
+    def failure(self, action: VolumeAction) -> str:
+        """Return the error of the action's last attempt, or an empty string."""
+        return self.outcomes.get(action, Outcome()).error
+
+
+def is_operating(registry: VolumeRegistry, request: VolumeRequest | None) -> bool:
+    operation = registry.operation
+    if operation is None:
+        return request is not None
+    return not operation.finished or (request is not None and request.id != operation.request.id)

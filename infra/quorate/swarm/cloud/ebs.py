@@ -1,0 +1,118 @@
+"""The EC2 calls for durable volumes. None of them deletes anything, and none waits for EC2 to finish."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping
+from functools import cached_property
+from typing import Any
+
+from quorate.contract.durable_volumes import TAG_DATA_OF, DurableVolume
+from quorate.contract.zone_types import ZoneId, ZoneName
+from quorate.errors import Unknown
+from quorate.swarm.cloud.aws import Aws
+from quorate.swarm.cloud.errors import require_field
+from quorate.swarm.state.ebs import EbsSnapshot, EbsVolume, read_snapshot, read_volume
+
+_VOLUME_ID = re.compile(r"\bvol-\w+")
+_ERROR_CODE = re.compile(r"AWS returned ([\w.]+):")
+
+
+class Ebs(Aws):
+    """An `Aws` client that also manages volumes. EC2's descriptions can lag behind its writes."""
+
+    @cached_property
+    def _zone_ids(self) -> dict[ZoneName, ZoneId]:
+        return self.zone_ids()
+
+    def volumes(self, ids: Iterable[str]) -> list[EbsVolume]:
+        """Return the volumes among `ids` that EC2 lists. This fails if one is in a zone that is down.
+
+        One unknown ID fails the call, so it is repeated without the IDs that the error names.
+        """
+        remaining = set(ids)
+        while remaining:
+            try:
+                return self._volumes(VolumeIds=sorted(remaining))
+            except Unknown as error:
+                unknown = set(_VOLUME_ID.findall(str(error)))
+                if error_code(error) != "InvalidVolume.NotFound" or unknown.isdisjoint(remaining):
+                    raise
+                remaining -= unknown
+        return []
+
+    def tagged_volumes(self, cluster: str) -> list[EbsVolume]:
+        """Return all durable volumes of a cluster, whether or not they are registered."""
+        return self._volumes(Filters=_owned_by(cluster), MaxResults=500)
+
+    def _volumes(self, **arguments: Any) -> list[EbsVolume]:
+        return [
+            read_volume(raw, self._zone_ids)
+            for page in self._pages("ec2", "describe_volumes", arguments)
+            for raw in require_field(page, "Volumes", "ec2 describe_volumes")
+        ]
+
+    def snapshots(self, cluster: str) -> list[EbsSnapshot]:
+        """Return the snapshots of a cluster's durable volumes."""
+        arguments = {"OwnerIds": ["self"], "Filters": _owned_by(cluster), "MaxResults": 1000}
+        return [
+            read_snapshot(raw)
+            for page in self._pages("ec2", "describe_snapshots", arguments)
+            for raw in require_field(page, "Snapshots", "ec2 describe_snapshots")
+        ]
+
+    def create_volume(self, volume: DurableVolume, kms_key: str, tags: Mapping[str, str]) -> str:
+        """Create an encrypted volume and return its ID. Repeating the call returns the same volume."""
+        names = {str(zone_id): name for name, zone_id in self._zone_ids.items()}
+        options = volume.options
+        optional = {"Iops": options.iops, "Throughput": options.throughput, "SnapshotId": volume.snapshot}
+        response = self._call(
+            "ec2",
+            "create_volume",
+            ClientToken=volume.key,
+            AvailabilityZone=names.get(volume.zone, volume.zone),  # EC2 explains an unknown zone
+            Size=options.size,
+            VolumeType=options.type,
+            Encrypted=True,
+            KmsKeyId=kms_key,
+            TagSpecifications=[{"ResourceType": "volume", "Tags": _tag_list(tags)}],
+            **{name: value for name, value in optional.items() if value},
+        )
+        return str(require_field(response, "VolumeId", "ec2 create_volume"))
+
+    def attach_volume(self, volume_id: str, instance: str, device: str) -> None:
+        response = self._call("ec2", "attach_volume", VolumeId=volume_id, InstanceId=instance, Device=device)
+        require_field(response, "State", "ec2 attach_volume")
+
+    def detach_volume(self, volume_id: str, instance: str, *, force: bool) -> None:
+        """Detach a volume from this instance. If it has moved since, EC2 rejects the call."""
+        response = self._call("ec2", "detach_volume", VolumeId=volume_id, InstanceId=instance, Force=force)
+        require_field(response, "State", "ec2 detach_volume")
+
+    def modify_volume(self, volume_id: str, changes: Mapping[str, object]) -> None:
+        """Start a modification. `changes` are parameters of ModifyVolume."""
+        response = self._call("ec2", "modify_volume", VolumeId=volume_id, **changes)
+        require_field(response, "VolumeModification", "ec2 modify_volume")
+
+    def tag_volume(self, volume_id: str, tags: Mapping[str, str]) -> None:
+        self._call("ec2", "create_tags", Resources=[volume_id], Tags=_tag_list(tags))
+
+    def create_snapshot(self, volume_id: str, tags: Mapping[str, str]) -> str:
+        """Start a snapshot and return its ID. Each call takes a new one."""
+        tagged = [{"ResourceType": "snapshot", "Tags": _tag_list(tags)}]
+        response = self._call("ec2", "create_snapshot", VolumeId=volume_id, TagSpecifications=tagged)
+        return str(require_field(response, "SnapshotId", "ec2 create_snapshot"))
+
+
+def error_code(error: Exception) -> str:
+    """Return the AWS error code of a failed call, or an empty string if AWS did not respond."""
+    found = _ERROR_CODE.search(str(error))
+    return found[1] if found else ""
+
+
+def _owned_by(cluster: str) -> list[dict[str, Any]]:
+    return [{"Name": f"tag:{TAG_DATA_OF}", "Values": [cluster]}]
+
+
+def _tag_list(tags: Mapping[str, str]) -> list[dict[str, str]]:
+    return [{"Key": key, "Value": value} for key, value in sorted(tags.items())]
