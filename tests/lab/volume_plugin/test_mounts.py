@@ -1,0 +1,247 @@
+"""Formatting, mounting, releasing and fencing, on real block devices."""
+
+import os
+import signal
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from quorate.agent.volumes.disks import Disks
+from quorate.agent.volumes.volume import START_SECONDS
+from quorate.errors import Failed
+
+from .plugin_node import OTHER, VOLUME, run, stop
+
+LONG = START_SECONDS + 1
+
+
+def is_formatted(node, volume=VOLUME):
+    return (node.directory / volume).read_bytes()[1080:1082] == b"\x53\xef"
+
+
+def test_a_prepared_volume_is_empty_ext4_and_keeps_its_data_when_prepared_again(node):
+    loop = node.in_use()
+    assert run("blkid", "-p", "-s", "TYPE", "-o", "value", loop) == "ext4"
+    path = node.mount("a")
+    assert (list(path.iterdir()), path.stat().st_mode & 0o777) == ([], 0o755)
+    (path / "row").write_text("1")
+    node.driver.unmount("db", "a")
+
+    assert node.grant("prepare").done
+    assert node.mount("b") is None
+    node.grant("use")
+    assert (node.mount("b") / "row").read_text() == "1"
+
+
+def test_a_cached_prepare_grant_formats_nothing(node):
+    node.grant("prepare")
+    node.attach()
+    node.items.reachable = False
+    node.restart()
+    node.step()
+    assert not is_formatted(node)
+
+    node.items.reachable, node.items.grants = True, None
+    node.step()
+    assert not is_formatted(node)
+
+
+def test_only_the_device_with_the_granted_serial_is_formatted(node):
+    node.attach(OTHER)
+    assert not node.grant("prepare").done
+    with pytest.raises(Failed, match="no longer attached"):
+        node.disks.format_if_blank(VOLUME, node.disks.find(OTHER))
+    assert not is_formatted(node, OTHER)
+
+
+def test_a_device_that_cannot_be_read_is_not_taken_for_blank(node):
+    loop = node.attach()
+    os.truncate(node.directory / VOLUME, 0)
+    run("losetup", "--set-capacity", loop)
+
+    status = node.grant("prepare")
+
+    assert not status.done and "cannot read the superblock" in status.error
+
+
+def test_random_bytes_with_ext4s_magic_number_are_blank(node):
+    (node.directory / VOLUME).write_bytes(b"\x53\xef" * 2048)
+    os.truncate(node.directory / VOLUME, 64 << 20)
+    node.attach()
+    assert node.grant("prepare").done
+
+
+def test_a_use_grant_never_formats(node):
+    node.attach()
+    node.grant("use")
+    with pytest.raises(Failed, match=r"no ext4 file system.*volume restore db"):
+        node.mount("a")
+    assert not is_formatted(node) and "no ext4" in node.step().error
+
+
+def test_a_volume_without_its_data_directory_is_refused_instead_of_served_empty(node):
+    run("mkfs.ext4", "-qF", node.attach())
+    node.grant("use")
+    with pytest.raises(Failed, match="no data directory"):
+        node.mount("a")
+    assert node.grant("release").done
+
+
+def test_damage_that_needs_an_operator_fails_the_mount(node):
+    loop = node.in_use()
+    for request in ("clri <2>", "ssv state 2"):
+        run("debugfs", "-w", "-R", request, loop)
+    with pytest.raises(Failed, match="e2fsck cannot repair"):
+        node.mount("a")
+
+
+def test_a_second_container_waits_for_the_first_even_after_a_plugin_restart(node):
+    node.in_use()
+    first = node.start_container(node.mount("a"))
+    node.restart()
+    node.step()
+    node.step(LONG)
+    assert node.mount("b") is None
+
+    stop(first)  # as in an engine crash, no Unmount follows
+    assert node.mount("b")
+
+
+def test_a_container_that_starts_late_cannot_become_a_second_writer(node):
+    node.in_use()
+    late = node.mount("a")
+    assert node.mount("b") is None
+    node.step(LONG)
+
+    assert node.mount("b").is_dir()
+    assert not late.exists()
+
+
+def test_docker_cp_does_not_unmount_a_running_containers_volume(node):
+    node.in_use()
+    path = node.mount("a")
+    node.start_container(path)
+    assert node.mount("a") == path
+    node.driver.unmount("db", "a")
+    assert path.is_dir() and node.mount("b") is None
+
+
+def test_a_mount_that_succeeds_after_the_engine_gave_up_is_undone(node):
+    node.in_use()
+    assert node.mount("a", polls=1) is None
+    assert node.grant("release").done
+
+
+def test_a_release_waits_for_the_container_and_clears_captured_mounts(node):
+    loop = node.in_use()
+    container = node.start_container(node.mount("a"))
+    bystander = node.start_container()
+
+    assert not node.grant("release").done and not node.step(LONG).done
+    assert node.mount("b") is None and container.poll() is None
+    stop(container)
+
+    status = node.step()
+    assert (status.done, status.generation, bystander.poll()) == (True, node.revision, None)
+    assert "clean" in run("e2fsck", "-n", loop)
+
+
+def test_a_release_is_not_answered_while_anything_else_has_the_device_mounted(node):
+    loop = node.in_use()
+    run("mount", loop, node.directory / "target")
+    try:
+        assert not node.grant("release").done
+    finally:
+        run("umount", node.directory / "target")
+        (node.directory / "target").rmdir()
+    assert node.step().done
+
+
+def test_a_released_volume_is_not_mounted_after_a_restart_without_aws(node):
+    node.in_use()
+    assert node.grant("release").done
+    node.items.reachable = False
+    node.restart()
+    assert node.mount("a") is None
+
+
+def test_synced_writes_survive_a_power_cut_and_the_cached_grant_mounts_them(node):
+    loop = node.in_use()
+    path = node.mount("a")
+    with (path / "row").open("w") as file:
+        file.write("committed")
+        file.flush()
+        os.fsync(file.fileno())
+    node.cut_power(loop, path)
+    run("umount", path.parent)
+    node.detach(loop)
+    node.attach()
+    node.items.reachable = False
+    node.restart()
+
+    assert (node.mount("b") / "row").read_text() == "committed"
+
+
+@pytest.mark.parametrize("cause", ["detached", "reattached", "withdrawn", "stopped"])
+def test_a_container_that_has_lost_its_volume_is_killed(node, cause):
+    loop = node.in_use()
+    path = node.mount("a")
+    container, bystander = node.start_container(path), node.start_container()
+
+    if cause in {"detached", "reattached"}:
+        node.cut_power(loop, path)
+        node.detach(loop)
+        node.items.reachable = False
+        if cause == "reattached":
+            node.attach()
+        node.step()
+    else:
+        node.grant(None if cause == "withdrawn" else "release", stop=True)
+
+    assert container.wait(10) == -signal.SIGKILL
+    status = node.step()
+    assert not path.parent.exists() and bystander.poll() is None
+    assert cause != "stopped" or status.done
+
+
+def test_a_lost_or_outdated_item_and_a_lost_cache_kill_nothing(node):
+    node.in_use()
+    container = node.start_container(node.mount("a"))
+    for grants in (replace(node.items.grants, revision=0, grants=()), None):
+        node.items.grants = grants
+        node.step(LONG)
+    (node.state / "grants.json").write_text("{")
+    node.restart()
+    node.step(LONG)
+    assert container.poll() is None
+
+
+def test_the_file_system_is_grown_once_its_device_is_larger(node, monkeypatch):
+    # An online resize needs CAP_SYS_RESOURCE, so only the VM test runs resize2fs.
+    attempts = []
+
+    def grow(_, device):
+        attempts.append(device.path)
+        raise Failed("resize2fs failed")
+
+    monkeypatch.setattr(Disks, "grow", grow)
+    loop = node.in_use()
+    path = node.mount("a")
+    assert node.step().size_bytes > 0 and not attempts
+    os.truncate(node.directory / VOLUME, 1 << 30)
+    run("losetup", "--set-capacity", loop)
+
+    assert node.step().error == node.step().error == "resize2fs failed"
+    assert attempts == [Path(loop)] and node.mount("a") == path
+    assert node.disks.sizes(node.disks.find(VOLUME)) == (1 << 30, 64 << 20)
+
+
+def test_remove_forgets_the_name_and_deletes_nothing(node):
+    node.in_use()
+    node.driver.create("db")
+    (node.mount("a") / "row").write_text("1")
+    node.driver.unmount("db", "a")
+    node.driver.forget("db")
+    assert node.driver.names() == []
+    assert (node.mount("b") / "row").read_text() == "1"
