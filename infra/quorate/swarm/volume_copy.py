@@ -3,7 +3,8 @@
 `digest_command` runs this file's text on nodes with an older agent, so it imports only the standard library.
 """
 
-# ruff: noqa: PTH - paths are bytes, so that the digest does not depend on the locale
+# Paths are bytes, so that the digest does not depend on the locale.
+# ruff: noqa: PTH115, PTH123, PTH208
 from __future__ import annotations
 
 import errno
