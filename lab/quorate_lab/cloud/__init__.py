@@ -8,7 +8,8 @@ validation/          checks requests against AWS's service models
 control_paths.py     the lab's control API
 metadata_service.py  IMDSv2
 sessions.py          EC2 Instance Connect and Session Manager
-ec2/                 instances, addresses, security group rules and dependency checks
+policy_runs.py       runs Data Lifecycle Manager's snapshot policies, on request
+ec2/                 instances, volumes, addresses, security group rules and dependency checks
 elb/                 Network Load Balancers
 scaling/             the Auto Scaling lifecycle
 judge/               IAM policy evaluation

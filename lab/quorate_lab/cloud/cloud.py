@@ -5,6 +5,7 @@ from __future__ import annotations
 import socket
 from collections.abc import Sequence
 from dataclasses import replace
+from datetime import timedelta
 from secrets import token_hex
 from threading import Condition, Lock, RLock, Thread
 from typing import TYPE_CHECKING
@@ -17,7 +18,9 @@ from quorate_lab.cloud.consistency import Consistency
 from quorate_lab.cloud.container_registry import ContainerRegistry
 from quorate_lab.cloud.control_paths import Control
 from quorate_lab.cloud.denials import CallDenial, Denials
+from quorate_lab.cloud.ebs_settings import EbsSettings
 from quorate_lab.cloud.faults import Faults
+from quorate_lab.cloud.lifecycle_policies import LifecyclePolicies
 from quorate_lab.cloud.principals import Credentials, IssuedCredentials, Judge, Principal, allow
 from quorate_lab.cloud.sessions import Sessions
 from quorate_lab.cloud.timing import Timing
@@ -67,8 +70,9 @@ class Cloud:
         self.timing = timing or Timing()
         self.judge = judge or allow
         self.faults = Faults()
+        self.ebs = EbsSettings(self.timing.ebs, self.timing.clock)
         self.consistency = Consistency()
-        self.ecr = ContainerRegistry(self._judge_pull)
+        self.ecr = ContainerRegistry(self._authorize)
         self.denials = Denials()
         self.sessions = Sessions(self.instance, lambda: self.judge, self.timing.clock)
         self._judges_roles = judge is None
@@ -81,6 +85,7 @@ class Cloud:
         self._version = 0
         self._instances: tuple[InstanceView, ...] = ()
         self._issued = IssuedCredentials()
+        self._lifecycle_policies = LifecyclePolicies()
         self._closed_zones: set[ZoneId] = set()
         self._servers: list[Server] = []
         self._pipeline: RequestPipeline | None = None
@@ -127,7 +132,7 @@ class Cloud:
 
         self._instance_reader = InstanceReader()
         self._reconciler = Reconciler(self._lock, self.timing, self._publish)
-        application = moto_backends.create(self.timing, self._closed_zones)
+        application = moto_backends.create(self.timing, self._closed_zones, self.ebs)
         if self._judges_roles:
             self.judge = RolePolicyJudge()
         self._pipeline = RequestPipeline(
@@ -141,6 +146,7 @@ class Cloud:
             control=Control(self),
             changed=self._after_change,
             sessions=self.sessions,
+            lifecycle_policies=self._lifecycle_policies,
             consistency=self.consistency,
         )
         self._port = int(loopback.getsockname()[1])
@@ -167,7 +173,7 @@ class Cloud:
         server.start()
         self._servers.append(server)
 
-    def _judge_pull(self, principal: Principal, call: Call) -> CallDenial | None:
+    def _authorize(self, principal: Principal, call: Call) -> CallDenial | None:
         with self._lock:
             denial = self.judge(principal, call)
         if denial is not None:
@@ -190,6 +196,7 @@ class Cloud:
             server.stop()
         with self._lock:
             moto_backends.clear()
+            self._lifecycle_policies.by_region.clear()
         self._servers.clear()
         self._pipeline = self._reconciler = self._instance_reader = self._port = None
         with self._changed:
@@ -257,6 +264,34 @@ class Cloud:
     def calls(self) -> dict[tuple[str, str], int]:
         """Count API calls by principal (`role/instance` or `operator`) and action (`ssm:GetParameter`)."""
         return self._pipeline.counts() if self._pipeline else {}
+
+    def run_lifecycle_policies(self, hours_ago: float = 0.0) -> dict[str, list[str]]:
+        """Run every enabled Data Lifecycle Manager policy once, backdating its snapshots by `hours_ago`.
+
+        Returns the IDs of the `created` and `deleted` snapshots, and the `errors` that ended a run.
+        """
+        from quorate_lab.cloud.policy_runs import PolicyRun
+
+        with self._lock:
+            runs = [
+                PolicyRun(region, policy, self._authorize)
+                for region, policies in self._lifecycle_policies.by_region.items()
+                for policy in policies.values()
+                if policy["State"] == "ENABLED"
+            ]
+            for run in runs:
+                run.run(timedelta(hours=hours_ago))
+        self.wake()
+        results = ("created", "deleted", "errors")
+        return {result: [item for run in runs for item in getattr(run, result)] for result in results}
+
+    def volumes_in(self, zone_id: ZoneId) -> list[str]:
+        """Return the IDs of a zone's EBS volumes."""
+        from quorate_lab.cloud import moto_backends
+
+        with self._lock:
+            volumes = [volume for ec2 in moto_backends.ec2_in_use() for volume in ec2.volumes.values()]
+            return [volume.id for volume in volumes if volume.zone and volume.zone.zone_id == zone_id]
 
     def closed_zones(self) -> tuple[ZoneId, ...]:
         """Return the IDs of the zones in which instance launches fail."""

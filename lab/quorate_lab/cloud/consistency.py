@@ -22,6 +22,8 @@ _STALE_READS = (
     "dynamodb:BatchGetItem",
     "dynamodb:GetItem",
     "ec2:DescribeInstances",
+    "ec2:DescribeSnapshots",
+    "ec2:DescribeVolumes",
     "elasticloadbalancing:DescribeTargetHealth",
     "ssm:GetParameter",
 )

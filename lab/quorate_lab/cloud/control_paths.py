@@ -15,6 +15,9 @@ PUT    launches     set {"pending", "early_answers"} for new launches (see `Timi
 PUT    ecr          set the lifetime of new ECR tokens to {"seconds"}
 PUT    consistency  become eventually consistent: {} or {"seconds", "short_pages", "throttle"} (see `Mode`)
 DELETE consistency  become consistent again
+PUT    ebs          set {"delays": {"attach": seconds}, "stuck": {"detach": count}, "fail": {"create": count}}
+DELETE ebs          restore the delays, and let stuck EBS operations finish
+POST   dlm          run the snapshot policies now, or backdated by {"hours_ago"}
 """
 
 from __future__ import annotations
@@ -30,6 +33,7 @@ from quorate_lab.cloud.calls import Answer
 from quorate_lab.cloud.consistency import Consistency, Mode
 from quorate_lab.cloud.container_registry import ContainerRegistry
 from quorate_lab.cloud.denials import Denials
+from quorate_lab.cloud.ebs_settings import EbsSettings
 from quorate_lab.cloud.faults import Faults
 from quorate_lab.cloud.views import InstanceView
 
@@ -47,6 +51,10 @@ class ControlledCloud(Protocol):
     def ecr(self) -> ContainerRegistry: ...
     @property
     def consistency(self) -> Consistency: ...
+    @property
+    def ebs(self) -> EbsSettings: ...
+    def wake(self) -> None: ...
+    def run_lifecycle_policies(self, hours_ago: float) -> dict[str, list[str]]: ...
     def instances(self) -> tuple[InstanceView, ...]: ...
     def calls(self) -> dict[tuple[str, str], int]: ...
     def closed_zones(self) -> tuple[ZoneId, ...]: ...
@@ -79,6 +87,10 @@ class Control:
                 return self._launches(body)
             case ["PUT" | "DELETE", "consistency"]:
                 return self._consistency(method, body)
+            case ["PUT" | "DELETE", "ebs"]:
+                return self._ebs(method, body)
+            case ["POST", "dlm"]:
+                return self._run_policies(body)
             case ["PUT", "ecr"]:
                 return self._token_life(body)
         return _json({"error": f"{method} {path}: there is no such control path"}, 404)
@@ -126,6 +138,24 @@ class Control:
         except (QuorateError, TypeError) as error:
             return _json({"error": f"consistency: {error}"}, 400)
         return _json({})
+
+    def _ebs(self, method: str, body: bytes) -> Answer:
+        try:
+            if method == "PUT":
+                self._cloud.ebs.change(_document(body))
+            else:
+                self._cloud.ebs.reset()
+        except (QuorateError, AttributeError, TypeError, ValueError) as error:
+            return _json({"error": f"ebs: {error}"}, 400)
+        self._cloud.wake()
+        return _json({})
+
+    def _run_policies(self, body: bytes) -> Answer:
+        try:
+            hours_ago = float(_document(body or b"{}").get("hours_ago", 0))
+        except (QuorateError, AttributeError, TypeError, ValueError) as error:
+            return _json({"error": f"dlm: hours_ago must be a number ({error!r})"}, 400)
+        return _json(self._cloud.run_lifecycle_policies(hours_ago))
 
     def _token_life(self, body: bytes) -> Answer:
         try:

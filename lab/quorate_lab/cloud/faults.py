@@ -20,7 +20,7 @@ from quorate_lab.cloud.calls import Answer, Call
 from quorate_lab.cloud.principals import Principal
 
 METADATA = "metadata"
-KINDS = ("error", "throttle", "latency", "empty", "cut")
+KINDS = ("error", "throttle", "latency", "empty", "cut", "lost")
 
 
 @dataclass(frozen=True)
@@ -30,7 +30,8 @@ class Fault:
     `action` is a glob for `service:Action`, such as `ec2:Describe*`. `principal` is a glob for
     `role/instance` or `operator`. The request body must contain `containing`, such as a zone or a name, and
     must not contain `unless`. `seconds` delays the response, for any kind of fault. `times` limits the number
-    of affected calls; None means until the fault is removed. `probability` applies to each call.
+    of affected calls; None means until the fault is removed. `probability` applies to each call. A `lost`
+    fault executes the call, and then returns the error instead of its response.
     """
 
     kind: str

@@ -34,6 +34,7 @@ from quorate_lab.cloud import (
     service_quotas,
     tag_listings,
 )
+from quorate_lab.cloud.ebs_settings import EbsSettings
 from quorate_lab.cloud.principals import Credentials
 from quorate_lab.cloud.scaling.group_backend import GroupBackend
 from quorate_lab.cloud.timing import Timing
@@ -42,14 +43,14 @@ ACCOUNT: str = DEFAULT_ACCOUNT_ID
 PARTITION = "aws"
 
 
-def create(timing: Timing, closed_zones: set[ZoneId]) -> DomainDispatcherApplication:
+def create(timing: Timing, closed_zones: set[ZoneId], ebs: EbsSettings) -> DomainDispatcherApplication:
     """Create an empty simulated AWS, and return its WSGI application.
 
     moto keeps its state in module globals, so a process can have only one at a time.
     """
     fast_import.without_images()
     clear()
-    ec2.install(closed_zones)
+    ec2.install(closed_zones, ebs)
     elb.install(timing)
     hosted_zones.install()
     certificates.install()

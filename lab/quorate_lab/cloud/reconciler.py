@@ -60,11 +60,16 @@ class Reconciler:
                     return
 
     def _pass(self, now: float) -> float | None:
-        """Terminate Spot Instances whose notice has expired, then reconcile every group once.
+        """Terminate Spot Instances whose notice has expired, advance EBS, then reconcile every group once.
 
         Returns when the next pass is due, or None if no pass is needed until something changes.
         """
         due = [at for backend in moto_backends.ec2_in_use() for at in backend.end_interrupted(now)]
+        try:
+            due += [at for backend in moto_backends.ec2_in_use() for at in backend.ebs.advance()]
+        except Exception:
+            log.exception("failed to advance the volumes")
+            due.append(now + _RETRY_SECONDS)
         for _account, _region, backend in list(autoscaling_backends.iter_backends()):
             assert isinstance(backend, GroupBackend)
             for group in backend.groups():

@@ -27,6 +27,7 @@ from quorate_lab.cloud.consistency import Consistency
 from quorate_lab.cloud.container_registry import ContainerRegistry
 from quorate_lab.cloud.denials import CallDenial, Denials
 from quorate_lab.cloud.faults import Fault, Faults
+from quorate_lab.cloud.lifecycle_policies import LifecyclePolicies
 from quorate_lab.cloud.principals import IssuedCredentials, Judge, Principal
 from quorate_lab.cloud.sessions import Sessions
 from quorate_lab.cloud.validation import validate
@@ -59,6 +60,7 @@ class RequestPipeline:
         control: ControlHandler,
         changed: Callable[[], None],
         sessions: Sessions,
+        lifecycle_policies: LifecyclePolicies,
         consistency: Consistency | None = None,
     ) -> None:
         self._moto = moto
@@ -71,6 +73,7 @@ class RequestPipeline:
         self._control = control
         self._changed = changed
         self._sessions = sessions
+        self._lifecycle_policies = lifecycle_policies
         self._consistency = consistency or Consistency()
         self._counts: Counter[tuple[str, str]] = Counter()
         self._counts_lock = Lock()
@@ -125,6 +128,8 @@ class RequestPipeline:
                 response = validate(call, environ) or self._consistency.serve(
                     call, lambda: self._forward(environ, call)
                 )
+                if fault is not None and fault.kind == "lost":
+                    response = calls.error(call, fault.code, fault.message, fault.status)
                 return _send(response, start_response)
         self._denials.record(principal.name, call.name, denial)
         return _send(calls.denied(call, denial.message), start_response)
@@ -161,14 +166,17 @@ class RequestPipeline:
         self._denials.record(caller, call.name, CallDenial(call.name, None, "credentials", reason, reason))
         return calls.unusable_credentials(call, code)
 
-    def _forward(self, environ: dict[str, Any], call: Call) -> Answer:
-        if (opened := self._sessions.answer(call)) is not None:
-            return opened
-        correct = {"cloudwatch": cloudwatch.answer, "s3": s3.answer}.get(call.service)
-        if correct and (corrected := correct(call)) is not None:
-            return corrected
+    def _answer_without_moto(self, environ: dict[str, Any], call: Call) -> Answer | None:
+        if call.service == "dlm":
+            return self._lifecycle_policies.answer(call, environ.get("QUERY_STRING", ""))
         if call.name == "ecr:GetAuthorizationToken":
             return self._ecr.issue(self._issued.principal(call.access_key_id), call)
+        correct = {"cloudwatch": cloudwatch.answer, "s3": s3.answer}.get(call.service)
+        return self._sessions.answer(call) or (correct(call) if correct else None)
+
+    def _forward(self, environ: dict[str, Any], call: Call) -> Answer:
+        if (own := self._answer_without_moto(environ, call)) is not None:
+            return own
         response_head: list[Any] = []
 
         def capture(status: str, headers: Sequence[tuple[str, str]], _exc_info: Any = None) -> None:

@@ -27,6 +27,22 @@ AWS_BALANCER_TIMING = BalancerTiming(initial=180.0, after_deregistration=120.0, 
 
 
 @dataclass(frozen=True)
+class EbsTiming:
+    """How many seconds each EBS operation takes. The defaults are shorter than AWS's."""
+
+    create: float = 0.5
+    attach: float = 0.5
+    detach: float = 0.5
+    delete: float = 0.5
+    modify: float = 0.5
+    optimize: float = 1.0
+    """How long a modified volume, which already has its new size, cannot be modified again."""
+    snapshot: float = 1.0
+    between_snapshots: float = 1.0
+    """The minimum time between two snapshots of a volume."""
+
+
+@dataclass(frozen=True)
 class Timing:
     """The cloud's clock and its simulated delays in seconds, which are shorter than on AWS."""
 
@@ -44,4 +60,5 @@ class Timing:
     credentials: int = 6 * 3600
     """The lifetime of a role's temporary credentials."""
     balancer: BalancerTiming = BalancerTiming()
+    ebs: EbsTiming = EbsTiming()
     clock: Clock = time.monotonic

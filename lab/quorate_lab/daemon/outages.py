@@ -1,8 +1,8 @@
 """Daemon routes for `quorate lab zone` and `quorate lab host`.
 
-In a power outage, the zone's hosts are off, and launches and EC2 calls that name its instances fail. So does
-DescribeInstances without instance IDs. In a partition, the hosts keep running but no packets cross the zone
-boundary. Calls are idempotent, and `changed` in the response reports whether they had an effect.
+In a power outage, the zone's hosts are off, and launches and EC2 calls that name its instances or volumes
+fail. So does DescribeInstances without instance IDs. In a partition, the hosts keep running but no packets
+cross the zone boundary. Calls are idempotent, and `changed` in the response reports any effect.
 """
 
 from __future__ import annotations
@@ -40,6 +40,12 @@ def disrupt_ec2(cloud: Cloud, zone: ZoneId) -> list[int]:
         if instance.zone_id == zone and instance.private_ip is not None
     ]
     faults.append(replace(ZONE_LOST, action="ec2:DescribeInstances", unless="InstanceId.1="))
+    for volume in cloud.volumes_in(zone):
+        faults.append(replace(ZONE_LOST, containing=f"&VolumeId={volume}"))
+        faults.append(replace(ZONE_LOST, action="ec2:DescribeVolumes*", containing=f"&VolumeId.1={volume}"))
+    names = {instance.zone_name for instance in cloud.instances() if instance.zone_id == zone}
+    for parameter in (f"AvailabilityZoneId={zone}", *(f"AvailabilityZone={name}" for name in names)):
+        faults.append(replace(ZONE_LOST, action="ec2:CreateVolume", containing=parameter))
     return [cloud.faults.add(fault) for fault in faults]
 
 

@@ -25,6 +25,7 @@ from quorate_lab.hosts.dockerd import REGISTRY_PORT, storage_driver
 from quorate_lab.hosts.fabric import AWS_ADDRESS, METADATA_LISTENER, REGISTRY_ADDRESS, Fabric
 from quorate_lab.hosts.fork_server import ForkServer
 from quorate_lab.hosts.host import Host
+from quorate_lab.hosts.host_disks import HostDisks
 from quorate_lab.hosts.inventory import Inventory
 from quorate_lab.hosts.names import Names
 from quorate_lab.hosts.namespaces import listen
@@ -72,6 +73,7 @@ class RunningLab:
         aws.close()
         with self.fabric.listen(REGISTRY_ADDRESS, ECR_PORT) as ecr:
             cloud.serve_ecr(ecr, f"http://{REGISTRY_ADDRESS}:{REGISTRY_PORT}")
+        cloud.ebs.disks = disks = HostDisks(self.names, log.warning)
         self.inventory = Inventory(
             self.names,
             self.fabric,
@@ -80,6 +82,7 @@ class RunningLab:
             storage_driver=storage_driver(self.names.hosts),
             say=log.info,
             fork_server=self._fork_server,
+            disks=disks,
         )
         cloud.sessions.agents = SessionChannels(cloud.sessions.redeem, self.inventory.reachable, log.warning)
         self.outages = OutageController(cloud, self.inventory, self._update_filters)

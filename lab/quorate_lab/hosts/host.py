@@ -193,6 +193,7 @@ class Host:
             (self.disk / folder).mkdir(parents=True, exist_ok=True)
         (self.disk / "tmp").chmod(0o1777)
         self.run.mkdir(parents=True)
+        self.names.block_devices(self.spec.instance_id).mkdir(exist_ok=True)
         self.log.mkdir(parents=True, exist_ok=True)
         hosts = f"127.0.0.1 localhost {self.spec.name}\n{REGISTRY_ADDRESS} {ECR_HOST}\n"
         self.write_etc({"hostname": f"{self.spec.name}\n", "hosts": hosts})
@@ -228,7 +229,8 @@ def first_process(folder: Path, hidden: Path) -> str:
 
     The machine's mounts under the host's private directories are unmounted, because they would otherwise stay
     busy. Paths there that the agent needs are bind-mounted back. The lab's directory is hidden, so that no
-    host sees another's disk. Ignoring SIGCHLD makes the kernel reap orphans.
+    host sees another's disk. Only durable volumes need the private /sys/block, so a host boots without it.
+    Ignoring SIGCHLD makes the kernel reap orphans.
     """
     shown = _shown_folders()
     needed = [folder, *shown]
@@ -249,6 +251,7 @@ def first_process(folder: Path, hidden: Path) -> str:
             "mount -c --bind etc/docker /etc/docker",
             "mount -c --bind etc/quorate /etc/quorate",
             "mount -c --bind ../run /run",
+            "mount -c --bind ../block /sys/block || true",
             *(f"mount -c --rbind {path[1:]} {path}" for path in PRIVATE),
             f"cover={quote(str(hidden))}",
             '[ ! -d "$cover" ] || mount -t tmpfs -o size=4k,mode=0500 hidden "$cover"',

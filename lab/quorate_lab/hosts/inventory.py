@@ -16,10 +16,11 @@ from quorate_lab.hosts.dockerd import engine_settings
 from quorate_lab.hosts.fabric import Fabric, Plug
 from quorate_lab.hosts.fork_server import ForkServer
 from quorate_lab.hosts.host import Host, HostSpec
+from quorate_lab.hosts.host_disks import HostDisks
 from quorate_lab.hosts.names import Names
 from quorate_lab.hosts.power import HostPower, PowerState, power_of
 from quorate_lab.hosts.states import CUT_OFF, MANAGER, WORKER, HostState, Outages
-from quorate_lab.hosts.units import HostBoot, MetadataEndpoint, role_in, sets_engine
+from quorate_lab.hosts.units import HostBoot, MetadataEndpoint, has_durable_volumes, role_in, sets_engine
 
 
 class HostedInstance(Protocol):
@@ -58,6 +59,7 @@ class Inventory:
         storage_driver: str,
         say: Callable[[str], None],
         fork_server: ForkServer,
+        disks: HostDisks,
     ) -> None:
         self.names = names
         self.fabric = fabric
@@ -66,6 +68,7 @@ class Inventory:
         self._storage_driver = storage_driver
         self._log = say
         self._fork_server = fork_server
+        self._disks = disks
         self._hosts: dict[str, HostPower] = {}
         self._seen: dict[str, HostedInstance] = {}
         self.outages = Outages()
@@ -187,6 +190,8 @@ class Inventory:
                 configures=sets_engine(instance.user_data),
                 say=self._log,
                 fork_server=self._fork_server,
+                disks=self._disks,
+                mounts_volumes=has_durable_volumes(instance.user_data),
             )
 
         return HostPower(host, boot)

@@ -48,6 +48,15 @@ class Names:
     def hosts(self) -> Path:
         return self.directory / "hosts"
 
+    @property
+    def disks(self) -> Path:
+        """The directory that holds the contents of EBS volumes and snapshots."""
+        return self.directory / "disks"
+
+    def block_devices(self, instance_id: str) -> Path:
+        """Return the directory that a host sees as /sys/block."""
+        return self.hosts / instance_id / "block"
+
     def image(self, image_id: str) -> Path:
         """Return the directory of files that an AMI adds to a host. The directory need not exist.
 

@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from quorate.errors import Failed
+from quorate_lab.hosts import loop_device
 from quorate_lab.hosts.names import LAB_VARIABLE, Names
 from quorate_lab.hosts.namespaces import RUN_NETNS, mount_points, remove_folder
 from quorate_lab.hosts.subprocesses import attempt
@@ -30,15 +31,17 @@ class Remains:
         namespaces: The names of the network namespaces.
         mounts: The mount points under the lab's directory.
         cgroups: The paths of the control groups.
+        loop_devices: The names of the loop devices. The kernel releases them once the processes have exited.
     """
 
     processes: tuple[int, ...]
     namespaces: tuple[str, ...]
     mounts: tuple[str, ...]
     cgroups: tuple[Path, ...]
+    loop_devices: tuple[str, ...] = ()
 
     def __bool__(self) -> bool:
-        return bool(self.processes or self.namespaces or self.mounts or self.cgroups)
+        return bool(self.processes or self.namespaces or self.mounts or self.cgroups or self.loop_devices)
 
     def __str__(self) -> str:
         counts = {
@@ -46,6 +49,7 @@ class Remains:
             "network namespace": len(self.namespaces),
             "mount": len(self.mounts),
             "control group": len(self.cgroups),
+            "loop device": len(self.loop_devices),
         }
         plural = {"process": "processes"}
         parts = [f"{n} {kind if n == 1 else plural.get(kind, kind + 's')}" for kind, n in counts.items() if n]
@@ -60,6 +64,7 @@ def find(names: Names) -> Remains:
         namespaces=spaces,
         mounts=tuple(_mounts(names)),
         cgroups=tuple(_cgroups(names)),
+        loop_devices=tuple(loop_device.backed_from(names.disks)),
     )
 
 

@@ -2,7 +2,8 @@
 
 Join restarts if it is killed, but not if it fails. After it succeeds, the sampler starts, as does the steward
 on managers and `rejoin` on workers. A manager's watchdog does not wait for join. They restart whenever they
-exit. If user data configures the engine, the engine waits for `configure_engine` on first boot.
+exit. If user data configures the engine, the engine waits for `configure_engine` on first boot. If it
+enables durable volumes, the engine waits for the volume plugin.
 """
 
 from __future__ import annotations
@@ -24,6 +25,7 @@ from quorate_lab.checkout import PRODUCT
 from quorate_lab.hosts.dockerd import Dockerd
 from quorate_lab.hosts.fork_server import ForkedProgram, ForkServer
 from quorate_lab.hosts.host import Host
+from quorate_lab.hosts.host_disks import HostDisks
 
 RESTART_SECONDS = 1.0
 """The delay before restarting an agent program."""
@@ -35,6 +37,10 @@ IMAGE_PRODUCT = "/opt/quorate"
 """Where an image can provide its own agent. Hosts without one run the checkout's agent."""
 CONFIGURED = "/var/lib/quorate/engine-configured"
 """The marker file that stops the image's `quorate-configure-engine` unit from running again."""
+PLUGIN_SOCKET = "docker/plugins/quorate-ebs.sock"
+"""The volume plugin's socket, relative to /run."""
+PLUGIN_SECONDS = 30.0
+"""How long the engine waits for the volume plugin's socket."""
 
 
 class MetadataEndpoint(Protocol):
@@ -68,6 +74,14 @@ def sets_engine(user_data: str) -> bool:
         return False
 
 
+def has_durable_volumes(user_data: str) -> bool:
+    """Return whether the user data enables durable volumes. If not, the lab does not run their plugin."""
+    try:
+        return read_user_data(user_data.encode()).mounts_durable_volumes
+    except UsageError:
+        return False
+
+
 class HostBoot:
     """One boot of one host, from power on to power off."""
 
@@ -81,6 +95,8 @@ class HostBoot:
         configures: bool,
         say: Callable[[str], None],
         fork_server: ForkServer,
+        disks: HostDisks,
+        mounts_volumes: bool,
     ) -> None:
         self.host = host
         self.dockerd = Dockerd(host, say=say)
@@ -99,6 +115,8 @@ class HostBoot:
         self._threads: list[threading.Thread] = []
         self._unit: subprocess.Popen[bytes] | ForkedProgram | None = None
         self._fork_server = fork_server
+        self._disks = disks
+        self._mounts_volumes = mounts_volumes
 
     @property
     def state(self) -> str:
@@ -120,6 +138,7 @@ class HostBoot:
         except BaseException:
             self.host.power_off()
             raise
+        self._disks.power_on(self.host.spec.instance_id)
         self._start_thread("engine", self._run_engine)
         self._start_thread("agent", self._run_agent)
         if self._manages:
@@ -131,7 +150,8 @@ class HostBoot:
         self.host.cut()
         if self._metadata is not None:
             self._metadata.close()
-        self.host.power_off()
+        with self._disks.power_cut(self.host.spec.instance_id):
+            self.host.power_off()
         for thread in self._threads:
             thread.join(timeout=5)
 
@@ -160,7 +180,19 @@ class HostBoot:
                 # As on a real node, the engine starts even if this fails, and join detects that.
                 if process := self._start("configure_engine", log):
                     process.wait()
+        if self._mounts_volumes:
+            self._start_volume_plugin()
         self.dockerd.run(self._off)
+
+    def _start_volume_plugin(self) -> None:
+        """Start the plugin and wait for its socket, which systemd opens before the engine on a real node."""
+        if not self._has_program("volumes"):
+            return
+        self._start_thread("volumes", lambda: self._keep_running("volumes"))
+        deadline = time.monotonic() + PLUGIN_SECONDS
+        while not (self.host.run / PLUGIN_SOCKET).exists() and time.monotonic() < deadline:
+            if self._off.wait(0.05):
+                return
 
     def _run_agent(self) -> None:
         code = self._run("join")
@@ -183,10 +215,14 @@ class HostBoot:
                 return
             self._report(f"{self.host.spec.name}: the steward exited with code {code}; restarting")
 
-    def _keep_running(self, module: str) -> None:
+    def _has_program(self, module: str) -> bool:
+        """Return False if the image has its own agent, and that agent predates this program."""
         path = f"{IMAGE_PRODUCT}/quorate/agent/{module}"
-        if self._has(IMAGE_PRODUCT) and not (self._has(path) or self._has(f"{path}.py")):
-            return  # The image's agent predates this program.
+        return not self._has(IMAGE_PRODUCT) or self._has(path) or self._has(f"{path}.py")
+
+    def _keep_running(self, module: str) -> None:
+        if not self._has_program(module):
+            return
         while not self._off.is_set():
             with (self.host.log / f"{module}.log").open("ab") as log:
                 process = self._start(module, log)

@@ -12,6 +12,7 @@ from moto.ec2.models import ec2_backends
 from moto.ec2.responses import EC2Response
 from moto.ec2.utils import parse_user_data
 
+from quorate_lab.cloud.ec2.ebs_api import EbsApi
 from quorate_lab.cloud.ec2.placement_groups import PlacementGroupApi
 from quorate_lab.cloud.ec2.security_rules import check_description
 
@@ -23,7 +24,7 @@ SPOT_FILTERS: dict[str, Callable[[dict[str, Any]], str]] = {
 }
 
 
-class ComputeApi(PlacementGroupApi, EC2Response):
+class ComputeApi(PlacementGroupApi, EbsApi, EC2Response):
     """moto's EC2 actions. Termination does not notify Auto Scaling, whose health check detects it instead."""
 
     def describe_instances(self) -> ActionResult:

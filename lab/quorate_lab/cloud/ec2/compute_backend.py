@@ -18,6 +18,7 @@ from moto.ec2.models.vpcs import VPC, VPCEndPoint
 
 from quorate.contract.zone_types import ZoneId, ZoneName
 from quorate_lab.cloud.ec2 import dependencies, machine_images
+from quorate_lab.cloud.ec2.ebs import Ebs
 from quorate_lab.cloud.ec2.placement_groups import PlacementGroups
 from quorate_lab.cloud.ec2.spot_requests import SpotRequest
 
@@ -37,6 +38,7 @@ class ComputeBackend(EC2Backend):
         self.spot_requests: dict[str, SpotRequest] = {}
         """Spot requests by instance ID."""
         self.placement_groups = PlacementGroups(self)
+        self.ebs = Ebs(self)
 
     @property
     def _url_module(self) -> Any:

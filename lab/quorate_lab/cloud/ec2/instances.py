@@ -75,6 +75,7 @@ class ComputeInstance(MotoInstance):
     def terminate(self) -> EC2State:
         if self.state == "terminated":
             return copy.copy(self._state)
+        self.ec2_backend.ebs.release(self)
         nics = list(self.nics.values())
         previous = super().terminate()
         for nic in nics:

@@ -80,10 +80,20 @@ class AccountState:
                 return StoredRole(user.arn, (*user.policies.values(), *managed))
         return None
 
-    def instance_tags(self, region: str, instance_id: str) -> dict[str, str]:
-        """Returns the tags of an instance."""
-        tags = ec2_backends[ACCOUNT][region].tags
-        return dict(tags.get(instance_id, {}))
+    def ec2_tags(self, region: str, resource_id: str) -> dict[str, str]:
+        """Return the tags of an instance, volume or snapshot."""
+        return dict(ec2_backends[ACCOUNT][region].tags.get(resource_id, {}))
+
+    def disk_key(self, region: str, disk_id: str) -> str | None:
+        """Return the KMS key of a volume or snapshot."""
+        backend = ec2_backends[ACCOUNT][region]
+        disk = backend.volumes.get(disk_id) or backend.snapshots.get(disk_id)
+        return disk.kms_key_id if disk else None
+
+    def attached_instance(self, region: str, volume_id: str) -> str | None:
+        """Return the ID of the instance that a volume is attached to."""
+        volume = ec2_backends[ACCOUNT][region].volumes.get(volume_id)
+        return volume.attachment.instance_id if volume and volume.attachment else None
 
     def target_group_tags(self, region: str, arn: str) -> dict[str, str]:
         """Returns the tags of a target group."""

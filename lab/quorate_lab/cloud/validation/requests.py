@@ -48,7 +48,8 @@ def validate(call: Call, environ: Mapping[str, Any]) -> Answer | None:
     if call.service == "s3":
         return calls.error(call, "InvalidArgument", problem)
     encoding = {"rest-json": "json", "rest-xml": "query"}.get(protocol, protocol)
-    return calls.error(replace(call, protocol=encoding), _CODES[protocol], problem)
+    code = "InvalidRequestException" if call.service == "dlm" else _CODES[protocol]
+    return calls.error(replace(call, protocol=encoding), code, problem)
 
 
 @lru_cache(maxsize=128)  # Most requests are identical polls.

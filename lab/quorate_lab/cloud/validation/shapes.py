@@ -70,4 +70,5 @@ def _unmet(shape: Any, value: Any) -> Iterator[str]:
 def compile_java(pattern: str) -> regex.Pattern[str]:
     """Compile a model's pattern. Java writes surrogate pairs, and its shorthand classes are ASCII."""
     pattern = pattern.replace(r"\uD800\uDC00-\uDBFF\uDFFF", r"\U00010000-\U0010FFFF")
+    pattern = pattern.replace(r"\p{all}", r"\p{Any}")
     return regex.compile(pattern, 0 if r"\p" in pattern else regex.ASCII)

@@ -9,6 +9,7 @@ from quorate_lab.provider.row import Row
 from quorate_lab.provider.rows.acm import Certificate, CertificateValidation
 from quorate_lab.provider.rows.autoscaling import Group
 from quorate_lab.provider.rows.autoscaling_hooks import LifecycleHook
+from quorate_lab.provider.rows.dlm import LifecyclePolicy
 from quorate_lab.provider.rows.dynamodb import Table, TableItem
 from quorate_lab.provider.rows.ec2_default_group import DefaultSecurityGroup
 from quorate_lab.provider.rows.ec2_endpoints import VpcEndpoint, VpcEndpointRouteTableAssociation
@@ -48,6 +49,7 @@ _TYPES: tuple[type[Row], ...] = (
     EgressRule,
     FileSystem,
     MountTarget,
+    LifecyclePolicy,
     Role,
     RolePolicy,
     RolePolicyAttachment,

@@ -64,7 +64,7 @@ def named_as_called(call: Call) -> bool:
 
     If so, a call that no policy mentions is implicitly denied.
     """
-    return call.service != "s3" and call.service in (*AWS_SERVICES, load_balancing.SERVICE)
+    return call.service not in {"dlm", "s3"} and call.service in (*AWS_SERVICES, load_balancing.SERVICE)
 
 
 __all__ = ["access_requests", "named_as_called"]

@@ -1,8 +1,9 @@
-"""EC2 permissions: scoped to the affected instances, except for Describe calls."""
+"""EC2 permissions: scoped to the affected resources, except for Describe calls."""
 
 from __future__ import annotations
 
 from quorate_lab.cloud.judge.access_request import AccessRequest
+from quorate_lab.cloud.judge.needs import ebs
 from quorate_lab.cloud.judge.needs.judged_call import JudgedCall
 from quorate_lab.cloud.judge.needs.logins import on_instance
 
@@ -18,10 +19,12 @@ _UNLIMITED = frozenset(
         "DescribeRegions",
         "DescribeSecurityGroupRules",
         "DescribeSecurityGroups",
+        "DescribeSnapshots",
         "DescribeSpotInstanceRequests",
         "DescribeSubnets",
         "DescribeTags",
         "DescribeVolumes",
+        "DescribeVolumesModifications",
         "DescribeVpcs",
     }
 )
@@ -36,4 +39,4 @@ def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
         return [call.needs(call.name, "*", region)]
     if action in _INSTANCES:
         return [on_instance(call, instance, "ec2", region) for instance in call.texts("InstanceId")] or None
-    return None
+    return ebs.access_requests(call)

@@ -1,0 +1,113 @@
+"""Permissions for volumes, snapshots and tags, including the KMS calls that EBS makes for the caller.
+
+Sources: "Actions, resources, and condition keys for Amazon EC2"; "Grant permission to tag Amazon EC2
+resources during creation"; "Requirements for Amazon EBS encryption". On AWS, a missing KMS permission makes
+the operation fail later. The lab denies the call.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+
+from quorate_lab.cloud.judge.access_request import AccessRequest
+from quorate_lab.cloud.judge.needs.judged_call import JudgedCall
+from quorate_lab.cloud.judge.needs.kms import use_key
+
+_Pairs = list[tuple[str, str | list[str]]]
+
+_RESOURCE_TAGS = ("aws:ResourceTag/", "ec2:ResourceTag/")
+_KNOWN = (*(f"{prefix}*" for prefix in _RESOURCE_TAGS), "aws:RequestTag/*", "aws:TagKeys", "ec2:CreateAction")
+_KINDS = {"vol": "volume", "snap": "snapshot", "i": "instance"}
+
+
+def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
+    """Return the permissions that the call needs, or None if the lab cannot evaluate it."""
+    volume = call.text("VolumeId") or ""
+    match call.action:
+        case "CreateVolume":
+            return _create_volume(call)
+        case "CreateSnapshot":
+            return [_on_existing(call, volume), *_on_new(call, "snapshot", [])]
+        case "AttachVolume" | "DetachVolume":
+            instance = call.text("InstanceId") or call.account.attached_instance(call.region, volume)
+            needed = [_on_existing(call, resource) for resource in (volume, instance) if resource]
+            if call.action == "AttachVolume":
+                needed += _on_key(call, call.account.disk_key(call.region, volume), "CreateGrant", "Decrypt")
+            return needed or None
+        case "ModifyVolume" | "DeleteVolume" | "DeleteSnapshot":
+            return [_on_existing(call, volume or call.text("SnapshotId") or "")]
+        case "CreateTags" | "DeleteTags":
+            pairs = _request_tags(_tags(call.parameters, "Tag."))
+            return [_on_existing(call, resource, pairs) for resource in call.texts("ResourceId")] or None
+    return None
+
+
+def _create_volume(call: JudgedCall) -> list[AccessRequest]:
+    snapshot = call.text("SnapshotId")
+    source_key = call.account.disk_key(call.region, snapshot) if snapshot else None
+    key = call.text("KmsKeyId") or source_key
+    encrypted = "true" if key or call.text("Encrypted") == "true" else "false"
+    needed = _on_new(call, "volume", [("ec2:Encrypted", encrypted)])
+    needed += [_on_existing(call, snapshot)] if snapshot else []
+    needed += _on_key(call, key, "GenerateDataKeyWithoutPlaintext", "CreateGrant")
+    if source_key and _key_arn(call, source_key) != _key_arn(call, key):
+        needed += _on_key(call, source_key, "ReEncryptFrom") + _on_key(call, key, "ReEncryptTo")
+    return needed
+
+
+def _on_existing(call: JudgedCall, resource_id: str, pairs: _Pairs | None = None) -> AccessRequest:
+    kind = _KINDS.get(resource_id.partition("-")[0])
+    tags = call.account.ec2_tags(call.region, resource_id)
+    tagged = [(f"{prefix}{key}", value) for prefix in _RESOURCE_TAGS for key, value in tags.items()]
+    arn = _arn(call, kind, resource_id) if kind else None
+    return call.needs(call.name, arn, [("ec2:Region", call.region), *tagged, *(pairs or ())], _KNOWN)
+
+
+def _on_new(call: JudgedCall, kind: str, pairs: _Pairs) -> list[AccessRequest]:
+    """Return the permissions to create a resource, and to tag it if the request has tags."""
+    tags = _tags(call.parameters, "TagSpecification.")
+    pairs = [("ec2:Region", call.region), *pairs, *_request_tags(tags)]
+    needed = [call.needs(call.name, _arn(call, kind, "*"), pairs, _KNOWN)]
+    if tags:
+        pairs.append(("ec2:CreateAction", call.action))
+        needed.append(call.needs("ec2:CreateTags", _arn(call, kind, "*"), pairs, _KNOWN))
+    return needed
+
+
+def _on_key(call: JudgedCall, key_id: str | None, *actions: str) -> list[AccessRequest]:
+    """Return the permissions on a customer managed key. An unknown key fails the operation instead."""
+    if _key_arn(call, key_id) is None:
+        return []
+    context = {"aws:ebs:id": call.text("VolumeId") or "vol-*"}
+    needed = []
+    for action in actions:
+        request = use_key(call, action, key_id, {} if action == "CreateGrant" else context, via="ec2")
+        grant = {"kms:grantisforawsresource": ("true",)} if action == "CreateGrant" else {}
+        known = request.known | {"kms:grantisforawsresource"}
+        needed.append(replace(request, context={**request.context, **grant}, known=known))
+    return needed
+
+
+def _key_arn(call: JudgedCall, key_id: str | None) -> str | None:
+    key = call.account.key(call.region, key_id) if key_id else None
+    aws_managed = call.account.key(call.region, "alias/aws/ebs")
+    return key.arn if key and key != aws_managed else None
+
+
+def _arn(call: JudgedCall, kind: str, resource_id: str) -> str:
+    arn = call.arn("ec2", f"{kind}/{resource_id}")
+    return arn.replace(f":{call.account.id}:", "::") if kind == "snapshot" else arn
+
+
+def _tags(parameters: Mapping[str, str], prefix: str) -> dict[str, str | None]:
+    return {
+        key: parameters.get(f"{name.removesuffix('Key')}Value")
+        for name, key in parameters.items()
+        if name.startswith(prefix) and name.endswith(".Key")
+    }
+
+
+def _request_tags(tags: Mapping[str, str | None]) -> _Pairs:
+    values = [(f"aws:RequestTag/{key}", value) for key, value in tags.items() if value is not None]
+    return [("aws:TagKeys", list(tags)), *values]

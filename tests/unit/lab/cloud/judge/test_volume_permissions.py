@@ -1,0 +1,96 @@
+"""The permissions and condition keys of EBS calls."""
+
+import pytest
+
+from .conftest import ACCOUNT, allow, is_denied
+
+VOLUMES = f"arn:aws:ec2:us-east-1:{ACCOUNT}:volume/*"
+SNAPSHOTS = "arn:aws:ec2:us-east-1::snapshot/*"
+INSTANCES = f"arn:aws:ec2:us-east-1:{ACCOUNT}:instance/*"
+TAGS = [{"Key": "owner", "Value": "us"}]
+OURS = {"StringEquals": {"aws:ResourceTag/owner": "us"}}
+REQUESTED = {"StringEquals": {"aws:RequestTag/owner": "us"}}
+VIA_EC2 = {"StringEquals": {"kms:ViaService": "ec2.us-east-1.amazonaws.com"}}
+GRANT = allow("kms:CreateGrant", Bool={"kms:GrantIsForAWSResource": "true"})
+
+
+def tagged(kind):
+    return {"TagSpecifications": [{"ResourceType": kind, "Tags": TAGS}]}
+
+
+def new_volume(key):
+    return {
+        "AvailabilityZoneId": "use1-az1",
+        "Size": 1,
+        "Encrypted": True,
+        "KmsKeyId": key,
+        **tagged("volume"),
+    }
+
+
+def tagging(resource, action):
+    return allow("ec2:CreateTags", resource, StringEquals={"ec2:CreateAction": action})
+
+
+def assert_needs_exactly(node, call, *statements):
+    for missing in statements:
+        node.may(allow("none:None"), *(statement for statement in statements if statement is not missing))
+        assert is_denied(call), missing
+    node.may(*statements)
+    assert is_denied(call) is None
+
+
+@pytest.fixture(scope="module")
+def volume(node):
+    created = node.aws.ec2.create_volume(**new_volume(node.key))["VolumeId"]
+    node.aws.pass_time(10)
+    return created
+
+
+@pytest.fixture(scope="module")
+def ec2(node):
+    return node.client("ec2")
+
+
+def test_a_restore_needs_the_snapshot_the_tags_and_both_keys(node, ec2, volume):
+    snapshot = node.aws.ec2.create_snapshot(VolumeId=volume, **tagged("snapshot"))["SnapshotId"]
+    assert_needs_exactly(
+        node,
+        lambda: ec2.create_volume(SnapshotId=snapshot, **new_volume(node.other_key)),
+        allow("ec2:CreateVolume", VOLUMES, **REQUESTED, Bool={"ec2:Encrypted": "true"}),
+        allow("ec2:CreateVolume", SNAPSHOTS, **OURS),
+        tagging(VOLUMES, "CreateVolume"),
+        allow("kms:GenerateDataKeyWithoutPlaintext", node.other_key, **VIA_EC2),
+        allow("kms:ReEncryptFrom", node.key, **VIA_EC2),
+        allow("kms:ReEncryptTo", node.other_key, **VIA_EC2),
+        GRANT,
+    )
+
+
+def test_an_attachment_needs_the_volume_the_instance_and_the_key(node, ec2, volume):
+    assert_needs_exactly(
+        node,
+        lambda: ec2.attach_volume(VolumeId=volume, InstanceId=node.instance, Device="/dev/sdf"),
+        allow("ec2:AttachVolume", VOLUMES, **OURS),
+        allow("ec2:AttachVolume", INSTANCES),
+        allow("kms:Decrypt", node.key, **VIA_EC2),
+        GRANT,
+    )
+
+
+def test_a_snapshot_needs_its_volume_and_its_own_tags(node, ec2, volume):
+    assert_needs_exactly(
+        node,
+        lambda: ec2.create_snapshot(VolumeId=volume, **tagged("snapshot")),
+        allow("ec2:CreateSnapshot", VOLUMES, **OURS),
+        allow("ec2:CreateSnapshot", SNAPSHOTS, **REQUESTED),
+        tagging(SNAPSHOTS, "CreateSnapshot"),
+    )
+
+
+def test_later_tags_are_limited_by_their_keys_and_are_not_tags_at_creation(node, ec2, volume):
+    only_state = {"ForAllValues:StringEquals": {"aws:TagKeys": ["state"]}}
+    node.may(tagging(VOLUMES, "CreateVolume"), allow("ec2:CreateTags", VOLUMES, **OURS, **only_state))
+
+    assert not is_denied(lambda: ec2.create_tags(Resources=[volume], Tags=[{"Key": "state", "Value": "x"}]))
+    assert is_denied(lambda: ec2.create_tags(Resources=[volume], Tags=TAGS))
