@@ -98,7 +98,8 @@ def values_of(kind):
         return st.tuples(*map(values_of, arguments))
     return {
         str: st.text(st.characters(exclude_categories=()), max_size=5),
-        int: st.integers(-1, 2**64),
+        # 0.2.0 rounds some counts to floats, so larger integers must be exactly representable.
+        int: st.integers(-1, 2**53) | st.just(2**63),
         float: st.floats(-1, 70_000) | st.integers(0, 2**31) | st.floats(),
     }.get(getattr(kind, "__supertype__", kind), st.from_type(kind))
 

@@ -9,6 +9,7 @@ from quorate.contract.codec import Record
 from quorate.contract.forecasts import DrainForecast
 from quorate.contract.requests import Request, StewardAnswer
 from quorate.contract.restore import RestoreRequest
+from quorate.contract.scaling_reports import ScalingReport
 from quorate.errors import Unknown
 
 REQUEST, RESTORE = Request("r", "drain"), RestoreRequest("r", 1.0)
@@ -67,3 +68,9 @@ def test_a_forecast_without_a_refusal_field_is_not_an_approval():
 def test_a_field_that_an_older_release_omits_takes_that_releases_meaning():
     assert edited(REQUEST, "protocol").protocol == edited(DrainForecast("r"), "protocol").protocol == 1
     assert edited(StewardAnswer("r"), "changed").changed
+
+
+def test_a_recorded_scaling_report_may_quote_its_numbers():
+    assert edited(ScalingReport(0.0), at="1.5", nodes="3") == ScalingReport(1.5, nodes=3)
+    with pytest.raises(Unknown):
+        edited(ScalingReport(0.0), at="nan")

@@ -1,7 +1,7 @@
 """Converts JSON documents to dataclasses, and checks each value against its field's annotation.
 
 Unknown keys are ignored, and a missing key takes its field's default, so that releases can read each other's
-documents. No value is coerced: only `true` sets a flag, and a string is never a list or a number.
+documents. Values are not coerced: only `true` sets a flag, and a string is never a list or a number.
 """
 
 from __future__ import annotations
@@ -67,9 +67,12 @@ def parse_object(document: str | bytes) -> dict[str, Any]:
     return raw
 
 
-def convert(raw: Any, kind: type[_T], required: Iterable[str] = ()) -> _T:
-    """Convert a parsed value. Raises ValueError if it does not match `kind` or lacks a `required` key."""
-    value = msgspec.convert(raw, kind)
+def convert(raw: Any, kind: type[_T], required: Iterable[str] = (), *, strict: bool = True) -> _T:
+    """Convert a parsed value. Raises ValueError if it does not match `kind` or lacks a `required` key.
+
+    `strict=False` also accepts quoted numbers and flags. Never use it for a document that carries consent.
+    """
+    value = msgspec.convert(raw, kind, strict=strict)
     if missing := [key for key in required if key not in raw]:
         raise ValueError(f"Object missing required field `{missing[0]}`")
     return value

@@ -13,7 +13,7 @@ from typing import Annotated, Any, Self
 
 from msgspec import Meta
 
-from quorate.contract.codec import SCHEMA, Record, without_control_characters
+from quorate.contract.codec import SCHEMA, Record, convert, without_control_characters
 from quorate.contract.requests import MAX_CHARACTERS
 
 SCALING_SECONDS = 15.0
@@ -111,7 +111,8 @@ class ScalingReport(Record):
     @classmethod
     def from_dict(cls, raw: Mapping[str, Any]) -> Self:
         # The text may quote untrusted output from a service or worker.
-        return super().from_dict(without_control_characters(raw))
+        # Numbers may be quoted, because users also replay recordings that other tools have rewritten.
+        return convert(without_control_characters(raw), cls, cls._required, strict=False)
 
 
 def within_size(report: ScalingReport) -> ScalingReport:
