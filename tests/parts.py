@@ -45,7 +45,7 @@ PARTS = {
     "runbooks": "the documented runbooks, executed as written",
     "safety": "data protection, isolated membership repair and the replacement limit",
     "silent-deaths": "forty silent deaths of managers under a stream of Raft writes",
-    "upgrade": "manager replacement and engine upgrades of aged swarms",
+    "upgrade": "manager replacement, engine upgrades of aged swarms, and mixed releases",
     "volumes": "durable volumes: PostgreSQL through faults, snapshots, restores and imports",
     "wordpress": "the WordPress and Galera example",
     "image-disk": "build and inspect a manager disk",
