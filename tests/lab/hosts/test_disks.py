@@ -3,14 +3,10 @@
 import os
 import signal
 
-import pytest
-
 from quorate_lab.hosts import loop_device, sweep
 from quorate_lab.lab import Lab
 
 from ..waiting import eventually
-
-pytestmark = pytest.mark.slow
 
 ZONE = "use1-az1"
 FIND = "device=/dev/$(ls /sys/block); mkdir -p /opt/v"
