@@ -23,6 +23,7 @@ from quorate_lab.packet_filter.enforcement import FilteredInstance, PacketFilter
 from quorate_lab.packet_filter.iptables import ServicePorts
 from quorate_lab.vms.qemu import Qemu, VmSpec
 from quorate_lab.vms.traffic import TrafficCounter
+from quorate_lab.vms.vm_disks import VmDisks
 from quorate_lab.vms.vm_fabric import UNFILTERED, VmFabric, folder_of
 
 AWS_PORT = 4615
@@ -83,6 +84,7 @@ class Fleet:
             self._filters.install()
         with self.fabric.listen(AWS_ADDRESS, AWS_PORT) as aws:
             self.cloud.serve(aws)
+        self.cloud.ebs.disks = VmDisks(self.names, lambda instance: self.vms()[instance].qemu)
         self._balancers.start()
         self._thread.start()
         return self

@@ -10,6 +10,7 @@ from pathlib import Path
 from quorate.errors import Failed
 from quorate_lab.hosts.subprocesses import run
 from quorate_lab.vms import console, ramdisk
+from quorate_lab.vms.nvme import NvmePorts
 
 # no_timer_check: a busy machine delivers timer interrupts late, which the kernel would treat as a fault.
 COMMAND_LINE = "root={root} rw console=ttyS0 net.ifnames=0 quiet loglevel=3 no_timer_check"
@@ -46,6 +47,8 @@ class VmSpec:
     niceness: int = 15
     root: str = "/dev/vda"
     slow_clock: bool = False
+    nvme_ports: int = 0
+    """How many EBS volumes can be attached."""
 
 
 class Qemu:
@@ -59,6 +62,7 @@ class Qemu:
         self._mac = mac
         self._process: subprocess.Popen[bytes] | None = None
         self.console = console.Console(folder / "shell")
+        self.nvme = NvmePorts(folder / "qmp", spec.nvme_ports)
 
     @property
     def is_on(self) -> bool:
@@ -122,4 +126,5 @@ class Qemu:
             ),
             *("-chardev", f"socket,id=shell,path={self.folder / 'shell'},server=on,wait=off"),
             *("-serial", "chardev:shell"),
+            *self.nvme.argv(),
         ]
