@@ -79,7 +79,7 @@ from quorate.errors import Failed
 from quorate.swarm.backup.requests import BackupRequests
 from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.cloud.dynamodb import CoordinationTable
-from quorate.swarm.docker.client import Engine
+from quorate.swarm.docker.client import Engine, EngineRefused
 from quorate.swarm.docker.home_store import HomeStore
 from quorate.swarm.docker.pending_tasks import remove_pending_tasks
 from quorate.swarm.docker.rerun_guard import require_no_rerun
@@ -111,7 +111,7 @@ class Leadership:
 
         Raises Unknown, EngineRefused or Failed if this node is not the leader.
         """
-        self.engine.prove_leadership(node_id)
+        commit_proof(self.engine, node_id)
         if self.epoch is None:
             self.epoch = self.table.take_epoch(node_id)
             if self.epoch is None:
@@ -120,6 +120,16 @@ class Leadership:
         elif not self.table.hold_epoch(node_id, self.epoch):
             lost, self.epoch = self.epoch, None
             raise Failed(f"epoch {lost} was superseded by another leader; retrying")
+
+
+def commit_proof(engine: Engine, node_id: str) -> None:
+    """Commit the Raft write of a proof. It is repeated once if it collides with the other thread's proof."""
+    try:
+        engine.prove_leadership(node_id)
+    except EngineRefused as refusal:
+        if "out of sequence" not in str(refusal):
+            raise
+        engine.prove_leadership(node_id)
 
 
 @dataclass

@@ -39,6 +39,7 @@ from quorate.agent.steward.state.actions import Action, HandOver, MoveService, P
 from quorate.agent.steward.state.decision import Decision, Draft, Tone
 from quorate.agent.steward.state.memory import Memory
 from quorate.agent.steward.state.poll_gaps import MAX_GAP_SECONDS, without_confirmations
+from quorate.agent.steward.volumes.background import BackgroundMover
 from quorate.contract.plan import Plan
 from quorate.contract.user_data import UserData
 from quorate.errors import Failed, Unknown
@@ -123,6 +124,9 @@ class Leader:
         # The collector runs in a thread, so it gets its own clients.
         store = InventoryStore(Aws(user_data.region, metadata.endpoint), user_data.table)
         self._inventories = InventoryCollector(Engine(docker, INVENTORY_TIMEOUT_SECONDS), store, journal)
+        self._volumes = BackgroundMover(
+            user_data, docker, metadata, journal, environment.timers, lambda: leadership.epoch
+        )
         self._status_file, self._journal = status_file, journal
         self._pending = PendingChanges()
         self._silence: Silence | None = None
@@ -141,7 +145,7 @@ class Leader:
     def lead(self, node_id: str, events: NodeEvents, stopped: Callable[[], bool]) -> None:
         """Run passes until this node loses leadership or `stopped` returns True."""
         self._jobs.note_election()
-        with self._logins.events, self._pins.events, self._autoscaler.services.events:
+        with self._logins.events, self._pins.events, self._autoscaler.services.events, self._volumes.term():
             self._make_passes(node_id, events, stopped)
 
     def _make_passes(self, node_id: str, events: NodeEvents, stopped: Callable[[], bool]) -> None:
@@ -162,6 +166,7 @@ class Leader:
     def _make_pass(self, snapshot: Snapshot, events: NodeEvents) -> None:
         """Run both stages on one poll, and wait until the next poll is due."""
         snapshot = self._inventories.attach(snapshot)
+        self._isolation.run("durable volumes", partial(self._volumes.follow, snapshot))
         draft = Draft(snapshot.now, self._memory, timers=self._timers)
         with_workload = self._repair_membership(snapshot, draft)
         done, began = list(self._applier.applied), time.monotonic()
@@ -173,6 +178,7 @@ class Leader:
             done += self._applier.applied
         self._memory = draft.after
         self._run_features(snapshot, draft, done)
+        snapshot = self._volumes.attach(snapshot, draft.warnings)
         report_due = self._publish(snapshot, draft.decision(), list(map(describe, done)))
         self._update_monitor(snapshot)
         pause = _pause_after(draft, done, needs_pass=self._autoscale(snapshot))
@@ -311,7 +317,7 @@ class Leader:
             # A deployment can remove a pin or need a login, so do not wait for the next pass.
             self._keep_pins(snapshot)
             self._renew_logins(snapshot)
-            if self._autoscale(snapshot):
+            if self._autoscale(snapshot) or self._volumes.has_news:
                 return
 
     def _asked(self) -> bool:

@@ -23,17 +23,20 @@ from quorate.agent.steward.isolation import Isolation
 from quorate.agent.steward.membership.check_voters import VoterCheck
 from quorate.agent.steward.read_workload import WorkloadReader
 from quorate.agent.steward.state.view import labelled_assignments
+from quorate.contract.durable_volumes import VOLUMES_ITEM
 from quorate.contract.items import PLAN_ITEM
 from quorate.contract.labels import LABEL_MOVING, LABEL_ZONE
 from quorate.contract.plan import Plan
 from quorate.contract.port_numbers import GOSSIP_PORT
 from quorate.contract.user_data import UserData
+from quorate.contract.volume_requests import VOLUME_REQUEST_ITEM
 from quorate.contract.zone_types import NO_ZONE_ID, ZoneId, ZoneName
 from quorate.errors import Unknown
 from quorate.swarm.backup.requests import BackupRequests
 from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.cloud.dynamodb import RECOVERY_HINT, CoordinationTable, TableItems
-from quorate.swarm.cloud.errors import Absent
+from quorate.swarm.cloud.errors import Absent, Denied
+from quorate.swarm.cloud.table import Item
 from quorate.swarm.docker.client import Engine
 from quorate.swarm.docker.local_socket import powered
 from quorate.swarm.docker.networks import Networks
@@ -86,6 +89,9 @@ class Observer:
     _requests: Requests | None = None
     _interrupted: frozenset[str] = frozenset()
     _nodes_during_move: tuple[Node, ...] | None = None
+    _has_volumes: bool = False
+    _volume_request: Item | None = None
+    """The item as last polled: empty if there is none, and None if it was not read."""
 
     def __post_init__(self) -> None:
         self._table = CoordinationTable(self.aws, self.user_data.table)
@@ -133,12 +139,14 @@ class Observer:
         checked = self.voters.check(self.engine.nodes(), node_id)
         nodes, now = checked.nodes, self.clock()
         self.troubles += checked.troubles
-        items = self._or_none("table", self._table.read_items)
+        items = self._or_none("table", self._read_items)
         # Store the requests before any early return, because an unseen request triggers an immediate poll.
         self._requests = requests = self._or_none("requests", items.requests) if items else None
         self._reuse_during_move(nodes, requests)
         claim_known, claim = self._read_claim(items)
         plan = self._read_plan(items)
+        if plan is not None:
+            self._has_volumes = plan.durable_volumes is not None
         bare = Snapshot(
             now=now,
             utc=self.wall_clock(),
@@ -155,6 +163,8 @@ class Observer:
             workload_known=False,
             swarm_spec=swarm_spec,
             addresses=self._addresses.count,
+            volumes=self._or_none("volumes", items.volumes) if items else None,
+            volume_request=self._or_none("volume request", items.volume_request) if items else None,
         )
         groups = self._read_groups(plan, nodes) if plan else None
         if plan is None or groups is None:
@@ -188,8 +198,24 @@ class Observer:
         """Return whether a request has arrived since the last poll. Raises Unknown if the read fails."""
         if self._requests is None:
             return False
-        wanted = self._table.read_asked()
+        items = self._table.read_request_items(() if self._volume_request is None else [VOLUME_REQUEST_ITEM])
+        if items.by_id.get(VOLUME_REQUEST_ITEM, {}) != (self._volume_request or {}):
+            return True
+        wanted = items.requests()
         return (wanted.request, wanted.last_check) != (self._requests.request, self._requests.last_check)
+
+    def _read_items(self) -> TableItems:
+        """Include the volume items if the last plan needs them, unless that would cost the other items."""
+        self._volume_request = None
+        if self._has_volumes:
+            try:
+                items = self._table.read_items((VOLUMES_ITEM, VOLUME_REQUEST_ITEM))
+            except Denied as error:
+                self.troubles.append(f"volumes: {error}")
+            else:
+                self._volume_request = items.by_id.get(VOLUME_REQUEST_ITEM, {})
+                return items
+        return self._table.read_items()
 
     def _reuse_during_move(self, nodes: tuple[Node, ...], requests: Requests | None) -> None:
         """Reuse AWS responses if only tasks are changing. Membership changes and checks need fresh ones."""

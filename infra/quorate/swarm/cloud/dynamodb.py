@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any, Protocol, TypeVar
 
+from quorate.contract.durable_volumes import VOLUMES_ITEM, VolumeRegistry
 from quorate.contract.forecasts import DrainForecast, shortened
 from quorate.contract.items import (
     ANSWER_ITEM,
@@ -36,6 +37,7 @@ from quorate.contract.reports import Report
 from quorate.contract.requests import Request, StewardAnswer
 from quorate.contract.round_trips import ROUND_TRIPS, RoundTrips
 from quorate.contract.scaling_reports import ScalingReport
+from quorate.contract.volume_requests import VOLUME_REQUEST_ITEM, VolumeRequest
 from quorate.errors import Failed, Unknown
 from quorate.swarm.cloud.errors import Absent
 from quorate.swarm.cloud.table import (
@@ -100,6 +102,12 @@ class TableItems:
     def roll(self) -> Request | None:
         return self._read(ROLL_ITEM, Request.from_json)
 
+    def volumes(self) -> VolumeRegistry | None:
+        return self._read(VOLUMES_ITEM, VolumeRegistry.from_json)
+
+    def volume_request(self) -> VolumeRequest | None:
+        return self._read(VOLUME_REQUEST_ITEM, VolumeRequest.from_json)
+
     def _read(self, name: str, parse: Callable[[str], _T]) -> _T | None:
         return parse_item(name, self.by_id.get(name), parse)
 
@@ -115,10 +123,10 @@ class TableItems:
 class CoordinationTable(Table):
     """Reads and writes one cluster's table. Every method raises what `Aws` raises."""
 
-    def read_items(self) -> TableItems:
-        """Read the items needed for a poll in one call. The epoch is not included."""
+    def read_items(self, extra: Sequence[str] = ()) -> TableItems:
+        """Read the items needed for a poll, and the `extra` ones, in one call. The epoch is not included."""
         try:
-            return TableItems(self.get_many(POLLED_ITEMS))
+            return TableItems(self.get_many((*POLLED_ITEMS, *extra)))
         except Absent as error:
             raise Absent(f"table {self._table} does not exist: {RECOVERY_HINT}") from error
 
@@ -162,7 +170,11 @@ class CoordinationTable(Table):
 
     def read_asked(self) -> Requests:
         """Return the latest operator request and check, without their responses."""
-        return TableItems(self.get_many(REQUEST_ITEMS)).requests()
+        return self.read_request_items().requests()
+
+    def read_request_items(self, extra: Sequence[str] = ()) -> TableItems:
+        """Read the latest operator request and check, and the `extra` items, in one call."""
+        return TableItems(self.get_many((*REQUEST_ITEMS, *extra)))
 
     def read_holds(self, pools: Sequence[str]) -> tuple[dict[str, PoolHold], Request | None]:
         """Return the autoscaling holds by pool name, and the roll in progress, if any."""

@@ -58,7 +58,7 @@ class EbsVolume:
     @property
     def serial(self) -> int:
         text = self.tags.get(TAG_SERIAL, "")
-        return int(text) if text.isascii() and text.isdigit() and len(text) < 20 else 0  # noqa: PLR2004
+        return int(text) if text.isascii() and text.isdigit() and len(text) < 20 else 0
 
     @property
     def options(self) -> VolumeOptions:

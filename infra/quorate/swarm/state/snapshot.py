@@ -10,6 +10,7 @@ from quorate.contract.backups import BackupStatus
 from quorate.contract.durable_volumes import VolumeRegistry
 from quorate.contract.labels import LABEL_INSTANCE, LABEL_SLOT
 from quorate.contract.plan import Plan
+from quorate.contract.reports import ReportedVolume
 from quorate.contract.requests import Request, StewardAnswer
 from quorate.contract.volume_requests import VolumeRequest
 from quorate.contract.zone_types import NO_ZONE_ID, NO_ZONE_NAME, ZoneId, ZoneName
@@ -311,6 +312,8 @@ class Snapshot:
     volumes: VolumeRegistry | None = None
     """None without `durableVolumes`, and while the registry is missing or unreadable."""
     volume_request: VolumeRequest | None = None
+    reported_volumes: tuple[ReportedVolume, ...] | None = None
+    """The mover's latest findings, which are added for the report. None if there are none."""
 
     @property
     def own_node(self) -> Node | None:

@@ -62,6 +62,9 @@ def release_leaving(view: ClusterView, draft: Draft) -> None:
         elif nodes:
             # Swarm has already rescheduled the tasks of a node that is down. drain_leaving has the others.
             draft.do(*(Remove(node.id, code=Code.TERMINATING) for node in nodes if node.down))
+        elif volumes := _unreleased_volumes(view, host, waited):
+            text = f"{host.id} terminates once it has released {volumes}"
+            _wait(host, text, draft, _drain_seconds(view) + draft.timers.unresponsive)
         elif host.ec2 is not None or host.listed.zone in view.snapshot.zones:
             # The instance has left the swarm, never joined, or is no longer listed by EC2.
             draft.do(CompleteHook(host.group.name, host.id, code=Code.TERMINATING))
@@ -98,6 +101,19 @@ def end_retained(view: ClusterView, draft: Draft) -> None:
         left_raft = host.listed.retained and not any(node.member for node in view.nodes_of(host))
         if left_raft and assess_release(view, host, draft).allowed:
             draft.do(EndRetained(host.id, code=Code.RETAINED))
+
+
+def _unreleased_volumes(view: ClusterView, host: Assignment, waited: float) -> str:
+    """Name the durable volumes that a running instance may still have mounted, or return an empty string.
+
+    The mover forces the detach if the instance does not respond, so this wait ends.
+    """
+    registry = view.snapshot.volumes
+    if view.plan.durable_volumes is None or not host.running:
+        return ""
+    if registry is None:
+        return "its durable volumes, which are not known" if waited < _drain_seconds(view) else ""
+    return ", ".join(f"volume {volume.name}" for volume in registry.held_by(host.id))
 
 
 def _hold(host: Assignment, assessment: Assessment, draft: Draft) -> None:

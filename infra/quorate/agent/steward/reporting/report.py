@@ -188,6 +188,7 @@ def compose(
         writable=True,
         versions=_versions(snapshot),
         ingress=_ingress(snapshot),
+        volumes=snapshot.reported_volumes or (),
         note_codes=shortened_texts(note.code for note in decision.notes),
     )
 

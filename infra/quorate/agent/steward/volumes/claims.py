@@ -6,6 +6,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
 from quorate.contract.labels import LABEL_ZONE
+from quorate.contract.volume_options import VolumeOptions, parse_options
 from quorate.swarm.state.durable_mounts import durable_mounts
 from quorate.swarm.state.services import ServiceTask, SwarmService
 from quorate.swarm.state.snapshot import Node
@@ -20,6 +21,13 @@ class Claim:
     instance: str
     zone: str
     options: Mapping[str, str]
+
+    @property
+    def valid_options(self) -> VolumeOptions | None:
+        try:
+            return parse_options(self.options)
+        except ValueError:
+            return None
 
 
 def find_claims(

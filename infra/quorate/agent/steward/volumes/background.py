@@ -1,0 +1,103 @@
+"""Runs the mover in its own thread, so that no EC2 call for a volume can delay a quorum repair."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+from threading import Event, Lock, Thread
+
+from quorate.agent.journal import Journal
+from quorate.agent.metadata import Metadata
+from quorate.agent.steward.volumes.apply import VolumeApplier
+from quorate.agent.steward.volumes.mover import Mover
+from quorate.agent.steward.volumes.observe import VolumeObserver
+from quorate.agent.steward.volumes.report import VolumeStatus
+from quorate.agent.timers import Timers
+from quorate.contract.reports import ReportedWarning
+from quorate.contract.user_data import UserData
+from quorate.swarm.cloud.ebs import Ebs
+from quorate.swarm.cloud.volume_table import VolumeTable
+from quorate.swarm.docker.client import Engine
+from quorate.swarm.docker.local_socket import ServiceEvents
+from quorate.swarm.state.snapshot import Snapshot
+
+WAKE_SECONDS = 0.2  # how soon the thread notices a new snapshot or the end of the term
+
+
+@dataclass
+class BackgroundMover:
+    """The main loop's side of the mover. Its methods do no I/O and take no lock."""
+
+    user_data: UserData
+    docker: str
+    metadata: Metadata
+    journal: Journal
+    timers: Timers
+    epoch: Callable[[], int | None]
+    _snapshot: Snapshot | None = None
+    _term: Event | None = None
+    """Set to end the current thread."""
+    _running: Lock = field(default_factory=Lock)
+    """Held by the thread, because the previous term's thread may still be in a call."""
+    _reported: VolumeStatus = field(default_factory=VolumeStatus)
+
+    @cached_property
+    def _mover(self) -> Mover:
+        engine, ebs = Engine(self.docker), Ebs(self.user_data.region, self.metadata.endpoint)
+        table = VolumeTable(ebs, self.user_data.table, self.metadata.instance_arn)
+        applier = VolumeApplier(engine, ebs, table, self.journal, self.epoch)
+        return Mover(VolumeObserver(engine, ebs, table), applier, self.journal, self.timers)
+
+    @contextmanager
+    def term(self) -> Iterator[None]:
+        """Stop the thread when the block ends."""
+        try:
+            yield
+        finally:
+            self._stop()
+
+    def follow(self, snapshot: Snapshot) -> None:
+        """Pass on a poll, and start or stop the thread as its plan requires."""
+        if snapshot.plan is None or snapshot.groups is None:
+            return
+        if snapshot.plan.durable_volumes is None:
+            self._stop()
+            return
+        self._snapshot = snapshot
+        if self._term is None:
+            term = Event()
+            Thread(target=self._run, args=(self._mover, term), name="volumes", daemon=True).start()
+            self._term = term
+
+    @property
+    def has_news(self) -> bool:
+        """Whether the status has changed since the last `attach`."""
+        return self._term is not None and self._mover.status != self._reported
+
+    def attach(self, snapshot: Snapshot, warnings: list[ReportedWarning]) -> Snapshot:
+        """Return the snapshot with the volumes for the report, and add their warnings to `warnings`."""
+        self._reported = status = self._mover.status if self._term else VolumeStatus()
+        warnings += status.warnings
+        return replace(snapshot, reported_volumes=status.volumes)
+
+    def _stop(self) -> None:
+        if self._term:
+            self._term.set()
+        self._term = None
+
+    def _run(self, mover: Mover, ended: Event) -> None:
+        with self._running, ServiceEvents(self.docker) as events:
+            mover.resync()
+            events.wait(0.0)  # subscribe before the first read
+            mover.observer.services_changed = True
+            while not ended.is_set() and (snapshot := self._snapshot):
+                due = mover.step(snapshot) + time.monotonic()
+                while not ended.is_set():
+                    if events.wait(min(WAKE_SECONDS, due - time.monotonic())):
+                        mover.observer.services_changed = True
+                        break
+                    if time.monotonic() >= due or self._snapshot is not snapshot:
+                        break

@@ -1,0 +1,36 @@
+"""Derives each node's grants from the registry, so that a new leader arrives at the same instructions."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from quorate.contract.durable_volumes import DurableVolume, Phase, Role, VolumeRegistry
+from quorate.contract.requests import MAX_CHARACTERS
+from quorate.contract.volume_grants import Grant, Grants, GrantState
+
+_STATES = {
+    Phase.PREPARE: GrantState.PREPARE,
+    Phase.USE: GrantState.USE,
+    Phase.RELEASE: GrantState.RELEASE,
+    Phase.DETACH: GrantState.RELEASE,
+}
+
+
+def grants_of(registry: VolumeRegistry, refusals: Mapping[str, Mapping[str, str]]) -> dict[str, Grants]:
+    """Return the grants of each instance that has any, or that must refuse a Mount."""
+    granted = [volume for volume in registry.volumes if volume.phase in _STATES]
+    return {
+        instance: Grants(
+            registry.revision,
+            tuple(_grant(volume) for volume in granted if volume.holder == instance),
+            {name: reason[:MAX_CHARACTERS] for name, reason in refusals.get(instance, {}).items()},
+        )
+        for instance in {volume.holder for volume in granted} | refusals.keys()
+    }
+
+
+def _grant(volume: DurableVolume) -> Grant:
+    state = _STATES[volume.phase]
+    source = volume.source if state is GrantState.PREPARE else ""
+    stop = volume.forced or volume.role is Role.RETIRED
+    return Grant(volume.name, volume.volume_id, state, volume.generation, source, stop)

@@ -1,0 +1,209 @@
+"""Builds the view for the volume rules. Each source is read only as often as the rules are waiting for it.
+
+Without volumes, claims or a request, this reads only the engine's service list.
+"""
+
+from __future__ import annotations
+
+import math
+import time
+from collections import defaultdict
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field, replace
+from functools import partial
+from typing import TypeVar
+
+from quorate.agent.steward.failures import describe_error
+from quorate.agent.steward.volumes.draft import VolumeDraft
+from quorate.agent.steward.volumes.view import VolumeView, is_operating
+from quorate.contract.durable_volumes import Phase, VolumeRegistry
+from quorate.contract.volume_grants import Mounts
+from quorate.swarm.cloud.ebs import Ebs
+from quorate.swarm.cloud.volume_table import VolumeTable
+from quorate.swarm.docker.client import Engine
+from quorate.swarm.state.durable_mounts import durable_mounts
+from quorate.swarm.state.ebs import EbsSnapshot, EbsVolume
+from quorate.swarm.state.services import Raw, ServiceTask, SwarmService
+from quorate.swarm.state.snapshot import Node, Snapshot
+
+_T = TypeVar("_T")
+
+SERVICES_SECONDS = 30.0  # in case an event was lost
+NODES_SECONDS = 1.0  # while a node is awaited; otherwise the main loop's list is used
+ROUTINE_SECONDS = 60.0  # volumes and responses that nothing waits for
+SNAPSHOTS_SECONDS = 300.0
+INSTANCES_SECONDS = 2.0  # unresponsive holders
+FAILED_READ_SECONDS = 2.0
+MIN_TAGS_SECONDS, MAX_TAGS_SECONDS = 0.5, 15.0  # volumes and snapshots by tag
+TAGS_SHARE = 0.1
+
+
+@dataclass
+class VolumeObserver:
+    """`problems` has the error of each source whose last read failed."""
+
+    engine: Engine
+    ebs: Ebs
+    table: VolumeTable
+    clock: Callable[[], float] = time.monotonic
+    wall_clock: Callable[[], float] = time.time
+    problems: dict[str, str] = field(default_factory=dict)
+    services_changed: bool = True
+    has_durable_services: bool = False
+    _read_at: dict[str, float] = field(default_factory=dict)
+    _services: tuple[SwarmService, ...] = ()
+    _tasks: tuple[ServiceTask, ...] = ()
+    _nodes: tuple[Node, ...] = ()
+    _nodes_at: float = -math.inf
+    _zones: dict[str, dict[str, EbsVolume | None]] = field(default_factory=dict)
+    _mounts: Mapping[str, Mounts] = field(default_factory=dict)
+    _tagged: tuple[EbsVolume, ...] | None = None
+    _snapshots: tuple[EbsSnapshot, ...] | None = None
+    _search: tuple[object, float] = (None, 0.0)
+    """What the tags are being read for, and since when."""
+
+    def read(self, snapshot: Snapshot, registry: VolumeRegistry, last: VolumeDraft | None) -> VolumeView:
+        """Return the view. `last` is the previous step. Raises if the engine does not respond."""
+        assert snapshot.plan is not None
+        awaited = last.awaited_instances if last else {}
+        self._read_swarm(snapshot, registry, awaiting=bool(awaited))
+        listed = [instance for group in (snapshot.groups or {}).values() for instance in group.instances]
+        leaving = {instance.id for instance in listed if instance.terminating or instance.retained}
+        view = VolumeView(
+            now=self.clock(),
+            utc=self.wall_clock(),
+            cluster=snapshot.plan.cluster,
+            registry=registry,
+            request=snapshot.volume_request,
+            nodes=self._nodes,
+            services=self._services,
+            tasks=self._tasks,
+            ebs=self._read_volumes(registry, last.watched_zones if last else {}),
+            mounts=self._read_mounts(registry, awaited),
+            instances=frozenset(instance.id for instance in listed),
+            leaving=frozenset(leaving | (snapshot.interrupted or set())),
+            inventories=snapshot.inventories,
+            zones=snapshot.plan.zones,
+        )
+        self._read_tags(view)
+        stopped = self._read_stopped(view, snapshot.instance_id)
+        return replace(view, tagged=self._tagged, snapshots=self._snapshots, stopped=stopped)
+
+    def _read_swarm(self, snapshot: Snapshot, registry: VolumeRegistry, *, awaiting: bool) -> None:
+        operating = is_operating(registry, snapshot.volume_request)
+        if self._is_due("services", 1.0 if operating else SERVICES_SECONDS) or self.services_changed:
+            self.services_changed = True  # until the read succeeds
+            self._services = tuple(self.engine.services())
+            self._read_at["services"], self.services_changed = self.clock(), False
+        requests = (snapshot.volume_request, registry.operation and registry.operation.request)
+        names = {request.name for request in requests if request and operating}
+        # During an update, tasks can still have the mounts of the previous spec.
+        watched = [
+            service.id
+            for service in self._services
+            if _is_watched(service.template, names)
+            or _is_watched(service.former_spec.get("TaskTemplate") or {}, names)
+            or any(task.service == service.id and task.alive for task in self._tasks)
+        ]
+        tasks = tuple(self.engine.tasks(services=watched)) if watched else ()
+        if snapshot.now > self._nodes_at:
+            self._nodes, self._nodes_at = snapshot.nodes, snapshot.now
+        if tasks != self._tasks or (awaiting and self.clock() - self._nodes_at >= NODES_SECONDS):
+            self._nodes_at, self._nodes = self.clock(), self.engine.nodes()
+        self._tasks, self.has_durable_services = tasks, bool(watched)
+
+    def _read_volumes(
+        self, registry: VolumeRegistry, watched: Mapping[str, float]
+    ) -> dict[str, EbsVolume | None]:
+        """Describe each zone's volumes separately, because a zone that is down fails the call."""
+        wanted: dict[str, set[str]] = defaultdict(set)
+        for volume in registry.volumes:
+            if volume.volume_id:
+                wanted[volume.zone].add(volume.volume_id)
+        for zone in self._zones.keys() - wanted.keys():
+            del self._zones[zone]
+            self.problems.pop(f"the volumes in {zone}", None)
+        for zone, ids in wanted.items():
+            source = f"the volumes in {zone}"
+            unread = source not in self.problems and not ids <= self._zones.get(zone, {}).keys()
+            if unread or self._is_due(source, watched.get(zone, ROUTINE_SECONDS)):
+                found = self._try(source, partial(self.ebs.volumes, ids))
+                self._zones[zone] = {} if found is None else dict.fromkeys(ids) | {v.id: v for v in found}
+        return {volume_id: ebs for volumes in self._zones.values() for volume_id, ebs in volumes.items()}
+
+    def _read_mounts(self, registry: VolumeRegistry, awaited: Mapping[str, float]) -> Mapping[str, Mounts]:
+        """A failed read keeps the old responses: each counts only for its own generation."""
+        source, holders = "the nodes' mounts", {volume.holder for volume in registry.volumes} - {""}
+        # A new container can fail to mount a volume that its node already has.
+        starting = any(task.alive and task.state != "running" for task in self._tasks)
+        seconds = min(awaited.values(), default=MAX_TAGS_SECONDS if starting else ROUTINE_SECONDS)
+        if not holders:
+            self.problems.pop(source, None)
+        elif self._is_due(source, seconds):
+            found = self._try(source, partial(self.table.read_mounts, sorted(holders)))
+            self._mounts = self._mounts if found is None else found
+        return self._mounts
+
+    def _read_tags(self, view: VolumeView) -> None:
+        """Read by tag for each new name and each step of an operation, and then less and less often."""
+        registry, listing = view.registry, "the tagged volumes"
+        unknown = sorted(name for name in view.claims if registry.active(name) is None)
+        search = (unknown, view.request, registry.operation) if unknown or view.operating else None
+        is_new = search != self._search[0]
+        self._search = (search, view.now) if is_new else self._search
+        seconds = min(MAX_TAGS_SECONDS, max(MIN_TAGS_SECONDS, (view.now - self._search[1]) * TAGS_SHARE))
+        searching = search is not None and (is_new or self._is_due(listing, seconds))
+        if search is None:
+            self._tagged = None
+            self.problems.pop(listing, None)
+        elif searching:
+            self._tagged = self._try(listing, lambda: tuple(self.ebs.tagged_volumes(view.cluster)))
+        if searching or (registry.volumes and self._is_due("the snapshots", SNAPSHOTS_SECONDS)):
+            self._snapshots = self._try("the snapshots", lambda: tuple(self.ebs.snapshots(view.cluster)))
+        elif search is None and not registry.volumes:
+            self.problems.pop("the snapshots", None)
+
+    def _read_stopped(self, view: VolumeView, own_instance: str) -> frozenset[str]:
+        """Return only what EC2 reports in this step, because a stopped instance can start again."""
+        stopped = set()
+        silent = {
+            volume.holder
+            for volume in view.registry.volumes
+            if volume.phase is Phase.RELEASE
+            and volume.volume_id in view.ebs
+            and not view.node_of(volume.holder)
+        }
+        for instance in sorted(silent):
+            source = f"instance {instance}"
+            if self._is_due(source, INSTANCES_SECONDS):
+                found = self._try(source, partial(self.ebs.instances, own_instance, [instance]))
+                state = found[instance].state if found and instance in found else "terminated"
+                if found is not None and state in {"stopped", "terminated"}:
+                    stopped.add(instance)
+        for source in [source for source in self._read_at if source.startswith("instance ")]:
+            if source.removeprefix("instance ") not in silent:
+                del self._read_at[source]
+                self.problems.pop(source, None)
+        return frozenset(stopped)
+
+    def _is_due(self, source: str, seconds: float) -> bool:
+        interval = FAILED_READ_SECONDS if source in self.problems else seconds
+        return self.clock() - self._read_at.get(source, -math.inf) >= interval
+
+    def _try(self, source: str, read: Callable[[], _T]) -> _T | None:
+        began = self.clock()
+        try:
+            found = read()
+        except Exception as error:  # noqa: BLE001 - an unreadable response is an unknown one
+            # A call that times out must not use up the time of the zones that work.
+            took = self.clock() - began
+            self.problems[source], self._read_at[source] = describe_error(error), self.clock() + 4 * took
+            return None
+        self.problems.pop(source, None)
+        self._read_at[source] = began
+        return found
+
+
+def _is_watched(template: Raw, names: set[str]) -> bool:
+    mounts = (template.get("ContainerSpec") or {}).get("Mounts") or ()
+    return bool(durable_mounts(template)) or any(mount.get("Source") in names for mount in mounts)

@@ -1,0 +1,33 @@
+"""The ordered rules for durable volumes. They are pure: the same view and timers give the same draft."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from quorate.agent.steward.volumes.attachment import advance_attachment
+from quorate.agent.steward.volumes.creation import advance_creation, register_name
+from quorate.agent.steward.volumes.draft import VolumeDraft
+from quorate.agent.steward.volumes.upkeep import follow_options, mirror_tags
+from quorate.agent.steward.volumes.view import VolumeView
+from quorate.agent.steward.volumes.waiting import explain_waits
+
+_STEPS = (advance_creation, follow_options, advance_attachment, mirror_tags, explain_waits)
+
+
+def decide_volumes(view: VolumeView, draft: VolumeDraft) -> None:
+    """Advance every volume as far as the view allows."""
+    for name, claims in view.claims.items():
+        if draft.registry.active(name) is None:
+            with draft.isolated(f"volume {name}"):
+                register_name(view, draft, claims)
+
+    for key, name in [(volume.key, volume.name) for volume in draft.registry.volumes]:
+        with draft.isolated(f"volume {name}"):
+            for step in _STEPS:
+                if volume := draft.volume(key):
+                    step(view, draft, volume)
+
+    # A deleted name that has new data is protected again.
+    registry = draft.registry
+    unused = tuple(name for name in registry.deleted if not ((new := registry.active(name)) and new.ready))
+    draft.registry = replace(registry, deleted=unused)
