@@ -21,6 +21,7 @@ from quorate.contract.user_data import read_user_data
 from quorate.errors import Unknown
 from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.cloud.errors import Absent
+from quorate.swarm.state.services import SwarmService
 from quorate.swarm.state.snapshot import Claim, Node, Snapshot
 from quorate.swarm.state.swarm_spec import SwarmSpec
 
@@ -376,7 +377,7 @@ def test_aws_responses_are_reused_only_while_tasks_move_and_nodes_do_not_change(
         return cluster.aws.reuse_seconds
 
     assert reuse() == 0
-    cluster.observer.engine.services = lambda **_: [SimpleNamespace(id="web", labels={LABEL_MOVING: "{}"})]
+    cluster.observer.engine.services = lambda **_: [SwarmService("web", 1, {"Labels": {LABEL_MOVING: "{}"}})]
     cluster.observer.engine.tasks = lambda **_: []
     assert reuse() == 2
     cluster.nodes["i-07"] = replace(cluster.nodes["i-07"], state="down")
