@@ -12,9 +12,11 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 
 from quorate.agent.join.context import JoinContext
+from quorate.agent.join.ingress_network import enlarge_ingress
 from quorate.agent.join.init_claim import new_claim
 from quorate.contract.port_numbers import MANAGER_PORT
 from quorate.errors import Failed
+from quorate.swarm.docker.networks import Networks
 from quorate.swarm.state.snapshot import Claim
 
 RENEW_BELOW_SECONDS = 60.0  # the owner renews a claim that has less time left than this
@@ -42,6 +44,7 @@ class Founding:
             claim = renewed
         if not self._made:
             self._init()
+        enlarge_ingress(Networks(context.engine), context.user_data.overlay_cidr)
         cluster_id, token = context.engine.swarm()
         if context.user_data.token_key is None:
             raise Failed("user-data: token_key is missing, so the worker token cannot be stored")

@@ -6,14 +6,19 @@ and may be killed just before or after any external call takes effect.
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
+from functools import partial
 from pathlib import Path
 from typing import Any, cast
+from unittest.mock import patch
 
+import pytest
 from hypothesis import settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, precondition, rule
 
+from quorate.agent.join import ingress_network
 from quorate.agent.join.boot import Boot
 from quorate.agent.join.cluster_id_check import NodeCertificate
 from quorate.agent.join.context import JoinContext
@@ -24,6 +29,7 @@ from quorate.contract.plan import Plan, PlannedSlot
 from quorate.contract.user_data import read_user_data
 from quorate.errors import Unknown
 from quorate.swarm.docker.client import EngineRefused, Membership
+from quorate.swarm.retry import Backoff
 from quorate.swarm.state.snapshot import Claim, Group, GroupInstance, Instance
 
 from ..scenes import plan_of, whole
@@ -78,6 +84,7 @@ class Node:
     fuse: Fuse = field(default_factory=Fuse)
     swarm: str | None = None
     manages: bool = False
+    ingress: str | None = None
     member: bool = False
     boot: Boot | None = None
 
@@ -97,6 +104,7 @@ class Node:
             if self.swarm is not None:
                 raise EngineRefused("swarm init", 503, "This node is already part of a swarm")
             self.swarm, self.manages = f"swarm{len(self.cloud.made)}", True
+            self.ingress = "10.128.0.0/24"
             self.cloud.made.append(self.swarm)
             return self.name
 
@@ -120,6 +128,18 @@ class Node:
         if not self.manages or self.swarm is None:
             raise EngineRefused("swarm inspect", 503, "not a manager")
         return self.swarm, f"SWMTKN-{self.swarm}"
+
+    def networks(self) -> list[dict[str, Any]]:
+        pools = {"Config": [{"Subnet": self.ingress}]}
+        ingress = {"Id": "n", "Name": "ingress", "Scope": "swarm", "Ingress": True, "IPAM": pools}
+        return [ingress] if self.ingress else []
+
+    def remove_network(self, network: str) -> None:
+        self.fuse.burn(lambda: setattr(self, "ingress", None))
+
+    def create_network(self, what: str, path: str, spec: Any, timeout: float) -> None:
+        assert self.ingress is None
+        self.fuse.burn(lambda: setattr(self, "ingress", spec["IPAM"]["Config"][0]["Subnet"]))
 
     def certificate(self) -> NodeCertificate | None:
         return NodeCertificate(self.swarm, "swarm-manager") if self.swarm else None
@@ -145,6 +165,7 @@ class Node:
                 return False
             self.cloud.claim = claim
             if claim.ready:
+                assert self.ingress == "10.128.0.0/16"
                 self.cloud.published.add(claim.cluster_id)
             return True
 
@@ -188,6 +209,7 @@ class _Engine:
     def __init__(self, node: Node) -> None:
         self.membership, self.init, self.join, self.leave = node.membership, node.init, node.join, node.leave
         self.swarm = node.swarm_and_token
+        self._ask, self._post = lambda what, call: call(node), node.create_network
 
 
 class _Hook:
@@ -198,7 +220,13 @@ class _Hook:
 
 
 NAMES = ("i-0", "i-1", "i-2")
-KILLS = st.sampled_from([2, 1, 0, None, 3, 4])
+KILLS = st.sampled_from([2, 1, 0, None, 3, 4, 5, 6])
+
+
+@pytest.fixture(autouse=True, scope="module")
+def _no_pauses() -> Iterator[None]:
+    with patch.object(ingress_network, "Backoff", partial(Backoff, sleep=lambda _: None)):
+        yield
 
 
 class Managers(RuleBasedStateMachine):
