@@ -20,7 +20,7 @@ MAX_NEEDED_TO_MOVE = 2
 class NetworkUse:
     """An overlay network with `size` usable addresses, and what needs them.
 
-    `subnet`: its subnets for messages, or an empty string if Swarm has not allocated one.
+    `subnet`: its subnets, separated by commas, or an empty string if Swarm has not allocated one.
     `tasks`: the service ID and node ID of each task with an address. A pending task has no node.
     `virtual_ips`: the IDs of the services with a virtual IP.
     `all_nodes`: for the ingress network, the IDs of all nodes, oldest first.

@@ -91,6 +91,14 @@ def test_a_new_swarm_has_a_large_ingress_network_that_other_networks_avoid(deplo
     assert IPv4Network(count(deployer, "shop_default").subnet) > IPv4Network("10.128.255.0/24")
 
 
+def test_a_network_inside_the_ingress_subnet_is_refused_because_its_tasks_stay_new(deployer):
+    file = compose(deployer, {"api": deployer.service()}, subnet="10.128.5.0/24")
+    assert deploy(deployer, file, "--check", code=1)["problems"][0]["code"] == "subnet-in-use"
+
+    assert deployer.deploy(file, "--force", "--timeout", "5").code == 1
+    assert (count(deployer, "shop_default").size, task_states(deployer, "shop_api")) == (0, ["new"])
+
+
 def test_deploy_refuses_300_replicas_on_a_default_network(deployer):
     file = compose(deployer, {"consumer": deployer.service(replicas=300, endpoint_mode="vip")})
     (problem,) = deploy(deployer, file, "--check", code=1)["problems"]

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass, replace
+from ipaddress import IPv4Network
+from itertools import product
 
 from quorate.contract.overlay_subnets import DEFAULT_PREFIX, usable_addresses
 from quorate.errors import QuorateError
@@ -45,8 +47,9 @@ def check_addresses(
     after, _ = with_services(now, arriving, removed)
     tasks = _planned_tasks(after, specs.services, new_nodes)
     leaving = {service.id for service in now.services if service.name in {*removed, *specs.services}}
-    problems, warnings = [], []
-    for network in (*networks, *_new_networks(specs, networks)):
+    created = list(_new_networks(specs, networks))
+    problems, warnings = list(_ingress_overlaps(created, networks)), []
+    for network in (*networks, *created):
         users = {name: spec for name, spec in specs.services.items() if is_attached(spec, network)}
         if not users or not network.size:
             continue
@@ -62,7 +65,7 @@ def check_addresses(
         best_case = replace(others, tasks=(*others.tasks, *(certain or brief[:1])))
         worst_case = replace(others, tasks=(*others.tasks, *certain, *brief))
         overlapping = [
-            name for name in lasting if name in replaced and tasks[name] and _overlaps(users[name])
+            name for name in lasting if name in replaced and tasks[name] and _starts_first(users[name])
         ]
         if best_case.free < 0 and best_case.needed > network.needed:
             message = f"{best_case.title} is too small: {best_case.summary}. {best_case.remedy}"
@@ -102,10 +105,20 @@ def _planned_tasks(
 def _new_networks(specs: StackSpecs, existing: Sequence[NetworkUse]) -> Iterator[NetworkUse]:
     for name in sorted(specs.objects["network"].keys() - {network.name for network in existing}):
         network = read_network({**specs.objects["network"][name], "Id": name, "Scope": "swarm"})
-        if network and network.subnet:
-            yield network
-        elif network:
-            yield replace(network, subnet=f"a /{DEFAULT_PREFIX}", size=usable_addresses(DEFAULT_PREFIX))
+        if network:
+            yield network if network.subnet else replace(network, size=usable_addresses(DEFAULT_PREFIX))
+
+
+def _ingress_overlaps(created: Sequence[NetworkUse], existing: Sequence[NetworkUse]) -> Iterator[Problem]:
+    """Swarm accepts a network inside the ingress subnet, but never allocates it."""
+    for ingress, network in product((network for network in existing if network.ingress), created):
+        if any(a.overlaps(b) for a, b in product(_subnets(ingress), _subnets(network))):
+            message = f"{network.title} overlaps {ingress.title}. Choose another subnet"
+            yield Problem("subnet-in-use", network.name, message)
+
+
+def _subnets(network: NetworkUse) -> list[IPv4Network]:
+    return [IPv4Network(subnet, strict=False) for subnet in network.subnet.split(", ") if subnet]
 
 
 def _may_exit(spec: Raw) -> bool:
@@ -113,5 +126,5 @@ def _may_exit(spec: Raw) -> bool:
     return service.is_job or service.restart_condition != "any"
 
 
-def _overlaps(spec: Raw) -> bool:
+def _starts_first(spec: Raw) -> bool:
     return bool((spec.get("UpdateConfig") or {}).get("Order") == START_FIRST)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping, Sequence
 
+from quorate.contract.sysctls import ALLOWED_SYSCTLS
 from quorate.operations.deploy.stack_specs import Problem, container_of, referenced
 from quorate.placement import NodeInfo
 from quorate.swarm.state.services import Raw, SwarmService
@@ -13,7 +14,6 @@ from quorate.swarm.state.services import Raw, SwarmService
 _NAMESPACED = re.compile(
     r"kernel\.(msgmax|msgmnb|msgmni|sem|shmall|shmmax|shmmni|shm_rmid_forced|domainname)|fs\.mqueue\..*"
 )
-_POOL_SYSCTLS = "Remove it here. To set it on the nodes, use a pool's `sysctls` in the stack's configuration"
 
 
 def sysctl_problems(specs: Mapping[str, Raw]) -> Iterator[Problem]:
@@ -50,8 +50,11 @@ def _sysctl_refusal(key: str, *, host_network: bool) -> str | None:
     if re.match(r"[^.]*/", key):
         # As in sysctl.d(5), a name may use slashes as separators.
         key = key.translate(str.maketrans("./", "/."))
+    remedy = "Remove it. A pool's `sysctls` does not allow it either"
+    if key in ALLOWED_SYSCTLS:
+        remedy = "Move it to a pool's `sysctls` in the Pulumi configuration"
     if key.startswith("net."):
-        return f"on the host network it would change the node. {_POOL_SYSCTLS}" if host_network else None
+        return f"on the host network it would change the node. {remedy}" if host_network else None
     if key == "kernel.hostname":
         return "it conflicts with the container's hostname. Set `hostname` instead"
-    return None if _NAMESPACED.fullmatch(key) else f"it applies to the whole node. {_POOL_SYSCTLS}"
+    return None if _NAMESPACED.fullmatch(key) else f"it applies to the whole node. {remedy}"

@@ -73,6 +73,15 @@ def test_mesh_ports_share_the_ingress_network_with_all_nodes(publish_mode, new_n
     assert check(new, networks=[ingress], new_nodes=new_nodes)[0] == refused
 
 
+@pytest.mark.parametrize(("subnet", "codes"), [("10.128.5.0/24", ["subnet-in-use"]), ("10.129.0.0/24", [])])
+def test_a_new_network_cannot_overlap_the_ingress_network(subnet, codes):
+    ingress = NetworkUse("n0", "ingress", "10.128.0.0/16", 65533, ingress=True)
+    back = {"Name": "back", "Driver": "overlay", "IPAM": {"Config": [{"Subnet": subnet}]}}
+    now, specs = Occupancy(NODES, (), ()), StackSpecs({"app": spec()}, {"network": {"back": back}})
+    result = check_addresses(lambda: [ingress], now, specs, removed=set(), replaced=set(), new_nodes=0)
+    assert [problem.code for problem in result.problems] == codes
+
+
 def test_a_failed_count_only_skips_the_address_check():
     def count():
         raise Unknown("network list: the engine did not respond")
@@ -91,7 +100,7 @@ def test_a_failed_count_only_skips_the_address_check():
         ("kernel.domainname", "back", None),
         ("fs.mqueue.msg_max", "back", None),
         ("vm.max_map_count", "back", "a pool's `sysctls`"),
-        ("kernel.semx", "back", "a pool's `sysctls`"),
+        ("kernel.semx", "back", "Remove it"),
         ("net.core.somaxconn", "host", "a pool's `sysctls`"),
         ("kernel.hostname", "back", "`hostname`"),
     ],
