@@ -13,6 +13,7 @@ from quorate.swarm.state.snapshot import Node
 COUNT_SECONDS = 30.0
 SHORTAGE_SECONDS = 10.0  # the interval while a network is nearly full
 IDLE_SHARE = 0.002  # maximum share of the leader's time spent on periodic counts
+SHORTAGE_SHARE = 0.01  # the same while a network is nearly full
 JOIN_SHARE = 0.1  # the same while nodes join
 
 
@@ -44,8 +45,9 @@ class AddressCounter:
             return 0.0
         if joined:
             return self._duration / JOIN_SHARE
-        short = self.count.without_ingress or any(network.nearly_full for network in self.count.networks)
-        return max(SHORTAGE_SECONDS if short else COUNT_SECONDS, self._duration / IDLE_SHARE)
+        if self.count.without_ingress or any(network.nearly_full for network in self.count.networks):
+            return max(SHORTAGE_SECONDS, self._duration / SHORTAGE_SHARE)
+        return max(COUNT_SECONDS, self._duration / IDLE_SHARE)
 
     def _find_without_ingress(self, ingress: NetworkUse | None, nodes: Sequence[Node]) -> frozenset[str]:
         """Return the nodes that joined while the ingress network was full, and are still not on it.
