@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 from enum import StrEnum
+from functools import cached_property
 
 from quorate.contract.cluster_names import TAG_PREFIX
 from quorate.contract.codec import Record
@@ -130,7 +131,18 @@ class VolumeRegistry(Record):
 
     def named(self, name: str) -> list[DurableVolume]:
         """Return the active, staged and retired volumes of this name."""
-        return [volume for volume in self.volumes if volume.name == name]
+        return list(self._by_name.get(name, ()))
+
+    @cached_property
+    def by_key(self) -> dict[str, DurableVolume]:
+        return {volume.key: volume for volume in self.volumes}
+
+    @cached_property
+    def _by_name(self) -> dict[str, list[DurableVolume]]:
+        index: dict[str, list[DurableVolume]] = {}
+        for volume in self.volumes:
+            index.setdefault(volume.name, []).append(volume)
+        return index
 
     def held_by(self, instance: str) -> list[DurableVolume]:
         """Return the volumes that the instance has not released."""
@@ -139,9 +151,7 @@ class VolumeRegistry(Record):
 
     def with_volume(self, volume: DurableVolume) -> VolumeRegistry:
         """Add a record, or replace the one with the same key."""
-        return replace(
-            self, volumes=tuple(({v.key: v for v in self.volumes} | {volume.key: volume}).values())
-        )
+        return replace(self, volumes=tuple((self.by_key | {volume.key: volume}).values()))
 
     def without_volume(self, key: str) -> VolumeRegistry:
         return replace(self, volumes=tuple(volume for volume in self.volumes if volume.key != key))

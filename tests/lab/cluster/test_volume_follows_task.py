@@ -8,6 +8,7 @@ from quorate.contract.reports import Report
 from ..waiting import eventually
 from .database_cluster import SERVICE, VOLUME, database_cluster
 from .operator_user import CLUSTER
+from .restoring import Site
 
 pytestmark = pytest.mark.part("volumes")
 
@@ -53,3 +54,23 @@ def test_a_volume_follows_a_drain_and_a_termination_and_survives_the_loss_of_its
         client.assert_safe()
         assert "forced" not in volume_events(cluster)
         assert cluster.control("GET", "denials")["denials"] == []
+
+
+def test_a_volume_on_a_single_manager_survives_its_replacement_and_a_swarm_restore(tmp_path):
+    with database_cluster(tmp_path, workers="[]", managersSchedulable="true", backup="true") as cluster:
+        client, site = cluster.client, Site(cluster.lab)
+        first = cluster.deploy_database()
+
+        cluster.run(f"replace {first} --interrupt")
+        second = client.wait_for_commit(not_on=first)
+        eventually(lambda: [host.instance_id for host in cluster.lab.hosts()] == [second])
+        assert "forced" not in volume_events(cluster)
+
+        cluster.run("backup")
+        site.recovery = site._user(cluster.outputs["recoveryPolicy"])
+        site.lose_managers()
+        site.restore("latest", "--yes")
+        client.wait_for_commit(not_on=second)
+
+        client.assert_safe()
+        assert len(cluster.ebs_volumes()) == 1

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from functools import cached_property
 from typing import Any
 
-from quorate.contract.durable_volumes import TAG_DATA_OF, DurableVolume
+from quorate.contract.durable_volumes import TAG_DATA_OF, TAG_VOLUME, DurableVolume
 from quorate.contract.zone_types import ZoneId, ZoneName
 from quorate.errors import Unknown
-from quorate.swarm.cloud.aws import Aws
+from quorate.swarm.cloud.aws import FILTER_VALUES, Aws
 from quorate.swarm.cloud.errors import require_field
 from quorate.swarm.state.ebs import EbsSnapshot, EbsVolume, read_snapshot, read_volume
 
@@ -54,7 +54,19 @@ class Ebs(Aws):
 
     def snapshots(self, cluster: str) -> list[EbsSnapshot]:
         """Return the snapshots of a cluster's durable volumes."""
-        arguments = {"OwnerIds": ["self"], "Filters": _owned_by(cluster), "MaxResults": 1000}
+        return self._snapshots(_owned_by(cluster))
+
+    def other_owners(self, cluster: str, names: Sequence[str]) -> dict[str, str]:
+        """Return, for each of these volume names, another cluster that has a volume or snapshot of it."""
+        found: list[EbsVolume | EbsSnapshot] = []
+        for start in range(0, len(names), FILTER_VALUES):
+            filters = [{"Name": f"tag:{TAG_VOLUME}", "Values": list(names[start : start + FILTER_VALUES])}]
+            found += [*self._snapshots(filters), *self._volumes(Filters=filters, MaxResults=500)]
+        owners = ((item.name, item.tags.get(TAG_DATA_OF, cluster)) for item in found)
+        return {name: owner for name, owner in owners if owner != cluster}
+
+    def _snapshots(self, filters: list[dict[str, Any]]) -> list[EbsSnapshot]:
+        arguments = {"OwnerIds": ["self"], "Filters": filters, "MaxResults": 1000}
         return [
             read_snapshot(raw)
             for page in self._pages("ec2", "describe_snapshots", arguments)

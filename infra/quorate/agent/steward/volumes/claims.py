@@ -11,6 +11,8 @@ from quorate.swarm.state.durable_mounts import durable_mounts
 from quorate.swarm.state.services import ServiceTask, SwarmService
 from quorate.swarm.state.snapshot import Node
 
+_CLAIMING = frozenset({"ready", "running", "complete"})  # A job's task runs with the desired state complete.
+
 
 @dataclass(frozen=True)
 class Claim:
@@ -43,10 +45,10 @@ def find_claims(
     claims: dict[str, list[Claim]] = {}
     for task in sorted(tasks, key=lambda task: (task.created, task.id)):
         node, service = hosts.get(task.node), names.get(task.service)
-        if not (node and service and task.alive and task.wanted in {"ready", "running"}):
+        if not (node and service and task.alive and task.wanted in _CLAIMING):
             continue
         if node.instance and (zone := node.labels.get(LABEL_ZONE)):
-            for mount in durable_mounts(task.template):
-                name = mount.volume_name(service, task.slot)
+            mounts = {mount.volume_name(service, task.slot): mount for mount in durable_mounts(task.template)}
+            for name, mount in mounts.items():
                 claims.setdefault(name, []).append(Claim(name, service, node.instance, zone, mount.options))
     return claims

@@ -50,7 +50,12 @@ def register_name(view: VolumeView, draft: VolumeDraft, claims: Sequence[Claim])
     if any(volume.role is Role.STAGED for volume in draft.registry.named(name)):
         draft.waiting[name] = "it is being restored or imported"
         return
-    if view.tagged is None or view.snapshots is None or not view.inventories.restored:
+    if (
+        view.tagged is None
+        or view.snapshots is None
+        or view.elsewhere is None
+        or not view.inventories.restored
+    ):
         draft.waiting[name] = "checking whether this name already has data"
         return
     # A retired volume can still be tagged as ready, so only an unknown name trusts the tags.
@@ -75,8 +80,15 @@ def _existing_data(view: VolumeView, draft: VolumeDraft, name: str) -> str:
                 f"{instance} has a local volume of this name. Run `quorate cluster volume import {name}`, "
                 "or use another name"
             )
+    if name in draft.registry.deleted:
+        return ""
+    if owner := (view.elsewhere or {}).get(name):
+        return (
+            f"this swarm was restored from another stack, and cluster {owner} has data of this name. Run "
+            f"`quorate cluster volume adopt --from {owner}`, or remove restoreFrom to start empty"
+        )
     has_snapshots = any(snapshot.name == name for snapshot in view.snapshots or ())
-    if name not in draft.registry.deleted and (has_snapshots or draft.registry.named(name)):
+    if has_snapshots or draft.registry.named(name):
         return (
             f"only {'snapshots' if has_snapshots else 'retired volumes'} of it remain. Run `quorate cluster "
             f"volume restore {name}`, or `quorate cluster volume delete {name}` to start empty"

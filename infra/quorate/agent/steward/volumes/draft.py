@@ -66,7 +66,7 @@ class VolumeDraft:
         """With `watched_zones`: the seconds between two reads of what the rules wait for."""
 
     def volume(self, key: str) -> DurableVolume | None:
-        return next((volume for volume in self.registry.volumes if volume.key == key), None)
+        return self.registry.by_key.get(key)
 
     def put(self, volume: DurableVolume) -> DurableVolume:
         self.registry = self.registry.with_volume(volume)

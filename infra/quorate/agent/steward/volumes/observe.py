@@ -59,6 +59,7 @@ class VolumeObserver:
     _mounts: Mapping[str, Mounts] = field(default_factory=dict)
     _tagged: tuple[EbsVolume, ...] | None = None
     _snapshots: tuple[EbsSnapshot, ...] | None = None
+    _elsewhere: Mapping[str, str] | None = field(default_factory=dict)
     _search: tuple[object, float] = (None, 0.0)
     """What the tags are being read for, and since when."""
 
@@ -85,9 +86,11 @@ class VolumeObserver:
             inventories=snapshot.inventories,
             zones=snapshot.plan.zones,
         )
-        self._read_tags(view)
+        self._read_tags(view, restored=bool(snapshot.plan.restore_from))
         stopped = self._read_stopped(view, snapshot.instance_id)
-        return replace(view, tagged=self._tagged, snapshots=self._snapshots, stopped=stopped)
+        return replace(
+            view, tagged=self._tagged, elsewhere=self._elsewhere, snapshots=self._snapshots, stopped=stopped
+        )
 
     def _read_swarm(self, snapshot: Snapshot, registry: VolumeRegistry, *, awaiting: bool) -> None:
         operating = is_operating(registry, snapshot.volume_request)
@@ -144,7 +147,7 @@ class VolumeObserver:
             self._mounts = self._mounts if found is None else found
         return self._mounts
 
-    def _read_tags(self, view: VolumeView) -> None:
+    def _read_tags(self, view: VolumeView, *, restored: bool) -> None:
         """Read by tag for each new name and each step of an operation, and then less and less often."""
         registry, listing = view.registry, "the tagged volumes"
         unknown = sorted(name for name in view.claims if registry.active(name) is None)
@@ -158,6 +161,13 @@ class VolumeObserver:
             self.problems.pop(listing, None)
         elif searching:
             self._tagged = self._try(listing, lambda: tuple(self.ebs.tagged_volumes(view.cluster)))
+        if not (restored and unknown):
+            self._elsewhere = {}
+            self.problems.pop("other clusters' volumes", None)
+        elif searching:
+            self._elsewhere = self._try(
+                "other clusters' volumes", partial(self.ebs.other_owners, view.cluster, unknown)
+            )
         if searching or (registry.volumes and self._is_due("the snapshots", SNAPSHOTS_SECONDS)):
             self._snapshots = self._try("the snapshots", lambda: tuple(self.ebs.snapshots(view.cluster)))
         elif search is None and not registry.volumes:

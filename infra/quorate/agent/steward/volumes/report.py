@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 
 from quorate.agent.steward.volumes.draft import VolumeDraft
@@ -35,10 +35,12 @@ class VolumeReporter:
     def summarize(self, view: VolumeView, draft: VolumeDraft) -> VolumeStatus:
         self._track_waits(view, draft)
         reported = {name: wait for name, (wait, _) in self._waits.items()}
+        completed = sorted((s.started, s.volume_id) for s in view.snapshots or () if s.completed)
+        latest = {volume_id: started for started, volume_id in completed}
         for volume in draft.registry.volumes:
             if volume.role is Role.ACTIVE:
                 known = reported.get(volume.name) or ReportedVolume(volume.name)
-                reported[volume.name] = _with_details(view, volume, known)
+                reported[volume.name] = _with_details(view, volume, known, latest)
         volumes = sorted(reported.values(), key=lambda v: (not (v.waiting or v.overdue), v.name))
         warnings = (*draft.warnings, *(w for volume in volumes for w in _warnings(volume, view.utc)))
         return VolumeStatus(tuple(volumes[:MAX_NAMES]), warnings)
@@ -65,12 +67,13 @@ def _services(view: VolumeView, name: str) -> tuple[str, ...]:
     return tuple(sorted({claim.service for claim in view.claims.get(name, ())})[:MAX_SERVICES])
 
 
-def _with_details(view: VolumeView, volume: DurableVolume, reported: ReportedVolume) -> ReportedVolume:
+def _with_details(
+    view: VolumeView, volume: DurableVolume, reported: ReportedVolume, latest: Mapping[str, float]
+) -> ReportedVolume:
     ebs, response = view.ebs.get(volume.volume_id), view.response(volume)
     last, overdue = None, False
     if view.snapshots is not None:
-        taken = (s.started for s in view.snapshots if s.completed and s.volume_id == volume.volume_id)
-        last, interval = max(taken, default=0.0), SNAPSHOT_SECONDS.get(volume.options.snapshots, 0)
+        last, interval = latest.get(volume.volume_id, 0.0), SNAPSHOT_SECONDS.get(volume.options.snapshots, 0)
         since = last or (ebs.created if ebs else view.utc)
         overdue = volume.ready and 0 < interval < view.utc - since - LATE_SECONDS
     measured = response is not None and 0 <= response.used_bytes <= response.size_bytes > 0

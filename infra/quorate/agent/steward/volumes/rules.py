@@ -30,4 +30,5 @@ def decide_volumes(view: VolumeView, draft: VolumeDraft) -> None:
     # A deleted name that has new data is protected again.
     registry = draft.registry
     unused = tuple(name for name in registry.deleted if not ((new := registry.active(name)) and new.ready))
-    draft.registry = replace(registry, deleted=unused)
+    if unused != registry.deleted:
+        draft.registry = replace(registry, deleted=unused)

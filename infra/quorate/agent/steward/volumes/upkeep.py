@@ -26,7 +26,8 @@ def follow_options(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) 
     options = replace(options, size=max(options.size, ebs.size), zone=volume.options.zone)
     if options.size > volume.options.size and options.size > ebs.size:
         draft.event("growing", volume, f"growing from {ebs.size} to {options.size} GiB")
-    draft.put(replace(volume, options=options))
+    if options != volume.options:
+        draft.put(replace(volume, options=options))
     if changes := _changes(options, ebs):
         draft.do(action := ModifyVolume(ebs.id, changes))
         if failure := view.failure(action):

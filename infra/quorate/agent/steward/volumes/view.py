@@ -35,6 +35,8 @@ class VolumeView:
     """The registered volumes by ID: None if EC2 does not list one, and no entry if EC2 did not respond."""
     tagged: tuple[EbsVolume, ...] | None = None
     """All volumes with the cluster's tag. Read only for an unregistered name or an open request."""
+    elsewhere: Mapping[str, str] | None = field(default_factory=dict)
+    """With `restoreFrom`: for each unregistered name, another cluster that has data of that name."""
     snapshots: tuple[EbsSnapshot, ...] | None = None
     """None if the last read failed. They can be minutes old unless `tagged` is set."""
     mounts: Mapping[str, Mounts] = field(default_factory=dict)
@@ -62,7 +64,11 @@ class VolumeView:
 
     def node_of(self, instance: str) -> Node | None:
         """Return the instance's node, unless Swarm lists none or reports it as down."""
-        return next((node for node in self.nodes if node.instance == instance and not node.down), None)
+        return self._responsive_nodes.get(instance)
+
+    @cached_property
+    def _responsive_nodes(self) -> dict[str | None, Node]:
+        return {node.instance: node for node in self.nodes if not node.down}
 
     def in_cluster(self, instance: str) -> bool:
         return instance in self.instances or any(node.instance == instance for node in self.nodes)

@@ -50,7 +50,7 @@ def _reason(view: VolumeView, volume: DurableVolume, claim: Claim) -> str:
     """Return why the task is waiting, or an empty string if it can mount the volume."""
     if volume.held:
         return "a `quorate cluster volume` command is using it"
-    if volume.phase is Phase.USE and claim.instance != volume.holder:
+    if volume.phase is Phase.USE and (claim.instance != volume.holder or len(view.claims[claim.name]) > 1):
         return _with_ec2(view, volume, f"it is in use on {volume.holder}, and only one task can use it")
     if volume.phase is Phase.USE:
         attached = attachment_state(view, volume) == "attached" or volume.volume_id not in view.ebs

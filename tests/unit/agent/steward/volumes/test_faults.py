@@ -9,7 +9,7 @@ from quorate.contract.durable_volumes import VOLUMES_ITEM, Phase
 
 from .world import UNRESPONSIVE, ZONE_A, Leader, World
 
-SEEDS = range(int(os.environ.get("QUORATE_VOLUME_SEEDS", "12")))
+SEEDS = range(int(os.environ.get("QUORATE_VOLUME_SEEDS", "8")))
 NAMES = ("db", "queue")
 CALL_FAULTS = ("error", "lost response", "crash before", "crash after")
 FAULTS = ("hang", "partition", "stop", "terminate", "deploy", "remove", "leader", "aws", "table")

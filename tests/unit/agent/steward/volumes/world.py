@@ -170,7 +170,7 @@ class World:
         self.committed = {}
         """The rows by volume name. A test that restores a snapshot resets them."""
         self.refusals, self.violations = [], []
-        self.operator_forced = False
+        self.plan, self.operator_forced = PLAN, False
         self.inventories = Inventories(restored=True)
         self.fault = lambda operation: None
         self.leader, self.deposed = Leader(self), None
@@ -282,7 +282,7 @@ class World:
             "i-manager",
             "swarm",
             self.nodes(),
-            plan=PLAN,
+            plan=self.plan,
             groups={"pool": Group("pool", len(listed), tuple(listed))},
             inventories=self.inventories,
             volumes=self.registry,

@@ -1,0 +1,196 @@
+"""The mover's place in the leader: its cost, its isolation, termination hooks and the report."""
+
+import json
+from dataclasses import replace
+from threading import Event
+from types import SimpleNamespace
+
+import pytest
+
+from quorate.agent.journal import Journal
+from quorate.agent.steward.decide import decide
+from quorate.agent.steward.state.actions import CompleteHook, Heartbeat
+from quorate.agent.steward.state.memory import Memory
+from quorate.agent.steward.volumes import background
+from quorate.agent.steward.volumes.report import VolumeStatus
+from quorate.agent.timers import DEFAULT_TIMERS
+from quorate.contract.durable_volumes import VOLUMES_ITEM, DurableVolume, Phase, VolumeRegistry
+from quorate.contract.plan import write_plan
+from quorate.contract.volume_options import VolumeOptions
+from quorate.contract.volume_requests import VOLUME_REQUEST_ITEM, VolumeRequest
+from quorate.swarm.cloud.errors import Denied
+
+from ...scenes import changed, snapshot_of, whole
+from ..test_observe import HealthyCluster
+from .world import PLAN, ZONE_B, Leader, World
+
+HOUR = 3600
+
+
+def with_key(cluster):
+    plan = replace(cluster.look().plan, durable_volumes=PLAN.durable_volumes)
+    cluster.world.cloud.table["plan"] = json.loads(write_plan(plan))
+    cluster.look()
+    return cluster
+
+
+def store(cluster, name, document):
+    cluster.world.cloud.table[name] = {"id": {"S": name}, "document": {"S": document}}
+
+
+def calls_of_a_pass(cluster):
+    cluster.aws.calls.clear()
+    cluster.look()
+    cluster.observer.asked()
+    return [operation for operation, _ in cluster.aws.calls]
+
+
+def test_the_key_adds_no_call_to_a_pass():
+    cluster = HealthyCluster()
+    cluster.look()
+    before = calls_of_a_pass(cluster)
+    assert VOLUMES_ITEM not in str(cluster.aws.calls)
+
+    store(with_key(cluster), VOLUMES_ITEM, VolumeRegistry(5).to_json())
+    assert calls_of_a_pass(cluster) == before
+    assert cluster.look().volumes == VolumeRegistry(5)
+
+
+def test_without_volumes_the_mover_calls_aws_only_once_in_the_life_of_the_cluster():
+    world = World(tick=10)
+    world.update("web", {"Mode": {"Replicated": {}}, "TaskTemplate": {"Placement": {"Constraints": []}}})
+    world.run(10)
+    assert world.calls == ["get_item", "describe_volumes", "put_item", "put_item"]
+
+    world.calls.clear()
+    world.run(HOUR)
+    world.leader = Leader(world)
+    world.run(HOUR)
+    assert world.calls == []
+
+
+def test_idle_volumes_cost_about_two_calls_a_minute():
+    world = World(tick=1)
+    for name in ("db", "queue", "search"):
+        world.deploy(name)
+    world.run(30)
+    world.calls.clear()
+    world.run(300)
+    assert sorted(world.calls) == 5 * ["batch_get_item"] + ["describe_snapshots"] + 5 * ["describe_volumes"]
+
+
+def test_a_volume_request_wakes_the_leader():
+    cluster = with_key(HealthyCluster())
+    cluster.look()
+    assert not cluster.observer.asked()
+    store(cluster, VOLUME_REQUEST_ITEM, VolumeRequest("r1", "snapshot", "db").to_json())
+    assert cluster.observer.asked()
+    assert cluster.look().volume_request.id == "r1" and not cluster.observer.asked()
+
+
+@pytest.mark.parametrize("fault", ["denied", "malformed"])
+def test_an_unreadable_registry_does_not_stop_membership(fault):
+    cluster = with_key(HealthyCluster())
+    store(cluster, VOLUMES_ITEM, "{")
+    call = cluster.aws._call
+
+    def deny(service, operation, **arguments):
+        if fault == "denied" and VOLUMES_ITEM in str(arguments):
+            raise Denied("no access")
+        return call(service, operation, **arguments)
+
+    cluster.aws._call = deny
+    snapshot = cluster.look()
+    assert snapshot.plan and snapshot.groups and snapshot.volumes is None
+    assert [problem.split(":")[0] for problem in cluster.observer.troubles] == ["volumes"]
+
+
+def test_a_hanging_step_does_not_block_the_main_loop_and_ends_with_the_term():
+    entered, resume, steps = Event(), Event(), []
+
+    def step(snapshot):
+        steps.append(snapshot)
+        entered.set()
+        resume.wait(30)
+        return 0.0
+
+    volumes = background.BackgroundMover(
+        None, "unix:///absent", None, Journal("x"), DEFAULT_TIMERS, lambda: 1
+    )
+    volumes._mover = SimpleNamespace(
+        step=step, resync=lambda: None, observer=SimpleNamespace(), status=VolumeStatus(())
+    )
+    snapshot = World().snapshot()
+    with volumes.term():
+        volumes.follow(replace(snapshot, plan=replace(PLAN, durable_volumes=None)))
+        assert not volumes._running.locked() and volumes.attach(snapshot, []).reported_volumes is None
+
+        volumes.follow(snapshot)
+        assert entered.wait(30)
+        volumes.follow(snapshot)
+        assert volumes.attach(snapshot, []).reported_volumes == ()
+    resume.set()
+    with volumes._running:
+        assert steps == [snapshot]
+
+
+def hook_actions(registry, *, ec2="running", at=0.0):
+    scene = changed(whole(), {"hosts": {"w1": {"lifecycle": "Terminating:Wait", "node": None, "ec2": ec2}}})
+    snapshot = snapshot_of(replace(scene, at=at))
+    snapshot = replace(snapshot, plan=replace(snapshot.plan, durable_volumes=PLAN.durable_volumes))
+    decision = decide(replace(snapshot, volumes=registry), Memory(terminating_since={"i-w1": 0.0}))
+    return [type(action) for action in decision.actions]
+
+
+def registry_with(phase, holder="i-w1"):
+    return VolumeRegistry(1, (DurableVolume("k", "db", "a", VolumeOptions(1), phase=phase, holder=holder),))
+
+
+@pytest.mark.parametrize("phase", [Phase.ATTACH, Phase.PREPARE, Phase.USE, Phase.RELEASE])
+def test_a_termination_hook_is_extended_until_the_volume_is_released(phase):
+    assert hook_actions(registry_with(phase), at=600) == [Heartbeat]
+
+
+def test_a_termination_hook_does_not_wait_for_ec2_another_node_or_a_dead_instance():
+    assert hook_actions(registry_with(Phase.DETACH)) == [CompleteHook]
+    assert hook_actions(registry_with(Phase.USE, "i-w2")) == [CompleteHook]
+    assert hook_actions(registry_with(Phase.USE), ec2="stopped") == [CompleteHook]
+
+
+def test_a_termination_hook_waits_for_an_unknown_registry_until_the_drain_timeout():
+    assert (hook_actions(None), hook_actions(None, at=1000)) == ([], [CompleteHook])
+
+
+def test_the_report_says_where_a_volume_is_and_when_its_snapshot_is_overdue():
+    world = World(tick=1)
+    world.deploy(snapshots="hourly")
+    world.deploy("scratch", snapshots="none")
+    world.run(15)
+    volume = world.leader.mover.status.volumes[0]
+    assert (volume.name, volume.instance, volume.services) == ("db", world.host_of().id, ("db",))
+    assert (volume.waiting, volume.last_snapshot, world.warnings()) == ("", 0, {})
+
+    world.tick_seconds = HOUR / 2
+    world.run(3 * HOUR)
+    assert [volume.name for volume in world.leader.mover.status.volumes if volume.overdue] == ["db"]
+    assert "volume db has had no snapshot yet" in world.warnings()["snapshot-overdue"]
+
+    tags = [{"Tags": [{"Key": "quorate:data-of", "Value": "prod"}]}]
+    world.aws.create_snapshot(volume.volume_id, tags)
+    world.run(HOUR)
+    assert world.warnings() == {} and world.leader.mover.status.volumes[0].last_snapshot
+    assert [event.reason for event in world.events if event.action == "warning"] == ["snapshot-overdue"]
+
+
+def test_tasks_that_are_refused_again_and_again_count_as_one_long_wait():
+    world = World(tick=1)
+    world.deploy()
+    world.run_until(world.host_of)
+    world.deploy(zone=ZONE_B)
+    world.run(70)
+    assert len(world.refusals) > 5 and "db is waiting for volume db" in world.warnings()["volume-waiting"]
+
+    world.deploy()
+    world.run_until(world.host_of)
+    world.run(2)
+    assert world.warnings() == {}
