@@ -8,6 +8,7 @@ from functools import cached_property
 from quorate.contract.durable_volumes import VOLUMES_ITEM, VolumeRegistry
 from quorate.contract.node_reports import EXPIRES, KEEP_SECONDS
 from quorate.contract.volume_grants import Grants, Mounts, grants_item, mounts_item
+from quorate.contract.volume_requests import VOLUME_REQUEST_ITEM, VolumeRequest
 from quorate.swarm.cloud.dynamodb import CoordinationTable
 from quorate.swarm.cloud.table import NO_ITEM, ItemCalls, when
 
@@ -25,6 +26,9 @@ class VolumeTable(CoordinationTable):
 
     def read_registry(self) -> VolumeRegistry | None:
         return self.read_item(VOLUMES_ITEM, VolumeRegistry.from_json)
+
+    def read_request(self) -> VolumeRequest | None:
+        return self.read_item(VOLUME_REQUEST_ITEM, VolumeRequest.from_json)
 
     def write_registry(self, registry: VolumeRegistry, replaces: int) -> bool:
         """Replace the revision `replaces`, where 0 stands for no item. Return False if it has changed."""

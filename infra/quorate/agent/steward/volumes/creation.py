@@ -11,8 +11,9 @@ from quorate.agent.steward.volumes.draft import VolumeDraft
 from quorate.agent.steward.volumes.view import VolumeView
 from quorate.contract.durable_volumes import READY, TAG_STATE, DurableVolume, Phase, Role
 from quorate.contract.inventory import MountKind
-from quorate.contract.requests import MAX_CHARACTERS
+from quorate.contract.requests import FAILED, MAX_CHARACTERS
 from quorate.contract.volume_options import VOLUME_NAME, parse_options
+from quorate.contract.volume_requests import VolumeOperation, VolumeRequest
 from quorate.swarm.state.ebs import EbsVolume
 
 MISSING_SECONDS = 30.0  # EC2 may omit a volume for a while after creating it
@@ -29,6 +30,17 @@ _FINAL_ERRORS = (
     "VolumeTypeNotAvailableInZone",
 )
 """Prefixes of the CreateVolume errors that repeating the same request cannot fix."""
+
+
+def rebuild(draft: VolumeDraft, found: Iterable[EbsVolume], request: VolumeRequest | None) -> None:
+    """Fill a missing registry from the volumes' tags.
+
+    The last request may have been carried out long ago, and repeating a restore would discard later writes.
+    """
+    register_tagged(draft, found)
+    if request:
+        reason = "the volume registry was lost and rebuilt. Check `quorate cluster volume list`"
+        draft.registry = replace(draft.registry, operation=VolumeOperation(request, FAILED, reason=reason))
 
 
 def register_tagged(draft: VolumeDraft, found: Iterable[EbsVolume]) -> None:

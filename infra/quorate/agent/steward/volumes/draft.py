@@ -98,7 +98,8 @@ class VolumeDraft:
         volume = DurableVolume(found.id, found.name, found.zone, found.options, role, found.id)
         volume = replace(volume, ready=state != BLANK, serial=found.serial)
         attachment = found.attachment
-        if active and volume.ready and attachment and self.view.in_cluster(attachment.instance):
+        in_use = attachment is not None and attachment.state in {"attaching", "attached"}
+        if active and volume.ready and attachment and in_use and self.view.in_cluster(attachment.instance):
             # Without a grant, the node would kill the container that uses it.
             volume = replace(volume, holder=attachment.instance, device=attachment.device)
             return self.enter(volume, Phase.USE)

@@ -9,7 +9,7 @@ from quorate.agent.journal import Journal
 from quorate.agent.steward.failures import skipped
 from quorate.agent.steward.state.poll_gaps import MAX_GAP_SECONDS
 from quorate.agent.steward.volumes.apply import FIRST_RETRY_SECONDS, Superseded, VolumeApplier
-from quorate.agent.steward.volumes.creation import register_tagged
+from quorate.agent.steward.volumes.creation import rebuild
 from quorate.agent.steward.volumes.draft import MIN_POLL_SECONDS, VolumeDraft
 from quorate.agent.steward.volumes.grants import grants_of
 from quorate.agent.steward.volumes.observe import SERVICES_SECONDS, VolumeObserver
@@ -76,8 +76,9 @@ class Mover:
         last = self._last if self._last and view.now - self._last.view.now <= MAX_GAP_SECONDS else None
         draft = VolumeDraft(view, last.since if last else {}, self.timers)
         if registry is NO_REGISTRY:
-            register_tagged(draft, self.observer.ebs.tagged_volumes(view.cluster))
-        decide_volumes(view, draft)
+            rebuild(draft, self.observer.ebs.tagged_volumes(view.cluster), self.observer.table.read_request())
+        else:
+            decide_volumes(view, draft)
         self._last, self.status = draft, self._summarize(view, draft)
 
         registry = self._store(snapshot, draft)

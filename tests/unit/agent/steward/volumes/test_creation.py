@@ -6,6 +6,7 @@ import pytest
 
 from quorate.contract.durable_volumes import VOLUMES_ITEM, Phase, Role
 from quorate.contract.inventory import LocalMount, MountKind
+from quorate.contract.volume_requests import VolumeRequest
 from quorate.swarm.state.inventories import Inventories, NodeInventory
 
 from .world import ZONE_A, ZONE_B, Leader, World
@@ -64,6 +65,14 @@ def test_a_lost_registry_is_rebuilt_without_stopping_the_task(world, disk):
     del world.aws.items[VOLUMES_ITEM]
     world.run(10)
     assert (world.volume().volume_id, world.volume().phase, world.tasks) == (disk.id, Phase.USE, tasks)
+
+
+def test_a_rebuilt_registry_does_not_repeat_the_last_request(world, disk):
+    world.request(VolumeRequest("last-month", "restore", "db"))
+    del world.aws.items[VOLUMES_ITEM]
+    world.run(5)
+    assert (world.registry.operation.request.id, world.registry.operation.state) == ("last-month", "failed")
+    assert [volume.volume_id for volume in world.registry.volumes] == [disk.id]
 
 
 def test_a_new_stack_of_the_same_name_gets_the_latest_ready_volume(world, disk):

@@ -60,7 +60,7 @@ def test_without_volumes_the_mover_calls_aws_only_once_in_the_life_of_the_cluste
     world = World(tick=10)
     world.update("web", {"Mode": {"Replicated": {}}, "TaskTemplate": {"Placement": {"Constraints": []}}})
     world.run(10)
-    assert world.calls == ["get_item", "describe_volumes", "put_item", "put_item"]
+    assert world.calls == ["get_item", "describe_volumes", "get_item", "put_item", "put_item"]
 
     world.calls.clear()
     world.run(HOUR)
