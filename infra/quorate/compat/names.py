@@ -430,6 +430,7 @@ MOVED_NAMES: dict[str, dict[str, str]] = {
     "quorate.operations.deploy.deploy_stack": {"LOOKS": ":POLLS"},
     "quorate.operations.deploy.leader_calls": {"OVERTAKEN": ":CONCURRENT_WRITE"},
     "quorate.operations.deploy.revisions": {"MOST_REVISIONS": ":MAX_REVISIONS"},
+    "quorate.operations.image.amis": {"asking": ":translate_image_errors"},
     "quorate.operations.image.aws": {"Region": ":ImageRegion"},
     "quorate.operations.image.base": {"Base": "quorate.operations.image.build_paths:BaseDisk"},
     "quorate.operations.image.build_paths": {"REPOSITORY": "quorate.compat.constants"},

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from quorate.operations.aws_session import new_session
+from quorate.operations.aws_errors import translate_aws_errors
+from quorate.operations.aws_session import CALLS, new_session
 from quorate.operations.cluster.find_cluster import find_region
-from quorate.operations.cluster.request_table import CALLS, asking
 
 
 @dataclass(frozen=True)
@@ -23,14 +23,14 @@ def offered_zones(region: str | None, instance_type: str) -> OfferedZones:
 
     Local Zones and Wavelength Zones are excluded, because they depend on a parent zone.
     """
-    with asking("ec2 DescribeAvailabilityZones"):
+    with translate_aws_errors("ec2 DescribeAvailabilityZones"):
         ec2 = new_session(find_region(region)).client("ec2", config=CALLS)
         available = sorted(
             zone["ZoneId"]
             for zone in ec2.describe_availability_zones()["AvailabilityZones"]
             if zone["State"] == "available" and zone.get("ZoneType") in (None, "availability-zone")
         )
-    with asking("ec2 DescribeInstanceTypeOfferings"):
+    with translate_aws_errors("ec2 DescribeInstanceTypeOfferings"):
         pages = ec2.get_paginator("describe_instance_type_offerings").paginate(
             LocationType="availability-zone-id",
             Filters=[{"Name": "instance-type", "Values": [instance_type]}],

@@ -14,8 +14,8 @@ from boto3.session import Session
 
 from quorate.aws_pages import all_pages
 from quorate.contract.reports import ReportedWarning
+from quorate.operations.aws_errors import translate_aws_errors
 from quorate.operations.cluster.instances import describe_instances
-from quorate.operations.cluster.request_table import asking
 from quorate.operations.cluster.stopped_voters import SHORT_CALLS
 
 OLD_IMAGE = "old-image"
@@ -47,7 +47,7 @@ def image_ages(session: Session, instances: Iterable[str], now: float) -> tuple[
         users[instance["ImageId"]].append(instance)
     if not users:
         return ()
-    with asking("ec2 DescribeImages"):
+    with translate_aws_errors("ec2 DescribeImages"):
         filters: Any = [{"Name": "image-id", "Values": sorted(users)}]
         images = all_pages(ec2).describe_images(Filters=filters, IncludeDeprecated=True)["Images"]
     build_times = {image["ImageId"]: _build_time(image) for image in images}

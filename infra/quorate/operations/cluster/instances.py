@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any
 
-from quorate.operations.cluster.request_table import asking
+from quorate.operations.aws_errors import translate_aws_errors
 from quorate.swarm.cloud.instance_lookup import describe_existing
 
 
@@ -13,7 +13,7 @@ def describe_instances(ec2: Any, ids: Iterable[str]) -> list[Any]:
     """Return the instances that EC2 knows. Raises Unknown if any of them is in a disrupted zone."""
 
     def describe(known: list[str]) -> list[Any]:
-        with asking("ec2 DescribeInstances"):
+        with translate_aws_errors("ec2 DescribeInstances"):
             pages = ec2.get_paginator("describe_instances").paginate(InstanceIds=known)
             return [
                 instance for page in pages for each in page["Reservations"] for instance in each["Instances"]

@@ -36,9 +36,6 @@ from quorate.operations.aws_session import CALLS, new_session
 from quorate.swarm.cloud.errors import ConditionFailed
 from quorate.swarm.cloud.table import NO_ITEM, Condition, ItemCalls, Table, when
 
-asking = translate_aws_errors  # until every module imports the current name
-__all__ = ["CALLS", "RequestTable", "asking"]
-
 
 class _OperatorCalls(ItemCalls):
     _retries_partial_reads = True

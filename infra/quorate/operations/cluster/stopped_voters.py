@@ -14,8 +14,8 @@ from botocore.config import Config
 from quorate.contract.cluster_names import TAG_CLUSTER, TAG_PREFIX
 from quorate.contract.reports import Report, ReportedManager
 from quorate.errors import Unknown
+from quorate.operations.aws_errors import translate_aws_errors
 from quorate.operations.cluster.instances import describe_instances
-from quorate.operations.cluster.request_table import asking
 
 TERMINATED = frozenset({"shutting-down", "terminated"})
 NOT_RUNNING = TERMINATED | {"stopping", "stopped"}
@@ -117,7 +117,7 @@ def _in_slot(ec2: Any, cluster: str, slot: str, at: float) -> Any:
         {"Name": f"tag:{TAG_CLUSTER}", "Values": [cluster]},
         {"Name": f"tag:{TAG_PREFIX}slot", "Values": [slot]},
     ]
-    with asking("ec2 DescribeInstances"):
+    with translate_aws_errors("ec2 DescribeInstances"):
         pages = ec2.get_paginator("describe_instances").paginate(Filters=filters)
         found = [raw for page in pages for each in page["Reservations"] for raw in each["Instances"]]
     return max(

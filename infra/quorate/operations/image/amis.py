@@ -78,7 +78,7 @@ class ImageRegion:
 
     def images(self) -> tuple[Image, ...]:
         """List every AMI of this account that carries the tag of a role, oldest first."""
-        with asking(f"the AMIs in {self.name}"):
+        with translate_image_errors(f"the AMIs in {self.name}"):
             pages = self._ec2.get_paginator("describe_images").paginate(
                 Owners=["self"], Filters=[{"Name": "tag-key", "Values": [TAG_ROLE]}]
             )
@@ -96,7 +96,7 @@ class ImageRegion:
 
     def images_in_use(self) -> dict[str, str]:
         """Map AMI IDs to the non-terminated instances and current launch templates that use them."""
-        with asking(f"AMI usage in {self.name}"):
+        with translate_image_errors(f"AMI usage in {self.name}"):
             used: dict[str, str] = {}
             for reservations in self._ec2.get_paginator("describe_instances").paginate():
                 for reservation in reservations["Reservations"]:
@@ -119,7 +119,7 @@ class ImageRegion:
 
     def has_cluster(self, cluster: str) -> bool:
         """Return whether the cluster has an instance in this region."""
-        with asking(f"instances of cluster {cluster} in {self.name}"):
+        with translate_image_errors(f"instances of cluster {cluster} in {self.name}"):
             pages = self._ec2.get_paginator("describe_instances").paginate(
                 Filters=[
                     {"Name": f"tag:{TAG_CLUSTER}", "Values": [cluster]},
@@ -130,7 +130,7 @@ class ImageRegion:
 
     def has_launch_templates(self, cluster: str) -> bool:
         """Return whether the cluster could launch an instance, even if it has none now."""
-        with asking(f"launch templates of cluster {cluster} in {self.name}"):
+        with translate_image_errors(f"launch templates of cluster {cluster} in {self.name}"):
             response = self._ec2.describe_launch_templates(
                 Filters=[{"Name": f"tag:{TAG_CLUSTER}", "Values": [cluster]}]
             )
@@ -138,19 +138,19 @@ class ImageRegion:
 
     def require_imds_v2(self, image: str) -> None:
         """Require IMDSv2 on instances launched from this AMI."""
-        with asking(f"IMDSv2 for {image}"):
+        with translate_image_errors(f"IMDSv2 for {image}"):
             self._ec2.modify_image_attribute(ImageId=image, ImdsSupport={"Value": "v2.0"})
 
     def remove(self, image: Image) -> None:
         """Deregister the AMI, then delete its snapshots."""
-        with asking(f"removing {image.id}"):
+        with translate_image_errors(f"removing {image.id}"):
             self._ec2.deregister_image(ImageId=image.id)
             for snapshot in image.snapshots:
                 self._ec2.delete_snapshot(SnapshotId=snapshot)
 
     def remove_named(self, names: Sequence[str]) -> tuple[Image, ...]:
         """Remove this account's AMIs of these exact names, finished or not, with all of their snapshots."""
-        with asking(f"the AMIs named {', '.join(names)} in {self.name}"):
+        with translate_image_errors(f"the AMIs named {', '.join(names)} in {self.name}"):
             response = self._ec2.describe_images(
                 Owners=["self"], Filters=[{"Name": "name", "Values": list(names)}]
             )
@@ -171,7 +171,7 @@ class ImageRegion:
 
     def end_instances(self, build: str) -> tuple[str, ...]:
         """Terminate the instances tagged with this build, wait for them, and return their IDs."""
-        with asking(f"instances of build {build} in {self.name}"):
+        with translate_image_errors(f"instances of build {build} in {self.name}"):
             pages = self._ec2.get_paginator("describe_instances").paginate(
                 Filters=[
                     {"Name": f"tag:{TAG_BUILD}", "Values": [build]},
@@ -191,7 +191,7 @@ class ImageRegion:
 
     def token_requirements(self, build: str) -> dict[str, bool]:
         """Return whether each of the build's running instances requires IMDSv2."""
-        with asking(f"instances of build {build} in {self.name}"):
+        with translate_image_errors(f"instances of build {build} in {self.name}"):
             response = self._ec2.describe_instances(
                 Filters=[
                     {"Name": f"tag:{TAG_BUILD}", "Values": [build]},
@@ -210,7 +210,7 @@ class ImageRegion:
 
     def require_tokens_of(self, instance: str) -> None:
         """Require IMDSv2 on an instance. EC2 applies the change asynchronously."""
-        with asking(f"IMDSv2 for {instance}"):
+        with translate_image_errors(f"IMDSv2 for {instance}"):
             self._ec2.modify_instance_metadata_options(
                 InstanceId=instance, HttpEndpoint="enabled", HttpTokens="required", HttpPutResponseHopLimit=1
             )
@@ -218,7 +218,7 @@ class ImageRegion:
     def remove_helpers(self, groups: Sequence[str], keys: Sequence[str]) -> tuple[str, ...]:
         """Delete security groups and key pairs by name, and return the names of those that existed."""
         removed = []
-        with asking(f"temporary security groups and key pairs in {self.name}"):
+        with translate_image_errors(f"temporary security groups and key pairs in {self.name}"):
             if groups:
                 response = self._ec2.describe_security_groups(
                     Filters=[{"Name": "group-name", "Values": list(groups)}]
@@ -235,7 +235,7 @@ class ImageRegion:
 
     def newest_name(self, owner: str, pattern: str) -> str | None:
         """Return the name of an owner's newest available AMI whose name matches; None when there is none."""
-        with asking(f"looking up AMIs named {pattern} (owner {owner}) in {self.name}"):
+        with translate_image_errors(f"looking up AMIs named {pattern} (owner {owner}) in {self.name}"):
             filters = [{"Name": "name", "Values": [pattern]}, {"Name": "state", "Values": ["available"]}]
             response = self._ec2.describe_images(Owners=[owner], Filters=filters)  # type: ignore[arg-type]
             names = sorted((image["CreationDate"], image["Name"]) for image in response["Images"])
@@ -254,7 +254,7 @@ class ImageRegion:
 
     def labelled_images(self, parameter: str) -> frozenset[str]:
         """Return the images in the parameter's labelled versions."""
-        with asking(f"the versions of {parameter} in {self.name}"):
+        with translate_image_errors(f"the versions of {parameter} in {self.name}"):
             pages = self._ssm.get_paginator("get_parameter_history").paginate(Name=parameter)
             try:
                 versions = [entry for page in pages for entry in page["Parameters"]]
@@ -269,14 +269,14 @@ class ImageRegion:
             if found := self._parameter(f"{parameter}:{label}"):
                 images[label] = found["Value"]
             if found and not check:
-                with asking(f"the label {label} of {parameter} in {self.name}"):
+                with translate_image_errors(f"the label {label} of {parameter} in {self.name}"):
                     self._ssm.unlabel_parameter_version(
                         Name=parameter, ParameterVersion=found["Version"], Labels=[label]
                     )
         return images
 
     def _parameter(self, name: str) -> Any:
-        with asking(f"parameter {name} in {self.name}"):
+        with translate_image_errors(f"parameter {name} in {self.name}"):
             try:
                 return self._ssm.get_parameter(Name=name)["Parameter"]
             except (self._ssm.exceptions.ParameterNotFound, self._ssm.exceptions.ParameterVersionNotFound):
@@ -284,7 +284,7 @@ class ImageRegion:
 
     def give_to_stack(self, parameter: str, version: int, stack: str, was: Published) -> None:
         """Move a stack's label to this version, and label the old version as its previous one."""
-        with asking(f"the label {stack} of {parameter} in {self.name}"):
+        with translate_image_errors(f"the label {stack} of {parameter} in {self.name}"):
             for number, label in (
                 (was.version, _before(stack)),
                 (version, ClusterNames(stack).image_label),
@@ -297,7 +297,7 @@ class ImageRegion:
 
         The label moves first, so a rollback between the two calls changes nothing.
         """
-        with asking(f"parameter {parameter} in {self.name}"):
+        with translate_image_errors(f"parameter {parameter} in {self.name}"):
             if was.version:
                 self._ssm.label_parameter_version(
                     Name=parameter, ParameterVersion=was.version, Labels=["previous"]
@@ -317,7 +317,7 @@ class ImageRegion:
 
 
 @contextlib.contextmanager
-def asking(what: str) -> Iterator[None]:
+def translate_image_errors(what: str) -> Iterator[None]:
     """Convert AWS errors to Unknown, with the operation and the error."""
     try:
         yield

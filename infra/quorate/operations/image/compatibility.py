@@ -15,7 +15,7 @@ from quorate.contract.cluster_names import TAG_CLUSTER, TAG_PREFIX
 from quorate.contract.engines import AGENT_FIRST, TAG_ENGINE, is_downgrade, is_older
 from quorate.errors import Refused, Unknown
 from quorate.operations.cluster.request_table import RequestTable
-from quorate.operations.image.amis import asking
+from quorate.operations.image.amis import translate_image_errors
 
 OLD_AGENT_ENGINE = "20.10.24"
 """Assumed for a manager whose AMI has no visible tag. Older releases could build no other engine."""
@@ -34,7 +34,7 @@ def read_traits(region: str, images: Collection[str]) -> dict[str, ImageTraits]:
     traits = dict.fromkeys(images, ImageTraits())
     if not images:
         return traits
-    with asking(f"the AMIs in {region}"):
+    with translate_image_errors(f"the AMIs in {region}"):
         paginator = boto3.client("ec2", region_name=region).get_paginator("describe_images")
         for page in paginator.paginate(Filters=[{"Name": "image-id", "Values": list(images)}]):
             for image in page["Images"]:
@@ -94,7 +94,7 @@ def require_no_downgrade(region: str, cluster: str, image: ImageTraits) -> None:
 
 def _manager_images(region: str, cluster: str) -> dict[str, str]:
     """Map the AMIs of the cluster's managers to their architectures."""
-    with asking(f"the managers of cluster {cluster} in {region}"):
+    with translate_image_errors(f"the managers of cluster {cluster} in {region}"):
         paginator = boto3.client("ec2", region_name=region).get_paginator("describe_instances")
         pages = paginator.paginate(
             Filters=[

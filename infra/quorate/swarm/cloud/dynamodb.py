@@ -128,7 +128,7 @@ class CoordinationTable(Table):
         try:
             return TableItems(self.get_many((*POLLED_ITEMS, *extra)))
         except Absent as error:
-            raise Absent(f"table {self._table} does not exist: {RECOVERY_HINT}") from error
+            raise Absent(f"table {self.table} does not exist: {RECOVERY_HINT}") from error
 
     def read_plan(self) -> Plan | None:
         """Return the plan, or None if Pulumi has not written it yet."""
@@ -203,7 +203,7 @@ class CoordinationTable(Table):
             EXPIRES: int(measured.at) + KEEP_SECONDS,
             ROUND_TRIPS: measured.to_json(),
         }
-        self._aws.set_attributes(self._table, item, typed(**attributes))
+        self.aws.set_attributes(self.table, item, typed(**attributes))
 
     def write_forecast(self, forecast: DrainForecast) -> None:
         """Write the response to a check. It has no side effects, so it needs no proof of leadership."""

@@ -97,23 +97,15 @@ class Table:
     """
 
     def __init__(self, aws: ItemCalls, table: str) -> None:
-        self._aws, self._table = aws, table
-
-    @property
-    def aws(self) -> ItemCalls:
-        return self._aws
-
-    @property
-    def table(self) -> str:
-        return self._table
+        self.aws, self.table = aws, table
 
     def get(self, name: str) -> Item | None:
         """Return an item's attributes, or None if it does not exist."""
-        return self._aws.get_item(self._table, name)
+        return self.aws.get_item(self.table, name)
 
     def get_many(self, names: Sequence[str]) -> Mapping[str, Item]:
         """Return the attributes of each item that exists."""
-        return self._aws.get_items(self._table, names)
+        return self.aws.get_items(self.table, names)
 
     def read_item(self, name: str, parse: Callable[[str], _T]) -> _T | None:
         """Parse an item's document, or return None if the item does not exist."""
@@ -152,13 +144,13 @@ class Table:
 
     def delete(self, name: str, condition: Condition) -> bool:
         with suppress(ConditionFailed):
-            self._aws.delete_item(self._table, name, condition)
+            self.aws.delete_item(self.table, name, condition)
             return True
         return False
 
     def _put(self, item: Item, condition: Condition | None) -> bool:
         with suppress(ConditionFailed):
-            self._aws.put_item(self._table, item, *(condition or (None,)))
+            self.aws.put_item(self.table, item, *(condition or (None,)))
             return True
         return False
 

@@ -87,7 +87,7 @@ def test_an_unreadable_workload_is_reported_and_does_not_block_repair(world, lis
         (decide, "respond_to_check", "forecasts"),
         (decide, "warn_about_data", "volume warnings"),
         (decide, "Moves", "all workload rules"),
-        (decide.Moves, "carry_on", "moving tasks"),
+        (decide.Moves, "advance", "moving tasks"),
         (read_workload, "read_ingress", "load balancer targets"),
         (report, "find_fragile", "service checks"),
         (leader.PoolScaler, "with_demand", "pool autoscaling"),

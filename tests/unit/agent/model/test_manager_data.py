@@ -204,7 +204,7 @@ def test_destroying_the_cluster_releases_a_kept_manager(start):
 
 @pytest.mark.parametrize("enforced", [True, False])
 @pytest.mark.parametrize("retained", [True, False], ids=["retained", "hook"])
-def test_the_final_clearance_check_keeps_a_disk_even_if_a_rule_skips_the_gate(
+def test_the_final_clearance_check_keeps_a_disk_even_if_a_rule_skips_it(
     start, monkeypatch, retained, enforced
 ):
     world = start()

@@ -43,7 +43,7 @@ def allow(*_: Any, **__: Any) -> Verdict:
 
 
 def write_anyway(self: Any, item: Mapping[str, Any], *_: Any) -> bool:
-    self._aws.put_item(self._table, item, "attribute_not_exists(id) OR id = :id", None, {":id": item["id"]})
+    self.aws.put_item(self.table, item, "attribute_not_exists(id) OR id = :id", None, {":id": item["id"]})
     return True
 
 

@@ -22,15 +22,16 @@ KEPT = (ReportedWarning("manager-kept", "i-1", "former manager i-1 is kept"),)
 
 
 @pytest.fixture
-def consent(monkeypatch):
+def consent():
     def consent(stored, names, schedulable=True):
         def read(_item, parse):
             if isinstance(stored, Exception):
                 raise stored
             return parse(stored if isinstance(stored, str) else encode({"i-1": stored})) if stored else None
 
-        monkeypatch.setattr(stored_volumes, "Documents", lambda _: SimpleNamespace(read=read))
-        table = SimpleNamespace(plan=lambda: SimpleNamespace(managers_schedulable=schedulable))
+        table = SimpleNamespace(
+            read_item=read, plan=lambda: SimpleNamespace(managers_schedulable=schedulable)
+        )
         return stored_volumes.require_consent(table, ["i-1"], names)
 
     return consent

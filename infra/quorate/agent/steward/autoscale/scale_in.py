@@ -33,7 +33,7 @@ MAX_AT_ONCE = 10
 
 
 class ScaleIn:
-    """The scale-in steps of one pass. Each returns the updated memory; `carry_on` must run last."""
+    """The scale-in steps of one pass. Each returns the updated memory; `advance` must run last."""
 
     def __init__(self, view: ClusterView, moves: Moves, draft: Draft) -> None:
         self._view, self._moves, self._draft = view, moves, draft

@@ -11,9 +11,10 @@ from typing import Any
 
 from quorate.contract.cluster_names import TAG_CLUSTER, TAG_PREFIX
 from quorate.errors import Unknown, UsageError
-from quorate.operations.aws_errors import describe_clusters, describe_setup_error
+from quorate.operations.aws_errors import describe_clusters, describe_setup_error, translate_aws_errors
+from quorate.operations.aws_session import CALLS
 from quorate.operations.cluster.instances import describe_instances
-from quorate.operations.cluster.request_table import CALLS, RequestTable, asking
+from quorate.operations.cluster.request_table import RequestTable
 
 LEADER = "leader"
 """The node name that selects the current leader."""
@@ -36,10 +37,10 @@ def running_nodes(table: RequestTable) -> list[RunningNode]:
     """
     tagged = {"Name": f"tag:{TAG_CLUSTER}", "Values": [table.cluster]}
     filters = [tagged, {"Name": "instance-state-name", "Values": ["running"]}]
-    with asking("ec2 DescribeInstances"):
+    with translate_aws_errors("ec2 DescribeInstances"):
         ec2: Any = table.session.client("ec2", config=CALLS)
     try:
-        with asking("ec2 DescribeInstances"):
+        with translate_aws_errors("ec2 DescribeInstances"):
             pages = ec2.get_paginator("describe_instances").paginate(Filters=filters)
             found = [
                 _read(raw)
@@ -61,7 +62,7 @@ def running_nodes(table: RequestTable) -> list[RunningNode]:
 def _by_zone(table: RequestTable, ec2: Any, tagged: Any) -> list[RunningNode]:
     """Return the running instances of the zones that respond. EC2 then accepts only queries by ID."""
     zones = defaultdict(list)
-    with suppress(Unknown), asking("autoscaling DescribeAutoScalingGroups"):
+    with suppress(Unknown), translate_aws_errors("autoscaling DescribeAutoScalingGroups"):
         groups = table.session.client("autoscaling", config=CALLS).get_paginator(
             "describe_auto_scaling_groups"
         )

@@ -21,8 +21,9 @@ from botocore.exceptions import ClientError
 
 from quorate.contract.node_access import LOGIN_USER, SSH_DOCUMENT, SSH_PORT
 from quorate.errors import Failed, Unknown
+from quorate.operations.aws_errors import translate_aws_errors
+from quorate.operations.aws_session import CALLS
 from quorate.operations.cluster.access.find_nodes import RunningNode
-from quorate.operations.cluster.request_table import CALLS, asking
 
 PLUGIN = "session-manager-plugin"
 INSTALL_PLUGIN = (
@@ -93,8 +94,8 @@ def start_session(session: Session, node: RunningNode, public_key: str) -> Plugi
 
 @contextmanager
 def _opening(call: str, node: RunningNode) -> Iterator[None]:
-    """Convert AWS errors like `asking`, with advice for denied access and disconnected nodes."""
-    with asking(f"{call} for {node.name}"):
+    """Convert AWS errors into ours, with advice for denied access and disconnected nodes."""
+    with translate_aws_errors(f"{call} for {node.name}"):
         try:
             yield
         except ClientError as error:

@@ -12,8 +12,9 @@ from botocore.exceptions import ClientError
 
 from quorate.aws_pages import all_pages
 from quorate.contract.listeners import PlannedListener
+from quorate.operations.aws_errors import translate_aws_errors
+from quorate.operations.aws_session import CALLS
 from quorate.operations.cluster.instances import describe_instances
-from quorate.operations.cluster.request_table import CALLS, asking
 
 FILTER_VALUES = 200  # EC2 takes at most this many values in one filter
 EVERY_PROTOCOL = "-1"
@@ -81,14 +82,14 @@ def read_balancers(session: Session, listeners: Sequence[PlannedListener]) -> Aw
     """Return the AWS resources of these listeners. Raises Unknown if a call fails."""
     if not listeners:
         return AwsIngress()
-    with asking("elbv2 DescribeLoadBalancers and DescribeListeners"):
+    with translate_aws_errors("elbv2 DescribeLoadBalancers and DescribeListeners"):
         client = session.client("elbv2", config=CALLS)
         found = (_balancer(client, name) for name in sorted({listener.balancer for listener in listeners}))
         balancers = {balancer.name: balancer for balancer in found if balancer is not None}
-    with asking("elbv2 DescribeTargetHealth"):
+    with translate_aws_errors("elbv2 DescribeTargetHealth"):
         responses = {listener.target_group: _health(client, listener.target_group) for listener in listeners}
         health = {arn: listed for arn, listed in responses.items() if listed is not None}
-    with asking("ec2 DescribeInstances"):
+    with translate_aws_errors("ec2 DescribeInstances"):
         ec2 = session.client("ec2", config=CALLS)
         ids = {entry["Target"]["Id"] for listed in health.values() for entry in listed}
         instances = {instance["InstanceId"]: instance for instance in describe_instances(ec2, sorted(ids))}
@@ -98,7 +99,7 @@ def read_balancers(session: Session, listeners: Sequence[PlannedListener]) -> Aw
     }
     groups = {group for balancer in balancers.values() for group in balancer.groups}
     groups |= {group for listed in targets.values() for entry in listed for group in entry.groups}
-    with asking("ec2 DescribeSecurityGroupRules"):
+    with translate_aws_errors("ec2 DescribeSecurityGroupRules"):
         rules = _filtered(ec2, "describe_security_group_rules", "group-id", groups, "SecurityGroupRules")
     return AwsIngress(balancers, targets, tuple(map(_rule, rules)))
 

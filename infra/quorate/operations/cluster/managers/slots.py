@@ -13,10 +13,12 @@ from quorate.contract.engines import TAG_ENGINE
 from quorate.contract.membership_codes import MANAGER_KEPT
 from quorate.contract.reports import OLD_SECONDS, Report
 from quorate.errors import Unknown
+from quorate.operations.aws_errors import translate_aws_errors
+from quorate.operations.aws_session import CALLS
 from quorate.operations.cluster.pools.group import PoolGroup
 from quorate.operations.cluster.pools.group_states import IN_SERVICE, GroupState, group_states
 from quorate.operations.cluster.pools.roll import outdated
-from quorate.operations.cluster.request_table import CALLS, RequestTable, asking
+from quorate.operations.cluster.request_table import RequestTable
 
 RELEASED = {"Terminating:Proceed", "Terminated"}
 
@@ -38,7 +40,7 @@ def outdated_managers(table: RequestTable, groups: Iterable[GroupState]) -> dict
 
 def image_engine(session: Session, image: str) -> str:
     """Return an image's engine version, or an empty string if it is untagged, shared or deregistered."""
-    with asking("ec2 DescribeImages"):
+    with translate_aws_errors("ec2 DescribeImages"):
         ec2 = all_pages(session.client("ec2", config=CALLS))
         images = ec2.describe_images(Filters=[{"Name": "image-id", "Values": [image]}])["Images"]
     return next(

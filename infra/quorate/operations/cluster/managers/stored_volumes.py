@@ -6,7 +6,6 @@ from collections.abc import Collection, Iterable
 
 from quorate.contract.items import INVENTORY_ITEM
 from quorate.errors import Unknown
-from quorate.operations.cluster.documents import Documents
 from quorate.operations.cluster.follow import RequestFailed
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.swarm.cloud.inventory_store import decode
@@ -25,7 +24,7 @@ def require_consent(
     if not (instances := list(instances)):
         return ()
     try:
-        stored, problem = Documents(table).read(INVENTORY_ITEM, decode) or {}, "no inventory is stored"
+        stored, problem = table.read_item(INVENTORY_ITEM, decode) or {}, "no inventory is stored"
     except (Unknown, ValueError) as error:
         stored, problem = {}, f"the stored inventories cannot be read ({error})"
     plan = table.plan()

@@ -12,10 +12,11 @@ from boto3.session import Session
 from quorate.aws_pages import all_pages
 from quorate.contract.cluster_names import TAG_AUTOSCALE, ClusterNames
 from quorate.errors import Failed, Unknown, UsageError
+from quorate.operations.aws_errors import translate_aws_errors
+from quorate.operations.aws_session import CALLS
 from quorate.operations.cluster.instances import describe_instances
 from quorate.operations.cluster.pools.group_states import activities, group_states
 from quorate.operations.cluster.pools.recent_changes import RecentChanges
-from quorate.operations.cluster.request_table import CALLS, asking
 from quorate.swarm.retry import Backoff, Deadline
 from quorate.swarm.state.pool_size import PoolSize, failed_launch
 
@@ -59,7 +60,7 @@ class PoolGroup:
         self.name = ClusterNames(cluster).pool_group(pool)
         self.cluster, self._session = cluster, session
         self._changes = RecentChanges()
-        with asking(f"cluster {cluster}"):
+        with translate_aws_errors(f"cluster {cluster}"):
             self._client = all_pages(session.client("autoscaling", config=CALLS))
             self._ec2 = all_pages(session.client("ec2", config=CALLS))
 
@@ -86,7 +87,7 @@ class PoolGroup:
     def next_launch(self) -> Launch:
         """Return the image and the template version that the group would launch now."""
         wanted = _template(self._describe())
-        with asking("ec2 DescribeLaunchTemplateVersions"):
+        with translate_aws_errors("ec2 DescribeLaunchTemplateVersions"):
             response = self._ec2.describe_launch_template_versions(
                 LaunchTemplateId=wanted["LaunchTemplateId"], Versions=[wanted.get("Version") or "$Default"]
             )
@@ -99,7 +100,7 @@ class PoolGroup:
         name = image.removeprefix(RESOLVE)
         if name == image:
             return image
-        with asking(f"ssm GetParameters of {name}"):
+        with translate_aws_errors(f"ssm GetParameters of {name}"):
             parameters = self._session.client("ssm", config=CALLS)
             found = parameters.get_parameters(Names=[name])["Parameters"]
         if not found:
@@ -114,7 +115,7 @@ class PoolGroup:
         """Return the instances in the warm pool, if any, oldest first."""
         if not self._describe().get("WarmPoolConfiguration"):
             return ()
-        with asking(f"autoscaling DescribeWarmPool of {self.name}"):
+        with translate_aws_errors(f"autoscaling DescribeWarmPool of {self.name}"):
             return self._with_launch(lambda: self._client.describe_warm_pool(AutoScalingGroupName=self.name))
 
     def replace_warm(self, instance: str) -> None:
@@ -125,7 +126,7 @@ class PoolGroup:
         """
         if not self.size().instances.get(instance, "Warmed").startswith("Warmed"):
             return
-        with asking(f"autoscaling SetInstanceHealth of {instance}"):
+        with translate_aws_errors(f"autoscaling SetInstanceHealth of {instance}"):
             self._client.set_instance_health(InstanceId=instance, HealthStatus="Unhealthy")
 
     def _with_launch(self, describe: Callable[[], Mapping[str, Any]]) -> tuple[PoolInstance, ...]:
@@ -149,7 +150,7 @@ class PoolGroup:
 
     def zone_ids(self) -> Mapping[str, str]:
         """Map the account's zone names to zone IDs."""
-        with asking("ec2 DescribeAvailabilityZones"):
+        with translate_aws_errors("ec2 DescribeAvailabilityZones"):
             zones = self._ec2.describe_availability_zones()["AvailabilityZones"]
         return {zone["ZoneName"]: zone["ZoneId"] for zone in zones}
 
@@ -158,7 +159,7 @@ class PoolGroup:
         return next(filter(self._changes.accept, (self._describe_once() for _ in RETRY.rounds())))
 
     def _describe_once(self) -> Mapping[str, Any]:
-        with asking("autoscaling DescribeAutoScalingGroups"):
+        with translate_aws_errors("autoscaling DescribeAutoScalingGroups"):
             response = self._client.describe_auto_scaling_groups(AutoScalingGroupNames=[self.name])
         if response["AutoScalingGroups"]:
             raw: Mapping[str, Any] = response["AutoScalingGroups"][0]
@@ -172,7 +173,7 @@ class PoolGroup:
 
     def set_desired(self, count: int) -> None:
         """Set the desired capacity. Commands call `clearance.resize`, which guards a decrease."""
-        with asking(f"autoscaling SetDesiredCapacity of {self.name}"):
+        with translate_aws_errors(f"autoscaling SetDesiredCapacity of {self.name}"):
             self._client.set_desired_capacity(
                 AutoScalingGroupName=self.name, DesiredCapacity=count, HonorCooldown=False
             )
@@ -193,7 +194,7 @@ class PoolGroup:
                 f"{instance} is protected from scale-in. See `aws autoscaling set-instance-protection`"
             )
         fewer = not replaced and found.above_minimum > 0
-        with asking(f"autoscaling TerminateInstanceInAutoScalingGroup of {instance}"):
+        with translate_aws_errors(f"autoscaling TerminateInstanceInAutoScalingGroup of {instance}"):
             self._client.terminate_instance_in_auto_scaling_group(
                 InstanceId=instance, ShouldDecrementDesiredCapacity=fewer
             )
@@ -203,7 +204,7 @@ class PoolGroup:
 
     def launch_failure(self, since: datetime) -> str:
         """Return the error of the latest launch after `since`, or an empty string if it did not fail."""
-        with asking(f"autoscaling DescribeScalingActivities of {self.name}"):
+        with translate_aws_errors(f"autoscaling DescribeScalingActivities of {self.name}"):
             return failed_launch(activities(self._client, self.name), since.timestamp())
 
 

@@ -10,7 +10,8 @@ from typing import Any
 from boto3.session import Session
 
 from quorate.contract.cluster_names import TAG_CLUSTER
-from quorate.operations.cluster.request_table import CALLS, asking
+from quorate.operations.aws_errors import translate_aws_errors
+from quorate.operations.aws_session import CALLS
 from quorate.swarm.state.pool_size import ENDED
 
 IN_SERVICE = "InService"
@@ -39,13 +40,13 @@ class GroupState:
 
 def group_states(cluster: str, session: Session) -> tuple[GroupState, ...]:
     """Return the cluster's groups by name. Raises Unknown if an AWS call fails."""
-    with asking("autoscaling DescribeAutoScalingGroups"):
+    with translate_aws_errors("autoscaling DescribeAutoScalingGroups"):
         client = session.client("autoscaling", config=CALLS)
         pages = client.get_paginator("describe_auto_scaling_groups").paginate(
             Filters=[{"Name": f"tag:{TAG_CLUSTER}", "Values": [cluster]}]
         )
         found = [_read(raw) for page in pages for raw in page["AutoScalingGroups"]]
-    with asking("autoscaling DescribeScalingActivities"):
+    with translate_aws_errors("autoscaling DescribeScalingActivities"):
         states = [group if group.full else _with_failure(client, group) for group in found]
     return tuple(sorted(states, key=lambda group: group.name))
 

@@ -21,6 +21,8 @@ from quorate.contract.recovery import (
 )
 from quorate.contract.reports import OLD_SECONDS, Report
 from quorate.errors import Unknown
+from quorate.operations.aws_errors import translate_aws_errors
+from quorate.operations.aws_session import CALLS
 from quorate.operations.cluster.managers.stored_volumes import require_consent
 from quorate.operations.cluster.recover.choose import (
     AwaitingReports,
@@ -30,7 +32,7 @@ from quorate.operations.cluster.recover.choose import (
     RecoveryPlan,
     plan_recovery,
 )
-from quorate.operations.cluster.request_table import CALLS, RequestTable, asking
+from quorate.operations.cluster.request_table import RequestTable
 from quorate.swarm.cloud.aws import read_group, read_instance
 from quorate.swarm.cloud.errors import require_field
 from quorate.swarm.retry import Backoff, Deadline
@@ -99,7 +101,7 @@ class Recovery:
             self._confirm(plan)
             self.check_volumes(plan)
             self._progress(f"terminating {', '.join(plan.terminate)}")
-            with asking("ec2 TerminateInstances"):
+            with translate_aws_errors("ec2 TerminateInstances"):
                 self._ec2.terminate_instances(InstanceIds=list(plan.terminate))
         self._wait(f"{plan.survivor} to lead", lambda: self._leads(request), deadline)
         self._wait("the steward to replace the lost managers", self._is_healthy, deadline)
@@ -173,7 +175,7 @@ class Recovery:
         action = "ec2 DescribeInstances"
         tags = {TAG_CLUSTER: self._table.cluster, f"{TAG_PREFIX}role": "manager"}
         filters = [{"Name": f"tag:{key}", "Values": [value]} for key, value in tags.items()]
-        with asking(action), _refusing_zone_outage():
+        with translate_aws_errors(action), _refusing_zone_outage():
             found = [
                 read_instance(raw)
                 for page in self._ec2.get_paginator("describe_instances").paginate(Filters=filters)
@@ -188,7 +190,7 @@ class Recovery:
         """Return the managers that EC2 must list. It may omit those in an impaired zone."""
         action = "autoscaling DescribeAutoScalingGroups"
         filters = [{"Name": f"tag:{TAG_CLUSTER}", "Values": [self._table.cluster]}]
-        with asking(action):
+        with translate_aws_errors(action):
             pages = self._autoscaling.get_paginator("describe_auto_scaling_groups").paginate(Filters=filters)
             groups = [
                 read_group(raw) for page in pages for raw in require_field(page, "AutoScalingGroups", action)

@@ -18,7 +18,9 @@ from quorate.contract.restore import (
     RestoreRequest,
 )
 from quorate.errors import Unknown
-from quorate.operations.cluster.request_table import CALLS, RequestTable, asking
+from quorate.operations.aws_errors import translate_aws_errors
+from quorate.operations.aws_session import CALLS
+from quorate.operations.cluster.request_table import RequestTable
 from quorate.swarm.backup.store import S3_CALLS, BackupStore
 from quorate.swarm.cloud.aws import FILTER_VALUES, read_group, read_instance
 from quorate.swarm.cloud.dynamodb import RECOVERY_HINT, TableItems
@@ -35,7 +37,7 @@ class RestoreClient(RequestTable):
 
     def plan(self) -> Plan:
         if (plan := super().plan()) is None:
-            raise Unknown(f"table {self._table} has no plan: {RECOVERY_HINT}")
+            raise Unknown(f"table {self.table} has no plan: {RECOVERY_HINT}")
         return plan
 
     def claim(self) -> Claim | None:
@@ -64,7 +66,7 @@ class RestoreClient(RequestTable):
 
     def withdraw_command(self) -> str:
         """Return the shell command that deletes the request."""
-        table = f"--region {self.session.region_name} --table-name {self._table}"
+        table = f"--region {self.session.region_name} --table-name {self.table}"
         key = json.dumps({ITEM_KEY: {"S": RESTORE_REQUEST_ITEM}})
         return f"aws dynamodb delete-item {table} --key '{key}'"
 
@@ -73,7 +75,7 @@ class RestoreClient(RequestTable):
 
     def groups(self, cluster: str, region: str | None = None) -> list[Group]:
         action = "autoscaling DescribeAutoScalingGroups"
-        with asking(action):
+        with translate_aws_errors(action):
             client: Any = self.session.client("autoscaling", region_name=region, config=CALLS)
             filters = [{"Name": f"tag:{TAG_CLUSTER}", "Values": [cluster]}]
             pages = client.get_paginator("describe_auto_scaling_groups").paginate(Filters=filters)
@@ -108,7 +110,7 @@ class RestoreClient(RequestTable):
         found = self._instances(None, instances)
         if not (images := {instance: raw["ImageId"] for instance, raw in found.items() if "ImageId" in raw}):
             return {}
-        with asking("ec2 DescribeImages"):
+        with translate_aws_errors("ec2 DescribeImages"):
             client: Any = self.session.client("ec2", config=CALLS)
             filters = [{"Name": "image-id", "Values": sorted(set(images.values()))}]
             tags = {
@@ -149,7 +151,7 @@ class RestoreClient(RequestTable):
 
     def _describe(self, region: str | None, **query: Any) -> list[Any]:
         action = "ec2 DescribeInstances"
-        with asking(action):
+        with translate_aws_errors(action):
             client: Any = self.session.client("ec2", region_name=region, config=CALLS)
             return [
                 raw
