@@ -153,7 +153,7 @@ class PulumiCli:
         )
 
     @contextmanager
-    def begun_up(self) -> Iterator[subprocess.Popen[bytes]]:
+    def running_up(self) -> Iterator[subprocess.Popen[bytes]]:
         """Start `pulumi up` in a new process session, and wait for it to exit after the block."""
         arguments = [self._program, "up", "--stack", "lab", "--yes", "--skip-preview", "--non-interactive"]
         quiet = {"stdout": subprocess.DEVNULL, "start_new_session": True}
@@ -163,7 +163,7 @@ class PulumiCli:
     def kill_up_after(self, count: int) -> None:
         """Start `pulumi up`, and kill it and its plugins once the state has `count` resources."""
         checkpoint = self.directory / ".pulumi/stacks/quorate/lab.json"
-        with self.begun_up() as up:
+        with self.running_up() as up:
             deadline = monotonic() + 240
             while len(re.findall(r'"custom": ?true', checkpoint.read_text())) < count:
                 assert up.poll() is None and monotonic() < deadline

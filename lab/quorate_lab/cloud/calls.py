@@ -189,7 +189,7 @@ def seconds_off(environ: Mapping[str, Any], now: datetime) -> float:
     return (stamp.replace(tzinfo=UTC) - now).total_seconds()
 
 
-def signed_at_another_time(call: Call, off: float) -> Answer:
+def clock_skew_error(call: Call, off: float) -> Answer:
     """Build the error response for a signature whose timestamp is `off` seconds from the current time."""
     when = "Signature not yet current" if off > 0 else "Signature expired"
     message = f"{when}: the request is signed {abs(off):.0f} s off; at most 300 s are accepted"

@@ -152,7 +152,7 @@ class RequestPipeline:
         self._denials.record(
             principal.name, call.name, CallDenial(call.name, None, "credentials", reason, reason)
         )
-        return calls.signed_at_another_time(call, skew)
+        return calls.clock_skew_error(call, skew)
 
     def _check_credentials(self, principal: Principal, call: Call, any_key: bool) -> Answer | None:
         """Return an error response for expired credentials, a wrong session token or an unknown key."""

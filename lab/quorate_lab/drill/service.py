@@ -111,7 +111,7 @@ def count(docker_host: str, lost_nodes: frozenset[str]) -> int:
     return sum(t["Status"]["State"] == "running" and t.get("NodeID") not in lost_nodes for t in tasks)
 
 
-class AskedRequests(NamedTuple):
+class RequestSummary(NamedTuple):
     """The clients' requests during a period: the number sent, the failures, and the tasks that responded.
 
     Each entry of `failed` gives the time, the client's host and the task's address. `answering` holds task
@@ -123,7 +123,7 @@ class AskedRequests(NamedTuple):
     answering: frozenset[str]
 
 
-def requests(hosts: Sequence[HostState], since: float, until: float) -> AskedRequests:
+def requests(hosts: Sequence[HostState], since: float, until: float) -> RequestSummary:
     """Returns the requests of the clients on these hosts between two times (epoch seconds)."""
     sent, failed, answering = 0, [], set()
     for host in hosts:
@@ -137,7 +137,7 @@ def requests(hosts: Sequence[HostState], since: float, until: float) -> AskedReq
             sent += len(outcomes)
             failed += [f"{at} {host.name} to {task}" for at, outcome, task in outcomes if outcome == "failed"]
             answering |= {task for _, outcome, task in outcomes if outcome == "ok"}
-    return AskedRequests(sent, tuple(sorted(failed)), frozenset(answering))
+    return RequestSummary(sent, tuple(sorted(failed)), frozenset(answering))
 
 
 def answered(hosts: Sequence[HostState], since: float, replicas: int) -> bool:

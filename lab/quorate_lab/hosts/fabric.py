@@ -41,7 +41,7 @@ BRIDGED = {"bridge-nf-call-iptables": "1", "bridge-nf-call-ip6tables": "1", "bri
 
 
 @dataclass(frozen=True)
-class Plug:
+class NetworkAttachment:
     """A host's network attachment: its subnet, IP address and MAC address."""
 
     instance_id: str
@@ -104,7 +104,7 @@ class Fabric:
     def listen(self, address: str, port: int) -> socket.socket:
         return listen(self.netns, address, port)
 
-    def plug_in(self, plug: Plug) -> None:
+    def plug_in(self, plug: NetworkAttachment) -> None:
         """Create a host's network namespace, connect it to its subnet and redirect metadata requests."""
         netns = self.names.netns(plug.instance_id)
         add(netns)
@@ -137,7 +137,7 @@ class Fabric:
             stdin=_lines("*nat", f"-A OUTPUT {redirect}", f"-A PREROUTING {redirect}", "COMMIT"),
         )
 
-    def cut(self, plugs: list[Plug]) -> None:
+    def cut(self, plugs: list[NetworkAttachment]) -> None:
         """Take down these hosts' links in one step, so that no packet reaches or leaves them."""
         if plugs:
             attempt(
@@ -145,7 +145,7 @@ class Fabric:
                 stdin=_lines(*(f"link set {plug.cable} down" for plug in plugs)),
             )
 
-    def unplug(self, plug: Plug) -> None:
+    def unplug(self, plug: NetworkAttachment) -> None:
         """Delete a host's link and namespace, and the subnet's bridge if no other host uses it."""
         with self._lock:
             attempt(["ip", "-n", self.netns, "link", "del", plug.cable])

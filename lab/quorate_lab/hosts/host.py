@@ -24,7 +24,7 @@ from quorate.contract.zone_types import ZoneId
 from quorate.errors import Failed
 from quorate_lab.checkout import ROOT
 from quorate_lab.hosts import engines, namespaces
-from quorate_lab.hosts.fabric import ECR_HOST, REGISTRY_ADDRESS, Fabric, Plug
+from quorate_lab.hosts.fabric import ECR_HOST, REGISTRY_ADDRESS, Fabric, NetworkAttachment
 from quorate_lab.hosts.fork_server import ForkedProgram, ForkServer
 from quorate_lab.hosts.names import LAB_VARIABLE, UNIX_PATH_LIMIT, Names, hostname
 from quorate_lab.hosts.namespaces import RUN_NETNS
@@ -36,7 +36,7 @@ PRIVATE = ("/var/lib", "/opt", "/tmp")  # noqa: S108 - private to each host, on 
 class HostSpec:
     """The instance properties that a host needs: its network attachment, role and zone."""
 
-    plug: Plug
+    plug: NetworkAttachment
     role: str
     zone_id: ZoneId
 

@@ -13,7 +13,7 @@ from typing import Protocol
 
 from quorate.contract.zone_types import ZoneId
 from quorate_lab.hosts.dockerd import engine_settings
-from quorate_lab.hosts.fabric import Fabric, Plug
+from quorate_lab.hosts.fabric import Fabric, NetworkAttachment
 from quorate_lab.hosts.fork_server import ForkServer
 from quorate_lab.hosts.host import Host, HostSpec
 from quorate_lab.hosts.host_disks import HostDisks
@@ -167,7 +167,7 @@ class Inventory:
 
     def _new_host(self, instance: HostedInstance, address: str) -> HostPower:
         role = role_in(instance.user_data)
-        plug = Plug(
+        plug = NetworkAttachment(
             instance_id=instance.id,
             subnet_id=instance.subnet_id,
             subnet=IPv4Network(instance.subnet_cidr),

@@ -15,7 +15,7 @@ from quorate_lab.packet_filter.security_groups import SecurityGroups
 
 RECENT_SECONDS = 30.0
 """How long a denial counts as recent. A sender that still needs the connection retries within this time."""
-MOST_KINDS = 500
+MAX_KINDS = 500
 """The maximum number of distinct denials to keep. The least recent is dropped first."""
 
 
@@ -87,7 +87,7 @@ class PacketDenials:
         with self._lock:
             before = self._denials.pop(text, None)
             self._denials[text] = PacketDenial(text, before.count + 1 if before else 1, time.time())
-            if len(self._denials) > MOST_KINDS:
+            if len(self._denials) > MAX_KINDS:
                 self._denials.popitem(last=False)
             return before is None or not before.recent
 

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable
 from typing import Protocol
 
 from quorate_lab.cloud.balancer_views import BalancerView
-from quorate_lab.hosts.fabric import AWS_ADDRESS, REGISTRY_ADDRESS, Fabric, Plug
+from quorate_lab.hosts.fabric import AWS_ADDRESS, REGISTRY_ADDRESS, Fabric, NetworkAttachment
 from quorate_lab.hosts.names import hostname, short
 from quorate_lab.hosts.namespaces import RUN_NETNS, inside
 from quorate_lab.hosts.subprocesses import run
@@ -113,7 +113,7 @@ class PacketFilters:
 
 
 def _filtered_host(instance: FilteredInstance, address: str) -> FilteredHost:
-    bridge, cable = Plug.links(instance.subnet_id, instance.id)
+    bridge, cable = NetworkAttachment.links(instance.subnet_id, instance.id)
     return FilteredHost(
         key=short(instance.id),
         name=hostname(address),

@@ -14,7 +14,7 @@ from quorate.errors import QuorateError, UsageError
 from quorate_lab.provider import functions
 from quorate_lab.provider.configuration import Configuration, verify
 from quorate_lab.provider.drift import inputs_after_read, inputs_of_import
-from quorate_lab.provider.row import InputChange, Made, Row, Wait
+from quorate_lab.provider.row import Created, InputChange, ResourceType, Wait
 from quorate_lab.provider.rows import ROWS
 from quorate_lab.provider.schema import CheckFailure, Shape, changed, clean
 from quorate_lab.provider.values import UNKNOWN, Values
@@ -79,7 +79,7 @@ class Provider:
         """Cancel all waits for AWS. The waiting calls raise Failed."""
         self._cancelled.set()
 
-    def row(self, token: str) -> Row:
+    def row(self, token: str) -> ResourceType:
         """Return a resource type's definition. Raises UsageError if the lab does not support the type."""
         if token not in ROWS:
             raise UsageError(
@@ -115,7 +115,7 @@ class Provider:
         return Diff(tuple(names), tuple(replaces), bool(replaces) and self._name_stays(row, old, new))
 
     @staticmethod
-    def _name_stays(row: Row, old: Values, new: Values) -> bool:
+    def _name_stays(row: ResourceType, old: Values, new: Values) -> bool:
         # Two resources cannot share a name. A generated name is regenerated, so it never conflicts.
         name_property = row.name_property
         return (
@@ -135,7 +135,9 @@ class Provider:
         made = row.make(self._aws, inputs, client_token)
         return self._finish_create(row, made, inputs, seconds)
 
-    def _finish_create(self, row: Row, made: Made, inputs: Values, seconds: float) -> LiveResource:
+    def _finish_create(
+        self, row: ResourceType, made: Created, inputs: Values, seconds: float
+    ) -> LiveResource:
         outputs = dict(made.outputs)
         try:
             if not made.finished:
@@ -168,7 +170,7 @@ class Provider:
         row = self.row(token)
         if row.read(self._aws, id_, inputs) is None:
             return None
-        created = self._finish_create(row, Made(id_), inputs, seconds)
+        created = self._finish_create(row, Created(id_), inputs, seconds)
         return self.read(token, id_, created.inputs)
 
     def read(self, token: str, id_: str, inputs: Values | None) -> LiveResource | None:
@@ -224,7 +226,7 @@ class Provider:
     def _wait(self, seconds: float) -> Wait:
         return Wait(seconds, self._cancelled)
 
-    def _live_resource(self, row: Row, id_: str, inputs: Values, outputs: Values) -> LiveResource:
+    def _live_resource(self, row: ResourceType, id_: str, inputs: Values, outputs: Values) -> LiveResource:
         public = self.storable(row.token, inputs)
         outputs = {name: value for name, value in outputs.items() if not name.startswith("_")}
         outputs |= {name: value for name, value in public.items() if name != DEFAULTS}

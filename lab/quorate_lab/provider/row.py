@@ -20,8 +20,8 @@ from quorate_lab.provider.verified_clients import AwsClients
 
 
 @dataclass(frozen=True)
-class Made:
-    """The resource ID and outputs that `Row.make` received from AWS.
+class Created:
+    """The resource ID and outputs that `ResourceType.make` received from AWS.
 
     Outputs whose names start with an underscore are only for `finish_create`.
     """
@@ -63,7 +63,7 @@ class Wait:
             pause = min(pause * 1.5, 1.0)
 
 
-class Row(ABC):
+class ResourceType(ABC):
     """A resource type: its properties, and the AWS calls that create, read, update, delete and find it."""
 
     token: ClassVar[str]
@@ -92,7 +92,7 @@ class Row(ABC):
         return set()
 
     @abstractmethod
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         """Make the single AWS call that creates the resource.
 
         A resource without a unique name is tagged with `client_token`, so that `find` can identify it.

@@ -44,7 +44,7 @@ class AwsRefused(Failed):
         self.code = code
 
 
-class AwsSilent(Unknown):
+class AwsOutcomeUnknown(Unknown):
     """AWS did not respond or returned a server error, so the call may or may not have taken effect."""
 
 
@@ -83,7 +83,7 @@ class AwsClients:
     def call(self, service: str, operation: str, **arguments: Any) -> dict[str, Any]:
         """Makes one AWS call, reading all pages and retrying if it is throttled.
 
-        Raises AwsRefused if AWS rejects the call, and AwsSilent if the outcome is unknown.
+        Raises AwsRefused if AWS rejects the call, and AwsOutcomeUnknown if the outcome is unknown.
         """
         name = f"{service} {operation.replace('_', '-')}"
         try:
@@ -92,14 +92,16 @@ class AwsClients:
             status = error.response.get("ResponseMetadata", {}).get("HTTPStatusCode", 0)
             details = error.response.get("Error", {})
             if status >= 500 or status == 429:
-                raise AwsSilent(
+                raise AwsOutcomeUnknown(
                     f"{name}: AWS failed ({status}: {details.get('Message') or 'no reason given'})"
                 ) from None
             raise AwsRefused(name, str(details.get("Code")), str(details.get("Message"))) from None
         except ParamValidationError as error:
             raise AwsRefused(name, "ParamValidation", str(error)) from None
         except BotoCoreError as error:
-            raise AwsSilent(f"{name}: AWS did not respond at {self._endpoints[service]} ({error})") from None
+            raise AwsOutcomeUnknown(
+                f"{name}: AWS did not respond at {self._endpoints[service]} ({error})"
+            ) from None
         return response
 
     def lookup(

@@ -10,7 +10,7 @@ from typing import Protocol
 from quorate.errors import QuorateError
 from quorate_lab.provider.provider import LiveResource, PartlyCreated
 from quorate_lab.provider.values import Values
-from quorate_lab.provider.verified_clients import AwsSilent
+from quorate_lab.provider.verified_clients import AwsOutcomeUnknown
 from quorate_lab.pulumi_engine.providers import PREFIX, Providers
 from quorate_lab.pulumi_engine.registration import Registration
 from quorate_lab.pulumi_engine.state import PendingCreate, Resource
@@ -92,7 +92,7 @@ class LiveExecutor:
             created = replace(planned, id=error.resource.id, outputs=error.resource.outputs, unfinished=True)
             self._store.commit_create(pending, created)
             raise error.cause from error
-        except AwsSilent:
+        except AwsOutcomeUnknown:
             # The resource may exist. Keep the pending create, so that the next run searches for it.
             raise
         except QuorateError:

@@ -11,7 +11,7 @@ from pulumi.runtime.proto import engine_pb2, resource_pb2
 
 from quorate.errors import Failed, QuorateError, UsageError
 from quorate_lab.provider.values import Values
-from quorate_lab.provider.verified_clients import AwsRefused, AwsSilent
+from quorate_lab.provider.verified_clients import AwsOutcomeUnknown, AwsRefused
 from quorate_lab.provider.wire import Decoder, decode, encode
 from quorate_lab.pulumi_engine.deployment import Deployment
 from quorate_lab.pulumi_engine.providers import Providers
@@ -52,7 +52,7 @@ class Monitor(MockMonitor):
         self._record = record
         self.outputs: Values = {}
         self.secret_outputs: set[str] = set()
-        self.silences: list[AwsSilent] = []
+        self.silences: list[AwsOutcomeUnknown] = []
         """The function calls that failed because AWS did not respond."""
 
     def make_urn(self, parent: str, type_: str, name: str) -> str:
@@ -96,10 +96,10 @@ class Monitor(MockMonitor):
             return resource_pb2.ResourceInvokeResponse(**{"return": encode(stack_outputs)})
         try:
             result = self._providers.of(request.provider).invoke(request.tok, decode(request.args))
-        except (AwsRefused, AwsSilent) as failure:
+        except (AwsRefused, AwsOutcomeUnknown) as failure:
             # As with the CLI, the program may catch the failure and continue. Pulumi's SDK allows that only
             # for gRPC errors.
-            if isinstance(failure, AwsSilent):
+            if isinstance(failure, AwsOutcomeUnknown):
                 self.silences.append(failure)
             raise InvokeRefused(str(failure)) from failure
         except QuorateError as error:

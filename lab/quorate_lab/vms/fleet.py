@@ -16,7 +16,7 @@ from quorate_lab.cloud import Cloud
 from quorate_lab.cloud.metadata_service import MetadataService
 from quorate_lab.cloud.views import InstanceView
 from quorate_lab.hosts.dockerd import REGISTRY_PORT
-from quorate_lab.hosts.fabric import AWS_ADDRESS, Plug
+from quorate_lab.hosts.fabric import AWS_ADDRESS, NetworkAttachment
 from quorate_lab.hosts.names import Names
 from quorate_lab.outside.outside_client import remove_outside_clients
 from quorate_lab.packet_filter.enforcement import FilteredInstance, PacketFilters
@@ -39,7 +39,7 @@ class Vm:
     """An instance with its VM, network attachment, metadata service and traffic counter."""
 
     view: InstanceView
-    plug: Plug
+    plug: NetworkAttachment
     qemu: Qemu
     metadata: MetadataService
     traffic: TrafficCounter
@@ -128,7 +128,7 @@ class Fleet:
         if not view.running or not view.private_ip or not view.mac or view.id in self.vms():
             return
         subnet = IPv4Network(view.subnet_cidr)
-        plug = Plug(view.id, view.subnet_id, subnet, view.private_ip, view.mac)
+        plug = NetworkAttachment(view.id, view.subnet_id, subnet, view.private_ip, view.mac)
         with self.fabric.plug_in_vm(plug) as listener:
             metadata = self._metadata_for(listener, self.cloud, view.id)
         metadata.start()

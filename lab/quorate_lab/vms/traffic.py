@@ -11,7 +11,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 
 from quorate.contract.port_numbers import GOSSIP_PORT, MANAGER_PORT, OVERLAY_PORT, SAMPLES_PORT
-from quorate_lab.hosts.fabric import AWS_ADDRESS, METADATA_ADDRESS, Plug
+from quorate_lab.hosts.fabric import AWS_ADDRESS, METADATA_ADDRESS, NetworkAttachment
 from quorate_lab.hosts.namespaces import inside
 from quorate_lab.vms.vm_fabric import TIME_ADDRESS
 
@@ -51,7 +51,7 @@ class Flow:
 class TrafficCounter:
     """Counts the bytes on a VM's tap device, starting at construction. The device must already exist."""
 
-    def __init__(self, netns: str, plug: Plug) -> None:
+    def __init__(self, netns: str, plug: NetworkAttachment) -> None:
         self._own = plug.address
         self._socket = inside(netns, lambda: _listen_to(plug.cable))
         self._bytes: Counter[Flow] = Counter()

@@ -11,7 +11,7 @@ import time
 from contextlib import suppress
 from pathlib import Path
 
-from quorate_lab.hosts.fabric import METADATA_ADDRESS, Fabric, Plug
+from quorate_lab.hosts.fabric import METADATA_ADDRESS, Fabric, NetworkAttachment
 from quorate_lab.hosts.names import LAB_VARIABLE, Names, short
 from quorate_lab.hosts.namespaces import RUN_NETNS, inside
 from quorate_lab.hosts.subprocesses import attempt, run
@@ -40,7 +40,7 @@ class VmFabric(Fabric):
         super().__init__(names)
         self._leases = names.directory / "dhcp-hosts"
         self._dhcp: subprocess.Popen[bytes] | None = None
-        self._plugs: dict[str, Plug] = {}
+        self._plugs: dict[str, NetworkAttachment] = {}
         self._metadata_ports: dict[str, int] = {}
         self._clock: socket.socket | None = None
 
@@ -50,7 +50,7 @@ class VmFabric(Fabric):
         self._clock = inside(self.netns, _open_clock)
         threading.Thread(target=_serve_time, args=(self._clock,), daemon=True).start()
 
-    def plug_in_vm(self, plug: Plug) -> socket.socket:
+    def plug_in_vm(self, plug: NetworkAttachment) -> socket.socket:
         """Create the VM's tap device. Return a socket that receives its metadata requests."""
         with self._lock:
             if not self._has(plug.bridge):
@@ -69,7 +69,7 @@ class VmFabric(Fabric):
             self._redirect("-A", plug, port)
         return self.listen("0.0.0.0", port)
 
-    def unplug_vm(self, plug: Plug) -> None:
+    def unplug_vm(self, plug: NetworkAttachment) -> None:
         """Remove the VM's tap device and its metadata redirect."""
         with self._lock:
             self._plugs.pop(plug.instance_id, None)
@@ -90,7 +90,7 @@ class VmFabric(Fabric):
         """Returns the argv that runs a program in the fabric's namespace."""
         return ["nsenter", f"--net={RUN_NETNS / self.netns}", "--", *argv]
 
-    def _redirect(self, action: str, plug: Plug, port: int) -> None:
+    def _redirect(self, action: str, plug: NetworkAttachment, port: int) -> None:
         rule = f"-t nat {action} PREROUTING -s {plug.address} -d {METADATA_ADDRESS} -p tcp --dport 80"
         run(self.inside_argv(["iptables", "-w", *rule.split(), "-j", "REDIRECT", "--to-ports", str(port)]))
 

@@ -105,7 +105,7 @@ def boot_of(role: str) -> VmSpec:
     return VmSpec(disk.image, disk.kernel, disk.initrd, accelerator=accelerator)
 
 
-class Moody(MetadataService):
+class FaultyMetadataService(MetadataService):
     """A metadata service that can fail on demand: it returns `status`, or does not respond if `silent`."""
 
     status: int | None = None
@@ -128,7 +128,7 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
     if os.geteuid() != 0:
         pytest.fail("these tests make a network namespace and taps: run them as root")
     names = Names.of(tmp_path_factory.mktemp("vms"))
-    with Cloud() as cloud, Fleet(names, cloud, image_of, Moody) as fleet:
+    with Cloud() as cloud, Fleet(names, cloud, image_of, FaultyMetadataService) as fleet:
         run = Run(
             source_checkout(),
             "lab",

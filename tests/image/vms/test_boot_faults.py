@@ -17,7 +17,7 @@ from quorate_lab.cloud.faults import Fault
 from quorate_lab.vms.fleet import Vm
 from quorate_lab.vms.qemu import VmSpec
 
-from .conftest import BOOTS, Moody, Site, nodes, wait_for, whole
+from .conftest import BOOTS, FaultyMetadataService, Site, nodes, wait_for, whole
 
 BAD_SECONDS = 60.0
 FIRST_BYTE = 2**20
@@ -46,7 +46,7 @@ def test_a_node_rejoins_after_the_metadata_service_fails_for_a_minute(
 ) -> None:
     # given a metadata service that returns each of these statuses, or nothing, for one minute in total
     service = follower.metadata
-    assert isinstance(service, Moody)
+    assert isinstance(service, FaultyMetadataService)
     service.status, service.silent = statuses[0], statuses[0] is None
     swarm.reboot(follower)
     shell = follower.qemu.console
@@ -89,7 +89,7 @@ def test_a_new_node_joins_even_if_its_join_process_is_killed_at_each_step(swarm:
         lambda: next((vm for name, vm in swarm.fleet.vms().items() if name not in known), None), "a new VM"
     )
     cloud, service = swarm.cloud, new.metadata
-    assert isinstance(service, Moody)
+    assert isinstance(service, FaultyMetadataService)
     service.silent = True
     fault_ids = {
         action: cloud.faults.add(Fault("error", action, f"*/{new.view.id}", seconds=5)) for action in STEPS

@@ -245,7 +245,7 @@ class Cluster:
         self.terminated.add(instance)
         self.layout.aws("ec2").terminate_instances(InstanceIds=[instance])
 
-    def cut_answers(self, voter: Node, leader: Node) -> None:
+    def drop_responses(self, voter: Node, leader: Node) -> None:
         """Drop a voter's traffic to the leader's port. The leader's connection to it stays open."""
         rule = ["OUTPUT", "-p", "tcp", "-d", leader.address, "--dport", "2377", "-j", "DROP"]
         host = next(host for host in self.managers() if host.address == voter.address)

@@ -31,7 +31,7 @@ def scripts_cluster(cluster: Cluster, *arguments: str) -> subprocess.CompletedPr
     )
 
 
-def scripts_cluster_begun(cluster: Cluster, *arguments: str) -> subprocess.Popen[bytes]:
+def start_scripts_cluster(cluster: Cluster, *arguments: str) -> subprocess.Popen[bytes]:
     """Start the command without waiting for it. Its progress output is in `stderr`."""
     program = [REPOSITORY / "scripts/cluster", *arguments, "--cluster", CLUSTER]
     environment = {**os.environ, **cluster.lab.environment()}

@@ -22,8 +22,8 @@ from .services import (
     fewest_tasks,
     running,
     scripts_cluster,
-    scripts_cluster_begun,
     spec_of,
+    start_scripts_cluster,
     tasks_on,
 )
 
@@ -229,7 +229,7 @@ def a_worker_that_dies_while_its_pool_changes(swarm: Swarm) -> None:
         dying = next(node for node in swarm.cluster.nodes() if node.instance in before - chosen)
         lost = running(swarm.cluster)[dying.id]
         with fewest_tasks(swarm.cluster, REPLICAS) as fewest:
-            with scripts_cluster_begun(swarm.cluster, "scale", f"general={size}") as command:
+            with start_scripts_cluster(swarm.cluster, "scale", f"general={size}") as command:
                 assert command.stderr is not None
                 shown = [command.stderr.readline()]
                 swarm.cluster.terminate(str(dying.instance))
@@ -273,7 +273,7 @@ def commands_that_are_killed(swarm: Swarm) -> None:
 
 def _kill_at_each_line(swarm: Swarm, *arguments: str) -> None:
     for lines in count(1):
-        with scripts_cluster_begun(swarm.cluster, *arguments) as command:
+        with start_scripts_cluster(swarm.cluster, *arguments) as command:
             assert command.stderr is not None
             shown = list(islice(command.stderr, lines))
             if len(shown) < lines:

@@ -17,8 +17,8 @@ from .services import (
     running,
     running_tasks,
     scripts_cluster,
-    scripts_cluster_begun,
     spec_of,
+    start_scripts_cluster,
 )
 
 REPLICAS = 6
@@ -50,7 +50,7 @@ def test_a_drain_loses_no_task_when_the_steward_is_killed_after_each_step(served
         node = workers(served)[number % 3]
         occurrences = served.said("steward").count(step)
         with fewest_tasks(served, REPLICAS) as fewest:
-            command = scripts_cluster_begun(served, "drain", node.hostname)
+            command = start_scripts_cluster(served, "drain", node.hostname)
             eventually(
                 lambda step=step, occurrences=occurrences: served.said("steward").count(step) > occurrences,
                 pause=0.05,
@@ -74,7 +74,7 @@ def test_losing_the_leader_during_a_drain_costs_at_most_the_tasks_in_flight(
         (chosen,) = json.loads(check.stdout)["chosen"]
         node = next(worker for worker in workers(served) if worker.instance == chosen)
     on_node = running(served)[node.id]
-    command = scripts_cluster_begun(served, verb, node.hostname if verb == "drain" else "general=2")
+    command = start_scripts_cluster(served, verb, node.hostname if verb == "drain" else "general=2")
     eventually(lambda: "steward: move" in served.said("steward"), pause=0.05)
     served.lab.switches.host_kill(served.leading_host().instance_id)
     eventually(lambda: running(served))

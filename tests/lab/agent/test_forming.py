@@ -114,7 +114,7 @@ def _assert_that_voter_probes_detect_a_cut_connection(cluster: Cluster) -> None:
 
     eventually(lambda: not (found := check()).unconfirmed and not found.troubles)
     cut = next(node for node in engine.nodes() if node.reachable and not node.leader)
-    cluster.cut_answers(cut, leader)
+    cluster.drop_responses(cut, leader)
     eventually(lambda: [node.id for node in check().nodes if node.member and not node.reachable] == [cut.id])
     assert next(node for node in engine.nodes() if node.id == cut.id).reachable, "Swarm's own list"
 

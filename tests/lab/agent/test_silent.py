@@ -61,7 +61,7 @@ def test_a_voter_whose_responses_do_not_reach_the_leader_is_replaced(cluster: Cl
     leader = cluster.leader()
     voter = next(node for node in cluster.members() if not node.leader)
     with MemberWatch(cluster) as watch, steady_writes(cluster.lab):
-        cluster.cut_answers(voter, leader)
+        cluster.drop_responses(voter, leader)
         unreached = f"{_instance(voter)} is running, but the other managers cannot reach its node {voter.id}"
         eventually(lambda: unreached in cluster.said("steward"), seconds=REPLACED_SECONDS / 2)
         assert f"voter {voter.id}: Swarm lists it as reachable" in cluster.said("steward")
@@ -97,7 +97,7 @@ def test_a_manager_is_not_demoted_for_a_successor_that_cannot_reach_the_leader(c
     )
     eventually(lambda: engine.update_node(newcomer(), role="manager") is None)  # type: ignore[func-returns-value]
     successor = eventually(lambda: node if (node := newcomer()).reachable else None)
-    cluster.cut_answers(successor, leader)
+    cluster.drop_responses(successor, leader)
     with MemberWatch(cluster) as watch, steady_writes(cluster.lab):
         os.kill(steward, signal.SIGCONT)
         gone = {old.id, successor.id}

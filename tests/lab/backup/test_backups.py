@@ -221,7 +221,7 @@ def test_the_ca_is_rotated_as_documented_and_new_managers_still_join(cluster, tm
         InstanceId=replaced, ShouldDecrementDesiredCapacity=False
     )
     eventually(lambda: replaced not in {other.instance_id for other in cluster.lab.hosts()})
-    cluster.becomes_whole()
+    cluster.wait_recovered()
     (root,) = {node["Description"]["TLSInfo"]["TrustRoot"].strip() for node in cluster.nodes()}
     assert root != old
 
@@ -249,7 +249,7 @@ def test_a_degraded_cluster_is_backed_up_and_recovered_only_if_quorum_is_lost(cl
     assert recover(cluster, "--yes", "--timeout", "1", code=1)["code"] == "timed-out"
     recover(cluster, "--yes", "--timeout", "6m")
 
-    cluster.becomes_whole()
+    cluster.wait_recovered()
     assert cluster.cluster_ids() == ids
     assert client(cluster).inspect_config("after-the-backup")
     assert WAL in shell(cluster, survivor, f"tar -tf {WORK}/before-recover-*.tar.gz")

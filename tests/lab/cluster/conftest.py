@@ -51,7 +51,7 @@ class Witness:
 
     def manager(self) -> str:
         """Return the engine of a manager that can serve swarm requests, waiting out any election."""
-        return eventually(self.answers_now)[0][0]
+        return eventually(self.responsive_managers)[0][0]
 
     def nodes(self) -> list[dict[str, Any]]:
         """Return every node as `docker node inspect` shows it, waiting until a manager responds."""
@@ -59,11 +59,11 @@ class Witness:
 
     def nodes_now(self) -> list[dict[str, Any]]:
         """Return the nodes from the first manager that responds. Raise AssertionError if none does."""
-        responses = self.answers_now()
+        responses = self.responsive_managers()
         assert responses, "no manager responds"
         return responses[0][1]
 
-    def answers_now(self, timeout: float = 60.0) -> list[tuple[str, list[dict[str, Any]]]]:
+    def responsive_managers(self, timeout: float = 60.0) -> list[tuple[str, list[dict[str, Any]]]]:
         """Return (engine, nodes) for each manager that can serve swarm requests.
 
         An engine without a leader is slow to fail, so all are queried in parallel.

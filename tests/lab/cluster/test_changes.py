@@ -141,7 +141,7 @@ def polling(poll: Callable[[], None], pause: float) -> Iterator[None]:
             future.result()
 
 
-class MembersLook(NamedTuple):
+class MembersPoll(NamedTuple):
     """The managers at one poll. `changing` counts nodes that are joining or leaving Raft."""
 
     members: int
@@ -154,9 +154,9 @@ class MembersLook(NamedTuple):
 
 
 @contextmanager
-def members_seen(engine: str) -> Iterator[list[MembersLook]]:
+def members_seen(engine: str) -> Iterator[list[MembersPoll]]:
     """Poll the engine's list of managers until the block ends, and collect the results."""
-    polls: list[MembersLook] = []
+    polls: list[MembersPoll] = []
 
     def poll() -> None:
         with suppress(OSError, AssertionError):  # during an election
@@ -164,7 +164,7 @@ def members_seen(engine: str) -> Iterator[list[MembersLook]]:
             members = [node["ManagerStatus"] for node in nodes if node.get("ManagerStatus")]
             reachable = sum(member["Reachability"] == "reachable" for member in members)
             changing = sum((n["Spec"]["Role"] == "manager") != bool(n.get("ManagerStatus")) for n in nodes)
-            polls.append(MembersLook(len(members), reachable, changing))
+            polls.append(MembersPoll(len(members), reachable, changing))
 
     with polling(poll, 0.05):
         yield polls

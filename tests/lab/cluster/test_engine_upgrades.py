@@ -10,7 +10,7 @@ from quorate_lab.hosts.units import IMAGE_PRODUCT
 from quorate_lab.outside.outside_client import OutsideClient
 
 from ..ingress.ingress_lab import IngressSite
-from ..ingress.steps_under_load import asking
+from ..ingress.steps_under_load import under_load
 from ..waiting import eventually
 from .operator_user import REPOSITORY
 from .released_agents import install_released_agent
@@ -131,7 +131,7 @@ def test_five_managers_upgrade_under_traffic_despite_losing_a_leader_and_a_zone(
 
         faults = [lose_zone, kill_leader]
         site.publish(NEWEST)
-        with asking(web, "upgrade"), site.watching_voters() as seen:
+        with under_load(web, "upgrade"), site.watching_voters() as seen:
             result = site.run("upgrade --bake-time 1s --timeout 5m", on_line=inject)
         assert not faults
         assert any(event["text"].startswith("stored ") for event in result["managers"]["events"])

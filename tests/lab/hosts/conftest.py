@@ -12,7 +12,7 @@ import pytest
 
 from quorate_lab.hosts import namespaces
 from quorate_lab.hosts.dockerd import Dockerd, engine_settings
-from quorate_lab.hosts.fabric import Fabric, Plug
+from quorate_lab.hosts.fabric import Fabric, NetworkAttachment
 from quorate_lab.hosts.host import Host, HostSpec
 from quorate_lab.hosts.names import Names
 from quorate_lab.hosts.requirements import check_machine
@@ -51,7 +51,7 @@ class BareHosts:
         self.fabric.create()
 
     def host(self, number: int, subnet: int = 0) -> Host:
-        plug = Plug(
+        plug = NetworkAttachment(
             instance_id=f"i-{number:017x}",
             subnet_id=f"subnet-{subnet:017x}",
             subnet=IPv4Network(f"10.20.{subnet}.0/24"),

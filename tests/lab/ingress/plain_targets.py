@@ -20,7 +20,7 @@ from quorate_lab.balancing.balancer_service import BalancerService
 from quorate_lab.clients import OperatorClients
 from quorate_lab.cloud import Cloud, Timing
 from quorate_lab.cloud.timing import BalancerTiming
-from quorate_lab.hosts.fabric import Fabric, Plug
+from quorate_lab.hosts.fabric import Fabric, NetworkAttachment
 from quorate_lab.hosts.namespaces import inside
 from quorate_lab.lab import Lab
 from quorate_lab.outside.outside_client import OutsideClient
@@ -184,7 +184,7 @@ class PlainSite:
         instance, address = created["InstanceId"], created["PrivateIpAddress"]
         mac = f"02:00:00:00:00:{len(self.instances) + 1:02}"
         self.fabric.plug_in(
-            Plug(instance, subnet["SubnetId"], IPv4Network(subnet["CidrBlock"]), address, mac)
+            NetworkAttachment(instance, subnet["SubnetId"], IPv4Network(subnet["CidrBlock"]), address, mac)
         )
         self.instances[name], self.addresses[name] = instance, address
 

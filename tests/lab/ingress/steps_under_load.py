@@ -19,7 +19,7 @@ TIMEOUT = 60.0
 
 
 @contextmanager
-def asking(site: IngressSite, step: str, *, lost: list[RequestTally] | None = None) -> Iterator[None]:
+def under_load(site: IngressSite, step: str, *, lost: list[RequestTally] | None = None) -> Iterator[None]:
     """Send requests throughout a step. None may fail, unless `lost` is given to collect the tally."""
     with site.load(path="/who", timeout=TIMEOUT) as load:
         yield

@@ -14,7 +14,7 @@ from ..cluster.operator_user import Operator, operator_of
 from ..example_stacks import deploy_web, running_tasks, wait_running
 from ..waiting import eventually
 from .ingress_lab import IngressSite, ingress_lab
-from .steps_under_load import asking, drain_and_undrain, run, worker_with_task, workers
+from .steps_under_load import drain_and_undrain, run, under_load, worker_with_task, workers
 
 pytestmark = pytest.mark.part("ingress-order")
 
@@ -27,11 +27,11 @@ ACROSS_ZONES = {"quorate:crossZone": "true"}
 def change_tasks(site: IngressSite, image: str) -> None:
     engine = site.witness.manager()
     other = push_example_image(engine, "web", version="2")
-    with asking(site, "scale 1 -> 5 -> 1"):
+    with under_load(site, "scale 1 -> 5 -> 1"):
         for replicas in (5, 1):
             deploy_web(engine, image, replicas)
             wait_running(engine, "web_web", replicas)
-    with asking(site, "rolling update"):
+    with under_load(site, "rolling update"):
         deploy_web(engine, image, 3)
         wait_running(engine, "web_web", 3)
         deploy_web(engine, other, 3)
@@ -44,7 +44,7 @@ def change_tasks(site: IngressSite, image: str) -> None:
 
 
 def change_nodes(site: IngressSite, operator: Operator) -> None:
-    with asking(site, "a drain whose command is interrupted, and which is cancelled"):
+    with under_load(site, "a drain whose command is interrupted, and which is cancelled"):
         instance = worker_with_task(site)
         assert operator.interrupt("drain", instance)[0] == 130
         eventually(lambda: site.targets().get(instance) != "healthy")
@@ -56,14 +56,14 @@ def change_nodes(site: IngressSite, operator: Operator) -> None:
     old = workers(site).keys()
     site.config["quorate:workerImage"] = "ami-0900d0900d0900d09"
     site.lab.deploy(site.config)
-    with asking(site, "roll of the pool"):
+    with under_load(site, "roll of the pool"):
         assert "is not a healthy target yet" in run(
             operator, "roll", "general", "--bake-time", "1", "--surge", "2"
         )
         eventually(lambda: old.isdisjoint(workers(site)))
     assert site.wait_healthy(count=3) == workers(site).keys()
 
-    with asking(site, "an instance that Auto Scaling replaces"):
+    with under_load(site, "an instance that Auto Scaling replaces"):
         instance = worker_with_task(site)
         site.witness.aws("autoscaling").terminate_instance_in_auto_scaling_group(
             InstanceId=instance, ShouldDecrementDesiredCapacity=False
@@ -77,13 +77,13 @@ def lose_a_zone(site: IngressSite) -> None:
     zone = site.lab.host(instance).zone
     others = workers(site).keys() - {host.instance_id for host in site.lab.hosts() if host.zone == zone}
     lost: list[RequestTally] = []
-    with asking(site, "a zone's power cut", lost=lost):
+    with under_load(site, "a zone's power cut", lost=lost):
         site.lab.switches.zone_down(zone)
         assert site.wait_healthy(count=len(others)) == others
         eventually(lambda: workers(site)[instance]["Status"]["State"] == "down")
         wait_running(site.witness.manager(), "web_web", 3)
     assert lost[0].failures, "the requests would not show a loss"
-    with asking(site, "the zone's return"):
+    with under_load(site, "the zone's return"):
         site.lab.switches.zone_up(zone)
         site.wait_healthy(count=3)
         eventually(lambda: site.lab.status().healthy)
@@ -94,7 +94,7 @@ def drain_by_docker(site: IngressSite) -> None:
     instance, node = next(iter(workers(site).items()))
     update = (site.witness.manager(), "node", "update", node["ID"], "--availability")
     lost: list[RequestTally] = []
-    with asking(site, "Docker's own drain", lost=lost):
+    with under_load(site, "Docker's own drain", lost=lost):
         site.witness.docker(*update, "drain")
         eventually(lambda: instance not in site.targets())
     assert lost[0].failures
@@ -118,7 +118,7 @@ def test_no_request_fails_while_workers_are_drained_rolled_and_replaced() -> Non
         site.serve_web(3)
         site.lab.set_balancer_timing(LATE)
         change_nodes(site, operator)
-        with asking(site, "drain of each worker"):
+        with under_load(site, "drain of each worker"):
             for instance in workers(site):
                 drain_and_undrain(site, operator, instance)
         drain_by_docker(site)
@@ -131,7 +131,7 @@ def test_a_spot_interruption_fails_no_request_with_real_aws_delays() -> None:
         site.serve_web()
         site.lab.set_balancer_timing(AWS_BALANCER_TIMING)
         instance = worker_with_task(site)
-        with asking(site, "a spot interruption"):
+        with under_load(site, "a spot interruption"):
             site.lab.switches.host_interrupt(instance)
             eventually(
                 lambda: instance not in {listed["InstanceId"] for listed in site.witness.instances()}, pause=2

@@ -13,7 +13,7 @@ from quorate_lab.outside.outside_client import OutsideClient
 from ..cluster.operator_user import operator_of
 from .ingress_lab import IngressSite, ingress_lab
 from .port_scan import scan
-from .steps_under_load import asking, drain_and_undrain, worker_with_task
+from .steps_under_load import drain_and_undrain, under_load, worker_with_task
 
 NEIGHBOUR = "10.20.255.9"
 """A VPC address that belongs to no node."""
@@ -63,7 +63,7 @@ def test_draining_and_undraining_the_worker_with_the_only_task_fails_no_request(
 ) -> None:
     site.wait_healthy()
     with operator_of(site.witness, site.outputs["operatorPolicy"]) as operator:
-        with asking(site, "a drain"):
+        with under_load(site, "a drain"):
             drain_and_undrain(site, operator, worker_with_task(site))
         checked = operator.cluster("ingress", "--json")
     assert (checked.returncode, checked.stderr) == (0, "")

@@ -102,8 +102,8 @@ class OutageWitness(Witness):
         except (AssertionError, OSError):
             return 0
 
-    def answers_now(self, timeout: float = TIMEOUT_SECONDS) -> list[tuple[str, list[dict[str, Any]]]]:
-        return super().answers_now(timeout)
+    def responsive_managers(self, timeout: float = TIMEOUT_SECONDS) -> list[tuple[str, list[dict[str, Any]]]]:
+        return super().responsive_managers(timeout)
 
     def changes_refused(self, engine: str, *kinds: str) -> set[str]:
         """Try these kinds of change (by default all) on a manager, and return those that it refuses.
@@ -168,7 +168,7 @@ class OutageWitness(Witness):
             and all(m["Reachability"] == "reachable" for m in members)
         )
 
-    def becomes_whole(self, seconds: float = PATIENCE) -> None:
+    def wait_recovered(self, seconds: float = PATIENCE) -> None:
         """Waits until every node is Ready and every manager reachable; a failure shows the last log lines."""
         self._wait_for(self.whole, "not whole", seconds)
 
@@ -200,7 +200,7 @@ class OutageWitness(Witness):
         except AssertionError:
             tasks: list[str] = []
             with suppress(AssertionError, OSError):
-                tasks = self._tasks_at(self.answers_now()[0][0])
+                tasks = self._tasks_at(self.responsive_managers()[0][0])
             shown = "\n".join([*tasks, *dump_diagnostics(self.lab)])
             raise AssertionError(f"{failure} after {seconds:.0f} s\n{shown}") from None
 
@@ -250,7 +250,7 @@ class OutageWitness(Witness):
             self.lab.switches.zone_up(host.zone)
         for host in self.lab.hosts():
             self.lab.switches.host_start(host.instance_id)
-        self.becomes_whole()
+        self.wait_recovered()
 
 
 @pytest.fixture(scope="session", autouse=True)
@@ -286,7 +286,7 @@ def cluster() -> OutageWitness:
 @pytest.fixture
 def five(cluster: OutageWitness) -> Iterator[OutageWitness]:
     """Yield the shared cluster once it is healthy, and restore it afterwards."""
-    cluster.becomes_whole()
+    cluster.wait_recovered()
     try:
         yield cluster
     finally:

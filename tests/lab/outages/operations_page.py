@@ -97,7 +97,7 @@ class Operator:
         environment["AWS_DEFAULT_REGION"] = environment["AWS_REGION"]
         return environment | {"PATH": f"{self.folder}{os.pathsep}{environment['PATH']}"}
 
-    def sees_whole_cluster(self, host: str) -> bool:
+    def sees_healthy_cluster(self, host: str) -> bool:
         """Run the documented health check, and compare its output with the documented output."""
         (expected,) = re.findall(r"^```text\n(.*?)^```", section(HEALTH_SECTION), re.DOTALL | re.MULTILINE)
         (command,) = commands(HEALTH_SECTION)

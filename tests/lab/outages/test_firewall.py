@@ -89,5 +89,5 @@ def test_a_removed_rule_blocks_a_worker_and_is_reported_until_it_is_restored(fiv
         assert not five.lab.status().healthy
     finally:
         getattr(ec2, f"authorize_security_group_{side}")(**change)
-    five.becomes_whole()
+    five.wait_recovered()
     assert five.lab.host(worker.name).instance_id == worker.instance_id

@@ -43,7 +43,7 @@ def test_a_powered_off_leader_is_succeeded_and_later_reboots_from_its_own_disk(f
     with steady_writes(five.lab):
         assert lab(five, "host", "start", host.name).stdout == f"host {host.name} boots\n"
         assert lab(five, "host", "start", host.name).stdout == f"host {host.name} is already on\n"
-        five.becomes_whole()
+        five.wait_recovered()
     five.regains(before)
     assert five.lab.host(old).instance_id == host.instance_id
     engine = (five.lab.names.hosts / host.instance_id / "log/engine.log").read_text()
@@ -73,7 +73,7 @@ def test_an_unknown_zone_or_host_is_rejected_with_the_valid_names(five: OutageWi
     assert five.lab.hosts()[0].name in host.stderr
     assert lab(five, "zone", "sideways", "use1-az1").returncode == 2
     assert lab(five, "zone", "up", "use1-az1", "--partition").returncode == 2
-    five.becomes_whole()
+    five.wait_recovered()
 
 
 def test_zone_down_and_up_list_the_affected_hosts_and_are_idempotent(five: OutageWitness):

@@ -76,7 +76,7 @@ def test_three_managers_in_three_zones_survive_the_loss_of_any_zone():
             witness.lab.switches.zone_down(zone)
             led_and_served(witness, zone)
             witness.lab.switches.zone_up(zone)
-            witness.becomes_whole()
+            witness.wait_recovered()
         witness.regains(before)
 
 

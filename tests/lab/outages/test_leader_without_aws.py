@@ -40,7 +40,7 @@ def test_a_leader_without_aws_hands_over_only_once_another_manager_reaches_aws(
 
         eventually(lambda: five.led() not in {None, leader})
         # Its successor promotes it again while it still has no AWS access.
-        five.becomes_whole()
+        five.wait_recovered()
         five.regains(before)
         (former,) = (node for node, (_, address, _) in before.items() if address == leader)
         assert former in labels(five, HANDED)

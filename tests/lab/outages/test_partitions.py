@@ -37,7 +37,7 @@ def test_a_partitioned_leader_is_succeeded_and_a_lost_worker_is_replaced_once(
 
     with steady_writes(five.lab):
         five.lab.switches.zone_up(cut)
-        five.becomes_whole()
+        five.wait_recovered()
     assert five.cluster_ids() == clusters
     assert len(five.nodes()) == 8, "a ghost of the lost worker, or a worker too many"
     assert len(after - before) == 1
@@ -71,5 +71,5 @@ def test_the_minority_side_of_a_partition_refuses_changes_and_the_majority_works
     assert not reaches("169.254.171.1", 4615), "AWS is behind the cut"
 
     five.lab.switches.zone_up(cut)
-    five.becomes_whole()
+    five.wait_recovered()
     five.regains(before)

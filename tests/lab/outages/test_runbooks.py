@@ -151,7 +151,7 @@ def test_a_manager_stays_while_its_zone_has_no_capacity_for_its_successor(
     finally:
         urlopen(Request(closed, method="DELETE")).close()
     eventually(lambda: all(host.instance_id != leaving.instance_id for host in five.lab.hosts()))
-    eventually(lambda: operator.sees_whole_cluster(hosts(five, "manager")[0].name))
+    eventually(lambda: operator.sees_healthy_cluster(hosts(five, "manager")[0].name))
 
 
 @long
@@ -161,7 +161,7 @@ def test_the_scale_runbook_grows_a_pool_and_shrinks_it_again(five: OutageWitness
     for size in (before + 1, before):
         operator.run(scale, cluster=CLUSTER, pool="general", size=f"{size}")
         eventually(lambda size=size: len(hosts(five, "worker")) == size)
-        assert operator.sees_whole_cluster(hosts(five, "manager")[0].name)
+        assert operator.sees_healthy_cluster(hosts(five, "manager")[0].name)
 
 
 @long
@@ -199,7 +199,7 @@ def test_every_manager_gets_a_new_image_and_no_request_fails(five: OutageWitness
             operator.run(roll, cluster=CLUSTER)
         finally:
             five.lab.deploy()
-        eventually(lambda: len(hosts(five, "manager")) == 5 and operator.sees_whole_cluster(manager()))
+        eventually(lambda: len(hosts(five, "manager")) == 5 and operator.sees_healthy_cluster(manager()))
         requests = service.requests(hosts(five, "worker"), began, time.time())
 
     assert before.isdisjoint(host.instance_id for host in hosts(five, "manager"))
@@ -226,7 +226,7 @@ def test_a_permanently_lost_quorum_is_recovered_from_one_survivor(five: OutageWi
         operator.run(recover, **user.keys)
 
     (survivor,) = (host for host in hosts(five, "manager") if host.instance_id in managers)
-    eventually(lambda: operator.sees_whole_cluster(survivor.name))
+    eventually(lambda: operator.sees_healthy_cluster(survivor.name))
     eventually(lambda: five.lab.status().healthy)
     assert five.cluster_ids() == clusters
     eventually(lambda: five.running("web").total() == 3)
@@ -245,7 +245,7 @@ def test_a_cluster_whose_instances_were_all_stopped_is_restarted_and_recovers(
         eventually(lambda: managers == set(instances_in(five, "Terminating:Retained")))
     operator.run(start)
     eventually(lambda: five.lab.status().healthy, 600)
-    assert operator.sees_whole_cluster(five.lab.host(five.lab.status().leader.address).name)
+    assert operator.sees_healthy_cluster(five.lab.host(five.lab.status().leader.address).name)
     assert five.cluster_ids() == clusters
     eventually(lambda: five.running("web").total() == 3)
     eventually(lambda: stopped.isdisjoint(host.instance_id for host in five.lab.hosts()))
@@ -268,7 +268,7 @@ def test_the_runbook_detects_a_leader_without_aws_and_hands_over_leadership(
         successor = five.lab.host(eventually(lambda: led if (led := five.led()) != leader.address else None))
         # The key is missing until the successor's first pass as the leader.
         eventually(lambda: json.loads(operator.run(inspect, successor.name)).get("troubles") == [])
-        eventually(lambda: operator.sees_whole_cluster(successor.name))
+        eventually(lambda: operator.sees_healthy_cluster(successor.name))
     eventually(lambda: five.lab.status().healthy)
     assert five.cluster_ids() == clusters
 
@@ -288,7 +288,7 @@ def test_a_manually_promoted_worker_is_detected_and_replaced(five: OutageWitness
     eventually(lambda: promoted_workers() == [])
     eventually(lambda: five.lab.status().healthy)
     assert worker.instance_id not in {host.instance_id for host in hosts(five, "worker")}
-    assert operator.sees_whole_cluster(manager.name)
+    assert operator.sees_healthy_cluster(manager.name)
 
 
 @long
@@ -327,7 +327,7 @@ def test_a_locked_manager_is_unlocked_and_autolock_is_switched_off(five: OutageW
     operator.run(unlock, locked.name, key=key)
     operator.run(switch_off, leader.name)
 
-    eventually(lambda: operator.sees_whole_cluster(leader.name))
+    eventually(lambda: operator.sees_healthy_cluster(leader.name))
     five.regains(before)
     assert AUTOLOCK not in five.lab.status().notes
 

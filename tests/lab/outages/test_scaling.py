@@ -105,7 +105,7 @@ def test_autoscaling_survives_a_killed_and_a_partitioned_leader_without_extra_no
         eventually(lambda: "the leader was elected less than 60 s ago" in report(), pause=2)
         eventually(lambda: "pool general" in (status := report()) and "was elected" not in status, pause=3)
         assert (replicas(swarm), group(swarm)["DesiredCapacity"]) == (4, 4)
-        swarm.becomes_whole()
+        swarm.wait_recovered()
 
         # Partition this leader's zone, including the samples of its tasks, and raise the load.
         lost = swarm.zone_of(eventually(swarm.led))

@@ -35,7 +35,7 @@ ZONES = "abcdefghij"
 
 
 @dataclass(frozen=True)
-class HostLine:
+class SceneHost:
     """An instance and its node.
 
     `assignment` is its slot or pool. `lifecycle` is None if no group lists it, and `ec2` is None if EC2 does
@@ -81,7 +81,7 @@ class Scene:
     layout: tuple[int, ...] = (2, 2, 1)
     survive: str = "zone"
     schedulable: bool = False
-    hosts: Mapping[str, HostLine] = field(default_factory=dict)
+    hosts: Mapping[str, SceneHost] = field(default_factory=dict)
     at: float = 0.0
     me: str = "a1"
     leader: str = "a1"
@@ -107,7 +107,7 @@ class Scene:
 
 def whole(layout: Sequence[int] = (2, 2, 1), workers: int = 2) -> Scene:
     """Return a healthy cluster: a labelled, drained manager per slot, and workers in pool "general"."""
-    hosts: dict[str, HostLine] = {}
+    hosts: dict[str, SceneHost] = {}
     for zone, count in zip(ZONES, layout, strict=False):
         for number in range(1, count + 1):
             hosts[f"{zone}{number}"] = host(
@@ -119,13 +119,13 @@ def whole(layout: Sequence[int] = (2, 2, 1), workers: int = 2) -> Scene:
     return Scene(layout=tuple(layout), hosts=hosts)
 
 
-def host(name: str, assignment: str, zone: str, **fields: Any) -> HostLine:
+def host(name: str, assignment: str, zone: str, **fields: Any) -> SceneHost:
     """Return one host. Managers are drained by default."""
     digits = int("".join(c for c in name if c.isdigit()) or "0")
     number = digits + (100 if name.startswith("w") else 0) + (10 if name.endswith("x") else 0)
     defaults: dict[str, Any] = {"availability": "drain"} if assignment.startswith("manager-") else {}
     address = f"10.0.{ord(zone) - ord('a')}.{number}"
-    return HostLine(
+    return SceneHost(
         **{"name": name, "assignment": assignment, "zone": zone, "address": address, **defaults, **fields}
     )
 
@@ -166,7 +166,7 @@ def plan_of(scene: Scene) -> Plan:
     )
 
 
-def right_labels(line: HostLine, *, schedulable: bool = False) -> dict[str, str]:
+def right_labels(line: SceneHost, *, schedulable: bool = False) -> dict[str, str]:
     common = {"quorate.instance": line.instance, "quorate.zone": line.zone}
     if line.manages:
         return common | {
@@ -208,7 +208,7 @@ def snapshot_of(scene: Scene) -> Snapshot:
     )
 
 
-def _node(line: HostLine, scene: Scene) -> Node:
+def _node(line: SceneHost, scene: Scene) -> Node:
     assert line.node_id is not None
     labels = right_labels(line) if line.labels is None else line.labels
     named = line.instance if labels or line.labels_lost else ""

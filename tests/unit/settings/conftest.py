@@ -18,7 +18,7 @@ ACCEPTED: dict[str, Any] = {
 }
 
 
-def as_handed_over(keys: dict[str, Any]) -> dict[str, str]:
+def as_pulumi_config(keys: dict[str, Any]) -> dict[str, str]:
     """Return the map that Pulumi passes to a program: strings, JSON for structures, and no None values."""
     given = {key: value for key, value in keys.items() if value is not None}
     texts = {key: value if isinstance(value, str) else json.dumps(value) for key, value in given.items()}
@@ -28,7 +28,7 @@ def as_handed_over(keys: dict[str, Any]) -> dict[str, str]:
 @pytest.fixture
 def settings() -> Callable[..., Settings]:
     """Parse the valid configuration with these keys changed."""
-    return lambda **keys: parse(as_handed_over({**ACCEPTED, **keys}), project="quorate", stack="lab")
+    return lambda **keys: parse(as_pulumi_config({**ACCEPTED, **keys}), project="quorate", stack="lab")
 
 
 @pytest.fixture
@@ -37,7 +37,7 @@ def lines() -> Callable[..., list[str]]:
 
     def refused(stack: str = "lab", **keys: Any) -> list[str]:
         with pytest.raises(SettingsRefused) as caught:
-            parse(as_handed_over({**ACCEPTED, **keys}), project="quorate", stack=stack)
+            parse(as_pulumi_config({**ACCEPTED, **keys}), project="quorate", stack=stack)
         assert caught.value.exit_code == 2
         return str(caught.value).splitlines()
 

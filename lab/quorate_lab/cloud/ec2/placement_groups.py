@@ -15,7 +15,7 @@ from moto.ec2.responses._base_response import EC2BaseResponse
 from moto.ec2.utils import random_id
 
 ID_PREFIX = "pg"
-MOST_PER_ZONE = 7
+MAX_PER_ZONE = 7
 
 
 class PlacementGroups:
@@ -67,10 +67,10 @@ class PlacementGroups:
             for instance in self._instances(name)
             if instance.state == "running" and instance.placement.zone == zone_name
         ]
-        if len(running) + count > MOST_PER_ZONE:
+        if len(running) + count > MAX_PER_ZONE:
             raise EC2ClientError(
                 "InsufficientInstanceCapacity",
-                f"The placement group '{name}' has {MOST_PER_ZONE} running instances in {zone_name}.",
+                f"The placement group '{name}' has {MAX_PER_ZONE} running instances in {zone_name}.",
             )
 
     def _id(self, name: str) -> str:

@@ -5,7 +5,7 @@ Modules are named after the AWS service and topic. `ec2.py` and `elbv2.py` conta
 
 from __future__ import annotations
 
-from quorate_lab.provider.row import Row
+from quorate_lab.provider.row import ResourceType
 from quorate_lab.provider.rows.acm import Certificate, CertificateValidation
 from quorate_lab.provider.rows.autoscaling import Group
 from quorate_lab.provider.rows.autoscaling_hooks import LifecycleHook
@@ -30,7 +30,7 @@ from quorate_lab.provider.rows.route53 import Record
 from quorate_lab.provider.rows.s3 import S3_ROWS
 from quorate_lab.provider.rows.ssm import Parameter
 
-_TYPES: tuple[type[Row], ...] = (
+_TYPES: tuple[type[ResourceType], ...] = (
     Vpc,
     Subnet,
     InternetGateway,
@@ -74,6 +74,6 @@ _TYPES: tuple[type[Row], ...] = (
     Record,
     *MONITORING_ROWS,
 )
-ROWS: dict[str, Row] = {row.token: row() for row in _TYPES}
+ROWS: dict[str, ResourceType] = {row.token: row() for row in _TYPES}
 
 __all__ = ["ROWS"]

@@ -6,7 +6,7 @@ from typing import ClassVar
 
 from quorate.domains import canonical_name
 from quorate.errors import Failed
-from quorate_lab.provider.row import InputChange, Made, Row, Wait, pick
+from quorate_lab.provider.row import Created, InputChange, ResourceType, Wait, pick
 from quorate_lab.provider.rows.ec2 import PAGE, TAGS
 from quorate_lab.provider.rows.elbv2 import tags_argument
 from quorate_lab.provider.schema import Property, Shape
@@ -21,7 +21,7 @@ def _describe(aws: AwsClients, arn: str) -> Values:
     return dict(response["Certificate"]) if response else {}
 
 
-class Certificate(Row):
+class Certificate(ResourceType):
     token = "aws:acm/certificate:Certificate"
     page = PAGE + "acm_certificate"
     properties: ClassVar = {
@@ -33,9 +33,9 @@ class Certificate(Row):
     }
     outputs = frozenset({"arn", "domainValidationOptions"})
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         arguments = pick(inputs, DomainName="domainName", ValidationMethod="validationMethod")
-        return Made(
+        return Created(
             aws.call("acm", "request_certificate", **arguments, **tags_argument(inputs))["CertificateArn"]
         )
 
@@ -81,7 +81,7 @@ class Certificate(Row):
         ]
 
 
-class CertificateValidation(Row):
+class CertificateValidation(ResourceType):
     """Waits until a certificate is issued. AWS has no such object, so nothing is updated or deleted."""
 
     token = "aws:acm/certificateValidation:CertificateValidation"
@@ -95,14 +95,14 @@ class CertificateValidation(Row):
         ),
     }
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         arn = inputs["certificateArn"]
         certificate = aws.call("acm", "describe_certificate", CertificateArn=arn)["Certificate"]
         given = set(map(canonical_name, inputs.get("validationRecordFqdns", ())))
         for option in certificate.get("DomainValidationOptions", ()):
             if given and (name := canonical_name(option["ResourceRecord"]["Name"])) not in given:
                 raise Failed(f"missing {option['DomainName']} DNS validation record: {name}")
-        return Made(arn)
+        return Created(arn)
 
     def finish_create(self, aws: AwsClients, id_: str, inputs: Values, outputs: Values, wait: Wait) -> Values:
         wait.until(lambda: self.read(aws, id_, inputs) is not None, f"validation of {id_}")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any, ClassVar, Final
 
 from quorate_lab.provider.durations import seconds
-from quorate_lab.provider.row import InputChange, Made, Row, Wait
+from quorate_lab.provider.row import Created, InputChange, ResourceType, Wait
 from quorate_lab.provider.rows.ec2 import PAGE
 from quorate_lab.provider.schema import CheckFailure, Property, Shape
 from quorate_lab.provider.values import Values
@@ -87,7 +87,7 @@ POLICY: Final = Property(
 )
 
 
-class Group(Row):
+class Group(ResourceType):
     token = "aws:autoscaling/group:Group"
     page = PAGE + "autoscaling_group"
     properties: ClassVar = {
@@ -160,7 +160,7 @@ class Group(Row):
             )
         return failures
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         hooks = [_to_aws(HOOK, hook) for hook in inputs.get("initialLifecycleHooks", [])]
         aws.call(
             "autoscaling",
@@ -170,7 +170,7 @@ class Group(Row):
             **self._arguments(inputs, [*inputs, "healthCheckGracePeriod"]),
             **({"LifecycleHookSpecificationList": hooks} if hooks else {}),
         )
-        return Made(inputs["name"])
+        return Created(inputs["name"])
 
     @staticmethod
     def _tags(name: str, inputs: Values) -> list[dict[str, Any]]:

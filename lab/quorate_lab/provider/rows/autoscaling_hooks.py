@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from quorate_lab.provider.row import InputChange, Made, Row, Wait, pick
+from quorate_lab.provider.row import Created, InputChange, ResourceType, Wait, pick
 from quorate_lab.provider.rows.ec2 import PAGE
 from quorate_lab.provider.schema import Property, Shape
 from quorate_lab.provider.values import Values
@@ -14,7 +14,7 @@ GONE = ("ValidationError",)
 """AWS's code for a group or a hook that does not exist."""
 
 
-class LifecycleHook(Row):
+class LifecycleHook(ResourceType):
     """A lifecycle hook. Its ID is its name, and its Auto Scaling group is a property."""
 
     token = "aws:autoscaling/lifecycleHook:LifecycleHook"
@@ -30,9 +30,9 @@ class LifecycleHook(Row):
     }
     name_property = "name"
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         self._put(aws, inputs)
-        return Made(inputs["name"], self._seen(aws, inputs["name"], inputs) or {}, finished=True)
+        return Created(inputs["name"], self._seen(aws, inputs["name"], inputs) or {}, finished=True)
 
     @staticmethod
     def _put(aws: AwsClients, inputs: Values) -> None:

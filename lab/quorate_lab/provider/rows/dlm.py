@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar, Final
 
-from quorate_lab.provider.row import InputChange, Made, Row, Wait, pick
+from quorate_lab.provider.row import Created, InputChange, ResourceType, Wait, pick
 from quorate_lab.provider.rows.ec2 import PAGE, TAGS, tag_map
 from quorate_lab.provider.schema import Property, Shape
 from quorate_lab.provider.values import Values
@@ -38,7 +38,7 @@ _DETAILS: Final = {
 }
 
 
-class LifecyclePolicy(Row):
+class LifecyclePolicy(ResourceType):
     token = "aws:dlm/lifecyclePolicy:LifecyclePolicy"
     page = PAGE + "dlm_lifecycle_policy"
     properties: ClassVar = {
@@ -50,10 +50,10 @@ class LifecyclePolicy(Row):
     }
     outputs = frozenset({"arn"})
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         tags = {"Tags": inputs["tags"]} if inputs.get("tags") else {}
         policy_id = aws.call("dlm", "create_lifecycle_policy", **_request(inputs), **tags)["PolicyId"]
-        return Made(policy_id, {"arn": aws.arn("dlm", f"policy/{policy_id}")}, finished=True)
+        return Created(policy_id, {"arn": aws.arn("dlm", f"policy/{policy_id}")}, finished=True)
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
         response = aws.lookup("dlm", "get_lifecycle_policy", _GONE, PolicyId=id_)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from typing import Any, ClassVar, Final
 
-from quorate_lab.provider.row import InputChange, Made, Row, Wait, pick
+from quorate_lab.provider.row import Created, InputChange, ResourceType, Wait, pick
 from quorate_lab.provider.rows.ec2 import PAGE, TAGS, tag_list, tag_map
 from quorate_lab.provider.schema import CheckFailure, Property, Shape
 from quorate_lab.provider.values import Values
@@ -14,7 +14,7 @@ from quorate_lab.provider.verified_clients import AwsClients
 GONE: Final = ("ResourceNotFoundException",)
 
 
-class Table(Row):
+class Table(ResourceType):
     token = "aws:dynamodb/table:Table"
     page = PAGE + "dynamodb_table"
     properties: ClassVar = {
@@ -58,7 +58,7 @@ class Table(Row):
             ]
         return []
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         table = aws.call(
             "dynamodb",
             "create_table",
@@ -69,7 +69,7 @@ class Table(Row):
             **pick(inputs, TableName="name", BillingMode="billingMode"),
         )["TableDescription"]
         ready = table["TableStatus"] == "ACTIVE" and not self._recovery(inputs) and not inputs.get("ttl")
-        return Made(
+        return Created(
             table["TableName"], {"arn": table["TableArn"], "_status": table["TableStatus"]}, finished=ready
         )
 
@@ -185,7 +185,7 @@ class Table(Row):
         return []
 
 
-class TableItem(Row):
+class TableItem(ResourceType):
     token = "aws:dynamodb/tableItem:TableItem"
     page = PAGE + "dynamodb_table_item"
     properties: ClassVar = {
@@ -220,7 +220,7 @@ class TableItem(Row):
         value = self._item(inputs)[inputs["hashKey"]]
         return "|".join((inputs["tableName"], inputs["hashKey"], *map(str, value.values())))
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         aws.call(
             "dynamodb",
             "put_item",
@@ -229,7 +229,7 @@ class TableItem(Row):
             ConditionExpression="attribute_not_exists(#key)",
             ExpressionAttributeNames={"#key": inputs["hashKey"]},
         )
-        return Made(self._id(inputs), finished=True)
+        return Created(self._id(inputs), finished=True)
 
     def _seen(self, aws: AwsClients, inputs: Values) -> dict[str, Any] | None:
         table = inputs["tableName"]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar, Final
 
-from quorate_lab.provider.row import Row
+from quorate_lab.provider.row import ResourceType
 from quorate_lab.provider.schema import Property, Shape
 from quorate_lab.provider.values import Values
 from quorate_lab.provider.verified_clients import AwsClients
@@ -31,7 +31,7 @@ def tag_map(tags: list[dict[str, str]] | None) -> dict[str, str]:
     }
 
 
-class Ec2Row(Row):
+class Ec2Row(ResourceType):
     """The base class for taggable EC2 resource types that one Describe call reads."""
 
     kind: ClassVar[str]

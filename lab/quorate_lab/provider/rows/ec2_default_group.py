@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any, ClassVar, Final
 
 from quorate.errors import Failed
-from quorate_lab.provider.row import InputChange, Made, Wait
+from quorate_lab.provider.row import Created, InputChange, Wait
 from quorate_lab.provider.rows.ec2 import PAGE, TAGS, Ec2Row, retag, tag_map
 from quorate_lab.provider.schema import CheckFailure, Property, Shape
 from quorate_lab.provider.values import Values
@@ -44,12 +44,12 @@ class DefaultSecurityGroup(Ec2Row):
         ]
         return failures if "vpcId" in inputs else [CheckFailure("vpcId", "the lab needs it"), *failures]
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         groups = self.where(aws, group_name="default", vpc_id=inputs["vpcId"])
         if not groups:
             raise Failed(f"VPC {inputs['vpcId']} has no default security group; run a refresh first")
         retag(aws, groups[0]["GroupId"], {}, inputs)
-        return Made(groups[0]["GroupId"])
+        return Created(groups[0]["GroupId"])
 
     def finish_create(self, aws: AwsClients, id_: str, inputs: Values, outputs: Values, wait: Wait) -> Values:
         # The official provider "immediately removes all ingress and egress rules".

@@ -6,7 +6,7 @@ import zlib
 from typing import Any, ClassVar
 
 from quorate.errors import Failed
-from quorate_lab.provider.row import InputChange, Made, Row, Wait, pick
+from quorate_lab.provider.row import Created, InputChange, ResourceType, Wait, pick
 from quorate_lab.provider.rows.ec2 import PAGE, TAGS, Ec2Row, retag, tag_map
 from quorate_lab.provider.schema import Property, Shape
 from quorate_lab.provider.values import Values
@@ -42,7 +42,7 @@ class VpcEndpoint(Ec2Row):
         interface = new.get("vpcEndpointType") == "Interface"
         return {"privateDnsEnabled"} if "privateDnsEnabled" in changed and not interface else set()
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         created = aws.call(
             "ec2",
             "create_vpc_endpoint",
@@ -59,7 +59,7 @@ class VpcEndpoint(Ec2Row):
             ),
             **self.tagged(inputs),
         )["VpcEndpoint"]
-        return Made(created["VpcEndpointId"], self._outputs(aws, created))
+        return Created(created["VpcEndpointId"], self._outputs(aws, created))
 
     @staticmethod
     def _is_gateway(inputs: Values) -> bool:
@@ -171,7 +171,7 @@ class VpcEndpoint(Ec2Row):
         ]
 
 
-class VpcEndpointRouteTableAssociation(Row):
+class VpcEndpointRouteTableAssociation(ResourceType):
     token = "aws:ec2/vpcEndpointRouteTableAssociation:VpcEndpointRouteTableAssociation"
     page = PAGE + "vpc_endpoint_route_table_association"
     properties: ClassVar = {
@@ -191,10 +191,10 @@ class VpcEndpointRouteTableAssociation(Row):
     def _id(inputs: Values) -> str:
         return f"a-{inputs['vpcEndpointId']}{zlib.crc32(inputs['routeTableId'].encode())}"
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         endpoint, table = inputs["vpcEndpointId"], inputs["routeTableId"]
         aws.call("ec2", "modify_vpc_endpoint", VpcEndpointId=endpoint, AddRouteTableIds=[table])
-        return Made(self._id(inputs), finished=True)
+        return Created(self._id(inputs), finished=True)
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
         endpoint = VpcEndpoint().seen(aws, inputs["vpcEndpointId"])

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, ClassVar, Final
 
-from quorate_lab.provider.row import InputChange, Made, Wait, in_use, pick
+from quorate_lab.provider.row import Created, InputChange, Wait, in_use, pick
 from quorate_lab.provider.rows.ec2 import PAGE, TAGS, Ec2Row, retag, tag_map
 from quorate_lab.provider.rows.ec2_network import interfaces
 from quorate_lab.provider.schema import CheckFailure, Property, Shape
@@ -38,7 +38,7 @@ class SecurityGroup(Ec2Row):
     name_property = "name"
     delete_seconds = 900.0
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         response = aws.call(
             "ec2",
             "create_security_group",
@@ -46,7 +46,7 @@ class SecurityGroup(Ec2Row):
             **pick(inputs, GroupName="name", VpcId="vpcId"),
             **self.tagged(inputs),
         )
-        return Made(response["GroupId"], {"arn": response["SecurityGroupArn"], "ownerId": aws.account})
+        return Created(response["GroupId"], {"arn": response["SecurityGroupArn"], "ownerId": aws.account})
 
     def finish_create(self, aws: AwsClients, id_: str, inputs: Values, outputs: Values, wait: Wait) -> Values:
         # AWS gives a new group an allow-all egress rule, which the official provider revokes.
@@ -152,7 +152,7 @@ class _Rule(Ec2Row):
             permission["UserIdGroupPairs"] = [{"GroupId": inputs["referencedSecurityGroupId"], **description}]
         return permission
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         side = "egress" if self.egress else "ingress"
         rule = aws.call(
             "ec2",
@@ -161,7 +161,7 @@ class _Rule(Ec2Row):
             IpPermissions=[self._permission(inputs)],
             **self.tagged(inputs),
         )["SecurityGroupRules"][0]
-        return Made(
+        return Created(
             rule["SecurityGroupRuleId"], self._outputs(aws, rule["SecurityGroupRuleId"]), finished=True
         )
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any, ClassVar
 
 from quorate.errors import Failed
-from quorate_lab.provider.row import InputChange, Made, Wait, in_use, pick
+from quorate_lab.provider.row import Created, InputChange, Wait, in_use, pick
 from quorate_lab.provider.rows.ec2 import PAGE, TAGS, Ec2Row, retag, tag_map
 from quorate_lab.provider.schema import Property, Shape
 from quorate_lab.provider.values import Values
@@ -21,11 +21,11 @@ class InternetGateway(Ec2Row):
     properties: ClassVar = {"vpcId": Property(Shape.TEXT, computed=True), "tags": TAGS}
     outputs = frozenset({"arn", "ownerId"})
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         gateway = aws.call("ec2", "create_internet_gateway", **self.tagged(inputs, client_token))[
             "InternetGateway"
         ]
-        return Made(gateway["InternetGatewayId"], self._outputs(aws, gateway))
+        return Created(gateway["InternetGatewayId"], self._outputs(aws, gateway))
 
     def finish_create(self, aws: AwsClients, id_: str, inputs: Values, outputs: Values, wait: Wait) -> Values:
         if "vpcId" in inputs:
@@ -95,11 +95,11 @@ class Eip(Ec2Row):
     }
     outputs = frozenset({"allocationId", "arn", "publicIp"})
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         address = aws.call(
             "ec2", "allocate_address", **pick(inputs, Domain="domain"), **self.tagged(inputs, client_token)
         )
-        return Made(address["AllocationId"], self._outputs(aws, address))
+        return Created(address["AllocationId"], self._outputs(aws, address))
 
     def _outputs(self, aws: AwsClients, address: dict[str, Any]) -> Values:
         return {
@@ -151,14 +151,16 @@ class NatGateway(Ec2Row):
     outputs = frozenset({"associationId", "networkInterfaceId", "privateIp", "publicIp", "connectivityType"})
     delete_seconds = 1800.0
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         gateway = aws.call(
             "ec2",
             "create_nat_gateway",
             **pick(inputs, AllocationId="allocationId", SubnetId="subnetId"),
             **self.tagged(inputs),
         )["NatGateway"]
-        return Made(gateway["NatGatewayId"], self._outputs(gateway), finished=gateway["State"] == "available")
+        return Created(
+            gateway["NatGatewayId"], self._outputs(gateway), finished=gateway["State"] == "available"
+        )
 
     def finish_create(self, aws: AwsClients, id_: str, inputs: Values, outputs: Values, wait: Wait) -> Values:
         def available() -> bool:

@@ -6,7 +6,7 @@ from contextlib import suppress
 from typing import Any, ClassVar, Final
 
 from quorate.errors import Failed
-from quorate_lab.provider.row import InputChange, Made, Wait, in_use, pick
+from quorate_lab.provider.row import Created, InputChange, Wait, in_use, pick
 from quorate_lab.provider.rows.ec2 import PAGE, TAGS, Ec2Row, retag, tag_map
 from quorate_lab.provider.schema import Property, Shape
 from quorate_lab.provider.values import Values
@@ -34,11 +34,11 @@ class Vpc(Ec2Row):
         "enableDnsHostnames": "EnableDnsHostnames",
     }
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         vpc = aws.call(
             "ec2", "create_vpc", **pick(inputs, CidrBlock="cidrBlock"), **self.tagged(inputs, client_token)
         )["Vpc"]
-        return Made(vpc["VpcId"], self._outputs(aws, vpc))
+        return Created(vpc["VpcId"], self._outputs(aws, vpc))
 
     def finish_create(self, aws: AwsClients, id_: str, inputs: Values, outputs: Values, wait: Wait) -> Values:
         # CreateVpc's defaults need no further call: DNS support on, DNS hostnames off.
@@ -122,14 +122,14 @@ class Subnet(Ec2Row):
     }
     outputs = frozenset({"arn", "ownerId", "availabilityZone"})
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         subnet = aws.call(
             "ec2",
             "create_subnet",
             **pick(inputs, VpcId="vpcId", CidrBlock="cidrBlock", AvailabilityZoneId="availabilityZoneId"),
             **self.tagged(inputs),
         )["Subnet"]
-        return Made(subnet["SubnetId"], self._outputs(subnet))
+        return Created(subnet["SubnetId"], self._outputs(subnet))
 
     def finish_create(self, aws: AwsClients, id_: str, inputs: Values, outputs: Values, wait: Wait) -> Values:
         # Always set it, because the default is false on AWS and true in moto.

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from quorate_lab.provider.row import InputChange, Made, Wait, pick
+from quorate_lab.provider.row import Created, InputChange, Wait, pick
 from quorate_lab.provider.rows.ec2 import PAGE, TAGS, Ec2Row, retag, tag_map
 from quorate_lab.provider.schema import Property, Shape
 from quorate_lab.provider.values import Values
@@ -32,14 +32,14 @@ class PlacementGroup(Ec2Row):
     outputs = frozenset({"arn", "placementGroupId"})
     name_property = "name"
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         group = aws.call(
             "ec2",
             "create_placement_group",
             **pick(inputs, GroupName="name", Strategy="strategy", SpreadLevel="spreadLevel"),
             **self.tagged(inputs),
         )["PlacementGroup"]
-        return Made(group["GroupName"], self._outputs(group), finished=True)
+        return Created(group["GroupName"], self._outputs(group), finished=True)
 
     @staticmethod
     def _outputs(group: dict[str, Any]) -> Values:

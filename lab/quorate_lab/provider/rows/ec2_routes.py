@@ -5,7 +5,7 @@ from __future__ import annotations
 import zlib
 from typing import Any, ClassVar
 
-from quorate_lab.provider.row import InputChange, Made, Row, Wait, in_use, pick
+from quorate_lab.provider.row import Created, InputChange, ResourceType, Wait, in_use, pick
 from quorate_lab.provider.rows.ec2 import PAGE, TAGS, Ec2Row, retag, tag_map
 from quorate_lab.provider.schema import CheckFailure, Property, Shape
 from quorate_lab.provider.values import Values
@@ -33,11 +33,11 @@ class RouteTable(Ec2Row):
     }
     outputs = frozenset({"arn", "ownerId"})
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         created = aws.call(
             "ec2", "create_route_table", VpcId=inputs["vpcId"], **self.tagged(inputs, client_token)
         )["RouteTable"]
-        return Made(created["RouteTableId"], self._outputs(aws, created))
+        return Created(created["RouteTableId"], self._outputs(aws, created))
 
     def _outputs(self, aws: AwsClients, found: dict[str, Any]) -> Values:
         owner = found["OwnerId"]
@@ -70,7 +70,7 @@ class RouteTable(Ec2Row):
         return [listed["RouteTableId"] for listed in self.marked(aws, client_token)]
 
 
-class Route(Row):
+class Route(ResourceType):
     token = "aws:ec2/route:Route"
     page = PAGE + "route"
     properties: ClassVar = {
@@ -104,9 +104,9 @@ class Route(Row):
             NatGatewayId="natGatewayId",
         )
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         aws.call("ec2", "create_route", **self._arguments(inputs))
-        return Made(self._id(inputs), {"origin": "CreateRoute", "state": "active"}, finished=True)
+        return Created(self._id(inputs), {"origin": "CreateRoute", "state": "active"}, finished=True)
 
     @staticmethod
     def _id(inputs: Values) -> str:
@@ -144,7 +144,7 @@ class Route(Row):
         return [self._id(inputs)] if route and route["Origin"] == "CreateRoute" else []
 
 
-class RouteTableAssociation(Row):
+class RouteTableAssociation(ResourceType):
     token = "aws:ec2/routeTableAssociation:RouteTableAssociation"
     page = PAGE + "route_table_association"
     properties: ClassVar = {
@@ -156,11 +156,11 @@ class RouteTableAssociation(Row):
         ),
     }
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         created = aws.call(
             "ec2", "associate_route_table", RouteTableId=inputs["routeTableId"], SubnetId=inputs["subnetId"]
         )
-        return Made(created["AssociationId"], finished=True)
+        return Created(created["AssociationId"], finished=True)
 
     def _seen(self, aws: AwsClients, inputs: Values) -> dict[str, Any] | None:
         # Look it up by subnet, because moving a subnet to another table changes the association's ID.

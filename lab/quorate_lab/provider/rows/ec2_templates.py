@@ -7,7 +7,7 @@ import binascii
 from copy import deepcopy
 from typing import Any, ClassVar, Final
 
-from quorate_lab.provider.row import InputChange, Made, Wait, pick
+from quorate_lab.provider.row import Created, InputChange, Wait, pick
 from quorate_lab.provider.rows.ec2 import PAGE, TAGS, Ec2Row, retag, tag_list, tag_map
 from quorate_lab.provider.schema import CheckFailure, Property, Shape
 from quorate_lab.provider.values import Values
@@ -126,7 +126,7 @@ class LaunchTemplate(Ec2Row):
                 return [CheckFailure("userData", "is not base64; EC2 takes user-data encoded so")]
         return []
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         template = aws.call(
             "ec2",
             "create_launch_template",
@@ -135,7 +135,7 @@ class LaunchTemplate(Ec2Row):
             **pick(inputs, VersionDescription="description"),
             **self.tagged(inputs),
         )["LaunchTemplate"]
-        return Made(template["LaunchTemplateId"], self._outputs(aws, template), finished=True)
+        return Created(template["LaunchTemplateId"], self._outputs(aws, template), finished=True)
 
     @staticmethod
     def _data(inputs: Values) -> dict[str, Any]:

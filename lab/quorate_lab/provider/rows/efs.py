@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, ClassVar, Final
 
-from quorate_lab.provider.row import InputChange, Made, Row, Wait, pick
+from quorate_lab.provider.row import Created, InputChange, ResourceType, Wait, pick
 from quorate_lab.provider.rows.ec2 import PAGE, TAGS, tag_list, tag_map
 from quorate_lab.provider.schema import Property, Shape
 from quorate_lab.provider.values import Values
@@ -13,7 +13,7 @@ from quorate_lab.provider.verified_clients import AwsClients
 GONE: Final = ("FileSystemNotFound", "MountTargetNotFound")
 
 
-class FileSystem(Row):
+class FileSystem(ResourceType):
     token = "aws:efs/fileSystem:FileSystem"
     page = PAGE + "efs_file_system"
     properties: ClassVar = {
@@ -34,12 +34,12 @@ class FileSystem(Row):
         name = f"{found['FileSystemId']}.efs.{aws.region}.amazonaws.com"
         return {"arn": found["FileSystemArn"], "dnsName": name}
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         arguments = pick(
             inputs, CreationToken="creationToken", Encrypted="encrypted", ThroughputMode="throughputMode"
         )
         created = aws.call("efs", "create_file_system", Tags=tag_list(inputs.get("tags", {})), **arguments)
-        return Made(created["FileSystemId"], self._outputs(aws, created), finished=True)
+        return Created(created["FileSystemId"], self._outputs(aws, created), finished=True)
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
         response = aws.lookup("efs", "describe_file_systems", GONE, FileSystemId=id_)
@@ -75,7 +75,7 @@ class FileSystem(Row):
         ]
 
 
-class MountTarget(Row):
+class MountTarget(ResourceType):
     token = "aws:efs/mountTarget:MountTarget"
     page = PAGE + "efs_mount_target"
     properties: ClassVar = {
@@ -89,12 +89,12 @@ class MountTarget(Row):
     }
     outputs = frozenset({"ipAddress"})
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         arguments = pick(
             inputs, FileSystemId="fileSystemId", SubnetId="subnetId", SecurityGroups="securityGroups"
         )
         created = aws.call("efs", "create_mount_target", **arguments)
-        return Made(created["MountTargetId"], {"ipAddress": created["IpAddress"]}, finished=True)
+        return Created(created["MountTargetId"], {"ipAddress": created["IpAddress"]}, finished=True)
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
         response = aws.lookup("efs", "describe_mount_targets", GONE, MountTargetId=id_)

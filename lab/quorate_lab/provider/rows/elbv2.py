@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Any, ClassVar
 
-from quorate_lab.provider.row import InputChange, Row, Wait
+from quorate_lab.provider.row import InputChange, ResourceType, Wait
 from quorate_lab.provider.rows.ec2 import tag_list, tag_map
 from quorate_lab.provider.schema import Shape
 from quorate_lab.provider.values import Values
 from quorate_lab.provider.verified_clients import AwsClients
 
 
-class Elbv2Row(Row):
+class Elbv2Row(ResourceType):
     """The base class for load balancers, listeners and target groups, whose IDs are their ARNs."""
 
     kind: ClassVar[str]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, ClassVar
 
-from quorate_lab.provider.row import InputChange, Made, Wait, pick
+from quorate_lab.provider.row import Created, InputChange, Wait, pick
 from quorate_lab.provider.rows.ec2 import PAGE, TAGS
 from quorate_lab.provider.rows.elbv2 import Elbv2Row, change_tags, read_tags, tags_argument
 from quorate_lab.provider.schema import CheckFailure, Property, Shape
@@ -54,7 +54,7 @@ class LoadBalancer(Elbv2Row):
             forced.add("securityGroups")
         return forced
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         (created,) = aws.call(
             "elbv2",
             "create_load_balancer",
@@ -68,7 +68,7 @@ class LoadBalancer(Elbv2Row):
             ),
             **tags_argument(inputs),
         )["LoadBalancers"]
-        return Made(created["LoadBalancerArn"], self._outputs(created))
+        return Created(created["LoadBalancerArn"], self._outputs(created))
 
     def finish_create(self, aws: AwsClients, id_: str, inputs: Values, outputs: Values, wait: Wait) -> Values:
         self.write_attributes(aws, id_, self.attribute_texts(inputs, self.attributes))
@@ -146,7 +146,7 @@ class Listener(Elbv2Row):
             ],
         }
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         (created,) = aws.call(
             "elbv2",
             "create_listener",
@@ -154,7 +154,7 @@ class Listener(Elbv2Row):
             **self._arguments(inputs),
             **tags_argument(inputs),
         )["Listeners"]
-        return Made(created["ListenerArn"], {"arn": created["ListenerArn"]}, finished=True)
+        return Created(created["ListenerArn"], {"arn": created["ListenerArn"]}, finished=True)
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
         found = self.seen(aws, id_)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import Any, ClassVar, Final
 
-from quorate_lab.provider.row import InputChange, Made, Row, Wait, pick
+from quorate_lab.provider.row import Created, InputChange, ResourceType, Wait, pick
 from quorate_lab.provider.rows.ec2 import PAGE, TAGS
 from quorate_lab.provider.rows.elbv2 import Elbv2Row, change_tags, read_tags, tags_argument
 from quorate_lab.provider.schema import CheckFailure, Property, Shape
@@ -96,7 +96,7 @@ class TargetGroup(Elbv2Row):
             texts[ENDS_CONNECTIONS_KEY] = str(state[ENDS_CONNECTIONS]).lower()
         return texts
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         (created,) = aws.call(
             "elbv2",
             "create_target_group",
@@ -106,7 +106,7 @@ class TargetGroup(Elbv2Row):
             **self._health_arguments(inputs),
             **tags_argument(inputs),
         )["TargetGroups"]
-        return Made(created["TargetGroupArn"], {"arn": created["TargetGroupArn"]})
+        return Created(created["TargetGroupArn"], {"arn": created["TargetGroupArn"]})
 
     def finish_create(self, aws: AwsClients, id_: str, inputs: Values, outputs: Values, wait: Wait) -> Values:
         self.write_attributes(aws, id_, self.attribute_texts(inputs, inputs))
@@ -142,7 +142,7 @@ class TargetGroup(Elbv2Row):
         return {}
 
 
-class Attachment(Row):
+class Attachment(ResourceType):
     """Attaches a target group to an Auto Scaling group. AWS has no ID for this, so one is generated."""
 
     token = "aws:autoscaling/attachment:Attachment"
@@ -171,9 +171,9 @@ class Attachment(Row):
             "TargetGroupARNs": [inputs["lbTargetGroupArn"]],
         }
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         aws.call("autoscaling", "attach_load_balancer_target_groups", **self._which(inputs))
-        return Made(self._id(inputs), finished=True)
+        return Created(self._id(inputs), finished=True)
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
         if not inputs:

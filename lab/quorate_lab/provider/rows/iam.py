@@ -7,7 +7,7 @@ from typing import Any, ClassVar, Final
 from urllib.parse import unquote
 
 from quorate.timestamps import format_timestamp
-from quorate_lab.provider.row import InputChange, Made, Row, Wait, in_use, pick
+from quorate_lab.provider.row import Created, InputChange, ResourceType, Wait, in_use, pick
 from quorate_lab.provider.rows.ec2 import PAGE, TAGS, tag_list, tag_map
 from quorate_lab.provider.schema import Property, Shape
 from quorate_lab.provider.values import Values
@@ -38,7 +38,7 @@ def attached_to(aws: AwsClients, role: str) -> list[str]:
     return [policy["PolicyArn"] for policy in response["AttachedPolicies"]] if response else []
 
 
-class Role(Row):
+class Role(ResourceType):
     token = "aws:iam/role:Role"
     page = PAGE + "iam_role"
     properties: ClassVar = {
@@ -52,7 +52,7 @@ class Role(Row):
     name_property = "name"
     regional = False
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         role = aws.call(
             "iam",
             "create_role",
@@ -65,7 +65,7 @@ class Role(Row):
                 PermissionsBoundary="permissionsBoundary",
             ),
         )["Role"]
-        return Made(role["RoleName"], self._outputs(role), finished=True)
+        return Created(role["RoleName"], self._outputs(role), finished=True)
 
     @staticmethod
     def _outputs(role: dict[str, Any]) -> Values:
@@ -127,7 +127,7 @@ class Role(Row):
         return [role["RoleName"]] if role and tag_map(role.get("Tags")) == inputs.get("tags", {}) else []
 
 
-class RolePolicy(Row):
+class RolePolicy(ResourceType):
     token = "aws:iam/rolePolicy:RolePolicy"
     page = PAGE + "iam_role_policy"
     properties: ClassVar = {
@@ -138,9 +138,9 @@ class RolePolicy(Row):
     name_property = "name"
     regional = False
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         self._put(aws, inputs)
-        return Made(f"{inputs['role']}:{inputs['name']}", finished=True)
+        return Created(f"{inputs['role']}:{inputs['name']}", finished=True)
 
     @staticmethod
     def _put(aws: AwsClients, inputs: Values) -> None:
@@ -172,7 +172,7 @@ class RolePolicy(Row):
         return [id_] if self.read(aws, id_, inputs) else []
 
 
-class RolePolicyAttachment(Row):
+class RolePolicyAttachment(ResourceType):
     token = "aws:iam/rolePolicyAttachment:RolePolicyAttachment"
     page = PAGE + "iam_role_policy_attachment"
     properties: ClassVar = {
@@ -187,9 +187,9 @@ class RolePolicyAttachment(Row):
     }
     regional = False
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         aws.call("iam", "attach_role_policy", RoleName=inputs["role"], PolicyArn=inputs["policyArn"])
-        return Made(f"{inputs['role']}/{inputs['policyArn']}", finished=True)
+        return Created(f"{inputs['role']}/{inputs['policyArn']}", finished=True)
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
         role, _, arn = id_.partition("/")
@@ -207,7 +207,7 @@ class RolePolicyAttachment(Row):
         return [id_] if self.read(aws, id_, inputs) else []
 
 
-class InstanceProfile(Row):
+class InstanceProfile(ResourceType):
     token = "aws:iam/instanceProfile:InstanceProfile"
     page = PAGE + "iam_instance_profile"
     properties: ClassVar = {
@@ -221,11 +221,11 @@ class InstanceProfile(Row):
     name_property = "name"
     regional = False
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         tags = tag_list(inputs.get("tags", {}))
         response = aws.call("iam", "create_instance_profile", InstanceProfileName=inputs["name"], Tags=tags)
         profile = response["InstanceProfile"]
-        return Made(profile["InstanceProfileName"], self._outputs(profile), finished="role" not in inputs)
+        return Created(profile["InstanceProfileName"], self._outputs(profile), finished="role" not in inputs)
 
     def finish_create(self, aws: AwsClients, id_: str, inputs: Values, outputs: Values, wait: Wait) -> Values:
         if "role" in inputs:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, ClassVar, Final
 
-from quorate_lab.provider.row import InputChange, Made, Row, Wait, pick
+from quorate_lab.provider.row import Created, InputChange, ResourceType, Wait, pick
 from quorate_lab.provider.rows.ec2 import CLIENT_TOKEN_TAG, PAGE, TAGS
 from quorate_lab.provider.schema import CheckFailure, Property, Shape
 from quorate_lab.provider.values import Values
@@ -22,7 +22,7 @@ def _tags(aws: AwsClients, id_: str) -> dict[str, str]:
     return {tag["TagKey"]: tag["TagValue"] for tag in tags}
 
 
-class Key(Row):
+class Key(ResourceType):
     token = "aws:kms/key:Key"
     page = PAGE + "kms_key"
     properties: ClassVar = {
@@ -40,7 +40,7 @@ class Key(Row):
             return [CheckFailure("deletionWindowInDays", f"is {days}; KMS takes 7 to 30 days")]
         return []
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         tags = inputs.get("tags", {}) | ({CLIENT_TOKEN_TAG: client_token} if client_token else {})
         key = aws.call(
             "kms",
@@ -48,7 +48,7 @@ class Key(Row):
             Tags=_tag_list(tags),
             **pick(inputs, Description="description", Policy="policy"),
         )["KeyMetadata"]
-        return Made(key["KeyId"], self._outputs(key), finished=not inputs.get("enableKeyRotation"))
+        return Created(key["KeyId"], self._outputs(key), finished=not inputs.get("enableKeyRotation"))
 
     def finish_create(self, aws: AwsClients, id_: str, inputs: Values, outputs: Values, wait: Wait) -> Values:
         if inputs.get("enableKeyRotation"):
@@ -117,7 +117,7 @@ class Key(Row):
         ]
 
 
-class Alias(Row):
+class Alias(ResourceType):
     token = "aws:kms/alias:Alias"
     page = PAGE + "kms_alias"
     properties: ClassVar = {
@@ -133,9 +133,11 @@ class Alias(Row):
             return [CheckFailure("name", f'is "{name}"; an alias begins with alias/')]
         return []
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         aws.call("kms", "create_alias", AliasName=inputs["name"], TargetKeyId=inputs["targetKeyId"])
-        return Made(inputs["name"], self._outputs(aws, inputs["name"], inputs["targetKeyId"]), finished=True)
+        return Created(
+            inputs["name"], self._outputs(aws, inputs["name"], inputs["targetKeyId"]), finished=True
+        )
 
     def fresh(self, new: Values, changed: list[str]) -> set[str]:
         return {"targetKeyArn"}
@@ -170,7 +172,7 @@ class Alias(Row):
         return [inputs["name"]] if self.read(aws, inputs["name"], inputs) else []
 
 
-class Grant(Row):
+class Grant(ResourceType):
     token = "aws:kms/grant:Grant"
     page = PAGE + "kms_grant"
     properties: ClassVar = {
@@ -186,7 +188,7 @@ class Grant(Row):
     outputs = frozenset({"grantId"})
     name_property = "name"
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         response = aws.call(
             "kms",
             "create_grant",
@@ -198,7 +200,7 @@ class Grant(Row):
                 Operations="operations",
             ),
         )
-        return Made(
+        return Created(
             f"{inputs['keyId']}:{response['GrantId']}", {"grantId": response["GrantId"]}, finished=True
         )
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, ClassVar, Final
 
-from quorate_lab.provider.row import InputChange, Made, Row, Wait, pick
+from quorate_lab.provider.row import Created, InputChange, ResourceType, Wait, pick
 from quorate_lab.provider.rows.ec2 import PAGE, TAGS, Ec2Row, retag, tag_map
 from quorate_lab.provider.schema import Property, Shape
 from quorate_lab.provider.values import Values
@@ -34,7 +34,7 @@ class FlowLog(Ec2Row):
         "tags": TAGS,
     }
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         response = aws.call(
             "ec2",
             "create_flow_logs",
@@ -52,7 +52,7 @@ class FlowLog(Ec2Row):
         # EC2 returns status 200 and lists any rejections in the response.
         for failure in response.get("Unsuccessful", []):
             raise AwsRefused("ec2 create-flow-logs", failure["Error"]["Code"], failure["Error"]["Message"])
-        return Made(response["FlowLogIds"][0], finished=True)
+        return Created(response["FlowLogIds"][0], finished=True)
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
         found = self.seen(aws, id_)
@@ -78,7 +78,7 @@ class FlowLog(Ec2Row):
         return [flow_log["FlowLogId"] for flow_log in self.marked(aws, client_token)]
 
 
-class LogGroup(Row):
+class LogGroup(ResourceType):
     token = "aws:cloudwatch/logGroup:LogGroup"
     page = PAGE + "cloudwatch_log_group"
     properties: ClassVar = {
@@ -95,9 +95,9 @@ class LogGroup(Row):
     def _arn(aws: AwsClients, name: str) -> str:
         return aws.arn("logs", f"log-group:{name}")
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         aws.call("logs", "create_log_group", **pick(inputs, logGroupName="name", tags="tags"))
-        return Made(inputs["name"], {"arn": self._arn(aws, inputs["name"])})
+        return Created(inputs["name"], {"arn": self._arn(aws, inputs["name"])})
 
     def finish_create(self, aws: AwsClients, id_: str, inputs: Values, outputs: Values, wait: Wait) -> Values:
         if days := inputs.get("retentionInDays"):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import ClassVar, Final
 
-from quorate_lab.provider.row import InputChange, Made, Row, Wait, pick
+from quorate_lab.provider.row import Created, InputChange, ResourceType, Wait, pick
 from quorate_lab.provider.rows.ec2 import PAGE, TAGS, tag_map
 from quorate_lab.provider.schema import Property, Shape
 from quorate_lab.provider.values import Values
@@ -39,7 +39,7 @@ def _retag(aws: AwsClients, service: str, change: InputChange, **resource: str) 
         aws.call(service, "tag_resource", Tags=tags, **resource)
 
 
-class MetricAlarm(Row):
+class MetricAlarm(ResourceType):
     token = "aws:cloudwatch/metricAlarm:MetricAlarm"
     page = PAGE + "cloudwatch_metric_alarm"
     properties: ClassVar = {
@@ -63,12 +63,14 @@ class MetricAlarm(Row):
     outputs = frozenset({"arn"})
     name_property = "name"
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         arguments = pick(inputs, **ALARM_FIELDS)
         if warm_up := inputs.get("warmUpConfiguration"):
             arguments["WarmUpConfiguration"] = pick(warm_up, WarmUpPeriodDurationInMinutes=WARM_UP)
         aws.call("cloudwatch", "put_metric_alarm", Tags=_tag_list(inputs), **arguments)
-        return Made(inputs["name"], {"arn": aws.arn("cloudwatch", f"alarm:{inputs['name']}")}, finished=True)
+        return Created(
+            inputs["name"], {"arn": aws.arn("cloudwatch", f"alarm:{inputs['name']}")}, finished=True
+        )
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
         listed = aws.call("cloudwatch", "describe_alarms", AlarmNames=[id_]).get("MetricAlarms")
@@ -92,7 +94,7 @@ class MetricAlarm(Row):
         return [inputs["name"]] if self.read(aws, inputs["name"], inputs) else []
 
 
-class Dashboard(Row):
+class Dashboard(ResourceType):
     token = "aws:cloudwatch/dashboard:Dashboard"
     page = PAGE + "cloudwatch_dashboard"
     properties: ClassVar = {
@@ -102,10 +104,10 @@ class Dashboard(Row):
         "dashboardBody": Property(Shape.JSON, required=True),
     }
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         arguments = pick(inputs, DashboardName="dashboardName", DashboardBody="dashboardBody")
         aws.call("cloudwatch", "put_dashboard", **arguments)
-        return Made(inputs["dashboardName"], finished=True)
+        return Created(inputs["dashboardName"], finished=True)
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
         found = aws.lookup("cloudwatch", "get_dashboard", GONE, DashboardName=id_)
@@ -121,7 +123,7 @@ class Dashboard(Row):
         return [inputs["dashboardName"]] if self.read(aws, inputs["dashboardName"], inputs) else []
 
 
-class Topic(Row):
+class Topic(ResourceType):
     token = "aws:sns/topic:Topic"
     page = PAGE + "sns_topic"
     properties: ClassVar = {
@@ -131,9 +133,9 @@ class Topic(Row):
     outputs = frozenset({"arn"})
     name_property = "name"
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         arn = aws.call("sns", "create_topic", Name=inputs["name"], Tags=_tag_list(inputs))["TopicArn"]
-        return Made(arn, {"arn": arn}, finished=True)
+        return Created(arn, {"arn": arn}, finished=True)
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
         found = aws.lookup("sns", "list_tags_for_resource", GONE, ResourceArn=id_)
@@ -153,7 +155,7 @@ class Topic(Row):
         return [arn] if self.read(aws, arn, inputs) else []
 
 
-class TopicSubscription(Row):
+class TopicSubscription(ResourceType):
     token = "aws:sns/topicSubscription:TopicSubscription"
     page = PAGE + "sns_topic_subscription"
     properties: ClassVar = {
@@ -163,10 +165,10 @@ class TopicSubscription(Row):
         for name, field in (("topic", "topic_arn"), ("protocol", "protocol"), ("endpoint", "endpoint"))
     }
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         arguments = pick(inputs, TopicArn="topic", Protocol="protocol", Endpoint="endpoint")
         response = aws.call("sns", "subscribe", ReturnSubscriptionArn=True, **arguments)
-        return Made(response["SubscriptionArn"], finished=True)
+        return Created(response["SubscriptionArn"], finished=True)
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
         found = aws.lookup("sns", "get_subscription_attributes", GONE, SubscriptionArn=id_)
@@ -190,4 +192,4 @@ class TopicSubscription(Row):
         ]
 
 
-MONITORING_ROWS: Final[tuple[type[Row], ...]] = (MetricAlarm, Dashboard, Topic, TopicSubscription)
+MONITORING_ROWS: Final[tuple[type[ResourceType], ...]] = (MetricAlarm, Dashboard, Topic, TopicSubscription)

@@ -5,14 +5,14 @@ from __future__ import annotations
 from typing import ClassVar
 
 from quorate.domains import canonical_name
-from quorate_lab.provider.row import InputChange, Made, Row, Wait, pick
+from quorate_lab.provider.row import Created, InputChange, ResourceType, Wait, pick
 from quorate_lab.provider.rows.ec2 import PAGE
 from quorate_lab.provider.schema import Property, Shape
 from quorate_lab.provider.values import Values
 from quorate_lab.provider.verified_clients import AwsClients
 
 
-class Record(Row):
+class Record(ResourceType):
     token = "aws:route53/record:Record"
     page = PAGE + "route53_record"
     regional = False
@@ -34,10 +34,10 @@ class Record(Row):
     }
     outputs = frozenset({"fqdn"})
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         action = "UPSERT" if inputs.get("allowOverwrite") else "CREATE"
         _change(aws, inputs["zoneId"], {action: _record_set(inputs)})
-        return Made(_id(inputs), {"fqdn": canonical_name(inputs["name"])}, finished=True)
+        return Created(_id(inputs), {"fqdn": canonical_name(inputs["name"])}, finished=True)
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
         found = _look_up(aws, id_)

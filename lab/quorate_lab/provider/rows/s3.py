@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar, Final
 
-from quorate_lab.provider.row import InputChange, Made, Row, Wait
+from quorate_lab.provider.row import Created, InputChange, ResourceType, Wait
 from quorate_lab.provider.rows.ec2 import PAGE, TAGS, tag_list, tag_map
 from quorate_lab.provider.schema import Property, Shape
 from quorate_lab.provider.values import Values
@@ -50,7 +50,7 @@ def _from_api(fields: Mapping[str, Property], value: Any) -> Any:
     return [_from_api(fields, item) for item in value] if isinstance(value, list) else value
 
 
-class Bucket(Row):
+class Bucket(ResourceType):
     token = "aws:s3/bucket:Bucket"
     page = PAGE + "s3_bucket"
     properties: ClassVar = {
@@ -60,10 +60,10 @@ class Bucket(Row):
     outputs = frozenset({"arn"})
     name_property = "bucket"
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         name, location = inputs["bucket"], {"CreateBucketConfiguration": {"LocationConstraint": aws.region}}
         aws.call("s3", "create_bucket", Bucket=name, **({} if aws.region == "us-east-1" else location))
-        return Made(name, {"arn": f"arn:{aws.partition}:s3:::{name}"})
+        return Created(name, {"arn": f"arn:{aws.partition}:s3:::{name}"})
 
     def finish_create(self, aws: AwsClients, id_: str, inputs: Values, outputs: Values, wait: Wait) -> Values:
         if tags := inputs.get("tags"):
@@ -88,7 +88,7 @@ class Bucket(Row):
         return [inputs["bucket"]] if self.read(aws, inputs["bucket"], inputs) else []
 
 
-class _Setting(Row):
+class _Setting(ResourceType):
     """A bucket setting that one call replaces as a whole. Its ID is the bucket's name."""
 
     operation: ClassVar[str]
@@ -96,12 +96,12 @@ class _Setting(Row):
     wrapper: ClassVar[str] = ""
     """The API field that contains the properties, if any."""
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         values = _to_api({name: inputs[name] for name in self.properties if name in inputs})
         bucket = values.pop("Bucket")
         arguments = {self.wrapper: values} if self.wrapper else values
         aws.call("s3", f"put_{self.operation}", Bucket=bucket, **arguments)
-        return Made(bucket, finished=True)
+        return Created(bucket, finished=True)
 
     def read(self, aws: AwsClients, id_: str, inputs: Values) -> Values | None:
         found = aws.lookup("s3", f"get_{self.operation}", GONE, Bucket=id_)
@@ -200,7 +200,7 @@ class BucketLifecycle(_Setting):
     }
 
 
-S3_ROWS: Final[tuple[type[Row], ...]] = (
+S3_ROWS: Final[tuple[type[ResourceType], ...]] = (
     Bucket,
     BucketPolicy,
     BucketPublicAccessBlock,

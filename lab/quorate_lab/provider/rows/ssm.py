@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, ClassVar, Final
 
-from quorate_lab.provider.row import InputChange, Made, Row, Wait, pick
+from quorate_lab.provider.row import Created, InputChange, ResourceType, Wait, pick
 from quorate_lab.provider.rows.ec2 import PAGE, TAGS, tag_list, tag_map
 from quorate_lab.provider.schema import CheckFailure, Property, Shape
 from quorate_lab.provider.values import Values
@@ -13,7 +13,7 @@ from quorate_lab.provider.verified_clients import AwsClients
 GONE: Final = ("ParameterNotFound",)
 
 
-class Parameter(Row):
+class Parameter(ResourceType):
     token = "aws:ssm/parameter:Parameter"
     page = PAGE + "ssm_parameter"
     properties: ClassVar = {
@@ -44,11 +44,11 @@ class Parameter(Row):
             )
         return failures
 
-    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Made:
+    def make(self, aws: AwsClients, inputs: Values, client_token: str | None) -> Created:
         response = aws.call(
             "ssm", "put_parameter", **self._put(inputs), Tags=tag_list(inputs.get("tags", {}))
         )
-        return Made(inputs["name"], self._outputs(aws, inputs["name"], response), finished=True)
+        return Created(inputs["name"], self._outputs(aws, inputs["name"], response), finished=True)
 
     def fresh(self, new: Values, changed: list[str]) -> set[str]:
         return {"version"} if set(changed) - {"tags"} else set()

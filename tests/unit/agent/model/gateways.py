@@ -31,7 +31,7 @@ from quorate.swarm.retry import Backoff, Deadline
 from quorate.swarm.state.snapshot import Snapshot
 
 from .cloud import Refusal, selection
-from .host import EngineSaid, NoAnswer
+from .host import EngineError, EngineTimeout
 from .processes import InjectedBug, Process
 
 if TYPE_CHECKING:
@@ -116,9 +116,9 @@ class ModelEngine(Engine):
         process.call()
         try:
             response = call(self._host)
-        except EngineSaid as error:
+        except EngineError as error:
             raise EngineRefused(what, error.status, str(error)) from error
-        except NoAnswer as timeout:
+        except EngineTimeout as timeout:
             process.sleep(timeout.seconds)
             raise Unknown(f"{what}: the engine did not answer") from timeout
         if self._host.lose_answer:
@@ -185,7 +185,7 @@ def _ask_http(world: World, docker_host: str, path: str, timeout: float = 5.0) -
         if path == "/info":
             return 200, host.info()
         return 200, host.inspect_node(path.rpartition("/")[2])
-    except EngineSaid as error:
+    except EngineError as error:
         return error.status, {"message": str(error)}
 
 
@@ -205,7 +205,7 @@ def _leader_has_node(world: World, managers: Sequence[str], root: Path, node: st
     host = world.hosts[root.parent.name]
     for other in world.hosts.values():
         if f"{other.address}:2377" in managers and world.connected(host, other):
-            with suppress(EngineSaid):
+            with suppress(EngineError):
                 _, nodes, leader = other._led()
                 if leader is not None:
                     return node in nodes

@@ -19,13 +19,13 @@ if TYPE_CHECKING:
     from .world import World
 
 
-class EngineSaid(Exception):
+class EngineError(Exception):
     def __init__(self, status: int, text: str) -> None:
         super().__init__(text)
         self.status = status
 
 
-class NoAnswer(Exception):
+class EngineTimeout(Exception):
     """Raised where the engine does not respond within `seconds`."""
 
     def __init__(self, seconds: float = 5.0) -> None:
@@ -117,14 +117,14 @@ class Host:
     def _led(self) -> tuple[Swarm, dict[str, Node], str | None]:
         """Return the swarm, its nodes and its leader, which is None for a stale, partitioned leader."""
         if self.swarm is None or self.state != "active" or not self.manages:
-            raise EngineSaid(503, "This node is not a swarm manager")
+            raise EngineError(503, "This node is not a swarm manager")
         swarm = self.world.swarms[self.swarm]
         if swarm.leader is not None and self.world.hear(self, swarm.nodes[swarm.leader]):
             return swarm, swarm.nodes, swarm.leader
         for believer, belief in swarm.beliefs.items():
             if self.world.hear(self, belief.nodes[believer]):
                 return swarm, belief.nodes, None
-        raise EngineSaid(503, "The swarm does not have a leader")
+        raise EngineError(503, "The swarm does not have a leader")
 
     def _believer(self, swarm: Swarm) -> str:
         return next(b for b, belief in swarm.beliefs.items() if self.world.hear(self, belief.nodes[b]))
@@ -141,9 +141,9 @@ class Host:
     def _update_swarm(self, version: int, spec: dict[str, Any]) -> None:
         swarm, _, leader = self._led()
         if leader is None or swarm.frozen:
-            raise NoAnswer
+            raise EngineTimeout
         if version != swarm.spec_version:
-            raise EngineSaid(500, "rpc error: update out of sequence")
+            raise EngineError(500, "rpc error: update out of sequence")
         swarm.spec, swarm.spec_version = spec, version + 1
 
     def nodes(self) -> list[dict[str, Any]]:
@@ -155,20 +155,20 @@ class Host:
     def inspect_node(self, node: str) -> dict[str, Any]:
         swarm, nodes, leader = self._led()
         if node not in nodes:
-            raise EngineSaid(404, f"node {node} not found")
+            raise EngineError(404, f"node {node} not found")
         return nodes[node].raw(leader or self._believer(swarm))
 
     def update_node(self, node: str, version: int, spec: dict[str, Any]) -> None:
         swarm, nodes, leader = self._led()
         if leader is None or swarm.frozen:
-            raise NoAnswer
+            raise EngineTimeout
         if node not in nodes:
-            raise EngineSaid(404, f"node {node} not found")
+            raise EngineError(404, f"node {node} not found")
         stored = nodes[node]
         if stored.version != version:
-            raise EngineSaid(500, "rpc error: update out of sequence")
+            raise EngineError(500, "rpc error: update out of sequence")
         if stored.role == "manager" and spec["Role"] == "worker" and not stored.raft:
-            raise EngineSaid(404, "can't find manager in raft memberlist")
+            raise EngineError(404, "can't find manager in raft memberlist")
         self.world.witness.committed(swarm, stored, spec)
         with self.world.witness.checking_tasks(swarm, stored):
             self.world.services[swarm.id].write_node(node, spec["Availability"])
@@ -181,11 +181,11 @@ class Host:
     def remove_node(self, node: str, force: bool = False) -> None:
         swarm, nodes, leader = self._led()
         if leader is None or swarm.frozen:
-            raise NoAnswer
+            raise EngineTimeout
         if node not in nodes:
-            raise EngineSaid(404, f"node {node} not found")
+            raise EngineError(404, f"node {node} not found")
         if nodes[node].raft:
-            raise EngineSaid(400, "node is a cluster manager and is a member of the raft cluster")
+            raise EngineError(400, "node is a cluster manager and is a member of the raft cluster")
         self.world.witness.removed(swarm, nodes[node])
         del nodes[node]
 
@@ -193,9 +193,9 @@ class Host:
         self.world.witness.read_workload(listing)
         match self.world.workload_faults.get(listing):
             case "error":
-                raise EngineSaid(500, "rpc error: received message larger than max")
+                raise EngineError(500, "rpc error: received message larger than max")
             case "timeout":
-                raise NoAnswer
+                raise EngineTimeout
             case "bug":
                 raise InjectedBug
 
@@ -212,7 +212,7 @@ class Host:
         for kind, existing in (("node", nodes), ("service", services.wanted)):
             for name in filters.get(kind, ()):
                 if name not in existing:
-                    raise EngineSaid(404, f"{kind} {name} not found")
+                    raise EngineError(404, f"{kind} {name} not found")
         if "service" in filters:
             self.world.witness.heard_tasks(swarm)
         return services.tasks(filters)
@@ -223,13 +223,13 @@ class Host:
     def _update_service(self, service: str, version: int, spec: dict[str, Any]) -> None:
         swarm, _, leader = self._led()
         if leader is None or swarm.frozen:
-            raise NoAnswer
+            raise EngineTimeout
         if service not in self.world.services[swarm.id].wanted:
-            raise EngineSaid(404, f"service {service} not found")
+            raise EngineError(404, f"service {service} not found")
         self.world.witness.wrote_service(service)
         with self.world.witness.checking_tasks(swarm):
             if not self.world.services[swarm.id].update(service, version, spec):
-                raise EngineSaid(500, "rpc error: update out of sequence")
+                raise EngineError(500, "rpc error: update out of sequence")
 
     def networks(self) -> list[dict[str, Any]]:
         swarm, _, _ = self._led()
@@ -240,13 +240,13 @@ class Host:
     def remove_network(self, network: str) -> None:
         swarm, _, _ = self._led()
         if network != swarm.ingress:
-            raise EngineSaid(404, f"network {network} not found")
+            raise EngineError(404, f"network {network} not found")
         swarm.ingress = None
 
     def _create_ingress(self, spec: dict[str, Any]) -> None:
         swarm, _, _ = self._led()
         if swarm.ingress:
-            raise EngineSaid(409, "network with name ingress already exists")
+            raise EngineError(409, "network with name ingress already exists")
         swarm.ingress = spec["IPAM"]["Config"][0]["Subnet"]
 
     def _leave(self) -> None:
@@ -270,7 +270,7 @@ class Host:
             _, _, service, update = path.split("/")
             return self._update_service(service, int(update.partition("=")[2]), body)
         if self.swarm is not None or self.pending:
-            raise EngineSaid(503, "This node is already part of a swarm")
+            raise EngineError(503, "This node is already part of a swarm")
         if path == "/swarm/init":
             return self._init()
         self._join(body["RemoteAddrs"], body["JoinToken"])
@@ -286,7 +286,7 @@ class Host:
         self.swarm, self.node, self.manages, self.heard_leader = swarm.id, node.id, True, True
         if world.cuts_init:
             world.cuts_init, swarm.signs, self.powered = False, False, False
-            raise NoAnswer
+            raise EngineTimeout
         return node.id
 
     def _join(self, addresses: list[str], token: str) -> None:
@@ -295,16 +295,16 @@ class Host:
                 continue
             try:
                 swarm, _, leader = other._led()
-            except EngineSaid:
+            except EngineError:
                 continue
             if leader is None:
                 continue
             if token != swarm.token:
-                raise EngineSaid(400, "invalid join token")
+                raise EngineError(400, "invalid join token")
             if not swarm.signs:
                 break
             node = swarm.add(self.instance, self.address, self.engine)
             self.swarm, self.node, self.manages, self.heard_leader = swarm.id, node.id, False, True
             return
         self.pending = True
-        raise EngineSaid(500, "Timeout was reached before node joined")
+        raise EngineError(500, "Timeout was reached before node joined")

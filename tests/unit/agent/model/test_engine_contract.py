@@ -8,7 +8,7 @@ from quorate.swarm.docker.client import EngineRefused
 
 from ....engine_contract import EngineContract
 from .gateways import ModelEngine
-from .host import EngineSaid
+from .host import EngineError
 from .world import World
 
 
@@ -18,7 +18,7 @@ class DirectEngine(ModelEngine):
     def _ask(self, what, call):
         try:
             return call(self._host)
-        except EngineSaid as error:
+        except EngineError as error:
             raise EngineRefused(what, error.status, str(error)) from error
 
 

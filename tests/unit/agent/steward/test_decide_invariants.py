@@ -28,7 +28,7 @@ from quorate.agent.steward.state.actions import (
 from quorate.agent.steward.state.decision import Decision
 from quorate.agent.steward.state.memory import Memory
 
-from ..scenes import HostLine, Scene, host, right_labels, snapshot_of, whole
+from ..scenes import Scene, SceneHost, host, right_labels, snapshot_of, whole
 
 LAYOUTS = [(1, 1, 1), (2, 2, 1), (1, 1, 1, 1, 1), (3,)]
 
@@ -61,7 +61,7 @@ class World(RuleBasedStateMachine):
         line = replace(self.scene.hosts[name], **fields)  # type: ignore[arg-type]
         self.scene = replace(self.scene, hosts={**self.scene.hosts, name: line})
 
-    def _others(self) -> list[HostLine]:
+    def _others(self) -> list[SceneHost]:
         return [line for line in self.scene.hosts.values() if line.name != self.scene.me]
 
     def _reachable(self) -> int:
@@ -70,7 +70,7 @@ class World(RuleBasedStateMachine):
     def _members(self) -> int:
         return sum(line.reach is not None for line in self.scene.hosts.values())
 
-    def _keeps_leader_without(self, line: HostLine) -> bool:
+    def _keeps_leader_without(self, line: SceneHost) -> bool:
         return line.reach != "reachable" or self._reachable() - 1 >= majority(self._members())
 
     @rule(data=st.data())
@@ -149,7 +149,7 @@ class World(RuleBasedStateMachine):
             elif line.role == "worker" and line.reach is not None and self._may_be_removed(line):
                 self._set(line.name, reach=None)
 
-    def _may_be_removed(self, line: HostLine) -> bool:
+    def _may_be_removed(self, line: SceneHost) -> bool:
         """Repeat SwarmKit's check at the time of removal: manager/state/raft, CanRemoveMember."""
         others = self._reachable() - (line.reach == "reachable")
         return others >= majority(self._members() - 1)
@@ -174,15 +174,15 @@ class World(RuleBasedStateMachine):
 
     # Independent checks of each decision
 
-    def _line(self, node: str, scene: Scene) -> HostLine:
+    def _line(self, node: str, scene: Scene) -> SceneHost:
         return next(line for line in scene.hosts.values() if line.node_id == node)
 
-    def _holders(self, line: HostLine, scene: Scene) -> list[HostLine]:
+    def _holders(self, line: SceneHost, scene: Scene) -> list[SceneHost]:
         """Return the other members in the host's slot."""
         slot = [o for o in scene.hosts.values() if o.assignment == line.assignment and o.name != line.name]
         return [o for o in slot if o.role == "manager" or o.reach is not None]
 
-    def _is_fit(self, line: HostLine) -> bool:
+    def _is_fit(self, line: SceneHost) -> bool:
         ready = [o for o in self.scene.hosts.values() if o.address == line.address and o.state == "ready"]
         return (
             line.manages
@@ -193,7 +193,7 @@ class World(RuleBasedStateMachine):
             and [o.name for o in ready if o.node_id] == [line.name]
         )
 
-    def _is_gone(self, line: HostLine) -> bool:
+    def _is_gone(self, line: SceneHost) -> bool:
         return line.ec2 == "terminated" and line.zone not in self.scene.unknown_zones
 
     def _count_polls(self) -> None:

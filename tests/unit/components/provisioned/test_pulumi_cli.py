@@ -126,7 +126,7 @@ def test_a_failed_resource_is_named_without_a_traceback_and_up_resumes(
 
 def test_a_concurrent_up_is_refused_and_the_first_one_succeeds(cli: Callable[[Path], PulumiCli]) -> None:
     pulumi = cli(ROOT)
-    with pulumi.begun_up() as first:
+    with pulumi.running_up() as first:
         while not list(pulumi.directory.glob(".pulumi/locks/**/*.json")):
             assert first.poll() is None
             sleep(0.05)

@@ -12,7 +12,7 @@ from quorate.errors import Refused, UsageError
 from quorate_lab.aws_services import AWS_SERVICES
 from quorate_lab.provider.configuration import Configuration, verify
 from quorate_lab.provider.provider import Provider
-from quorate_lab.provider.verified_clients import AwsSilent
+from quorate_lab.provider.verified_clients import AwsOutcomeUnknown
 
 
 def given(endpoint: str, **more: Any) -> dict[str, Any]:
@@ -103,7 +103,7 @@ def test_a_cloud_that_stops_responding_is_reported_in_one_line(cloud: Any) -> No
 
     provider = Provider.configure(Configuration.everywhere(cloud.endpoint, "us-east-1"), cloud.nonce)
     number = cloud.faults.add(Fault(kind="error", action="ec2:CreateVpc"))
-    with pytest.raises(AwsSilent) as caught:
+    with pytest.raises(AwsOutcomeUnknown) as caught:
         provider.create("aws:ec2/vpc:Vpc", {"cidrBlock": "10.0.0.0/16"})
     cloud.faults.remove(number)
     assert "\n" not in str(caught.value)

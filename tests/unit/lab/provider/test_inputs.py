@@ -11,7 +11,7 @@ import pytest
 
 from quorate.errors import UsageError
 from quorate_lab.provider.provider import LiveResource, Provider
-from quorate_lab.provider.row import Row
+from quorate_lab.provider.row import ResourceType
 from quorate_lab.provider.rows import ROWS
 from quorate_lab.provider.schema import Shape
 from quorate_lab.provider.values import UNKNOWN
@@ -198,7 +198,7 @@ class TestReplaceRules:
     """Each replacement rule cites the official provider, and agrees with pulumi_aws's documentation."""
 
     @pytest.mark.parametrize("row", ROWS.values(), ids=ROWS)
-    def test_every_replace_rule_cites_its_source(self, row: Row) -> None:
+    def test_every_replace_rule_cites_its_source(self, row: ResourceType) -> None:
         assert row.page.startswith(
             "https://registry.terraform.io/providers/hashicorp/aws/latest/docs/resources/"
         )
@@ -212,7 +212,7 @@ class TestReplaceRules:
 
     @pytest.mark.parametrize("row", ROWS.values(), ids=ROWS)
     def test_properties_documented_as_forcing_a_new_resource_cause_a_replacement(
-        self, row: Row, offline_provider: Provider
+        self, row: ResourceType, offline_provider: Provider
     ) -> None:
         for name, text in documented(row).items():
             if name in row.properties and re.search(
@@ -223,7 +223,7 @@ class TestReplaceRules:
                 assert row.properties[name].replaces or row.forces_new(old, new, [name]) == {name}
 
 
-def documented(row: Row) -> dict[str, str]:
+def documented(row: ResourceType) -> dict[str, str]:
     """Returns the Args class's own text for each property, by Pulumi name."""
     module, _, name = row.token.removeprefix("aws:").partition(":")
     cls = getattr(importlib.import_module(f"pulumi_aws.{module.partition('/')[0]}"), name)

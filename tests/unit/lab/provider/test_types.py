@@ -15,7 +15,7 @@ import pulumi_aws
 import pytest
 from pulumi import _types
 
-from quorate_lab.provider.row import Row
+from quorate_lab.provider.row import ResourceType
 from quorate_lab.provider.rows import ROWS
 from quorate_lab.provider.schema import Property, Shape
 
@@ -29,12 +29,12 @@ KINDS = {
 }
 
 
-def resource_class(row: Row) -> type:
+def resource_class(row: ResourceType) -> type:
     module, _, name = row.token.removeprefix("aws:").partition(":")
     return getattr(importlib.import_module(f"pulumi_aws.{module.partition('/')[0]}"), name)
 
 
-def args_class(row: Row) -> type:
+def args_class(row: ResourceType) -> type:
     cls = resource_class(row)
     module = importlib.import_module(cls.__module__)
     # pulumi_aws uses InitArgs if a nested type already has the usual name.
@@ -94,12 +94,12 @@ def disagreement(type_: Any, wanted: Property, where: str) -> list[str]:
 
 
 @pytest.mark.parametrize("row", ROWS.values(), ids=ROWS)
-def test_each_resource_type_has_the_property_types_of_pulumi_aws(row: Row) -> None:
+def test_each_resource_type_has_the_property_types_of_pulumi_aws(row: ResourceType) -> None:
     assert problems(args_class(row), row.properties, "") == []
 
 
 @pytest.mark.parametrize("row", ROWS.values(), ids=ROWS)
-def test_required_properties_match_pulumi_aws_apart_from_listed_exceptions(row: Row) -> None:
+def test_required_properties_match_pulumi_aws_apart_from_listed_exceptions(row: ResourceType) -> None:
     theirs = {
         name
         for name, parameter in parameters(args_class(row)).items()
@@ -120,19 +120,19 @@ EXTRA = {
 
 
 @pytest.mark.parametrize("row", ROWS.values(), ids=ROWS)
-def test_each_resource_output_is_an_attribute_of_the_pulumi_aws_class(row: Row) -> None:
+def test_each_resource_output_is_an_attribute_of_the_pulumi_aws_class(row: ResourceType) -> None:
     theirs = set(_types.resource_py_to_pulumi_names(resource_class(row)).values())
     assert set(row.outputs) <= theirs
 
 
 @pytest.mark.parametrize("row", ROWS.values(), ids=ROWS)
-def test_each_type_token_matches_the_one_that_pulumi_aws_registers(row: Row) -> None:
+def test_each_type_token_matches_the_one_that_pulumi_aws_registers(row: ResourceType) -> None:
     source = inspect.getsource(resource_class(row)._internal_init)
     assert re.search(r"super\(.*?\).__init__\(\s*'([^']+)'", source).group(1) == row.token
 
 
 @pytest.mark.parametrize("row", ROWS.values(), ids=ROWS)
-def test_secrets_of_pulumi_aws_are_write_only_in_the_lab(row: Row) -> None:
+def test_secrets_of_pulumi_aws_are_write_only_in_the_lab(row: ResourceType) -> None:
     source = inspect.getsource(resource_class(row)._internal_init)
     secret = set(re.findall(r"additional_secret_outputs=\[(.*?)\]", source))
     names = {name for text in secret for name in re.findall(r'"(\w+)"', text)}

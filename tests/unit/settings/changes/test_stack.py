@@ -17,14 +17,14 @@ from quorate.layout import slots
 from quorate.settings import DeployedStack, Settings, check_changes, check_names, parse
 from quorate.settings.changes.stack import slot_removal_warnings
 
-from ..conftest import ACCEPTED, as_handed_over
+from ..conftest import ACCEPTED, as_pulumi_config
 
 ZONES = ["use1-az1", "use1-az2", "use1-az4"]
 OTHERS = ["use1-az3", "use1-az5", "use1-az6"]
 
 
 def settings(**keys: Any) -> Settings:
-    return parse(as_handed_over({**ACCEPTED, **keys}), project="quorate", stack="prod")
+    return parse(as_pulumi_config({**ACCEPTED, **keys}), project="quorate", stack="prod")
 
 
 def deployed_stack(current: Settings, silent: tuple[str, ...] = ()) -> DeployedStack:

@@ -28,7 +28,7 @@ from quorate.agent.steward.state.decision import Decision
 from quorate.agent.steward.state.memory import Memory
 from quorate.layout.transitions import exposed_layout
 
-from ...scenes import ZONES, HostLine, host, snapshot_of, whole
+from ...scenes import ZONES, SceneHost, host, snapshot_of, whole
 
 LAYOUTS = [(1, 1, 1), (2, 2, 1), (2, 1, 1, 1), (1, 1, 1, 1, 1)]
 PLACES = len(ZONES)
@@ -79,7 +79,7 @@ class Move:
     def _addresses(self) -> list[str]:
         return sorted(f"{line.address}:2377" for line in self.members)
 
-    def set(self, line: HostLine, **fields: object) -> None:
+    def set(self, line: SceneHost, **fields: object) -> None:
         self.scene = replace(self.scene, hosts={**self.scene.hosts, line.name: replace(line, **fields)})  # type: ignore[arg-type]
 
     def arrive(self) -> None:
@@ -124,7 +124,7 @@ class Move:
                 pass
 
     @property
-    def members(self) -> list[HostLine]:
+    def members(self) -> list[SceneHost]:
         return [line for line in self.scene.hosts.values() if line.reach is not None]
 
     @property
