@@ -204,7 +204,7 @@ def test_managers_reject_control_api_calls_made_with_a_worker_certificate(
 
 
 @pytest.mark.parametrize(
-    "words",
+    "command",
     [
         "node promote self",
         "swarm join-token -q manager",
@@ -217,11 +217,11 @@ def test_managers_reject_control_api_calls_made_with_a_worker_certificate(
         "node update --label-add quorate.role=manager self",
     ],
 )
-def test_a_worker_engine_rejects_swarm_management_commands(shared: Witness, words: str) -> None:
+def test_a_worker_engine_rejects_swarm_management_commands(shared: Witness, command: str) -> None:
     worker = taken_over(shared, "worker")
     members = {node["ID"] for node in shared.managers()}
     result = subprocess.run(
-        ["docker", "-H", worker.docker_host, *words.split()],
+        ["docker", "-H", worker.docker_host, *command.split()],
         capture_output=True,
         text=True,
         timeout=60,

@@ -89,7 +89,7 @@ def test_the_guide_example_deploys_and_each_broken_service_is_reported(
 
 
 @pytest.mark.parametrize(
-    ("stack", "content", "said"),
+    ("stack", "content", "expected"),
     [
         ("shop", "services: [", "yaml: line 1"),
         ("shop", "services: {web: {image: a, deploy: {replicas: many}}}", "replicas"),
@@ -102,13 +102,13 @@ def test_the_guide_example_deploys_and_each_broken_service_is_reported(
     ],
 )
 def test_invalid_deploy_input_gives_a_one_line_error_before_any_aws_call(
-    stack: str, content: str | None, said: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    stack: str, content: str | None, expected: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("PATH", str(debian_13.cli_folder()))
     monkeypatch.setattr("quorate.operations.cluster.find_cluster.find_cluster", pytest.fail)
     if content is not None:
         (tmp_path / "shop.yaml").write_text(content)
-    with pytest.raises(UsageError, match=said) as refusal:
+    with pytest.raises(UsageError, match=expected) as refusal:
         cluster_command.run(["deploy", stack, "--check", str(tmp_path / "shop.yaml")])
     assert "\n" not in str(refusal.value)
 

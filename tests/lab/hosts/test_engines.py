@@ -27,11 +27,11 @@ exec dockerd "$@"
 
 
 @pytest.mark.parametrize(
-    ("script", "said"),
+    ("script", "expected"),
     [(HANGS_ONCE, "did not respond within 8 s"), (FAILS_ONCE, "the engine exited with code 1")],
     ids=["hangs", "ends"],
 )
-def test_an_engine_that_hangs_or_exits_at_its_first_start_is_restarted(ground, script, said):
+def test_an_engine_that_hangs_or_exits_at_its_first_start_is_restarted(ground, script, expected):
     host, messages = ground.host(1), []
     host.power_on()
     (host.disk / "var/lib/engine").write_text(script)
@@ -44,7 +44,7 @@ def test_an_engine_that_hangs_or_exits_at_its_first_start_is_restarted(ground, s
     assert engine.up.wait(PATIENCE)
 
     assert engine.starts == 2
-    assert len(messages) == 1 and said in messages[0] and "ip-10-20-0-11" in messages[0]
+    assert len(messages) == 1 and expected in messages[0] and "ip-10-20-0-11" in messages[0]
     assert "sleep 1000" not in ground.inside(host, "ps ax")
 
 

@@ -137,7 +137,7 @@ def test_lab_status_without_a_cluster_names_the_next_step(folder):
 
 
 @pytest.mark.parametrize(
-    ("words", "said"),
+    ("arguments", "expected"),
     [
         (["stats"], "unknown command 'stats' (did you mean 'status'?)"),
         (["exec", "ip-10-0-0-1"], "no command given"),
@@ -145,8 +145,8 @@ def test_lab_status_without_a_cluster_names_the_next_step(folder):
         (["deploy", "--config", "managers"], "--config 'managers': expected KEY=VALUE"),
     ],
 )
-def test_invalid_lab_arguments_give_one_error_line_and_exit_code_2(folder, words, said):
-    result = call(folder, *words)
+def test_invalid_lab_arguments_give_one_error_line_and_exit_code_2(folder, arguments, expected):
+    result = call(folder, *arguments)
 
     assert (result.returncode, result.stdout, result.stderr.count("\n")) == (2, "", 1)
-    assert said in result.stderr
+    assert expected in result.stderr

@@ -153,7 +153,7 @@ class OutageWitness(Witness):
         assert current == shape
 
     def whole(self) -> bool:
-        """Says whether every node is Ready and every manager reachable."""
+        """Return whether every node is Ready and every manager reachable."""
         try:
             nodes = self.nodes_now()
         except AssertionError:

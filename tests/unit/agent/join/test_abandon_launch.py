@@ -75,7 +75,7 @@ class FailingJoin:
 
 
 @pytest.mark.parametrize(
-    ("error", "code", "words"),
+    ("error", "code", "expected"),
     [
         (Failed("it is the wrong swarm"), 1, "it is the wrong swarm"),
         (KeyError("state"), EXIT_UNKNOWN, "internal error: KeyError in test_abandon_launch.py"),
@@ -83,14 +83,14 @@ class FailingJoin:
     ],
 )
 def test_any_join_error_abandons_the_launch_hook_and_logs_one_line(
-    error: Exception, code: int, words: str, monkeypatch: pytest.MonkeyPatch
+    error: Exception, code: int, expected: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     join = FailingJoin(error)
     assert join.run(monkeypatch) == code
     (result,), (line,) = join.answers, join.lines
-    assert result.startswith("ABANDON: ") and words in result
-    assert line.startswith("failed: ") and words in line
-    assert words in join.reports["report#i-1"].failure
+    assert result.startswith("ABANDON: ") and expected in result
+    assert line.startswith("failed: ") and expected in line
+    assert expected in join.reports["report#i-1"].failure
 
 
 @pytest.mark.parametrize(

@@ -103,7 +103,7 @@ def test_a_manager_claims_the_swarm_init_on_the_first_boot_of_a_cluster(token: A
 
 
 @pytest.mark.parametrize(
-    ("there", "words"),
+    ("founder", "expected"),
     [
         (Founder(token=lambda *_: "SWMTKN-1-x"), "contains a worker token"),
         (Founder(epoch=lambda *_: 7), "epoch 7 has begun"),
@@ -113,12 +113,14 @@ def test_a_manager_claims_the_swarm_init_on_the_first_boot_of_a_cluster(token: A
     ],
     ids=["token", "epoch", "another manager", "no answer about the token", "no answer about the epoch"],
 )
-def test_any_sign_of_an_existing_swarm_makes_a_manager_wait_and_log_why(there: Founder, words: str) -> None:
-    boot = there.boot()
+def test_any_sign_of_an_existing_swarm_makes_a_manager_wait_and_log_why(
+    founder: Founder, expected: str
+) -> None:
+    boot = founder.boot()
     assert boot.step(None) is False
-    assert not there.made
-    assert there.heartbeats == 1
-    assert words in journal_text(boot)
+    assert not founder.made
+    assert founder.heartbeats == 1
+    assert expected in journal_text(boot)
     assert "write the item: id claim, state READY, cluster_id" in journal_text(boot)
     assert "SWMTKN" not in journal_text(boot)
 

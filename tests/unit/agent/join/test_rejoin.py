@@ -109,7 +109,7 @@ def test_a_node_that_was_removed_from_the_swarm_logs_it_and_rejoins(
 
 
 @pytest.mark.parametrize(
-    ("member", "words"),
+    ("member", "expected"),
     [
         (Member(listed=unknown), "waiting for a leader"),
         (Member(role="swarm-worker", listed=unknown), "waiting for a leader"),
@@ -121,11 +121,11 @@ def test_a_node_that_was_removed_from_the_swarm_logs_it_and_rejoins(
     ids=["no leader", "worker, no leader", "still listed", "not in its slot", "locked", "unreadable log"],
 )
 def test_a_member_that_may_recover_keeps_its_swarm_state_and_logs_why_it_waits(
-    member: Member, words: str, monkeypatch: pytest.MonkeyPatch
+    member: Member, expected: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     assert not member.boot(monkeypatch)
     assert not member.left
-    assert any(words in line for line in member.lines), member.lines
+    assert any(expected in line for line in member.lines), member.lines
 
 
 def test_a_worker_whose_engine_is_in_the_error_state_rejoins(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -82,10 +82,10 @@ def test_samples_that_a_node_reports_for_tasks_of_another_node_are_ignored(
 
 @given(st.lists(st.tuples(st.floats(), st.floats(), st.floats()), min_size=1, max_size=30))
 @example([(0.0, 1e18, 60.0)] * 10 + [(0.0, 0.0, 60.0)] * 20)
-def test_no_reported_sample_moves_a_service_outside_min_and_max(said: list[tuple[float, ...]]) -> None:
+def test_no_reported_sample_moves_a_service_outside_min_and_max(reported: list[tuple[float, ...]]) -> None:
     labels = {"min": "2", "max": "9", "cpu": "70%", "metric": "http://:1/ n value 1e-9", "down-window": "30s"}
     rule, count, history = read_rule(labels), 4, ScaleHistory()
-    for number, values in enumerate(said):
+    for number, values in enumerate(reported):
         tasks = {f"t{slot}": ServiceTask(f"t{slot}", WEB.id, "two", template=LIMITS) for slot in range(count)}
         lies = dict(zip(("cpu_cores", "metric", "age_seconds"), values, strict=True))
         text = "".join(

@@ -78,24 +78,24 @@ def test_a_service_scales_out_within_two_samples_of_a_load_step(
 
 @given(
     shape=st.sampled_from(sorted(SHAPES)),
-    least=st.integers(1, 6),
+    minimum=st.integers(1, 6),
     more=st.integers(0, 40),
     targets=st.dictionaries(st.sampled_from(["cpu", "memory", "metric"]), st.integers(10, 150), min_size=1),
     window=st.integers(30, 900),
 )
 def test_a_replay_respects_min_and_max_and_reverses_at_most_twice_per_load_change(
-    shape: str, least: int, more: int, targets: dict[str, int], window: int
+    shape: str, minimum: int, more: int, targets: dict[str, int], window: int
 ) -> None:
     load, changes = SHAPES[shape]
     labels = {
         key: f"{target}%" if key != "metric" else f"http://:1/ n rate {target / 100}"
         for key, target in targets.items()
     }
-    rule = read_rule({**labels, "min": str(least), "max": str(least + more), "down-window": str(window)})
+    rule = read_rule({**labels, "min": str(minimum), "max": str(minimum + more), "down-window": str(window)})
     points = tuple(LoadPoint(at, dict.fromkeys(targets, load(at))) for at in range(0, SECONDS, 15))
     counts = [step.replicas for step in replay_service(RecordedService("web", points), rule).steps]
     assert len(counts) == len(points)
-    assert least <= min(counts) <= max(counts) <= least + more
+    assert minimum <= min(counts) <= max(counts) <= minimum + more
     assert reversals(counts) <= 2 * changes
 
 

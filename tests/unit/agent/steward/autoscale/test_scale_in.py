@@ -101,7 +101,7 @@ def protect_all(cluster: PlayedPools) -> None:
 
 
 @pytest.mark.parametrize(
-    ("forbid", "words"),
+    ("forbid", "expected"),
     [
         (lambda cluster: setattr(cluster.fleets["web"], "least", 6), "it is at its min of 6"),
         (
@@ -114,12 +114,12 @@ def protect_all(cluster: PlayedPools) -> None:
     ids=["min", "suspended", "protected", "held"],
 )
 def test_nomad_911_a_node_is_not_drained_if_its_group_cannot_terminate_it(
-    forbid: Callable[[PlayedPools], None], words: str
+    forbid: Callable[[PlayedPools], None], expected: str
 ) -> None:
     cluster = half_empty(Fleet(desired=6, unneeded=30))
     forbid(cluster)
     cluster.run(90, lambda: is_unchanged(cluster) or pytest.fail("a drain has begun"))
-    assert words in cluster.said()
+    assert expected in cluster.said()
 
     late = in_mid_drain()
     forbid(late)
@@ -229,7 +229,7 @@ def silence_three(cluster: PlayedPools) -> None:
 
 
 @pytest.mark.parametrize(
-    ("trouble", "words"),
+    ("trouble", "expected"),
     [
         (lambda cluster: cluster.lose_zone("c"), "zone c is unavailable"),
         (silence_three, "3 of 8 workers are not ready"),
@@ -237,13 +237,13 @@ def silence_three(cluster: PlayedPools) -> None:
     ids=["zone", "silent"],
 )
 def test_scale_in_pauses_during_an_outage_and_reports_the_reason(
-    trouble: Callable[[PlayedPools], None], words: str
+    trouble: Callable[[PlayedPools], None], expected: str
 ) -> None:
     cluster = half_empty(Fleet(desired=8, unneeded=60), tasks=2)
     cluster.run(30)
     trouble(cluster)
     cluster.run(200)
-    assert is_unchanged(cluster, 8) and f"scale-in is paused: {words}" in cluster.scaler.notes
+    assert is_unchanged(cluster, 8) and f"scale-in is paused: {expected}" in cluster.scaler.notes
 
 
 def test_scale_in_leaves_a_node_alone_once_an_operator_drains_it() -> None:

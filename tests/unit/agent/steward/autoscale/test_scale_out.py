@@ -194,7 +194,7 @@ def test_a_leader_without_quorum_or_aws_reports_why_it_cannot_scale_out() -> Non
 
 
 @pytest.mark.parametrize(
-    ("fault", "within", "words"),
+    ("fault", "within", "expected"),
     [
         ({"fault": "no capacity"}, 45, "a launch failed: We currently do not have sufficient capacity"),
         ({"fault": "no join"}, 630, "no new node has joined for 600 s"),
@@ -202,12 +202,12 @@ def test_a_leader_without_quorum_or_aws_reports_why_it_cannot_scale_out() -> Non
     ids=["capacity", "broken image"],
 )
 def test_scale_out_falls_back_to_the_next_pool_when_launches_fail(
-    fault: dict[str, Any], within: int, words: str
+    fault: dict[str, Any], within: int, expected: str
 ) -> None:
     cluster = small_and_big(**fault)
     cluster.swarm.deploy("shop", 8, cpus=1)
     assert cluster.until(lambda: cluster.sizes()["big"]) <= within
-    assert resizes(cluster) == [("small", 4), ("big", 1)] and words in cluster.said()
+    assert resizes(cluster) == [("small", 4), ("big", 1)] and expected in cluster.said()
     cluster.run(BOOT_SECONDS + 10)
     assert cluster.sizes() == {"big": 1, "small": 2} and not cluster.swarm.pending()
 

@@ -58,7 +58,7 @@ ON_CONTAINERS = {**TEMPLATE, "ContainerSpec": {"Labels": {"quorate.scale.max": "
 
 
 @pytest.mark.parametrize(
-    ("wrong", "said"),
+    ("wrong", "expected"),
     [
         (service(cpu="70"), "cpu is '70': expected a percentage from 1% to 1000%"),
         (service(min="40"), "max is '30': expected at least quorate.scale.min (40)"),
@@ -71,13 +71,13 @@ ON_CONTAINERS = {**TEMPLATE, "ContainerSpec": {"Labels": {"quorate.scale.max": "
     ],
 )
 def test_an_invalid_scale_label_is_logged_once_and_skips_only_its_own_service(
-    monkeypatch: pytest.MonkeyPatch, wrong: SwarmService, said: str
+    monkeypatch: pytest.MonkeyPatch, wrong: SwarmService, expected: str
 ) -> None:
     swarm = PlayedSwarm(monkeypatch, wrong, service("api"))
     swarm.run(120, demand=3)
     assert {name for _, name, _ in swarm.writes} == {"api"}
     (note,) = swarm.scaler.notes
-    assert note.startswith(f"service web is not scaled: its label quorate.scale.{said}")
+    assert note.startswith(f"service web is not scaled: its label quorate.scale.{expected}")
     assert swarm.said.count(note) == 1
     swarm.change({**service().spec, "TaskTemplate": wrong.template})
     assert swarm.run(120) > 1 and swarm.scaler.notes == ()
@@ -105,7 +105,7 @@ def test_scaling_waits_for_an_update_that_has_no_update_status_yet(
 
 
 @pytest.mark.parametrize(
-    ("take", "said"),
+    ("take", "expected"),
     [
         (lambda web: moved_spec(web, ["n1"], 1), "being moved"),
         (widened_spec, "being rebalanced"),
@@ -113,11 +113,11 @@ def test_scaling_waits_for_an_update_that_has_no_update_status_yet(
     ],
 )
 def test_a_service_is_not_scaled_during_a_drain_rebalance_or_login_renewal(
-    swarm: PlayedSwarm, take: Callable[[SwarmService], Any], said: str
+    swarm: PlayedSwarm, take: Callable[[SwarmService], Any], expected: str
 ) -> None:
     swarm.change(take(swarm.services["web"]))
     swarm.run(120, demand=5.4)
-    assert swarm.writes == [] and said in swarm.reason
+    assert swarm.writes == [] and expected in swarm.reason
     swarm.change(restored_spec(swarm.services["web"]))
     assert swarm.run(2) > 6
 

@@ -170,11 +170,11 @@ def test_a_new_leader_resumes_a_drain_in_progress(seed: int) -> None:
     assert cluster.swarm.tasks_on("n-w1") == 0
 
 
-@pytest.mark.parametrize("looks", range(0, 16, 2))
-def test_a_cancelled_drain_reactivates_nodes_that_are_not_yet_drained(looks: int) -> None:
-    cluster = Cluster(looks)
+@pytest.mark.parametrize("passes", range(0, 16, 2))
+def test_a_cancelled_drain_reactivates_nodes_that_are_not_yet_drained(passes: int) -> None:
+    cluster = Cluster(passes)
     cluster.ask("drain", "w1", "w2")
-    for _ in range(1 + looks):
+    for _ in range(1 + passes):
         cluster.look()
     assert cluster.request is not None
     before = cluster.answer
@@ -356,11 +356,11 @@ def test_a_rebalance_spreads_every_service_without_reducing_running_tasks(seed: 
     assert unevenness(cluster) <= 1 < before
 
 
-@pytest.mark.parametrize("looks", range(1, 20, 3))
-def test_a_new_leader_removes_the_extra_replica_of_a_cancelled_rebalance(looks: int) -> None:
-    cluster = crowded(looks)
+@pytest.mark.parametrize("passes", range(1, 20, 3))
+def test_a_new_leader_removes_the_extra_replica_of_a_cancelled_rebalance(passes: int) -> None:
+    cluster = crowded(passes)
     cluster.ask("level")
-    for _ in range(looks):
+    for _ in range(passes):
         cluster.look()
     assert cluster.request is not None
     cluster.request, cluster.memory = replace(cluster.request, cancel=True), Memory()

@@ -121,7 +121,7 @@ def test_a_pin_whose_task_does_not_start_times_out():
 
 
 @pytest.mark.parametrize(
-    ("words", "service", "reason"),
+    ("arguments", "service", "reason"),
     [
         (["unpin"], "db", "its data is available"),
         (["unpin"], "dbx", "no such service"),
@@ -132,11 +132,11 @@ def test_a_pin_whose_task_does_not_start_times_out():
         (["pin", "a1"], "db", "managersSchedulable"),
     ],
 )
-def test_a_request_that_would_abandon_data_or_cannot_work_is_refused(words, service, reason):
+def test_a_request_that_would_abandon_data_or_cannot_work_is_refused(arguments, service, reason):
     swarm = pinned_swarm()
     swarm.deploy(spec_of("pair", replicas=2))
-    assert reason in swarm.check(*words, services=(service,)).refused
-    answer = swarm.submit(*words, services=(service,))
+    assert reason in swarm.check(*arguments, services=(service,)).refused
+    answer = swarm.submit(*arguments, services=(service,))
     assert answer.state == "refused" and reason in answer.reason
     assert swarm.updates == []
 

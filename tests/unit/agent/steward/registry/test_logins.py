@@ -166,7 +166,7 @@ SINGLE = {"Replicated": {"Replicas": 1}}
 
 
 @pytest.mark.parametrize(
-    ("one", "tasks", "reason"),
+    ("subject", "tasks", "reason"),
     [
         (service(mode={"ReplicatedJob": {}}), [], "it is a job"),
         (replace(service(), spec=moved_spec(service(), ["n9"], 1)), [task(1)], "being moved"),
@@ -180,14 +180,14 @@ SINGLE = {"Replicated": {"Replicas": 1}}
     ],
 )
 def test_a_login_is_not_renewed_if_the_update_could_stop_a_task(
-    one: SwarmService, tasks: list[ServiceTask], reason: str
+    subject: SwarmService, tasks: list[ServiceTask], reason: str
 ) -> None:
-    cluster = FakeCluster([one], tasks)
+    cluster = FakeCluster([subject], tasks)
     assert cluster.at(0) == [] and reason in cluster.notes_text and "ecr" not in cluster.calls
 
 
 @pytest.mark.parametrize(
-    ("one", "tasks"),
+    ("subject", "tasks"),
     [
         (service(mode={"Global": {}}), [task(0), task(0, node="n2")]),
         (service(update="updating"), [task(1), task(2), PENDING]),
@@ -196,9 +196,9 @@ def test_a_login_is_not_renewed_if_the_update_could_stop_a_task(
     ],
     ids=["global", "a task fits nowhere", "come to ECR without a login", "a task cannot pull"],
 )
-def test_a_service_that_can_never_converge_still_gets_its_login(one: SwarmService, tasks: Any) -> None:
-    cluster = FakeCluster([one], tasks)
-    assert cluster.at(0) == [("web", "of 0")] and cluster.listed[0].spec == one.spec
+def test_a_service_that_can_never_converge_still_gets_its_login(subject: SwarmService, tasks: Any) -> None:
+    cluster = FakeCluster([subject], tasks)
+    assert cluster.at(0) == [("web", "of 0")] and cluster.listed[0].spec == subject.spec
 
 
 def test_a_renewal_replaces_moved_tasks_start_first_and_restores_update_settings() -> None:
