@@ -2,7 +2,7 @@
 
 `python -m quorate.agent.configure_engine` runs once per instance, so changed settings apply only to new
 instances. Without engine settings, the image's files are left unchanged. Docker waits for this program, so it
-imports no third-party packages.
+imports neither botocore nor the Docker SDK.
 
 Kernel parameters are only written to a file. The image's quorate-sysctl.service applies it, so the agent can
 run on hosts that share a kernel, as in the lab.
