@@ -109,6 +109,8 @@ def configure(environment: Environment, metadata: Metadata, journal: Journal) ->
             journal.info("wrote engine configuration", path=environment.engine_files / name)
     memory_bytes = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
     _write(environment.sysctl_file, sysctl_file(user_data, memory_bytes))
+    if user_data.mounts_durable_volumes:
+        _write(environment.volumes_marker, "")
     _write(environment.engine_record, "")
 
 

@@ -43,6 +43,11 @@ class Environment:
         return self.state / "sysctl.conf"
 
     @property
+    def volumes_marker(self) -> Path:
+        """The file without which the image's quorate-volumes units do not start."""
+        return self.state / "durable-volumes"
+
+    @property
     def root_certificate(self) -> Path:
         """The swarm's CA certificate, which Docker stores next to the node certificate."""
         return self.certificate.with_name("swarm-root-ca.crt")

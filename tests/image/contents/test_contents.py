@@ -122,6 +122,19 @@ def test_every_node_has_the_disk_guard(node, root):
     assert node.run("/opt/quorate/bin/python -B -c 'import quorate.agent.disk_guard.__main__'").rc == 0
 
 
+def test_the_volume_plugin_is_enabled_but_waits_for_the_key(node, root):
+    assert {"quorate-volumes.service", "quorate-volumes.socket"} <= enabled(root)
+    assert not (root / "var/lib/quorate/durable-volumes").exists()
+    assert node.run("/opt/quorate/bin/python -B -c 'import quorate.agent.volumes.__main__'").rc == 0
+    for program in ("sbin/mkfs.ext4", "sbin/e2fsck", "sbin/resize2fs", "bin/mount", "bin/umount", "bin/tar"):
+        assert node.file(f"/usr/{program}").exists
+
+
+def test_ebs_volumes_get_the_longest_io_timeout(node):
+    rule = node.file("/usr/lib/udev/rules.d/70-quorate-ebs.rules").content_string
+    assert 'ATTR{queue/io_timeout}="4294967295"' in rule
+
+
 def test_kernel_parameters_are_written_at_first_boot_and_applied_by_systemd(node, root):
     assert "quorate-sysctl.service" in enabled(root)
     assert node.file("/lib/systemd/systemd-sysctl").exists

@@ -156,7 +156,8 @@ def test_every_quorate_systemd_unit_is_sandboxed(swarm: Site) -> None:
         output = shell.run(f"systemd-analyze security --no-pager {unit} | tail -n 1")
         score = re.search(r"([0-9.]+) (OK|SAFE|MEDIUM)", output)
         # A backup is verified by a second engine, which needs namespaces and mounts.
-        limit = 6.0 if unit == "quorate-backup.service" else 2.0
+        # The volume plugin mounts for the engine, so it cannot have a mount namespace.
+        limit = 6.0 if unit in {"quorate-backup.service", "quorate-volumes.service"} else 2.0
         assert score and float(score[1]) <= limit, output
 
 

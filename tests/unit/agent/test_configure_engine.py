@@ -149,3 +149,10 @@ def test_join_reports_why_the_engine_was_not_configured(node, monkeypatch):
 
     with pytest.raises(Failed, match="read-only file system"):
         join_main._require_configured_engine(user_data, node)
+
+
+def test_the_volume_plugin_is_enabled_only_by_its_key(boot, node):
+    boot()
+    assert not node.volumes_marker.exists()
+    boot(durable_volumes="yes")
+    assert node.volumes_marker.exists()

@@ -21,6 +21,8 @@
     - quorate-rejoin.service
     - quorate-sampler.service
     - quorate-sysctl.service
+    - quorate-volumes.service
+    - quorate-volumes.socket
 
 - name: Create the directory for enabled timers
   ansible.builtin.file:
@@ -35,9 +37,9 @@
     state: link
     force: true
 
-- name: Install Python
+- name: Install Python and the tools that the agent runs
   ansible.builtin.apt:
-    name: [python3, python3-venv, iproute2]
+    name: [python3, python3-venv, iproute2, e2fsprogs, mount]
     install_recommends: false
     lock_timeout: 120
 
