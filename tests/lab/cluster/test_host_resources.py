@@ -80,12 +80,8 @@ def test_the_engine_resolves_every_spelling_of_a_warm_image(site):
 
 
 def test_tasks_and_volumes_survive_a_disk_that_stays_full_and_status_reports_it(site):
-    lab, worker, engine, manager = (
-        site.lab,
-        site.worker.name,
-        site.worker.docker_host,
-        site.manager.docker_host,
-    )
+    lab, worker = site.lab, site.worker.name
+    engine, manager = site.worker.docker_host, site.manager.docker_host
     on_host(lab, worker, "docker image prune --all --force")
     services = {
         "web": ("--stop-signal=KILL", "sleep 1000"),
@@ -99,11 +95,19 @@ def test_tasks_and_volumes_survive_a_disk_that_stays_full_and_status_reports_it(
     def tasks():
         return {task["ID"]: task["Status"]["State"] for task in engine_api.ask(manager, "/tasks")}
 
-    eventually(lambda: sorted(tasks().values()) == ["complete", "complete", "ready", "running"])
+    def tasks_have_settled():
+        states = sorted(tasks().values())
+        assert states == ["complete", "complete", "ready", "running"], docker(
+            manager, "service", "ps", "--no-trunc", *services
+        )
+        return True
+
+    eventually(tasks_have_settled, 120, pause=1)
     before = tasks()
     docker(engine, "pull", unused := lab.image("unused"))
     docker(engine, "tag", unused, "mirror.example/unused")
-    on_host(lab, worker, "fallocate -l 26M /var/lib/docker/volumes/data/_data/large")
+    free_kib = int(on_host(lab, worker, "df --output=avail -k /var/lib/docker | tail -n 1"))
+    on_host(lab, worker, f"fallocate -l {free_kib - 1024}K /var/lib/docker/volumes/data/_data/large")
 
     result = run_disk_guard(lab, worker)
 
