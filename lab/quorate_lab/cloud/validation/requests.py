@@ -76,6 +76,9 @@ def _check(operation: Any, protocol: str, parts: Any) -> str:
         return ""
     try:
         parameters = PROTOCOL_PARSERS[protocol](operation).parse(parts)
+        for name, member in operation.input_shape.members.items():
+            if member.serialization.get("location") == "querystring" and parameters.get(name) == []:
+                del parameters[name]  # moto parses an absent list as an empty one.
         return "; ".join(violations(operation, parameters, is_form=protocol in {"ec2", "query"}))
     except (RequestParserError, AttributeError, TypeError, ValueError) as error:
         return f"{operation.name} has a parameter of the wrong type ({type(error).__name__})"

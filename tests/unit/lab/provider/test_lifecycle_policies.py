@@ -38,6 +38,7 @@ def test_a_policy_is_created_validated_updated_and_deleted(make, role):
             make(POLICY, **invalid)
     policy = make(POLICY, **policy_inputs(role, tags={"a": "1"}))
     assert make.unchanged(POLICY, policy)
+    assert make.provider.find(POLICY, policy.inputs, "token") == [policy.id]
 
     policy = make.update(POLICY, policy, **policy_inputs(role, hours=1, retain={"count": 3}, tags={"b": "2"}))
 
