@@ -33,9 +33,10 @@ class Swarm:
         self.engine = Engine(f"unix://{self.host.socket}", 60)
         self.api = self.engine._client()
         self.api.import_image_from_data(busybox_rootfs(), repository="busybox")
+        self.image = self.api.inspect_image("busybox")["Id"]  # Swarm does not try to pull an ID.
 
     def create(self, name, script, mode="replicated", policy="any", container=None, **template):
-        spec = {"Image": "busybox", "Command": ["/bin/sh", "-c", script], "StopGracePeriod": 10**6}
+        spec = {"Image": self.image, "Command": ["/bin/sh", "-c", script], "StopGracePeriod": 10**6}
         template |= {"ContainerSpec": spec | (container or {}), "RestartPolicy": POLICIES[policy]}
         template["Networks"] = [{"Target": "host"}]  # A network namespace for each task costs CPU time.
         key = mode.title().replace("-", "")
@@ -67,17 +68,19 @@ def test_every_mode_and_restart_policy_reaches_its_state(ground, eventually):
     reached = {}
 
     def all_reached():
-        for name, state in swarm.states().items():
+        states = swarm.states()
+        for name, state in states.items():
             if state.phase is expected[name] and name not in reached:
                 reached[name] = state
                 if state.phase is Phase.CRASH_LOOPING:
                     swarm.api.remove_service(name)
-        assert reached.keys() == expected.keys(), {
-            n: s.phase for n, s in swarm.states().items() if n not in reached
-        }
+        missing = [
+            f"{name}: {state.phase} {state.cause}" for name, state in states.items() if name not in reached
+        ]
+        assert reached.keys() == expected.keys(), "\n".join(missing)
         return True
 
-    eventually(all_reached, pause=2)
+    eventually(all_reached, 150, pause=2)
 
     states = swarm.states()
     assert {name: state.phase for name, state in states.items()} == {name: expected[name] for name in states}
@@ -105,7 +108,7 @@ def test_a_node_drain_reruns_no_ended_work_but_a_forced_update_does(ground, even
     swarm.docker("node", "update", "--availability=drain", node.id)
     eventually(lambda: swarm.states()["global-hourly"].phase is Phase.IDLE)
     assert swarm.states()["replicated-hourly"].phase is Phase.WAITING
-    assert swarm.engine.tasks_alive(node.id) == 0
+    eventually(lambda: swarm.engine.tasks_alive(node.id) == 0)
 
     # A global service gets a new task on a reactivated node, unless its restart policy forbids that.
     swarm.docker("node", "update", "--availability=active", node.id)

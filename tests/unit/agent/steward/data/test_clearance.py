@@ -134,7 +134,9 @@ def test_a_former_manager_with_data_is_not_drained(inventory, drained, begun):
     labels = right_labels(whole((1, 1, 1)).hosts["b1"], schedulable=True)
     paused = {"availability": "pause", "labels": labels | {LABEL_DRAIN_UNTIL: "900"}}
     found = snapshot(inventory, hosts={"b1": WAITING | DEMOTED | (paused if begun else {})})
-    assert (actions.Drain("n-b1") in decide(found, Memory()).actions) == drained
+    assert (actions.Drain("n-b1") in decide(replace(found, requests=Requests()), Memory()).actions) == drained
+    # While the table is unreadable, a replacement may be waiting for this node's services.
+    assert actions.Drain("n-b1") not in decide(replace(found, requests=None), Memory()).actions
 
 
 def test_a_responsive_manager_needs_clearance_even_if_ec2_omits_it():
