@@ -12,6 +12,7 @@ config:
   aws:endpoints:
     - acm: http://127.0.0.1:4615
       autoscaling: http://127.0.0.1:4615
+      dlm: http://127.0.0.1:4615
       dynamodb: http://127.0.0.1:4615
       ec2: http://127.0.0.1:4615
       efs: http://127.0.0.1:4615

@@ -301,3 +301,9 @@ config:
       Ships container and agent logs to CloudWatch Logs. Applies to new nodes only. It must be true, false or an
       object {retention, containers}.
     default: false
+  durableVolumes:
+    description: >-
+      Enables the volume driver quorate-ebs on new nodes: EBS volumes that follow their task and get scheduled
+      snapshots. Volumes, snapshots and their key outlive the stack. It cannot be disabled while volumes exist. It
+      must be true, false or an object {key, retention}.
+    default: false

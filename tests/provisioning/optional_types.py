@@ -18,6 +18,7 @@ def with_every_type(boto: Callable[[str], Any]) -> dict[str, str]:
     """Create the policies that the settings refer to, and return the settings in `Stack`'s format."""
     return {
         "quorate__backup": "true",
+        "quorate__durableVolumes": "true",
         "quorate__efs": "true",
         "quorate__flowLogs": "cloudwatch",
         "quorate__ingress": json.dumps(

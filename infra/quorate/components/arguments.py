@@ -137,6 +137,13 @@ class MonitoringArgs(TypedDict, total=False):
     topic: Input[str]
 
 
+class DurableVolumesArgs(TypedDict, total=False):
+    """The key of durable volumes, and the retention of their snapshots."""
+
+    key: Input[str]
+    retention: str
+
+
 class ClusterArgs(TypedDict, total=False):
     """A cluster. `zones` and `image` are required unless a `Settings` object provides them."""
 
@@ -184,3 +191,4 @@ class ClusterArgs(TypedDict, total=False):
     backup: bool | BackupArgs
     monitoring: bool | MonitoringArgs
     logs: bool | LogArgs
+    durable_volumes: bool | DurableVolumesArgs

@@ -13,6 +13,7 @@ from quorate.components.compute.auto_scaling import GroupDependencies
 from quorate.components.compute.managers import Managers
 from quorate.components.compute.workers import Workers
 from quorate.components.destroy_commands import destroy_commands
+from quorate.components.durable_volumes import DurableVolumes
 from quorate.components.dynamodb import TableAndToken
 from quorate.components.efs import SharedFileSystem
 from quorate.components.iam import policies
@@ -168,6 +169,16 @@ class Cluster(pulumi.ComponentResource):
                 manager_role=identity.manager_profile.role,
                 opts=child(self),
             )
+        volumes = None
+        if settings.durable_volumes:
+            volumes = DurableVolumes(
+                naming.logical("durable-volumes"),
+                keys=settings.durable_volumes,
+                settings=settings,
+                arns=Arns(naming, region),
+                manager_role=identity.manager_profile.role,
+                opts=child(self),
+            )
         target_groups = declare_target_groups(self, settings, ids, naming)
         table_and_token = TableAndToken(
             naming.logical("rendezvous"),
@@ -176,6 +187,7 @@ class Cluster(pulumi.ComponentResource):
             slots=manager_slots,
             token_key=identity.token_key,
             backup=backups.config if backups else None,
+            volumes=volumes.config if volumes else None,
             listeners=planned_listeners(target_groups, settings, ids, naming),
             naming=naming,
             opts=child(self),
@@ -216,8 +228,11 @@ class Cluster(pulumi.ComponentResource):
                 pools=bool(settings.workers),
                 protect=settings.protect,
                 namespace=checked.namespace,
+                volumes=volumes is not None,
             ),
         }
+        if volumes is not None:
+            self.exports["durableVolumes"] = volumes.exports
         if files is not None:
             self.exports["efs"] = files.exports
         if settings.ingress:

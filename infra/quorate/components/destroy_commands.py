@@ -12,12 +12,19 @@ from __future__ import annotations
 
 from quorate.components.naming import Naming
 from quorate.contract.cluster_names import TAG_CLUSTER, TERMINATION_HOOK
+from quorate.contract.durable_volumes import TAG_DATA_OF, TAG_VOLUME
 from quorate.contract.items import CLAIM_ITEM, DISSOLVE_ITEM, ITEM_KEY
 from quorate.settings.problems import is_configuration
 
 
 def destroy_commands(
-    naming: Naming, region: str, *, pools: bool, protect: bool, namespace: str = "quorate"
+    naming: Naming,
+    region: str,
+    *,
+    pools: bool,
+    protect: bool,
+    namespace: str = "quorate",
+    volumes: bool = False,
 ) -> str:
     """Return the commands, each preceded by a comment that explains when to run it.
 
@@ -33,11 +40,26 @@ def destroy_commands(
             _ask_to_dissolve(naming, region),
             *lines,
         ]
+    if volumes:
+        lines += [
+            "# Durable volumes, their snapshots and their KMS key remain, and are billed. To list them:",
+            *_list_remaining(naming, region),
+        ]
     if protect:
         configured = is_configuration(namespace)
         step = f"pulumi config set {namespace}:protect false &&" if configured else "pass protect=False, then"
         lines = [f"# The stack is protected. Before pulumi destroy: {step} pulumi up", *lines]
     return "\n".join(lines)
+
+
+def _list_remaining(naming: Naming, region: str) -> list[str]:
+    owned = f"--region {region} --filters Name=tag:{TAG_DATA_OF},Values={naming.cluster} --output text"
+    name = f'Tags[?Key==`"{TAG_VOLUME}"`].Value | [0]'
+    return [
+        f"aws ec2 describe-volumes {owned} --query 'Volumes[].[VolumeId, {name}, Size, KmsKeyId]'",
+        f"aws ec2 describe-snapshots {owned} --owner-ids self "
+        f"--query 'Snapshots[].[SnapshotId, {name}, StartTime, KmsKeyId]'",
+    ]
 
 
 def _ask_to_dissolve(naming: Naming, region: str) -> str:

@@ -12,6 +12,7 @@ from pulumi_aws import dynamodb, kms, ssm
 from quorate.components.compute import user_data as documents
 from quorate.components.naming import Naming, named_child
 from quorate.contract.backups import BACKUP_CONFIG_ITEM, BackupConfig
+from quorate.contract.durable_volumes import DurableVolumesConfig
 from quorate.contract.items import DOCUMENT, ITEM_KEY
 from quorate.contract.listeners import PlannedListener
 from quorate.contract.node_reports import EXPIRES
@@ -39,6 +40,7 @@ class TableAndToken(pulumi.ComponentResource):
         naming: Naming,
         opts: pulumi.ResourceOptions | None = None,
         backup: pulumi.Output[BackupConfig] | None = None,
+        volumes: pulumi.Output[DurableVolumesConfig] | None = None,
     ) -> None:
         super().__init__("quorate:components:Rendezvous", name, None, opts)
         self.table = dynamodb.Table(
@@ -61,8 +63,8 @@ class TableAndToken(pulumi.ComponentResource):
             f"{name}-plan",
             table_name=self.table.name,
             hash_key=ITEM_KEY,
-            item=pulumi.Output.all(plan, backup).apply(
-                lambda known: write_plan(replace(known[0], backup=known[1]))
+            item=pulumi.Output.all(plan, backup, volumes).apply(
+                lambda known: write_plan(replace(known[0], backup=known[1], durable_volumes=known[2]))
             ),
             opts=named_child(self),
         )

@@ -11,6 +11,7 @@ from typing import Any
 from quorate.components.iam import policies
 from quorate.components.iam.arns import Arns
 from quorate.components.iam.backup_policies import BackupBucket, manager_backup_policy, recovery_policy
+from quorate.components.iam.volume_policies import manager_volume_policy, snapshot_policy
 from quorate.components.naming import Naming
 from quorate.components.vpc.flow_logs import delivery_policy
 from quorate.resources import source_checkout
@@ -25,6 +26,7 @@ FEATURES: dict[str, tuple[dict[str, Any], dict[str, Any]]] = {
     "`access: session-manager`": ({}, SESSIONS),
     "`autoscale`": ({}, {"workers": [POOL | {"autoscale": True}]}),
     "`backup`": ({}, {"backup": True}),
+    "`durableVolumes`": ({}, {"durableVolumes": True}),
     "`ecr`": ({}, {"ecr": True}),
     "`efs`": ({}, {"efs": True}),
     "`ingress`": ({}, {"ingress": [{"name": "web", "port": 80}]}),
@@ -49,6 +51,7 @@ def _boundary(settings: Settings) -> list[str]:
         policies.manager_policy(policies.RoleInputs(ARNS, settings, "key")),
         *_worker(settings),
         *delivery,
+        *([manager_volume_policy(ARNS), snapshot_policy(ARNS)] if settings.durable_volumes else []),
         *([manager_backup_policy(ARNS, settings, BUCKET)] if settings.backup else []),
     ]
 

@@ -159,8 +159,10 @@ class Answers(Mocks):
                 outputs |= {"prefixListId": f"pl-{args.name}"}
             case "LoadBalancer":
                 outputs |= {"arn": f"arn:of:{args.name}", "dnsName": f"{args.name}.example", "zoneId": "Z1"}
-            case "InstanceProfile" | "Role" | "TargetGroup":
+            case "InstanceProfile" | "Policy" | "TargetGroup":
                 outputs |= {"arn": f"arn:of:{kind}/{args.inputs['name']}"}
+            case "Role":
+                outputs |= {"arn": f"arn:of:{kind}/{args.inputs['name']}", "uniqueId": "AROAEXAMPLE"}
         return f"{kind}/{args.name}", outputs
 
 

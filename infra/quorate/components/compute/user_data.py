@@ -58,6 +58,7 @@ def user_data(
         agent_log_group=naming.log_group(role) if logs else UNSET,
         container_log_group=naming.log_group(CONTAINER_LOGS) if logs and logs.containers else UNSET,
         sysctls=format_sysctls(keys.sysctls if keys else {}) or UNSET,
+        durable_volumes="yes" if settings.durable_volumes else "no",
     )
 
 

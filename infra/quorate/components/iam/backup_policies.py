@@ -9,7 +9,15 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from quorate.components.iam.arns import Arns
-from quorate.components.iam.statements import PolicyStatement, allow, allow_items, policy_document
+from quorate.components.iam.statements import (
+    OWN_INSTANCE,
+    READS,
+    PolicyStatement,
+    allow,
+    allow_items,
+    policy_document,
+)
+from quorate.components.iam.volume_policies import volume_recovery
 from quorate.contract.backups import BACKUP_REQUEST_ITEM, BACKUP_STATUS_ITEM, MANIFESTS
 from quorate.contract.cluster_names import SLOT_PREFIX, TAG_CLUSTER, TAG_PREFIX
 from quorate.contract.items import (
@@ -25,8 +33,6 @@ from quorate.contract.recovery import RECOVER_ITEM, SURVIVOR_PREFIX
 from quorate.contract.restore import REJOIN_PREFIX, RESTORE_PROGRESS_ITEM, RESTORE_REQUEST_ITEM
 from quorate.settings import Settings
 
-OWN_INSTANCE = "${ec2:SourceInstanceARN}"
-READS = ("dynamodb:BatchGetItem", "dynamodb:GetItem")
 TAGGING = ("s3:GetObjectTagging", "s3:PutObjectTagging")
 
 
@@ -82,7 +88,7 @@ def operator_backups(arns: Arns, bucket: BackupBucket | None) -> list[PolicyStat
 
 
 def recovery_policy(arns: Arns, settings: Settings, bucket: BackupBucket | None = None) -> str:
-    """Return the policy for `quorate cluster restore` and `quorate cluster recover`."""
+    """Return the policy for `restore`, `recover`, `volume delete` and `volume adopt`."""
     requests = [RESTORE_REQUEST_ITEM, RECOVER_ITEM, REQUEST_ITEM]
     state = [PLAN_ITEM, CLAIM_ITEM, INVENTORY_ITEM, REPORT_ITEM, f"{NODE_REPORT}*", f"{SURVIVOR_PREFIX}*"]
     managers = {
@@ -107,6 +113,7 @@ def recovery_policy(arns: Arns, settings: Settings, bucket: BackupBucket | None 
                 StringEquals={f"autoscaling:ResourceTag/{TAG_CLUSTER}": arns.naming.cluster},
             ),
             *(_read(arns, settings, bucket) if bucket else []),
+            *volume_recovery(arns, settings),
             # These actions do not support resource-level permissions.
             allow(
                 "Look",

@@ -28,6 +28,7 @@ from quorate.components.iam.statements import (
     merge_items,
     policy_document,
 )
+from quorate.components.iam.volume_policies import manager_volume_items, node_volume_items, operator_volumes
 from quorate.contract.cluster_names import SLOT_PREFIX, TAG_CLUSTER
 from quorate.contract.events import EVENTS_PREFIX
 from quorate.contract.items import (
@@ -155,6 +156,7 @@ def manager_policy(inputs: RoleInputs) -> str:
         _groups(arns, "EndRetained", ["autoscaling:TerminateInstanceInAutoScalingGroup"], [slots]),
         *_pool_sizing(arns),
         *manager_recovery(arns),
+        *manager_volume_items(arns, inputs.settings),
         *(_pulls(arns) if inputs.settings.ecr else []),
         *manager_ingress(arns, inputs.settings),
         *manager_monitoring(arns, inputs.settings),
@@ -172,36 +174,36 @@ def operator_policy(arns: Arns, settings: Settings, bucket: BackupBucket | None 
     matches = (IMAGE_PARAMETER.fullmatch(settings.image_for(role)) for role in ("manager", "worker"))
     parameters = sorted({arns.parameter(match[1]) for match in matches if match})
     image = [allow("ReadImage", ["ssm:GetParameters"], parameters)] if parameters else []
-    return policy_document(
-        [
-            _items(
-                arns,
-                "ReadAnswers",
-                ["dynamodb:BatchGetItem", "dynamodb:GetItem"],
-                [
-                    *REQUEST_ITEMS,
-                    ANSWER_ITEM,
-                    FORECAST_ITEM,
-                    INVENTORY_ITEM,
-                    PLAN_ITEM,
-                    REPORT_ITEM,
-                    ROLL_ITEM,
-                    f"{NODE_REPORT}*",
-                ],
-            ),
-            _items(arns, "Ask", ["dynamodb:PutItem"], [*REQUEST_ITEMS, ROLL_ITEM]),
-            _items(arns, "Withdraw", ["dynamodb:DeleteItem"], [REQUEST_ITEM, CHECK_ITEM, ROLL_ITEM]),
-            _groups(arns, "Scale", SCALING, [arns.naming.pool_group("*")]),
-            _items(arns, "Hold", ["dynamodb:GetItem", "dynamodb:PutItem"], [hold_item("*")]),
-            *operator_ingress(settings),
-            *operator_backups(arns, bucket),
-            *operator_logs(arns, settings),
-            *image,
-            *operator_sessions(arns, settings),
-            # These actions do not support resource-level permissions.
-            allow("Look", OPERATOR_DESCRIBES, "*"),
-        ]
-    )
+    statements = [
+        _items(
+            arns,
+            "ReadAnswers",
+            ["dynamodb:BatchGetItem", "dynamodb:GetItem"],
+            [
+                *REQUEST_ITEMS,
+                ANSWER_ITEM,
+                FORECAST_ITEM,
+                INVENTORY_ITEM,
+                PLAN_ITEM,
+                REPORT_ITEM,
+                ROLL_ITEM,
+                f"{NODE_REPORT}*",
+            ],
+        ),
+        _items(arns, "Ask", ["dynamodb:PutItem"], [*REQUEST_ITEMS, ROLL_ITEM]),
+        _items(arns, "Withdraw", ["dynamodb:DeleteItem"], [REQUEST_ITEM, CHECK_ITEM, ROLL_ITEM]),
+        _groups(arns, "Scale", SCALING, [arns.naming.pool_group("*")]),
+        _items(arns, "Hold", ["dynamodb:GetItem", "dynamodb:PutItem"], [hold_item("*")]),
+        *operator_ingress(settings),
+        *operator_backups(arns, bucket),
+        *operator_logs(arns, settings),
+        *operator_volumes(arns, settings),
+        *image,
+        *operator_sessions(arns, settings),
+        # These actions do not support resource-level permissions.
+        allow("Look", OPERATOR_DESCRIBES, "*"),
+    ]
+    return policy_document(merge_items(statements, arns.table))
 
 
 def _every_node(inputs: RoleInputs) -> list[PolicyStatement]:
@@ -209,6 +211,7 @@ def _every_node(inputs: RoleInputs) -> list[PolicyStatement]:
     return [
         _items(inputs.arns, "ReportFailure", ["dynamodb:PutItem"], [OWN_REPORT]),
         *node_sessions(inputs.settings),
+        *node_volume_items(inputs.arns, inputs.settings),
     ]
 
 

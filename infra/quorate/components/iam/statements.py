@@ -7,6 +7,8 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 PolicyStatement = dict[str, Any]
+OWN_INSTANCE = "${ec2:SourceInstanceARN}"
+READS = ("dynamodb:BatchGetItem", "dynamodb:GetItem")
 
 
 def allow(
@@ -31,7 +33,7 @@ def allow_items(sid: str, actions: Sequence[str], table: str, keys: Sequence[str
 
 
 def merge_items(statements: Sequence[PolicyStatement], table: str) -> list[PolicyStatement]:
-    """Merge the `allow_items` statements into one per action, which saves space in a role's policies."""
+    """Merge the `allow_items` statements into one per action, which saves space in a policy."""
     keys: dict[str, set[str]] = {}
     for statement in statements:
         for action in statement["Action"] if statement["Resource"] == table else ():

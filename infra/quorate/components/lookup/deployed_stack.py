@@ -14,6 +14,7 @@ import pulumi_aws as aws
 from quorate.components.lookup.invokes import invoke_aws, invoke_options, is_absent
 from quorate.components.lookup.records import stack_records
 from quorate.contract.cluster_names import ClusterNames
+from quorate.contract.durable_volumes import VOLUMES_ITEM, VolumeRegistry
 from quorate.contract.items import DOCUMENT, ITEM_KEY, PLAN_ITEM, REPORT_ITEM
 from quorate.contract.plan import Plan, read_plan
 from quorate.contract.reports import Report
@@ -49,7 +50,7 @@ def read_deployed_stack(cluster: str) -> DeployedStack:
     )
     plan = _read_plan(cluster)
     if plan is None:
-        return known
+        return replace(known, volumes=_read_volumes(cluster)) if "durableVolumes" in outputs else known
     report, planned = _read_report(cluster), {slot.name: slot.zone for slot in plan.slots}
     members = (
         {manager.slot: ZoneId(manager.zone) for manager in report.managers if manager.slot}
@@ -76,6 +77,7 @@ def read_deployed_stack(cluster: str) -> DeployedStack:
         zones=tuple(sorted({*known.zones, *plan.zones})),
         managers_schedulable=plan.managers_schedulable,
         ingress_network=deployed_ingress(report),
+        volumes=_read_volumes(cluster) if plan.durable_volumes else None,
     )
 
 
@@ -100,6 +102,11 @@ def _read_plan(cluster: str) -> Plan | None:
     except QuorateError as error:
         pulumi.log.warn(f"{error}; using the previous stack outputs. `pulumi up --refresh` restores the plan")
         return None
+
+
+def _read_volumes(cluster: str) -> VolumeRegistry | None:
+    document = _read_document(cluster, VOLUMES_ITEM)
+    return VolumeRegistry.from_json(document) if document else None
 
 
 def _read_report(cluster: str) -> Report | None:

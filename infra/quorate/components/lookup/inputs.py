@@ -20,7 +20,9 @@ from quorate.settings import Problem, Region, SettingsRefused
 IMAGES = "image|worker_image"
 PLACEHOLDERS = {
     IMAGES: "ami-{number:017}",
-    r"image_keys\[\d+]": "arn:{region.partition}:kms:{region.name}:{region.account}:key/{number:036}",
+    r"image_keys\[\d+]|durable_volumes\.key": (
+        "arn:{region.partition}:kms:{region.name}:{region.account}:key/{number:036}"
+    ),
     r"permissions_boundary|(manager|workers\[\d+]\.worker)_policies\[\d+]": (
         "arn:{region.partition}:iam::{region.account}:policy/unknown-{number}"
     ),

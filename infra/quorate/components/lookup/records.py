@@ -22,7 +22,7 @@ OWN_OUTPUTS = "pulumi:pulumi:readStackOutputs"
 """A built-in function of the Pulumi engine (pkg/resource/deploy/builtins.go)."""
 OUTPUT_PREFIX = "quorate_cluster_"
 RECORDED = (
-    *("cluster", "region", "zones", "layout", "groups", "efs", "ingress"),
+    *("cluster", "region", "zones", "layout", "groups", "efs", "ingress", "durableVolumes"),
     *("vpc", "vpcCidr", "existingVpc", "subnets"),
 )
 

@@ -48,6 +48,7 @@ from quorate.settings.parsing import KEYS, NAMESPACE, parse_arguments
 from quorate.settings.preflight.check_ingress_network import ingress_network_warnings
 from quorate.settings.preflight.vpc_facts import VpcFacts
 from quorate.settings.problems import argument_namespace
+from quorate.settings.validation.durable_volumes import check_no_volumes_remain, check_volume_key
 from quorate.settings.validation.region import check_alarm_topic
 
 UNVERSIONED = re.compile(r"resolve:ssm:([^:]+)")
@@ -152,8 +153,11 @@ def _guard(settings: Settings, region: Region, namespace: str) -> DeployedStack:
     check_policies(settings, region, namespace)
     check_image_keys(settings, region, namespace)
     check_alarm_topic(settings, region, namespace)
+    check_volume_key(settings, region, namespace)
     deployed = read_deployed_stack(settings.cluster)
     check_names(deployed, settings.cluster, region.name, namespace)
+    if not settings.durable_volumes:
+        check_no_volumes_remain(deployed.volumes, namespace)
     for line in check_changes(settings, deployed, namespace):
         pulumi.log.info(line)
     for line in (

@@ -94,6 +94,8 @@ class CreatedResources:
             ),
             "aws:route53/record:Record": lambda inputs: find_record(client("route53"), inputs),
             "aws:iam/role:Role": self._role,
+            "aws:iam/policy:Policy": self._managed_policy,
+            "aws:dlm/lifecyclePolicy:LifecyclePolicy": self._lifecycle_policy,
             "aws:iam/rolePolicy:RolePolicy": self._role_policy,
             "aws:iam/rolePolicyAttachment:RolePolicyAttachment": self._attachment,
             "aws:iam/instanceProfile:InstanceProfile": self._profile,
@@ -224,6 +226,16 @@ class CreatedResources:
 
     def _role(self, inputs: Mapping[str, Any]) -> list[str]:
         return [self._client("iam").get_role(RoleName=inputs["name"])["Role"]["RoleName"]]
+
+    def _managed_policy(self, inputs: Mapping[str, Any]) -> list[str]:
+        found = self._client("iam").list_policies(Scope="Local")["Policies"]
+        return [policy["Arn"] for policy in found if policy["PolicyName"] == inputs["name"]]
+
+    def _lifecycle_policy(self, inputs: Mapping[str, Any]) -> list[str]:
+        targets = [f"{key}={value}" for key, value in inputs["policyDetails"]["targetTags"].items()]
+        dlm = self._client("dlm")
+        found = dlm.get_lifecycle_policies(ResourceTypes=["VOLUME"], TargetTags=targets)["Policies"]
+        return [policy["PolicyId"] for policy in found if policy.get("Description") == inputs["description"]]
 
     def _role_policy(self, inputs: Mapping[str, Any]) -> list[str]:
         role, name = inputs["role"], inputs["name"]

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
+from quorate.contract.durable_volumes import VolumeRegistry
 from quorate.contract.reports import ReportedIngress
 from quorate.contract.zone_types import ZoneId
 from quorate.errors import Refused, UsageError
@@ -50,6 +51,8 @@ class DeployedStack:
     managers_schedulable: bool | None = None
     ingress_network: ReportedIngress | None = None
     """None if the cluster does not exist yet."""
+    volumes: VolumeRegistry | None = None
+    """None without `durableVolumes`, and until the leader has written the registry."""
 
 
 class ExposureRefused(UsageError):

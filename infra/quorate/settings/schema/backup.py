@@ -17,7 +17,7 @@ def _interval_seconds(text: str) -> int:
     return int(parse_duration(text, 300, 7 * DAY, whole=True))
 
 
-def _retention_days(text: str) -> int:
+def parse_retention_days(text: str) -> int:
     days, rest = divmod(parse_duration(text, DAY, 3650 * DAY), DAY)
     if rest:
         raise ValueError("not whole days")
@@ -29,8 +29,8 @@ def _check_interval(text: str) -> str:
     return text
 
 
-def _check_retention(text: str) -> str:
-    _retention_days(text)
+def check_retention(text: str) -> str:
+    parse_retention_days(text)
     return text
 
 
@@ -47,7 +47,7 @@ class BackupKeys(BaseModel):
     ] = "1h"
     retention: Annotated[
         Text,
-        AfterValidator(_check_retention),
+        AfterValidator(check_retention),
         Field(description="The age at which backups expire. The newest three never expire."),
         Bound("must be whole days from 1d to 3650d", "S3 expires objects once a day"),
     ] = "14d"
@@ -65,7 +65,7 @@ class BackupKeys(BaseModel):
 
     @property
     def retention_days(self) -> int:
-        return _retention_days(self.retention)
+        return parse_retention_days(self.retention)
 
 
 BackupSetting = Annotated[

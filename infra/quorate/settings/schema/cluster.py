@@ -20,6 +20,7 @@ from quorate.layout import Goal, Spread, best_spread
 from quorate.settings.schema.access import Access, AccessSetting, SessionKeySetting, SessionLogSetting
 from quorate.settings.schema.backup import BackupSetting
 from quorate.settings.schema.disks import A_DISK, Disk
+from quorate.settings.schema.durable_volumes import DurableVolumesSetting
 from quorate.settings.schema.egress import (
     BucketName,
     EndpointServices,
@@ -30,6 +31,7 @@ from quorate.settings.schema.egress import (
 from quorate.settings.schema.engine import EngineKeys, RegistryKeys
 from quorate.settings.schema.fields import (
     A_TYPE,
+    KEY_ARN,
     KEY_MODEL,
     ZONE_ID,
     Bound,
@@ -59,7 +61,7 @@ LONGEST_CLUSTER = 56
 SHORTEST_DRAIN, LONGEST_DRAIN = 60, 86_400  # seconds
 CLUSTER = re.compile(rf"(?!(?i:aws|ssm|sg-))[A-Za-z][A-Za-z0-9_-]{{1,{LONGEST_CLUSTER - 1}}}")
 IMAGE = r"^(ami-([0-9a-f]{8}|[0-9a-f]{17})|resolve:ssm:[A-Za-z0-9_./-]+(:[A-Za-z0-9_.-]+)?)$"
-IMAGE_KEY = r"^arn:aws[a-z-]*:kms:[a-z0-9-]+:[0-9]{12}:key/([0-9a-f-]{36}|mrk-[0-9a-f]{32})$"
+IMAGE_KEY = KEY_ARN
 TAG_TEXT = re.compile(r"[\w .:/=+@-]*")
 
 
@@ -425,6 +427,7 @@ class Settings(BaseModel):
     backup: BackupSetting = None
     monitoring: MonitoringSetting = None
     logs: LogsSetting = None
+    durable_volumes: DurableVolumesSetting = None
 
     def image_for(self, role: str) -> str:
         """Return the image for `role`, which is manager or worker."""

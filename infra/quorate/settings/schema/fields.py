@@ -12,6 +12,7 @@ from pydantic.alias_generators import to_camel
 from quorate.contract.zone_types import ZoneId
 
 ZONE_ID = re.compile(r"[a-z]+[0-9]+-az([1-7])")
+KEY_ARN = r"^arn:aws[a-z-]*:kms:[a-z0-9-]+:[0-9]{12}:key/([0-9a-f-]{36}|mrk-[0-9a-f]{32})$"
 INSTANCE_TYPE = r"^[a-z][a-z0-9-]*\.[a-z0-9-]+$"
 
 KEY_MODEL = ConfigDict(frozen=True, extra="forbid", alias_generator=to_camel, validate_by_name=True)

@@ -22,6 +22,7 @@ from quorate.settings.schema.logs import log_problems
 from quorate.settings.schema.pools import Pool
 from quorate.settings.schema.sysctls import sysctl_problems
 from quorate.settings.validation.autoscale import autoscale_problems
+from quorate.settings.validation.durable_volumes import durable_volume_problems
 from quorate.settings.validation.ingress import LISTENER_RULES
 
 RACKS_PER_ZONE = 7
@@ -248,6 +249,7 @@ RULES: tuple[Callable[[Settings], Iterator[Problem]], ...] = (
     _pools,
     _zones_of_pools,
     autoscale_problems,
+    durable_volume_problems,
     *LISTENER_RULES,
     _architecture,
     _engines,

@@ -56,6 +56,7 @@ EVERY_FEATURE = {
     "sessionKey": existing.kms_key,
     "efs": True,
     "pinVolumes": True,
+    "durableVolumes": True,
     "ecr": True,
     "backup": {"restoreFrom": existing.bucket},
     "monitoring": {"emails": ["ops@example.com"]},
@@ -115,6 +116,10 @@ CHANGES = {
     "sessions": Change({"sessionLog": SESSION_LOG, "sessionKey": existing.kms_key}),
     "drainSeconds": Change({"drainSeconds": 1800}),
     "pinVolumes": Change({"pinVolumes": True}),
+    "durableVolumes": Change({"durableVolumes": True}),
+    "durableVolumes-settings": Change(
+        {"durableVolumes": {"key": existing.kms_key, "retention": "7d"}}, {"durableVolumes": True}
+    ),
     "ecr": Change({"ecr": True}),
     "efs": Change({"efs": True}),
     "backup": Change({"backup": True}),

@@ -1,0 +1,95 @@
+"""What `durableVolumes` declares and refuses. provisioned/test_volume_permissions.py tries the policies."""
+
+import base64
+import json
+import shlex
+from dataclasses import replace
+
+import jmespath
+import pytest
+
+from quorate.contract.durable_volumes import DurableVolume, Role, VolumeRegistry
+from quorate.contract.volume_options import VolumeOptions
+
+from .conftest import ACCOUNT, changed, run
+from .test_pin_volumes import plan_of, templates_of
+
+KEY = f"arn:aws:kms:us-east-1:{ACCOUNT}:key/{'0' * 36}"
+POOL = {"name": "general", "min": 1, "max": 1}
+
+
+def test_without_the_key_nothing_mentions_durable_volumes(deploy):
+    stack = deploy()
+    text = json.dumps([stack.outputs, [item.inputs for item in stack.custom]])
+    text += "".join(base64.b64decode(item["userData"]).decode() for item in templates_of(stack).values())
+    assert not [
+        word for word in ("urable", "grants#", "request#volume", "Volumes", "data-of") if word in text
+    ]
+
+
+def test_the_key_reaches_every_node_and_the_leader_and_outlives_the_stack(deploy):
+    stack = deploy(durableVolumes=True)
+    (key,) = [item for item in stack.custom if item.retained and "durable" in item.name]
+
+    assert key.type == "aws:kms/key:Key"
+    assert plan_of(stack)["durable_volumes"] == {"key": stack.outputs["durableVolumes"]["key"]}
+    for template in templates_of(stack).values():
+        assert json.loads(base64.b64decode(template["userData"]))["durable_volumes"] == "yes"
+
+
+def test_the_users_key_and_retention_replace_the_defaults(deploy):
+    stack = deploy(durableVolumes={"key": KEY, "retention": "3d"})
+    rules = {
+        policy.inputs["policyDetails"]["targetTags"]["quorate:snapshots"]: (
+            schedule["createRule"]["interval"],
+            schedule["retainRule"]["interval"],
+        )
+        for policy in stack.of("aws:dlm/lifecyclePolicy:LifecyclePolicy")
+        for schedule in policy.inputs["policyDetails"]["schedules"]
+    }
+
+    assert rules == {"quorate-lab/daily": (24, 3), "quorate-lab/hourly": (1, 3)}
+    assert plan_of(stack)["durable_volumes"] == {"key": KEY}
+    assert not [item for item in stack.custom if item.retained and "durable" in item.name]
+
+
+def test_the_outputs_say_what_remains_after_destroy(deploy):
+    outputs = deploy(durableVolumes=True).outputs
+    *_, comment, volumes, snapshots = outputs["destroy"].splitlines()
+    found = {"VolumeId": "v", "SnapshotId": "s", "Tags": [{"Key": "quorate:volume", "Value": "db"}]}
+
+    assert "billed" in comment and "billed" in outputs["durableVolumes"]["afterDestroy"]
+    for command, listed, expected in ((volumes, "Volumes", "v"), (snapshots, "Snapshots", "s")):
+        assert jmespath.search(shlex.split(command)[-1], {listed: [found]})[0][:2] == [expected, "db"]
+
+
+@pytest.mark.parametrize(
+    ("keys", "expected"),
+    [
+        ({"durableVolumes": {"key": "alias/data"}}, "must be a KMS key ARN"),
+        ({"durableVolumes": {"key": KEY.replace("us-east-1", "eu-west-1")}}, "in us-east-1"),
+        ({"durableVolumes": {"retention": "36h"}}, "whole days"),
+        ({"workers": [POOL | {"instanceTypes": ["t3.small", "m4.large"]}]}, "Nitro"),
+        ({"managersSchedulable": True, "managerInstanceType": "t2.medium"}, "Nitro"),
+        ({"managerPolicies": [f"arn:aws:iam::aws:policy/p{number}" for number in range(10)]}, "at most 9"),
+    ],
+)
+def test_settings_that_cannot_work_are_refused(refusal, keys, expected):
+    message, stack = refusal(**{"durableVolumes": True} | keys)
+    assert expected in message and not stack.custom
+
+
+@pytest.mark.parametrize("has_plan", [True, False])
+def test_the_key_cannot_be_disabled_while_volumes_exist(deploy, refusal, answers, has_plan):
+    before = deploy(durableVolumes=True)
+    retired = DurableVolume("key", "shop_db", "use1-az1", VolumeOptions(1), Role.RETIRED)
+    registry = VolumeRegistry(1, (retired,))
+
+    def deployed(document):
+        plan = {"plan": json.dumps(plan_of(before))} if has_plan else {}
+        return answers(outputs=before.outputs, documents={"volumes": document, **plan})
+
+    message, stack = refusal(answers=deployed(registry.to_json()))
+    assert "shop_db" in message and "volume delete" in message and not stack.custom
+    assert "invalid table item" in refusal(answers=deployed("{"))[0]
+    assert run(changed(), answers=deployed(replace(registry, volumes=()).to_json()))[1] is None
