@@ -103,3 +103,17 @@ groups:
         annotations:
           summary: A manager is running out of memory. First run `quorate cluster status`.
           runbook: docs/operations/monitoring.md#a-manager-is-low-on-memory
+      - alert: QuorateVolumeWaiting
+        expr: min by (cluster) (quorate_tasks_waiting_for_volume) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: A task is waiting for its durable volume. First run `quorate cluster status`.
+          runbook: docs/operations/monitoring.md#a-task-is-waiting-for-its-volume
+      - alert: QuorateSnapshotOverdue
+        expr: min by (cluster) (quorate_overdue_snapshots) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A durable volume's scheduled snapshot is overdue. First run `quorate cluster status`.
+          runbook: docs/operations/monitoring.md#a-snapshot-is-overdue

@@ -26,6 +26,8 @@ class Metric(StrEnum):
     WORKER_DISK_PERCENT = "WorkerDiskPercent"
     MANAGER_MEMORY_PERCENT = "ManagerMemoryPercent"
     CRASH_LOOPING_SERVICES = "CrashLoopingServices"
+    TASKS_WAITING_FOR_VOLUME = "TasksWaitingForVolume"
+    OVERDUE_SNAPSHOTS = "OverdueSnapshots"
 
     @property
     def series(self) -> str:
@@ -47,7 +49,11 @@ DESCRIPTIONS = {
     Metric.WORKER_DISK_PERCENT: "Highest percentage of disk space or inodes used on a worker",
     Metric.MANAGER_MEMORY_PERCENT: "Highest percentage of memory used on a manager",
     Metric.CRASH_LOOPING_SERVICES: "Services whose tasks keep exiting and restarting",
+    Metric.TASKS_WAITING_FOR_VOLUME: "Tasks that have waited a minute or more for a durable volume",
+    Metric.OVERDUE_SNAPSHOTS: "Durable volumes whose scheduled snapshot is overdue",
 }
+VOLUME_METRICS = frozenset({Metric.TASKS_WAITING_FOR_VOLUME, Metric.OVERDUE_SNAPSHOTS})
+"""Published only with `durableVolumes`."""
 
 
 def namespace(cluster: str) -> str:

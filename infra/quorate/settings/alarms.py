@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from quorate.contract.metrics import Metric
+from quorate.contract.metrics import VOLUME_METRICS, Metric
 from quorate.layout import Goal, tolerance
 from quorate.settings.schema.cluster import Settings
 
@@ -45,6 +45,7 @@ def alarms_of(settings: Settings) -> list[Alarm]:
         Metric.BACKUP_FAILING: bool(interval),
         Metric.BACKUP_AGE_SECONDS: bool(interval),
         Metric.WORKER_DISK_PERCENT: bool(settings.workers),
+        **dict.fromkeys(VOLUME_METRICS, bool(settings.durable_volumes)),
     }
     alarms = [
         Alarm(
@@ -145,6 +146,18 @@ def alarms_of(settings: Settings) -> list[Alarm]:
             "A manager is running out of memory",
             "monitoring.md#a-manager-is-low-on-memory",
             threshold=90,
+        ),
+        Alarm(
+            "volume-waiting",
+            Metric.TASKS_WAITING_FOR_VOLUME,
+            "A task is waiting for its durable volume",
+            "monitoring.md#a-task-is-waiting-for-its-volume",
+        ),
+        Alarm(
+            "snapshot-overdue",
+            Metric.OVERDUE_SNAPSHOTS,
+            "A durable volume's scheduled snapshot is overdue",
+            "monitoring.md#a-snapshot-is-overdue",
         ),
     ]
     return [alarm for alarm in alarms if applies.get(alarm.metric, True)]

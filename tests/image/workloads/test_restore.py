@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from quorate.contract.metrics import Metric
+from quorate.contract.metrics import VOLUME_METRICS, Metric
 from quorate.contract.port_numbers import SAMPLES_PORT
 from quorate_lab.clients import OperatorClients
 from quorate_lab.vms.engine_socket import engine_socket
@@ -25,7 +25,7 @@ def assert_metrics_are_published(cluster):
     wait(
         lambda: (
             {metric["MetricName"] for metric in cloudwatch.list_metrics(**namespace)["Metrics"]}
-            == set(Metric)
+            >= set(Metric) - VOLUME_METRICS
         )
     )
     scrape = f"import urllib.request as r; print(r.urlopen('http://127.0.0.1:{SAMPLES_PORT}/metrics').read())"

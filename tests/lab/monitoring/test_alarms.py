@@ -9,7 +9,7 @@ from urllib.request import Request, urlopen
 
 import pytest
 
-from quorate.contract.metrics import Metric
+from quorate.contract.metrics import VOLUME_METRICS, Metric
 from quorate.contract.port_numbers import SAMPLES_PORT
 from quorate_lab.provider.rows.monitoring import ALARM_FIELDS
 
@@ -133,7 +133,7 @@ def test_prometheus_scrapes_the_values_that_cloudwatch_has(site, alarms, prometh
             {series["metric"]["__name__"]: float(series["value"][1]) for series in found},
             datetime.now(UTC),
         )
-        for metric in Metric:
+        for metric in set(Metric) - VOLUME_METRICS:
             points = alarms.client.get_metric_statistics(
                 Namespace=site.outputs["monitoring"]["namespace"],
                 MetricName=metric.value,

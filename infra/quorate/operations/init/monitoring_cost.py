@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from quorate.contract.metrics import Metric
+from quorate.contract.metrics import VOLUME_METRICS, Metric
 from quorate.layout.cost import LIST_PRICES
 from quorate.settings import Settings
 from quorate.settings.alarms import alarms_of
@@ -19,6 +19,7 @@ BACKUP_METRICS = {Metric.BACKUP_AGE_SECONDS, Metric.BACKUP_FAILING}
 def monitoring_cost(settings: Settings) -> float:
     """Return the cost of the metrics, their publication, the alarms and the dashboard."""
     metrics = len(Metric) - (0 if settings.backup else len(BACKUP_METRICS)) - (0 if settings.workers else 1)
+    metrics -= 0 if settings.durable_volumes else len(VOLUME_METRICS)
     alarms = sum(
         HIGH_RESOLUTION_ALARM_USD if alarm.period_seconds % 60 else ALARM_USD for alarm in alarms_of(settings)
     )

@@ -20,7 +20,7 @@ from quorate.agent.steward.monitoring.health import LeaderPass, health_metrics
 from quorate.agent.steward.monitoring.publisher import Publisher
 from quorate.contract.backups import BACKUP_STATUS_ITEM, BackupStatus
 from quorate.contract.labels import LABEL_ZONE
-from quorate.contract.metrics import Metric
+from quorate.contract.metrics import VOLUME_METRICS, Metric
 from quorate.contract.plan import read_plan, write_plan
 from quorate.errors import Unknown
 from quorate.swarm.cloud.aws import Aws
@@ -115,7 +115,7 @@ def test_cloudwatch_and_prometheus_get_the_same_values(node, monkeypatch):
         100,
         2,
     )
-    for metric in Metric:
+    for metric in set(Metric) - VOLUME_METRICS:
         assert f'{metric.series}{{cluster="shop"}} {float(values[metric])}\n' in node.file.read()
 
 

@@ -72,3 +72,9 @@ def test_a_good_sample_does_not_reset_the_crash_loop_alarm():
     (alarm,) = [alarm for alarm in alarms_of(settings("true")) if alarm.name == "crash-loop"]
     assert (alarm.statistic, alarm.below, alarm.threshold) == ("Maximum", False, 0)
     assert (alarm.periods, alarm.period_seconds) == (1, 300)
+
+
+def test_volume_alarms_exist_only_with_durable_volumes():
+    without = set(alarms_of(settings("true")))
+    added = set(alarms_of(settings("true", durableVolumes="true"))) - without
+    assert {alarm.name for alarm in added} == {"volume-waiting", "snapshot-overdue"}

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from dataclasses import dataclass
 
+from quorate.agent.steward.volumes.report import waits_long
 from quorate.contract.labels import LABEL_ZONE
 from quorate.contract.metrics import Metric
 from quorate.contract.plan import Plan
@@ -52,6 +53,17 @@ def health_metrics(latest: LeaderPass) -> dict[Metric, float]:
         values[Metric.SERVICES_BELOW_COUNT] = latest.services_below_count
     if latest.crash_looping_services is not None:
         values[Metric.CRASH_LOOPING_SERVICES] = latest.crash_looping_services
+    return values | _volume_metrics(latest.snapshot)
+
+
+def _volume_metrics(snapshot: Snapshot) -> dict[Metric, float]:
+    if (volumes := snapshot.reported_volumes) is None:
+        return {}
+    values: dict[Metric, float] = {
+        Metric.TASKS_WAITING_FOR_VOLUME: sum(waits_long(volume, snapshot.utc) for volume in volumes)
+    }
+    if all(volume.last_snapshot is not None for volume in volumes if volume.volume_id):
+        values[Metric.OVERDUE_SNAPSHOTS] = sum(volume.overdue for volume in volumes)
     return values
 
 

@@ -9,13 +9,16 @@ import pytest
 
 from quorate.agent.journal import Journal
 from quorate.agent.steward.decide import decide
+from quorate.agent.steward.monitoring.health import LeaderPass, health_metrics
 from quorate.agent.steward.state.actions import CompleteHook, Heartbeat
 from quorate.agent.steward.state.memory import Memory
 from quorate.agent.steward.volumes import background
 from quorate.agent.steward.volumes.report import VolumeStatus
 from quorate.agent.timers import DEFAULT_TIMERS
 from quorate.contract.durable_volumes import VOLUMES_ITEM, DurableVolume, Phase, VolumeRegistry
+from quorate.contract.metrics import Metric
 from quorate.contract.plan import write_plan
+from quorate.contract.reports import ReportedVolume
 from quorate.contract.volume_options import VolumeOptions
 from quorate.contract.volume_requests import VOLUME_REQUEST_ITEM, VolumeRequest
 from quorate.swarm.cloud.errors import Denied
@@ -194,3 +197,19 @@ def test_tasks_that_are_refused_again_and_again_count_as_one_long_wait():
     world.run_until(world.host_of)
     world.run(2)
     assert world.warnings() == {}
+
+
+@pytest.mark.parametrize(
+    ("volumes", "expected"),
+    [
+        (None, (None, None)),
+        ((), (0, 0)),
+        ((ReportedVolume("db", waiting="attaching", waiting_since=41),), (0, 0)),
+        ((ReportedVolume("db", "vol-1", waiting="attaching", waiting_since=40),), (1, None)),
+        ((ReportedVolume("db", "vol-1", last_snapshot=0.0, overdue=True),), (0, 1)),
+    ],
+)
+def test_the_metrics_count_long_waits_and_overdue_snapshots_and_omit_what_is_unknown(volumes, expected):
+    snapshot = replace(snapshot_of(whole()), utc=100, reported_volumes=volumes)
+    values = health_metrics(LeaderPass(snapshot, snapshot.plan, 0, True))
+    assert (values.get(Metric.TASKS_WAITING_FOR_VOLUME), values.get(Metric.OVERDUE_SNAPSHOTS)) == expected
