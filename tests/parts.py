@@ -56,6 +56,7 @@ PARTS = {
     "image-mesh": "routing mesh, virtual IPs and encrypted overlays in VMs",
     "image-mesh-stack": "the ingress stack through the routing mesh in VMs",
     "image-storage": "an NFS volume through a drain in VMs",
+    "image-volumes": "a durable volume through NVMe hot-plug, a reboot and a resize in one VM",
     "image-one-node": "autoscaling and WordPress in one VM",
     "image-observability": "metrics, logs and events from one VM",
     "image-restore": "backup and restore in two VMs",

@@ -18,6 +18,7 @@ from quorate_lab.cloud import Cloud
 from quorate_lab.cloud.views import InstanceView
 from quorate_lab.hosts.example_images import example_rootfs
 from quorate_lab.hosts.names import Names, hostname
+from quorate_lab.hosts.units import has_durable_volumes
 from quorate_lab.outside.outside_client import OutsideClient
 from quorate_lab.pulumi_engine import Run
 from quorate_lab.vms.engine_socket import ENGINE_FILES, engine_socket
@@ -140,7 +141,10 @@ def _is_manager(view: InstanceView) -> bool:
 
 def _spec_of(view: InstanceView) -> VmSpec:
     files = ENGINE_FILES if _is_manager(view) else ENGINE_FILES | NO_STEWARD
-    return replace(boot_of("manager"), files=files, slow_clock=True, memory_mib=2048, niceness=0)
+    ports = 2 if has_durable_volumes(view.user_data) else 0
+    return replace(
+        boot_of("manager"), files=files, nvme_ports=ports, slow_clock=True, memory_mib=2048, niceness=0
+    )
 
 
 def _config(workers: int, keys: Mapping[str, object]) -> dict[str, str]:
