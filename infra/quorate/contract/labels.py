@@ -52,6 +52,8 @@ LABEL_REPLICATED = "quorate.volumes.replicated"
 
 LABEL_PIN = "quorate.pin"
 """Set on a service that is pinned to its data. Records what the pin added to the service's placement."""
+LABEL_ZONE_PIN = "quorate.zone-pin"
+"""Set on a service with durable volumes. The value is the zone to which Quorate has constrained it."""
 LABEL_HOME = "quorate.home"
 """Set on the config that stores a service's home. The value is the node label that its pin requires."""
 LABEL_HOME_RECORD = "quorate.home.record"

@@ -101,6 +101,7 @@ def deploy(arguments: argparse.Namespace) -> int:
     from quorate.operations.cluster.access.leader_engine import leader_engine
     from quorate.operations.cluster.probe_output import ProbeOutput
     from quorate.operations.deploy.deploy_stack import StackDeploy
+    from quorate.operations.deploy.durable_zones import read_volume_facts
     from quorate.operations.deploy.leader_calls import LeaderCalls
     from quorate.operations.deploy.pinning import read_pinning
     from quorate.operations.deploy.pool_growth import read_offers
@@ -125,6 +126,7 @@ def deploy(arguments: argparse.Namespace) -> int:
                     output.print_event,
                     pools=lambda now: read_offers(table, now),
                     pinning=read_pinning(table),
+                    volume_facts=lambda: read_volume_facts(table),
                 ),
                 arguments,
                 ProbeOutput(table).describe,
@@ -213,6 +215,9 @@ def _approve(preview: DeployPreview, arguments: argparse.Namespace) -> None:
     lines += [
         f"{name} is pinned to its data on {instance}" for name, instance in sorted(preview.pins.items())
     ]
+    lines += [
+        f"{name} runs in {zone}, with its volumes" for name, zone in sorted(preview.volume_zones.items())
+    ]
     lines += [f"Pool {pool} will grow by {n} node{'s' * (n != 1)}" for pool, n in preview.growth.items()]
     lines += [
         f"An outage of {zone} would stop {describe(progress)}"
@@ -282,6 +287,7 @@ def _document(
         and [asdict(problem) for problem in (*preview.problems, *preview.placement_problems)],
         "growth": preview and dict(preview.growth),
         "pins": preview and dict(preview.pins),
+        "volume_zones": preview and dict(preview.volume_zones),
     }
 
 

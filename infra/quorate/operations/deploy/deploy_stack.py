@@ -18,6 +18,7 @@ from quorate.operations.deploy.content_names import unused_versions, with_conten
 from quorate.operations.deploy.convergence import Convergence, ServiceProgress, has_converged
 from quorate.operations.deploy.convert import convert
 from quorate.operations.deploy.deploy_lock import DeployLock
+from quorate.operations.deploy.durable_zones import StackVolumes, VolumeFacts, has_named_volumes, plan_volumes
 from quorate.operations.deploy.jobs import plan_jobs
 from quorate.operations.deploy.leader_calls import LeaderCalls
 from quorate.operations.deploy.pinning import Pinning, plan_pins
@@ -36,9 +37,8 @@ from quorate.placement import Occupancy
 from quorate.placement.offers import Offer
 from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.retry import Backoff, Deadline
-from quorate.swarm.state.pins import with_pin
 from quorate.swarm.state.services import HALTED
-from quorate.swarm.state.stacks import StackState
+from quorate.swarm.state.stacks import StackState, as_written
 
 T = TypeVar("T")
 
@@ -94,6 +94,7 @@ class StackDeploy:
     _lock: DeployLock | None = None
     pools: Offers | None = None
     pinning: Pinning | None = None
+    volume_facts: Callable[[], VolumeFacts] = VolumeFacts
 
     def check(self) -> None:
         """Compute the preview without changing anything."""
@@ -197,7 +198,7 @@ class StackDeploy:
         current = before.specs
         specs = StackSpecs(source.specs) if isinstance(source, Revision) else self._convert(source)
         # An older client stores pins in its revisions.
-        specs = replace(specs, services={name: with_pin(spec, None) for name, spec in specs.services.items()})
+        specs = replace(specs, services={name: as_written(spec) for name, spec in specs.services.items()})
         existing: Objects = {
             kind: self._ask(partial(StackEngine.objects, kind=kind)) if specs.uses(kind) else {}
             for kind in specs.objects
@@ -223,14 +224,25 @@ class StackDeploy:
         for _ in POLLS.rounds(Deadline(REGISTRATION_SECONDS)):
             if all(node.state != "unknown" for node in self._ask(StackEngine.nodes)):
                 break
+        volumes = self._plan_volumes(specs, before)
+        specs = replace(specs, services=volumes.constrain(specs.services))
         pins = None
         if self.pinning is not None:
             plan = partial(plan_pins, pinning=self.pinning, before=before, networks=existing["network"])
             pins = self._ask(partial(plan, specs=specs.services))
-        check = partial(prepare, stack=self.stack, prune=self.prune, pools=self._offers, pins=pins)
+        check = partial(
+            prepare, stack=self.stack, prune=self.prune, pools=self._offers, pins=pins, volumes=volumes
+        )
         prepared = self._ask(partial(check, specs=specs, current=current, changes=changes, existing=existing))
         self.outcome.preview = replace(prepared.preview, warnings=(*prepared.preview.warnings, *jobs.notes))
         return replace(prepared, preview=self.outcome.preview, removed=(*prepared.removed, *jobs.recreated))
+
+    def _plan_volumes(self, specs: StackSpecs, before: StackState) -> StackVolumes:
+        if not has_named_volumes(specs.services):
+            return StackVolumes()
+        rollback = not isinstance(self.source, ComposeFiles)
+        plan = partial(plan_volumes, facts=self.volume_facts(), prune=self.prune, rollback=rollback)
+        return self._ask(partial(plan, specs=specs.services, before=before))
 
     def _convert(self, files: ComposeFiles) -> StackSpecs:
         options = ["--with-registry-auth"] * files.with_registry_auth

@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 from quorate.operations.deploy.addresses import check_addresses
 from quorate.operations.deploy.capacity import Offers, check_capacity
 from quorate.operations.deploy.data_warnings import data_warnings
+from quorate.operations.deploy.durable_zones import StackVolumes
 from quorate.operations.deploy.host_needs import resource_problems
 from quorate.operations.deploy.pinning import StackPins
 from quorate.operations.deploy.ports import write_order
@@ -45,14 +46,17 @@ def prepare(
     prune: bool,
     pools: Offers,
     pins: StackPins | None = None,
+    volumes: StackVolumes | None = None,
 ) -> Prepared:
     """Check `specs` against the swarm, and add their `pins`, which are None without `pinVolumes`.
 
-    `current` has the specs of the stack's existing services.
+    `current` has the specs of the stack's existing services. `specs` already have the zones of `volumes`.
     """
+    volumes = volumes or StackVolumes()
     warnings = [
         *data_warnings((spec for _, spec in sorted(specs.services.items())), recommend_pins=pins is None),
         *label_warnings(specs),
+        *volumes.warnings,
     ]
     pins, live = pins or StackPins(), engine.objects("service")
     wanted = {
@@ -63,7 +67,7 @@ def prepare(
     removed = {
         name: live.pop(name)["ID"] for name in current.keys() - wanted.keys() if prune and name in live
     }
-    problems = find_problems(engine, stack, specs, existing, live)
+    problems = [*find_problems(engine, stack, specs, existing, live), *volumes.problems]
     now = engine.occupancy()
     replaced = {
         change.service
@@ -81,7 +85,7 @@ def prepare(
         new_nodes=sum(capacity.growth.values()),
     )
     arriving = [read_service({"ID": name, "Spec": spec}) for name, spec in sorted(wanted.items())]
-    explained = {problem.subject for problem in pins.problems}
+    explained = {problem.subject for problem in (*pins.problems, *volumes.problems)}
     found = replace(
         preview(now, arriving, changes, prune=prune, stack=list(current)),
         unplaced=capacity.unplaced,
@@ -94,8 +98,9 @@ def prepare(
             *addresses.problems,
         ),
         pins={name: pin.value for name, pin in pins.pins.items()},
+        volume_zones=volumes.zones,
         growth=capacity.growth,
     )
     # A pinned task has no other node, so it is scheduled before the others can fill that one.
-    order = () if problems else write_order(wanted, live, first=pins.pins.keys())
+    order = () if problems else write_order(wanted, live, first={*pins.pins, *volumes.zones})
     return Prepared(specs, found, order, list(removed.values()), replaced)

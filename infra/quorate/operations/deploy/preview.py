@@ -57,6 +57,8 @@ class DeployPreview:
     """The number of nodes that each autoscaled pool must add."""
     pins: Mapping[str, str] = field(default_factory=dict)
     """The instance to which each pinned service is constrained."""
+    volume_zones: Mapping[str, str] = field(default_factory=dict)
+    """The zone to which each service with durable volumes is constrained."""
 
 
 def preview(

@@ -11,6 +11,7 @@ from quorate.contract.labels import (
     LABEL_PREFIX,
     LABEL_REDUCED,
     LABEL_SCALE,
+    LABEL_ZONE_PIN,
 )
 from quorate.scaling.scale_labels import InvalidLabel
 from quorate.swarm.rules.service_load import rule_of
@@ -28,7 +29,7 @@ def label_errors(service: SwarmService) -> Iterator[str]:
         rule_of(service)
     except InvalidLabel as error:
         yield f"invalid {error}"
-    for key in sorted(service.labels.keys() - {LABEL_MOVING, LABEL_PIN, LABEL_REDUCED}):
+    for key in sorted(service.labels.keys() - {LABEL_MOVING, LABEL_PIN, LABEL_REDUCED, LABEL_ZONE_PIN}):
         if key.startswith(LABEL_PREFIX) and not key.startswith(VALIDATED_PREFIXES):
             expected = "quorate.drain, quorate.drain.*, quorate.scale.* or quorate.volumes.*"
             yield f"invalid label {key!r:.60}: expected {expected}"

@@ -10,6 +10,7 @@ from quorate.swarm.state.pins import with_pin
 from quorate.swarm.state.reduced_count import unreduced_spec
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService, read_service, read_task
 from quorate.swarm.state.start_first import restored_spec
+from quorate.swarm.state.volume_zone import with_volume_zone
 
 LABEL_STACK = "com.docker.stack.namespace"
 """The Docker CLI's stack membership label. `docker stack rm` removes everything that has it."""
@@ -32,15 +33,20 @@ class StackState:
 
     @property
     def specs(self) -> dict[str, Raw]:
-        """Service specs by name, without pins and Quorate's temporary changes."""
+        """Service specs by name, without pins, zone constraints and Quorate's temporary changes."""
         services = (replace(service, spec=unreduced_spec(service)) for service in self.services)
         return {
-            service.name: with_pin(restored_spec(service) if service.touched else service.spec, None)
+            service.name: as_written(restored_spec(service) if service.touched else service.spec)
             for service in services
         }
 
     def tasks_of(self, service: SwarmService) -> list[ServiceTask]:
         return [task for task in self.tasks if task.service == service.id]
+
+
+def as_written(spec: Raw) -> Raw:
+    """Return a spec without the constraints that keep its tasks with their data."""
+    return with_volume_zone(with_pin(spec, None), "")
 
 
 def read_stack(services: Sequence[Raw], tasks: Sequence[Raw], nodes: Sequence[Raw]) -> StackState:

@@ -10,6 +10,7 @@ from quorate.agent.steward.volumes.draft import VolumeDraft
 from quorate.agent.steward.volumes.upkeep import follow_options, mirror_tags
 from quorate.agent.steward.volumes.view import VolumeView
 from quorate.agent.steward.volumes.waiting import explain_waits
+from quorate.agent.steward.volumes.zone_constraints import constrain_services
 
 _STEPS = (advance_creation, follow_options, advance_attachment, mirror_tags, explain_waits)
 
@@ -26,6 +27,8 @@ def decide_volumes(view: VolumeView, draft: VolumeDraft) -> None:
             for step in _STEPS:
                 if volume := draft.volume(key):
                     step(view, draft, volume)
+
+    constrain_services(view, draft)
 
     # A deleted name that has new data is protected again.
     registry = draft.registry

@@ -1,0 +1,153 @@
+"""Find the uses of durable volumes that cannot work, or that would hide existing data."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+
+from quorate.contract.durable_volumes import VolumeRegistry
+from quorate.contract.inventory import MountKind
+from quorate.contract.volume_options import DRIVER, VOLUME_NAME, parse_options
+from quorate.operations.deploy.stack_specs import Problem
+from quorate.scaling.scale_labels import scale_labels
+from quorate.swarm.state.durable_mounts import DurableMount, durable_mounts, other_volume_mounts, volume_names
+from quorate.swarm.state.inventories import NodeInventory
+from quorate.swarm.state.pins import starts_first
+from quorate.swarm.state.services import ServiceTask, SwarmService
+
+
+def spec_problems(service: SwarmService) -> Iterator[Problem]:
+    """Check what depends only on the spec of a service that has durable volumes."""
+    name, mounts = service.name, durable_mounts(service.template)
+    for mount in mounts:
+        if not VOLUME_NAME.fullmatch(mount.volume_name(name, 1)):
+            message = (
+                f"{name} has an invalid durable volume name {mount.source!r:.80}: expected 2 to 255 letters, "
+                "digits, -, _ and ., and no templates but {{.Task.Slot}} and {{.Service.Name}}"
+            )
+            yield Problem("volume-name", name, message)
+        try:
+            parse_options(mount.options)
+        except ValueError as error:
+            yield Problem("volume-options", name, f"volume {mount.source:.80} of {name}: {error}")
+    shared = next((mount.source for mount in mounts if not mount.per_slot), None)
+    job = (service.spec.get("Mode") or {}).get("ReplicatedJob")
+    concurrent = min(job.get("MaxConcurrent", 1), job.get("TotalCompletions", 1)) if job else 1
+    rules = (
+        (service.is_global, "global", "it is global. Set `mode: replicated`"),
+        (
+            starts_first(service.spec),
+            "start-first",
+            "it updates start-first, so the new task would wait for the old one forever. Set `order: "
+            "stop-first` in `update_config` and `rollback_config`",
+        ),
+        (
+            scale_labels(service.labels),
+            "autoscaled",
+            "it is autoscaled. Remove its quorate.scale.* labels",
+        ),
+        (
+            shared is not None and (service.replicas or 0) > 1,
+            "replicas",
+            f"its {service.replicas} replicas would share {shared}. Set `replicas: 1`, or give each "
+            f"replica its own volume with `name: '{shared}-{{{{.Task.Slot}}}}'`",
+        ),
+        (concurrent > 1, "replicas", "it is a job with concurrent tasks. Set `replicas: 1`"),
+    )
+    for applies, code, reason in rules:
+        if applies:
+            message = f"{name} cannot use a durable volume, which serves one task at a time: {reason}"
+            yield Problem(f"volume-{code}", name, message)
+
+
+@dataclass(frozen=True)
+class KnownData:
+    """What exists before a deployment. `registry` and `inventories` are None if they cannot be read.
+
+    `services` are all of the swarm's, and `tasks` those of the stack.
+    """
+
+    registry: VolumeRegistry | None
+    inventories: Mapping[str, NodeInventory] | None
+    services: Sequence[SwarmService]
+    tasks: Sequence[ServiceTask]
+
+    def durable_names(self, service: SwarmService) -> dict[str, DurableMount]:
+        return volume_names(service, durable_mounts(service.template), self.tasks)
+
+    def other_names(self, service: SwarmService) -> dict[str, DurableMount]:
+        return volume_names(service, other_volume_mounts(service.template), self.tasks)
+
+    def local_holders(self, name: str) -> list[str]:
+        """Return the instances that have reported a local volume of this name."""
+        return sorted(
+            instance
+            for instance, inventory in (self.inventories or {}).items()
+            if any(mount.kind is MountKind.VOLUME and mount.name == name for mount in inventory.mounts)
+        )
+
+
+def sharing_problems(
+    known: KnownData, arriving: Sequence[SwarmService], staying: Sequence[SwarmService]
+) -> Iterator[Problem]:
+    """Refuse two running services on one volume. `staying` are the services that are not deployed now."""
+    users = {
+        name: other.name for other in staying if other.replicas != 0 for name in known.durable_names(other)
+    }
+    for service in (service for service in arriving if service.replicas != 0):
+        for name in known.durable_names(service):
+            if (other := users.setdefault(name, service.name)) != service.name:
+                message = (
+                    f"{service.name} and {other} both mount durable volume {name}, which serves one task at "
+                    "a time. Give each its own volume, remove one of them, or share files through EFS"
+                )
+                yield Problem("volume-shared", service.name, message)
+                break
+
+
+def driver_problems(known: KnownData, arriving: Sequence[SwarmService]) -> Iterator[Problem]:
+    """Refuse a durable volume's name without its driver: Docker would create an empty local volume."""
+    if known.registry is None:
+        existing = {name for service in known.services for name in known.durable_names(service)}
+    else:
+        existing = {volume.name for volume in known.registry.volumes if known.registry.active(volume.name)}
+    existing |= {name for service in arriving for name in known.durable_names(service)}
+    for service in arriving:
+        for name in sorted(existing & known.other_names(service).keys())[:1]:
+            volume = known.registry.active(name) if known.registry else None
+            message = (
+                f"{service.name} mounts durable volume {name} without its driver, and could start on an "
+                f"empty local volume. Deploy a file that defines it with `driver: {DRIVER}` and "
+                f"`driver_opts: {{size: {volume.options.size if volume else 'GIB'}}}`"
+            )
+            yield Problem("volume-driver-missing", service.name, message)
+
+
+def data_problems(known: KnownData, service: SwarmService) -> Iterator[Problem]:
+    """Refuse a volume that a command is changing, or whose blank replacement would hide existing data."""
+    registry = known.registry or VolumeRegistry(0)
+    operation = registry.operation
+    busy = operation and not operation.finished and operation.request.kind in {"restore", "move", "import"}
+    durable = known.durable_names(service)
+    if busy and operation and operation.request.name in {*durable, *known.other_names(service)}:
+        command = f"quorate cluster volume {operation.request.kind} {operation.request.name}"
+        message = f"{service.name} cannot be deployed during `{command}`. Wait until it has finished"
+        yield Problem("volume-busy", service.name, message)
+        return
+    # A node may not have reported a new local volume yet.
+    local = {name: other.name for other in known.services for name in known.other_names(other)}
+    for name in (name for name in durable if registry.active(name) is None):
+        holders = known.local_holders(name) if known.registry else []
+        if holders or name in local:
+            place = f"on {', '.join(holders)}" if holders else f"of service {local[name]}"
+            message = (
+                f"{name} is a local volume {place}, and {service.name} would start without its data. Run "
+                f"`quorate cluster volume import {name}` first, or use another name"
+            )
+            yield Problem("volume-local", service.name, message)
+        elif registry.named(name) and name not in registry.deleted:
+            message = (
+                f"volume {name} has only retired copies. Run `quorate cluster volume restore {name}`, or "
+                f"`quorate cluster volume delete {name}` to start empty"
+            )
+            yield Problem("volume-retired", service.name, message)

@@ -1,0 +1,202 @@
+"""Check a deployment's durable volumes, and choose the zone to which each of their services is constrained.
+
+The steward adds any constraint that is left out here, once it knows the volume's zone.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping, Sequence, Set
+from contextlib import suppress
+from dataclasses import dataclass, field
+
+from quorate.contract.durable_volumes import VOLUMES_ITEM, VolumeRegistry
+from quorate.contract.items import INVENTORY_ITEM
+from quorate.contract.labels import LABEL_ZONE_PIN
+from quorate.contract.plan import Plan
+from quorate.contract.volume_options import VolumeOptions, parse_options
+from quorate.errors import QuorateError, Unknown
+from quorate.operations.cluster.request_table import RequestTable
+from quorate.operations.deploy.durable_checks import (
+    KnownData,
+    data_problems,
+    driver_problems,
+    sharing_problems,
+    spec_problems,
+)
+from quorate.operations.deploy.stack_specs import Problem
+from quorate.placement import Occupancy, with_services
+from quorate.placement.filters import suits
+from quorate.swarm.cloud.inventory_store import decode
+from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.durable_mounts import durable_mounts, other_volume_mounts
+from quorate.swarm.state.inventories import NodeInventory
+from quorate.swarm.state.occupancy import read_service
+from quorate.swarm.state.services import Raw, SwarmService
+from quorate.swarm.state.stacks import StackState
+from quorate.swarm.state.volume_zone import excluding_constraints, required_zone, with_volume_zone
+
+
+@dataclass(frozen=True)
+class VolumeFacts:
+    """What the table says about durable volumes. Each field is None if it cannot be read."""
+
+    plan: Plan | None = None
+    registry: VolumeRegistry | None = None
+    inventories: Mapping[str, NodeInventory] | None = None
+
+
+@dataclass
+class StackVolumes:
+    """The zone of each service with durable volumes, by name. `--force` does not override `problems`."""
+
+    zones: dict[str, str] = field(default_factory=dict)
+    warnings: list[str] = field(default_factory=list)
+    problems: list[Problem] = field(default_factory=list)
+
+    def constrain(self, specs: Mapping[str, Raw]) -> dict[str, Raw]:
+        return {name: with_volume_zone(spec, self.zones.get(name, "")) for name, spec in specs.items()}
+
+
+def read_volume_facts(table: RequestTable) -> VolumeFacts:
+    """Read as much as the caller may: a pipeline needs no access to the table."""
+    plan = registry = inventories = None
+    with suppress(QuorateError, ValueError):
+        plan = table.plan()
+        if plan is None or plan.durable_volumes is None:
+            return VolumeFacts(plan)
+        with suppress(Unknown):
+            registry = table.read_item(VOLUMES_ITEM, VolumeRegistry.from_json) or VolumeRegistry(0)
+        inventories = table.read_item(INVENTORY_ITEM, decode)
+    return VolumeFacts(plan, registry, inventories)
+
+
+def has_named_volumes(specs: Mapping[str, Raw]) -> bool:
+    templates = (spec.get("TaskTemplate") or {} for spec in specs.values())
+    return any(durable_mounts(template) or other_volume_mounts(template) for template in templates)
+
+
+def plan_volumes(
+    engine: StackEngine,
+    *,
+    facts: VolumeFacts,
+    specs: Mapping[str, Raw],
+    before: StackState,
+    prune: bool = False,
+    rollback: bool = False,
+) -> StackVolumes:
+    """Check `specs`, which have no added constraints, and choose their zones. `before` is the stack now."""
+    ids = {service.name: service.id for service in before.services}
+    arriving = [SwarmService(ids.get(name, name), 0, spec) for name, spec in sorted(specs.items())]
+    durable = [service for service in arriving if durable_mounts(service.template)]
+    if facts.plan is not None and facts.plan.durable_volumes is None:
+        advice = "Set `durableVolumes: true`, then run `pulumi up` and `quorate cluster upgrade`"
+        text = "{} has a durable volume, but the cluster does not enable them. " + advice
+        return StackVolumes(
+            problems=[Problem("volumes-disabled", s.name, text.format(s.name)) for s in durable]
+        )
+    known = KnownData(facts.registry, facts.inventories, engine.services(), before.tasks)
+    gone = {*specs, *(ids if prune else ())}
+    result = StackVolumes()
+    result.problems += (problem for service in durable for problem in spec_problems(service))
+    result.problems += sharing_problems(known, durable, [s for s in known.services if s.name not in gone])
+    result.problems += driver_problems(known, arriving)
+    result.problems += (problem for service in arriving for problem in data_problems(known, service))
+    if durable and not result.problems:
+        planner = _Planner(known, facts.plan, engine.occupancy(), result, rollback)
+        unplaced = [service for service in durable if planner.use_known_zone(service)]
+        planner.choose_zones(unplaced, durable, gone - specs.keys())
+    return result
+
+
+@dataclass
+class _Planner:
+    known: KnownData
+    plan: Plan | None
+    now: Occupancy
+    result: StackVolumes
+    rollback: bool
+
+    def use_known_zone(self, service: SwarmService) -> bool:
+        """Record the zone that the volumes or the user require. Return whether any zone would do."""
+        zones = {
+            name: zone
+            for name, mount in self.known.durable_names(service).items()
+            if (zone := self._zone_of(service, name, parse_options(mount.options)))
+        }
+        live = next((other for other in self.known.services if other.name == service.name), None)
+        # Its volumes may not be registered yet.
+        current = live.labels.get(LABEL_ZONE_PIN, "") if live else ""
+        zone = next(iter(zones.values()), "") or required_zone(service.spec) or current
+        if self.known.registry is None:
+            # Its volumes may exist in any zone, and the option `zone` is outdated after a move.
+            zone = current
+        if len(set(zones.values())) > 1:
+            places = ", ".join(f"{name} in {zone}" for name, zone in zones.items())
+            advice = "Use `quorate cluster volume move`, or define one service for each zone"
+            self._refuse(service, f"needs all of its volumes in one zone, but has {places:.400}. {advice}")
+        elif zone and self.plan and zone not in self.plan.zones:
+            advice = "Choose one of them; for an existing volume, run `quorate cluster volume move`"
+            self._refuse(
+                service, f"needs zone {zone}, but the cluster has {', '.join(self.plan.zones)}. {advice}"
+            )
+        elif zone and (excluding := excluding_constraints(service.spec, zone)):
+            advice = "Remove that, or run `quorate cluster volume move` first"
+            self._refuse(
+                service, f"has its volume in {zone}, but requires {' and '.join(excluding)}. {advice}"
+            )
+        elif zone:
+            self.result.zones[service.name] = zone
+        return not zone and self.known.registry is not None
+
+    def _zone_of(self, service: SwarmService, name: str, options: VolumeOptions) -> str:
+        """Return the volume's zone, if it has one, and compare its options with the existing volume."""
+        volume = self.known.registry.active(name) if self.known.registry else None
+        if volume is None:
+            return options.zone
+        warnings, size = self.result.warnings, volume.options.size
+        if options.size < size and self.rollback:
+            warnings.append(f"volume {name} keeps its size of {size} GiB, because EBS cannot shrink it")
+        elif options.size < size:
+            message = f"volume {name} cannot shrink from {size} to {options.size} GiB. Set `size: {size}`"
+            self.result.problems.append(Problem("volume-shrink", service.name, message))
+        if options.zone not in {"", volume.zone}:
+            warnings.append(
+                f"volume {name} stays in {volume.zone}, because `zone` applies only to a new volume. To move "
+                f"it, run `quorate cluster volume move {name} --zone {options.zone}`"
+            )
+        if holders := self.known.local_holders(name):
+            warnings.append(
+                f"a local volume named {name} makes {', '.join(holders)} reject the tasks of {service.name}. "
+                "Remove it with `docker volume rm` on that node, unless it has data that you need"
+            )
+        return volume.zone
+
+    def choose_zones(
+        self, unplaced: Sequence[SwarmService], durable: Sequence[SwarmService], removed: Set[str]
+    ) -> None:
+        """Give each service a zone that fits it: where it runs, or else one with a second node to move to."""
+        zones, zone_of = self.result.zones, {node.id: node.zone for node in self.now.nodes}
+
+        def place(now: Occupancy, service: SwarmService, zone: str) -> tuple[Occupancy, bool]:
+            arriving = read_service({"ID": service.name, "Spec": with_volume_zone(service.spec, zone)})
+            after, outcomes = with_services(now, [arriving], removed)
+            return after, all(outcome.fits for outcome in outcomes if outcome.service == service.name)
+
+        now = self.now
+        for service in (service for service in durable if unplaced and service.name in zones):
+            now, _ = place(now, service, zones[service.name])
+        for service in unplaced:
+            demands = read_service({"ID": service.name, "Spec": service.spec})
+            nodes = Counter(node.zone for node in now.nodes if node.zone and suits(node, demands))
+            running = {zone_of.get(task.node) for task in now.tasks if task.service == service.id}
+            used = Counter(zones.values())
+            ranked = sorted((zone not in running, nodes[zone] < 2, used[zone], zone) for zone in nodes)
+            # If none fits, the first zone makes the capacity check report it.
+            fitting = (zone for *_, zone in ranked if place(now, service, zone)[1])
+            if zone := next(fitting, ranked[0][-1] if ranked else ""):
+                zones[service.name] = zone
+                now, _ = place(now, service, zone)
+
+    def _refuse(self, service: SwarmService, reason: str) -> None:
+        self.result.problems.append(Problem("volume-zone", service.name, f"{service.name} {reason}"))
