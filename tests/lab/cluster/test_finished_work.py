@@ -1,0 +1,141 @@
+"""Renewals, node updates and leader changes run no finished task again, and evict no running one."""
+
+import pytest
+
+from quorate.operations.deploy import convergence
+
+from ..waiting import eventually
+from .aging_lab import STACK, aging_lab, recording, sleeping
+from .ecr_services import Ecr
+
+pytestmark = [pytest.mark.part("aging"), pytest.mark.every_engine]
+
+
+@pytest.fixture(scope="module")
+def started():
+    with aging_lab(managers=1, workers=1) as cluster:
+        yield cluster
+
+
+@pytest.fixture
+def cluster(started, monkeypatch):
+    monkeypatch.setattr(convergence, "STABLE_SECONDS", 0.5)
+    yield started
+    for kind in ("service", "config"):
+        if names := started.docker(started.manager(), kind, "ls", "-q").split():
+            started.docker(started.manager(), kind, "rm", *names)
+
+
+def test_ecr_services_run_only_when_they_are_started(cluster):
+    ecr = Ecr(cluster, token_seconds=10)
+    names = ("seed", "report", "nightly", "batch", "web")
+    # Each has its own image, so that no service can use another one's pull.
+    seed, report, nightly, batch, web = map(ecr.image, names)
+    once = {"condition": "on-failure", "delay": "1s"}
+    services = {
+        "seed": recording(seed, "seed", restart_policy=once),
+        "report": recording(report, "report", restart_policy={"condition": "any", "delay": "1h"}),
+        "nightly": recording(nightly, "nightly", replicas=0, restart_policy={"condition": "none"}),
+        "web": sleeping(web),
+    }
+    cluster.deploy(services)
+    expected = {"seed": 1, "report": 1}
+
+    def runs():
+        return {name: count for name, count in cluster.runs().items() if name in names}
+
+    def start_nightly(*options):
+        expected["nightly"] = expected.get("nightly", 0) + 1
+        start = ("service", "update", "--detach", "--no-resolve-image", "--force", "--replicas", "1")
+        ecr.docker(*start, *options, f"{STACK}_nightly")
+        eventually(lambda: runs()["nightly"] >= expected["nightly"], retry_on=(KeyError,))
+
+    def outlive_tokens():
+        renewed = {name: cluster.version(name) for name in ("web", "report")}
+        ecr.wait_until_present_tokens_end()
+        eventually(lambda: all(cluster.version(name) > version for name, version in renewed.items()))
+
+    start_nightly()
+    # This task is still running when its renewal is due, and finishes afterwards.
+    script = "sleep 12; echo batch >> /node/runs"
+    mount = ("--mount", "type=bind,src=/tmp,dst=/node", "--label", "quorate.volumes.disposable=true")
+    options = ("--detach", "--no-resolve-image", "--name", "batch", "--restart-condition", "none", *mount)
+    ecr.docker("service", "create", *options, batch, "sh", "-c", script)
+    expected["batch"] = 1
+    eventually(lambda: "batch" in runs())
+    outlive_tokens()
+    assert runs() == expected
+    eventually(lambda: f"service {STACK}_seed: it has finished" in cluster.status(), seconds=60, pause=5)
+
+    # Its token has expired, and the node does not have this image.
+    start_nightly("--image", ecr.image("nightly-2"))
+    cluster.replace_leader()
+    outlive_tokens()
+
+    assert runs() == expected
+
+
+def test_deployed_jobs_evict_nothing_however_often_they_run(cluster):
+    image, quarter = cluster.lab.image(), cluster.reserving(0.25)
+
+    def stack(release):
+        return {
+            "app": sleeping(image, replicas=2, resources=quarter),
+            "migrate": recording(image, f"migrate-{release}", mode="replicated-job", resources=quarter),
+            "prepare": recording(image, f"prepare-{release}", mode="global-job", resources=quarter),
+        }
+
+    def runs():
+        return {name: count for name, count in cluster.runs().items() if name.startswith("migrate")}
+
+    # Another tool deploys the first release, with its reservations.
+    cluster.docker(cluster.manager(), "stack", "deploy", "-c", cluster.write(stack(0)), STACK)
+    eventually(lambda: runs() and len(cluster.running_tasks("app")) == 2)
+    eventually(lambda: f"job {STACK}_migrate keeps its reservations" in cluster.status(), pause=5)
+
+    notes = " ".join(cluster.deploy(stack(1)).preview.warnings)
+    assert f"{STACK}_migrate is deployed without its reservations" in notes
+    assert f"{STACK}_migrate is recreated" in notes
+    # The first revision was recorded from the other tool's specs.
+    assert "without its reservations" in " ".join(cluster.deploy(1).preview.warnings)
+    for release in range(2, 13):
+        cluster.deploy(stack(release))
+    cluster.docker(cluster.manager(), "service", "scale", "--detach", f"{STACK}_app=4")
+    eventually(lambda: len(cluster.running_tasks("app")) == 4)
+    running = cluster.running_tasks("app")
+
+    cluster.replace_leader()
+
+    assert not cluster.evicted() and cluster.running_tasks("app") == running
+    assert runs() == {f"migrate-{release}": 1 for release in range(1, 13)} | {"migrate-0": 2}
+    assert "keeps its reservations" not in cluster.status()
+
+
+def test_swarm_counts_the_reservations_of_finished_jobs_but_not_of_other_finished_tasks(cluster):
+    """If this fails on a new engine, update `quorate.swarm.state.job_reservations`."""
+    image, whole = cluster.lab.image(), cluster.reserving(1)["reservations"]["cpus"]
+    (worker,) = [node["ID"] for node in cluster.nodes() if node["Spec"]["Role"] == "worker"]
+
+    def run(name, *options, state="complete"):
+        create = ("service", "create", "--detach", "--name", name, "--reserve-cpu", whole, *options)
+        program = ("true",) if state == "complete" else ("sleep", "1d")
+        cluster.docker(cluster.manager(), *create, "--stop-signal", "KILL", image, *program)
+        eventually(
+            lambda: [t for t in cluster.ask("/tasks", service=[name]) if t["Status"]["State"] == state]
+        )
+
+    def update_worker(value):
+        cluster.docker(cluster.manager(), "node", "update", "--label-add", f"test={value}", worker)
+
+    run("once", "--restart-condition", "none")
+    run("seed", "--restart-condition", "on-failure")
+    run("everywhere", "--restart-condition", "none", "--mode", "global")
+    update_worker("services")
+    run("job", "--mode", "replicated-job")
+    update_worker("job")
+    run("app", state="running")
+    assert not cluster.evicted()
+
+    update_worker("app")
+
+    eventually(cluster.evicted)
