@@ -28,7 +28,7 @@ def cluster(started, monkeypatch):
 
 def test_ecr_services_run_only_when_they_are_started(cluster):
     ecr = Ecr(cluster, token_seconds=10)
-    names = ("seed", "report", "nightly", "batch", "web")
+    names = ("seed", "report", "nightly", "batch", "site")
     # Each has its own image, so that no service can use another one's pull.
     seed, report, nightly, batch, web = map(ecr.image, names)
     once = {"condition": "on-failure", "delay": "1s"}
