@@ -71,6 +71,10 @@ def test_ecr_services_run_only_when_they_are_started(cluster):
     start_nightly("--image", ecr.image("nightly-2"))
     cluster.replace_leader()
     outlive_tokens()
+    # Swarm looks at the finished slots again, now that the worker has reported their tasks to a new leader.
+    for name in ("seed", "nightly"):
+        ecr.docker("service", "update", "--detach", "--label-add", "touched=true", f"{STACK}_{name}")
+    outlive_tokens()
 
     assert runs() == expected
 

@@ -15,6 +15,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
+from pathlib import Path
 from typing import Protocol, assert_never
 
 from quorate.agent.journal import Journal
@@ -73,12 +74,14 @@ from quorate.contract.labels import (
     LABEL_INSTANCE,
     LABEL_UNNEEDED,
 )
+from quorate.contract.port_numbers import MANAGER_PORT
 from quorate.contract.reports import ReportedWarning
 from quorate.contract.user_data import UserData
 from quorate.errors import Failed
 from quorate.swarm.backup.requests import BackupRequests
 from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.cloud.dynamodb import CoordinationTable
+from quorate.swarm.docker import manager_rpc
 from quorate.swarm.docker.client import Engine, EngineRefused
 from quorate.swarm.docker.home_store import HomeStore
 from quorate.swarm.docker.pending_tasks import remove_pending_tasks
@@ -315,6 +318,15 @@ def update_service(
     if recreate_pending:
         service = remove_pending_tasks(engine, service)
     engine.update_service(service, spec, login)
+
+
+def remove_task(address: str, root: Path, task_id: str) -> None:
+    """Delete a stopped task's record through the manager at this IP address. The Docker API cannot."""
+    request = manager_rpc.bytes_field(1, task_id.encode())
+    manager = f"{address}:{MANAGER_PORT}"
+    status, _ = manager_rpc.call(manager, root, "Control/RemoveTask", request, as_node=True)
+    if status not in {manager_rpc.OK, manager_rpc.NOT_FOUND}:
+        raise Failed(f"task remove {task_id}: the manager returned gRPC status {status}")
 
 
 def update_home(store: HomeStore, service: str, home: Home | None) -> None:

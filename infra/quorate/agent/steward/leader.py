@@ -39,6 +39,7 @@ from quorate.agent.steward.state.actions import Action, HandOver, MoveService, P
 from quorate.agent.steward.state.decision import Decision, Draft, Tone
 from quorate.agent.steward.state.memory import Memory
 from quorate.agent.steward.state.poll_gaps import MAX_GAP_SECONDS, without_confirmations
+from quorate.agent.steward.task_history import TaskHistory
 from quorate.agent.steward.volumes.background import BackgroundMover
 from quorate.contract.plan import Plan
 from quorate.contract.user_data import UserData
@@ -117,6 +118,8 @@ class Leader:
         self._logins = LoginRenewal(self._engine, aws, ServiceEvents(docker), journal)
         self._pins = PinKeeper(StackEngine(docker), ServiceEvents(docker), journal, time.monotonic)
         self._jobs = JobWarnings(self._engine, docker, time.monotonic)
+        root, reader = environment.root_certificate, StackEngine(docker)
+        self._history = TaskHistory(self._engine, reader, identity.address, root, journal, time.monotonic)
         log = DecisionLog(journal)
         services = ServiceScaler(self._engine, ServiceEvents(docker), SampleCollector(), log)
         self._pools = PoolScaler(self._engine, aws, leadership.table, log)
@@ -145,6 +148,7 @@ class Leader:
     def lead(self, node_id: str, events: NodeEvents, stopped: Callable[[], bool]) -> None:
         """Run passes until this node loses leadership or `stopped` returns True."""
         self._jobs.note_election()
+        self._history.note_election()
         with self._logins.events, self._pins.events, self._autoscaler.services.events, self._volumes.term():
             self._make_passes(node_id, events, stopped)
 
@@ -201,6 +205,7 @@ class Leader:
         self._isolation.run("volume inventories", lambda: self._inventories.step(snapshot, requested, epoch))
         self._isolation.run("the scaling log", lambda: self._pools.record(draft.decision(), done))
         self._renew_logins(snapshot)
+        self._isolation.run("task history", self._history.step)
         self._isolation.run("job warnings", lambda: self._jobs.step(snapshot.nodes))
         draft.notes += self._logins.notes
         draft.warnings += (*self._pins.warnings, *self._jobs.warnings, *self._isolation.warnings)
@@ -317,6 +322,7 @@ class Leader:
             # A deployment can remove a pin or need a login, so do not wait for the next pass.
             self._keep_pins(snapshot)
             self._renew_logins(snapshot)
+            self._isolation.run("task history", self._history.step)
             if self._autoscale(snapshot) or self._volumes.has_news:
                 return
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import base64
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass
 from http import HTTPStatus
 from typing import Any
@@ -12,7 +12,7 @@ from quorate.errors import Failed
 from quorate.placement.addresses import NetworkUse
 from quorate.swarm.docker.client import Engine, EngineRefused, _Client
 from quorate.swarm.docker.networks import Networks
-from quorate.swarm.state.services import Raw, SwarmService, read_service
+from quorate.swarm.state.services import Raw, ServiceTask, SwarmService, read_service, read_task, unix_time
 from quorate.swarm.state.stacks import LABEL_STACK, StackState, read_stack
 
 REGISTRY_SECONDS = 300.0
@@ -141,6 +141,18 @@ class StackEngine(Engine):
         services = self._call("service list", lambda api: api.services(own))
         tasks = self._call("task list", lambda api: api.tasks(own))
         return read_stack(services, tasks, self._call("node list", lambda api: api.nodes()))
+
+    def tasks_of_stopped_services(self, service_ids: Collection[str]) -> dict[ServiceTask, float]:
+        """Return the tasks of those services that are not all running, with the time of their last update."""
+        stopped = [
+            raw["ID"]
+            for raw in self._call("service list", lambda api: api.services(status=True))
+            if raw["ID"] in service_ids
+            # The desired count of a global service includes only the tasks that should be running.
+            and raw["ServiceStatus"]["RunningTasks"] < max(raw["ServiceStatus"]["DesiredTasks"], 1)
+        ]
+        tasks = self._list_tasks({"service": stopped}) if stopped else []
+        return {read_task(raw): unix_time(raw["UpdatedAt"]) for raw in tasks}
 
     def create_service(self, spec: Raw) -> None:
         self._post(f"service create {spec['Name']}", "/services/create", spec, self._timeout)

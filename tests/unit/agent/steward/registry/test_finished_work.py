@@ -1,4 +1,4 @@
-"""No update by the steward runs finished work again. tests/lab/cluster/test_finished_work.py has real engines."""
+"""No update by the steward runs finished work again."""
 
 from dataclasses import replace
 
@@ -7,6 +7,7 @@ import pytest
 from quorate.agent.journal import Journal
 from quorate.agent.steward import apply
 from quorate.agent.steward.registry.renew_logins import LoginRenewal
+from quorate.agent.steward.task_history import misleading_tasks
 from quorate.errors import Failed
 from quorate.swarm.state.pins import Pin, with_pin
 from quorate.swarm.state.reduced_count import counted_spec, reduced_spec, unreduced_spec
@@ -202,6 +203,19 @@ def test_every_update_of_a_service_with_a_finished_task_is_refused(update):
     with pytest.raises(Failed, match="would rerun it"):
         apply.update_service(swarm, app, UPDATES[update](app), recreate_pending=True)
     assert swarm.writes == 0
+
+
+@pytest.mark.parametrize(
+    ("newest", "updated", "removed"),
+    [("complete", [9, 1, 5], 2), ("complete", [1, 2, 5], 0), ("running", [9, 1, 5], 0)],
+    ids=["reported out of order", "in order", "not finished"],
+)
+def test_a_finished_slot_loses_its_older_tasks_only_if_swarm_would_rerun_it(newest, updated, removed):
+    app = service(ON_FAILURE, replicas=2)
+    tasks = [task(app, "rejected", age=90), task(app, "failed", age=80), task(app, newest)]
+    other_slot = task(app, "failed", slot=2, age=99)
+    times = {other_slot.id: 99} | dict(zip((task.id for task in tasks), updated, strict=True))
+    assert list(misleading_tasks(app, [other_slot, *tasks], times)) == tasks[:removed]
 
 
 def test_a_job_is_never_updated():

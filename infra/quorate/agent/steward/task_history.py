@@ -1,0 +1,79 @@
+"""Removes the older tasks of a finished slot once Swarm would mistake one of them for the newest.
+
+Swarm decides from a slot's most recently reported task whether the slot has finished. A node reports all its
+tasks again, in any order, whenever it reconnects, as it does after an election. If an earlier attempt or run
+comes last, the service's next update or the next election runs the work again (`UpdatableTasksInSlot` in
+SwarmKit's restart.go).
+"""
+
+from __future__ import annotations
+
+import math
+import time
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+from quorate.agent.journal import Journal
+from quorate.agent.steward import apply
+from quorate.swarm.docker.client import Engine
+from quorate.swarm.docker.stack_client import StackEngine
+from quorate.swarm.state.reruns import finished_slots
+from quorate.swarm.state.service_state import slot_name
+from quorate.swarm.state.services import ServiceTask, SwarmService
+
+_QUIET_SECONDS = 30.0
+_BUSY_SECONDS = 2.0  # poll interval while nodes may be reconnecting to a new leader
+_RECONNECT_SECONDS = 120.0
+
+
+def misleading_tasks(
+    service: SwarmService, tasks: Sequence[ServiceTask], updated: Mapping[str, float]
+) -> Iterator[ServiceTask]:
+    """Yield a finished slot's older tasks if any was updated last. `updated` has Unix times by task ID."""
+    for slot in finished_slots(service, tasks):
+        older = [
+            task
+            for task in tasks
+            if (task.service, slot_name(service, task)) == (service.id, slot.name)
+            and task.created < slot.task.created
+            and task.wanted == "shutdown"
+            and not task.alive
+        ]
+        if any(updated[task.id] > updated[slot.task.id] for task in older):
+            yield from older
+
+
+@dataclass
+class TaskHistory:
+    """Watches the one-shot services for the leader at `address`. `root` is the swarm's CA certificate."""
+
+    engine: Engine
+    reader: StackEngine
+    address: str
+    root: Path
+    journal: Journal
+    clock: Callable[[], float] = time.monotonic
+    _poll_at: float = -math.inf
+    _busy_until: float = -math.inf
+
+    def note_election(self) -> None:
+        self._poll_at, self._busy_until = -math.inf, self.clock() + _RECONNECT_SECONDS
+
+    def step(self) -> None:
+        """Poll if it is due, and remove the misleading tasks. Raises as `Engine` does."""
+        if self.clock() < self._poll_at:
+            return
+        one_shot = {
+            service.id: service
+            for service in self.engine.services()
+            if not service.is_job and service.restart_condition != "any"
+        }
+        updated = self.reader.tasks_of_stopped_services(one_shot) if one_shot else {}
+        tasks, times = list(updated), {task.id: at for task, at in updated.items()}
+        for service in (one_shot[key] for key in {task.service for task in tasks}):
+            for task in misleading_tasks(service, tasks, times):
+                apply.remove_task(self.address, self.root, task.id)
+                self.journal.info(f"service {service.name}: removed the superseded task {task.id}")
+        busy = bool(tasks) and self.clock() < self._busy_until
+        self._poll_at = self.clock() + (_BUSY_SECONDS if busy else _QUIET_SECONDS)
