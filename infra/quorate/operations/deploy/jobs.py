@@ -15,6 +15,11 @@ from quorate.swarm.state.job_reservations import (
 from quorate.swarm.state.services import SwarmService
 from quorate.swarm.state.stacks import StackState, by_path
 
+_DUPLICATES = (
+    "jobs will run more than once, because the leader's engine has been elected a second time without a "
+    "restart. To prevent that, first run `quorate cluster replace` for the leader"
+)
+
 
 @dataclass(frozen=True)
 class JobPlan:
@@ -30,9 +35,10 @@ def plan_jobs(engine: StackEngine, specs: StackSpecs, before: StackState, *, rol
     jobs = [
         job for name, spec in sorted(specs.services.items()) if (job := SwarmService(name, 0, spec)).is_job
     ]
+    notes = [_DUPLICATES] if jobs and engine.count_job_orchestrators() > 1 else []
     if not jobs or not counts_finished_jobs(engine.nodes()):
-        return JobPlan(specs)
-    services, recreated, notes = dict(specs.services), [], []
+        return JobPlan(specs, notes=tuple(notes))
+    services, recreated = dict(specs.services), []
     existing = {service.name: service for service in before.services}
     for job in jobs:
         if has_reservations(job.template):

@@ -16,6 +16,7 @@ from quorate.swarm.state.services import Raw, ServiceTask, SwarmService, read_se
 from quorate.swarm.state.stacks import LABEL_STACK, StackState, read_stack
 
 REGISTRY_SECONDS = 300.0
+_GOROUTINES = "/debug/pprof/goroutine?debug=2"
 PORT_IN_USE = "is already in use by service"
 DRY_RUN_SECRET = "quorate:dry-run"  # noqa: S105
 """Neither a valid name nor a valid ID, so no such secret can exist."""
@@ -153,6 +154,15 @@ class StackEngine(Engine):
         ]
         tasks = self._list_tasks({"service": stopped}) if stopped else []
         return {read_task(raw): unix_time(raw["UpdatedAt"]) for raw in tasks}
+
+    def count_job_orchestrators(self) -> int:
+        """Count the engine's job orchestrators in a dump of its goroutines, which pauses it briefly.
+
+        An engine starts one whenever it is elected, and does not stop it when it loses the leadership
+        (moby#53632). A follower's cannot write. After a second election, each of them creates a job's tasks.
+        """
+        dump = self._call("goroutines", lambda api: api.get(api.base_url + _GOROUTINES, timeout=api.timeout))
+        return int(dump.text.count("/manager/orchestrator/jobs.(*Orchestrator).run("))
 
     def create_service(self, spec: Raw) -> None:
         self._post(f"service create {spec['Name']}", "/services/create", spec, self._timeout)

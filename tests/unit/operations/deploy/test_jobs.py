@@ -34,9 +34,11 @@ def after_a_run(live, ran=None):
     return StackState((SwarmService("id", 1, live),), (task,))
 
 
-def plan(wanted, before=None, *, versions=("26.1.5",), public=True, login="", rollback=False):
+def plan(wanted, before=None, *, versions=("26.1.5",), public=True, login="", rollback=False, elections=1):
     engine = SimpleNamespace(
-        nodes=lambda: managers(*versions), digest=lambda _: "sha256:1" if public else None
+        nodes=lambda: managers(*versions),
+        digest=lambda _: "sha256:1" if public else None,
+        count_job_orchestrators=lambda: elections,
     )
     specs = StackSpecs({"migrate": wanted}, logins={"migrate": login})
     return plan_jobs(engine, specs, before or StackState(), rollback=rollback)
@@ -72,6 +74,11 @@ def test_a_job_whose_runs_hold_reservations_is_recreated_if_it_can_still_pull(op
     result = plan(spec(reservations={}), after_a_run(spec()), **options)
     assert result.recreated == (("id",) if recreated else ())
     assert ("is recreated" if recreated else "--with-registry-auth") in result.notes[0]
+
+
+def test_a_deployment_warns_if_the_leader_would_duplicate_its_jobs():
+    assert "more than once" in plan(spec(reservations={}), elections=2).notes[0]
+    assert not plan(spec("Replicated"), elections=2).notes
 
 
 def test_a_job_is_not_recreated_needlessly():

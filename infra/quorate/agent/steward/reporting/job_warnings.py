@@ -5,27 +5,24 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Callable, Iterator, Sequence
+from contextlib import closing
 from dataclasses import dataclass
 
-from quorate.agent.watchdog.goroutines import dump_goroutines, parse_dump
 from quorate.contract.reports import ReportedWarning
 from quorate.swarm.docker.client import Engine
+from quorate.swarm.docker.stack_client import StackEngine
 from quorate.swarm.state.job_reservations import counts_finished_jobs, has_reservations, holds_reservations
 from quorate.swarm.state.services import SwarmService
 from quorate.swarm.state.snapshot import Node
 
 _CHECK_SECONDS = 30.0
 _DUMP_SECONDS = 600.0  # a dump pauses the engine, and its result changes only with an election
-_ORCHESTRATOR = "/manager/orchestrator/jobs.(*Orchestrator).run("
+_DUMP_TIMEOUT_SECONDS = 20.0
 
 
 def count_job_orchestrators(docker_host: str) -> int:
-    """Count an engine's job orchestrators. Raises Unknown.
-
-    An engine starts one whenever it is elected, and does not stop it when it loses the leadership
-    (moby#53632). A follower's cannot write. After a second election, each of them creates a job's tasks.
-    """
-    return sum(goroutine.calls(_ORCHESTRATOR) for goroutine in parse_dump(dump_goroutines(docker_host)))
+    with closing(StackEngine(docker_host, _DUMP_TIMEOUT_SECONDS)) as engine:
+        return engine.count_job_orchestrators()
 
 
 @dataclass
