@@ -7,6 +7,7 @@ from collections.abc import Collection
 from quorate.agent.steward.data.clearance import exemption
 from quorate.agent.steward.data.kept_managers import held_managers
 from quorate.agent.steward.data.termination_checker import TerminationChecker
+from quorate.agent.steward.drain.terminating_nodes import LABEL_KEPT
 from quorate.agent.steward.membership.replacement_brake import ReplacementBrake
 from quorate.agent.steward.state.actions import MarkUnhealthy
 from quorate.agent.steward.state.decision import Draft
@@ -123,14 +124,14 @@ def _roles_being_replaced(view: ClusterView, draft: Draft, marked: Collection[st
 
     Group listings lag, so the steward's own marks count. A reachable manager that waits for its successor
     does not: it may be waiting for the very instance that is unresponsive. Nor does a termination that may
-    never finish, because its zone has failed or the termination check holds it.
+    never finish, because its zone has failed, the termination check holds it, or it is kept for its services.
     """
     held = held_managers(view, draft)
     return {
         _role(host)
         for host in view.assignments
         if (not host.listed.healthy or host.listed.terminating or host.id in marked)
-        and not any(node.reachable for node in view.nodes_of(host))
+        and not any(node.reachable or LABEL_KEPT in node.labels for node in view.nodes_of(host))
         and host.listed.zone in view.answering_zones
         and host.id not in held
     }
