@@ -108,3 +108,61 @@ class EngineContract:
         swarm.remove(service)
         swarm.wait(lambda: replace(task, wanted="remove") in engine.tasks(nodes=[node.id]))
         assert status_of(raw_tasks, engine, service=[service]) == 404
+
+
+class VolumePluginContract:
+    """Engine behaviour that the volume plugin relies on. It needs real containers, so it has no fake.
+
+    A subclass provides the fixture `node`: a swarm of one engine with a recording plugin. It has `calls`, a
+    list of (call, name, caller); `docker(*arguments)`; `run(name)` and `serve(name)`, which start a container
+    or service with that volume at /var/www; `on_mount`, called with `is_abandoned`; `crash_engine()`; and `wait`.
+    """
+
+    def test_a_container_gets_the_path_of_its_own_mount_which_docker_cp_repeats(self, node):
+        first = node.run("shared")
+        caller = node.docker("exec", first, "cat", "/var/www/caller")
+        assert [call for call, *_ in node.calls] == ["Create", "Mount", "Unmount", "Mount"]
+        assert node.calls[1][2] != node.calls[3][2] == caller
+        assert (
+            node.docker("exec", node.run("shared"), "cat", "/var/www/caller") == node.calls[-1][2] != caller
+        )
+
+        node.calls.clear()
+        node.docker("cp", f"{first}:/var/www/caller", "-")
+        node.wait(lambda: node.calls == [("Mount", "shared", caller), ("Unmount", "shared", caller)])
+
+    def test_only_volume_rm_calls_remove(self, node):
+        node.docker("rm", "--force", "--volumes", node.run("unused"))
+        node.docker("volume", "prune", "--force")
+        assert "Remove" not in [call for call, *_ in node.calls]
+        node.docker("volume", "rm", "unused")
+        assert node.calls[-1] == ("Remove", "unused", "")
+
+    def test_a_mount_error_ends_the_task_with_its_message(self, node):
+        def refuse(is_abandoned):
+            raise Failed("it is in another zone")
+
+        node.on_mount = refuse
+        node.serve("refused")
+        columns = ("--no-trunc", "--format", "{{.DesiredState}} {{.Error}}")
+        task = node.wait(
+            lambda: "zone" in (line := node.docker("service", "ps", *columns, "refused")) and line
+        )
+        assert "it is in another zone" in task
+
+    def test_a_mount_that_times_out_is_abandoned_and_the_same_task_tries_again(self, node):
+        def block_once(is_abandoned):
+            node.on_mount = None
+            node.wait(is_abandoned, pause=1)
+
+        node.on_mount = block_once
+        node.serve("slow")
+        tasks = ("service", "ps", "--format", "{{.CurrentState}}", "slow")
+        assert node.wait(lambda: "Running" in node.docker(*tasks), pause=3)
+        assert len(node.docker(*tasks).splitlines()) == 1
+        assert ("Unmount", *node.calls[1][1:]) not in node.calls
+
+    def test_a_container_is_stopped_after_an_engine_crash(self, node):
+        container = node.run("crashed")
+        node.crash_engine()
+        assert node.docker("inspect", "--format", "{{.State.Running}}", container) == "false"
