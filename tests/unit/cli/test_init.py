@@ -67,17 +67,17 @@ def test_a_trial_cluster_and_a_replacement_fit_a_new_accounts_quotas(capsys):
     init.run(["mine", *TRIAL])
 
     settings = parse(config("trial"), project="quorate", stack="trial")
-    assert settings.spread == (1,) and settings.managers_schedulable
+    assert settings.spread == (1,) and settings.managers_schedulable and settings.durable_volumes
     assert all(demand.most <= demand.quota.default for demand in quota_demands(settings))
     output = " ".join(capsys.readouterr().out.split())
-    assert "does not survive" in output and "57.08 USD" in output and "Not included: data transfer" in output
+    assert "does not survive" in output and "58.08 USD" in output and "Not included: data transfer" in output
 
 
 def test_the_cost_includes_workers_disks_gateways_addresses_and_keys(generate):
     cost = generate(*PRODUCTION, *THREE_ZONES)["cost"]
     hourly = 5 * 0.0208 + 3 * 0.096 + 3 * (0.045 + 0.005)
-    monitoring, logs = 9.28, 8 * 0.53
-    assert cost["monthly"] == pytest.approx(hourly * 730 + 8 * 30 * 0.08 + 3 + monitoring + logs)
+    monitoring, logs = 10.08, 8 * 0.53
+    assert cost["monthly"] == pytest.approx(hourly * 730 + 8 * 30 * 0.08 + 4 + monitoring + logs)
 
 
 def test_prices_of_another_region_are_not_presented_as_local(capsys):

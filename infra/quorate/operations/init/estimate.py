@@ -10,7 +10,7 @@ from quorate.settings import Settings
 from quorate.settings.preflight.capacity import nat_zones
 
 KMS_KEYS = 3
-"""They encrypt the volumes, the worker token and the backups."""
+"""They encrypt the root disks, the worker token and the backups. Durable volumes add one."""
 LOG_USD_PER_GB = 0.50 + 0.03
 """Ingestion and one month of storage."""
 EXCLUDED = (
@@ -18,6 +18,7 @@ EXCLUDED = (
     "image builds and AMI snapshots",
     "DynamoDB and KMS requests",
     "backup storage",
+    "durable volumes and their snapshots",
     "further logs",
     "KMS key rotations",
     "surplus CPU credits",
@@ -56,7 +57,7 @@ def estimate(settings: Settings) -> list[CostItem]:
     rows += [
         ("NAT gateways", gateways, prices.nat_gateway * prices.hours),
         ("public IPv4 addresses", gateways, prices.public_address * prices.hours),
-        ("KMS keys", KMS_KEYS, KMS_KEY_USD_PER_MONTH),
+        ("KMS keys", KMS_KEYS + bool(settings.durable_volumes), KMS_KEY_USD_PER_MONTH),
     ]
     if settings.monitoring:
         rows.append(("metrics, alarms and dashboard", 1, monitoring_cost(settings)))
