@@ -115,7 +115,8 @@ class VolumePluginContract:
 
     A subclass provides the fixture `node`: a swarm of one engine with a recording plugin. It has `calls`, a
     list of (call, name, caller); `docker(*arguments)`; `run(name)` and `serve(name)`, which start a container
-    or service with that volume at /var/www; `on_mount`, called with `is_abandoned`; `crash_engine()`; and `wait`.
+    or service with that volume at /var/www; `on_mount`, called with `is_abandoned`; `crash_engine()`; and
+    `wait`.
     """
 
     def test_a_container_gets_the_path_of_its_own_mount_which_docker_cp_repeats(self, node):

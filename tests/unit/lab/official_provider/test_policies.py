@@ -90,6 +90,7 @@ def in_cloudformation(resource):
     type_, key, required = {
         "Role": ("IAM::Role", "AssumeRolePolicyDocument", {}),
         "RolePolicy": ("IAM::Policy", "PolicyDocument", {"PolicyName": "name", "Roles": ["role"]}),
+        "Policy": ("IAM::ManagedPolicy", "PolicyDocument", {}),
         "BucketPolicy": ("S3::BucketPolicy", "PolicyDocument", {"Bucket": "bucket"}),
         # Any other resource policy has the grammar of a key policy.
     }.get(resource["type"].rpartition(":")[2], ("KMS::Key", "KeyPolicy", {}))
