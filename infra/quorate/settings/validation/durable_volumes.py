@@ -18,7 +18,7 @@ _SHOWN_NAMES = 5
 
 
 def durable_volume_problems(settings: Settings) -> Iterator[Problem]:
-    """durableVolumes requires Nitro instance types for nodes that run tasks, and one of managerPolicies."""
+    """durableVolumes requires Nitro types for nodes that run tasks, and at most 9 managerPolicies."""
     if not settings.durable_volumes:
         return
     if len(settings.manager_policies) >= MAX_POLICIES:
