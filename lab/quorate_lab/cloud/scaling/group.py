@@ -20,7 +20,7 @@ retained instances".
 from __future__ import annotations
 
 import logging
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from itertools import count
 from typing import Any, ClassVar
 
@@ -116,8 +116,6 @@ class ReconciledGroup(FakeAutoScalingGroup):
         self.next_launch = 0.0
         self.rebalancing: GroupMember | None = None
         self.warm_instances: list[GroupMember] = []
-        self.launch_requests: dict[str, tuple[Mapping[str, Any], dict[str, Any]]] = {}
-        """The request and response of each LaunchInstances call, by client token."""
 
     @property
     def members(self) -> list[GroupMember]:
@@ -368,11 +366,7 @@ class ReconciledGroup(FakeAutoScalingGroup):
         self._hold_launched(now)
         return True
 
-    def launch_in(self, subnet: GroupSubnet) -> GroupMember | None:
-        """Launch an instance in this subnet. Return None if that fails; the last activity says why."""
-        return self.members[-1] if self._launch(self.timing.clock(), only=subnet) else None
-
-    def _launch(self, now: float, *, warm: bool = False, only: GroupSubnet | None = None) -> bool:
+    def _launch(self, now: float, *, warm: bool = False) -> bool:
         counting = [m for m in (self.warm_instances if warm else self.members) if m.counts or m.warm]
         spots = sum(member.spot for member in counting)
         purchase = choice.choose_purchase(self.mixed_instances_policy, len(counting) - spots, spots)
@@ -383,7 +377,7 @@ class ReconciledGroup(FakeAutoScalingGroup):
         closed = ec2.ComputeBackend.closed_zones
         try:
             zones_in_use = [member.zone_name for member in counting]
-            subnet = choice.choose_subnet([only] if only else self.subnets(), zones_in_use, closed)
+            subnet = choice.choose_subnet(self.subnets(), zones_in_use, closed)
             if subnet is None:
                 raise LaunchFailed(
                     "We currently do not have sufficient capacity in the Availability Zone you requested "

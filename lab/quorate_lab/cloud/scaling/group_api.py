@@ -15,7 +15,6 @@ from quorate_lab.cloud.scaling.group import ReconciledGroup
 from quorate_lab.cloud.scaling.group_backend import GroupBackend, check_target_groups
 from quorate_lab.cloud.scaling.hooks import Hook
 from quorate_lab.cloud.scaling.instance_launch import LaunchFailed, version_of
-from quorate_lab.cloud.scaling.launch_instances import launch_instances
 
 _PLAIN = {
     "DefaultInstanceWarmup": "default_instance_warmup",
@@ -183,10 +182,6 @@ class GroupApi(AutoScalingResponse):
         return EmptyResult()
 
     # instances
-
-    def launch_instances(self) -> ActionResult:
-        group = self.autoscaling_backend.group(self._get_param("AutoScalingGroupName"))
-        return ActionResult(launch_instances(group, dict(self._get_params())))
 
     def set_instance_health(self) -> ActionResult:
         self.autoscaling_backend.set_instance_health(

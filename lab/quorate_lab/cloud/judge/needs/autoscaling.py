@@ -16,7 +16,6 @@ _GROUP = frozenset(
         "DetachInstances",
         "EnterStandby",
         "ExitStandby",
-        "LaunchInstances",
         "PutLifecycleHook",
         "PutWarmPool",
         "RecordLifecycleActionHeartbeat",
@@ -49,11 +48,7 @@ def access_requests(call: JudgedCall) -> list[AccessRequest] | None:
         name = call.text("AutoScalingGroupName")
         if name is None:
             return [call.needs(call.name, None)]
-        needed = [_on_group(call, call.account.group(call.region, name) or _absent(call, name))]
-        if action == "LaunchInstances":  # "Launching instances with synchronous provisioning"
-            needed.append(call.needs("ec2:CreateFleet", call.arn("ec2", "fleet/*")))
-            needed.append(call.needs("ec2:DescribeLaunchTemplateVersions", "*"))
-        return needed
+        return [_on_group(call, call.account.group(call.region, name) or _absent(call, name))]
     if action in _INSTANCE:
         instance = call.text("InstanceId") or ""
         return [_on_group(call, call.account.group_of(call.region, instance) or _absent(call, "*"))]
