@@ -3,6 +3,8 @@
 import json
 import os
 import socket
+import subprocess
+import sys
 import threading
 from dataclasses import replace
 from itertools import count
@@ -174,3 +176,25 @@ def test_the_units_need_the_key_start_before_docker_and_share_its_mounts(kind):
     assert not [
         key for key in keys if key.startswith(("Protect", "Private", "Proc")) or key.endswith("Paths")
     ]
+
+
+@pytest.mark.slow
+def test_the_plugin_answers_a_call_that_systemd_queued_before_it_started(tmp_path):
+    with socket.socket(socket.AF_UNIX) as listener, socket.create_server(("127.0.0.1", 0)) as silent_metadata:
+        listener.bind("")
+        listener.listen()
+        connection = send(Mock(socket=listener), "List", b"")
+        variables = {
+            "PYTHONPATH": str(Path(local_volumes.__file__).parents[3]),
+            "QUORATE_STATE": str(tmp_path),
+            "QUORATE_METADATA": f"http://127.0.0.1:{silent_metadata.getsockname()[1]}",
+        }
+        script = 'LISTEN_PID=$$ LISTEN_FDS=1 exec "$0" -m quorate.agent.volumes 3<&0'
+        with subprocess.Popen(
+            ["/bin/sh", "-c", script, sys.executable], stdin=listener, env=variables
+        ) as plugin:
+            try:
+                connection.sock.settimeout(60)
+                assert json.load(connection.getresponse()) == {"Volumes": []}
+            finally:
+                plugin.kill()
