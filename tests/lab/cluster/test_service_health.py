@@ -70,8 +70,8 @@ def test_a_periodic_service_holds_up_neither_a_deploy_nor_a_drain(pool, deployer
 
     # The warning about another service shows that the steward has checked them all.
     pool.docker("service update --detach --constraint-add node.labels.missing==1 shop_down")
-    (warning,) = eventually(lambda: [found for found in service_warnings(pool) if "0/1" in found], pause=2)
-    assert "shop_down" in warning
+    found = eventually(lambda: "no suitable node" in str(seen := service_warnings(pool)) and seen, pause=2)
+    assert [warning.split()[1] for warning in found] == ["shop_down"], found
     pool.docker("service rm shop_down")
 
     pool.run(f"drain {worker['ID']} --timeout 30")

@@ -17,7 +17,7 @@ POLICIES = {
     "any": {"Condition": "any", "Delay": 3 * 10**9},
     "hourly": {"Condition": "any", "Delay": 3600 * 10**9},
     "on-failure": {"Condition": "on-failure", "Delay": 3 * 10**9},
-    "limited": {"Condition": "on-failure", "Delay": 0, "MaxAttempts": 1},
+    "limited": {"Condition": "on-failure", "Delay": 10**9, "MaxAttempts": 1},
     "none": {"Condition": "none"},
 }
 AFTER_EXIT_0 = {"any": Phase.CRASH_LOOPING, "hourly": Phase.WAITING}
@@ -56,6 +56,8 @@ def test_every_mode_and_restart_policy_reaches_its_state(ground, eventually):
         for code, phase in enumerate((after_success, AFTER_EXIT_1.get(policy, Phase.FAILED))):
             swarm.create(f"{mode}-{policy}-{code}", f"exit {code}", mode, policy)
             expected[f"{mode}-{policy}-{code}"] = phase
+    # SwarmKit looks up a global job's restart history under the wrong key, so it ignores the limit.
+    expected["global-job-limited-1"] = Phase.CRASH_LOOPING
     for mode in MODES:
         swarm.create(f"{mode}-runs", "sleep 1d", mode)
         swarm.create(f"{mode}-huge", "true", mode, Resources={"Reservations": {"MemoryBytes": 2**50}})
@@ -80,7 +82,7 @@ def test_every_mode_and_restart_policy_reaches_its_state(ground, eventually):
         assert reached.keys() == expected.keys(), "\n".join(missing)
         return True
 
-    eventually(all_reached, 150, pause=2)
+    eventually(all_reached, pause=2)
 
     states = swarm.states()
     assert {name: state.phase for name, state in states.items()} == {name: expected[name] for name in states}
