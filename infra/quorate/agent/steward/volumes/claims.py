@@ -52,3 +52,14 @@ def find_claims(
             for name, mount in mounts.items():
                 claims.setdefault(name, []).append(Claim(name, service, node.instance, zone, mount.options))
     return claims
+
+
+def find_unscheduled(services: Iterable[SwarmService], tasks: Iterable[ServiceTask]) -> dict[str, str]:
+    """Return, by volume name, the service of a task that needs the volume but has no node."""
+    names = {service.id: service.name for service in services}
+    return {
+        mount.volume_name(names[task.service], task.slot): names[task.service]
+        for task in tasks
+        if task.service in names and task.state == "pending" and task.wanted in _CLAIMING
+        for mount in durable_mounts(task.template)
+    }

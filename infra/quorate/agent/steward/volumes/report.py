@@ -64,7 +64,8 @@ def waits_long(volume: ReportedVolume, utc: float) -> bool:
 
 
 def _services(view: VolumeView, name: str) -> tuple[str, ...]:
-    return tuple(sorted({claim.service for claim in view.claims.get(name, ())})[:MAX_SERVICES])
+    services = {claim.service for claim in view.claims.get(name, ())} | {view.unscheduled.get(name, "")}
+    return tuple(sorted(services - {""})[:MAX_SERVICES])
 
 
 def _with_details(

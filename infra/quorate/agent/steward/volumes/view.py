@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 
 from quorate.agent.steward.volumes.actions import Outcome, VolumeAction
-from quorate.agent.steward.volumes.claims import Claim, find_claims
+from quorate.agent.steward.volumes.claims import Claim, find_claims, find_unscheduled
 from quorate.contract.durable_volumes import DurableVolume, VolumeRegistry
 from quorate.contract.volume_grants import Mounts, MountStatus
 from quorate.contract.volume_requests import VolumeRequest
@@ -56,6 +56,11 @@ class VolumeView:
     def claims(self) -> Mapping[str, list[Claim]]:
         """The tasks that need each volume name, oldest first."""
         return find_claims(self.services, self.tasks, self.nodes)
+
+    @cached_property
+    def unscheduled(self) -> Mapping[str, str]:
+        """The service of each volume name whose task is pending."""
+        return find_unscheduled(self.services, self.tasks)
 
     @property
     def operating(self) -> bool:

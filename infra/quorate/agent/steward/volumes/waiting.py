@@ -22,6 +22,8 @@ def explain_waits(view: VolumeView, draft: VolumeDraft, volume: DurableVolume) -
     if (response := view.response(volume)) and response.error:
         error = without_control_characters(response.error[:200])
         draft.warn("volume-node-error", volume.name, f"{volume.holder} reports: {error}")
+    if volume.name in view.unscheduled and volume.name not in view.claims:
+        draft.waiting[volume.name] = f"no node in its zone, {volume.zone}, can run the task"
     for claim in view.claims.get(volume.name, ()):
         if claim.zone != volume.zone:
             draft.refuse(

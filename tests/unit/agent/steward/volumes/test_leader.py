@@ -185,6 +185,18 @@ def test_the_report_says_where_a_volume_is_and_when_its_snapshot_is_overdue():
     assert [event.reason for event in world.events if event.action == "warning"] == ["snapshot-overdue"]
 
 
+def test_a_task_that_finds_no_node_in_its_volumes_zone_counts_as_waiting():
+    world = World(tick=2)
+    world.deploy()
+    world.run_until(world.host_of)
+    (task,) = world.tasks.values()
+    for instance in ("i-1", "i-2"):
+        world.power_off(world.hosts[instance], "terminated")
+    world.leader.tasks = lambda services: [replace(task, node="", state="pending")]
+    world.run(70)
+    assert "db is waiting for volume db: no node in its zone, use1-az1" in world.warnings()["volume-waiting"]
+
+
 def test_tasks_that_are_refused_again_and_again_count_as_one_long_wait():
     world = World(tick=1)
     world.deploy()
