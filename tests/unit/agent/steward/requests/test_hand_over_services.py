@@ -5,7 +5,16 @@ from dataclasses import replace
 import pytest
 
 from quorate.agent.steward.decide import decide
-from quorate.agent.steward.state.actions import Activate, Drain, Heartbeat, Label, Pause, Remove, WriteAnswer
+from quorate.agent.steward.state.actions import (
+    Activate,
+    Drain,
+    Heartbeat,
+    Label,
+    MarkUnhealthy,
+    Pause,
+    Remove,
+    WriteAnswer,
+)
 from quorate.agent.steward.state.memory import Memory
 from quorate.contract.requests import REPLACE, Request, RollProgress, StewardAnswer
 from quorate.swarm.state.services import ServiceTask, SwarmService, Workload
@@ -33,6 +42,7 @@ class Replacement:
     def __init__(self, *tasks):
         self.tasks, self.availability, self.labels = tasks, "active", {}
         self.memory, self.now, self.warnings = Memory(), 100.0, ()
+        self.other_hosts, self.actions = {}, ()
         self.submit("first")
 
     def submit(self, name):
@@ -43,7 +53,7 @@ class Replacement:
         """Run one pass, and return the types of its actions on the old node or its hook."""
         self.now += seconds
         old = {"role": "worker", "reach": None, "lifecycle": "Terminating:Wait", "tasks": 0}
-        hosts = {"b1": old | {"availability": self.availability}, "b1x": SUCCESSOR}
+        hosts = {"b1": old | {"availability": self.availability}, "b1x": SUCCESSOR, **self.other_hosts}
         found = snapshot_of(changed(whole((1, 1, 1)), {"hosts": hosts, "schedulable": True, "at": self.now}))
         nodes = tuple(replace(n, labels=n.labels | self.labels) if n.id == "n-b1" else n for n in found.nodes)
         workload, requests = Workload(self.services, self.tasks), Requests(self.request, self.answer)
@@ -51,6 +61,7 @@ class Replacement:
             replace(found, nodes=nodes, workload=workload, requests=requests, utc=self.now), self.memory
         )
         self.memory, self.warnings, done = decision.memory, decision.warnings, set()
+        self.actions = decision.actions
         for action in decision.actions:
             if isinstance(action, WriteAnswer):
                 self.answer = action.answer
@@ -88,6 +99,16 @@ def test_a_replacement_that_ends_while_it_waits_keeps_the_node(cancel, seconds, 
     roll.request = replace(roll.request, cancel=cancel)
     assert [roll.step(seconds), roll.step(), roll.step()] == [{Label}, set(), set()]
     assert roll.answer.code == code
+
+
+def test_a_kept_node_does_not_delay_the_replacement_of_an_unresponsive_manager():
+    roll = Replacement(task(PROXY, "b1"), task(PROXY, "b1x", "rejected"))
+    assert [roll.step(), roll.step()] == [{Label}, set()]
+    worker = {"assignment": "general", "zone": "c"}
+    roll.other_hosts = {"c1": {"reach": "unreachable", "state": "down"}, "w9": worker}
+    roll.step()
+    roll.step(3600)
+    assert [action.instance for action in roll.actions if isinstance(action, MarkUnhealthy)] == ["i-c1"]
 
 
 def test_a_global_service_that_was_broken_before_keeps_no_node():
