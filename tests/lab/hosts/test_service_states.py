@@ -120,3 +120,30 @@ def test_a_node_drain_reruns_no_ended_work_but_a_forced_update_does(ground, even
     for name in after:
         swarm.docker("service", "update", "--detach", "--force", "--no-resolve-image", name)
     eventually(lambda: all(run > after[name] for name, run in last_runs().items()))
+
+
+def test_the_history_of_a_removed_replica_does_not_count(ground, eventually):
+    swarm = Swarm(ground)
+    swarm.create("app", "sleep 1d", policy="limited")
+
+    def update(option, running):
+        before = {task.id for task in swarm.engine.tasks()}
+        swarm.docker(
+            "service", "update", "--detach", "--no-resolve-image", "--update-parallelism=0", option, "app"
+        )
+        kept = before if option == "--force" else set()
+        eventually(
+            lambda: (
+                sum(task.state == "running" and task.id not in kept for task in swarm.engine.tasks())
+                == running
+            )
+        )
+
+    update("--replicas=2", 2)
+    update("--force", 2)
+    update("--replicas=1", 1)
+    eventually(lambda: not swarm.engine.tasks(wanted="remove"))
+
+    assert {task.slot for task in swarm.engine.tasks()} == {1, 2}
+    state = swarm.states()["app"]
+    assert (state.phase, len(state.slots)) == (Phase.RUNNING, 1)

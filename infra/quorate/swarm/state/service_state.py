@@ -138,6 +138,7 @@ def service_state(
         if task.wanted != "remove" and task.iteration == service.iteration:
             by_slot[slot_name(service, task)].append(task)
     slots = tuple(filter(None, (_slot(service, name, history) for name, history in by_slot.items())))
+    slots = _without_removed_replicas(service, slots)
     desired = _desired(service, slots)
     exits = [slot.last_exit.changed for slot in slots if slot.last_exit]
     waiting = [slot.task.created + service.restart_delay for slot in slots if slot.phase is Phase.WAITING]
@@ -246,6 +247,16 @@ def _slot(service: SwarmService, name: str, history: Sequence[ServiceTask]) -> S
     earlier = history if has_failed(service, history[-1]) else history[:-1]
     rejections = [*takewhile(lambda task: task.state == "rejected" and task in failures, reversed(earlier))]
     return Slot(name, phase, task, tuple(failures), exits[-1] if exits else None, tuple(reversed(rejections)))
+
+
+def _without_removed_replicas(service: SwarmService, slots: tuple[Slot, ...]) -> tuple[Slot, ...]:
+    """Drop the slots that a scale-in has left behind. Swarm deletes only their newest tasks at first."""
+    surplus = 0 if service.replicas is None else max(0, len(slots) - service.replicas)
+    stopped = [slot for slot in slots if slot.task.wanted == "shutdown"]
+    # A replica that has finished looks the same, so keep the slots that are the most likely to be one.
+    stopped.sort(key=lambda slot: (slot.phase is Phase.FINISHED, slot.task.created))
+    removed = {slot.name for slot in stopped[:surplus]}
+    return tuple(slot for slot in slots if slot.name not in removed)
 
 
 def _has_finished_work(service: SwarmService, slot: Slot) -> bool:

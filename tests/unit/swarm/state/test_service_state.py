@@ -154,3 +154,22 @@ def test_a_slot_cannot_start_once_rejections_have_continued(tasks, step, now, st
 def test_only_work_that_runs_to_completion_forbids_a_move(policy, tasks, finished):
     service = make_service(policy=policy)
     assert service_state(service, history(service, tasks)).has_finished_work == finished
+
+
+@pytest.mark.parametrize(
+    ("policy", "kept", "removed", "phase"),
+    [
+        (None, "running/running", "shutdown", Phase.RUNNING),
+        (None, "running/running", "failed failed failed running/remove", Phase.RUNNING),
+        (NEVER, "running/running", "shutdown", Phase.RUNNING),
+        (ON_FAILURE, "running/running", "complete", Phase.RUNNING),
+        (NEVER, "complete", "shutdown shutdown", Phase.FINISHED),
+        (ON_FAILURE, "complete", "failed failed", Phase.FINISHED),
+    ],
+)
+def test_the_history_of_a_removed_replica_does_not_count(policy, kept, removed, phase):
+    service = make_service(policy=policy)
+    tasks = history(service, removed) + history(service, kept, slot=2)
+    state = service_state(service, tasks, now=200)
+    assert (state.phase, [slot.name for slot in state.slots]) == (phase, ["2"])
+    assert state.has_finished_work == (phase is Phase.FINISHED)
