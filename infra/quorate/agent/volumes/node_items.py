@@ -7,14 +7,11 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from quorate.agent.metadata import Metadata
-from quorate.contract.items import DOCUMENT, ITEM_KEY
-from quorate.contract.node_reports import EXPIRES, KEEP_SECONDS
 from quorate.contract.user_data import read_user_data
 from quorate.contract.volume_grants import Grants, Mounts, grants_item, mounts_item
-from quorate.errors import Unknown
 
 if TYPE_CHECKING:
-    from quorate.swarm.cloud.aws import Aws
+    from quorate.swarm.cloud.table import Table
 
 
 class TableNodeItems:
@@ -24,29 +21,19 @@ class TableNodeItems:
         self._metadata = metadata
 
     def read_grants(self) -> Grants | None:
-        aws, table, arn = self._connection
-        item = aws.get_item(table, grants_item(arn))
-        if item is None:
-            return None
-        match item.get(DOCUMENT):
-            case {"S": str(document)}:
-                return Grants.from_json(document)
-        raise Unknown(f"{grants_item(arn)}: invalid table item: no {DOCUMENT}. Revert any manual edits")
+        table, arn = self._connection
+        return table.read_item(grants_item(arn), Grants.from_json)
 
     def write_mounts(self, mounts: Mounts) -> None:
-        aws, table, arn = self._connection
-        item = {
-            ITEM_KEY: {"S": mounts_item(arn)},
-            EXPIRES: {"N": str(int(time.time()) + KEEP_SECONDS)},
-            DOCUMENT: {"S": mounts.to_json()},
-        }
-        aws.put_item(table, item, None)
+        table, arn = self._connection
+        table.write_expiring(mounts_item(arn), mounts.to_json(), time.time())
 
     @cached_property
-    def _connection(self) -> tuple[Aws, str, str]:
+    def _connection(self) -> tuple[Table, str]:
         from quorate.swarm.cloud.aws import Aws  # noqa: PLC0415
+        from quorate.swarm.cloud.table import Table  # noqa: PLC0415
 
         user_data = read_user_data(self._metadata.get("user-data") or b"")
         aws = Aws(user_data.region, self._metadata.endpoint)
         aws.resend_polls = True
-        return aws, user_data.table, self._metadata.instance_arn()
+        return Table(aws, user_data.table), self._metadata.instance_arn()
