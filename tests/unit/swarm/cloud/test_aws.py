@@ -13,6 +13,7 @@ from botocore.exceptions import ClientError, EndpointConnectionError
 from moto import mock_aws
 
 from quorate.contract.plan import read_plan
+from quorate.contract.requests import StewardAnswer
 from quorate.errors import Failed, Unknown
 from quorate.swarm.cloud.aws import Aws, read_group, read_instance
 from quorate.swarm.cloud.dynamodb import CoordinationTable
@@ -76,6 +77,15 @@ def test_an_epoch_has_one_holder_and_the_previous_holder_detects_the_loss(aws: A
     assert table.take_epoch("n2") == 2
     assert not table.hold_epoch("n1", 1)
     assert table.hold_epoch("n2", 2)
+
+
+def test_a_former_leader_cannot_overwrite_its_successors_response(aws: Aws) -> None:
+    table = CoordinationTable(aws, TABLE)
+    assert table.write_answer(StewardAnswer("first", epoch=9))
+    assert table.write_answer(StewardAnswer("second", epoch=10))
+    assert table.write_answer(StewardAnswer("third", epoch=10))
+    assert not table.write_answer(StewardAnswer("stale", epoch=9))
+    assert table.read_items().requests().answer == StewardAnswer("third", epoch=10)
 
 
 def test_one_call_reads_the_current_plan_claim_and_dissolve_items(aws: Aws) -> None:
