@@ -36,6 +36,7 @@ import restore
 import sampler
 import steward_pass
 import throughput
+import volume_move
 import writes
 import zone_lost
 from aws_calls import recorded, replay
@@ -219,6 +220,7 @@ PARTS: dict[str, Callable[[], list[Figure]]] = {
     "idle-leader": idle_leader.figures,
     "throughput": throughput.figures,
     "backups": backups.figures,
+    "volume-move": volume_move.figures,
     "writes": writes.figures,
     "zone-lost": zone_lost.figures,
 }
