@@ -26,6 +26,7 @@ from quorate.agent.restore.homes import (
     needs_its_node,
     own_placement,
     pinned_instance,
+    renumbered_slots,
 )
 from quorate.agent.restore.steadiness import Steadiness
 from quorate.agent.restore.task_placer import TaskPlacer
@@ -87,6 +88,13 @@ class SchedulingHold:
         for service in self._services:
             if service.restart_condition == "none":
                 self.warnings.add(f"{service.name} was not restarted, because its restart condition is none")
+            elif slots := renumbered_slots(service, self._tasks):
+                self._swarm.scale(service, 0)
+                self.warnings.add(
+                    f"{service.name} stays stopped, because its slots have gaps, and with {service.replicas} "
+                    f"replicas none would mount the volume of slot {slots[-1]}. To mount all of its volumes, "
+                    f"run `docker service scale {service.name}={slots[-1]}`"
+                )
             elif workers:
                 self._held.append(service)
                 self._swarm.scale(service, 0)

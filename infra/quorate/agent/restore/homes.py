@@ -12,6 +12,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from quorate.contract.inventory import MountKind
 from quorate.contract.labels import LABEL_INSTANCE
+from quorate.swarm.state.durable_mounts import durable_mounts
 from quorate.swarm.state.pins import pin_of
 from quorate.swarm.state.services import Raw, ServiceTask, SwarmService, constraint_against, constraints_of
 from quorate.swarm.state.volume_marks import MountClass, marked_class
@@ -22,7 +23,16 @@ ONE_NODE = re.compile(rf"\s*node\.(id|hostname|labels\.{re.escape(LABEL_INSTANCE
 
 
 def is_stateful(service: SwarmService) -> bool:
-    return bool(local_mounts(service.spec) or zonal_volumes(service.template))
+    """Return whether the service has data on a node. A durable volume follows its task instead."""
+    durable = {mount.source for mount in durable_mounts(service.template)}
+    return bool(local_mounts(service.spec) or set(zonal_volumes(service.template)) - durable)
+
+
+def renumbered_slots(service: SwarmService, tasks: Iterable[ServiceTask]) -> list[int]:
+    """Return the slots that would lose their durable volumes, because a restore numbers slots from 1."""
+    if not any(mount.per_slot for mount in durable_mounts(service.template)):
+        return []
+    return sorted({t.slot for t in tasks if t.service == service.id and t.slot > (service.replicas or 0)})
 
 
 def needs_its_node(service: SwarmService) -> bool:
