@@ -44,6 +44,7 @@ from quorate.settings import (
 from quorate.settings.changes.ingress import check_ingress_changes
 from quorate.settings.changes.pools import check_pool_changes
 from quorate.settings.changes.stack import slot_removal_warnings
+from quorate.settings.changes.volume_zones import check_volume_zones
 from quorate.settings.parsing import KEYS, NAMESPACE, parse_arguments
 from quorate.settings.preflight.check_ingress_network import ingress_network_warnings
 from quorate.settings.preflight.vpc_facts import VpcFacts
@@ -162,6 +163,7 @@ def _guard(settings: Settings, region: Region, namespace: str) -> DeployedStack:
         pulumi.log.info(line)
     for line in (
         *check_ingress_changes(settings, deployed.ingress, namespace),
+        *check_volume_zones(settings, deployed, namespace),
         *check_pool_changes(settings, read_pools(settings, deployed, region), namespace),
         *slot_removal_warnings(settings, deployed),
         *ingress_network_warnings(settings, deployed.ingress_network, namespace),
