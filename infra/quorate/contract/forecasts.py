@@ -81,6 +81,8 @@ class DrainForecast(Record):
     protocol: int = PROTOCOL
     global_health: GlobalHealth | None = None
     """Part of a roll or terminate check, unless the leader has an older agent."""
+    durable: tuple[str, ...] = ()
+    """Part of a roll check: the affected services that have durable volumes."""
 
     _name = "check result"
     _remedy = "Run the check again to replace it"

@@ -71,7 +71,7 @@ def refusal(load: NodeLoad, service: Service) -> str | None:
 def suits(node: NodeInfo, service: Service) -> bool:
     """Return whether the node is eligible for the service, ignoring capacity."""
     empty = NodeLoad(node)
-    return not any(check(empty, service) for check in (_ready, _constraints, _platform))
+    return not any(check(empty, service) for check in (_ready, _plugin, _constraints, _platform))
 
 
 def _ready(load: NodeLoad, service: Service) -> str | None:
@@ -84,6 +84,10 @@ def _resources(load: NodeLoad, service: Service) -> str | None:
     if service.memory and load.node.memory - load.memory < service.memory:
         return f"less than {service.memory / 2**20:g} MiB unreserved"
     return None
+
+
+def _plugin(load: NodeLoad, service: Service) -> str | None:
+    return "no plugin for durable volumes" if service.durable and not load.node.volume_plugin else None
 
 
 def _constraints(load: NodeLoad, service: Service) -> str | None:
@@ -113,7 +117,7 @@ def _max_replicas(load: NodeLoad, service: Service) -> str | None:
     return None
 
 
-_FILTERS = (_ready, _resources, _constraints, _platform, _host_ports, _max_replicas)
+_FILTERS = (_ready, _resources, _plugin, _constraints, _platform, _host_ports, _max_replicas)
 
 
 def satisfies(node: NodeInfo, constraint: str) -> bool:

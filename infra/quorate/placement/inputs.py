@@ -30,6 +30,8 @@ class NodeInfo:
     engine_labels: Mapping[str, str] = field(default_factory=dict)
     generic_resources: Mapping[str, int] = field(default_factory=dict)
     """The amount of each kind that the node offers. Simulations ignore these."""
+    volume_plugin: bool = True
+    """Whether its engine reports the driver for durable volumes."""
 
 
 @dataclass(frozen=True)
@@ -53,6 +55,8 @@ class Service:
     host_ports: frozenset[Port] = frozenset()
     max_per_node: int = 0
     memory_limit: int = field(default=0, compare=False)
+    durable: bool = False
+    """Whether it mounts a durable volume."""
 
 
 @dataclass(frozen=True)

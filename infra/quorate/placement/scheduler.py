@@ -100,7 +100,7 @@ class NodeFacts:
 
     def suitable_for(self, service: Service) -> frozenset[str]:
         """Return the IDs of the nodes eligible for the service, ignoring capacity."""
-        requirements = (service.constraints, service.platforms)
+        requirements = (service.constraints, service.platforms, service.durable)
         if requirements not in self._suitable:
             self._suitable[requirements] = frozenset(node.id for node in self._nodes if suits(node, service))
         return self._suitable[requirements]

@@ -26,11 +26,11 @@ from quorate.agent.restore.context import RestoreContext
 from quorate.agent.shipping.shipper import FAILURE_FLUSH_SECONDS, Shipper
 from quorate.contract.cluster_names import LAUNCH_HOOK
 from quorate.contract.user_data import UNSET, UserData, group_in, read_user_data
-from quorate.errors import EXIT_UNKNOWN, Failed, QuorateError
+from quorate.errors import EXIT_UNKNOWN, Failed, QuorateError, Unknown
 from quorate.swarm.cloud.aws import Aws
 from quorate.swarm.cloud.dynamodb import CoordinationTable
 from quorate.swarm.docker.client import Engine
-from quorate.swarm.docker.local_socket import answers
+from quorate.swarm.docker.local_socket import answers, ask
 from quorate.swarm.docker.node_lookup import has_node
 from quorate.swarm.retry import Backoff, Deadline
 
@@ -101,6 +101,8 @@ def _boot(environment: Environment, journal: Journal, metadata: Metadata, user_d
         aws.preload("dynamodb", "ssm", "autoscaling")  # while the engine is still starting
         _wait_for_engine(environment.docker)
         _require_configured_engine(user_data, environment)
+        if user_data.mounts_durable_volumes:
+            _load_volume_plugin(environment.docker, journal)
         stood_by = ServiceRecord(environment.state / STANDBY_RECORD)
         if (
             user_data.warm == "yes"
@@ -143,6 +145,14 @@ def _wait_for_engine(docker: str) -> None:
     raise Failed(
         f"the engine at {docker} did not respond within {ENGINE_SECONDS:.0f} s. See `journalctl -u docker`"
     )
+
+
+def _load_volume_plugin(docker: str, journal: Journal) -> None:
+    """Make the node report the driver when it joins. The engine discovers plugins only when it needs one."""
+    try:
+        ask(docker, "/volumes")
+    except Unknown as error:
+        journal.warning(f"tasks with durable volumes may be scheduled here late: {error}")
 
 
 def _require_configured_engine(user_data: UserData, environment: Environment) -> None:

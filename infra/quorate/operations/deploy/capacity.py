@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass, replace
 from itertools import islice
 
+from quorate.contract.labels import LABEL_ZONE
 from quorate.operations.deploy.stack_specs import Problem
 from quorate.placement import NodeInfo, Occupancy, PlacementOutcome, Service, with_services
 from quorate.placement.filters import CONSTRAINT, NodeLoad, refusal, satisfies, suits
@@ -73,7 +74,9 @@ def check_capacity(
             missing = 0 if fits else outcome.wanted
         if missing:
             unplaced.append(replace(outcome, placed=outcome.wanted - missing))
-            code, advice = _START_FIRST if name in overlapping else _advice(service, now.nodes, offers)
+            code, advice = _volume_advice(service, now.nodes, offers) or (
+                _START_FIRST if name in overlapping else _advice(service, now.nodes, offers)
+            )
             problems.append(Problem(code, name, f"cannot schedule {describe(unplaced[-1])}. {advice}"))
     return Capacity(tuple(unplaced), tuple(problems), dict(purchase.for_pending))
 
@@ -147,6 +150,27 @@ def _advice(service: Service, nodes: Sequence[NodeInfo], offers: Sequence[Offer]
             f"pool {pools} and run `pulumi up`. A pool does not grow during `scale --hold`"
         )
     return "capacity", "Reduce its requirements, or add nodes with `quorate cluster scale POOL=N`"
+
+
+def _volume_advice(
+    service: Service, nodes: Sequence[NodeInfo], offers: Sequence[Offer]
+) -> tuple[str, str] | None:
+    """Return the reason code and the fix if only its durable volume keeps the service from every node."""
+    nodes = [*nodes, *(node for offer in offers for node in offer.templates.values())]
+    if not service.durable or any(suits(node, service) for node in nodes):
+        return None
+    if any(suits(node, replace(service, durable=False)) for node in nodes):
+        return "volume-plugin", (
+            "Its nodes predate `durableVolumes`, or their image does. Publish a current image if necessary, "
+            "and replace them with `quorate cluster upgrade`"
+        )
+    anywhere = replace(service, constraints=tuple(c for c in service.constraints if LABEL_ZONE not in c))
+    if any(suits(node, anywhere) for node in nodes):
+        return "volume-zone-empty", (
+            "Its volume's zone has no active node for it. Undrain one, or add nodes with `quorate cluster "
+            "scale POOL=N`. If the volume exists, the steward also launches one after a forced deployment"
+        )
+    return None
 
 
 def _availability_advice(service: Service, matching: Sequence[NodeInfo]) -> tuple[str, str]:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from quorate.contract.architectures import machine_of
 from quorate.contract.labels import LABEL_POOL, LABEL_ROLE, LABEL_ZONE
 from quorate.contract.plan import PlannedPool
@@ -25,4 +27,20 @@ def node_template(
         memory=min(alike, default=int(USABLE_MEMORY * smallest.memory)),
         arch=machine_of(smallest.name),
         labels={**plain.labels, LABEL_ZONE: zone, LABEL_ROLE: "worker", LABEL_POOL: planned.name},
+        volume_plugin=not members or any(node.volume_plugin for node in members),
+    )
+
+
+def successor_template(plain: PlannedPool, zone: str, members: list[NodeInfo]) -> NodeInfo:
+    """Return a new node of a fixed pool, whose types are not in the plan, like the smallest of its nodes."""
+    smallest = min(members, key=lambda node: (node.memory, node.cpus))
+    return replace(
+        smallest,
+        id="",
+        hostname="",
+        zone=zone,
+        ready=True,
+        active=True,
+        labels={**plain.labels, LABEL_ZONE: zone, LABEL_ROLE: "worker", LABEL_POOL: plain.name},
+        volume_plugin=any(node.volume_plugin for node in members),
     )

@@ -7,7 +7,9 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from quorate.contract.labels import LABEL_ZONE
+from quorate.contract.volume_options import DRIVER
 from quorate.placement import NodeInfo, Occupancy, Service, Task
+from quorate.swarm.state.durable_mounts import durable_mounts
 
 Raw = Mapping[str, Any]
 
@@ -39,6 +41,8 @@ def read_node(raw: Raw) -> NodeInfo:
         labels=labels,
         engine_labels=description.get("Engine", {}).get("Labels") or {},
         generic_resources=_generic_resources(resources),
+        volume_plugin={"Type": "Volume", "Name": DRIVER}
+        in (description.get("Engine", {}).get("Plugins") or ()),
     )
 
 
@@ -67,6 +71,7 @@ def read_service(raw: Raw) -> Service:
         host_ports=frozenset(_host_ports(spec.get("EndpointSpec") or {})),
         max_per_node=placement.get("MaxReplicas", 0),
         memory_limit=((template.get("Resources") or {}).get("Limits") or {}).get("MemoryBytes", 0),
+        durable=bool(durable_mounts(template)),
     )
 
 

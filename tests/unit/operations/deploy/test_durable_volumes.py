@@ -11,6 +11,7 @@ from quorate.contract.labels import LABEL_ZONE
 from quorate.contract.volume_options import DRIVER, VolumeOptions
 from quorate.contract.volume_requests import VolumeOperation, VolumeRequest
 from quorate.errors import Unknown
+from quorate.operations.deploy.capacity import check_capacity
 from quorate.operations.deploy.durable_zones import VolumeFacts, plan_volumes, read_volume_facts
 from quorate.operations.deploy.stack_specs import StackSpecs
 from quorate.operations.deploy.validation import label_warnings
@@ -209,3 +210,16 @@ def test_the_constraint_is_replaced_and_removed_without_touching_the_users():
     assert not invalid_marks(moved["Labels"]) and not list(label_warnings(StackSpecs({"db": moved})))
     own = spec_of(constraints=[IN_A.replace("==", " == ")])
     assert with_volume_zone(own, ZONE_A) == own == as_written(with_volume_zone(own, ZONE_B))
+
+
+@pytest.mark.parametrize(
+    ("nodes", "code", "fix"),
+    [
+        ([replace(node, volume_plugin=False) for node in NODES], "volume-plugin", "cluster upgrade"),
+        (NODES[1:], "volume-zone-empty", "cluster scale"),
+    ],
+)
+def test_a_zone_without_a_node_that_has_the_plugin_is_reported_with_the_fix(nodes, code, fix):
+    specs = {"db": with_volume_zone(spec_of(), ZONE_A)}
+    (problem,) = check_capacity(Occupancy(tuple(nodes), (), ()), specs, set(), set(), lambda _: ()).problems
+    assert problem.code == code and fix in problem.message

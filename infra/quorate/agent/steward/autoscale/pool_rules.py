@@ -12,6 +12,7 @@ from quorate.agent.steward.autoscale.explain_pools import counted, explain_lacks
 from quorate.agent.steward.autoscale.pool_view import PoolView, is_ending, view_pools
 from quorate.agent.steward.autoscale.scale_in import ScaleIn
 from quorate.agent.steward.autoscale.scale_out import cancel_unneeded_launches, launch_nodes
+from quorate.agent.steward.autoscale.volume_nodes import launch_for_volumes
 from quorate.agent.steward.autoscale.zone_balancing import balance_zones
 from quorate.agent.steward.data.termination_checker import TerminationChecker
 from quorate.agent.steward.drain.move_tasks import Moves
@@ -39,10 +40,17 @@ def scale_pools(view: ClusterView, moves: Moves, draft: Draft) -> None:
     halt = _reason_not_to_scale_in(view, zones_out, warmup)
 
     def continue_drains(memory: PoolMemory) -> PoolMemory:
+        memory = launch_for_volumes(view, draft, memory, zones_out)
         return giving.advance(balance_zones(view, moves, draft, memory, halt), halt)
 
     if not view.plan.autoscaled:
-        draft.remember_pools(continue_drains(PoolMemory(rebalancing=before.rebalancing)))
+        kept = PoolMemory(
+            rebalancing=before.rebalancing,
+            surges=before.surges,
+            surge_retry=before.surge_retry,
+            without_node=before.without_node,
+        )
+        draft.remember_pools(continue_drains(kept))
         return
     if demand is None:
         # Tasks are not read on every pass in a large swarm. Continue drains, but terminate nothing.

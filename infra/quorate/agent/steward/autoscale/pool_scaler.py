@@ -1,6 +1,6 @@
 """Read the inputs for `pool_rules.py`, wake the leader for pending tasks, and report the outcome.
 
-No calls are made unless a pool has `autoscale` or its zones are being balanced.
+No calls are made unless a pool has `autoscale`, its zones are being balanced, or a volume is not in use.
 """
 
 from __future__ import annotations
@@ -14,6 +14,7 @@ from quorate.agent.steward.autoscale.scaling_report import DecisionLog
 from quorate.agent.steward.state.action_text import describe
 from quorate.agent.steward.state.actions import Action, PoolAction
 from quorate.agent.steward.state.decision import Decision
+from quorate.contract.durable_volumes import Phase, Role
 from quorate.contract.plan import Plan
 from quorate.contract.pool_rolls import is_abandoned
 from quorate.contract.scaling_reports import ScaledPool
@@ -49,6 +50,8 @@ class PoolScaler:
     _complete_at: dict[str, float] = field(default_factory=dict)
     _not_done: dict[str, tuple[str, float]] = field(default_factory=dict)
     _rebalancing: bool = False
+    _surging: bool = False
+    _volume_may_wait: bool = False
 
     def __post_init__(self) -> None:
         self._began = self.clock()
@@ -56,7 +59,8 @@ class PoolScaler:
     def with_demand(self, snapshot: Snapshot) -> Snapshot:
         """Return the snapshot with the swarm's demand, if there are pools to scale and a read is due."""
         plan, began = snapshot.plan, self.clock()
-        if plan is None or not (plan.autoscaled or self._rebalancing) or snapshot.groups is None:
+        resizing = self._rebalancing or self._surging or self._volume_may_wait
+        if plan is None or not (plan.autoscaled or resizing) or snapshot.groups is None:
             self._left_unread, self._trouble = False, ""
             return snapshot
         self._left_unread = began < self._next_read
@@ -70,6 +74,8 @@ class PoolScaler:
         finally:
             self._next_read = began + max(READ_SECONDS, (self.clock() - began) / READ_SHARE)
         self._pending = frozenset(task.id for task in demand.pending)
+        durable = {service.id for service in demand.occupancy.services if service.durable}
+        self._volume_may_wait = any(task.service in durable for task in demand.pending)
         return replace(snapshot, demand=demand)
 
     def record(self, decision: Decision, done: Collection[Action | str]) -> None:
@@ -80,6 +86,7 @@ class PoolScaler:
             rebalancing.node or rebalancing.searching
             for rebalancing in decision.memory.pools.rebalancing.values()
         )
+        self._surging = bool(decision.memory.pools.surges)
         for action in decision.actions:
             if isinstance(action, PoolAction) and (action in done or describe(action) in described):
                 self.log.decided(f"pool {action.pool}", action.reason)
@@ -97,19 +104,23 @@ class PoolScaler:
     def step(self, snapshot: Snapshot) -> bool:
         """Return whether a pass is needed: a task is newly pending, or the last pass skipped tasks."""
         began = self.clock()
-        if snapshot.plan is None or not snapshot.plan.autoscaled or snapshot.groups is None:
+        if snapshot.plan is None or snapshot.groups is None:
+            return False
+        if not (snapshot.plan.autoscaled or _has_idle_volume(snapshot)):
             return False
         if self._left_unread:
             return began >= self._next_read
         if began < self._next_watch or self._trouble:
             return False
         try:
-            return any(task.id not in self._pending for task in self.engine.pending_tasks())
+            found = any(task.id not in self._pending for task in self.engine.pending_tasks())
         except (Unknown, Failed):
             # The next pass reports the error.
             return False
         finally:
             self._next_watch = began + max(READ_SECONDS, (self.clock() - began) / WATCH_SHARE)
+        self._volume_may_wait |= found
+        return found
 
     def _read(self, snapshot: Snapshot, plan: Plan) -> Demand:
         demand, failures = self.engine.demand(), self._read_launch_failures(snapshot, plan)
@@ -140,3 +151,9 @@ class PoolScaler:
                     pool=pool.name,
                 )
         return failures
+
+
+def _has_idle_volume(snapshot: Snapshot) -> bool:
+    """Return whether a volume is not in use, which happens when its task finds no node."""
+    volumes = snapshot.volumes.volumes if snapshot.volumes else ()
+    return any(volume.role is Role.ACTIVE and volume.phase is not Phase.USE for volume in volumes)

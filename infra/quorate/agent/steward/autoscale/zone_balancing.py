@@ -4,7 +4,8 @@ One node per pool moves at a time: label it, raise the desired capacity by one, 
 the node, and terminate it. Auto Scaling launches into the emptiest zone. A pool at its maximum has no room
 for a successor, so there the node is drained first, provided that its tasks fit elsewhere.
 
-The label records the pool's original size, so that a new leader can finish the move.
+The label records the pool's original size, so that a new leader can finish the move. The extra nodes
+that `volume_nodes.py` has launched are removed in the same way, as if each were a successor.
 """
 
 from __future__ import annotations
@@ -70,6 +71,7 @@ class _Pool:
         self._zone_of = {host.id: host.listed.zone for host in staying}
         self._counts = Counter(self._zone_of.values())
         self._fewest = min(self._counts[zone] for zone in self._group.zones)
+        self._surge = memory.surges.get(pool.name)
         self._ready = [
             node
             for host in staying
@@ -78,7 +80,13 @@ class _Pool:
 
     def step(self, halt: str) -> ZoneBalancing:
         state = replace(self._memory.rebalancing.get(self._name) or self._recover(), searching=False)
-        if state.retry.reason and (state.node or self._crowded()):
+        if state.retry.reason and self._surge:
+            message = (
+                f"pool {self._name} has extra nodes that it launched for a volume: {state.retry.reason}. "
+                f"To remove them, run `quorate cluster scale {self._name}={self._surge.size}`"
+            )
+            self._draft.warn("pool-surplus", self._name, message)
+        elif state.retry.reason and (state.node or self._crowded()):
             zones = ", ".join(f"{z}: {self._counts[z]}" for z in sorted({*self._counts, *self._group.zones}))
             message = f"pool {self._name} is not balanced across its zones ({zones}): {state.retry.reason}"
             self._draft.warn("zone-imbalance", self._name, message)
@@ -144,7 +152,8 @@ class _Pool:
         return bool((hold and hold.until > self._view.snapshot.utc) or (roll and self._name in roll.nodes))
 
     def _start(self, state: ZoneBalancing, halt: str) -> ZoneBalancing:
-        now, crowded, group = self._draft.now, self._crowded(), self._group
+        now, group, surge = self._draft.now, self._group, self._surge
+        crowded = self._ready if surge else self._crowded()
         settled = (
             len(self._zone_of) == group.desired and self._zone_of.keys() <= self._view.nodes_labelled.keys()
         )
@@ -153,6 +162,7 @@ class _Pool:
         if (
             halt
             or not settled
+            or (surge and not (surge.shrinking and group.desired > surge.size))
             or group.suspended & {"Launch", "Terminate"}
             or self._name in {*self._memory.asked, *(self._draft.before.awaited_successors or ())}
             or self._removal.operation_on(self._name)
@@ -163,7 +173,11 @@ class _Pool:
             return ZoneBalancing(retry=state.retry)
         state = replace(state, since=state.since or now)
         # An imbalance may be transient, but `pulumi up` is waiting for a removed zone's subnet.
-        delay = self._draft.timers.autoscale_warmup if self._counts.keys() <= set(group.zones) else 0.0
+        delay = (
+            self._draft.timers.autoscale_warmup
+            if self._counts.keys() <= set(group.zones) and not surge
+            else 0.0
+        )
         if now < max(state.retry.at, state.since + delay):
             return state
         return self._launch(state, crowded)
@@ -172,14 +186,20 @@ class _Pool:
         now, group = self._draft.now, self._group
         if self._view.snapshot.demand is None:
             return replace(state, searching=True)
-        surge = group.desired < group.largest
+        launched = self._surge is not None
+        surge = group.desired < group.largest and not launched
         node, obstacle = (None, "") if self._taken_over() else self._choose(crowded, must_fit=not surge)
         if node is None:
             return replace(state, retry=replace(state.retry, at=now + RECHECK_SECONDS, reason=obstacle))
         if not self._removal.check(node, self._memory).allowed:
             return replace(state, searching=True)
         state = ZoneBalancing(
-            node.id, group.desired, surge, now, self._excess, retry=replace(state.retry, reason="")
+            node.id,
+            group.desired - launched,
+            surge or launched,
+            now,
+            self._excess,
+            retry=replace(state.retry, reason=""),
         )
         self._label(state)
         if surge:

@@ -15,6 +15,7 @@ from quorate.contract.requests import ReasonCode, Request, RequestRefused
 from quorate.errors import Refused
 from quorate.placement import NodeInfo, Occupancy
 from quorate.swarm.rules.refusals import service_refusals
+from quorate.swarm.state.durable_mounts import durable_mounts
 from quorate.swarm.state.services import HALTED, Leaving, fate_on_drain
 from quorate.swarm.state.snapshot import Node
 
@@ -67,7 +68,11 @@ def forecast_roll(
     ]
     notes += service_notes(workload, ids, draft).values()
     changes = tuple(node.hostname_or_id for node in nodes)
-    return DrainForecast(check.id, services=forecasts, changes=changes, notes=tuple(notes)), refusals
+    durable = tuple(s.name for s in workload.services if s.name in services and durable_mounts(s.template))
+    forecast = DrainForecast(
+        check.id, services=forecasts, changes=changes, notes=tuple(notes), durable=durable
+    )
+    return forecast, refusals
 
 
 def _with_successors(view: ClusterView, nodes: Sequence[Node]) -> Occupancy:

@@ -52,6 +52,23 @@ class ZoneBalancing:
 
 
 @dataclass(frozen=True)
+class Surge:
+    """The extra nodes of a fixed pool that has grown to get a node in a volume's zone."""
+
+    size: int
+    """The desired capacity to return to."""
+    peak: int
+    """The last desired capacity that the surge requested."""
+    at: float
+    """The time of that request."""
+    shrinking: bool = False
+
+    @property
+    def label(self) -> str:
+        return f"{self.size}/{self.peak}"
+
+
+@dataclass(frozen=True)
 class PoolMemory:
     """Pool autoscaler state. Times are monotonic seconds; `reported` and `notes` are shown to operators."""
 
@@ -79,3 +96,8 @@ class PoolMemory:
     scale_in_retry: Mapping[str, Retry] = field(default_factory=dict)
     """Pools whose last scale-in drain failed."""
     rebalancing: Mapping[str, ZoneBalancing] = field(default_factory=dict)
+    surges: Mapping[str, Surge] = field(default_factory=dict)
+    surge_retry: Mapping[str, Retry] = field(default_factory=dict)
+    """Pools whose last surge got no node in the volume's zone."""
+    without_node: Mapping[str, str] = field(default_factory=dict)
+    """By service name, why no node will come for its volume."""

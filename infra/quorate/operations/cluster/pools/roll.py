@@ -14,6 +14,7 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
+from functools import partial
 
 from boto3.session import Session
 
@@ -46,6 +47,7 @@ from quorate.operations.cluster.pools.termination import (
     request_termination_check,
 )
 from quorate.operations.cluster.pools.time_window import TimeWindow
+from quorate.operations.cluster.pools.volume_room import make_room_for_volumes
 from quorate.operations.cluster.request_table import RequestTable
 from quorate.operations.waiting import polls
 
@@ -251,6 +253,7 @@ class _Roll:
                 self._launch(max(found.desired, size + step), before_asking)
                 # Choose only now, because the new nodes decide which zone is the fullest.
                 leaving = self._left()[:step]
+                self._make_room(leaving)
                 self._heartbeat.require_held()
                 before_asking = _start_next(pool, size + step + min(surge, len(left) - step))
                 self._terminate(leaving)
@@ -261,10 +264,16 @@ class _Roll:
             )
         self._heartbeat.require_held()
         if pool.size().desired > size:
-            # An old node has been terminated by AWS, or an interrupted roll had launched more.
-            scale_in(
-                self.table, pool, size, self.request, self.say, require_held=self._heartbeat.require_held
-            )
+            # AWS has terminated an old node, or an interrupted roll or a volume has needed more. The extra
+            # nodes may span zones that the pool did not cover before.
+            request = replace(self.request, accept_exposure=True)
+            scale_in(self.table, pool, size, request, self.say, require_held=self._heartbeat.require_held)
+
+    def _make_room(self, leaving: list[str]) -> None:
+        launch = partial(self._launch, bake=False)
+        make_room_for_volumes(
+            self.table, self.pool, leaving, self.request, self.say, plan=self.plan, launch=launch
+        )
 
     def _left(self) -> list[str]:
         """Return the instances still to replace. One that the plan did not cover waits for the next roll."""
@@ -282,7 +291,9 @@ class _Roll:
         # Auto Scaling launches into the zone that lost a node, so a selected zone keeps its size.
         return bool(self.pace.only) or self.record.count >= self.pool.size().largest
 
-    def _launch(self, size: int, before_asking: frozenset[str] = frozenset()) -> list[str]:
+    def _launch(
+        self, size: int, before_asking: frozenset[str] = frozenset(), *, bake: bool = True
+    ) -> list[str]:
         """Bring the pool to this size, and return its new instances once they are healthy."""
         self._heartbeat.require_held()
         table, pool, seconds = self.table, self.pool, self.request.seconds
@@ -293,7 +304,7 @@ class _Roll:
         self.came += new
         await_targets(table, pool, new, seconds, self.say)
         self._globals.require_on(new)
-        bake_seconds = self.pace.bake_seconds if new and not self.went else 0.0
+        bake_seconds = self.pace.bake_seconds if bake and new and not self.went else 0.0
         _require_steady(table, pool, self.came, bake_seconds)
         if bake_seconds:
             self._globals.require_on(new)

@@ -34,11 +34,13 @@ class Member:
     used_memory: float = 0.0
     volumes: dict[str, str] = field(default_factory=dict)  # by name, the service that wrote to each
     sampler: str = ""  # why it returns no inventory
+    volume_plugin: bool = True
 
     def raw(self) -> dict[str, Any]:
         resources = {"NanoCPUs": int(self.cpus * 1e9), "MemoryBytes": int(self.memory * GIB)}
         role = "manager" if self.manager else "worker"
         name = self.labels.get("quorate.instance", "")
+        plugins = [{"Type": "Volume", "Name": "quorate-ebs"}] if self.volume_plugin else []
         return {
             "ID": self.id,
             "Spec": {
@@ -48,7 +50,7 @@ class Member:
                 "Labels": {**self.labels},
             },
             "Status": {"State": "ready" if self.ready else "down", "Addr": self.address},
-            "Description": {"Hostname": self.id, "Resources": resources},
+            "Description": {"Hostname": self.id, "Resources": resources, "Engine": {"Plugins": plugins}},
             "ManagerStatus": {"Reachability": "reachable" if self.ready else "unreachable"}
             if self.manager
             else None,
@@ -260,7 +262,7 @@ class PlayedSwarm:
         task.node, (task.cpus, task.memory) = node, task.app.reserved
         node.tasks.append(task)
         for mount in task.app.spec["TaskTemplate"].get("ContainerSpec", {}).get("Mounts", ()):
-            if mount["Type"] == "volume":
+            if mount["Type"] == "volume" and "VolumeOptions" not in mount:
                 node.volumes[mount["Source"]] = task.app.name
         node.used_cpus += task.cpus
         node.used_memory += task.memory

@@ -1,0 +1,154 @@
+"""Pools get and keep a node in the zone of a durable volume, although they launch into the emptiest zone."""
+
+from dataclasses import replace
+
+import pytest
+
+from quorate.contract.durable_volumes import DurableVolume, DurableVolumesConfig, Phase, VolumeRegistry
+from quorate.contract.labels import LABEL_SURGE, LABEL_ZONE
+from quorate.contract.volume_options import DRIVER, VolumeOptions
+
+from .played_pools import ZONES, Fleet, PlayedPools
+
+MOUNT = {"Type": "volume", "Source": "data", "VolumeOptions": {"DriverConfig": {"Name": DRIVER}}}
+
+
+class Cluster(PlayedPools):
+    """Its volume is in zone a, where the simulated Auto Scaling launches last."""
+
+    reads = 0
+
+    def snapshot(self):
+        found = super().snapshot()
+        volume = DurableVolume(
+            "key", "data", "a", VolumeOptions(1), phase=Phase.USE if self.host else Phase.FREE
+        )
+        plan = replace(found.plan, durable_volumes=DurableVolumesConfig("key"))
+        return replace(
+            found, plan=plan, volumes=VolumeRegistry(1, (volume,) if "db" in self.swarm.apps else ())
+        )
+
+    def read_holds(self, pools):
+        self.reads += 1
+        return super().read_holds(pools)
+
+    def deploy(self, **options):
+        self.swarm.deploy("db", 1, constraint=f"node.labels.{LABEL_ZONE}==a", mounts=(MOUNT,), **options)
+        self.run(5)
+
+    @property
+    def host(self):
+        app = self.swarm.apps.get("db")
+        return next((task.node for task in app.tasks if task.node and task.node.ready), None) if app else None
+
+    @property
+    def zones(self):
+        return "".join(sorted(machine.zone for machine in self.staying()))
+
+
+def in_zone_a(**fleet):
+    """Return a pool that spans three zones, with all of its nodes and the database in the first."""
+    cluster = Cluster(
+        Fleet(**{"desired": 1, "least": 1, "autoscale": False, "unneeded": 30, **fleet}, zones=("a",))
+    )
+    cluster.fleets["web"].zones = ZONES
+    cluster.deploy()
+    return cluster
+
+
+def assert_recovers(cluster, size=1):
+    cluster.until(lambda: cluster.host, 900)
+    host = cluster.host
+    cluster.until(lambda: cluster.sizes() == {"web": size}, 300)
+    cluster.run(30)
+    assert cluster.host is host and len(cluster.staying()) == size and not cluster.warnings
+    assert not [node for node in cluster.workers() if node.labels.get(LABEL_SURGE)]
+
+
+def terminate(cluster):
+    """Terminate the database's instance as AWS would, and wait until its task has stopped."""
+    cluster.machines[cluster.host.id].lifecycle = "Terminating:Wait"
+    cluster.until(lambda: not cluster.host)
+
+
+@pytest.mark.parametrize("autoscale", [False, True])
+@pytest.mark.parametrize("loss", ["death", "termination"])
+def test_a_pool_grows_until_a_node_lands_in_the_zone_and_then_shrinks(autoscale, loss):
+    cluster = in_zone_a(autoscale=autoscale)
+    terminate(cluster) if loss == "termination" else cluster.silence([cluster.host])
+    assert_recovers(cluster)
+    assert max(size for _, _, size in cluster.calls if isinstance(size, int)) >= 3
+
+
+def test_a_successor_in_the_right_zone_needs_no_extra_node():
+    cluster = Cluster(Fleet(desired=3, autoscale=False))
+    cluster.deploy()
+    cluster.silence([cluster.host])
+    assert_recovers(cluster, 3)
+    assert not cluster.calls
+
+
+@pytest.mark.parametrize("calls", [1, 2, 3])
+def test_a_new_leader_returns_the_pool_to_its_size(calls):
+    cluster = in_zone_a()
+    terminate(cluster)
+    cluster.until(lambda: len(cluster.calls) == calls)
+    cluster.elect()
+    assert_recovers(cluster)
+
+
+def test_an_operators_resize_ends_the_surge():
+    cluster = in_zone_a()
+    terminate(cluster)
+    cluster.until(lambda: cluster.calls)
+    cluster.fleets["web"].desired = 3
+    assert_recovers(cluster, 3)
+
+
+@pytest.mark.parametrize("most", [1, 2])
+def test_a_pool_that_reaches_its_max_in_vain_returns_to_its_size_and_names_the_fix(most):
+    cluster = in_zone_a(most=most)
+    terminate(cluster)
+    cluster.run(350)
+    assert cluster.sizes() == {"web": 1} and len(cluster.calls) == 2 * (most - 1)
+    assert "db is waiting for a node in a" in cluster.warnings and "Raise `max` to 3" in cluster.warnings
+    cluster.fleets["web"].most = 3
+    assert_recovers(cluster)
+
+
+def test_nothing_is_launched_for_a_zone_that_is_down():
+    cluster = in_zone_a()
+    cluster.lose_zone("a")
+    cluster.run(300)
+    assert not cluster.calls and "volume restore" in cluster.warnings
+
+
+def test_nothing_is_launched_for_a_task_that_no_new_node_could_run():
+    cluster = Cluster(Fleet(desired=1, autoscale=False))
+    cluster.deploy(cpus=3)
+    cluster.run(30)
+    assert not cluster.calls and "no pool with nodes can run it" in cluster.warnings
+
+
+def test_nothing_is_launched_while_the_pools_image_lacks_the_plugin():
+    cluster = Cluster(Fleet(desired=1, autoscale=False), Fleet("auto", desired=1, least=1))
+    for node in cluster.workers():
+        node.volume_plugin = False
+    cluster.deploy()
+    cluster.run(90)
+    assert not cluster.calls
+
+
+@pytest.mark.parametrize("autoscale", [False, True])
+def test_scale_in_and_zone_balancing_leave_the_volumes_node_alone(autoscale):
+    cluster = in_zone_a(desired=3, autoscale=autoscale)
+    host = cluster.host
+    cluster.run(450)
+    assert cluster.host is host and cluster.zones == ("a" if autoscale else "abc")
+
+
+def test_a_fixed_pool_makes_no_call_while_no_volume_waits():
+    cluster = Cluster(Fleet(desired=3, autoscale=False))
+    cluster.swarm.deploy("too-large", 1, cpus=3)
+    cluster.run(30)
+    assert not cluster.reads

@@ -1,0 +1,90 @@
+"""A roll launches nodes until a durable task has one in its zone, and never stops it without one."""
+
+from collections import Counter
+from dataclasses import replace
+
+import pytest
+
+from quorate.contract.labels import LABEL_ZONE
+from quorate.errors import Failed
+
+from ....agent.scenes import changed
+from ....agent.steward.autoscale.test_volume_nodes import MOUNT
+from .simulated_pool import NEW, Pool, World
+
+
+class ZonalPool(Pool):
+    """Launches into the emptiest zone, and into zone c last."""
+
+    def __init__(self, world):
+        super().__init__(world)
+        self.zones = {node.instance: node.labels[LABEL_ZONE] for node in world.snapshot().nodes}
+
+    def launch(self):
+        while len(self.members) < self.desired:
+            zone = min("abc", key=Counter(map(self.zones.get, self.members)).__getitem__)
+            self.launched += 1
+            name = f"w{self.launched}"
+            self.members[f"i-{name}"], self.zones[f"i-{name}"] = NEW, zone
+            self.world.scene = changed(
+                self.world.scene, {"hosts": {name: {"assignment": "general", "zone": zone}}}
+            )
+            self.world.swarm.available[f"n-{name}"] = "active"
+
+    def instances(self):
+        return tuple(replace(instance, zone=self.zones[instance.id]) for instance in super().instances())
+
+
+@pytest.fixture
+def world(monkeypatch):
+    """Each zone has one node, and a database runs in zone c."""
+    world = World(monkeypatch)
+    world.pool = pool = ZonalPool(world)
+    world.swarm.services.clear()
+    pool.end("i-w4")
+    world.swarm.create("db", 0)
+    world.db = db = world.swarm.services["s-db"]
+    db.spec["Mode"]["Replicated"]["Replicas"] = 1
+    db.spec["TaskTemplate"] = {
+        "ContainerSpec": {"Mounts": [MOUNT]},
+        "Placement": {"Constraints": [f"node.labels.{LABEL_ZONE}==c"]},
+    }
+    db.fits = lambda node: pool.zones[f"i-{node[2:]}"] == "c"
+    while not db.running():
+        world.swarm.tick()
+    return world
+
+
+def test_a_roll_launches_until_a_node_is_in_the_zone_and_returns_to_its_size(world):
+    world.on_step = lambda: world.db.tasks or pytest.fail("the database has no node")
+    world.roll(interrupt=True)
+    assert list(world.pool.members.values()) == [NEW] * 3 and world.pool.desired == 3
+    assert world.db.running() and any("needs one in its volume's zone" in line for line in world.lines)
+
+
+def test_a_roll_at_the_pools_max_stops_before_the_task_does(world):
+    world.pool.largest, (task,) = 4, world.db.tasks
+    with pytest.raises(Failed, match=r"db cannot move.*at its max of 4"):
+        world.roll(interrupt=True)
+    assert world.db.tasks == [task] and world.pool.desired == 3
+
+
+def test_a_forced_roll_continues_at_the_pools_max(world):
+    world.pool.largest = 4
+    world.roll(interrupt=True, force=True)
+    assert list(world.pool.members.values()) == [NEW] * 3
+
+
+def test_a_roll_without_room_for_a_successor_is_refused_before_it_begins(world):
+    world.pool.largest = 3
+    assert "cannot be rescheduled" in world.check_roll(interrupt=True).refused
+
+
+def test_a_move_needs_interrupt(world):
+    assert "--interrupt" in world.check_roll().refused
+
+
+def test_scale_in_keeps_the_last_node_in_the_zone(world):
+    (task,) = world.db.tasks
+    world.scale(1, interrupt=True, force=True, accept_exposure=True)
+    assert world.db.tasks == [task] and [world.pool.zones[key] for key in world.pool.members] == ["c"]
