@@ -103,6 +103,32 @@ def run(given: Sequence[str]) -> int:
     services = [service for service in every if service.name not in managed]
     if not every:
         raise UsageError("there is no service with tasks for workers, so there is no pool to size")
+    offers, eligible, reasons = _search(services, nodes, sizes, prices, options)
+    advice = _advice(services, eligible, managed, options.label or ())
+    if offers:
+        advice += _limit_advice([s for s in services if s in eligible], offers[0], options.overhead)
+    if options.json:
+        if options.compose and len(options.compose) == 1:
+            options.compose = options.compose[0]  # Schema 1 reports a single file as a string.
+        found = [offer._asdict() for offer in offers]
+        print(formatting.as_json({"workers": found, "currency": prices.currency, "advice": advice}, options))
+    elif offers:
+        print(_shown(offers, len(nodes), prices, advice))
+    elif not services:
+        print(
+            formatting.wrapped(f"No workers are needed: all services run on managers ({', '.join(managed)}).")
+        )
+    return 0 if offers or not services else formatting.refuse(reasons[0], shown=False)
+
+
+def _search(
+    services: Sequence[Service],
+    nodes: Sequence[NodeInfo],
+    sizes: dict[str, tuple[int, int]],
+    prices: Prices,
+    options: argparse.Namespace,
+) -> tuple[list[PoolOffer], set[Service], list[str]]:
+    """Return the cheapest pools, the services that can run on them, and the reasons for finding none."""
     offers: list[PoolOffer] = []
     reasons = []
     eligible: set[Service] = set()
@@ -128,23 +154,9 @@ def run(given: Sequence[str]) -> int:
             f"no instance type fits one task of {unfit} alongside the global services: use a larger "
             "--instance-type, or another host port",
         )
-        if not types:
+        if not options.instance_type:
             break
-    advice = _advice(services, eligible, managed, options.label or ())
-    if offers:
-        advice += _limit_advice([s for s in services if s in eligible], offers[0], options.overhead)
-    if options.json:
-        if options.compose and len(options.compose) == 1:
-            options.compose = options.compose[0]  # Schema 1 reports a single file as a string.
-        found = [offer._asdict() for offer in offers]
-        print(formatting.as_json({"workers": found, "currency": prices.currency, "advice": advice}, options))
-    elif offers:
-        print(_shown(offers, len(nodes), prices, advice))
-    elif not services:
-        print(
-            formatting.wrapped(f"No workers are needed: all services run on managers ({', '.join(managed)}).")
-        )
-    return 0 if offers or not services else formatting.refuse(reasons[0], shown=False)
+    return offers, eligible, reasons
 
 
 def _advice(

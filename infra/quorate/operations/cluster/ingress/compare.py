@@ -97,18 +97,31 @@ def _in_rules(
     # Instances in a group share their security groups. A terminated instance has none.
     kinds = sorted({target.groups for target in targets if target.groups})
     for kind, port in dict.fromkeys([(protocol, listener.target), ("tcp", listener.health_port)]):
-        leaving = [rule for rule in own if rule.outbound and rule.opens(kind, port)]
-        arriving = [rule for rule in rules if not rule.outbound and rule.opens(kind, port)]
-        at_nodes = [[rule for rule in arriving if rule.group in groups] for groups in kinds]
-        if not all(any(rule.names_addresses or rule.peer in groups for rule in leaving) for groups in kinds):
-            yield f"no rule lets the load balancer send to {port}/{kind} of the nodes. {REPAIR}"
-        if not all(any(rule.peer in balancer.groups for rule in node_rules) for node_rules in at_nodes):
-            yield f"no rule lets the nodes accept {port}/{kind} from the load balancer. {REPAIR}"
-        direct = {
-            (rule.group, rule.peer) for node_rules in at_nodes for rule in node_rules if rule.names_addresses
-        }
-        for group, peer in sorted(direct):
-            yield f"{group} lets {peer} reach {port}/{kind} of the nodes directly. Revoke that rule"
+        yield from _to_nodes(balancer, kinds, rules, kind, port)
+
+
+def _to_nodes(
+    balancer: FoundBalancer,
+    kinds: Collection[Collection[str]],
+    rules: Collection[FoundRule],
+    kind: str,
+    port: int,
+) -> Iterator[str]:
+    """Check one port between the load balancer and the nodes, whose sets of security groups are `kinds`."""
+    leaving = [
+        rule for rule in rules if rule.group in balancer.groups and rule.outbound and rule.opens(kind, port)
+    ]
+    arriving = [rule for rule in rules if not rule.outbound and rule.opens(kind, port)]
+    at_nodes = [[rule for rule in arriving if rule.group in groups] for groups in kinds]
+    if not all(any(rule.names_addresses or rule.peer in groups for rule in leaving) for groups in kinds):
+        yield f"no rule lets the load balancer send to {port}/{kind} of the nodes. {REPAIR}"
+    if not all(any(rule.peer in balancer.groups for rule in node_rules) for node_rules in at_nodes):
+        yield f"no rule lets the nodes accept {port}/{kind} from the load balancer. {REPAIR}"
+    direct = {
+        (rule.group, rule.peer) for node_rules in at_nodes for rule in node_rules if rule.names_addresses
+    }
+    for group, peer in sorted(direct):
+        yield f"{group} lets {peer} reach {port}/{kind} of the nodes directly. Revoke that rule"
 
 
 def _in_services(listener: PlannedListener, swarm: SwarmIngress) -> Iterator[str]:
