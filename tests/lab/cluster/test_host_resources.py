@@ -84,7 +84,7 @@ def test_tasks_and_volumes_survive_a_disk_that_stays_full_and_status_reports_it(
     engine, manager = site.worker.docker_host, site.manager.docker_host
     on_host(lab, worker, "docker image prune --all --force")
     services = {
-        "web": ("--stop-signal=KILL", "sleep 1000"),
+        "server": ("--stop-signal=KILL", "sleep 1000"),
         "periodic": ("--restart-delay=1h", "true"),
         "migration": ("--mode=replicated-job", "echo ran >>/data/runs"),
     }
@@ -112,7 +112,10 @@ def test_tasks_and_volumes_survive_a_disk_that_stays_full_and_status_reports_it(
     result = run_disk_guard(lab, worker)
 
     assert result.returncode == 1, result.stderr
-    assert {name.rpartition("/")[2].partition(":")[0] for name in repositories(engine)} == {"web", "periodic"}
+    assert {name.rpartition("/")[2].partition(":")[0] for name in repositories(engine)} == {
+        "server",
+        "periodic",
+    }
     command = [resource_path("scripts/cluster"), "status", "--json", "--cluster", CLUSTER]
     output = subprocess.run(command, env=os.environ | lab.environment(), capture_output=True, check=False)
     status = json.loads(output.stdout)
