@@ -19,7 +19,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 
-from quorate.swarm.state.reruns import may_finish, rerun_reason, was_rejected
+from quorate.swarm.state.reruns import finished_slots, may_finish, rerun_reason, was_rejected
 from quorate.swarm.state.service_state import Phase, ServiceState, is_outdated, is_periodic, service_state
 from quorate.swarm.state.services import (
     HALTED,
@@ -107,8 +107,10 @@ def next_step(
     if service.touched:
         return LoginWait("its tasks are being moved")
     if reason := _rerun_risk(service, tasks, context):
-        wait = LoginWait(f"{reason}. They are renewed when a task needs them", on_demand=True)
-        return wait if expiring else None
+        outlook = "They are renewed when a task needs them"
+        if service.replicas != 1 and finished_slots(service, tasks):
+            outlook = "If its other tasks cannot pull, deploy it with --with-registry-auth"
+        return LoginWait(f"{reason}. {outlook}", on_demand=True) if expiring else None
     if _paused_without_login(service, tasks, registry, on_demand=context.on_demand):
         return LoginStep.WRITE
     step = _for_misplaced(service, tasks) if misplaced else LoginStep.WRITE
@@ -129,7 +131,7 @@ def _rerun_risk(service: SwarmService, tasks: Sequence[ServiceTask], context: Re
         for task in tasks
         if task.state in {"running", "shutdown"}
     )
-    if _cannot_pull(state):
+    if _cannot_pull(state, since=context.utc - context.long_run_seconds):
         runs = [task.changed for task in completed if not is_outdated(service, task)]
         if is_periodic(service) and runs and context.utc < max(runs) + service.restart_delay:
             return "an update would start its next run early"
@@ -142,11 +144,15 @@ def _rerun_risk(service: SwarmService, tasks: Sequence[ServiceTask], context: Re
     return "" if safe else "a task that finishes after an update could run again"
 
 
-def _cannot_pull(state: ServiceState) -> bool:
-    """Return whether a slot's last attempt was rejected, and its successor does not have the image yet."""
+def _cannot_pull(state: ServiceState, since: float) -> bool:
+    """Return whether a slot's last attempt was rejected, and no later task has the image.
+
+    A failed start-first move leaves the older task running. Its rejection counts if it is after `since`.
+    """
     return any(
-        slot.failures and was_rejected(slot.failures[-1]) and slot.task.state not in PULLED
+        slot.task.state not in PULLED or slot.failures[-1].created > max(slot.task.created, since)
         for slot in state.slots
+        if slot.failures and was_rejected(slot.failures[-1])
     )
 
 

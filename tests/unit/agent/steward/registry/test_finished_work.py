@@ -122,6 +122,26 @@ def test_a_long_run_of_a_one_shot_service_is_never_renewed(policy, earlier):
     assert not Swarm(app, [*history, task(app, "running", age=9 * HOUR)]).renews()
 
 
+@pytest.mark.parametrize(("policy", "earlier"), [(NEVER, []), (ON_FAILURE, ["complete"])])
+def test_a_service_is_renewed_once_a_drain_has_failed_to_pull_its_image(policy, earlier):
+    app = service(policy)
+    history = [task(app, state, age=48 * HOUR) for state in earlier]
+    swarm = Swarm(app, [*history, task(app, "running", age=13 * HOUR)])
+    assert not swarm.renews()
+
+    swarm.history.append(task(app, "rejected", age=1, error="No such image"))
+
+    assert swarm.renews(after=5)
+    assert not swarm.renews(after=7 * HOUR)
+
+
+def test_a_finished_replica_is_reported_with_the_remedy_because_no_renewal_follows():
+    app = service(ON_FAILURE, replicas=2)
+    swarm = Swarm(app, [task(app, "complete"), task(app, "rejected", slot=2, error="No such image")])
+    assert not swarm.renews()
+    assert "--with-registry-auth" in swarm.notes
+
+
 def test_an_externally_scheduled_service_is_renewed_only_while_no_run_can_repeat():
     swarm = Swarm(service(NEVER, replicas=0), [])
     assert swarm.renews()
