@@ -41,13 +41,15 @@ def plan_jobs(engine: StackEngine, specs: StackSpecs, before: StackState, *, rol
     services, recreated = dict(specs.services), []
     existing = {service.name: service for service in before.services}
     for job in jobs:
+        live = existing.get(job.name)
+        if rollback and live and by_path(live.spec) == by_path(job.spec):
+            continue  # Dropping the reservations of an unchanged job would run it again.
         if has_reservations(job.template):
             services[job.name] = without_reservations(job.spec)
             notes.append(
                 f"{job.name} is deployed without its reservations: this Docker Engine counts them after a "
                 "job has finished, and then evicts running tasks"
             )
-        live = existing.get(job.name)
         # Swarm itself removes the earlier runs of a global job.
         if live is None or live.is_global or not any(map(holds_reservations, before.tasks_of(live))):
             continue

@@ -81,6 +81,12 @@ def test_a_deployment_warns_if_the_leader_would_duplicate_its_jobs():
     assert not plan(spec("Replicated"), elections=2).notes
 
 
+@pytest.mark.parametrize("mode", ["ReplicatedJob", "GlobalJob"])
+def test_a_rollback_does_not_rerun_an_unchanged_job_to_drop_its_reservations(mode):
+    result = plan(spec(mode), after_a_run(spec(mode)), rollback=True)
+    assert (result.specs.services, result.recreated) == ({"migrate": spec(mode)}, ())
+
+
 def test_a_job_is_not_recreated_needlessly():
     plain = spec(reservations={})
     assert not plan(spec(), after_a_run(plain)).recreated
